@@ -70,11 +70,11 @@ export function renderChoices({ name, legend, form, options }: ChoicesBlock): Te
       <select id=${`choice-${name}`} name=${name} @change=${({ target }: Event) => {
         if (target instanceof HTMLSelectElement) choose(target.value);
       }}>${options.map(
-        ({ value, label, isChosen }) =>
+        ({ value, label, isSelected: isChosen }) =>
           html`<option value=${value} .selected=${live(isChosen)}>${label}</option>`,
       )}</select></span>`;
   return html`<fieldset class="choices"><legend>${legend}</legend>${options.map(
-    ({ value, label, isChosen }) =>
+    ({ value, label, isSelected: isChosen }) =>
       html`<label><input type=${form === 'one' ? 'radio' : 'checkbox'} name=${name} .checked=${live(isChosen)}
         @change=${() => choose(value)}>${label}</label>`,
   )}</fieldset>`;
@@ -92,7 +92,7 @@ function renderList({ caption, columns, rows }: ListBlock): TemplateResult {
         html`<tr class=${tone === undefined ? '' : `edge-${tone}`}>${cells.map((cell, index) =>
           index === 0
             ? html`<th scope="row">${renderLine(cell)}</th>`
-            : html`<td data-title=${columns[index]?.isNeeded === true ? columns[index].title : nothing}>${renderLine(cell)}</td>`,
+            : html`<td data-title=${columns[index]?.isTitleRequired === true ? columns[index].title : nothing}>${renderLine(cell)}</td>`,
         )}</tr>`,
     )}</tbody>
   </table>`;

@@ -15,7 +15,7 @@ export function renderButtons(buttons: readonly ActionButton[]): TemplateResult[
 
 /** Renders a button, followed by the reason if it is disabled. */
 function renderButton(
-  { label, off = null, isMain, isDanger, isExpanded, action }: ActionButton,
+  { label, off = null, isPrimary: isMain, isDanger, isExpanded, action }: ActionButton,
   isReasonShownElsewhere: boolean,
 ): TemplateResult {
   return html`<span class="action" title=${off ?? nothing}><vscode-button class=${isDanger === true ? 'danger' : nothing} appearance=${isMain === true || isDanger === true ? 'primary' : 'secondary'} ?disabled=${off !== null}

@@ -1,4 +1,4 @@
-import type { FromPage, ToPage } from '../src/contract/page.ts';
+import type { PageToHostMessage, HostToPageMessage } from '../src/contract/page.ts';
 import type { PageAction } from '../src/contract/panels.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
@@ -14,7 +14,7 @@ const host = acquireVsCodeApi<PersistedState>();
 let state: PersistedState = { about: '', layout: host.getState()?.layout ?? {} };
 
 /** Sends a message to the extension. */
-export function send(message: FromPage): void {
+export function send(message: PageToHostMessage): void {
   host.postMessage(message);
 }
 
@@ -42,8 +42,8 @@ function saveState(next: PersistedState): void {
  * Passes each update from the extension to `show`. Updates come from the same release and are not validated. If
  * rendering fails, the error is reported and the previous content stays, with a warning that it is out of date.
  */
-export function listen(show: (message: ToPage) => void): void {
-  window.addEventListener('message', ({ data }: MessageEvent<ToPage | null>) => {
+export function listen(show: (message: HostToPageMessage) => void): void {
+  window.addEventListener('message', ({ data }: MessageEvent<HostToPageMessage | null>) => {
     if (data?.type !== 'show') return;
     saveState({ ...state, about: data.about });
     try {

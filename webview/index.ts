@@ -1,6 +1,6 @@
 import { html, render, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
-import type { PageHead, ToPage } from '../src/contract/page.ts';
+import type { PageHead, HostToPageMessage } from '../src/contract/page.ts';
 import { renderBanners } from './banners.ts';
 import { renderBlock, renderChoices } from './blocks.ts';
 import { renderButtons } from './button.ts';
@@ -36,9 +36,9 @@ let blocks: readonly ShownBlock[] = [];
 let isRequestPending = false;
 
 /** The last version of a block. For a table, this can be a patch. */
-type ShownBlock = Exclude<ToPage['blocks'][number], { readonly kind: 'same' }>;
+type ShownBlock = Exclude<HostToPageMessage['blocks'][number], { readonly kind: 'same' }>;
 
-function show(message: ToPage): void {
+function show(message: HostToPageMessage): void {
   setHostClock(message.nowMs);
   if (message.head !== null) showHead(message.head);
   const known = new Map(blocks.map((block) => [block.id, block]));

@@ -1,5 +1,5 @@
 import { html, nothing, type TemplateResult } from 'lit';
-import { clockText, dayText } from '../src/base/clockText.ts';
+import { formatTime, formatDay } from '../src/base/clockText.ts';
 import type { Line, Span } from '../src/contract/page.ts';
 import { sendAction } from './host.ts';
 import { actionLink } from './links.ts';
@@ -30,5 +30,5 @@ function renderSpan(span: Span): TemplateResult | string {
       html`${span.link}${span.about === undefined ? nothing : html`<span class="sr"> ${webviewMessages.linkTarget({ target: span.about })}</span>`}`,
       () => sendAction(span.action),
     );
-  return html`<time datetime=${new Date(span.atMs).toISOString()}>${dayText(span.atMs)} ${clockText(span.atMs)}</time>`;
+  return html`<time datetime=${new Date(span.atMs).toISOString()}>${formatDay(span.atMs)} ${formatTime(span.atMs)}</time>`;
 }

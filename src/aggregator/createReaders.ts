@@ -1,13 +1,13 @@
 import type { Clock } from '../base/clock.ts';
 import type { ClusterEndpoint } from '../contract/model/cluster.ts';
 import { parsePveToken } from '../contract/pveToken.ts';
-import { NoAuthorities, readAuthorities } from '../http/authorities.ts';
+import { InvalidCaError, parseCaCertificates } from '../http/authorities.ts';
 import { authoritiesOf } from '../http/caFile.ts';
 import { HttpFailure } from '../http/httpFailure.ts';
 import { httpMessages } from '../http/httpMessages.ts';
 import { normalizeFingerprint, type TlsTrust } from '../http/tlsConnect.ts';
 import {
-  type AnswerScanner,
+  type ResponseScanner,
   PveClient,
   type PveEndpoint,
   type PveParams,
@@ -82,7 +82,7 @@ class LazyEndpoint implements PveEndpoint {
     this.#open = open;
   }
 
-  get(path: string, deadlineMs?: number, scan?: AnswerScanner): Promise<unknown> {
+  get(path: string, deadlineMs?: number, scan?: ResponseScanner): Promise<unknown> {
     return this.#use((client) => client.get(path, deadlineMs, scan));
   }
 
@@ -148,9 +148,9 @@ function trustOf(
 
 function clusterAuthorityOf(pem: string, address: string): string {
   try {
-    return readAuthorities(Buffer.from(pem));
+    return parseCaCertificates(Buffer.from(pem));
   } catch (error) {
-    const reason = error instanceof NoAuthorities ? error.message : httpMessages.caUnreadable();
+    const reason = error instanceof InvalidCaError ? error.message : httpMessages.caUnreadable();
     throw new HttpFailure('tlsUntrusted', address, httpMessages.invalidClusterCa({ reason }));
   }
 }

@@ -9,7 +9,7 @@ export async function forEachBounded<T>(
 ): Promise<void> {
   const iterator = items[Symbol.iterator]();
   let isFailed = false;
-  const takeOn = async (): Promise<void> => {
+  const runWorker = async (): Promise<void> => {
     for (let next = iterator.next(); next.done !== true && !isFailed; next = iterator.next()) {
       try {
         await work(next.value);
@@ -19,5 +19,5 @@ export async function forEachBounded<T>(
       }
     }
   };
-  await Promise.all(Array.from({ length: limit }, takeOn));
+  await Promise.all(Array.from({ length: limit }, runWorker));
 }

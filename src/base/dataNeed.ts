@@ -1,18 +1,18 @@
 import type { Disposable } from './lifecycle.ts';
 
 /** A subscription that can be switched on and off, typically while a view is visible. */
-export class DataNeed implements Disposable {
-  readonly #take: () => Disposable;
-  #held: Disposable | null = null;
+export class ToggledSubscription implements Disposable {
+  readonly #subscribe: () => Disposable;
+  #subscription: Disposable | null = null;
   #disposed = false;
 
   /** @param take starts the subscription and returns the handle that ends it. */
-  constructor(take: () => Disposable) {
-    this.#take = take;
+  constructor(subscribe: () => Disposable) {
+    this.#subscribe = subscribe;
   }
 
   set(isNeeded: boolean): void {
-    if (isNeeded && this.#held === null && !this.#disposed) this.#held = this.#take();
+    if (isNeeded && this.#subscription === null && !this.#disposed) this.#subscription = this.#subscribe();
     if (!isNeeded) this.#release();
   }
 
@@ -22,7 +22,7 @@ export class DataNeed implements Disposable {
   }
 
   #release(): void {
-    this.#held?.dispose();
-    this.#held = null;
+    this.#subscription?.dispose();
+    this.#subscription = null;
   }
 }

@@ -29,7 +29,7 @@ export function formatDuration(durationMs: number): string {
 }
 
 /** Formats a duration for a label that must not change every second: "<1m", "3m", "2h". */
-export function roughDuration(durationMs: number): string {
+export function formatCoarseDuration(durationMs: number): string {
   return durationMs < 60_000 ? '<1m' : formatAge(durationMs);
 }
 
@@ -57,7 +57,7 @@ export function plural(count: number, singular: string, pluralForm = `${singular
 }
 
 /** Lists the first names and counts the rest: "pve1, pve2 and 3 more". */
-export function firstNames(names: readonly string[], maxNames: number): string {
+export function formatNameList(names: readonly string[], maxNames: number): string {
   const more = names.length - maxNames;
   return `${names.slice(0, maxNames).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }

@@ -1,6 +1,6 @@
 import { redactText } from './redact.ts';
 import { redactionMessages } from './redactionMessages.ts';
-import { isSecretSetting, replaceValues, secretAtEnd } from './secretWords.ts';
+import { isSecretSetting, replaceValues, classifySecretSuffix } from './secretWords.ts';
 
 const placeholder = '[redacted]';
 
@@ -20,7 +20,7 @@ const restOfValue = /\[redacted\][,;&"'](?![\w.-]{1,100}[=:])[^\s"'}\])]\S*/g;
 const tableRow = /^(\|[ *]*(?:[\w.-]+ )*([\w.-]+)[ *]*\|)[^|\n]+\|[ \t]*$/gm;
 
 /** Password hashes and the aggregator's own API keys. */
-const secretForms = /\$(?:1|2[aby]|5|6|y)\$[\w./$=-]{8,}|\bpbx_[a-z0-9]{12}_[\w-]{10,}/g;
+const secretPatterns = /\$(?:1|2[aby]|5|6|y)\$[\w./$=-]{8,}|\bpbx_[a-z0-9]{12}_[\w-]{10,}/g;
 
 /**
  * Removes secrets from a value of a guest's configuration. Unlike {@link redactText}, it redacts every secret setting
@@ -38,10 +38,10 @@ export function redactSettings(value: string): string {
 export function redactFreeText(text: string): string {
   if (!mayHoldSecret.test(text)) return text;
   return redactSettings(text)
-    .replace(secretForms, placeholder)
+    .replace(secretPatterns, placeholder)
     .replace(restOfValue, placeholder)
     .replace(tableRow, (row, head: string, name: string) =>
-      secretAtEnd(name) === null ? row : `${head} ${placeholder} |`,
+      classifySecretSuffix(name) === null ? row : `${head} ${placeholder} |`,
     );
 }
 

@@ -1,17 +1,17 @@
 import {
-  cutText,
+  truncateForSearch,
   isSecretName,
   quotedValue,
   replaceValues,
   type Setting,
-  secretAtEnd,
+  classifySecretSuffix,
 } from './secretWords.ts';
 
 /**
  * Credentials with a recognizable format. Each pattern starts at a marker or at the start of a run of characters and
  * stops at the next one, so matching takes linear time.
  */
-const secretForms: readonly (readonly [RegExp, string])[] = [
+const secretPatterns: readonly (readonly [RegExp, string])[] = [
   // A truncated key is redacted to the end of the text.
   [
     /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g,
@@ -35,15 +35,15 @@ const secretForms: readonly (readonly [RegExp, string])[] = [
 
 /** Patterns for the value after a name. Values that are already redacted are skipped. */
 const notRedacted = String.raw`(?!["']?\[redacted)`;
-const inQuery = new RegExp(`${notRedacted}(?:${quotedValue}|[^\\s&"',;]+)`, 'y');
+const afterEquals = new RegExp(`${notRedacted}(?:${quotedValue}|[^\\s&"',;]+)`, 'y');
 const inQuotes = new RegExp(`${notRedacted}(?:${quotedValue})`, 'y');
 /** A public key is prefixed with its type. */
-const behindColon = new RegExp(
+const afterColon = new RegExp(
   `${notRedacted}(?:${quotedValue}|(?:(?:ssh|ecdsa|sk)-[\\w@.-]+\\s+)?[^\\s"',;]+)`,
   'y',
 );
 /** The word after "token:" may be part of a sentence, so it is redacted only if it looks randomly generated. */
-const madeUp = new RegExp(`${notRedacted}(?=[^\\s"',;]{0,100}\\d)[^\\s"',;]{6,}`, 'y');
+const randomLooking = new RegExp(`${notRedacted}(?=[^\\s"',;]{0,100}\\d)[^\\s"',;]{6,}`, 'y');
 
 /** A command-line option and its value: `--password X`, `-cipassword X`, `'--token' 'X'`. */
 const option = /(?<![\w.-])(--?[a-z][\w.-]*)['"]?[ \t]+/gi;
@@ -51,23 +51,23 @@ const optionValue = new RegExp(`${notRedacted}(?!--|<hidden>)(?:${quotedValue}|\
 
 function withoutOptionValues(text: string): string {
   let result = '';
-  let doneTo = 0;
+  let copiedUpTo = 0;
   for (const { 0: head, 1: name = '', index } of text.matchAll(option)) {
-    if (index < doneTo || secretAtEnd(name) === null) continue;
+    if (index < copiedUpTo || classifySecretSuffix(name) === null) continue;
     optionValue.lastIndex = index + head.length;
     if (!optionValue.test(text)) continue;
-    result += `${text.slice(doneTo, index)}${head}[redacted]`;
-    doneTo = optionValue.lastIndex;
+    result += `${text.slice(copiedUpTo, index)}${head}[redacted]`;
+    copiedUpTo = optionValue.lastIndex;
   }
-  return result + text.slice(doneTo);
+  return result + text.slice(copiedUpTo);
 }
 
 function patternOf({ name, isQuoted, separator }: Setting): RegExp | null {
-  if (separator === '=') return isSecretName(name) ? inQuery : null;
-  const sure = secretAtEnd(name);
-  if (sure === null) return null;
+  if (separator === '=') return isSecretName(name) ? afterEquals : null;
+  const certainty = classifySecretSuffix(name);
+  if (certainty === null) return null;
   if (isQuoted) return inQuotes;
-  return sure === 'name' ? behindColon : madeUp;
+  return certainty === 'name' ? afterColon : randomLooking;
 }
 
 /**
@@ -75,11 +75,11 @@ function patternOf({ name, isQuoted, separator }: Setting): RegExp | null {
  * is dropped.
  */
 export function redactText(text: string): string {
-  const withoutForms = secretForms.reduce(
+  const withoutKnownFormats = secretPatterns.reduce(
     (result, [pattern, replacement]) => result.replace(pattern, replacement),
-    cutText(text),
+    truncateForSearch(text),
   );
-  return replaceValues(withoutOptionValues(withoutForms), patternOf, '[redacted]');
+  return replaceValues(withoutOptionValues(withoutKnownFormats), patternOf, '[redacted]');
 }
 
 /** Returns a deep copy of plain data, with the values of secret keys and the secrets inside strings redacted. */

@@ -4,22 +4,22 @@
  */
 
 /** Terms that occur only in setting names. */
-const names =
+const nameTerms =
   'passw(?:or)?[dt]|passphrase|secret|api[-_]?key|private[-_]?key|ssh[-_]?(?:authorized[-_]?)?key';
 /** Terms that also occur in sentences: "invalid token: expired". */
-const spoken = 'token|credential';
+const sentenceTerms = 'token|credential';
 /** Header and cookie names, which are even more common in sentences. */
-const headers = 'authorization|cookie|ticket';
+const headerTerms = 'authorization|cookie|ticket';
 /** Terms that count only as a whole name or as its last part: `db_pw`, but not `passthrough`. */
-const short = 'pw|pwd|pass|otp';
+const shortTerms = 'pw|pwd|pass|otp';
 
-const anySecret = new RegExp(`${names}|${spoken}|${headers}|(?:^|[-_.])(?:${short})$`, 'i');
-const anySetting = new RegExp(`${names}|${spoken}|(?:^|[-_.])(?:${short})$`, 'i');
-const endsInName = new RegExp(`(?:${names}|(?:^|[-_.])(?:pw|pwd))s?$`, 'i');
-const endsInWord = new RegExp(`(?:${spoken}|${headers}|(?:^|[-_.])(?:pass|otp))s?$`, 'i');
+const anySecret = new RegExp(`${nameTerms}|${sentenceTerms}|${headerTerms}|(?:^|[-_.])(?:${shortTerms})$`, 'i');
+const anySetting = new RegExp(`${nameTerms}|${sentenceTerms}|(?:^|[-_.])(?:${shortTerms})$`, 'i');
+const endsInName = new RegExp(`(?:${nameTerms}|(?:^|[-_.])(?:pw|pwd))s?$`, 'i');
+const endsInWord = new RegExp(`(?:${sentenceTerms}|${headerTerms}|(?:^|[-_.])(?:pass|otp))s?$`, 'i');
 
 /** A shorter secret could be an ordinary word, and redacting every occurrence would damage unrelated text. */
-export const shortestSecret = 8;
+export const minSecretLength = 8;
 
 /** Returns whether a value stored under this name is a secret. */
 export function isSecretName(name: string): boolean {
@@ -35,17 +35,17 @@ export function isSecretSetting(name: string): boolean {
  * Classifies the `name` of a `name: value` pair in a sentence: a definite secret name, a word that may be one, or
  * neither.
  */
-export function secretAtEnd(name: string): 'name' | 'word' | null {
+export function classifySecretSuffix(name: string): 'name' | 'word' | null {
   if (endsInName.test(name)) return 'name';
   return endsInWord.test(name) ? 'word' : null;
 }
 
 /** Regular expressions need memory for each character that they may backtrack over. */
-const longestText = 1_000_000;
+const maxTextLength = 1_000_000;
 
 /** Truncates a text to the length that is searched for secrets, so that unsearched text is never passed on. */
-export function cutText(text: string): string {
-  return text.length <= longestText ? text : `${text.slice(0, longestText)}…`;
+export function truncateForSearch(text: string): string {
+  return text.length <= maxTextLength ? text : `${text.slice(0, maxTextLength)}…`;
 }
 
 /**
@@ -72,7 +72,7 @@ export function replaceValues(
   replacement: string,
 ): string {
   let result = '';
-  let doneTo = 0;
+  let copiedUpTo = 0;
   setting.lastIndex = 0;
   for (let found = setting.exec(text); found !== null; found = setting.exec(text)) {
     const [, name = '', quote = '', separator] = found;
@@ -81,11 +81,11 @@ export function replaceValues(
     const begin = setting.lastIndex;
     value.lastIndex = begin;
     if (value.exec(text) === null) continue;
-    result += text.slice(doneTo, begin) + replacement;
-    doneTo = value.lastIndex;
-    setting.lastIndex = doneTo;
+    result += text.slice(copiedUpTo, begin) + replacement;
+    copiedUpTo = value.lastIndex;
+    setting.lastIndex = copiedUpTo;
   }
-  return result + text.slice(doneTo);
+  return result + text.slice(copiedUpTo);
 }
 
 /** A quoted string, for use in value patterns. */

@@ -5,14 +5,14 @@
  *
  * @param heldSteps the width of the hysteresis, in steps.
  */
-export function steady(
+export function roundWithHysteresis(
   value: number | null,
   previous: number | null | undefined,
   step: number,
-  heldSteps = 1,
+  hysteresisSteps = 1,
 ): number | null {
   if (value === null || value === 0 || step <= 0) return value;
-  if (previous !== null && previous !== undefined && Math.abs(value - previous) < heldSteps * step)
+  if (previous !== null && previous !== undefined && Math.abs(value - previous) < hysteresisSteps * step)
     return previous;
   const rounded = Math.round(value / step) * step;
   return step < 1 ? Number(rounded.toFixed(6)) : Math.round(rounded);

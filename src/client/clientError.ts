@@ -35,7 +35,7 @@ export function toFleetError(error: unknown): FleetError {
 }
 
 /** The longest Retry-After of a rate limit. A lockout uses five minutes. */
-const longestRateLimitS = 60;
+const maxRateLimitS = 60;
 
 /** Returns the error for an HTTP response, or `null` if its status is 200. */
 export function replyFailure(
@@ -49,10 +49,10 @@ export function replyFailure(
   const details = { httpStatus: status, endpoint, retryAfterS: retryAfterS(reply.headers) };
   if (status >= 300 && status < 400)
     return fleetError('redirected', httpMessages.redirected({ status }), details);
-  if (status === 400 && saysPlainToTls(reply.body ?? ''))
+  if (status === 400 && isPlainHttpOnTlsPort(reply.body ?? ''))
     return fleetError('plainToTlsPort', httpMessages.httpsExpected(), details);
   return fleetError(
-    isPassedOn(body) ? 'httpError' : codeOf(status, text, details.retryAfterS),
+    isForwardedError(body) ? 'httpError' : codeOf(status, text, details.retryAfterS),
     text,
     details,
   );
@@ -66,7 +66,7 @@ function codeOf(status: number, text: string, waitS: number | null): FleetErrorC
   // Our aggregator checks the key before the lockout, so this key is wrong. A correct key would be accepted
   // immediately.
   if (ownLockout.test(text)) return 'unauthorized';
-  return /failed/i.test(text) || (waitS ?? 0) > longestRateLimitS ? 'lockedOut' : 'rateLimited';
+  return /failed/i.test(text) || (waitS ?? 0) > maxRateLimitS ? 'lockedOut' : 'rateLimited';
 }
 
 /** The message that every release of our aggregator sends after too many wrong keys. */
@@ -76,12 +76,12 @@ const ownLockout = /^Too many failed attempts\. Try again in \d+ s\.$/;
  * Returns whether the status comes from Proxmox rather than from the server itself. proxbox-api forwards 401, 403 and
  * 404 with an object as `detail`. For its own errors, `detail` is a string.
  */
-function isPassedOn(body: Readonly<Record<string, unknown>> | null): boolean {
+function isForwardedError(body: Readonly<Record<string, unknown>> | null): boolean {
   return isObject(body?.detail) && typeof body.detail.reason === 'string';
 }
 
 /** Detects nginx's error page for plain HTTP on a TLS port, or the JSON that newer images send instead. */
-function saysPlainToTls(body: string): boolean {
+function isPlainHttpOnTlsPort(body: string): boolean {
   return /plain HTTP request was sent to HTTPS port/i.test(body) || body.includes('plain_http_on_https_port');
 }
 

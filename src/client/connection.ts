@@ -23,7 +23,7 @@ export interface FleetConnection extends FleetSource, Disposable {
   guestDetail(cluster: string, vmid: number, timeframe: LoadTimeframe): Promise<GuestDetail>;
   /** Calls a read-only route. Rejects with `ClientError`, with the code `notOffered` if the server lacks the route. */
   read<Reply extends z.ZodType>(
-    row: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
+    route: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
     params?: Readonly<Record<string, string | number>>,
     query?: Readonly<Record<string, string>>,
   ): Promise<z.output<Reply>>;

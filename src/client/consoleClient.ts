@@ -13,12 +13,12 @@ import type { HttpClient, SocketEnd } from './httpClient.ts';
 
 export interface ConsoleListeners {
   readonly onBytes: (bytes: Uint8Array) => void;
-  /** Called once with the reason when the console ends, but not after {@link JoinedConsole.close}. */
+  /** Called once with the reason when the console ends, but not after {@link ConsoleSession.close}. */
   readonly onEnd: (why: string) => void;
 }
 
 /** An open guest or node console. */
-export interface JoinedConsole extends Omit<OpenedConsole, 'console_id' | 'join_within_s'> {
+export interface ConsoleSession extends Omit<OpenedConsole, 'console_id' | 'join_within_s'> {
   /** Delivers buffered and future data to the listeners. Call it only once. */
   listen(listeners: ConsoleListeners): void;
   send(bytes: Uint8Array): void;
@@ -28,7 +28,7 @@ export interface JoinedConsole extends Omit<OpenedConsole, 'console_id' | 'join_
 /** Opens consoles of guests and nodes on one aggregator. */
 export interface ConsoleClient {
   /** Rejects with `RefusedByServer` if the server rejects the request, and with `ClientError` if it is unreachable. */
-  open(request: ConsoleRequest): Promise<JoinedConsole>;
+  open(request: ConsoleRequest): Promise<ConsoleSession>;
 }
 
 /**
@@ -44,13 +44,13 @@ export function createConsoleClient(client: () => Promise<HttpClient>): ConsoleC
         join_within_s: _,
         ...console
       } = await call(consoleRoutes.openConsole, { body: request, deadlineMs: longDeadlineMs });
-      const held: ((listeners: ConsoleListeners) => void)[] = [];
+      const pending: ((listeners: ConsoleListeners) => void)[] = [];
       let listeners: ConsoleListeners | null = null;
-      let isLeft = false;
-      const emit = (what: (listeners: ConsoleListeners) => void): void => {
-        if (isLeft) return;
-        if (listeners === null) held.push(what);
-        else what(listeners);
+      let isClosed = false;
+      const emit = (callback: (listeners: ConsoleListeners) => void): void => {
+        if (isClosed) return;
+        if (listeners === null) pending.push(callback);
+        else callback(listeners);
       };
       const http = await client();
       const socket = await http
@@ -68,13 +68,13 @@ export function createConsoleClient(client: () => Promise<HttpClient>): ConsoleC
         });
       return {
         ...console,
-        listen(given) {
-          listeners = given;
-          for (const what of held.splice(0)) what(given);
+        listen(newListeners) {
+          listeners = newListeners;
+          for (const callback of pending.splice(0)) callback(newListeners);
         },
         send: (bytes) => socket.send(bytes),
         close() {
-          isLeft = true;
+          isClosed = true;
           socket.dispose();
         },
       };

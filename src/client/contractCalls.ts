@@ -36,7 +36,7 @@ interface Call {
 }
 
 /** Returns whether an error means that the server lacks a route, because it is older or the feature is disabled. */
-export function isNotOffered(error: unknown): boolean {
+export function isUnsupportedRoute(error: unknown): boolean {
   if (error instanceof ServerRejectionError) return error.status === 404;
   return toFleetError(error).code === 'notOffered';
 }
@@ -44,10 +44,10 @@ export function isNotOffered(error: unknown): boolean {
 /** Calls the routes of the HTTP contract. See {@link contractCalls}. */
 interface ContractCalls {
   /** Returns the raw response body. */
-  callText(row: AnyRoute, call: Call): Promise<string>;
+  callText(route: AnyRoute, options: Call): Promise<string>;
   call<Reply extends z.ZodType>(
-    row: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
-    call?: Call,
+    route: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
+    options?: Call,
   ): Promise<z.output<Reply>>;
 }
 
@@ -58,23 +58,23 @@ interface ContractCalls {
  * @param client returns the current HTTP client, which is replaced after a key change or a restart.
  */
 export function contractCalls(client: () => Promise<HttpClient>): ContractCalls {
-  const callText = async (row: AnyRoute, call: Call): Promise<string> => {
-    if (row.method === 'DELETE') throw new Error('this client does not support DELETE routes');
+  const callText = async (route: AnyRoute, options: Call): Promise<string> => {
+    if (route.method === 'DELETE') throw new Error('this client does not support DELETE routes');
     const http = await client();
     const reply = await http.request({
-      method: row.method,
-      path: routePath(row.path, call.params),
-      query: textsOf(call.query),
-      deadlineMs: call.deadlineMs ?? shortDeadlineMs,
-      ...(call.body === undefined ? {} : { body: JSON.stringify(call.body) }),
+      method: route.method,
+      path: routePath(route.path, options.params),
+      query: textsOf(options.query),
+      deadlineMs: options.deadlineMs ?? shortDeadlineMs,
+      ...(options.body === undefined ? {} : { body: JSON.stringify(options.body) }),
     });
     if (reply.status < 200 || reply.status > 299) throw rejectionOf(reply);
     return reply.body;
   };
   const call = async <Reply extends z.ZodType>(
-    row: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
-    call: Call = {},
-  ): Promise<z.output<Reply>> => parse(row.reply, await callText(row, call));
+    route: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
+    options: Call = {},
+  ): Promise<z.output<Reply>> => parse(route.reply, await callText(route, options));
   return { call, callText };
 }
 
@@ -132,11 +132,11 @@ function parseErrorBody(body: string): { readonly reason: string | null; readonl
   if (typeof message === 'string')
     return { reason: null, detail: typeof detail === 'string' ? `${message}. ${detail}` : `${message}.` };
   if (!Array.isArray(detail)) return null;
-  const faults = detail.flatMap((fault: unknown): string[] => {
-    if (typeof fault !== 'object' || fault === null) return [];
-    const { loc, msg } = fault as Readonly<Record<string, unknown>>;
+  const issues = detail.flatMap((problem: unknown): string[] => {
+    if (typeof problem !== 'object' || problem === null) return [];
+    const { loc, msg } = problem as Readonly<Record<string, unknown>>;
     const at = Array.isArray(loc) ? loc.slice(1).join('.') : '';
     return typeof msg === 'string' ? [at === '' ? msg : `${at}: ${msg}`] : [];
   });
-  return faults.length === 0 ? null : { reason: 'request_invalid', detail: faults.join('; ') };
+  return issues.length === 0 ? null : { reason: 'request_invalid', detail: issues.join('; ') };
 }

@@ -30,14 +30,14 @@ import { clientMessages } from './clientMessages.ts';
 import type { FleetConnection } from './connection.ts';
 import { EventStreamParser, type StreamEvent } from './eventStream.ts';
 import type { HttpClient } from './httpClient.ts';
-import { readRow } from './readings.ts';
+import { readRoute } from './readings.ts';
 import { ReferenceEndpoints } from './referenceEndpoints.ts';
 import { pollReference, referenceGuestDetail } from './referencePolling.ts';
-import { longestRetryAfterS } from './retryAfter.ts';
+import { maxRetryAfterS } from './retryAfter.ts';
 import { type EventsFilter, type EventsQuery, exportEvents, readEvents } from './timelineClient.ts';
 
 /** If processing a stream chunk takes longer than this, reading pauses for the same time. Milliseconds. */
-const breakMs = 6;
+const yieldMs = 6;
 
 export interface FleetConnectionOptions {
   /** Called on first use and again after a failure. It may start a server. */
@@ -65,16 +65,16 @@ const haltingCodes: ReadonlySet<FleetErrorCode> = new Set([
 ]);
 
 /** A stream is considered dead after three missed heartbeats. */
-const silenceMs = 30_000;
+const heartbeatTimeoutMs = 30_000;
 /** How long the stream stays open after the last watcher is disposed. */
 const lingerMs = 5_000;
 const requestDeadlineMs = 15_000;
 const backoff = { baseMs: 1_000, maxMs: 60_000 };
 /** For a server that was live and now responds like a different program, such as a proxy in front of it. */
-const patientBackoff = { baseMs: 8_000, maxMs: 300_000 };
+const slowBackoff = { baseMs: 8_000, maxMs: 300_000 };
 
 /** Failures that halt a first attempt, but are treated as temporary if the server was live before. */
-const passingCodes: ReadonlySet<FleetErrorCode> = new Set(['notOffered', 'redirected', 'htmlInsteadOfJson']);
+const transientCodes: ReadonlySet<FleetErrorCode> = new Set(['notOffered', 'redirected', 'htmlInsteadOfJson']);
 
 /** Creates a connection, which stays idle until it is watched. */
 export function createFleetConnection(options: FleetConnectionOptions): FleetConnection {
@@ -97,7 +97,7 @@ class StreamedConnection implements FleetConnection {
   /** Whether the server has ever been live. If so, one unexpected response does not halt the connection. */
   #wasLive = false;
   /** Set when the stream position is unusable and a full snapshot is needed. */
-  #wantSnapshot = false;
+  #needsSnapshot = false;
   /** A resumed stream replays deltas with their original timestamps, until a heartbeat provides the current time. */
   #isReplaying = false;
   #stream: Disposable | null = null;
@@ -160,7 +160,7 @@ class StreamedConnection implements FleetConnection {
     const client = await this.#options.client();
     if (this.#capabilities?.fleet === false)
       return referenceGuestDetail(this.store, cluster, vmid, timeframe, this.#options.clock);
-    return readRow(client, routes.guestDetail, { cluster, vmid }, { timeframe });
+    return readRoute(client, routes.guestDetail, { cluster, vmid }, { timeframe });
   }
 
   async read<Reply extends z.ZodType>(
@@ -168,11 +168,11 @@ class StreamedConnection implements FleetConnection {
     params: Readonly<Record<string, string | number>> = {},
     query: Readonly<Record<string, string>> = {},
   ): Promise<z.output<Reply>> {
-    return readRow(await this.#options.client(), row, params, query);
+    return readRoute(await this.#options.client(), row, params, query);
   }
 
   async addresses(cluster: string): Promise<ClusterAddresses> {
-    return readRow(await this.#options.client(), routes.clusterAddresses, { cluster });
+    return readRoute(await this.#options.client(), routes.clusterAddresses, { cluster });
   }
 
   async events(query: EventsQuery): Promise<FleetEvents> {
@@ -218,7 +218,7 @@ class StreamedConnection implements FleetConnection {
   }
 
   #openStream(client: HttpClient, generation: number): void {
-    const position = this.#wantSnapshot ? null : this.store.position;
+    const position = this.#needsSnapshot ? null : this.store.position;
     this.#isReplaying = position !== null;
     const headers = {
       [snapshotHeader]: snapshotInParts,
@@ -230,13 +230,13 @@ class StreamedConnection implements FleetConnection {
     this.#stream = client.stream(routes.fleetStream.path, headers, {
       onOpen: () => {
         if (generation !== this.#generation) return;
-        this.#awaitSignOfLife(generation);
+        this.#resetHeartbeatTimeout(generation);
         // A resumed stream may have nothing to send, so it counts as live once it is open.
         if (position !== null) this.#goLive('stream');
       },
       onText: (text) => {
         if (generation !== this.#generation) return;
-        this.#awaitSignOfLife(generation);
+        this.#resetHeartbeatTimeout(generation);
         const { clock } = this.#options;
         const startedMs = clock.monotonicMs();
         try {
@@ -245,7 +245,7 @@ class StreamedConnection implements FleetConnection {
           this.#fail(generation, error);
         }
         // Yields to the event loop between the parts of a large snapshot and between large deltas.
-        return delay(clock, clock.monotonicMs() - startedMs > breakMs ? breakMs : 0);
+        return delay(clock, clock.monotonicMs() - startedMs > yieldMs ? yieldMs : 0);
       },
       onEnd: (error) => this.#streamEnded(generation, error),
     });
@@ -280,15 +280,15 @@ class StreamedConnection implements FleetConnection {
           this.#isReplaying ? null : nowMs,
           unreadableIds(data, 'upserted', parsed.data.upserted),
         );
-      if (!isNext) this.#startOver();
+      if (!isNext) this.#resync();
       // The last cluster that the snapshot was waiting for has been removed.
-      else if (this.#wantSnapshot && this.store.isComplete) this.#completeSnapshot();
+      else if (this.#needsSnapshot && this.store.isComplete) this.#completeSnapshot();
     } else if (event.event === 'heartbeat') {
       const parsed = fleetHeartbeatSchema.safeParse(data);
       const { position } = this.store;
       if (!parsed.success || position === null) return;
       if (parsed.data.epoch !== position.epoch || parsed.data.seq !== position.seq) {
-        this.#startOver();
+        this.#resync();
         return;
       }
       this.#isReplaying = false;
@@ -309,7 +309,7 @@ class StreamedConnection implements FleetConnection {
     if (!this.#canRead(parsed.data, generation)) return;
     this.#capabilities = { version: parsed.data.aggregatorVersion, fleet: true, ha: true };
     // The stream cannot be resumed from the middle of a snapshot.
-    this.#wantSnapshot = true;
+    this.#needsSnapshot = true;
     const known = { ...emptyRecords(), clusters: parsed.data.clusters };
     this.store.beginParts(parsed.data, nowMs, unreadableIds(data, null, known));
     if (this.store.isComplete) this.#completeSnapshot();
@@ -319,7 +319,7 @@ class StreamedConnection implements FleetConnection {
     const parsed = fleetPartSchema.safeParse(data);
     const isNext = parsed.success && parsed.data.epoch === this.store.position?.epoch;
     if (!isNext || this.store.isComplete) {
-      this.#startOver();
+      this.#resync();
       return;
     }
     this.store.applyPart(parsed.data, unreadableIds(data, 'records', parsed.data.records));
@@ -332,23 +332,23 @@ class StreamedConnection implements FleetConnection {
     generation: number,
   ): head is Head {
     if (head !== undefined && head.schemaVersion <= fleetSchemaVersion) return true;
-    const fault =
+    const problem =
       head === undefined
         ? clientMessages.invalidSnapshot()
         : clientMessages.newerSchema({ serverVersion: head.schemaVersion, ownVersion: fleetSchemaVersion });
-    this.#fail(generation, new ClientError(fleetError('unexpectedShape', fault)));
+    this.#fail(generation, new ClientError(fleetError('unexpectedShape', problem)));
     return false;
   }
 
   #completeSnapshot(): void {
-    this.#wantSnapshot = false;
+    this.#needsSnapshot = false;
     this.#isReplaying = false;
     this.#goLive('stream');
   }
 
   /** Reconnects for a full snapshot after an event was missed. */
-  #startOver(): void {
-    this.#wantSnapshot = true;
+  #resync(): void {
+    this.#needsSnapshot = true;
     this.#connect();
   }
 
@@ -377,11 +377,11 @@ class StreamedConnection implements FleetConnection {
     this.#setState({ kind: 'live', via, intervalMs: via === 'stream' ? 0 : this.#options.pollIntervalMs() });
   }
 
-  #awaitSignOfLife(generation: number): void {
+  #resetHeartbeatTimeout(generation: number): void {
     this.#timer?.dispose();
     this.#timer = this.#options.clock.setTimeout(
       () => this.#fail(generation, new ClientError(fleetError('timeout', clientMessages.streamTimedOut()))),
-      silenceMs,
+      heartbeatTimeoutMs,
     );
   }
 
@@ -390,10 +390,10 @@ class StreamedConnection implements FleetConnection {
     this.#stop();
     const nowMs = this.#options.clock.now();
     const reported = toFleetError(error);
-    const isPassing = this.#wasLive && passingCodes.has(reported.code);
-    const failure = sinceFirst(isPassing ? asPassing(reported) : reported, this.#state, nowMs);
+    const isTransient = this.#wasLive && transientCodes.has(reported.code);
+    const failure = withStartTime(isTransient ? asTransient(reported) : reported, this.#state, nowMs);
     this.#failures += 1;
-    if (!isPassing && haltingCodes.has(failure.code)) {
+    if (!isTransient && haltingCodes.has(failure.code)) {
       this.#options.logger.warn('the connection was halted', {
         code: failure.code,
         message: failure.message,
@@ -402,10 +402,10 @@ class StreamedConnection implements FleetConnection {
       return;
     }
     const ownDelayMs = backoffDelayMs(this.#failures, {
-      ...(isPassing ? patientBackoff : backoff),
+      ...(isTransient ? slowBackoff : backoff),
       random: this.#options.random,
     });
-    const delayMs = Math.max(ownDelayMs, Math.min(failure.retryAfterS ?? 0, longestRetryAfterS) * 1000);
+    const delayMs = Math.max(ownDelayMs, Math.min(failure.retryAfterS ?? 0, maxRetryAfterS) * 1000);
     this.#setState({ kind: 'waiting', error: failure, retryAtMs: nowMs + delayMs });
     this.#timer = this.#options.clock.setTimeout(() => this.#connect(), delayMs);
   }
@@ -417,21 +417,21 @@ class StreamedConnection implements FleetConnection {
 }
 
 /** A 404 for a route that worked before does not mean that the server is too old. */
-function asPassing(error: FleetError): FleetError {
+function asTransient(error: FleetError): FleetError {
   return error.code === 'notOffered'
     ? { ...error, code: 'httpError', httpStatus: error.httpStatus ?? 404 }
     : error;
 }
 
 /** Keeps the original start time if the same failure continues. */
-function sinceFirst(error: FleetError, before: ConnectionState, nowMs: number): FleetError {
+function withStartTime(error: FleetError, before: ConnectionState, nowMs: number): FleetError {
   const known = before.kind === 'waiting' || before.kind === 'halted' ? before.error : null;
   return { ...error, sinceMs: known?.code === error.code ? known.sinceMs : nowMs };
 }
 
 /** Returns the IDs of the records that were dropped because they could not be parsed. */
-function unreadableIds(data: unknown, under: 'upserted' | 'records' | null, read: FleetRecords): string[] {
-  const lists = under === null ? data : fieldOf(data, under);
+function unreadableIds(data: unknown, field: 'upserted' | 'records' | null, read: FleetRecords): string[] {
+  const lists = field === null ? data : fieldOf(data, field);
   return fleetListNames.flatMap((name) => {
     const reported = fieldOf(lists, name);
     // Most messages have no dropped records, so the search is usually skipped.

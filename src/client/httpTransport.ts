@@ -2,7 +2,7 @@ import type { Clock } from '../base/clock.ts';
 import type { Disposable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/logger.ts';
 import { apiKeyHeader } from '../contract/routes.ts';
-import { NoAuthorities, readAuthorities } from '../http/authorities.ts';
+import { InvalidCaError, parseCaCertificates } from '../http/authorities.ts';
 import { HttpConnection } from '../http/httpConnection.ts';
 import { HttpFailure } from '../http/httpFailure.ts';
 import { httpMessages } from '../http/httpMessages.ts';
@@ -53,7 +53,7 @@ export function createHttpTransport(options: HttpTransportOptions): HttpClient {
     const failure = toFleetError(error);
     if (secure || failure.code !== 'connectionReset') return new ClientError(failure);
     return new ClientError(
-      (await speaksTls(options.baseUrl))
+      (await supportsTls(options.baseUrl))
         ? { ...failure, code: 'plainToTlsPort', message: httpMessages.httpsExpected() }
         : failure,
     );
@@ -167,9 +167,9 @@ function trustOf(tls: HttpTransportOptions['tls']): TlsTrust {
   if (!tls.verify) return { mode: 'notVerified' };
   if (tls.caFile === null) return { mode: 'verified' };
   try {
-    return { mode: 'customCa', caPem: readAuthorities(tls.caFile.bytes) };
+    return { mode: 'customCa', caPem: parseCaCertificates(tls.caFile.bytes) };
   } catch (error) {
-    if (!(error instanceof NoAuthorities)) throw error;
+    if (!(error instanceof InvalidCaError)) throw error;
     throw new ClientError(
       fleetError(
         'tlsUntrusted',
@@ -185,7 +185,7 @@ function withQuery(request: HttpRequest): string {
 }
 
 /** Returns whether the port completes a TLS handshake. No request is sent. */
-async function speaksTls(baseUrl: string): Promise<boolean> {
+async function supportsTls(baseUrl: string): Promise<boolean> {
   const probe = new HttpConnection({
     origin: baseUrl.replace(/^http:/, 'https:'),
     // No certificate matches, so the connection closes right after the handshake.

@@ -220,10 +220,10 @@ function follow(
   { onRun, onItem, onEnd, onId }: RunListeners,
 ): Disposable {
   let inner: Disposable | null = null;
-  let isOver = false;
+  let isEnded = false;
   const end = (error: unknown): void => {
-    if (isOver) return;
-    isOver = true;
+    if (isEnded) return;
+    isEnded = true;
     inner?.dispose();
     onEnd(error);
   };
@@ -239,7 +239,7 @@ function follow(
   });
   client().then(
     (http) => {
-      if (isOver) return;
+      if (isEnded) return;
       inner = http.stream(
         routePath(intentRoutes.runEvents.path, { run_uuid: runUuid }),
         afterId === '' ? {} : { 'last-event-id': afterId },
@@ -260,7 +260,7 @@ function follow(
   );
   return {
     dispose() {
-      isOver = true;
+      isEnded = true;
       inner?.dispose();
     },
   };

@@ -1,7 +1,7 @@
 import type { NetBoxObject } from '../contract/netboxObjects.ts';
 import type { NetBoxReport } from '../contract/netboxReport.ts';
 import { type NetBoxState, type NetBoxUpdate, netboxRoutes } from '../contract/netboxRoutes.ts';
-import { contractCalls, isNotOffered } from './contractCalls.ts';
+import { contractCalls, isUnsupportedRoute } from './contractCalls.ts';
 import type { HttpClient } from './httpClient.ts';
 
 /**
@@ -34,7 +34,7 @@ export function createNetBoxClient(client: () => Promise<HttpClient>): NetBoxCli
       try {
         return await call(netboxRoutes.netboxState);
       } catch (error) {
-        if (isNotOffered(error)) return null;
+        if (isUnsupportedRoute(error)) return null;
         throw error;
       }
     },

@@ -23,11 +23,11 @@ export async function readText(
 }
 
 /** Like {@link readText}, but parses the body with the route's schema. */
-export async function readRow<Reply extends z.ZodType>(
+export async function readRoute<Reply extends z.ZodType>(
   client: HttpClient,
-  row: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
+  route: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
   params: Readonly<Record<string, string | number>> = {},
   query: Readonly<Record<string, string>> = {},
 ): Promise<z.output<Reply>> {
-  return parse(row.reply, await readText(client, routePath(row.path, params), query));
+  return parse(route.reply, await readText(client, routePath(route.path, params), query));
 }

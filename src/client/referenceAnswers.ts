@@ -13,7 +13,7 @@ import { fleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
 
 /** The result of a proxbox-api request: the value with its number of unparsable rows, or the reason why there is none. */
-export type Answer<T> =
+export type RouteResult<T> =
   | { readonly state: 'read'; readonly value: T; readonly dropped: number }
   | { readonly state: 'notOffered' }
   | { readonly state: 'failed'; readonly error: FleetError };
@@ -27,10 +27,10 @@ export type SummaryLists = {
 export type ResourceEntry = Readonly<Record<string, ParsedRows<z.infer<typeof clusterResourceSchema>>>>;
 
 /** The results of the three proxbox-api routes. Each can fail independently. */
-export interface ReferenceAnswers {
-  readonly summary: Answer<SummaryLists>;
-  readonly status: Answer<readonly ClusterStatus[]>;
-  readonly resources: Answer<readonly ResourceEntry[]>;
+export interface ReferenceResponses {
+  readonly summary: RouteResult<SummaryLists>;
+  readonly status: RouteResult<readonly ClusterStatus[]>;
+  readonly resources: RouteResult<readonly ResourceEntry[]>;
 }
 
 const summaryRows = {
@@ -42,7 +42,7 @@ const summaryRows = {
 } as const;
 
 /** Parses the body of the HA summary. */
-export function readSummary(body: unknown): Answer<SummaryLists> {
+export function readSummary(body: unknown): RouteResult<SummaryLists> {
   if (!isMap(body) || !Array.isArray(body.status)) return unexpected(clientMessages.invalidHaSummary());
   const lists = Object.fromEntries(
     Object.entries(summaryRows).map(([list, schema]) => [
@@ -56,14 +56,14 @@ export function readSummary(body: unknown): Answer<SummaryLists> {
 }
 
 /** Parses the body of the cluster status. */
-export function readStatus(body: unknown): Answer<readonly ClusterStatus[]> {
+export function readStatus(body: unknown): RouteResult<readonly ClusterStatus[]> {
   if (!Array.isArray(body)) return unexpected(clientMessages.invalidClusterStatus());
   const { rows, dropped } = parseRows(clusterStatusSchema, body);
   return { state: 'read', value: rows, dropped };
 }
 
 /** Parses the body of the cluster resources, which has one map per cluster. */
-export function readResources(body: unknown): Answer<readonly ResourceEntry[]> {
+export function readResources(body: unknown): RouteResult<readonly ResourceEntry[]> {
   if (!Array.isArray(body)) return unexpected(clientMessages.invalidClusterResources());
   const entries = body.filter(isMap);
   return {
@@ -77,7 +77,7 @@ export function readResources(body: unknown): Answer<readonly ResourceEntry[]> {
   };
 }
 
-function unexpected(message: string): Answer<never> {
+function unexpected(message: string): RouteResult<never> {
   return {
     state: 'failed',
     error: fleetError('unexpectedShape', message),

@@ -36,7 +36,7 @@ export function toCluster(
   ) as Cluster['sections'];
   const mode = modeOf(parts, known);
   const ha = rowsIn(haStatus);
-  const haIsWhole = haStatus.state === 'read' && haStatus.dropped === 0;
+  const isHaComplete = haStatus.state === 'read' && haStatus.dropped === 0;
   const isHaFailed = haStatus.state === 'failed';
   const fencing = toFencing(
     ha.find((row) => row.type === 'fencing'),
@@ -66,11 +66,11 @@ export function toCluster(
       ? (known?.master ?? unreportedMaster)
       : toMaster(
           ha.find((row) => row.type === 'master'),
-          haIsWhole,
+          isHaComplete,
         ),
     fencing: isHaFailed
       ? (known?.fencing ?? { ...fencing, state: 'unknown' })
-      : haStatus.state === 'read' && !haIsWhole && fencing.state === 'notOffered'
+      : haStatus.state === 'read' && !isHaComplete && fencing.state === 'notOffered'
         ? { ...fencing, state: 'unknown' }
         : fencing,
     placementModel: 'unknown',
@@ -102,15 +102,15 @@ function modeOf({ status }: ReferenceParts, known: Cluster | undefined): Cluster
  * Freshness follows the HA status, or the cluster status on servers without HA routes, because health cannot be
  * evaluated without it.
  */
-function freshnessOf(vital: Section, known: Cluster | undefined, nowMs: number): Cluster['freshness'] {
+function freshnessOf(section: Section, known: Cluster | undefined, nowMs: number): Cluster['freshness'] {
   const before = known?.freshness;
-  return vital.state === 'failed'
+  return section.state === 'failed'
     ? {
         lastSuccessMs: before?.lastSuccessMs ?? null,
         lastAttemptMs: nowMs,
         consecutiveFailures: (before?.consecutiveFailures ?? 0) + 1,
         intervalMs: null,
-        error: vital.error,
+        error: section.error,
       }
     : { lastSuccessMs: nowMs, lastAttemptMs: nowMs, consecutiveFailures: 0, intervalMs: null, error: null };
 }
@@ -154,8 +154,8 @@ function quorumOf(ha: readonly HaStatusItem[], mode: Cluster['mode']): Quorum {
 }
 
 /** A missing master row means that HA was never used, but only if the list is complete. */
-function toMaster(row: HaStatusItem | undefined, isWhole: boolean): HaMaster {
-  if (row === undefined) return isWhole ? { ...unreportedMaster, state: 'never' } : unreportedMaster;
+function toMaster(row: HaStatusItem | undefined, isComplete: boolean): HaMaster {
+  if (row === undefined) return isComplete ? { ...unreportedMaster, state: 'never' } : unreportedMaster;
   const text = parseHaStatusText(row.status ?? '');
   const keyword = text?.state ?? '';
   const method = /(static|dynamic) load CRS/.exec(text?.suffix ?? '')?.[1];

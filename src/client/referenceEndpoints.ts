@@ -14,10 +14,10 @@ const originSchema = z.object({ name: z.string(), db_endpoint_id: lenientNumber 
 const endpointsPath = '/proxmox/endpoints';
 const deadlineMs = 15_000;
 /** Number of endpoints probed concurrently. Each probe makes the server log in again. */
-const atOnce = 4;
+const concurrency = 4;
 
 /** An endpoint that the server cannot log in to. The error is attributed to its cluster. */
-export interface LostEndpoint {
+export interface FailingEndpoint {
   readonly id: number;
   readonly name: string;
   /** The cluster's name, or `null` if the server never reported it. */
@@ -31,24 +31,24 @@ export interface LostEndpoint {
  * ID, and retries them in the background.
  */
 export class ReferenceEndpoints {
-  readonly #lost = new Map<number, FleetError>();
+  readonly #failing = new Map<number, FleetError>();
   #names: ReadonlyMap<number, string | null> = new Map();
   readonly #clusters = new Map<number, string>();
   #isProbing = false;
 
   /** The query that excludes the failing endpoints, or `undefined` if there are none. */
   get query(): Readonly<Record<string, string>> | undefined {
-    if (this.#lost.size === 0) return undefined;
-    return { proxmox_endpoint_ids: [...this.#names.keys()].filter((id) => !this.#lost.has(id)).join(',') };
+    if (this.#failing.size === 0) return undefined;
+    return { proxmox_endpoint_ids: [...this.#names.keys()].filter((id) => !this.#failing.has(id)).join(',') };
   }
 
   /** Whether at least one endpoint is working. */
   get hasUsable(): boolean {
-    return this.#lost.size === 0 || this.#lost.size < this.#names.size;
+    return this.#failing.size === 0 || this.#failing.size < this.#names.size;
   }
 
-  get lost(): readonly LostEndpoint[] {
-    return [...this.#lost].map(([id, error]) => {
+  get failing(): readonly FailingEndpoint[] {
+    return [...this.#failing].map(([id, error]) => {
       // The NetBox plugin appends its own row ID: "lab (nb:3)".
       const name = this.#names.get(id)?.replace(/ \(nb:\d+\)$/, '') ?? '';
       return {
@@ -61,17 +61,17 @@ export class ReferenceEndpoints {
   }
 
   /** Records which cluster each endpoint belongs to, from a cluster status response. */
-  note(status: unknown): void {
+  recordClusters(status: unknown): void {
     for (const { name, db_endpoint_id: id } of parseRows(originSchema, status).rows)
       if (id !== null) this.#clusters.set(id, name);
   }
 
   /** Probes failing and new endpoints, unless a probe is already running. Never rejects. */
   async probeFailing(client: HttpClient): Promise<void> {
-    if (this.#isProbing || this.#lost.size === 0) return;
+    if (this.#isProbing || this.#failing.size === 0) return;
     this.#isProbing = true;
     try {
-      await this.#probe(client, (id) => this.#lost.has(id) || !this.#names.has(id));
+      await this.#probe(client, (id) => this.#failing.has(id) || !this.#names.has(id));
     } catch {
       // The next poll will report the error.
     } finally {
@@ -92,28 +92,28 @@ export class ReferenceEndpoints {
     const enabled = rows.filter((row) => row.enabled !== false);
     const waiting = enabled.map(({ id }) => id).filter(isDue);
     const tryNext = async (): Promise<void> => {
-      for (let id = waiting.shift(); id !== undefined; id = waiting.shift()) await this.#try(client, id);
+      for (let id = waiting.shift(); id !== undefined; id = waiting.shift()) await this.#probeOne(client, id);
     };
-    await Promise.all(Array.from({ length: atOnce }, tryNext));
+    await Promise.all(Array.from({ length: concurrency }, tryNext));
     this.#names = new Map(enabled.map(({ id, name }) => [id, name]));
-    for (const id of this.#lost.keys()) if (!this.#names.has(id)) this.#lost.delete(id);
+    for (const id of this.#failing.keys()) if (!this.#names.has(id)) this.#failing.delete(id);
   }
 
-  async #try(client: HttpClient, id: number): Promise<void> {
+  async #probeOne(client: HttpClient, id: number): Promise<void> {
     const path = routes.clusterStatus.path;
     const query = { proxmox_endpoint_ids: String(id) };
     try {
       const reply = await client.request({ method: 'GET', path, query, deadlineMs });
       const failure = replyFailure(reply, '');
       if (failure !== null) throw new ClientError(failure);
-      this.#lost.delete(id);
-      this.note(parseJson(reply));
+      this.#failing.delete(id);
+      this.recordClusters(parseJson(reply));
     } catch (error) {
       const failure = toFleetError(error);
       // An error without an HTTP status is not the endpoint's, unless the server timed out waiting for it.
       const isOfEndpoint = failure.httpStatus !== null || failure.code === 'timeout';
       if (!isOfEndpoint || rejectionCodes.has(failure.code)) throw error;
-      this.#lost.set(id, ofCluster(failure));
+      this.#failing.set(id, toClusterError(failure));
     }
   }
 }
@@ -122,7 +122,7 @@ export class ReferenceEndpoints {
 export const rejectionCodes: ReadonlySet<FleetErrorCode> = new Set(['unauthorized', 'lockedOut', 'rateLimited']);
 
 /** The server forwards Proxmox's status, and uses gateway statuses for an endpoint that does not respond. */
-function ofCluster(error: FleetError): FleetError {
+function toClusterError(error: FleetError): FleetError {
   const codes: Readonly<Record<number, FleetErrorCode>> = {
     401: 'unauthorized',
     403: 'forbidden',

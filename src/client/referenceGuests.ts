@@ -18,7 +18,7 @@ export function toResources(
   const config = rowsIn(parts.haResources);
   const rows = rowsIn(parts.resources);
   const isConfigReported = parts.haResources.state === 'read';
-  const remembered = isConfigReported
+  const lastKnown = isConfigReported
     ? []
     : [...store.idsOf(cluster, 'resources')].flatMap((id) => store.list('resources').get(id)?.sid ?? []);
   const names = new Map(rows.map((row) => [row.vmid, row.name]));
@@ -26,7 +26,7 @@ export function toResources(
     ha.flatMap((row) => (row.type === 'service' && row.sid !== null ? [[row.sid, row]] : [])),
   );
   const configured = new Map(config.flatMap((row) => (row.sid === null ? [] : [[row.sid, row]])));
-  return [...new Set([...services.keys(), ...configured.keys(), ...remembered])].map((sid): HaResource => {
+  return [...new Set([...services.keys(), ...configured.keys(), ...lastKnown])].map((sid): HaResource => {
     const row = services.get(sid);
     const entry = configured.get(sid);
     const [kind = '', number = ''] = sid.split(':');

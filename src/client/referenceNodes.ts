@@ -53,11 +53,11 @@ export function toNodes(
   if (status.state !== 'read') return [];
   const rows = rowsIn(resources);
   const ha = rowsIn(haStatus);
-  const figures = new Map(rows.filter((row) => row.type === 'node').map((row) => [row.node, row]));
+  const metrics = new Map(rows.filter((row) => row.type === 'node').map((row) => [row.node, row]));
   const readMs = store.list('clusters').get(`cluster:${cluster}`)?.sections.status.readAtMs ?? null;
   return status.value.node_list.flatMap((member): ClusterNode[] => {
     if (member.name === null) return [];
-    const row = figures.get(member.name);
+    const row = metrics.get(member.name);
     const id = `node:${cluster}/${member.name}`;
     const known = store.list('nodes').get(id);
     const last = resources.state === 'failed' ? known : undefined;
@@ -99,7 +99,7 @@ export function toNodes(
  * Returns the previous nodes while the member list is unavailable. They are updated from the resource rows if
  * possible, because the guests of a node that has since failed would otherwise look healthy.
  */
-export function rememberedNodes(
+export function lastKnownNodes(
   known: readonly ClusterNode[],
   { resources }: ReferenceParts,
   nowMs: number,

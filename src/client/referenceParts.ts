@@ -4,22 +4,22 @@ import type { ClusterResource, ClusterStatus } from '../contract/wire/cluster.ts
 import type { HaStatusItem, HaWireGroup, HaWireResource, HaWireRule } from '../contract/wire/ha.ts';
 import { fleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
-import type { Answer, ReferenceAnswers, SummaryLists } from './referenceAnswers.ts';
+import type { RouteResult, ReferenceResponses, SummaryLists } from './referenceAnswers.ts';
 
 /** The proxbox-api data of one cluster, by section. */
 export interface ReferenceParts {
-  readonly status: Answer<ClusterStatus>;
-  readonly resources: Answer<readonly ClusterResource[]>;
-  readonly haStatus: Answer<readonly HaStatusItem[]>;
-  readonly haResources: Answer<readonly HaWireResource[]>;
-  readonly haGroups: Answer<readonly HaWireGroup[]>;
-  readonly haRules: Answer<readonly HaWireRule[]>;
+  readonly status: RouteResult<ClusterStatus>;
+  readonly resources: RouteResult<readonly ClusterResource[]>;
+  readonly haStatus: RouteResult<readonly HaStatusItem[]>;
+  readonly haResources: RouteResult<readonly HaWireResource[]>;
+  readonly haGroups: RouteResult<readonly HaWireGroup[]>;
+  readonly haRules: RouteResult<readonly HaWireRule[]>;
   /** Whether several clusters have this name. Even the previous data may then belong to another one. */
   readonly isAmbiguous: boolean;
 }
 
 /** Returns the names of all clusters that appear in any response. */
-export function namesIn({ summary, status, resources }: ReferenceAnswers): Set<string> {
+export function namesIn({ summary, status, resources }: ReferenceResponses): Set<string> {
   const names = new Set<string>();
   const add = (name: string | null): void => {
     if (name !== null) names.add(name);
@@ -37,19 +37,19 @@ export function namesIn({ summary, status, resources }: ReferenceAnswers): Set<s
  * Extracts the rows of one cluster. proxbox-api identifies clusters only by name, so all sections fail if the name is
  * not unique.
  */
-export function partsOf(name: string, answers: ReferenceAnswers): ReferenceParts {
-  if (isAmbiguous(name, answers)) {
+export function partsOf(name: string, responses: ReferenceResponses): ReferenceParts {
+  if (isAmbiguous(name, responses)) {
     const why = clientMessages.ambiguousCluster({ name });
     return { ...failedParts(fleetError('unexpectedShape', why)), isAmbiguous: true };
   }
-  const haStatus = haStatusOf(name, answers.summary);
+  const haStatus = haStatusOf(name, responses.summary);
   return {
-    status: statusOf(name, answers.status),
-    resources: resourcesOf(name, answers.resources),
+    status: statusOf(name, responses.status),
+    resources: resourcesOf(name, responses.resources),
     haStatus,
-    haResources: haListOf('resources', name, answers.summary, haStatus),
-    haGroups: haListOf('groups', name, answers.summary, haStatus),
-    haRules: haListOf('rules', name, answers.summary, haStatus),
+    haResources: haListOf('resources', name, responses.summary, haStatus),
+    haGroups: haListOf('groups', name, responses.summary, haStatus),
+    haRules: haListOf('rules', name, responses.summary, haStatus),
     isAmbiguous: false,
   };
 }
@@ -68,7 +68,7 @@ export function failedParts(error: FleetError): ReferenceParts {
   };
 }
 
-function isAmbiguous(name: string, { summary, status, resources }: ReferenceAnswers): boolean {
+function isAmbiguous(name: string, { summary, status, resources }: ReferenceResponses): boolean {
   const counts = [
     status.state === 'read' ? status.value.filter((row) => row.name === name).length : 0,
     resources.state === 'read' ? resources.value.filter((entry) => Object.hasOwn(entry, name)).length : 0,
@@ -80,7 +80,7 @@ function isAmbiguous(name: string, { summary, status, resources }: ReferenceAnsw
   return counts.some((count) => count > 1);
 }
 
-function statusOf(name: string, status: ReferenceAnswers['status']): Answer<ClusterStatus> {
+function statusOf(name: string, status: ReferenceResponses['status']): RouteResult<ClusterStatus> {
   if (status.state !== 'read') return status;
   const row = status.value.find((candidate) => candidate.name === name);
   if (row === undefined) return failed('internal', clientMessages.statusMissing());
@@ -93,8 +93,8 @@ function statusOf(name: string, status: ReferenceAnswers['status']): Answer<Clus
 
 function resourcesOf(
   name: string,
-  resources: ReferenceAnswers['resources'],
-): Answer<readonly ClusterResource[]> {
+  resources: ReferenceResponses['resources'],
+): RouteResult<readonly ClusterResource[]> {
   if (resources.state !== 'read') return resources;
   const own = resources.value.flatMap((entry) => (Object.hasOwn(entry, name) ? (entry[name] ?? []) : []))[0];
   if (own === undefined) return failed('internal', clientMessages.guestsMissing());
@@ -109,10 +109,10 @@ function resourcesOf(
   return { state: 'read', value: own.rows, dropped: resources.dropped + own.dropped + unnamed };
 }
 
-function haStatusOf(name: string, summary: ReferenceAnswers['summary']): Answer<readonly HaStatusItem[]> {
+function haStatusOf(name: string, summary: ReferenceResponses['summary']): RouteResult<readonly HaStatusItem[]> {
   if (summary.state !== 'read') return summary;
-  const fault = sectionError('status', name, summary.value);
-  if (fault !== null) return failed('internal', fault);
+  const problem = sectionError('status', name, summary.value);
+  if (problem !== null) return failed('internal', problem);
   const rows = rowsOf(summary.value.status?.rows ?? [], name);
   const bad = rows.find((row) => row.type === null && row.status?.startsWith('error: ') === true);
   if (bad?.status) return failed('internal', bad.status.slice('error: '.length));
@@ -129,12 +129,12 @@ type HaRow<List extends HaListName> = NonNullable<SummaryLists[List]>['rows'][nu
 function haListOf<List extends HaListName>(
   list: List,
   name: string,
-  summary: ReferenceAnswers['summary'],
-  haStatus: Answer<unknown>,
-): Answer<readonly HaRow<List>[]> {
+  summary: ReferenceResponses['summary'],
+  haStatus: RouteResult<unknown>,
+): RouteResult<readonly HaRow<List>[]> {
   if (summary.state !== 'read') return summary;
-  const fault = sectionError(list, name, summary.value);
-  if (fault !== null) return failed('internal', fault);
+  const problem = sectionError(list, name, summary.value);
+  if (problem !== null) return failed('internal', problem);
   const reported = summary.value[list];
   if (reported === null) return { state: 'notOffered' };
   const rows = rowsOf<HaRow<List>>(reported.rows, name);
@@ -163,7 +163,7 @@ function rowsOf<Row extends { readonly cluster_name: string | null }>(
   return rows.filter((row) => row.cluster_name === name);
 }
 
-function failed(code: 'internal' | 'unexpectedShape' | 'forbidden', message: string): Answer<never> {
+function failed(code: 'internal' | 'unexpectedShape' | 'forbidden', message: string): RouteResult<never> {
   return { state: 'failed', error: fleetError(code, message) };
 }
 
@@ -171,7 +171,7 @@ function failed(code: 'internal' | 'unexpectedShape' | 'forbidden', message: str
  * Converts a result to a cluster section. A failing section keeps its last read time and the time when it started
  * failing.
  */
-export function toSection(part: Answer<unknown>, known: Section | undefined, nowMs: number): Section {
+export function toSection(part: RouteResult<unknown>, known: Section | undefined, nowMs: number): Section {
   if (part.state === 'read')
     return { state: 'read', readAtMs: nowMs, error: null, droppedRows: part.dropped };
   if (part.state === 'notOffered')
@@ -187,6 +187,6 @@ export function toSection(part: Answer<unknown>, known: Section | undefined, now
 }
 
 /** Returns a section's rows, or none if it was not loaded. */
-export function rowsIn<T>(part: Answer<readonly T[]>): readonly T[] {
+export function rowsIn<T>(part: RouteResult<readonly T[]>): readonly T[] {
   return part.state === 'read' ? part.value : [];
 }

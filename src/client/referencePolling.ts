@@ -12,13 +12,13 @@ import { ClientError, fleetError, replyFailure, toFleetError } from './clientErr
 import { clientMessages } from './clientMessages.ts';
 import type { HttpClient } from './httpClient.ts';
 import {
-  type Answer,
-  type ReferenceAnswers,
+  type RouteResult,
+  type ReferenceResponses,
   readResources,
   readStatus,
   readSummary,
 } from './referenceAnswers.ts';
-import { type LostEndpoint, type ReferenceEndpoints, rejectionCodes } from './referenceEndpoints.ts';
+import { type FailingEndpoint, type ReferenceEndpoints, rejectionCodes } from './referenceEndpoints.ts';
 import { referenceToFleet } from './referenceToFleet.ts';
 
 const deadlineMs = 15_000;
@@ -42,14 +42,14 @@ export async function pollReference(
   const versionRequest = fetchRoute(
     client,
     { path: routes.version.path },
-    (body): Answer<unknown> => ({ state: 'read', value: body, dropped: 0 }),
+    (body): RouteResult<unknown> => ({ state: 'read', value: body, dropped: 0 }),
   );
-  const { answers, lost } = await readAll(client, endpoints);
+  const { responses, failing } = await readAll(client, endpoints);
   const version = await versionRequest;
-  const { summary } = answers;
+  const { summary } = responses;
   const parsedVersion = routes.version.reply.safeParse(version.state === 'read' ? version.value : null);
   return {
-    snapshot: referenceToFleet(answers, lost, store, clock.now()),
+    snapshot: referenceToFleet(responses, failing, store, clock.now()),
     capabilities: {
       version: parsedVersion.success ? parsedVersion.data.version : null,
       fleet: false,
@@ -59,9 +59,9 @@ export async function pollReference(
 }
 
 interface Round {
-  readonly answers: ReferenceAnswers;
+  readonly responses: ReferenceResponses;
   /** The failing endpoints that the responses exclude. */
-  readonly lost: readonly LostEndpoint[];
+  readonly failing: readonly FailingEndpoint[];
 }
 
 /** Requests everything, and retries once without the endpoints that make the server fail. */
@@ -69,7 +69,7 @@ async function readAll(client: HttpClient, endpoints: ReferenceEndpoints): Promi
   // Runs in the background, so that the poll does not wait for failing endpoints.
   void endpoints.probeFailing(client);
   const first = await readOnce(client, endpoints);
-  const failure = failureOf(first.answers);
+  const failure = failureOf(first.responses);
   if (failure === null) return first;
   if (rejectionCodes.has(failure.code) || failure.code === 'notOffered') throw new ClientError(failure);
   try {
@@ -78,21 +78,21 @@ async function readAll(client: HttpClient, endpoints: ReferenceEndpoints): Promi
     const { code } = toFleetError(error);
     throw rejectionCodes.has(code) ? error : new ClientError(failure);
   }
-  if (endpoints.lost.length === 0) throw new ClientError(failure);
+  if (endpoints.failing.length === 0) throw new ClientError(failure);
   const second = await readOnce(client, endpoints);
-  const stays = failureOf(second.answers);
-  if (stays !== null) throw new ClientError(stays);
+  const persistentFailure = failureOf(second.responses);
+  if (persistentFailure !== null) throw new ClientError(persistentFailure);
   return second;
 }
 
 async function readOnce(client: HttpClient, endpoints: ReferenceEndpoints): Promise<Round> {
-  const { query, lost } = endpoints;
+  const { query, failing } = endpoints;
   if (!endpoints.hasUsable) {
     const none = { state: 'read', value: [], dropped: 0 } as const;
-    return { answers: { summary: readSummary({ status: [] }), status: none, resources: none }, lost };
+    return { responses: { summary: readSummary({ status: [] }), status: none, resources: none }, failing };
   }
   const readOrigins = (body: unknown): ReturnType<typeof readStatus> => {
-    endpoints.note(body);
+    endpoints.recordClusters(body);
     return readStatus(body);
   };
   const [summary, status, resources] = await Promise.all([
@@ -100,16 +100,16 @@ async function readOnce(client: HttpClient, endpoints: ReferenceEndpoints): Prom
     fetchRoute(client, { path: routes.clusterStatus.path, query }, readOrigins),
     fetchRoute(client, { path: routes.clusterResources.path, query }, readResources),
   ]);
-  return { answers: { summary, status, resources }, lost };
+  return { responses: { summary, status, resources }, failing };
 }
 
 /** Returns the error if nothing can be shown, or `null` if any request succeeded. */
-function failureOf({ summary, status, resources }: ReferenceAnswers): FleetError | null {
-  const answers: readonly Answer<unknown>[] = [summary, status, resources];
-  const errors = answers.flatMap((answer) => (answer.state === 'failed' ? [answer.error] : []));
+function failureOf({ summary, status, resources }: ReferenceResponses): FleetError | null {
+  const responses: readonly RouteResult<unknown>[] = [summary, status, resources];
+  const errors = responses.flatMap((response) => (response.state === 'failed' ? [response.error] : []));
   const rejection = errors.find(({ code }) => rejectionCodes.has(code));
   if (rejection !== undefined) return rejection;
-  if (answers.some(({ state }) => state === 'read')) return null;
+  if (responses.some(({ state }) => state === 'read')) return null;
   return errors[0] ?? fleetError('notOffered', clientMessages.noSupportedRoutes());
 }
 
@@ -151,25 +151,25 @@ export function referenceGuestDetail(
   };
 }
 
-interface Question {
+interface RouteRequest {
   readonly path: string;
   readonly query?: Readonly<Record<string, string>> | undefined;
 }
 
 async function fetchRoute<T>(
   client: HttpClient,
-  what: Question,
-  read: (body: unknown) => Answer<T>,
-): Promise<Answer<T>> {
+  request: RouteRequest,
+  read: (body: unknown) => RouteResult<T>,
+): Promise<RouteResult<T>> {
   try {
-    return read(await get(client, what));
+    return read(await get(client, request));
   } catch (error) {
     const failure = toFleetError(error);
     return failure.code === 'notOffered' ? { state: 'notOffered' } : { state: 'failed', error: failure };
   }
 }
 
-async function get(client: HttpClient, { path, query }: Question): Promise<unknown> {
+async function get(client: HttpClient, { path, query }: RouteRequest): Promise<unknown> {
   const reply = await client.request({
     method: 'GET',
     path,

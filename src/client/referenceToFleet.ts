@@ -4,11 +4,11 @@ import type { MemberListName } from '../contract/model/fleetLists.ts';
 import { rightShownMissing } from '../contract/model/missingRight.ts';
 import { fleetSchemaVersion } from '../contract/version.ts';
 import type { FleetStore } from '../domain/store/fleetStore.ts';
-import type { ReferenceAnswers } from './referenceAnswers.ts';
+import type { ReferenceResponses } from './referenceAnswers.ts';
 import { toCluster } from './referenceCluster.ts';
-import type { LostEndpoint } from './referenceEndpoints.ts';
+import type { FailingEndpoint } from './referenceEndpoints.ts';
 import { toGuests, toResources } from './referenceGuests.ts';
-import { rememberedNodes, toNodes } from './referenceNodes.ts';
+import { lastKnownNodes, toNodes } from './referenceNodes.ts';
 import { failedParts, namesIn, partsOf, rowsIn } from './referenceParts.ts';
 import { toGroups, toRules } from './referencePlacement.ts';
 
@@ -20,17 +20,17 @@ import { toGroups, toRules } from './referencePlacement.ts';
  * @param lostEndpoints the endpoints that the responses exclude, because the server cannot log in to them.
  */
 export function referenceToFleet(
-  answers: ReferenceAnswers,
-  lostEndpoints: readonly LostEndpoint[],
+  responses: ReferenceResponses,
+  failingEndpoints: readonly FailingEndpoint[],
   store: FleetStore,
   nowMs: number,
 ): FleetSnapshot {
   const records = emptyRecords();
-  const names = clusterNames(answers, store);
-  const lost = lostClusters(lostEndpoints, names, store);
-  for (const name of new Set([...names, ...lost.keys()])) {
-    const error = lost.get(name);
-    const parts = error === undefined ? partsOf(name, answers) : failedParts(error);
+  const names = clusterNames(responses, store);
+  const failing = failingClusters(failingEndpoints, names, store);
+  for (const name of new Set([...names, ...failing.keys()])) {
+    const error = failing.get(name);
+    const parts = error === undefined ? partsOf(name, responses) : failedParts(error);
     const known = store.list('clusters').get(`cluster:${name}`);
     const resources =
       parts.haStatus.state === 'failed'
@@ -40,17 +40,17 @@ export function referenceToFleet(
     records.nodes.push(
       ...(parts.status.state === 'read'
         ? toNodes(name, parts, store, nowMs)
-        : rememberedNodes(knownOf(store, name, 'nodes'), parts, nowMs)),
+        : lastKnownNodes(knownOf(store, name, 'nodes'), parts, nowMs)),
     );
     const guests =
       parts.resources.state === 'read'
-        ? toGuests(name, rowsIn(parts.resources), resources, isHaWhole(parts))
+        ? toGuests(name, rowsIn(parts.resources), resources, isHaComplete(parts))
         : knownOf(store, name, 'guests');
     records.guests.push(...guests);
-    const isListWhole = parts.resources.state === 'read' && parts.resources.dropped === 0;
+    const isListComplete = parts.resources.state === 'read' && parts.resources.dropped === 0;
     records.clusters.push({
       ...toCluster(name, parts, known, nowMs),
-      missingRights: isListWhole ? rightShownMissing(resources, guests) : (known?.missingRights ?? null),
+      missingRights: isListComplete ? rightShownMissing(resources, guests) : (known?.missingRights ?? null),
     });
     records.groups.push(
       ...(parts.haGroups.state === 'failed'
@@ -75,10 +75,10 @@ export function referenceToFleet(
 }
 
 /** A cluster that appears in no response is removed only if all requests succeeded. */
-function clusterNames(answers: ReferenceAnswers, store: FleetStore): Set<string> {
-  const names = namesIn(answers);
-  const isWhole = Object.values(answers).every(({ state }) => state !== 'failed');
-  if (!isWhole) for (const { key } of store.list('clusters').values()) names.add(key);
+function clusterNames(responses: ReferenceResponses, store: FleetStore): Set<string> {
+  const names = namesIn(responses);
+  const isComplete = Object.values(responses).every(({ state }) => state !== 'failed');
+  if (!isComplete) for (const { key } of store.list('clusters').values()) names.add(key);
   return names;
 }
 
@@ -86,25 +86,25 @@ function clusterNames(answers: ReferenceAnswers, store: FleetStore): Set<string>
  * Maps the clusters of failing endpoints to their errors. An endpoint whose cluster was never reported is matched
  * with a known cluster that appears in no response.
  */
-function lostClusters(
-  endpoints: readonly LostEndpoint[],
-  answered: ReadonlySet<string>,
+function failingClusters(
+  endpoints: readonly FailingEndpoint[],
+  reported: ReadonlySet<string>,
   store: FleetStore,
 ): ReadonlyMap<string, FleetError> {
-  const lost = new Map<string, FleetError>();
-  const sure = new Set(endpoints.map(({ cluster }) => cluster));
+  const failing = new Map<string, FleetError>();
+  const identified = new Set(endpoints.map(({ cluster }) => cluster));
   const unmentioned = [...store.list('clusters').values()].flatMap(({ key }) =>
-    answered.has(key) || sure.has(key) ? [] : [key],
+    reported.has(key) || identified.has(key) ? [] : [key],
   );
   for (const { id, name, cluster, error } of endpoints) {
     const found = cluster ?? unmentioned.shift() ?? name;
-    lost.set(answered.has(found) || lost.has(found) ? `${found} (endpoint ${id})` : found, error);
+    failing.set(reported.has(found) || failing.has(found) ? `${found} (endpoint ${id})` : found, error);
   }
-  return lost;
+  return failing;
 }
 
 /** Returns whether the HA lists are complete, so that a guest missing from them is certainly unmanaged. */
-function isHaWhole({ haStatus, haResources }: ReturnType<typeof partsOf>): boolean {
+function isHaComplete({ haStatus, haResources }: ReturnType<typeof partsOf>): boolean {
   return [haStatus, haResources].every((part) => part.state === 'read' && part.dropped === 0);
 }
 

@@ -1,22 +1,22 @@
 import { parseHttpDate } from './httpDate.ts';
 
 /** The maximum accepted Retry-After, in seconds. It equals the lockout time of proxbox-api. */
-export const longestRetryAfterS = 300;
+export const maxRetryAfterS = 300;
 
 type Headers = Readonly<Record<string, string | undefined>>;
 
 /**
  * Parses the `Retry-After` header to seconds. A date is relative to the response's `Date` header (see {@link
- * withDate}). Returns `null` if the header is invalid. The result is capped at {@link longestRetryAfterS}, so that a
+ * withDate}). Returns `null` if the header is invalid. The result is capped at {@link maxRetryAfterS}, so that a
  * bad value cannot stop polling.
  */
 export function retryAfterS(headers: Headers): number | null {
   const text = headers['retry-after']?.trim() ?? '';
-  if (/^\d+$/.test(text)) return Math.min(Number(text), longestRetryAfterS);
+  if (/^\d+$/.test(text)) return Math.min(Number(text), maxRetryAfterS);
   const untilMs = parseHttpDate(text);
   const sentMs = parseHttpDate(headers.date ?? '');
   if (untilMs === null || sentMs === null) return null;
-  return Math.min(Math.max(0, (untilMs - sentMs) / 1000), longestRetryAfterS);
+  return Math.min(Math.max(0, (untilMs - sentMs) / 1000), maxRetryAfterS);
 }
 
 /** Adds the time of receipt as the `Date` header if the server sent no valid one (RFC 9110, 6.6.1). */

@@ -1,23 +1,23 @@
 /* Input frames of Proxmox's termproxy protocol. The bytes of one character can span two frames. */
 
 /** Maximum payload of an input frame, in bytes. Pasted text is split into several frames. */
-const longestPiece = 4_096;
+const maxPayloadBytes = 4_096;
 
 /** Keeps the connection open after half a minute without input. */
-export const keepOpenFrame: Uint8Array = Buffer.from('2');
+export const keepAliveFrame: Uint8Array = Buffer.from('2');
 
 /** Encodes keyboard input as frames. */
-export function typedFrames(text: string): Uint8Array[] {
+export function inputFrames(text: string): Uint8Array[] {
   const bytes = Buffer.from(text);
   const frames: Uint8Array[] = [];
-  for (let start = 0; start < bytes.length; start += longestPiece) {
-    const piece = bytes.subarray(start, start + longestPiece);
+  for (let start = 0; start < bytes.length; start += maxPayloadBytes) {
+    const piece = bytes.subarray(start, start + maxPayloadBytes);
     frames.push(Buffer.concat([Buffer.from(`0:${piece.length}:`), piece]));
   }
   return frames;
 }
 
 /** Encodes a terminal resize as a frame. */
-export function sizeFrame(columns: number, rows: number): Uint8Array {
+export function resizeFrame(columns: number, rows: number): Uint8Array {
   return Buffer.from(`1:${columns}:${rows}:`);
 }

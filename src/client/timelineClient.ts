@@ -1,7 +1,7 @@
 import type { FleetEventKind, FleetEvents } from '../contract/model/fleetEvent.ts';
 import { routes } from '../contract/routes.ts';
 import type { HttpClient } from './httpClient.ts';
-import { readRow, readText } from './readings.ts';
+import { readRoute, readText } from './readings.ts';
 
 /** Selects timeline events. Times are epoch milliseconds on the server's clock. */
 export interface EventsFilter {
@@ -26,7 +26,7 @@ const exportDeadlineMs = 60_000;
  */
 export async function readEvents(client: HttpClient, query: EventsQuery): Promise<FleetEvents> {
   const { limit, before } = query;
-  return readRow(
+  return readRoute(
     client,
     routes.fleetEvents,
     {},

@@ -74,7 +74,7 @@ export interface ListBlock {
 export interface ListColumn {
   readonly title: string;
   /** Repeats the title next to the value in narrow layouts, because the value is unclear without it. */
-  readonly isNeeded?: boolean;
+  readonly isTitleRequired?: boolean;
 }
 
 export interface ListRow {
@@ -141,7 +141,7 @@ export interface ChoicesBlock {
 export interface Choice {
   readonly value: string;
   readonly label: string;
-  readonly isChosen: boolean;
+  readonly isSelected: boolean;
 }
 
 /** A before-and-after diagram in columns. The page's text serves as its alternative for screen readers. */
@@ -245,7 +245,7 @@ export interface PageHead {
 }
 
 /** A message from the host with the whole page, or with the changes since the last message. */
-export interface ToPage {
+export interface HostToPageMessage {
   readonly type: 'show';
   /** The host's time, so that elapsed times are correct if the browser's clock differs. */
   readonly nowMs: number;
@@ -254,19 +254,19 @@ export interface ToPage {
   /** `null` if unchanged. */
   readonly head: PageHead | null;
   /** Every block of the page, in order. */
-  readonly blocks: readonly (PageBlock | SameBlock | TableChange)[];
+  readonly blocks: readonly (PageBlock | UnchangedBlock | TableChange)[];
   /** Whether more rows follow. The page requests them after it has rendered these. */
   readonly hasMore: boolean;
 }
 
 /** A placeholder for an unchanged block. */
-export interface SameBlock {
+export interface UnchangedBlock {
   readonly kind: 'same';
   readonly id: string;
 }
 
 /** The messages that a page can send. The host validates them. */
-export const fromPageSchema = z.discriminatedUnion('type', [
+export const pageToHostSchema = z.discriminatedUnion('type', [
   /** The page has loaded and is waiting for content. */
   z.strictObject({ type: z.literal('ready') }),
   /** The page failed to render its content. */
@@ -274,7 +274,7 @@ export const fromPageSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('more') }),
   z.strictObject({ type: z.literal('action'), action: pageActionSchema }),
 ]);
-export type FromPage = z.infer<typeof fromPageSchema>;
+export type PageToHostMessage = z.infer<typeof pageToHostSchema>;
 
 /** An input from one of the page's own controls, which its controller handles. */
 export type PageInput = Extract<PageAction, { kind: 'input' }>;

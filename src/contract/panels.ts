@@ -70,7 +70,7 @@ export interface ActionButton {
   /** Whether the page shows the reason elsewhere, so that the button exposes it only on hover and to screen readers. */
   readonly isReasonShown?: boolean;
   /** Whether this is the primary action. */
-  readonly isMain?: boolean;
+  readonly isPrimary?: boolean;
   /** Whether the action cannot be undone. */
   readonly isDanger?: boolean;
   /** Whether the content that it toggles is expanded. */
@@ -154,7 +154,7 @@ export interface TableModel {
   /** Why the rows may be stale or incomplete, or `null` if they are current. */
   readonly notice: string | null;
   /** The number of rows still to come, because a long table is sent in parts. Omitted if it is complete. */
-  readonly awaited?: number;
+  readonly pendingRows?: number;
   /** The initial sort column, descending. By default the most severe rows come first. */
   readonly sortedBy?: string;
   /** The available groupings, as keys of {@link TableRow.groups}. */
@@ -188,9 +188,9 @@ export interface TablePatch {
   readonly upserted: readonly TableRow[];
   readonly removed: readonly string[];
   /** The removed rows still exist but are no longer requested. They are removed once the user leaves the table. */
-  readonly isQuiet?: boolean;
+  readonly deferRemoval?: boolean;
   readonly empty: string;
   readonly notice: string | null;
   /** As in {@link TableModel}. */
-  readonly awaited?: number;
+  readonly pendingRows?: number;
 }

@@ -69,8 +69,8 @@ export function route<
   Query extends z.ZodType,
   Reply extends z.ZodType,
   Body extends z.ZodType = z.ZodNever,
->(row: Route<Params, Query, Reply, Body>): Route<Params, Query, Reply, Body> {
-  return row;
+>(definition: Route<Params, Query, Reply, Body>): Route<Params, Query, Reply, Body> {
+  return definition;
 }
 
 /** For routes without path or query parameters. */

@@ -6,7 +6,7 @@ import * as z from 'zod';
  */
 
 /** Messages from the host to the page. */
-export type ToScreen =
+export type HostToScreenMessage =
   /** The console has opened, and its data follows. */
   | {
       readonly type: 'opened';
@@ -22,11 +22,11 @@ export type ToScreen =
 const bytes = z.custom<Uint8Array>((value) => ArrayBuffer.isView(value));
 
 /** Messages from the page to the host. */
-export const fromScreenSchema = z.discriminatedUnion('type', [
+export const screenToHostSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('ready') }),
   z.strictObject({ type: z.literal('bytes'), bytes }),
   /** Reconnects the console. */
   z.strictObject({ type: z.literal('reopen') }),
   z.strictObject({ type: z.literal('openTerminal') }),
 ]);
-export type FromScreen = z.infer<typeof fromScreenSchema>;
+export type ScreenToHostMessage = z.infer<typeof screenToHostSchema>;

@@ -15,17 +15,17 @@ export class SizeLimits {
 
   /** @param schemas the alternatives that the value may match. The most generous limit applies. */
   constructor(schemas: readonly unknown[]) {
-    const forms = schemas.flatMap(alternativesOf);
-    const lists = forms.filter(({ type }) => type === 'array');
+    const alternatives = schemas.flatMap(alternativesOf);
+    const lists = alternatives.filter(({ type }) => type === 'array');
     this.maxItems =
       lists.length === 0
         ? defaultMaxEntries
         : Math.max(...lists.map(({ maxItems }) => maxItems ?? defaultMaxEntries));
-    for (const name of new Set(forms.flatMap(({ properties = {} }) => Object.keys(properties))))
-      this.#fields.set(name, new SizeLimits(forms.map(({ properties }) => properties?.[name])));
-    const objects = forms.filter(({ type }) => type === 'object');
+    for (const name of new Set(alternatives.flatMap(({ properties = {} }) => Object.keys(properties))))
+      this.#fields.set(name, new SizeLimits(alternatives.map(({ properties }) => properties?.[name])));
+    const objects = alternatives.filter(({ type }) => type === 'object');
     this.#isStrict = objects.length > 0 && objects.every((form) => form.additionalProperties === false);
-    const others = forms.flatMap((form) => alternativesOf(form.items ?? form.additionalProperties));
+    const others = alternatives.flatMap((form) => alternativesOf(form.items ?? form.additionalProperties));
     this.#others = others.length === 0 ? null : new SizeLimits(others);
   }
 
@@ -54,8 +54,8 @@ export function sizeLimitsOf(schema: z.ZodType): SizeLimits {
 }
 
 /** Returns the message for a list or an object that exceeds its limit, in the same form as zod's own. */
-export function tooManyText(what: 'items' | 'fields', maximum: number): string {
-  return `Too big: expected at most ${maximum} ${what}`;
+export function tooManyText(kind: 'items' | 'fields', maximum: number): string {
+  return `Too big: expected at most ${maximum} ${kind}`;
 }
 
 /** Like `safeParse`, but rejects an oversized list by its length. Zod alone would validate every item first. */

@@ -2,4 +2,4 @@
 export const fleetSchemaVersion = 1;
 
 /** The first version of proxbox-api that has the HA routes. */
-export const haRoutesFloor = '0.0.11';
+export const minHaRoutesVersion = '0.0.11';

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { messageText } from '../base/messageText.ts';
+import { escapeEditorMessage } from '../base/messageText.ts';
 
 /*
  * Wrappers for VS Code's notifications, dialogs and input boxes. VS Code renders links and icons in these texts,
@@ -12,7 +12,7 @@ export function showInfo<Button extends string>(
   text: string,
   ...buttons: readonly Button[]
 ): Thenable<Button | undefined> {
-  return vscode.window.showInformationMessage(messageText(text), ...buttons);
+  return vscode.window.showInformationMessage(escapeEditorMessage(text), ...buttons);
 }
 
 /** Shows a warning and resolves to the selected button. */
@@ -20,7 +20,7 @@ export function showWarning<Button extends string>(
   text: string,
   ...buttons: readonly Button[]
 ): Thenable<Button | undefined> {
-  return vscode.window.showWarningMessage(messageText(text), ...buttons);
+  return vscode.window.showWarningMessage(escapeEditorMessage(text), ...buttons);
 }
 
 /** Shows an error and resolves to the selected button. */
@@ -28,7 +28,7 @@ export function showError<Button extends string>(
   text: string,
   ...buttons: readonly Button[]
 ): Thenable<Button | undefined> {
-  return vscode.window.showErrorMessage(messageText(text), ...buttons);
+  return vscode.window.showErrorMessage(escapeEditorMessage(text), ...buttons);
 }
 
 const openDialogs = new Set<string>();
@@ -47,8 +47,8 @@ export async function showModal<Button extends string>(
   openDialogs.add(question);
   try {
     return await vscode.window.showWarningMessage(
-      messageText(text),
-      { modal: true, detail: messageText(detail) },
+      escapeEditorMessage(text),
+      { modal: true, detail: escapeEditorMessage(detail) },
       ...buttons,
     );
   } finally {
@@ -66,12 +66,12 @@ export function withProgressNotification<T>(
   { cancellable = false } = {},
 ): Thenable<T> {
   return vscode.window.withProgress(
-    { location: vscode.ProgressLocation.Notification, title: messageText(title), cancellable },
+    { location: vscode.ProgressLocation.Notification, title: escapeEditorMessage(title), cancellable },
     (progress, token) =>
       task(
         (message, increment) =>
           progress.report({
-            message: messageText(message),
+            message: escapeEditorMessage(message),
             ...(increment === undefined ? {} : { increment }),
           }),
         token,
@@ -85,7 +85,7 @@ export function withProgressNotification<T>(
  * @param links Markdown links created with `editorCommandLink`.
  */
 export function showNotificationUntil(text: string, links: readonly string[], end: Promise<void>): Thenable<void> {
-  const title = `${messageText(text)} ${links.join(' · ')}`;
+  const title = `${escapeEditorMessage(text)} ${links.join(' · ')}`;
   return vscode.window.withProgress({ location: vscode.ProgressLocation.Notification, title }, (progress) => {
     // Report zero progress, so that the bar is not animated.
     progress.report({ increment: 0 });
@@ -99,14 +99,14 @@ export function promptForText(options: vscode.InputBoxOptions): Thenable<string 
   return vscode.window.showInputBox({
     ...options,
     ignoreFocusOut: true,
-    ...(title === undefined ? {} : { title: messageText(title) }),
-    ...(prompt === undefined ? {} : { prompt: messageText(prompt) }),
+    ...(title === undefined ? {} : { title: escapeEditorMessage(title) }),
+    ...(prompt === undefined ? {} : { prompt: escapeEditorMessage(prompt) }),
     ...(validateInput === undefined
       ? {}
       : {
           validateInput: async (text: string) => {
             const error = await validateInput(text);
-            return typeof error === 'string' ? messageText(error) : error;
+            return typeof error === 'string' ? escapeEditorMessage(error) : error;
           },
         }),
   });
@@ -121,7 +121,7 @@ export interface InputBoxText {
 
 /** Sanitizes and sets the texts of an input box. */
 export function setInputBoxText(box: vscode.InputBox, { title, prompt, validationMessage }: InputBoxText): void {
-  if (title !== undefined) box.title = messageText(title);
-  if (prompt !== undefined) box.prompt = messageText(prompt);
-  if (validationMessage !== undefined) box.validationMessage = messageText(validationMessage);
+  if (title !== undefined) box.title = escapeEditorMessage(title);
+  if (prompt !== undefined) box.prompt = escapeEditorMessage(prompt);
+  if (validationMessage !== undefined) box.validationMessage = escapeEditorMessage(validationMessage);
 }

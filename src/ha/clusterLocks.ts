@@ -10,7 +10,7 @@ export function agentLock(node: string): string {
 }
 
 /** A cluster filesystem lock expires after this many seconds without renewal. */
-const lockLifeS = 120;
+const lockTimeoutS = 120;
 
 /**
  * Simulates the locks of the cluster filesystem. Each has one holder, which must renew it. Times are seconds on any
@@ -22,7 +22,7 @@ export class ClusterLocks {
   /** Acquires or renews a lock. Returns `taken` if it was free or had expired. */
   acquire(name: string, holder: string, nowS: number): 'taken' | 'renewed' | 'refused' {
     const lock = this.#locks.get(name);
-    if (lock !== undefined && nowS - lock.timeS <= lockLifeS) {
+    if (lock !== undefined && nowS - lock.timeS <= lockTimeoutS) {
       if (lock.holder !== holder) return 'refused';
       lock.timeS = nowS;
       return 'renewed';
@@ -33,6 +33,6 @@ export class ClusterLocks {
 
   release(name: string, holder: string, nowS: number): void {
     const lock = this.#locks.get(name);
-    if (lock?.holder === holder && nowS - lock.timeS <= lockLifeS) this.#locks.delete(name);
+    if (lock?.holder === holder && nowS - lock.timeS <= lockTimeoutS) this.#locks.delete(name);
   }
 }

@@ -26,7 +26,7 @@ export class Crm {
   constructor(env: HaEnvironment, newUid: () => string) {
     this.#env = env;
     this.#newUid = newUid;
-    this.#become('wait_for_quorum');
+    this.#setState('wait_for_quorum');
   }
 
   get state(): CrmState {
@@ -48,17 +48,17 @@ export class Crm {
   #transition(isUpdated: boolean): void {
     switch (this.#state) {
       case 'wait_for_quorum':
-        if (this.#mayBecomeActive(isUpdated)) this.#become(this.#takeLock() ? 'master' : 'slave');
+        if (this.#mayBecomeActive(isUpdated)) this.#setState(this.#takeLock() ? 'master' : 'slave');
         return;
       case 'slave':
-        if (!this.#mayBecomeActive(isUpdated)) this.#become('wait_for_quorum');
-        else if (this.#takeLock()) this.#become('master');
+        if (!this.#mayBecomeActive(isUpdated)) this.#setState('wait_for_quorum');
+        else if (this.#takeLock()) this.#setState('master');
         return;
       case 'lost_manager_lock':
-        if (this.#healthyRecord(isUpdated) !== null && this.#takeLock()) this.#become('master');
+        if (this.#healthyRecord(isUpdated) !== null && this.#takeLock()) this.#setState('master');
         return;
       case 'master':
-        if (!this.#takeLock()) this.#become('lost_manager_lock');
+        if (!this.#takeLock()) this.#setState('lost_manager_lock');
         else this.#countIdle(isUpdated);
         return;
       default:
@@ -78,7 +78,7 @@ export class Crm {
       case 'lost_manager_lock':
         this.#closeWatchdog();
         if (this.#wantsExit) return true;
-        this.#become('wait_for_quorum');
+        this.#setState('wait_for_quorum');
         return false;
       default:
         return this.#wantsExit;
@@ -111,7 +111,7 @@ export class Crm {
     this.#idle = 0;
     this.#env.release(managerLock);
     this.#closeWatchdog();
-    this.#become('wait_for_quorum');
+    this.#setState('wait_for_quorum');
   }
 
   /** Returns the stored manager record, or `null` if this node must not act on it. */
@@ -193,7 +193,7 @@ export class Crm {
     this.#watchdog = null;
   }
 
-  #become(state: CrmState): void {
+  #setState(state: CrmState): void {
     if (state === this.#state) return;
     this.#env.emit('agent-state', { from: this.#state, to: state });
     this.#state = state;

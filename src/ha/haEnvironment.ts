@@ -34,7 +34,7 @@ export interface ServiceLoad {
 }
 
 /** The node and service metrics that the load schedulers need, and their error reporting. */
-export interface LoadFigures {
+export interface LoadMetrics {
   capacityOf(node: string): NodeCapacity;
   /** A service's configured size and current usage. `undefined` if the service is unknown. */
   staticStatsOf(sid: string): ServiceCapacity | undefined;
@@ -49,7 +49,7 @@ export interface LoadFigures {
  * The environment of one HA daemon. Each node has its own, because membership, time and storage access differ between
  * nodes.
  */
-export interface HaEnvironment extends LoadFigures {
+export interface HaEnvironment extends LoadMetrics {
   readonly node: string;
   /** The daemon's clock, whole seconds. */
   now(): number;
@@ -104,5 +104,5 @@ export interface HaEnvironment extends LoadFigures {
   /** Returns false if the move could not be started. */
   transferService(sid: string, target: string, mode: 'migrate' | 'relocate'): boolean;
   /** Returns whether an operation on a service is still in progress. */
-  isUnderWay(sid: string): boolean;
+  isInProgress(sid: string): boolean;
 }

@@ -63,10 +63,10 @@ export interface ManagerRecord {
   timestamp?: number;
 }
 
-type Fixed<T> = T extends object ? { readonly [Key in keyof T]: Fixed<T[Key]> } : T;
+type DeepReadonly<T> = T extends object ? { readonly [Key in keyof T]: DeepReadonly<T[Key]> } : T;
 
 /** The manager record as other daemons read it. All readers share one object, so it is read-only. */
-export type StoredManagerRecord = Fixed<ManagerRecord>;
+export type StoredManagerRecord = DeepReadonly<ManagerRecord>;
 
 /** A job's result: 0 success, 1 failure, 2 retry, 3 wrong node, 7 not configured, 8 ignored, −1 aborted. */
 export type ExitCode = number;

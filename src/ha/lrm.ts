@@ -37,7 +37,7 @@ export class Lrm {
     this.#env = env;
     this.#hasAnyWritten = hasAnyWritten;
     this.#jobs = new JobQueue(env);
-    this.#become('wait_for_agent_lock');
+    this.#setState('wait_for_agent_lock');
   }
 
   get state(): LrmState {
@@ -109,10 +109,10 @@ export class Lrm {
       case 'wait_for_agent_lock':
         if (this.#mode === 'disarm' || this.#isToBeFenced() || !this.#isBusy() || !this.#env.isQuorate())
           return;
-        if (this.#takeLock()) this.#become('active');
+        if (this.#takeLock()) this.#setState('active');
         return;
       case 'lost_agent_lock':
-        if (!this.#isToBeFenced() && this.#env.isQuorate() && this.#takeLock()) this.#become('active');
+        if (!this.#isToBeFenced() && this.#env.isQuorate() && this.#takeLock()) this.#setState('active');
         return;
       case 'active':
         this.#transitionActive();
@@ -127,22 +127,22 @@ export class Lrm {
   #transitionActive(): void {
     if (this.#isToBeFenced()) {
       this.#env.err();
-      this.#become('lost_agent_lock');
+      this.#setState('lost_agent_lock');
       return;
     }
     if (!this.#takeLock()) {
-      this.#become('lost_agent_lock');
+      this.#setState('lost_agent_lock');
       return;
     }
     if (this.#mode === 'maintenance') {
-      this.#become('maintenance');
+      this.#setState('maintenance');
       return;
     }
     if (this.#mode === 'disarm') {
       this.#jobs.run(this.#services);
       if (this.#jobs.isWorking) return;
-      this.#letGo();
-      this.#become('wait_for_agent_lock');
+      this.#releaseLock();
+      this.#setState('wait_for_agent_lock');
       return;
     }
     const hasRecord = Object.values(this.#services).some(({ node }) => node === this.#env.node);
@@ -154,29 +154,29 @@ export class Lrm {
     this.#idle += 1;
     if (this.#idle <= idleRounds || this.#jobs.isWorking) return;
     this.#idle = 0;
-    this.#letGo();
-    this.#become('wait_for_agent_lock');
+    this.#releaseLock();
+    this.#setState('wait_for_agent_lock');
   }
 
   #transitionMaintenance(): void {
     if (this.#isToBeFenced()) {
       this.#env.err();
-      this.#become('lost_agent_lock');
+      this.#setState('lost_agent_lock');
       return;
     }
     if (this.#mode === 'disarm' && !this.#isBusy()) {
       this.#jobs.run(this.#services);
       if (this.#jobs.isWorking) return;
-      this.#letGo();
-      this.#become('wait_for_agent_lock');
+      this.#releaseLock();
+      this.#setState('wait_for_agent_lock');
       return;
     }
     // The state does not change while services are active here, even if maintenance has been canceled.
     if (this.#isBusy()) {
-      if (!this.#takeLock()) this.#become('lost_agent_lock');
+      if (!this.#takeLock()) this.#setState('lost_agent_lock');
       return;
     }
-    if (this.#mode !== 'maintenance') this.#become(this.#takeLock() ? 'active' : 'lost_agent_lock');
+    if (this.#mode !== 'maintenance') this.#setState(this.#takeLock() ? 'active' : 'lost_agent_lock');
   }
 
   #work(isUpdated: boolean): boolean {
@@ -217,11 +217,11 @@ export class Lrm {
     if (this.#jobs.isWorking) return false;
     if (this.#mode === 'restart') {
       if (this.#isBusy()) return false;
-      this.#letGo();
+      this.#releaseLock();
       return true;
     }
     // If a service is still running, the watchdog stays open so that the node is certain to be reset.
-    if (!this.#jobs.hasFailedStop) this.#letGo();
+    if (!this.#jobs.hasFailedStop) this.#releaseLock();
     return true;
   }
 
@@ -241,7 +241,7 @@ export class Lrm {
     if (!this.#refresh()) return true;
     let ends = false;
     if (!this.#isBusy()) {
-      this.#letGo();
+      this.#releaseLock();
       ends = this.#wantsExit;
     }
     if (!ends) this.#manageResources();
@@ -298,7 +298,7 @@ export class Lrm {
     return true;
   }
 
-  #letGo(): void {
+  #releaseLock(): void {
     this.#env.release(this.#lock);
     this.#closeWatchdog();
   }
@@ -308,7 +308,7 @@ export class Lrm {
     this.#watchdog = null;
   }
 
-  #become(state: LrmState): void {
+  #setState(state: LrmState): void {
     if (state === this.#state) return;
     this.#env.emit('agent-state', { from: this.#state, to: state });
     this.#state = state;

@@ -29,7 +29,7 @@ export class JobQueue {
   readonly #env: HaEnvironment;
   readonly #jobs = new Map<string, Job>();
   /** Jobs that have started but not finished. A service has one job at a time. */
-  readonly #underWay = new Map<string, Job>();
+  readonly #inProgress = new Map<string, Job>();
   readonly #retries = new Map<string, number>();
   readonly #results = new Map<string, JobResult>();
   /** A service could not be stopped for the shutdown. */
@@ -46,12 +46,12 @@ export class JobQueue {
 
   /** Whether any job is in progress. */
   get isWorking(): boolean {
-    return this.#underWay.size > 0;
+    return this.#inProgress.size > 0;
   }
 
   /** Queues the job for a record. A completed job is repeated only for stopped services. */
   queue(sid: string, { state, uid, target, timeout }: ServiceRecord): void {
-    if (this.#underWay.has(sid)) return;
+    if (this.#inProgress.has(sid)) return;
     if (this.#results.has(uid) && state !== 'stopped') return;
     this.#jobs.set(sid, { sid, state, uid, target: target ?? null, timeout: timeout ?? null });
   }
@@ -79,17 +79,17 @@ export class JobQueue {
       if (job.uid !== null) hasFinished = true;
       this.#finish(job, code, services[job.sid]);
     };
-    for (const [sid, job] of this.#underWay) {
-      if (this.#env.isUnderWay(sid)) continue;
-      this.#underWay.delete(sid);
+    for (const [sid, job] of this.#inProgress) {
+      if (this.#env.isInProgress(sid)) continue;
+      this.#inProgress.delete(sid);
       finish(job, this.#outcome(job, services[sid]));
     }
     for (const sid of [...this.#jobs.keys()].sort(byCodeUnit)) {
       const job = this.#jobs.get(sid);
-      if (job === undefined || this.#underWay.has(sid)) continue;
+      if (job === undefined || this.#inProgress.has(sid)) continue;
       this.#jobs.delete(sid);
       const code = this.#execute(job, services[sid]);
-      if (code === null) this.#underWay.set(sid, job);
+      if (code === null) this.#inProgress.set(sid, job);
       else finish(job, code);
     }
     // If no job finished, old results are kept, even for removed services.
@@ -170,7 +170,7 @@ export class JobQueue {
     if (env.isRunning(sid, env.node)) return 0;
     env.emit('service-start', { sid });
     env.startService(sid);
-    return env.isUnderWay(sid) ? null : this.#startOutcome(sid);
+    return env.isInProgress(sid) ? null : this.#startOutcome(sid);
   }
 
   #startOutcome(sid: string): ExitCode {
@@ -188,7 +188,7 @@ export class JobQueue {
     if (!env.isRunning(sid, env.node)) return 0;
     env.emit('service-stop', { sid, ...(timeout === null ? {} : { why: `timeout=${timeout}` }) });
     env.stopService(sid);
-    return env.isUnderWay(sid) ? null : this.#stopOutcome(sid);
+    return env.isInProgress(sid) ? null : this.#stopOutcome(sid);
   }
 
   #stopOutcome(sid: string): ExitCode {
@@ -209,6 +209,6 @@ export class JobQueue {
     if (state === 'request_start_balance' && env.isRunning(sid, env.node)) return 8;
     const isMoved = env.transferService(sid, target, state === 'migrate' ? 'migrate' : 'relocate');
     if (!isMoved) return this.#fault(1);
-    return env.isUnderWay(sid) ? null : 0;
+    return env.isInProgress(sid) ? null : 0;
   }
 }

@@ -95,8 +95,8 @@ export function selectNode(input: PlacementInput, preference: PlacementPreferenc
     affinity,
     preference === 'try-next' ? (record.failed_nodes ?? []) : [],
   );
-  const home = record.maintenance_node;
-  if (home !== undefined && nodes.includes(home)) return home;
+  const maintenanceNode = record.maintenance_node;
+  if (maintenanceNode !== undefined && nodes.includes(maintenanceNode)) return maintenanceNode;
   if (preference === 'none' && currentNode !== null && nodes.includes(currentNode)) return currentNode;
 
   // Missing metrics are logged even if there is no node to score.

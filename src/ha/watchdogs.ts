@@ -1,5 +1,5 @@
 /** A watchdog resets its node after this many seconds without a refresh. */
-const watchdogLifeS = 60;
+const watchdogTimeoutS = 60;
 
 /**
  * Simulates the watchdogs of all nodes. A daemon that cannot renew its lock stops refreshing its watchdog, which
@@ -38,7 +38,7 @@ export class Watchdogs {
   expire(node: string, nowS: number): boolean {
     let isExpired = false;
     for (const [id, watchdog] of this.#open) {
-      if (watchdog.node !== node || nowS - watchdog.timeS <= watchdogLifeS) continue;
+      if (watchdog.node !== node || nowS - watchdog.timeS <= watchdogTimeoutS) continue;
       this.#open.delete(id);
       isExpired = true;
     }

@@ -1,17 +1,17 @@
-import { NoAuthorities, readAuthorities } from './authorities.ts';
+import { InvalidCaError, parseCaCertificates } from './authorities.ts';
 import { HttpFailure } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
 
 /** Reads the certificates of a CA file as PEM. Throws an `HttpFailure` that names the file and the endpoint. */
 export function authoritiesOf(caFile: string, read: (path: string) => Uint8Array, address: string): string {
   try {
-    return readAuthorities(read(caFile));
+    return parseCaCertificates(read(caFile));
   } catch (error) {
     const unreadable =
       error instanceof Error && 'code' in error
         ? httpMessages.caUnreadableWithCode({ code: String(error.code) })
         : httpMessages.caUnreadable();
-    const reason = error instanceof NoAuthorities ? error.message : unreadable;
+    const reason = error instanceof InvalidCaError ? error.message : unreadable;
     throw new HttpFailure('tlsUntrusted', address, httpMessages.invalidCaFile({ file: caFile, reason }));
   }
 }

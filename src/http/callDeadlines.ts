@@ -26,7 +26,7 @@ export class CallDeadlines {
   #open = 0;
   #stallTimer: Disposable | null = null;
   #checkedAtMs = 0;
-  #stoodStillMs = 0;
+  #stalledMs = 0;
 
   constructor(clock: Clock = systemClock) {
     this.#clock = clock;
@@ -37,19 +37,19 @@ export class CallDeadlines {
     const abort = new AbortController();
     if (this.#stallTimer === null) this.#scheduleStallCheck();
     const startedMs = this.#clock.monotonicMs();
-    const stoodStillBeforeMs = this.#totalMs();
+    const stalledBeforeMs = this.#totalMs();
     let latestMs: number | null = null;
     let countedMs = 0;
     const check = (): void => {
       const nowMs = this.#clock.monotonicMs();
       latestMs ??= nowMs + Math.max(limitMs, catchUpMs);
-      const stillMs = this.#totalMs() - stoodStillBeforeMs;
-      if (stillMs <= countedMs || nowMs >= latestMs) {
+      const stalledMs = this.#totalMs() - stalledBeforeMs;
+      if (stalledMs <= countedMs || nowMs >= latestMs) {
         abort.abort();
         return;
       }
-      countedMs = stillMs;
-      const leftMs = limitMs + stillMs - (nowMs - startedMs);
+      countedMs = stalledMs;
+      const leftMs = limitMs + stalledMs - (nowMs - startedMs);
       timer = this.#clock.setTimeout(check, Math.min(Math.max(leftMs, catchUpMs), latestMs - nowMs));
     };
     let timer = this.#clock.setTimeout(check, limitMs);
@@ -71,7 +71,7 @@ export class CallDeadlines {
   #scheduleStallCheck(): void {
     this.#checkedAtMs = this.#clock.monotonicMs();
     this.#stallTimer = this.#clock.setTimeout(() => {
-      this.#stoodStillMs = this.#totalMs();
+      this.#stalledMs = this.#totalMs();
       this.#scheduleStallCheck();
     }, checkIntervalMs);
   }
@@ -79,6 +79,6 @@ export class CallDeadlines {
   /** Returns the total stall time, including a stall that may have just ended. */
   #totalMs(): number {
     const lateMs = this.#clock.monotonicMs() - this.#checkedAtMs - checkIntervalMs;
-    return this.#stoodStillMs + (lateMs > stallThresholdMs ? lateMs : 0);
+    return this.#stalledMs + (lateMs > stallThresholdMs ? lateMs : 0);
   }
 }

@@ -1,10 +1,10 @@
 import { X509Certificate } from 'node:crypto';
 import type tls from 'node:tls';
-import type { OfferedCertificate } from './httpFailure.ts';
+import type { PresentedCertificate } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
 
 /** Extracts the fields that a user compares before trusting a certificate. Returns `null` if the server sent none. */
-export function certificateFacts(certificate: tls.PeerCertificate): OfferedCertificate | null {
+export function certificateDetails(certificate: tls.PeerCertificate): PresentedCertificate | null {
   if (certificate.fingerprint256 === undefined) return null;
   return {
     subject: nameText(certificate.subject),
@@ -21,17 +21,17 @@ function nameText(name: tls.Certificate | undefined): string {
 }
 
 /** A certificate parsed from PEM text rather than from a handshake. */
-export interface ReadCertificate {
+export interface ParsedCertificate {
   /** The first certificate only, normalized. */
   readonly pem: string;
-  readonly facts: OfferedCertificate;
+  readonly details: PresentedCertificate;
   /** The certificate's host names, without wildcards. */
   readonly names: readonly string[];
   isSignedBy(authorityPem: string): boolean;
 }
 
 /** Parses the first certificate in a PEM text. Returns `null` if there is none. */
-export function readCertificate(pem: string): ReadCertificate | null {
+export function readCertificate(pem: string): ParsedCertificate | null {
   let certificate: X509Certificate;
   try {
     certificate = new X509Certificate(pem);
@@ -41,7 +41,7 @@ export function readCertificate(pem: string): ReadCertificate | null {
   const { subject, issuer } = certificate.toLegacyObject();
   return {
     pem: certificate.toString(),
-    facts: {
+    details: {
       subject: nameText(subject),
       issuer: nameText(issuer),
       validFrom: certificate.validFrom,

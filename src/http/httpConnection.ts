@@ -4,12 +4,12 @@ import type { Disposable } from '../base/lifecycle.ts';
 import { CallDeadlines } from './callDeadlines.ts';
 import { HttpFailure } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
-import { ignoringPassedOnClose } from './passedOnClose.ts';
+import { ignoreForwardedClose } from './passedOnClose.ts';
 import type { ProxyVariables } from './proxyChoice.ts';
 import { SocketAges } from './socketAges.ts';
 import { createConnector, type TlsTrust } from './tlsConnect.ts';
 import { toHttpFailure } from './toHttpFailure.ts';
-import { type ReceivedReply, WholeReply } from './wholeReply.ts';
+import { type ReceivedReply, ResponseCollector } from './wholeReply.ts';
 
 export interface HttpConnectionOptions {
   /** Scheme, host and port; a path is not allowed. */
@@ -25,7 +25,7 @@ export interface HttpConnectionOptions {
    * Whether the server keeps a connection open despite a forwarded `Connection: close`. See {@link
    * ignoringPassedOnClose}.
    */
-  readonly passesCloseOn?: boolean;
+  readonly forwardsConnectionClose?: boolean;
   /** Defaults to the environment of this process. */
   readonly proxy?: ProxyVariables | undefined;
 }
@@ -81,7 +81,7 @@ export interface RawSocketHandlers {
  * How long to keep an idle connection. pveproxy closes it silently after 5s, regardless of the announced keep-alive
  * time, and a request sent at that moment is lost.
  */
-const usualIdleMs = 4_000;
+const defaultIdleMs = 4_000;
 
 /** Shared by all connections, because an event loop stall affects all of them. */
 const deadlines = new CallDeadlines();
@@ -101,13 +101,13 @@ export class HttpConnection implements Disposable {
     const url = new URL(options.origin);
     this.#options = options;
     this.endpoint = `${url.hostname}:${url.port || (url.protocol === 'https:' ? '443' : '80')}`;
-    const connect = this.#sockets.watching(createConnector(options.trust, 30_000, options.proxy));
+    const connect = this.#sockets.track(createConnector(options.trust, 30_000, options.proxy));
     this.#pool = new Pool(url.origin, {
-      connect: options.passesCloseOn === true ? ignoringPassedOnClose(connect) : connect,
+      connect: options.forwardsConnectionClose === true ? ignoreForwardedClose(connect) : connect,
       connections: options.maxSockets,
       pipelining: 1,
-      keepAliveTimeout: options.idleMs ?? usualIdleMs,
-      keepAliveMaxTimeout: options.idleMs ?? usualIdleMs,
+      keepAliveTimeout: options.idleMs ?? defaultIdleMs,
+      keepAliveMaxTimeout: options.idleMs ?? defaultIdleMs,
       // Deadlines are set per request; a stream has none but its heartbeats.
       headersTimeout: 0,
       bodyTimeout: 0,
@@ -143,7 +143,7 @@ export class HttpConnection implements Disposable {
     // would open another connection.
     await nextTurn();
     await nextTurn();
-    return new ReadReply(head(reply), chunks);
+    return new BufferedReply(head(reply), chunks);
   }
 
   /** Streams a response until either side ends it. Disposing ends the stream without calling `onEnd`. */
@@ -250,9 +250,9 @@ export class HttpConnection implements Disposable {
       const reply = await first.received;
       if (reply.statusCode !== 408) return reply;
     } catch (error) {
-      if (signal.aborted || first.hasBegun) throw error;
+      if (signal.aborted || first.hasStarted) throw error;
       // A new connection is also idle while this process is too busy to send on it.
-      const cameLate = performance.now() - sentMs > (this.#options.idleMs ?? usualIdleMs);
+      const cameLate = performance.now() - sentMs > (this.#options.idleMs ?? defaultIdleMs);
       const wasClosed =
         cameLate && toHttpFailure(error, this.endpoint, this.#options.trust).code === 'connectionReset';
       if (!wasClosed && !this.#sockets.wasOpenAt(sentMs, error)) throw error;
@@ -260,10 +260,10 @@ export class HttpConnection implements Disposable {
     return this.#dispatch(options, signal).received;
   }
 
-  #dispatch(options: Dispatcher.DispatchOptions, signal: AbortSignal): WholeReply {
+  #dispatch(options: Dispatcher.DispatchOptions, signal: AbortSignal): ResponseCollector {
     const { maxBodyBytes } = this.#options;
     const limit = `${Math.round(maxBodyBytes / 1_048_576)} MiB`;
-    const reply = new WholeReply({
+    const reply = new ResponseCollector({
       signal,
       maxBodyBytes,
       tooLarge: () => new HttpFailure('bodyTooLarge', this.endpoint, httpMessages.bodyTooLarge({ limit })),
@@ -274,7 +274,7 @@ export class HttpConnection implements Disposable {
 }
 
 /** This is a class because V8 keeps object literals with their own getters until the next full garbage collection. */
-class ReadReply implements RawReply {
+class BufferedReply implements RawReply {
   readonly status: number;
   readonly statusText: string;
   readonly headers: RawReply['headers'];

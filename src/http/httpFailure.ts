@@ -28,7 +28,7 @@ export type HttpFailureCode =
   | 'internal';
 
 /** The certificate that a server presented. */
-export interface OfferedCertificate {
+export interface PresentedCertificate {
   readonly subject: string;
   readonly issuer: string;
   readonly validFrom: string;
@@ -40,7 +40,7 @@ export interface OfferedCertificate {
 export interface HttpFailureDetails {
   readonly httpStatus?: number;
   readonly retryAfterS?: number;
-  readonly certificate?: OfferedCertificate | null;
+  readonly certificate?: PresentedCertificate | null;
   readonly expectedFingerprint?: string;
   readonly cause?: unknown;
 }
@@ -53,7 +53,7 @@ export class HttpFailure extends Error {
   readonly httpStatus: number | null;
   /** Seconds to wait before retrying, as requested by the server. */
   readonly retryAfterS: number | null;
-  readonly certificate: OfferedCertificate | null;
+  readonly certificate: PresentedCertificate | null;
   readonly expectedFingerprint: string | null;
 
   constructor(code: HttpFailureCode, endpoint: string, message: string, details: HttpFailureDetails = {}) {

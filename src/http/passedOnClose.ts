@@ -7,29 +7,29 @@ type Socket = Exclude<Parameters<buildConnector.Callback>[0 | 1], Error | null>;
  * own `Connection: Keep-Alive`, and keeps the connection open. HTTP clients obey the first header and would reconnect
  * for each call, which costs more than the call itself.
  */
-export function ignoringPassedOnClose(connect: buildConnector.connector): buildConnector.connector {
+export function ignoreForwardedClose(connect: buildConnector.connector): buildConnector.connector {
   return (options, callback) =>
     connect(options, (...result) => {
       const [, socket] = result;
-      if (socket !== null) watchHeads(socket);
+      if (socket !== null) interceptHeaders(socket);
       callback(...result);
     });
 }
 
 /** Requests are not pipelined, so response headers always start at the beginning of a chunk. */
-function watchHeads(socket: Socket): void {
+function interceptHeaders(socket: Socket): void {
   const read = socket.read.bind(socket);
   socket.read = (size?: number): unknown => {
     const chunk: unknown = read(size);
     if (!(chunk instanceof Buffer) || chunk.toString('latin1', 0, 9) !== 'HTTP/1.1 ') return chunk;
     // After an upgrade, the socket no longer carries HTTP.
     if (chunk.toString('latin1', 9, 12) === '101') socket.read = read;
-    else blankClose(chunk);
+    else eraseCloseHeader(chunk);
     return chunk;
   };
 }
 
-function blankClose(chunk: Buffer): void {
+function eraseCloseHeader(chunk: Buffer): void {
   const head = chunk.toString('latin1', 0, chunk.indexOf('\r\n\r\n') + 2);
   if (!/\r\nconnection: *keep-alive\r\n/i.test(head)) return;
   const close = /\r\nconnection: *close(?=\r\n)/i.exec(head);

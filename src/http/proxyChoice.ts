@@ -8,7 +8,7 @@ export type ProxyVariables = Readonly<Record<string, string | undefined>>;
 const lookupMs = 1_000;
 
 /** Loopback, private, shared (used by VPNs) and link-local addresses. */
-const ownNetworks = networksOf([
+const privateNetworks = networksOf([
   ...['127.0.0.0/8', '10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10', '169.254.0.0/16'],
   ...['::1', 'fc00::/7', 'fe80::/10'],
 ]);
@@ -32,7 +32,7 @@ export async function isReachedDirectly(
   const entries = (variables.NO_PROXY || variables.no_proxy || '').toLowerCase().split(/[\s,]+/);
   const exempt = entries.flatMap((entry) => forPort(entry, port) ?? []);
   if (exempt.some((entry) => entry === '*' || isInDomain(host.toLowerCase(), entry))) return true;
-  const networks = [ownNetworks, networksOf(exempt)];
+  const networks = [privateNetworks, networksOf(exempt)];
   const addresses = net.isIP(host) === 0 ? await addressesOf(host) : [host];
   return addresses.some((address) => networks.some((list) => list.check(address, familyOf(address))));
 }

@@ -4,7 +4,7 @@ import { httpMessages } from './httpMessages.ts';
 import { whenOpen } from './whenOpen.ts';
 
 /** The server could be reached neither through the proxy nor directly. The message contains no credentials. */
-export class NoWayThroughProxy extends Error {}
+export class ProxyConnectionError extends Error {}
 
 /**
  * Timeout for connecting to the proxy, and again for the direct attempt. Both must fit in the shortest request
@@ -13,11 +13,11 @@ export class NoWayThroughProxy extends Error {}
 const connectMs = 1_400;
 
 /** Maximum size of the proxy's response, in bytes. */
-const longestHead = 16 * 1024;
+const maxHeaderBytes = 16 * 1024;
 
 /**
  * Connects to a server through an HTTP proxy (`CONNECT`, RFC 9110, 9.3.6). Many proxies allow only port 443, so a
- * direct connection is tried if the proxy fails. Rejects with {@link NoWayThroughProxy}.
+ * direct connection is tried if the proxy fails. Rejects with {@link ProxyConnectionError}.
  *
  * @param proxy `http://user:password@host:port`. The scheme and the credentials are optional.
  * @param timeoutMs the time limit for the proxy's response.
@@ -38,7 +38,7 @@ export async function connectThrough(
       : httpMessages.proxyInvalidUrl();
   if (typeof tunnel !== 'string') return tunnel;
   return connected(host, port).catch((error: unknown) => {
-    throw new NoWayThroughProxy(
+    throw new ProxyConnectionError(
       httpMessages.proxyAndDirectFailed({ proxyError: tunnel, code: errorCodeOf(error) }),
     );
   });
@@ -73,7 +73,7 @@ function headOf(socket: net.Socket, timeoutMs: number): Promise<string> {
     };
     const take = (chunk: Buffer): void => {
       head += chunk.toString('latin1');
-      if (head.includes('\r\n\r\n') || head.length > longestHead) end();
+      if (head.includes('\r\n\r\n') || head.length > maxHeaderBytes) end();
     };
     const limit = setTimeout(end, timeoutMs).unref();
     socket.on('data', take).once('close', end);

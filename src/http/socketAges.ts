@@ -6,7 +6,7 @@ export class SocketAges {
   readonly #openedMs = new WeakMap<Error, number>();
 
   /** Wraps a connector so that its sockets are tracked. */
-  watching(connect: buildConnector.connector): buildConnector.connector {
+  track(connect: buildConnector.connector): buildConnector.connector {
     return (options, callback) =>
       connect(options, (...[error, socket]) => {
         if (error !== null) {
@@ -19,8 +19,8 @@ export class SocketAges {
       });
   }
 
-  wasOpenAt(momentMs: number, error: unknown): boolean {
+  wasOpenAt(timeMs: number, error: unknown): boolean {
     const openedMs = error instanceof Error ? this.#openedMs.get(error) : undefined;
-    return openedMs !== undefined && openedMs < momentMs;
+    return openedMs !== undefined && openedMs < timeMs;
   }
 }

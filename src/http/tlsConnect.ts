@@ -2,9 +2,9 @@ import net from 'node:net';
 import tls from 'node:tls';
 import type { buildConnector } from 'undici';
 import { systemContext } from './authorities.ts';
-import { certificateFacts } from './certificateFacts.ts';
+import { certificateDetails } from './certificateFacts.ts';
 import { createClientContext } from './clientContext.ts';
-import type { OfferedCertificate } from './httpFailure.ts';
+import type { PresentedCertificate } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
 import { isReachedDirectly, type ProxyVariables, proxyOf } from './proxyChoice.ts';
 import { connectThrough } from './proxyTunnel.ts';
@@ -29,12 +29,12 @@ export type TlsTrust =
 /** The server's certificate was rejected before any data was sent. */
 export class CertificateRejectedError extends Error {
   readonly reason: 'untrusted' | 'fingerprintMismatch';
-  readonly certificate: OfferedCertificate | null;
+  readonly certificate: PresentedCertificate | null;
 
   constructor(
     reason: 'untrusted' | 'fingerprintMismatch',
     message: string,
-    certificate: OfferedCertificate | null,
+    certificate: PresentedCertificate | null,
   ) {
     super(message);
     this.reason = reason;
@@ -59,11 +59,11 @@ export function createConnector(
   variables: ProxyVariables = process.env,
 ): buildConnector.connector {
   const proxy = proxyOf(variables);
-  const proofs = proofsOf(trust);
+  const verifiers = verifiersOf(trust);
   /** The verifier that last succeeded is tried first. */
   let first = 0;
   /** A certificate that all verifiers rejected. For a while, only the first verifier is tried on it. */
-  let hopeless: { readonly fingerprint: string; readonly untilMs: number } | null = null;
+  let lastRejected: { readonly fingerprint: string; readonly untilMs: number } | null = null;
   return (options, callback) => {
     const { hostname, protocol } = options;
     const secure = protocol === 'https:';
@@ -77,11 +77,11 @@ export function createConnector(
       return;
     }
     const handshake = (context: tls.SecureContext, done: HandshakeDone): void => {
-      const over = (way: net.Socket | null): void => {
+      const connectOver = (tunnel: net.Socket | null): void => {
         const socket = tls.connect({
           host,
           port,
-          ...(way === null ? {} : { socket: way }),
+          ...(tunnel === null ? {} : { socket: tunnel }),
           ...(net.isIP(host) === 0 ? { servername: host } : {}),
           ALPNProtocols: ['http/1.1'],
           // The certificate is verified below, because a failed handshake would not expose it.
@@ -92,24 +92,24 @@ export function createConnector(
           error === null ? done(null, socket) : done(error, null),
         );
       };
-      if (proxy === null) over(null);
+      if (proxy === null) connectOver(null);
       else
         isReachedDirectly(host, port, variables)
           .then((isDirect) => (isDirect ? null : connectThrough(proxy, host, port, connectTimeoutMs)))
-          .then(over)
+          .then(connectOver)
           .catch((error: Error) => done(error, null));
     };
     const attempt = (tried: number, rejection: CertificateRejectedError | null): void => {
-      const index = (first + tried) % proofs.length;
-      const proof = proofs[index];
-      if (proof === undefined || tried === proofs.length) {
+      const index = (first + tried) % verifiers.length;
+      const verifier = verifiers[index];
+      if (verifier === undefined || tried === verifiers.length) {
         callback(
           rejection ?? new CertificateRejectedError('untrusted', httpMessages.certificateUntrusted(), null),
           null,
         );
         return;
       }
-      const context = proof.context();
+      const context = verifier.context();
       if (context === null) {
         attempt(tried + 1, rejection);
         return;
@@ -119,7 +119,7 @@ export function createConnector(
           callback(error, null);
           return;
         }
-        const why = proof.verify(socket);
+        const why = verifier.verify(socket);
         if (why === null) {
           first = index;
           callback(null, socket);
@@ -127,10 +127,10 @@ export function createConnector(
         }
         socket.destroy();
         const fingerprint = why.certificate?.fingerprint256 ?? '';
-        const isKnown = hopeless?.fingerprint === fingerprint && performance.now() < hopeless.untilMs;
-        if (tried + 1 === proofs.length) hopeless = { fingerprint, untilMs: performance.now() + 60_000 };
+        const isKnown = lastRejected?.fingerprint === fingerprint && performance.now() < lastRejected.untilMs;
+        if (tried + 1 === verifiers.length) lastRejected = { fingerprint, untilMs: performance.now() + 60_000 };
         // The first error is reported, because it concerns the configured CA.
-        attempt(isKnown ? proofs.length : tried + 1, rejection ?? why);
+        attempt(isKnown ? verifiers.length : tried + 1, rejection ?? why);
       });
     };
     attempt(0, null);
@@ -140,19 +140,19 @@ export function createConnector(
 type HandshakeDone = (...result: [error: null, socket: tls.TLSSocket] | [error: Error, socket: null]) => void;
 
 /** One way to verify a server's certificate. */
-interface Proof {
+interface Verifier {
   /** Returns the CAs for the handshake, or `null` if there are none of this kind. */
   readonly context: () => tls.SecureContext | null;
   readonly verify: (socket: tls.TLSSocket) => CertificateRejectedError | null;
 }
 
 const nodeContext = lazy(() => createClientContext());
-const verified: readonly Proof[] = [
+const verified: readonly Verifier[] = [
   { context: nodeContext, verify: verifyAuthorized },
   { context: systemContext, verify: verifyAuthorized },
 ];
 
-function proofsOf(trust: TlsTrust): readonly Proof[] {
+function verifiersOf(trust: TlsTrust): readonly Verifier[] {
   switch (trust.mode) {
     case 'notVerified':
       return [{ context: nodeContext, verify: () => null }];
@@ -172,10 +172,10 @@ function contextOf(caPem: string): () => tls.SecureContext {
 }
 
 function lazy<T>(make: () => T): () => T {
-  let made: { readonly value: T } | null = null;
+  let cached: { readonly value: T } | null = null;
   return () => {
-    made ??= { value: make() };
-    return made.value;
+    cached ??= { value: make() };
+    return cached.value;
   };
 }
 
@@ -187,7 +187,7 @@ function verifyPin(socket: tls.TLSSocket, fingerprint: string): CertificateRejec
   return new CertificateRejectedError(
     'fingerprintMismatch',
     httpMessages.fingerprintMismatch(),
-    certificate === undefined ? null : certificateFacts(certificate.toLegacyObject()),
+    certificate === undefined ? null : certificateDetails(certificate.toLegacyObject()),
   );
 }
 
@@ -205,10 +205,10 @@ function verifyAuthorized(socket: tls.TLSSocket): CertificateRejectedError | nul
   return new CertificateRejectedError(
     'untrusted',
     httpMessages.certificateUntrustedBecause({ reason: text }),
-    offeredCertificate(socket),
+    presentedCertificate(socket),
   );
 }
 
-function offeredCertificate(socket: tls.TLSSocket): OfferedCertificate | null {
-  return certificateFacts(socket.getPeerCertificate());
+function presentedCertificate(socket: tls.TLSSocket): PresentedCertificate | null {
+  return certificateDetails(socket.getPeerCertificate());
 }

@@ -2,7 +2,7 @@ import { redactText } from '../base/redact.ts';
 import { plainText } from '../base/text.ts';
 import { HttpFailure, type HttpFailureCode } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
-import { NoWayThroughProxy } from './proxyTunnel.ts';
+import { ProxyConnectionError } from './proxyTunnel.ts';
 import { CertificateRejectedError, type TlsTrust } from './tlsConnect.ts';
 
 /**
@@ -13,7 +13,7 @@ import { CertificateRejectedError, type TlsTrust } from './tlsConnect.ts';
  */
 export function toHttpFailure(error: unknown, endpoint: string, trust: TlsTrust): HttpFailure {
   if (error instanceof HttpFailure) return error;
-  const cause = innermost(error);
+  const cause = rootCause(error);
   if (cause instanceof CertificateRejectedError) {
     const pinned = trust.mode === 'pinned' ? trust.fingerprint : undefined;
     return new HttpFailure(
@@ -23,7 +23,7 @@ export function toHttpFailure(error: unknown, endpoint: string, trust: TlsTrust)
       { certificate: cause.certificate, ...(pinned === undefined ? {} : { expectedFingerprint: pinned }) },
     );
   }
-  if (cause instanceof NoWayThroughProxy) return new HttpFailure('unreachable', endpoint, cause.message);
+  if (cause instanceof ProxyConnectionError) return new HttpFailure('unreachable', endpoint, cause.message);
   const systemCode = cause instanceof Error && 'code' in cause ? String(cause.code) : '';
   const code = systemCodes[systemCode] ?? tlsCode(systemCode) ?? 'connectionReset';
   const message =
@@ -66,9 +66,9 @@ const systemCodes: Readonly<Record<string, HttpFailureCode>> = {
 };
 
 /** Returns the root cause of an error. If several addresses were tried, the first one's error is used. */
-function innermost(error: unknown): unknown {
-  if (error instanceof AggregateError && error.errors.length > 0) return innermost(error.errors[0]);
+function rootCause(error: unknown): unknown {
+  if (error instanceof AggregateError && error.errors.length > 0) return rootCause(error.errors[0]);
   if (error instanceof Error && error.cause instanceof Error && !(error instanceof CertificateRejectedError))
-    return innermost(error.cause);
+    return rootCause(error.cause);
   return error;
 }

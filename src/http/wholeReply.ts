@@ -9,7 +9,7 @@ export interface ReceivedReply {
   readonly chunks: readonly Buffer[];
 }
 
-export interface WholeReplyOptions {
+export interface ResponseCollectorOptions {
   /** Aborts the request, even while it waits for a connection. */
   readonly signal: AbortSignal;
   readonly maxBodyBytes: number;
@@ -18,17 +18,17 @@ export interface WholeReplyOptions {
 }
 
 /** Collects a response in memory. Wrapping it in a stream would cost more than a short response does. */
-export class WholeReply implements Dispatcher.DispatchHandler {
+export class ResponseCollector implements Dispatcher.DispatchHandler {
   /** Rejects if the request fails or the response is cut off. */
   readonly received: Promise<ReceivedReply>;
-  readonly #options: WholeReplyOptions;
+  readonly #options: ResponseCollectorOptions;
   readonly #chunks: Buffer[] = [];
   #head: Omit<ReceivedReply, 'chunks'> | null = null;
   #size = 0;
   #resolve: (reply: ReceivedReply) => void = () => undefined;
   #reject: (error: unknown) => void = () => undefined;
 
-  constructor(options: WholeReplyOptions) {
+  constructor(options: ResponseCollectorOptions) {
     this.#options = options;
     this.received = new Promise((resolve, reject) => {
       this.#resolve = resolve;
@@ -40,7 +40,7 @@ export class WholeReply implements Dispatcher.DispatchHandler {
   }
 
   /** Whether the response headers have arrived. */
-  get hasBegun(): boolean {
+  get hasStarted(): boolean {
     return this.#head !== null;
   }
 

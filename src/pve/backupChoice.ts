@@ -1,7 +1,7 @@
 import type { BackupJobRecord } from './clusterRecords.ts';
 
 /** The guests that a backup job selects on its node. */
-export interface BackupChoice {
+export interface BackupSelection {
   readonly vmids: readonly number[];
   readonly all: boolean;
   /** VMIDs excluded from `all`. */
@@ -10,7 +10,7 @@ export interface BackupChoice {
 }
 
 /** Returns the selection of a scheduled job. */
-export function choiceOfJob({ vmid, all, exclude, pool }: BackupJobRecord): BackupChoice {
+export function selectionOfJob({ vmid, all, exclude, pool }: BackupJobRecord): BackupSelection {
   return { vmids: numbersIn(vmid), all: all === true || exclude !== null, exclude: numbersIn(exclude), pool };
 }
 
@@ -18,7 +18,7 @@ export function choiceOfJob({ vmid, all, exclude, pool }: BackupJobRecord): Back
  * Parses the selection from the `vzdump` arguments at the start of a job's log. Returns `null` if they select
  * nothing.
  */
-export function choiceOfArguments(text: string): BackupChoice | null {
+export function selectionOfArguments(text: string): BackupSelection | null {
   const words = text.split(' ');
   const values = (option: string): string[] => words.filter((_, at) => words[at - 1] === option);
   const firstOption = words.findIndex((state) => state.startsWith('--'));
@@ -30,8 +30,8 @@ export function choiceOfArguments(text: string): BackupChoice | null {
 }
 
 /** Returns whether a job includes this guest of its node. */
-export function isChosen(
-  { vmids, all, exclude, pool }: BackupChoice,
+export function isSelected(
+  { vmids, all, exclude, pool }: BackupSelection,
   guest: { readonly vmid: number; readonly pool: string | null },
 ): boolean {
   if (all) return !exclude.includes(guest.vmid);

@@ -1,13 +1,13 @@
 import { redactText } from '../base/redact.ts';
 import { plainText } from '../base/text.ts';
-import { type BackupChoice, choiceOfArguments } from './backupChoice.ts';
+import { type BackupSelection, selectionOfArguments } from './backupChoice.ts';
 import { pveTaskLogLine } from './tasks.ts';
 import { parsePveRows } from './values.ts';
 
 /** The selection and the results of a backup job. */
 export interface BackupLog {
   /** `null` if the job ended before it started any backup. */
-  readonly choice: BackupChoice | null;
+  readonly selection: BackupSelection | null;
   /** The processed guests by VMID, each with its error, or `null` if the backup succeeded. */
   readonly guests: ReadonlyMap<number, string | null>;
 }
@@ -28,18 +28,18 @@ export async function readBackupLog(
 ): Promise<BackupLog | null> {
   const path = `/nodes/${encodeURIComponent(node)}/tasks/${encodeURIComponent(upid)}/log`;
   const guests = new Map<number, string | null>();
-  let choice: BackupChoice | null = null;
+  let selection: BackupSelection | null = null;
   for (let start = 0; start < maxLines; start += linesPerCall) {
     const rows = await get(`${path}?start=${start}&limit=${linesPerCall}`);
     if (!Array.isArray(rows)) return null;
     for (const { t } of parsePveRows(pveTaskLogLine, rows).rows) {
-      if (t?.startsWith(jobStartPrefix) === true) choice ??= choiceOfArguments(t.slice(jobStartPrefix.length));
+      if (t?.startsWith(jobStartPrefix) === true) selection ??= selectionOfArguments(t.slice(jobStartPrefix.length));
       const saved = /^INFO: Finished Backup of VM (\d+)/.exec(t ?? '');
       if (saved !== null) guests.set(Number(saved[1]), null);
       const failed = /^ERROR: Backup of VM (\d+) failed - (.*)/.exec(t ?? '');
       if (failed !== null) guests.set(Number(failed[1]), plainText(redactText(failed[2] ?? ''), 200));
     }
-    if (rows.length < linesPerCall) return { choice, guests };
+    if (rows.length < linesPerCall) return { selection, guests };
   }
   return null;
 }

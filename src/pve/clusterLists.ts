@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { redactFreeText } from '../base/freeText.ts';
 import {
-  keepGuestRow,
+  reuseGuestRow,
   type PveResources,
   parseResources,
   ResourceRows,
@@ -18,7 +18,7 @@ import {
 import {
   haResourceFields,
   haResourceOf,
-  keepHaResource,
+  reuseHaResource,
   type PveHaGroup,
   type PveHaResource,
   type PveHaRule,
@@ -29,14 +29,14 @@ import {
 import {
   haStatusFields,
   haStatusOf,
-  keepHaStatusRow,
+  reuseHaStatusRow,
   type PveHaStatusRow,
   pveHaStatusRow,
 } from './haStatus.ts';
-import { keepRows } from './keepRows.ts';
+import { reuseRows } from './keepRows.ts';
 import { type PveManagerStatus, pveManagerStatus } from './managerStatus.ts';
-import { redactAnswer } from './redactAnswer.ts';
-import { RowList, type RowTaker, type RowValues } from './rowForm.ts';
+import { redactResponse } from './redactAnswer.ts';
+import { RowList, type RowCollector, type RowValues } from './rowForm.ts';
 import { RowScanner } from './rowScanner.ts';
 import { isRow, type PveRows, parsePveRows, pveText, type RawRow } from './values.ts';
 
@@ -76,22 +76,22 @@ export interface PveList<Name extends PveListName> {
 }
 
 /** Reuses the previous response's row objects for rows that did not change. */
-function keepResources(now: PveResources, before: PveResources | undefined): PveResources {
+function reuseResources(now: PveResources, before: PveResources | undefined): PveResources {
   return {
     ...now,
-    guests: keepRows(before?.guests, now.guests, ({ vmid }) => vmid, keepGuestRow),
-    nodes: keepRows(before?.nodes, now.nodes, ({ node }) => node),
-    storages: keepRows(before?.storages, now.storages, ({ node, storage }) => `${node}/${storage}`),
+    guests: reuseRows(before?.guests, now.guests, ({ vmid }) => vmid, reuseGuestRow),
+    nodes: reuseRows(before?.nodes, now.nodes, ({ node }) => node),
+    storages: reuseRows(before?.storages, now.storages, ({ node, storage }) => `${node}/${storage}`),
   };
 }
 
-type Keep<Parsed> = (now: Parsed, before: Parsed | undefined) => Parsed;
+type Reuse<Parsed> = (now: Parsed, before: Parsed | undefined) => Parsed;
 
-const keepHaStatus: Keep<ParsedLists['haStatus']> = (now, before) =>
-  keepRows(before, now, ({ id, sid, node }) => id ?? sid ?? node, keepHaStatusRow);
+const reuseHaStatus: Reuse<ParsedLists['haStatus']> = (now, before) =>
+  reuseRows(before, now, ({ id, sid, node }) => id ?? sid ?? node, reuseHaStatusRow);
 
-const keepHaResources: Keep<ParsedLists['haResources']> = (now, before) =>
-  keepRows(before, now, ({ sid }) => sid, keepHaResource);
+const reuseHaResources: Reuse<ParsedLists['haResources']> = (now, before) =>
+  reuseRows(before, now, ({ sid }) => sid, reuseHaResource);
 
 const parsers: {
   readonly [Name in PveListName]: (
@@ -100,11 +100,11 @@ const parsers: {
   ) => ParsedLists[Name];
 } = {
   status: parseClusterStatus,
-  resources: (entries, before) => keepResources(parseResources(entries), before),
+  resources: (entries, before) => reuseResources(parseResources(entries), before),
   nodes: () => null,
-  haStatus: (entries, before) => keepHaStatus(parsePveRows(pveHaStatusRow, entries), before),
-  haResources: (entries, before) => keepHaResources(parsePveRows(pveHaResource, entries), before),
-  haGroups: (entries, before) => keepRows(before, parsePveRows(pveHaGroup, entries), ({ group }) => group),
+  haStatus: (entries, before) => reuseHaStatus(parsePveRows(pveHaStatusRow, entries), before),
+  haResources: (entries, before) => reuseHaResources(parsePveRows(pveHaResource, entries), before),
+  haGroups: (entries, before) => reuseRows(before, parsePveRows(pveHaGroup, entries), ({ group }) => group),
   haRules: (entries) => parsePveRows(pveHaRule, entries),
   configNodes: (entries) => parsePveRows(pveConfigNode, entries),
   qdevice: (entries) => parsePveRows(pveQdevice, entries),
@@ -114,34 +114,34 @@ const parsers: {
 };
 
 /** Responses that are a single object, which is treated as a list of one. */
-const singles: ReadonlySet<PveListName> = new Set(['qdevice', 'managerStatus', 'version']);
+const singleObjectLists: ReadonlySet<PveListName> = new Set(['qdevice', 'managerStatus', 'version']);
 
 /** A list with one row per guest or HA resource, of which only some fields are needed. */
 interface LongList<Parsed> {
   readonly scanner: RowScanner;
   /** Index of the comment among the scanned values, if the rows have one. */
   readonly commentAt?: number;
-  readonly begin: () => RowTaker<Parsed>;
-  readonly keep: Keep<Parsed>;
+  readonly begin: () => RowCollector<Parsed>;
+  readonly reuse: Reuse<Parsed>;
 }
 
 const longLists: { readonly [Name in PveListName]?: LongList<ParsedLists[Name]> } = {
   resources: {
     scanner: new RowScanner(resourceFields),
     begin: () => new ResourceRows(),
-    keep: keepResources,
+    reuse: reuseResources,
   },
   haStatus: {
     scanner: new RowScanner(haStatusFields),
     commentAt: haStatusFields.indexOf('comment'),
     begin: () => new RowList(haStatusOf),
-    keep: keepHaStatus,
+    reuse: reuseHaStatus,
   },
   haResources: {
     scanner: new RowScanner(haResourceFields),
     commentAt: haResourceFields.indexOf('comment'),
     begin: () => new RowList(haResourceOf),
-    keep: keepHaResources,
+    reuse: reuseHaResources,
   },
 };
 
@@ -160,7 +160,7 @@ class ScannedList<Name extends PveListName> implements PveList<Name> {
   }
 
   get rows(): readonly RawRow[] {
-    this.#rows ??= redactAnswer(
+    this.#rows ??= redactResponse(
       (JSON.parse(Buffer.concat(this.#chunks).toString('utf8')) as { readonly data: RawRow[] }).data,
     );
     return this.#rows;
@@ -187,7 +187,7 @@ export function scanPveList<Name extends PveListName>(
     count += 1;
     rows.take(list.commentAt === undefined ? row : withRedactedText(row, list.commentAt));
   });
-  return isRead ? new ScannedList(chunks, count, list.keep(rows.taken, before)) : null;
+  return isRead ? new ScannedList(chunks, count, list.reuse(rows.result, before)) : null;
 }
 
 function withRedactedText(row: RowValues, at: number): RowValues {
@@ -208,7 +208,7 @@ export function readPveList<Name extends PveListName>(
   before?: ParsedLists[Name],
 ): PveList<Name> | null {
   if (data instanceof ScannedList) return data;
-  const entries: readonly unknown[] | null = singles.has(name)
+  const entries: readonly unknown[] | null = singleObjectLists.has(name)
     ? isRow(data)
       ? [data]
       : null

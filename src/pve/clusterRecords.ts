@@ -112,7 +112,7 @@ const backupJobSchema = z.object({
 export type BackupJobRecord = z.infer<typeof backupJobSchema>;
 
 /** The location of a storage's thin pool (`/storage`, type `lvmthin`). */
-const thinPlaceSchema = z.object({
+const thinPoolLocationSchema = z.object({
   storage: z.string().min(1),
   vgname: z.string().min(1),
   thinpool: z.string().min(1),
@@ -132,7 +132,7 @@ const thinPoolSchema = z.object({
  * A storage's usage on a node (`/nodes/{node}/storage/{storage}/status`), or a point of its `rrddata`. Sizes are
  * bytes.
  */
-const storageFillSchema = z.object({ time: pveNumber, used: pveNumber, total: pveNumber });
+const storageUsageSchema = z.object({ time: pveNumber, used: pveNumber, total: pveNumber });
 
 const reader =
   <T>(schema: z.ZodType<T>) =>
@@ -144,7 +144,7 @@ export const readBackups = reader(backupSchema);
 export const readTasks = reader(taskSchema);
 export const readReplications = reader(replicationSchema);
 export const readReplicationStates = reader(replicationStateSchema);
-export const readThinPlaces = reader(thinPlaceSchema);
+export const readThinPoolLocations = reader(thinPoolLocationSchema);
 export const readThinPools = reader(thinPoolSchema);
-export const readStorageFills = reader(storageFillSchema);
+export const readStorageUsage = reader(storageUsageSchema);
 export const readBackupJobs = reader(backupJobSchema);

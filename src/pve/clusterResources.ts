@@ -1,5 +1,5 @@
-import { steady } from '../base/steady.ts';
-import { placesOf, RowList, type RowTaker, type RowValues, valuesOf } from './rowForm.ts';
+import { roundWithHysteresis } from '../base/steady.ts';
+import { fieldIndexes, RowList, type RowCollector, type RowValues, valuesOf } from './rowForm.ts';
 import {
   isRow,
   type PveRows,
@@ -55,15 +55,15 @@ function guestOf(row: RowValues): PveGuestRow | null {
 }
 
 /** Load fluctuates constantly, and every change beyond this many steps is sent to all clients. */
-const heldSteps = 2;
+const hysteresisSteps = 2;
 
 /**
  * Rounds a guest's load and returns the previous row if nothing else changed and the load is within two steps.
  * Without this, every running guest would change on every poll.
  */
-export function keepGuestRow(row: PveGuestRow, known: PveGuestRow | undefined): PveGuestRow {
-  const cpu = steady(row.cpu, known?.cpu, 0.01, heldSteps);
-  const mem = steady(row.mem, known?.mem, (row.maxmem ?? 0) / 100, heldSteps);
+export function reuseGuestRow(row: PveGuestRow, known: PveGuestRow | undefined): PveGuestRow {
+  const cpu = roundWithHysteresis(row.cpu, known?.cpu, 0.01, hysteresisSteps);
+  const mem = roundWithHysteresis(row.mem, known?.mem, (row.maxmem ?? 0) / 100, hysteresisSteps);
   const isSame =
     known?.cpu === cpu &&
     known.mem === mem &&
@@ -196,7 +196,7 @@ const everyField: Record<
 /** The fields to read, in their order in {@link RowValues}. */
 export const resourceFields: readonly string[] = Object.keys(everyField);
 
-const at = placesOf(everyField);
+const at = fieldIndexes(everyField);
 
 /** Parses a guest row. Returns `null` if it has no type or VMID. */
 export function pveGuestRow(row: RawRow): PveGuestRow | null {
@@ -209,7 +209,7 @@ export function pveNodeRow(row: RawRow): PveNodeRow | null {
 }
 
 /** Collects the rows of `/cluster/resources` by type. */
-export class ResourceRows implements RowTaker<PveResources> {
+export class ResourceRows implements RowCollector<PveResources> {
   readonly #guests = new RowList(guestOf);
   readonly #nodes = new RowList(nodeOf);
   readonly #storages = new RowList(storageOf);
@@ -225,11 +225,11 @@ export class ResourceRows implements RowTaker<PveResources> {
     else this.#untyped += 1;
   }
 
-  get taken(): PveResources {
+  get result(): PveResources {
     return {
-      guests: this.#guests.taken,
-      nodes: this.#nodes.taken,
-      storages: this.#storages.taken,
+      guests: this.#guests.result,
+      nodes: this.#nodes.result,
+      storages: this.#storages.result,
       others: this.#others,
       untyped: this.#untyped,
     };
@@ -240,5 +240,5 @@ export class ResourceRows implements RowTaker<PveResources> {
 export function parseResources(entries: readonly unknown[]): PveResources {
   const rows = new ResourceRows();
   for (const entry of entries) rows.take(isRow(entry) ? valuesOf(entry, resourceFields) : []);
-  return rows.taken;
+  return rows.result;
 }

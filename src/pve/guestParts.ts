@@ -6,7 +6,7 @@ import { parsePropertyString } from './propertyString.ts';
 import { pveNumber, pveText } from './values.ts';
 
 /** The hardware and system settings in a guest's configuration. */
-export interface ConfiguredParts {
+export interface GuestHardware {
   /** The VM's name or the container's host name. */
   readonly name: string | null;
   /** SMBIOS UUID of a VM, in lower case. It survives migration and restore; a clone gets a new one. */
@@ -68,7 +68,7 @@ const diskKeys = {
 } as const;
 
 /** Parses a guest's configuration (`/nodes/{node}/{qemu|lxc}/{vmid}/config`). Returns `null` if it is invalid. */
-export function configuredParts(kind: 'qemu' | 'lxc', config: unknown): ConfiguredParts | null {
+export function parseGuestHardware(kind: 'qemu' | 'lxc', config: unknown): GuestHardware | null {
   if (typeof config !== 'object' || config === null || !('digest' in config)) return null;
   const values = valuesOf(config);
   const keys = [...values.keys()].sort(compareNatural);
@@ -95,7 +95,7 @@ export function configuredParts(kind: 'qemu' | 'lxc', config: unknown): Configur
   };
 }
 
-function cloudInitOf(values: ReadonlyMap<string, string>): ConfiguredParts['cloudInit'] {
+function cloudInitOf(values: ReadonlyMap<string, string>): GuestHardware['cloudInit'] {
   const [user = null, keys = null, ipConfig = null] = ['ciuser', 'sshkeys', 'ipconfig0'].map((key) =>
     values.get(key),
   );
@@ -123,7 +123,7 @@ function valuesOf(config: unknown): ReadonlyMap<string, string> {
   return new Map(fields.map(([key, value]) => [key, String(value)]));
 }
 
-type SizedDisk = NonNullable<ConfiguredParts['disks']>[number];
+type SizedDisk = NonNullable<GuestHardware['disks']>[number];
 type Disk = Omit<SizedDisk, 'sizeBytes'> & { readonly sizeBytes: number | null };
 
 function hasSize(disk: Disk): disk is SizedDisk {
@@ -221,8 +221,8 @@ const agentInterface = z.object({
 });
 
 /** Parses the response of `agent/network-get-interfaces`. Returns `null` if it is invalid. */
-export function agentInterfaces(answer: unknown): readonly ReportedInterface[] | null {
-  const parsed = z.object({ result: z.array(agentInterface) }).safeParse(answer);
+export function agentInterfaces(response: unknown): readonly ReportedInterface[] | null {
+  const parsed = z.object({ result: z.array(agentInterface) }).safeParse(response);
   if (!parsed.success) return null;
   return parsed.data.result.map((card) => ({
     name: card.name,
@@ -234,16 +234,16 @@ export function agentInterfaces(answer: unknown): readonly ReportedInterface[] |
 }
 
 /** Parses the response of `agent/get-host-name`. */
-export function agentHostName(answer: unknown): string | null {
-  const parsed = z.object({ result: z.object({ 'host-name': z.string().min(1) }) }).safeParse(answer);
+export function agentHostName(response: unknown): string | null {
+  const parsed = z.object({ result: z.object({ 'host-name': z.string().min(1) }) }).safeParse(response);
   return parsed.success ? parsed.data.result['host-name'] : null;
 }
 
 /** Parses the response of `agent/get-osinfo` into a name such as "Debian GNU/Linux 13 (trixie)". */
-export function agentOsName(answer: unknown): string | null {
+export function agentOsName(response: unknown): string | null {
   const parsed = z
     .object({ result: z.object({ 'pretty-name': pveText, name: pveText, version: pveText }) })
-    .safeParse(answer);
+    .safeParse(response);
   if (!parsed.success) return null;
   const { 'pretty-name': pretty, name, version } = parsed.data.result;
   return pretty ?? ([name, version].filter((part) => part !== null).join(' ') || null);
@@ -252,8 +252,8 @@ export function agentOsName(answer: unknown): string | null {
 const containerInterface = z.object({ name: z.string(), hwaddr: pveText, inet: pveText, inet6: pveText });
 
 /** Parses the response of `/nodes/{node}/lxc/{vmid}/interfaces`. Returns `null` if it is invalid. */
-export function containerInterfaces(answer: unknown): readonly ReportedInterface[] | null {
-  const parsed = z.array(containerInterface).safeParse(answer);
+export function containerInterfaces(response: unknown): readonly ReportedInterface[] | null {
+  const parsed = z.array(containerInterface).safeParse(response);
   if (!parsed.success) return null;
   return parsed.data.map(({ name, hwaddr, inet, inet6 }) => ({
     name,
@@ -274,12 +274,12 @@ const nodeInterface = z.object({
 
 /** Parses the response of `/nodes/{node}/network`. Returns `null` if it is not a list. */
 export function nodeInterfaces(
-  answer: unknown,
+  response: unknown,
 ):
   | readonly { name: string; type: string; active: boolean; vlan: number | null; addresses: string[] }[]
   | null {
-  if (!Array.isArray(answer)) return null;
-  return answer
+  if (!Array.isArray(response)) return null;
+  return response
     .flatMap((row) => {
       const parsed = nodeInterface.safeParse(row);
       return parsed.success ? [parsed.data] : [];

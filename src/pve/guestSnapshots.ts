@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { redactAnswer } from './redactAnswer.ts';
+import { redactResponse } from './redactAnswer.ts';
 import { parsePveRows, pveFlag, pveNumber, pveText } from './values.ts';
 
 const pveSnapshot = z.object({
@@ -20,6 +20,6 @@ export type PveSnapshot = z.infer<typeof pveSnapshot>;
  */
 export function parseSnapshots(data: unknown): readonly PveSnapshot[] | null {
   return Array.isArray(data)
-    ? parsePveRows(pveSnapshot, redactAnswer(data)).rows.filter(({ name }) => name !== 'current')
+    ? parsePveRows(pveSnapshot, redactResponse(data)).rows.filter(({ name }) => name !== 'current')
     : null;
 }

@@ -33,10 +33,10 @@ const deviceKeys = {
 } as const;
 
 /** `local-lvm:base-900-disk-0/vm-105-disk-0`, in files `local:900/base-900-disk-0.qcow2/105/vm-105-disk-0.qcow2`. */
-const standsOnBase = /[:/]base(?:vol)?-\d+-[^:/]+\//;
+const linkedCloneVolume = /[:/]base(?:vol)?-\d+-[^:/]+\//;
 
 /** Devices that every node has. */
-const everyNodeHas = /^\/(?:proc|sys)(?:\/|$)|^\/dev\/(?:fuse|kvm|net\/tun|null|random|urandom|zero)$/;
+const universalDevices = /^\/(?:proc|sys)(?:\/|$)|^\/dev\/(?:fuse|kvm|net\/tun|null|random|urandom|zero)$/;
 
 /**
  * Finds the local resources in a guest's configuration (`/nodes/{node}/{qemu|lxc}/{vmid}/config`, which includes
@@ -47,7 +47,7 @@ export function parseLocalResources(kind: 'qemu' | 'lxc', config: unknown): Conf
   if (typeof config !== 'object' || config === null || Array.isArray(config)) return null;
   // Every configuration has a digest, and every container a rootfs. A response without them is incomplete.
   if (!('digest' in config) || (kind === 'lxc' && !('rootfs' in config))) return null;
-  const resources = new TieList();
+  const resources = new LocalResourceList();
   for (const [key, value] of Object.entries(config)) {
     const add = readerOf(kind, key);
     if (add !== null && !add(resources, value, key)) return null;
@@ -56,10 +56,10 @@ export function parseLocalResources(kind: 'qemu' | 'lxc', config: unknown): Conf
 }
 
 /** Adds the resources in a value to the list. Returns whether the value could be parsed. */
-type AddTie = (resources: TieList, value: unknown, key: string) => boolean;
+type AddResource = (resources: LocalResourceList, value: unknown, key: string) => boolean;
 
 /** Returns the parser for a key, or `null` if the key never refers to a local resource. */
-function readerOf(kind: 'qemu' | 'lxc', key: string): AddTie | null {
+function readerOf(kind: 'qemu' | 'lxc', key: string): AddResource | null {
   if (volumeKeys[kind].test(key))
     return ofText((resources, value) => addVolume(resources, kind === 'qemu' ? 'file' : 'volume', value));
   if (deviceKeys[kind].test(key)) return ofText(addDevice);
@@ -68,11 +68,11 @@ function readerOf(kind: 'qemu' | 'lxc', key: string): AddTie | null {
   return key === 'lxc' ? addRawLines : null;
 }
 
-function ofText(add: (resources: TieList, value: string, key: string) => boolean): AddTie {
+function ofText(add: (resources: LocalResourceList, value: string, key: string) => boolean): AddResource {
   return (resources, value, key) => typeof value === 'string' && add(resources, value, key);
 }
 
-function addVolume(resources: TieList, volumeName: string, value: string): boolean {
+function addVolume(resources: LocalResourceList, volumeName: string, value: string): boolean {
   const { head, pairs } = parsePropertyString(value);
   const volume = head ?? pairs.get(volumeName);
   if (volume === undefined || volume === '') return false;
@@ -87,25 +87,25 @@ function addVolume(resources: TieList, volumeName: string, value: string): boole
   if (colon <= 0) return false;
   const isCloudInit = /(?:^|[/:])(?:vm-\d+-)?cloudinit(?:\.\w+)?$/.test(volume.slice(colon));
   const use = isCloudInit ? 'cloudInit' : pairs.get('media') === 'cdrom' ? 'file' : 'disk';
-  if (standsOnBase.test(volume)) resources.isLinkedClone = true;
+  if (linkedCloneVolume.test(volume)) resources.isLinkedClone = true;
   resources.addStorage(volume.slice(0, colon), use, markedShared);
   return true;
 }
 
-function addDevice(resources: TieList, value: string, key: string): boolean {
+function addDevice(resources: LocalResourceList, value: string, key: string): boolean {
   const { head, pairs } = parsePropertyString(value);
   const bare = head ?? pairs.get('host') ?? pairs.get('path') ?? pairs.get('dirid') ?? null;
   const mapping = pairs.get('mapping') ?? (key.startsWith('virtiofs') ? bare : null);
   if (mapping === null && bare === null) return false;
   // These devices are emulated or redirected by SPICE, not attached to a node.
   if (mapping === null && (bare === 'socket' || bare === 'spice')) return true;
-  if (mapping === null && bare !== null && everyNodeHas.test(bare)) return true;
+  if (mapping === null && bare !== null && universalDevices.test(bare)) return true;
   resources.hostDevices.push({ key, mapping });
   return true;
 }
 
 /** Adds hook scripts and custom cloud-init snippets, which are files on storages. */
-function addScripts(resources: TieList, value: string): boolean {
+function addScripts(resources: LocalResourceList, value: string): boolean {
   const { head, pairs } = parsePropertyString(value);
   for (const volume of [...(head === null ? [] : [head]), ...pairs.values()]) {
     // A cleared field remains in the configuration with an empty value.
@@ -118,20 +118,20 @@ function addScripts(resources: TieList, value: string): boolean {
 }
 
 /** Raw QEMU arguments can pass hardware through. */
-function addArguments(resources: TieList, value: string, key: string): boolean {
+function addArguments(resources: LocalResourceList, value: string, key: string): boolean {
   if (/\bvfio-|\bhost(?:dev|bus|addr|device)?=|\/dev\//.test(value))
     resources.hostDevices.push({ key, mapping: null });
   return true;
 }
 
 /** Adds host mounts from raw LXC options, which come as name and value pairs. */
-function addRawLines(resources: TieList, value: unknown): boolean {
+function addRawLines(resources: LocalResourceList, value: unknown): boolean {
   const lines = z.array(z.tuple([z.string(), z.string()]).rest(z.unknown())).safeParse(value);
   if (!lines.success) return false;
   for (const [name, text] of lines.data) {
     if (name !== 'lxc.mount.entry') continue;
     const source = text.trim().split(/\s+/)[0] ?? '';
-    if (!source.startsWith('/') || everyNodeHas.test(source)) continue;
+    if (!source.startsWith('/') || universalDevices.test(source)) continue;
     if (source.startsWith('/dev/'))
       resources.hostDevices.push({ key: `lxc.mount.entry ${source}`, mapping: null });
     else resources.addPath(source);
@@ -139,7 +139,7 @@ function addRawLines(resources: TieList, value: unknown): boolean {
   return true;
 }
 
-class TieList {
+class LocalResourceList {
   readonly hostDevices: { readonly key: string; readonly mapping: string | null }[] = [];
   isLinkedClone = false;
   readonly #storages = new Map<string, { use: VolumeUse; markedShared: boolean }>();

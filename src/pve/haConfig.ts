@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { compareNatural } from '../base/text.ts';
 import { pveMessages } from './pveMessages.ts';
-import { placesOf, type RowValues, valuesOf } from './rowForm.ts';
+import { fieldIndexes, type RowValues, valuesOf } from './rowForm.ts';
 import {
   pveNumber,
   pveSwitch,
@@ -42,7 +42,7 @@ const everyField: Record<keyof PveHaResource, true> = {
 /** The fields to read, in their order in {@link RowValues}. */
 export const haResourceFields: readonly string[] = Object.keys(everyField);
 
-const at = placesOf(everyField);
+const at = fieldIndexes(everyField);
 
 export function haResourceOf(row: RowValues): PveHaResource | null {
   const sid = readKeyText(row[at.sid]);
@@ -61,7 +61,7 @@ export function haResourceOf(row: RowValues): PveHaResource | null {
 }
 
 /** Returns the previous row if the new one is equal to it. */
-export function keepHaResource(row: PveHaResource, known: PveHaResource | undefined): PveHaResource {
+export function reuseHaResource(row: PveHaResource, known: PveHaResource | undefined): PveHaResource {
   const isSame =
     known !== undefined &&
     known.sid === row.sid &&

@@ -1,4 +1,4 @@
-import { placesOf, type RowValues, valuesOf } from './rowForm.ts';
+import { fieldIndexes, type RowValues, valuesOf } from './rowForm.ts';
 import { type RawRow, readFlag, readNumber, readSetting, readText } from './values.ts';
 
 /** Row of `/cluster/ha/status/current`, any type. */
@@ -45,7 +45,7 @@ const everyField: Record<keyof PveHaStatusRow, true> = {
 /** The fields to read, in their order in {@link RowValues}. */
 export const haStatusFields: readonly string[] = Object.keys(everyField);
 
-const at = placesOf(everyField);
+const at = fieldIndexes(everyField);
 
 /** Parses a status row. Returns `null` if it has no type, or is a service or LRM row without an ID. */
 export function haStatusOf(row: RowValues): PveHaStatusRow | null {
@@ -75,7 +75,7 @@ export function haStatusOf(row: RowValues): PveHaStatusRow | null {
 }
 
 /** Returns the previous row if the new one is equal to it. */
-export function keepHaStatusRow(row: PveHaStatusRow, known: PveHaStatusRow | undefined): PveHaStatusRow {
+export function reuseHaStatusRow(row: PveHaStatusRow, known: PveHaStatusRow | undefined): PveHaStatusRow {
   const isSame =
     known !== undefined &&
     known.type === row.type &&

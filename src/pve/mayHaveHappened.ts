@@ -1,7 +1,7 @@
 import type { HttpFailure, HttpFailureCode } from '../http/httpFailure.ts';
 
 /** Failures before the request was sent, and explicit rejections. In these cases Proxmox did nothing. */
-const surelyNotDone: ReadonlySet<HttpFailureCode> = new Set([
+const notExecutedCodes: ReadonlySet<HttpFailureCode> = new Set([
   'connectionRefused',
   'hostNotFound',
   'unreachable',
@@ -31,7 +31,7 @@ export function mayHaveStartedTask(failure: HttpFailure): boolean {
 }
 
 /** Returns whether an error concerns Proxmox's task list, which is written only after the task has started. */
-export function saysTaskNotRecorded(failure: HttpFailure): boolean {
+export function isTaskNotRecorded(failure: HttpFailure): boolean {
   return /\/var\/log\/pve\/tasks\/|\.active\.lock/.test(failure.message);
 }
 
@@ -41,8 +41,8 @@ export function saysTaskNotRecorded(failure: HttpFailure): boolean {
  * …) occur after the request was forwarded. An error response from the API server means that the call ended with that
  * error.
  */
-export function mayHaveHappened(failure: HttpFailure): boolean {
-  if (surelyNotDone.has(failure.code)) return false;
+export function mayHaveTakenEffect(failure: HttpFailure): boolean {
+  if (notExecutedCodes.has(failure.code)) return false;
   if (failure.code === 'nodeUnreachable') return failure.httpStatus !== 595;
   if (failure.code === 'httpError') return failure.httpStatus === 502 || failure.httpStatus === 504;
   return true;

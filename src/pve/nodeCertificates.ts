@@ -19,7 +19,7 @@ export interface NodeCertificates {
   /** The cluster CA, which signs the nodes' certificates. */
   readonly authority: z.infer<typeof pveCertificateFile> | null;
   /** The certificate that the API presents. */
-  readonly offered: z.infer<typeof pveCertificateFile> | null;
+  readonly presented: z.infer<typeof pveCertificateFile> | null;
   /** Whether a custom certificate replaces the one issued by the cluster CA. */
   readonly isReplaced: boolean;
 }
@@ -34,7 +34,7 @@ export function parseNodeCertificates(data: unknown): NodeCertificates {
   const replaced = fileOf('pveproxy-ssl.pem');
   return {
     authority: fileOf('pve-root-ca.pem'),
-    offered: replaced ?? fileOf('pve-ssl.pem'),
+    presented: replaced ?? fileOf('pve-ssl.pem'),
     isReplaced: replaced !== null,
   };
 }
@@ -42,7 +42,7 @@ export function parseNodeCertificates(data: unknown): NodeCertificates {
 /** Returns each node's certificate fingerprint from the response of `/nodes`. */
 export function fingerprintsByNode(data: unknown): ReadonlyMap<string, string> {
   const { rows } = parsePveRows(pveNodeRow, Array.isArray(data) ? data : []);
-  return new Map(rows.flatMap(({ node, ssl_fingerprint: print }) => (print === null ? [] : [[node, print]])));
+  return new Map(rows.flatMap(({ node, ssl_fingerprint: fingerprint }) => (fingerprint === null ? [] : [[node, fingerprint]])));
 }
 
 /** Returns the names of the online nodes from the response of `/nodes`. */

@@ -8,7 +8,7 @@ import { HttpConnection, type RawReply, type RawRequest } from '../http/httpConn
 import { HttpFailure, type HttpFailureCode } from '../http/httpFailure.ts';
 import { httpMessages } from '../http/httpMessages.ts';
 import type { TlsTrust } from '../http/tlsConnect.ts';
-import { type ConsoleOptions, joinConsole, type PveConsole, type PveConsoles, readOffer } from './pveConsole.ts';
+import { type ConsoleOptions, joinConsole, type PveConsole, type PveConsoles, parseConsoleTicket } from './pveConsole.ts';
 import { pveMessages } from './pveMessages.ts';
 
 /** An API token, which is sent with every call, or a user's password, which is exchanged for a ticket. */
@@ -26,7 +26,7 @@ export interface PveClientOptions {
 }
 
 /** Parses a raw response. Returns `null` if it cannot handle the format. */
-export type AnswerScanner = (chunks: readonly Buffer[]) => object | null;
+export type ResponseScanner = (chunks: readonly Buffer[]) => object | null;
 
 /** Read access to one Proxmox endpoint. */
 export interface PveReader extends Disposable {
@@ -38,7 +38,7 @@ export interface PveReader extends Disposable {
    * @param deadlineMs overrides the default timeout.
    * @param scan a faster parser for a long response. Its result is used as the `data` unless it is `null`.
    */
-  get(path: string, deadlineMs?: number, scan?: AnswerScanner): Promise<unknown>;
+  get(path: string, deadlineMs?: number, scan?: ResponseScanner): Promise<unknown>;
 }
 
 /** Parameters of a write, in the order they are sent. */
@@ -71,7 +71,7 @@ export interface PveEndpoint extends PveWriter, PveDestroyer, PveConsoles {}
 const apiBase = '/api2/json';
 
 /** Tickets are valid for two hours and are renewed well before that. */
-const ticketLifeMs = 100 * 60_000;
+const ticketLifetimeMs = 100 * 60_000;
 
 /**
  * How long to wait before retrying a rejected password. Repeated failures can lock a directory account or get the
@@ -84,7 +84,7 @@ const maxBodyBytes = 64 * 1_048_576;
 interface CallOptions {
   readonly body?: string;
   readonly deadlineMs?: number | undefined;
-  readonly scan?: AnswerScanner | undefined;
+  readonly scan?: ResponseScanner | undefined;
 }
 
 interface Ticket {
@@ -108,7 +108,7 @@ export class PveClient implements PveEndpoint {
       trust: options.trust,
       // A poll requests up to ten lists at once, and interactive requests must not queue behind them.
       maxSockets: 32,
-      passesCloseOn: true,
+      forwardsConnectionClose: true,
       maxBodyBytes,
     });
   }
@@ -117,7 +117,7 @@ export class PveClient implements PveEndpoint {
     return this.#http.endpoint;
   }
 
-  get(path: string, deadlineMs?: number, scan?: AnswerScanner): Promise<unknown> {
+  get(path: string, deadlineMs?: number, scan?: ResponseScanner): Promise<unknown> {
     return this.#call('GET', path, { deadlineMs, scan });
   }
 
@@ -136,26 +136,26 @@ export class PveClient implements PveEndpoint {
       ...(proxy === 'vncproxy' ? { websocket: 1 } : {}),
       ...(serial === undefined ? {} : { serial }),
     };
-    const offer = readOffer(await this.write('POST', `${path}/${proxy}`, params), this.endpoint);
+    const consoleTicket = parseConsoleTicket(await this.write('POST', `${path}/${proxy}`, params), this.endpoint);
     const { origin, trust } = this.#options;
     const headers = await this.#authHeaders('GET');
-    return joinConsole(request, offer, { origin, trust, headers, endpoint: this.endpoint });
+    return joinConsole(request, consoleTicket, { origin, trust, headers, endpoint: this.endpoint });
   }
 
   dispose(): void {
     this.#http.dispose();
   }
 
-  async #call(method: RawRequest['method'], path: string, how: CallOptions = {}): Promise<unknown> {
+  async #call(method: RawRequest['method'], path: string, options: CallOptions = {}): Promise<unknown> {
     const ticket = this.#ticket;
     try {
-      return await this.#callOnce(method, path, how);
+      return await this.#callOnce(method, path, options);
     } catch (error) {
       if (!(error instanceof HttpFailure) || error.code !== 'unauthorized' || ticket === null) throw error;
       // A ticket can expire early (restart, clock change). Only one new login is tried, to avoid locking the account.
       // Calls that failed together share that login. A write rejected with 401 was not executed.
       if (this.#ticket === ticket) this.#ticket = null;
-      return this.#callOnce(method, path, how);
+      return this.#callOnce(method, path, options);
     }
   }
 
@@ -211,7 +211,7 @@ export class PveClient implements PveEndpoint {
     try {
       const ticket = {
         ...this.#ticketOf(this.#data(reply)),
-        untilMs: this.#options.clock.monotonicMs() + ticketLifeMs,
+        untilMs: this.#options.clock.monotonicMs() + ticketLifetimeMs,
       };
       this.#loginFailure = null;
       this.#ticket = ticket;
@@ -249,7 +249,7 @@ export class PveClient implements PveEndpoint {
 
   #data(reply: RawReply): unknown {
     // pveproxy redirects plain HTTP to HTTPS on the same port.
-    if (isMoveToTls(reply, this.#options.origin))
+    if (isRedirectToTls(reply, this.#options.origin))
       throw new HttpFailure('plainToTlsPort', this.endpoint, httpMessages.httpsExpected(), {
         httpStatus: reply.status,
       });
@@ -306,7 +306,7 @@ function fieldErrors(errors: unknown): string[] {
 }
 
 /** Returns whether the response redirects from HTTP to HTTPS on the same port. */
-function isMoveToTls(reply: RawReply, origin: string): boolean {
+function isRedirectToTls(reply: RawReply, origin: string): boolean {
   const { location } = reply.headers;
   if (reply.status < 300 || reply.status >= 400 || location === undefined || !URL.canParse(location))
     return false;
@@ -322,11 +322,11 @@ function htmlResponseText(title: string | null): string {
  * Returns whether HA groups have been migrated to rules. Proxmox VE 9 then returns HTTP 500 with this text for every
  * groups call, even if there never was a group.
  */
-export function saysMigratedToRules(failure: HttpFailure): boolean {
+export function isMigratedToRules(failure: HttpFailure): boolean {
   return failure.httpStatus === 500 && /migrated to rules/i.test(failure.message);
 }
 
 /** Returns whether the API path does not exist, such as HA rules on Proxmox VE 8 and earlier. */
-export function saysNotImplemented(failure: HttpFailure): boolean {
+export function isNotImplemented(failure: HttpFailure): boolean {
   return failure.httpStatus === 501;
 }

@@ -37,13 +37,13 @@ export interface PveConsoles {
 }
 
 /** A terminal closed the connection instead of accepting an API token's ticket, as older versions of Proxmox do. */
-export class TokenTerminalClosed extends HttpFailure {
+export class TokenTerminalError extends HttpFailure {
   constructor(endpoint: string) {
     super('nodeUnreachable', endpoint, pveMessages.terminalLoginRejected());
   }
 }
 
-const offerSchema = z.object({
+const consoleTicketSchema = z.object({
   port: z.union([z.string(), z.number()]).transform(String),
   ticket: z.string().min(1),
   user: z.string().min(1),
@@ -51,7 +51,7 @@ const offerSchema = z.object({
   password: pveText,
   upid: pveText,
 });
-type Offer = z.output<typeof offerSchema>;
+type ConsoleTicket = z.output<typeof consoleTicketSchema>;
 
 /** How long Proxmox waits for the WebSocket, in milliseconds. */
 const deadlineMs = 10_000;
@@ -59,8 +59,8 @@ const maxMessageBytes = 16 * 1_048_576;
 const greeting = 'OK';
 
 /** Parses Proxmox's response to a {@link ConsoleOptions}. Throws an `HttpFailure` if it is invalid. */
-export function readOffer(data: unknown, endpoint: string): Offer {
-  const parsed = offerSchema.safeParse(data);
+export function parseConsoleTicket(data: unknown, endpoint: string): ConsoleTicket {
+  const parsed = consoleTicketSchema.safeParse(data);
   if (parsed.success) return parsed.data;
   throw new HttpFailure('unexpectedShape', endpoint, pveMessages.consoleResponseInvalid());
 }
@@ -71,7 +71,7 @@ export function readOffer(data: unknown, endpoint: string): Offer {
  */
 export async function joinConsole(
   { path, proxy }: ConsoleOptions,
-  { port, ticket, user, password, upid }: Offer,
+  { port, ticket, user, password, upid }: ConsoleTicket,
   host: Pick<WebSocketRequest, 'origin' | 'trust' | 'headers'> & { readonly endpoint: string },
 ): Promise<PveConsole> {
   const query = new URLSearchParams({ port, vncticket: ticket });
@@ -94,20 +94,20 @@ export async function joinConsole(
     if (error instanceof HttpFailure && error.httpStatus !== null) throw error;
     throw closed(host.endpoint, error);
   }
-  const messages = new HeldMessages(socket);
+  const messages = new MessageBuffer(socket);
   if (proxy === 'termproxy') {
     socket.send(`${user}:${ticket}\n`);
     const received = await messages.first(greeting.length);
     if (received?.toString('latin1') !== greeting) {
       socket.terminate();
-      throw user.includes('!') ? new TokenTerminalClosed(host.endpoint) : closed(host.endpoint, null);
+      throw user.includes('!') ? new TokenTerminalError(host.endpoint) : closed(host.endpoint, null);
     }
   }
   socket.pause();
   return {
     socket,
     receive: (listener) => {
-      messages.flowTo(listener);
+      messages.forwardTo(listener);
       socket.resume();
     },
     password: proxy === 'termproxy' ? null : (password ?? ticket),
@@ -116,11 +116,11 @@ export async function joinConsole(
 }
 
 /** Buffers WebSocket messages until a listener is attached, because several can arrive at once. */
-class HeldMessages {
+class MessageBuffer {
   readonly #socket: WebSocket;
-  #held = Buffer.alloc(0);
+  #buffer = Buffer.alloc(0);
   #take = (bytes: Buffer): void => {
-    this.#held = Buffer.concat([this.#held, bytes]);
+    this.#buffer = Buffer.concat([this.#buffer, bytes]);
   };
 
   constructor(socket: WebSocket) {
@@ -132,18 +132,18 @@ class HeldMessages {
   /** Reads the first bytes. Returns `null` if the socket closes or times out first. */
   async first(length: number): Promise<Buffer | null> {
     const signal = AbortSignal.any([AbortSignal.timeout(deadlineMs), closing(this.#socket)]);
-    while (this.#held.length < length) {
+    while (this.#buffer.length < length) {
       if (signal.aborted) return null;
       await once(this.#socket, 'message', { signal }).catch(() => undefined);
     }
-    const first = this.#held.subarray(0, length);
-    this.#held = this.#held.subarray(length);
+    const first = this.#buffer.subarray(0, length);
+    this.#buffer = this.#buffer.subarray(length);
     return first;
   }
 
-  flowTo(listener: (bytes: Buffer) => void): void {
+  forwardTo(listener: (bytes: Buffer) => void): void {
     this.#take = listener;
-    if (this.#held.length > 0) listener(this.#held);
+    if (this.#buffer.length > 0) listener(this.#buffer);
   }
 }
 

@@ -8,7 +8,7 @@ const freeTextFields: readonly string[] = ['description', 'comment', 'comments',
 const errorFields: readonly string[] = ['status', 'exitstatus', 'error'];
 
 /** Redacts the secrets in a response's `data`, which is a row or a list of rows. Unchanged rows are not copied. */
-export function redactAnswer<T>(data: T): T {
+export function redactResponse<T>(data: T): T {
   return (Array.isArray(data) ? data.map(redactRow) : redactRow(data)) as T;
 }
 

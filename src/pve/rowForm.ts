@@ -4,11 +4,11 @@ import type { PveRows, RawRow } from './values.ts';
 export type RowValues = readonly unknown[];
 
 /** Maps each field name to its index in {@link RowValues}. */
-export function placesOf<Name extends string>(
+export function fieldIndexes<Name extends string>(
   fields: Readonly<Record<Name, true>>,
 ): Readonly<Record<Name, number>> {
   const names = Object.keys(fields) as Name[];
-  return Object.fromEntries(names.map((name, place) => [name, place])) as Record<Name, number>;
+  return Object.fromEntries(names.map((name, position) => [name, position])) as Record<Name, number>;
 }
 
 /** Converts a row from `JSON.parse` to {@link RowValues}. */
@@ -17,13 +17,13 @@ export function valuesOf(row: RawRow, names: readonly string[]): RowValues {
 }
 
 /** Collects the rows of a response one at a time. The caller may reuse the same array for every row. */
-export interface RowTaker<Taken> {
+export interface RowCollector<Result> {
   take(row: RowValues): void;
-  readonly taken: Taken;
+  readonly result: Result;
 }
 
 /** Collects rows of one type. A row without an ID is dropped and counted. */
-export class RowList<T> implements RowTaker<PveRows<T>> {
+export class RowList<T> implements RowCollector<PveRows<T>> {
   readonly #read: (row: RowValues) => T | null;
   readonly #rows: T[] = [];
   #dropped = 0;
@@ -39,7 +39,7 @@ export class RowList<T> implements RowTaker<PveRows<T>> {
     else this.#rows.push(read);
   }
 
-  get taken(): PveRows<T> {
+  get result(): PveRows<T> {
     return { rows: this.#rows, dropped: this.#dropped };
   }
 }

@@ -44,22 +44,22 @@ const internTableSize = 65_536;
  * each with a mask.
  */
 const entryLength = 10;
-const shortestEntry = 4;
-const longestEntry = 16;
+const minEntryBytes = 4;
+const maxEntryBytes = 16;
 const maxEntries = 100;
 const slotBits = 8;
 
 const noWords: DataView = new DataView(new ArrayBuffer(0));
 
 /** The number of digits that fit in a 32-bit integer, and in a safe integer. */
-const digitsOfHalf = 9;
-const digitsOfWhole = 15;
+const int32Digits = 9;
+const safeIntegerDigits = 15;
 
 /** Thrown internally when a response has a different format. */
-const otherForm = new Error('not a list of flat rows');
+const unsupportedFormat = new Error('not a list of flat rows');
 
 /** Maximum size of a response that is assembled in the shared buffer, in bytes. */
-const longestShared = 4 * 1_048_576;
+const maxSharedBytes = 4 * 1_048_576;
 let shared = Buffer.alloc(0);
 
 /**
@@ -68,10 +68,10 @@ let shared = Buffer.alloc(0);
  */
 function joined(chunks: readonly Buffer[]): Buffer {
   const size = chunks.reduce((sum, { length }) => sum + length, 0);
-  const needed = size + longestEntry;
-  if (needed <= longestShared && shared.length < needed)
-    shared = Buffer.allocUnsafeSlow(Math.min(longestShared, 2 * needed));
-  const whole = needed <= longestShared ? shared : Buffer.allocUnsafeSlow(needed);
+  const needed = size + maxEntryBytes;
+  if (needed <= maxSharedBytes && shared.length < needed)
+    shared = Buffer.allocUnsafeSlow(Math.min(maxSharedBytes, 2 * needed));
+  const whole = needed <= maxSharedBytes ? shared : Buffer.allocUnsafeSlow(needed);
   let at = 0;
   for (const chunk of chunks) at += chunk.copy(whole, at);
   return whole.subarray(0, size);
@@ -113,13 +113,13 @@ export class RowScanner {
     const body = joined(chunks);
     if (!startsWith(body, 0, head) || !startsWith(body, body.length - tail.length, tail)) return false;
     this.#body = body;
-    this.#words = new DataView(body.buffer, body.byteOffset, body.length + longestEntry);
+    this.#words = new DataView(body.buffer, body.byteOffset, body.length + maxEntryBytes);
     this.#at = head.length;
     try {
       this.#list(take);
       return this.#at === body.length - 1;
     } catch (error) {
-      if (error === otherForm) return false;
+      if (error === unsupportedFormat) return false;
       throw error;
     } finally {
       this.#body = head;
@@ -128,11 +128,11 @@ export class RowScanner {
   }
 
   #list(take: (values: RowValues) => void): void {
-    if (this.#takes(endOfList)) return;
+    if (this.#accept(endOfList)) return;
     do {
       this.#row();
       take(this.#values);
-    } while (this.#takes(comma));
+    } while (this.#accept(comma));
     this.#expect(endOfList);
   }
 
@@ -143,15 +143,15 @@ export class RowScanner {
     const entries = this.#entries;
     const slots = this.#slots;
     const values = this.#values;
-    for (let place = 0; place < values.length; place += 1) values[place] = undefined;
+    for (let position = 0; position < values.length; position += 1) values[position] = undefined;
     let at = this.#at;
-    if (body[at] !== opening) throw otherForm;
+    if (body[at] !== opening) throw unsupportedFormat;
     if (body[at + 1] === closing) {
       this.#at = at + 2;
       return;
     }
     do {
-      if (body[at + 1] !== quote) throw otherForm;
+      if (body[at + 1] !== quote) throw unsupportedFormat;
       at += 2;
       const first = words.getInt32(at, true);
       const second = words.getInt32(at + 4, true);
@@ -165,7 +165,7 @@ export class RowScanner {
               entries[entry + 8] !== (words.getInt32(at + 12, true) & (entries[entry + 9] as number)))))
       )
         entry = entries[entry] as number;
-      const place = entry === 0 ? this.#newName(at) : (entries[entry + 1] as number);
+      const position = entry === 0 ? this.#newName(at) : (entries[entry + 1] as number);
       at = entry === 0 ? this.#at : at + (entries[entry + 2] as number);
       const valueAt = at;
       let byte = body[at] as number;
@@ -173,7 +173,7 @@ export class RowScanner {
         at += 1;
         byte = body[at] as number;
         let hash = 0;
-        if (place === -1)
+        if (position === -1)
           while (isPlain[byte] === 1) {
             at += 1;
             byte = body[at] as number;
@@ -185,40 +185,40 @@ export class RowScanner {
             byte = body[at] as number;
           }
         if (byte !== quote) {
-          const value = this.#spelledText(valueAt);
-          if (place !== -1) values[place] = value;
+          const value = this.#escapedString(valueAt);
+          if (position !== -1) values[position] = value;
           at = this.#at;
         } else {
-          if (place !== -1) values[place] = this.#internedString(valueAt + 1, at, hash);
+          if (position !== -1) values[position] = this.#internedString(valueAt + 1, at, hash);
           at += 1;
         }
       } else {
         // Parsed in two 32-bit halves, because arithmetic on larger numbers is several times slower.
         let high = 0;
-        while (isDigit(byte) && at < valueAt + digitsOfHalf) {
+        while (isDigit(byte) && at < valueAt + int32Digits) {
           high = (Math.imul(high, 10) + (byte - zero)) | 0;
           at += 1;
           byte = body[at] as number;
         }
         const middle = at;
         let low = 0;
-        while (isDigit(byte) && at < valueAt + digitsOfWhole) {
+        while (isDigit(byte) && at < valueAt + safeIntegerDigits) {
           low = (Math.imul(low, 10) + (byte - zero)) | 0;
           at += 1;
           byte = body[at] as number;
         }
-        const isWhole = (byte === comma || byte === closing) && at > valueAt;
-        if (isWhole && (body[valueAt] !== zero || at === valueAt + 1)) {
-          if (place !== -1)
-            values[place] = at === middle ? high : high * (powers[at - middle] as number) + low;
+        const isInteger = (byte === comma || byte === closing) && at > valueAt;
+        if (isInteger && (body[valueAt] !== zero || at === valueAt + 1)) {
+          if (position !== -1)
+            values[position] = at === middle ? high : high * (powers[at - middle] as number) + low;
         } else {
           const value = this.#otherValue(valueAt);
-          if (place !== -1) values[place] = value;
+          if (position !== -1) values[position] = value;
           at = this.#at;
         }
       }
     } while (body[at] === comma);
-    if (body[at] !== closing) throw otherForm;
+    if (body[at] !== closing) throw unsupportedFormat;
     this.#at = at + 1;
   }
 
@@ -227,12 +227,12 @@ export class RowScanner {
     const body = this.#body;
     let at = start;
     while (isPlain[body[at] as number] === 1) at += 1;
-    if (body[at] !== quote || body[at + 1] !== colon) throw otherForm;
+    if (body[at] !== quote || body[at + 1] !== colon) throw unsupportedFormat;
     this.#at = at + 2;
-    const place = this.#names.indexOf(body.toString('latin1', start, at));
+    const position = this.#names.indexOf(body.toString('latin1', start, at));
     const length = at + 2 - start;
     const entry = this.#entriesEnd;
-    if (length < shortestEntry || length > longestEntry || entry === this.#entries.length) return place;
+    if (length < minEntryBytes || length > maxEntryBytes || entry === this.#entries.length) return position;
     this.#entriesEnd += entryLength;
     const first = this.#words.getInt32(start, true);
     const slot = slotOf(first);
@@ -240,9 +240,9 @@ export class RowScanner {
       const counts = length >= from + 4 ? -1 : (1 << (8 * Math.max(0, length - from))) - 1;
       return [this.#words.getInt32(start + from, true) & counts, counts];
     });
-    this.#entries.set([this.#slots[slot] as number, place, length, first, ...rest], entry);
+    this.#entries.set([this.#slots[slot] as number, position, length, first, ...rest], entry);
     this.#slots[slot] = entry;
-    return place;
+    return position;
   }
 
   #internedString(start: number, end: number, hash: number): string {
@@ -260,11 +260,11 @@ export class RowScanner {
   }
 
   /** Parses a string with escapes or non-ASCII characters. */
-  #spelledText(start: number): string {
+  #escapedString(start: number): string {
     const body = this.#body;
     let at = start + 1;
     while (body[at] !== quote) {
-      if (at >= body.length) throw otherForm;
+      if (at >= body.length) throw unsupportedFormat;
       at += body[at] === backslash ? 2 : 1;
     }
     this.#at = at + 1;
@@ -299,14 +299,14 @@ export class RowScanner {
     return parsed(body.toString('latin1', start, at));
   }
 
-  #takes(expected: number): boolean {
+  #accept(expected: number): boolean {
     if (this.#body[this.#at] !== expected) return false;
     this.#at += 1;
     return true;
   }
 
   #expect(expected: number): void {
-    if (!this.#takes(expected)) throw otherForm;
+    if (!this.#accept(expected)) throw unsupportedFormat;
   }
 }
 
@@ -314,7 +314,7 @@ function parsed(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    throw otherForm;
+    throw unsupportedFormat;
   }
 }
 

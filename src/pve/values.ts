@@ -80,14 +80,14 @@ export interface PveRows<T> {
 }
 
 /** Parses a list row by row. A row that is not an object or has no ID is dropped and counted. */
-export function parsePveRows<T>(form: z.ZodType<T> | RowReader<T>, rows: readonly unknown[]): PveRows<T> {
+export function parsePveRows<T>(parser: z.ZodType<T> | RowReader<T>, rows: readonly unknown[]): PveRows<T> {
   const parsed: T[] = [];
   for (const row of rows) {
-    if (typeof form === 'function') {
-      const read = isRow(row) ? form(row) : null;
+    if (typeof parser === 'function') {
+      const read = isRow(row) ? parser(row) : null;
       if (read !== null) parsed.push(read);
     } else {
-      const result = form.safeParse(row);
+      const result = parser.safeParse(row);
       if (result.success) parsed.push(result.data);
     }
   }

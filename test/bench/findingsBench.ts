@@ -1,4 +1,4 @@
-import { findFindings } from '../../src/ha/checks/findFindings.ts';
+import { runChecks } from '../../src/ha/checks/findFindings.ts';
 import type { ClusterSnapshot } from '../../src/ha/prediction/clusterPicture.ts';
 import { haDocument } from '../../src/ui/checks/haDocument.ts';
 import { problemsOf } from '../../src/ui/checks/problems.ts';
@@ -53,11 +53,11 @@ function largeSnapshot(): ClusterSnapshot {
 export async function measureFindings(): Promise<Figure[]> {
   const snapshot = largeSnapshot();
   const find = () =>
-    findFindings({
+    runChecks({
       snapshot,
-      notCurrent: null,
+      staleReason: null,
       nowMs: builtAtMs,
-      atRestSinceMs: 0,
+      stableSinceMs: 0,
       disarmedLimitMs: 1_800_000,
     });
   const findings = find();

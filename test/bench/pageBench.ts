@@ -1,5 +1,5 @@
 import { waitUntil } from '../../scripts/lib/processes.ts';
-import type { ToPage } from '../../src/contract/page.ts';
+import type { HostToPageMessage } from '../../src/contract/page.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import {
@@ -54,7 +54,7 @@ export async function measurePage(): Promise<Figure[]> {
   const host = new HaStatusHarness(model, 'cluster:c0.prod');
   const shown = await openPage();
   try {
-    const parts: (ToPage | null)[] = [];
+    const parts: (HostToPageMessage | null)[] = [];
     do parts.push(host.send(builtAtMs));
     while (parts.at(-1)?.hasMore === true);
     // Reading seven megabytes of script is the test's own affair, so it is over before the clock starts.

@@ -8,7 +8,7 @@ import { systemClock } from '../../src/base/clock.ts';
 import type { Logger } from '../../src/base/logger.ts';
 import { createConsoleClient } from '../../src/client/consoleClient.ts';
 import { createHttpTransport } from '../../src/client/httpTransport.ts';
-import { typedFrames } from '../../src/client/terminalFrames.ts';
+import { inputFrames } from '../../src/client/terminalFrames.ts';
 import { keyProtocolPrefix } from '../../src/contract/consoles.ts';
 import type { GuestWorld } from '../../src/simulator/world/model.ts';
 import { RfbClient } from '../support/consoles/rfbVisitor.ts';
@@ -325,7 +325,7 @@ describe('consoles of guests and nodes', () => {
         onEnd: (why) => ends.push(why),
       });
     assert.equal((await http.request({ method: 'GET', path: '/version', deadlineMs: 5_000 })).status, 200);
-    for (const frame of typedFrames('mira\r')) consoles[7]?.send(frame);
+    for (const frame of inputFrames('mira\r')) consoles[7]?.send(frame);
     await until(() => texts[7]?.includes('Password: ') === true);
     assert.ok(!texts[0]?.includes('Password: '));
     consoles[6]?.close();

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { ToPage } from '../../src/contract/page.ts';
+import type { HostToPageMessage } from '../../src/contract/page.ts';
 import type { TableModel, TablePatch } from '../../src/contract/panels.ts';
 import type { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { type HaStatusHeader, haStatusHeader } from '../../src/ui/haStatus/haStatusHeader.ts';
@@ -64,7 +64,7 @@ export class HaStatusHarness {
   }
 
   /** The message itself. */
-  send(nowMs: number): ToPage | null {
+  send(nowMs: number): HostToPageMessage | null {
     return this.#changes.next(this.page.about, this.page.build(nowMs), nowMs);
   }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { waitUntil } from '../../scripts/lib/processes.ts';
-import type { FromScreen, ToScreen } from '../../src/contract/screen.ts';
+import type { ScreenToHostMessage, HostToScreenMessage } from '../../src/contract/screen.ts';
 import { RfbServer } from '../../src/simulator/consoles/rfbServer.ts';
 import { SimulatedTerminal } from '../../src/simulator/consoles/terminal.ts';
 import { TextScreen } from '../../src/simulator/consoles/textPicture.ts';
@@ -23,7 +23,7 @@ describe('VM screen page', () => {
   const requests: string[] = [];
   let pump: NodeJS.Timeout;
 
-  const post = (message: ToScreen): Promise<void> => harness.post(message);
+  const post = (message: HostToScreenMessage): Promise<void> => harness.post(message);
   const show = async (given: string): Promise<void> => {
     server = null;
     await post({ type: 'opened', title: '101 web-1 · lab', password: given, hasTerminal: true });
@@ -63,7 +63,7 @@ describe('VM screen page', () => {
     harness = await openPage(1000, 'screen');
     pump = setInterval(() => {
       void harness.page.evaluate(takeSent).then((messages) => {
-        for (const message of messages as (FromScreen & { readonly text: string })[])
+        for (const message of messages as (ScreenToHostMessage & { readonly text: string })[])
           if (message.type === 'bytes') server?.read(Buffer.from(message.text, 'base64'));
           else if (message.type !== 'ready') requests.push(message.type);
       });

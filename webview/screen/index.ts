@@ -1,5 +1,5 @@
 import RFB from '@novnc/novnc';
-import type { FromScreen, ToScreen } from '../../src/contract/screen.ts';
+import type { ScreenToHostMessage, HostToScreenMessage } from '../../src/contract/screen.ts';
 import { HostChannel } from './hostChannel.ts';
 import { screenMessages } from './screenMessages.ts';
 import '../theme.css';
@@ -8,7 +8,7 @@ import './screen.css';
 /** Entry point of the webview that shows a VM's screen with noVNC. */
 
 const host = acquireVsCodeApi<{ readonly isFitted: boolean }>();
-const send = (message: FromScreen): void => host.postMessage(message);
+const send = (message: ScreenToHostMessage): void => host.postMessage(message);
 
 const main = document.createElement('main');
 (document.getElementById('app') ?? document.body).append(main);
@@ -61,7 +61,7 @@ function setStatus(text: string, state: 'connecting' | 'connected' | 'closed'): 
   reopen.hidden = state !== 'closed';
 }
 
-function begin({ title: name, password, hasTerminal }: Extract<ToScreen, { type: 'opened' }>): void {
+function begin({ title: name, password, hasTerminal }: Extract<HostToScreenMessage, { type: 'opened' }>): void {
   end();
   loginError = null;
   title.textContent = name;
@@ -100,7 +100,7 @@ function end(): void {
   channel = null;
 }
 
-window.addEventListener('message', ({ data }: MessageEvent<ToScreen | null>) => {
+window.addEventListener('message', ({ data }: MessageEvent<HostToScreenMessage | null>) => {
   switch (data?.type) {
     case 'opened':
       begin(data);

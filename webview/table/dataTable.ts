@@ -118,9 +118,9 @@ export class DataTable {
   /** Applies added, changed and removed rows. */
   patch(patch: TablePatch): void {
     if (this.#model === null) return;
-    const { awaited: wasAwaited = 0, ...model } = this.#model;
-    const { awaited = 0, empty, notice } = patch;
-    this.#model = { ...model, empty, notice, awaited };
+    const { pendingRows: wasAwaited = 0, ...model } = this.#model;
+    const { pendingRows: awaited = 0, empty, notice } = patch;
+    this.#model = { ...model, empty, notice, pendingRows: awaited };
     const changed: string[] = [];
     for (const row of patch.upserted) {
       const before = this.#rows.get(row.id);
@@ -130,7 +130,7 @@ export class DataTable {
       this.#rows.set(row.id, row);
     }
     this.#highlight(changed);
-    if (patch.isQuiet === true) for (const id of patch.removed) this.#pendingRemoval.add(id);
+    if (patch.deferRemoval === true) for (const id of patch.removed) this.#pendingRemoval.add(id);
     else this.#markDeleted(patch.removed.filter((id) => this.#rows.has(id)));
     this.#flushPendingRemovals();
     // While rows are still loading, the order is not yet worth preserving.

@@ -31,7 +31,7 @@ export interface FrameActions {
 /** Renders the table with an empty `tbody` for its rows. */
 export function tableFrame(model: TableModel, frameState: FrameState, actions: FrameActions): TemplateResult {
   const { rowCount, ordered, items, layout, virtual, outOfOrderCount } = frameState;
-  const { awaited = 0 } = model;
+  const { pendingRows: awaited = 0 } = model;
   const { problems } = ordered;
   const total = ordered.rows.length + awaited;
   const shown = items.filter((item) => item.kind === 'row' && item.depth === 0).length;
@@ -106,8 +106,8 @@ function moveInHead(event: KeyboardEvent): void {
 }
 
 function emptyText(model: TableModel, { rowCount, layout }: FrameState): string {
-  if (model.awaited !== undefined && model.awaited > 0)
-    return webviewMessages.loadingRows({ count: model.awaited });
+  if (model.pendingRows !== undefined && model.pendingRows > 0)
+    return webviewMessages.loadingRows({ count: model.pendingRows });
   if (rowCount === 0) return model.empty;
   return layout.filter === ''
     ? webviewMessages.noProblems()

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { redactText } from '../../base/redact.ts';
-import { cutText, isSecretName, shortestSecret } from '../../base/secretWords.ts';
-import { TextHider } from '../../base/textHider.ts';
+import { truncateForSearch, isSecretName, minSecretLength } from '../../base/secretWords.ts';
+import { MultiStringReplacer } from '../../base/textHider.ts';
 import { scrubbed, maskSecretAssignments, maskSecretPatterns } from './secretText.ts';
 
 /** Removes secrets from data before it is stored. */
@@ -23,7 +23,7 @@ const nameFields = ['key', 'name', 'slot', 'field', 'property', 'option'];
 const minLiteralLength = 4;
 
 /** Caches the masker for each list of configured secrets. A list can grow, so its length is cached too. */
-const knownSecretMaskers = new WeakMap<readonly string[], { readonly count: number; readonly masker: TextHider }>();
+const knownSecretMaskers = new WeakMap<readonly string[], { readonly count: number; readonly masker: MultiStringReplacer }>();
 
 /**
  * Removes secrets by field name and by format, and masks other occurrences of the values it finds. Everything written
@@ -34,7 +34,7 @@ const knownSecretMaskers = new WeakMap<readonly string[], { readonly count: numb
 export function scrub<T>(value: T, known: readonly string[] = []): T {
   const literals = new Set<string>();
   collectLiterals(value, false, literals);
-  return clean(value, [maskerForKnownSecrets(known), new TextHider(literals)]) as T;
+  return clean(value, [maskerForKnownSecrets(known), new MultiStringReplacer(literals)]) as T;
 }
 
 /** Removes secrets from a string. */
@@ -42,10 +42,10 @@ export function scrubText(text: string, known: readonly string[] = []): string {
   return scrub(text, known);
 }
 
-function maskerForKnownSecrets(known: readonly string[]): TextHider {
+function maskerForKnownSecrets(known: readonly string[]): MultiStringReplacer {
   const cached = knownSecretMaskers.get(known);
   if (cached?.count === known.length) return cached.masker;
-  const masker = new TextHider(known.filter(({ length }) => length >= shortestSecret));
+  const masker = new MultiStringReplacer(known.filter(({ length }) => length >= minSecretLength));
   knownSecretMaskers.set(known, { count: known.length, masker });
   return masker;
 }
@@ -81,7 +81,7 @@ function isLong(value: unknown): boolean {
   return typeof value === 'string' && value.length >= minKeyLength;
 }
 
-function clean(value: unknown, maskers: readonly TextHider[]): unknown {
+function clean(value: unknown, maskers: readonly MultiStringReplacer[]): unknown {
   if (typeof value === 'string') return cleanText(value, maskers);
   if (typeof value === 'bigint') return Number(value);
   if (Array.isArray(value)) return value.map((child) => clean(child, maskers));
@@ -109,8 +109,8 @@ function canHoldSecret(value: unknown): boolean {
   return value !== null && value !== undefined && typeof value !== 'boolean';
 }
 
-function cleanText(text: string, maskers: readonly TextHider[]): string {
-  const withoutLiterals = maskers.reduce((result, masker) => masker.hide(result, scrubbed), cutText(text));
+function cleanText(text: string, maskers: readonly MultiStringReplacer[]): string {
+  const withoutLiterals = maskers.reduce((result, masker) => masker.replace(result, scrubbed), truncateForSearch(text));
   return redactText(maskSecretAssignments(maskSecretPatterns(withoutLiterals)));
 }
 

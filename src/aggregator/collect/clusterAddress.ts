@@ -4,7 +4,7 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { type PveList, readPveList } from '../../pve/clusterLists.ts';
 import type { PveClusterStatusRow } from '../../pve/clusterStatus.ts';
-import type { AnswerScanner, PveReader } from '../../pve/pveClient.ts';
+import type { ResponseScanner, PveReader } from '../../pve/pveClient.ts';
 import type { ClusterIdentity } from './clusterIdentity.ts';
 import { collectMessages } from './collectMessages.ts';
 import { classifyFailure } from './failureMeaning.ts';
@@ -99,7 +99,7 @@ export class ClusterAddress<Reader extends PveReader> {
   }
 
   /** Sends a GET request for any path except the cluster status. */
-  async get(path: string, deadlineMs?: number, scan?: AnswerScanner): Promise<unknown> {
+  async get(path: string, deadlineMs?: number, scan?: ResponseScanner): Promise<unknown> {
     if (this.#wrongCluster !== null) throw this.#wrongCluster;
     const data = await this.track(path, this.slot.reader.get(path, deadlineMs, scan));
     // A concurrent status request may have detected another cluster.

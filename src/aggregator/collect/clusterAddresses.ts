@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import { compareNatural } from '../../base/text.ts';
 import type { ClusterAddresses, NodeAddress } from '../../contract/model/clusterAddresses.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import { type ReadCertificate, readCertificate } from '../../http/certificateFacts.ts';
+import { type ParsedCertificate, readCertificate } from '../../http/certificateFacts.ts';
 import { type PveClusterStatusRow, parseClusterStatus } from '../../pve/clusterStatus.ts';
 import { parseNodeCertificates, pveJoinNode } from '../../pve/nodeCertificates.ts';
 import { isRow, parsePveRows } from '../../pve/values.ts';
@@ -52,12 +52,12 @@ export async function readClusterAddresses(endpoints: EndpointSet, clock: Clock)
       return describeNode(
         member,
         joinInfo,
-        readCertificate(certificate?.offered?.pem ?? ''),
+        readCertificate(certificate?.presented?.pem ?? ''),
         certificate?.isReplaced === true,
         authority,
       );
     }),
-    authority: authority && { pem: authority.pem, certificate: authority.facts },
+    authority: authority && { pem: authority.pem, certificate: authority.details },
     error,
   };
 }
@@ -65,9 +65,9 @@ export async function readClusterAddresses(endpoints: EndpointSet, clock: Clock)
 function describeNode(
   member: PveClusterStatusRow,
   joinInfo: { readonly pve_addr: string | null; readonly pve_fp: string | null } | undefined,
-  certificate: ReadCertificate | null,
+  certificate: ParsedCertificate | null,
   isReplaced: boolean,
-  authority: ReadCertificate | null,
+  authority: ParsedCertificate | null,
 ): NodeAddress {
   return {
     name: member.name ?? '',
@@ -75,7 +75,7 @@ function describeNode(
     names: isReplaced ? [...(certificate?.names ?? [])] : [],
     online: member.online,
     answered: member.local === true,
-    fingerprint256: certificate?.facts.fingerprint256 ?? joinInfo?.pve_fp ?? null,
+    fingerprint256: certificate?.details.fingerprint256 ?? joinInfo?.pve_fp ?? null,
     signedByCluster: certificate === null || authority === null ? null : certificate.isSignedBy(authority.pem),
   };
 }

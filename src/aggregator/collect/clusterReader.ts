@@ -11,7 +11,7 @@ import {
   scanPveList,
 } from '../../pve/clusterLists.ts';
 import { nameInStatus } from '../../pve/clusterStatus.ts';
-import { saysMigratedToRules, saysNotImplemented } from '../../pve/pveClient.ts';
+import { isMigratedToRules, isNotImplemented } from '../../pve/pveClient.ts';
 import type { ClusterReader, EndpointAddress, ListTiming, ListResult } from '../collector.ts';
 import { collectMessages } from './collectMessages.ts';
 import type { EndpointSet } from './endpointSet.ts';
@@ -172,9 +172,9 @@ export class PveClusterReader implements ClusterReader {
   #toFailure(list: PveListName, error: unknown, othersGotReplies: boolean): Exclude<ListResult, { state: 'read' }> {
     if (error instanceof HttpFailure) {
       const other =
-        list === 'haGroups' && saysMigratedToRules(error)
+        list === 'haGroups' && isMigratedToRules(error)
           ? 'movedToRules'
-          : list === 'haRules' && saysNotImplemented(error)
+          : list === 'haRules' && isNotImplemented(error)
             ? 'notOffered'
             : null;
       if (other !== null) {

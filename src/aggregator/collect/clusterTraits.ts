@@ -73,7 +73,7 @@ export class ClusterMetadata {
           const info = await get(`/nodes/${encodeURIComponent(node)}/certificates/info`).catch(() => null);
           known.push({ node, ...parseNodeCertificates(info) });
         }
-        const expirations = known.flatMap(({ node, offered }) => {
+        const expirations = known.flatMap(({ node, presented: offered }) => {
           const endS = offered?.notafter ?? null;
           return endS === null ? [] : [{ node, endMs: endS * 1000 }];
         });

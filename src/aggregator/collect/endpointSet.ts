@@ -3,16 +3,16 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { ClusterEndpoint, QuorumView } from '../../contract/model/cluster.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import type { PveList } from '../../pve/clusterLists.ts';
-import { mayHaveHappened } from '../../pve/mayHaveHappened.ts';
+import { mayHaveTakenEffect } from '../../pve/mayHaveHappened.ts';
 import {
-  type AnswerScanner,
+  type ResponseScanner,
   type PveDestroyer,
   type PveEndpoint,
   type PveParams,
   sendDestroy,
 } from '../../pve/pveClient.ts';
 import type { ConsoleOptions, PveConsole, PveConsoles } from '../../pve/pveConsole.ts';
-import { redactAnswer } from '../../pve/redactAnswer.ts';
+import { redactResponse } from '../../pve/redactAnswer.ts';
 import {
   type AddressSlot,
   ClusterAddress,
@@ -95,11 +95,11 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
    * @param deadlineMs overrides the timeout of each request.
    * @param scan see {@link PveEndpoint}.
    */
-  async get(path: string, deadlineMs?: number, scan?: AnswerScanner): Promise<unknown> {
-    return redactAnswer(await this.#getUnredacted(path, deadlineMs, scan));
+  async get(path: string, deadlineMs?: number, scan?: ResponseScanner): Promise<unknown> {
+    return redactResponse(await this.#getUnredacted(path, deadlineMs, scan));
   }
 
-  async #getUnredacted(path: string, deadlineMs?: number, scan?: AnswerScanner): Promise<unknown> {
+  async #getUnredacted(path: string, deadlineMs?: number, scan?: ResponseScanner): Promise<unknown> {
     if (path === statusPath) return (await this.#getStatus(deadlineMs)).data;
     return this.#read(path, (address) => address.get(path, deadlineMs, scan));
   }
@@ -115,7 +115,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
    */
   getWithoutFailover(path: string, deadlineMs?: number): Promise<unknown> {
     const { slot, wrongClusterError: foreign } = this.#preferred;
-    return foreign === null ? slot.reader.get(path, deadlineMs).then(redactAnswer) : Promise.reject(foreign);
+    return foreign === null ? slot.reader.get(path, deadlineMs).then(redactResponse) : Promise.reject(foreign);
   }
 
   /** Sends a write to the preferred endpoint. It fails over only if the write certainly had no effect. */
@@ -360,7 +360,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     } catch (error) {
       if (this.count === 1 || !(error instanceof HttpFailure)) throw error;
       const isUnsent =
-        error === original.wrongClusterError || (classifyFailure(error, path) === 'address' && !mayHaveHappened(error));
+        error === original.wrongClusterError || (classifyFailure(error, path) === 'address' && !mayHaveTakenEffect(error));
       const other = isUnsent ? await this.#findFailoverTarget(original, statusPath, error) : null;
       if (other === null) throw error;
       return await other.track(path, send(other.slot.reader));

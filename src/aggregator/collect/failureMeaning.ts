@@ -1,5 +1,5 @@
 import { HttpFailure } from '../../http/httpFailure.ts';
-import { saysMigratedToRules, saysNotImplemented } from '../../pve/pveClient.ts';
+import { isMigratedToRules, isNotImplemented } from '../../pve/pveClient.ts';
 
 /**
  * What a failed request implies about the address it was sent to.
@@ -22,7 +22,7 @@ export function classifyFailure(error: unknown, path: string): FailureCategory {
     case 'httpError':
     case 'nodeUnreachable': {
       const isServerError =
-        (error.httpStatus ?? 0) >= 500 && !saysNotImplemented(error) && !saysMigratedToRules(error);
+        (error.httpStatus ?? 0) >= 500 && !isNotImplemented(error) && !isMigratedToRules(error);
       return !isServerError ? 'works' : isNodePath(path) ? 'elsewhere' : 'call';
     }
     case 'timeout':

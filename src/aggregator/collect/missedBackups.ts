@@ -1,5 +1,5 @@
 import type { FailedBackup } from '../../contract/model/failedBackup.ts';
-import { type BackupChoice, choiceOfJob, isChosen } from '../../pve/backupChoice.ts';
+import { type BackupSelection, selectionOfJob, isSelected } from '../../pve/backupChoice.ts';
 import type { BackupLog } from '../../pve/backupLog.ts';
 import { readBackupJobs } from '../../pve/clusterRecords.ts';
 
@@ -21,11 +21,11 @@ export async function missedBackups(
   guests: readonly PlacedGuest[],
   get: (path: string) => Promise<unknown>,
 ): Promise<Pick<FailedBackup, 'guests' | 'mayBeFewer'> | null> {
-  const logged = log?.choice ?? null;
+  const logged = log?.selection ?? null;
   const choices = logged === null ? await scheduledChoices(node, status ?? '', get) : [logged];
   const missed = guests.flatMap((guest) => {
     const reason = log?.guests.get(guest.vmid);
-    const isDue = guest.node === node && choices.some((choice) => isChosen(choice, guest));
+    const isDue = guest.node === node && choices.some((choice) => isSelected(choice, guest));
     return reason === null || (reason === undefined && !isDue)
       ? []
       : [{ vmid: guest.vmid, reason: reason ?? status ?? '' }];
@@ -41,10 +41,10 @@ async function scheduledChoices(
   node: string,
   error: string,
   get: (path: string) => Promise<unknown>,
-): Promise<BackupChoice[]> {
+): Promise<BackupSelection[]> {
   const jobs = (readBackupJobs(await get('/cluster/backup').catch(() => null)) ?? []).filter(
     (job) => job.enabled !== false && (job.node ?? node) === node,
   );
   const named = jobs.filter(({ storage }) => error.includes(`storage '${storage}'`));
-  return (named.length > 0 ? named : jobs).map(choiceOfJob);
+  return (named.length > 0 ? named : jobs).map(selectionOfJob);
 }

@@ -3,7 +3,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { stopsGuest } from '../../contract/model/unaskedStop.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
-import { configuredParts } from '../../pve/guestParts.ts';
+import { parseGuestHardware } from '../../pve/guestParts.ts';
 import type { ClusterTask } from '../history/historyStore.ts';
 import { toClusterTasks } from '../history/taskEvents.ts';
 import { collectMessages } from './collectMessages.ts';
@@ -89,7 +89,7 @@ export class MissedStartDetector {
   }
 
   async #isMissed(config: unknown, { kind, node, vmid }: PlacedGuest): Promise<boolean | null> {
-    const configured = configuredParts(kind, config);
+    const configured = parseGuestHardware(kind, config);
     if (configured === null) return null;
     if (!configured.startsOnBoot) return false;
     const bootedAtMs = this.#bootTimes.get(node) ?? 0;

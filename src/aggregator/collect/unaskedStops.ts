@@ -1,5 +1,5 @@
 import type { Guest } from '../../contract/model/guest.ts';
-import { explainsStop, listedWithinMs, type UnaskedStop } from '../../contract/model/unaskedStop.ts';
+import { explainsStop, taskListDelayMs, type UnexpectedStop } from '../../contract/model/unaskedStop.ts';
 import type { ClusterTask } from '../history/historyStore.ts';
 import { shiftBy } from '../model/movedMoments.ts';
 
@@ -14,7 +14,7 @@ const listedPerNode = 25;
 /** Allows for a guest that is still reported as stopped after a backup, and for clock skew. */
 const backupMarginMs = 60_000;
 
-interface Stop extends UnaskedStop {
+interface Stop extends UnexpectedStop {
   readonly node: string | null;
   readonly afterMs: number | null;
   /** When the guest was first seen running. */
@@ -41,7 +41,7 @@ export class UnexpectedStopDetector {
   #readAtMs: number | null = null;
   #previousReadMs: number | null = null;
 
-  get list(): readonly UnaskedStop[] {
+  get list(): readonly UnexpectedStop[] {
     return [...this.#stops.values()]
       .filter(({ isConfirmed }) => isConfirmed)
       .map(({ vmid, sinceMs }) => ({ vmid, sinceMs }));
@@ -76,7 +76,7 @@ export class UnexpectedStopDetector {
           type !== 'vzdump' || (stop.ranSinceMs > startMs - backupMarginMs && startMs < stop.sinceMs),
       );
       const dueMs =
-        stopTasks.length === 0 ? stop.sinceMs + listedWithinMs : (stop.unlockedSinceMs ?? nowMs) + backupMarginMs;
+        stopTasks.length === 0 ? stop.sinceMs + taskListDelayMs : (stop.unlockedSinceMs ?? nowMs) + backupMarginMs;
       if (wasRequested || (!stop.isConfirmed && mayHaveLeftTaskList(tasks, stop))) this.#stops.delete(stop.vmid);
       else if (nowMs >= dueMs) stop.isConfirmed = true;
     }

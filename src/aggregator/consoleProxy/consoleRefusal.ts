@@ -1,5 +1,5 @@
 import type { HttpFailure } from '../../http/httpFailure.ts';
-import { TokenTerminalClosed } from '../../pve/pveConsole.ts';
+import { TokenTerminalError } from '../../pve/pveConsole.ts';
 import { ChangeRejectedError } from '../changes/intentRefusal.ts';
 import { consoleProxyMessages } from './consoleProxyMessages.ts';
 import type { ConsoleTarget } from './consoleTarget.ts';
@@ -34,7 +34,7 @@ export function consoleRejection(
       `${summary} ${requirement} ${consoleProxyMessages.upgradeNode({ endpoint })}`,
     );
   // Proxmox gives no reason here, so the version is the likely cause but not a certain one.
-  if (failure instanceof TokenTerminalClosed)
+  if (failure instanceof TokenTerminalError)
     return new ChangeRejectedError(
       502,
       'console_failed',

@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import { configuredParts, sizesByStorage } from '../../pve/guestParts.ts';
+import { parseGuestHardware, sizesByStorage } from '../../pve/guestParts.ts';
 import type { GuestConfigCache } from '../collect/guestConfigCache.ts';
 import type { GuestReadThrottle } from '../collect/guestPace.ts';
 import type { PlacedGuest } from '../collect/guestQueue.ts';
@@ -93,7 +93,7 @@ export class GuestAddressIndex implements Disposable {
   }
 
   async #toEntry(config: unknown, { kind, vmid }: PlacedGuest, path: string): Promise<IndexEntry | null> {
-    const configured = configuredParts(kind, config);
+    const configured = parseGuestHardware(kind, config);
     if (configured === null) return null;
     const isRunning = this.#statuses.get(vmid) === 'running';
     const { nics } = await readGuestRuntimeInfo(kind, path, configured, isRunning, this.#cache.get);

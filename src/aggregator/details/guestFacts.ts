@@ -4,7 +4,7 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { GuestFacts, GuestReplication } from '../../contract/model/guestFacts.ts';
 import { fleetError } from '../../contract/model/plainFleetError.ts';
 import { type ReplicationState, readReplicationStates } from '../../pve/clusterRecords.ts';
-import { agentOsName, configuredParts } from '../../pve/guestParts.ts';
+import { agentOsName, parseGuestHardware } from '../../pve/guestParts.ts';
 import type { ClusterApiClient } from '../clusterPaths.ts';
 import { collectMessages } from '../collect/collectMessages.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
@@ -54,7 +54,7 @@ async function readRuntime(
   clock: Clock,
 ): Promise<RuntimeInfo> {
   try {
-    const configured = configuredParts(kind, await get(`${path}/config?current=1`));
+    const configured = parseGuestHardware(kind, await get(`${path}/config?current=1`));
     if (configured === null) return { ...emptyRuntimeInfo, insideError: malformedResponse };
     const runtime = await readGuestRuntimeInfo(kind, path, configured, isRunning, get);
     const { nics, agent } = runtime;

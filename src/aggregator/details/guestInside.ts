@@ -4,7 +4,7 @@ import {
   agentHostName,
   agentInterfaces,
   type ConfiguredNic,
-  type ConfiguredParts,
+  type GuestHardware,
   containerInterfaces,
   type ReportedInterface,
 } from '../../pve/guestParts.ts';
@@ -27,7 +27,7 @@ export interface GuestRuntimeInfo {
 export async function readGuestRuntimeInfo(
   kind: 'qemu' | 'lxc',
   path: string,
-  configured: ConfiguredParts,
+  configured: GuestHardware,
   isRunning: boolean,
   get: ClusterApiClient['get'],
 ): Promise<GuestRuntimeInfo> {
@@ -59,7 +59,7 @@ function agentStateAfterError(error: unknown): GuestRuntimeInfo['agent'] {
 /** Returns the host name from the guest agent, or from a container's configuration. `null` if it is unknown. */
 export async function readHostName(
   path: string,
-  configured: ConfiguredParts,
+  configured: GuestHardware,
   { agent }: GuestRuntimeInfo,
   get: ClusterApiClient['get'],
 ): Promise<string | null> {

@@ -5,7 +5,7 @@ import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import { fleetError } from '../../contract/model/plainFleetError.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import type { StorageDetail, ThinPool } from '../../contract/model/storageDetail.ts';
-import { readStorageFills, readThinPlaces, readThinPools } from '../../pve/clusterRecords.ts';
+import { readStorageUsage, readThinPoolLocations, readThinPools } from '../../pve/clusterRecords.ts';
 import type { ClusterApiClient } from '../clusterPaths.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
 import { detailReadMessages } from './detailReadMessages.ts';
@@ -51,8 +51,8 @@ export async function readStorageDetail(
   const path = `${nodePath}/storage/${encodeURIComponent(storage.name)}`;
   const candidates = records.guests.filter(({ node: at }) => at !== null && storage.nodes.includes(at));
   const [usage, growth, thinPool] = await Promise.all([
-    read(`${path}/status`, (data) => readStorageFills([data])?.[0] ?? null),
-    read(`${path}/rrddata?timeframe=${timeframe}&cf=AVERAGE`, readStorageFills),
+    read(`${path}/status`, (data) => readStorageUsage([data])?.[0] ?? null),
+    read(`${path}/rrddata?timeframe=${timeframe}&cf=AVERAGE`, readStorageUsage),
     storage.type === 'lvmthin' ? readThinPool(storage.name, nodePath, read) : { value: null, error: null },
     index.waitUntilIdle(guestsTimeoutMs),
   ]);
@@ -89,7 +89,7 @@ async function readThinPool(
   read: <T>(path: string, parse: (data: unknown) => T | null) => Promise<Part<T>>,
 ): Promise<Part<ThinPool>> {
   const [locations, pools] = await Promise.all([
-    read('/storage', readThinPlaces),
+    read('/storage', readThinPoolLocations),
     read(`${nodePath}/disks/lvmthin`, readThinPools),
   ]);
   const error = locations.error ?? pools.error;

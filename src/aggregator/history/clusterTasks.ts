@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { listedWithinMs } from '../../contract/model/unaskedStop.ts';
+import { taskListDelayMs } from '../../contract/model/unaskedStop.ts';
 import type { ListResult } from '../collector.ts';
 import type { HistoryStore } from './historyStore.ts';
 import { toClusterTasks } from './taskEvents.ts';
@@ -48,7 +48,7 @@ export class TaskRecorder {
 
   /** Whether tasks were read after the last change, and again after Proxmox had time to list all related tasks. */
   #isCaughtUp(nowMs: number): boolean {
-    const listedMs = this.#changedMs + listedWithinMs;
+    const listedMs = this.#changedMs + taskListDelayMs;
     return this.#lastMs >= (nowMs < listedMs ? this.#changedMs : listedMs);
   }
 

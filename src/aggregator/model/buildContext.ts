@@ -1,13 +1,13 @@
 import type { ClusterEndpoint, QuorumView } from '../../contract/model/cluster.ts';
 import type { FailedBackup } from '../../contract/model/failedBackup.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import type { MissingRight } from '../../contract/model/missingRight.ts';
-import type { UnaskedStop } from '../../contract/model/unaskedStop.ts';
+import type { MissingPrivilege } from '../../contract/model/missingRight.ts';
+import type { UnexpectedStop } from '../../contract/model/unaskedStop.ts';
 import type { KnownLocalResources } from './tieRecords.ts';
 
 /** Slowly changing cluster data that is read in the background. Fields are `null` until they have been read. */
 export interface KnownMetadata {
-  readonly missingRights: readonly MissingRight[] | null;
+  readonly missingRights: readonly MissingPrivilege[] | null;
   readonly missingPrivileges: readonly string[];
   readonly certificates: {
     /** The fingerprint of the cluster's CA. */
@@ -18,7 +18,7 @@ export interface KnownMetadata {
     readonly endNode: string | null;
   } | null;
   readonly failedBackups: readonly FailedBackup[] | null;
-  readonly unaskedStops: readonly UnaskedStop[];
+  readonly unaskedStops: readonly UnexpectedStop[];
   readonly missedStarts: readonly number[];
 }
 

@@ -1,5 +1,5 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
-import { hiddenGuests, type MissingRight } from '../../contract/model/missingRight.ts';
+import { hiddenGuests, type MissingPrivilege } from '../../contract/model/missingRight.ts';
 
 /** Infers missing privileges from guests and node metrics that Proxmox hides. */
 
@@ -19,7 +19,7 @@ function hiddenIn({ resources, guests }: FleetRecords): readonly number[] {
  * @param previous the previous records. A guest must be hidden in both, because it may have been deleted between two
  * requests.
  */
-export function inferMissingPrivileges(current: FleetRecords, previous: FleetRecords): MissingRight[] {
+export function inferMissingPrivileges(current: FleetRecords, previous: FleetRecords): MissingPrivilege[] {
   const hidden = hiddenIn(current);
   const before = hidden.length === 0 ? [] : hiddenIn(previous);
   const vmid = hidden.find((candidate) => before.includes(candidate));

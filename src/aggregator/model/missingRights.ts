@@ -1,4 +1,4 @@
-import type { HiddenPart, MissingRight } from '../../contract/model/missingRight.ts';
+import type { HiddenPart, MissingPrivilege } from '../../contract/model/missingRight.ts';
 import { requiredPrivileges } from '../../contract/operate/privileges.ts';
 import { operationNames } from '../../contract/operate/verbs.ts';
 import type { PvePermissions } from '../../pve/permissions.ts';
@@ -19,8 +19,8 @@ const readPrivileges: readonly (readonly [part: HiddenPart, privilege: string, p
 ];
 
 /** Returns the privileges that are missing for reading the whole cluster. */
-export function missingRights(permissions: PvePermissions): MissingRight[] {
-  return readPrivileges.flatMap(([part, privilege, path]): MissingRight[] => {
+export function missingRights(permissions: PvePermissions): MissingPrivilege[] {
+  return readPrivileges.flatMap(([part, privilege, path]): MissingPrivilege[] => {
     const isGranted = permissions.get(path)?.get(privilege);
     const objects = path === '/' ? [] : [...permissions].filter(([objectPath]) => objectPath.startsWith(`${path}/`));
     // Without propagation, a privilege applies only to the path itself, which is sufficient only for `/`.

@@ -1,4 +1,4 @@
-import { steady } from '../../base/steady.ts';
+import { roundWithHysteresis } from '../../base/steady.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { NodeStorage } from '../../contract/model/guestTies.ts';
 import type { ClusterNode, Lrm } from '../../contract/model/node.ts';
@@ -48,9 +48,9 @@ export function buildNodes(
       haState:
         (isManagerNewer ? managerNodes.get(name) : null) ?? row?.hastate ?? managerNodes.get(name) ?? null,
       lrm: buildLrm(parts, name),
-      cpuRatio: steady(row?.cpu ?? null, known?.cpuRatio, 0.01),
+      cpuRatio: roundWithHysteresis(row?.cpu ?? null, known?.cpuRatio, 0.01),
       maxCpu: row?.maxcpu ?? null,
-      memoryBytes: steady(row?.mem ?? null, known?.memoryBytes, (row?.maxmem ?? 0) / 100),
+      memoryBytes: roundWithHysteresis(row?.mem ?? null, known?.memoryBytes, (row?.maxmem ?? 0) / 100),
       maxMemoryBytes: row?.maxmem ?? null,
       diskBytes: row?.disk ?? null,
       maxDiskBytes: row?.maxdisk ?? null,

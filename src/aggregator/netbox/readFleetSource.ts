@@ -5,7 +5,7 @@ import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterExtras, FleetSource, GuestParts, NodeInterface, ReadFailure } from '../../netbox/source.ts';
 import { unreadReason } from '../../netbox/wantedObjects.ts';
-import { type ConfiguredParts, configuredParts, nodeInterfaces } from '../../pve/guestParts.ts';
+import { type GuestHardware, parseGuestHardware, nodeInterfaces } from '../../pve/guestParts.ts';
 import { parseTagColors } from '../../pve/tagStyle.ts';
 import type { ClusterApiClient } from '../clusterPaths.ts';
 import { readGuestRuntimeInfo, readHostName } from '../details/guestInside.ts';
@@ -91,9 +91,9 @@ async function readGuest(
 ): Promise<GuestParts | ReadFailure> {
   const kind = guest.kind === 'lxc' ? 'lxc' : 'qemu';
   const path = `/nodes/${encodeURIComponent(guest.node ?? '')}/${kind}/${guest.vmid}`;
-  let configured: ConfiguredParts | null;
+  let configured: GuestHardware | null;
   try {
-    configured = configuredParts(kind, await get(`${path}/config?current=1`));
+    configured = parseGuestHardware(kind, await get(`${path}/config?current=1`));
   } catch (error) {
     return { readError: reasonOf(error) };
   }

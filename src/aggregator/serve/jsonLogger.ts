@@ -1,8 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { redactData, redactText } from '../../base/redact.ts';
-import { shortestSecret } from '../../base/secretWords.ts';
-import { TextHider } from '../../base/textHider.ts';
+import { minSecretLength } from '../../base/secretWords.ts';
+import { MultiStringReplacer } from '../../base/textHider.ts';
 
 export const logLevels = ['trace', 'debug', 'info', 'warn', 'error'] as const;
 export type LogLevel = (typeof logLevels)[number];
@@ -18,15 +18,15 @@ export interface JsonLoggerOptions {
 /** Creates a logger that writes one JSON object per line. Credentials are redacted by field name, format and value. */
 export function createJsonLogger(options: JsonLoggerOptions): Logger {
   const { secrets } = options;
-  let known = { count: 0, masker: new TextHider([]) };
+  let known = { count: 0, masker: new MultiStringReplacer([]) };
   const withoutSecrets = (line: string): string => {
     if (known.count !== secrets.length) {
       const escaped = secrets
-        .filter((secret) => secret.length >= shortestSecret)
+        .filter((secret) => secret.length >= minSecretLength)
         .map((secret) => JSON.stringify(secret).slice(1, -1));
-      known = { count: secrets.length, masker: new TextHider(escaped) };
+      known = { count: secrets.length, masker: new MultiStringReplacer(escaped) };
     }
-    return known.masker.hide(line, '[redacted]');
+    return known.masker.replace(line, '[redacted]');
   };
   const minIndex = logLevels.indexOf(options.minimum);
   const writer =

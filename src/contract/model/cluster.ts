@@ -11,9 +11,9 @@ import { sharedAcknowledgementSchema } from './acknowledgement.ts';
 import { failedBackupSchema } from './failedBackup.ts';
 import { failedReplicationSchema } from './failedReplication.ts';
 import { fleetErrorSchema } from './fleetError.ts';
-import { missingRightSchema } from './missingRight.ts';
+import { missingPrivilegeSchema } from './missingRight.ts';
 import { type SectionName, sectionNames } from './sectionNames.ts';
-import { unaskedStopSchema } from './unaskedStop.ts';
+import { unexpectedStopSchema } from './unaskedStop.ts';
 
 const nullableError = fleetErrorSchema.nullable().catch(null).default(null);
 
@@ -185,13 +185,13 @@ export const clusterSchema = z.object({
   /** SHA-256 fingerprint of the cluster CA, which identifies the cluster. */
   authority: lenientText,
   /** The read privileges that the credential lacks, and the data that each one hides. `null` if unknown. */
-  missingRights: z.array(missingRightSchema).nullable().catch(null).default(null),
+  missingRights: z.array(missingPrivilegeSchema).nullable().catch(null).default(null),
   /** Privileges for operations that the credential has on no path. Empty if unknown. */
   missingPrivileges: z.array(z.string()).catch([]).default([]),
   /** Backups that failed or had warnings. `null` until the task list has been loaded. */
   failedBackups: z.array(failedBackupSchema).nullable().catch(null).default(null),
   /** Guests that stopped without a task that requested it. */
-  unaskedStops: lenientRows(unaskedStopSchema),
+  unaskedStops: lenientRows(unexpectedStopSchema),
   /** VMIDs of guests that should have started at boot and are off, although they were not stopped since. */
   missedStarts: z.array(z.number()).catch([]).default([]),
   /** Failing replication jobs. `null` until their status has been loaded. */

@@ -20,13 +20,13 @@ export const nodeAddressSchema = z.object({
 export type NodeAddress = z.infer<typeof nodeAddressSchema>;
 
 /** The cluster CA, which signs the certificates of current and future nodes. */
-export const clusterAuthoritySchema = z.object({ pem: z.string(), certificate: certificateSchema });
-export type ClusterAuthority = z.infer<typeof clusterAuthoritySchema>;
+export const clusterCaSchema = z.object({ pem: z.string(), certificate: certificateSchema });
+export type ClusterCa = z.infer<typeof clusterCaSchema>;
 
 /** All nodes of a cluster with their addresses and certificates. Values that could not be loaded are `null`. */
 export const clusterAddressesSchema = z.object({
   nodes: lenientRows(nodeAddressSchema),
-  authority: clusterAuthoritySchema.nullable().catch(null).default(null),
+  authority: clusterCaSchema.nullable().catch(null).default(null),
   /** Why nodes, addresses or fingerprints are missing; `null` when everything was read. */
   error: fleetErrorSchema.nullable().catch(null).default(null),
 });

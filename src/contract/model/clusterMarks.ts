@@ -33,9 +33,9 @@ export function looksLikeOne(one: ClusterFingerprint, other: ClusterFingerprint)
   if (shared.length === 0) return false;
   const authorities = one.authority !== null && other.authority !== null;
   if (authorities && one.authority !== other.authority) return false;
-  const compared = shared.flatMap(([name, print]) => {
+  const compared = shared.flatMap(([name, fingerprint]) => {
     const theirs = other.nodes.get(name) ?? null;
-    return print === null || theirs === null ? [] : [print === theirs];
+    return fingerprint === null || theirs === null ? [] : [fingerprint === theirs];
   });
   // A certificate may have been renewed between the two polls.
   if (compared.length > 0 ? !compared.includes(true) : !authorities) return false;

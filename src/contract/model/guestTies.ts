@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { lenientFlag, lenientText, openEnum } from '../lenient.ts';
 
 /** A storage that a guest's configuration refers to. */
-export const tiedStorageSchema = z.object({
+export const guestStorageSchema = z.object({
   name: z.string(),
   /**
    * Whether every node sees the same volumes, because the storage is shared or the volume is marked as shared. `null`
@@ -16,7 +16,7 @@ export const tiedStorageSchema = z.object({
    */
   use: openEnum(['disk', 'cloudInit', 'file']),
 });
-export type TiedStorage = z.infer<typeof tiedStorageSchema>;
+export type GuestStorage = z.infer<typeof guestStorageSchema>;
 
 /** A host device that is passed through to a guest, which prevents live migration. */
 export const hostDeviceSchema = z.object({
@@ -35,7 +35,7 @@ export const guestLocalResourcesSchema = z.object({
   /** When the configuration was read, epoch milliseconds. */
   readAtMs: z.number(),
   /** Sorted by name. Unused volumes (`unused0`) are ignored. */
-  storages: z.array(tiedStorageSchema),
+  storages: z.array(guestStorageSchema),
   hostDevices: z.array(hostDeviceSchema),
   /** Host paths that are mounted into a container or used as a disk, unless they are marked as shared. */
   hostPaths: z.array(z.string()),

@@ -10,7 +10,7 @@ export const hiddenParts = ['guests', 'load', 'storages', 'pools', 'ha', 'tasks'
  * A privilege that a cluster's credential lacks, and the data that this hides. Proxmox then returns an empty or
  * shorter list, which does not mean that the objects do not exist.
  */
-export const missingRightSchema = z.object({
+export const missingPrivilegeSchema = z.object({
   part: openEnum(hiddenParts),
   /** `some`: the credential has the privilege on only some of the objects. */
   extent: openEnum(['all', 'some']),
@@ -19,11 +19,11 @@ export const missingRightSchema = z.object({
   /** The path on which to grant the privilege, such as `/vms`, or a single hidden object, such as `/vms/105`. */
   path: z.string(),
 });
-export type MissingRight = z.infer<typeof missingRightSchema>;
+export type MissingPrivilege = z.infer<typeof missingPrivilegeSchema>;
 export type HiddenPart = (typeof hiddenParts)[number];
 
 /** The HA states of a guest that has been deleted or is being deleted. */
-const leaving: ReadonlySet<string | null> = new Set([null, 'not found', 'deleting']);
+const removedStates: ReadonlySet<string | null> = new Set([null, 'not found', 'deleting']);
 
 /**
  * Returns the VMIDs of HA resources that are missing from the guest list.
@@ -37,7 +37,7 @@ export function hiddenGuests(
   if (resources.length === 0) return [];
   const listed = new Set(guests.map(({ vmid }) => vmid));
   return resources.flatMap(({ vmid, state }) =>
-    vmid !== null && !leaving.has(state) && !listed.has(vmid) ? [vmid] : [],
+    vmid !== null && !removedStates.has(state) && !listed.has(vmid) ? [vmid] : [],
   );
 }
 
@@ -50,7 +50,7 @@ export function hiddenGuests(
 export function rightShownMissing(
   resources: readonly Pick<HaResource, 'vmid' | 'state'>[],
   guests: readonly Pick<Guest, 'vmid'>[],
-): MissingRight[] | null {
+): MissingPrivilege[] | null {
   if (hiddenGuests(resources, guests).length === 0) return null;
   return [
     { part: 'guests', extent: guests.length === 0 ? 'all' : 'some', privilege: 'VM.Audit', path: '/vms' },

@@ -1,7 +1,7 @@
 import type { Cluster } from './cluster.ts';
 
 /** If the observations before and after a change are further apart than this, its time is unknown. */
-const knownGapMs = 20_000;
+const maxObservationGapMs = 20_000;
 
 /**
  * Returns whether the time of a change is known. A state that already existed when polling started or resumed may be
@@ -10,8 +10,8 @@ const knownGapMs = 20_000;
  * @param sinceMs when the new state was first observed.
  * @param beforeMs when the previous state was last observed, or `null` if never.
  */
-export function isMomentKnown(sinceMs: number | null, beforeMs: number | null): boolean {
-  return sinceMs !== null && beforeMs !== null && sinceMs - beforeMs <= knownGapMs;
+export function isChangeTimeKnown(sinceMs: number | null, beforeMs: number | null): boolean {
+  return sinceMs !== null && beforeMs !== null && sinceMs - beforeMs <= maxObservationGapMs;
 }
 
 /** Returns when HA was last seen armed or in standby, in epoch milliseconds, or `null` if never. */

@@ -4,7 +4,7 @@ import type { ClusterStorage } from './storage.ts';
 export const storageWarnRatio = 0.9;
 
 /** Returns whether a storage is nearly full. Returns `false` if its usage was not reported. */
-export function isRunningFull({ usedRatio }: ClusterStorage): boolean {
+export function isNearlyFull({ usedRatio }: ClusterStorage): boolean {
   return usedRatio !== null && usedRatio >= storageWarnRatio;
 }
 
@@ -19,5 +19,5 @@ export function mayHoldDisks({ content }: ClusterStorage): boolean {
  */
 export function nodesAtRisk(storage: ClusterStorage): readonly string[] {
   if (!mayHoldDisks(storage)) return [];
-  return isRunningFull(storage) ? storage.nodes : storage.silentNodes;
+  return isNearlyFull(storage) ? storage.nodes : storage.silentNodes;
 }

@@ -1,12 +1,12 @@
 import * as z from 'zod';
 
 /** A guest that stopped without a Proxmox task that requested it. */
-export const unaskedStopSchema = z.object({
+export const unexpectedStopSchema = z.object({
   vmid: z.number(),
   /** When the aggregator first saw it off, epoch milliseconds. */
   sinceMs: z.number(),
 });
-export type UnaskedStop = z.infer<typeof unaskedStopSchema>;
+export type UnexpectedStop = z.infer<typeof unexpectedStopSchema>;
 
 /** The fields of a Proxmox task that determine which guests it may have stopped. */
 export interface StoppingTask {
@@ -19,16 +19,16 @@ export interface StoppingTask {
 }
 
 /** The allowed gap between a task and the observed stop, in milliseconds. */
-const apartMs = 10 * 60_000;
+const toleranceMs = 10 * 60_000;
 /** A task can take this long to appear in the task list after the change that it caused. Milliseconds. */
-export const listedWithinMs = 15_000;
+export const taskListDelayMs = 15_000;
 /** The Proxmox task types that can stop a guest, and those that can stop all guests of a node. */
 export const stopsGuest =
   /^(?:qm|vz)(?:stop|shutdown|reboot|reset|suspend|pause|destroy|rollback|template|migrate|restore|create)$|^ha(?:stop|migrate|relocate)$|^vzdump$/;
 const stopsNode = /^(?:stopall|suspendall|migrateall|vzdump)$/;
 
 /** The time window in which a guest stopped. */
-export interface SeenStop {
+export interface ObservedStop {
   readonly vmid: number;
   readonly node: string | null;
   /** When it was first seen off, epoch milliseconds. */
@@ -43,13 +43,13 @@ export interface SeenStop {
  */
 export function explainsStop(
   { type, vmid, node, startMs, endMs }: StoppingTask,
-  stop: SeenStop,
+  stop: ObservedStop,
   nowMs: number,
 ): boolean {
-  const isMeant =
+  const isRelevant =
     vmid === stop.vmid
       ? stopsGuest.test(type ?? '')
       : node === stop.node && vmid === null && stopsNode.test(type ?? '');
   const fromMs = Math.min(stop.afterMs ?? stop.atMs, stop.atMs);
-  return isMeant && startMs - apartMs < stop.atMs && (endMs ?? nowMs) + apartMs > fromMs;
+  return isRelevant && startMs - toleranceMs < stop.atMs && (endMs ?? nowMs) + toleranceMs > fromMs;
 }

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import { firstNames } from '../../base/format.ts';
+import { formatNameList } from '../../base/format.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import { toFleetId } from '../model/fleetIds.ts';
 import type { ModelChange } from '../model/modelChange.ts';
@@ -142,7 +142,7 @@ export class AlarmRegistry {
       .filter((before) => !found.some(({ id }) => id === before.id))
       .map(staticHeadline);
     if (headlines.length === 0) return found;
-    const explanation = `${unreachable.explanation} ${alarmMessages.previousAlarms({ alarms: firstNames(headlines, 2) })}`;
+    const explanation = `${unreachable.explanation} ${alarmMessages.previousAlarms({ alarms: formatNameList(headlines, 2) })}`;
     return found.map((alarm) => (alarm === unreachable ? { ...alarm, explanation } : alarm));
   }
 

@@ -1,4 +1,4 @@
-import { firstNames, formatDuration, roughDuration } from '../../base/format.ts';
+import { formatNameList, formatDuration, formatCoarseDuration } from '../../base/format.ts';
 import { formatTimedText } from '../../contract/timedText.ts';
 import { type Alarm, alarmTextFields } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
@@ -21,7 +21,7 @@ export function rowHeadline(alarm: Alarm, nowMs: number): string {
   const ageMs = nowMs - alarm.sinceMs;
   // "For at least <1m" would be meaningless.
   if (alarm.mayBeOlder === true && ageMs < minuteMs) return staticHeadline(alarm);
-  return headlineWithAge(alarm, roughDuration(ageMs));
+  return headlineWithAge(alarm, formatCoarseDuration(ageMs));
 }
 
 /** Formats the headline with an elapsed time that is already formatted. */
@@ -68,7 +68,7 @@ export function mergeLeadingAlarms(
     alarm: {
       ...common,
       ...alarmTextFields(nodeAlarmMessages.offline, impact),
-      subject: firstNames(names, maxNames),
+      subject: formatNameList(names, maxNames),
       sinceMs: since.length === 0 ? null : Math.min(...since),
       guests,
     },

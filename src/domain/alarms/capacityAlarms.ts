@@ -1,6 +1,6 @@
 import { compareNatural } from '../../base/text.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
-import { isRunningFull, nodesAtRisk } from '../../contract/model/storageRisk.ts';
+import { isNearlyFull, nodesAtRisk } from '../../contract/model/storageRisk.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { inactiveStatusOf } from '../states/guestStates.ts';
 import { overloadRatio, isNodeOffline } from '../states/nodeStates.ts';
@@ -23,7 +23,7 @@ export function storageAlarms({ source, entry }: AlarmContext): Alarm[] {
     const state = source.health(id)?.state;
     if (storage === undefined || state === undefined) return [];
     const { guests, unknownCount } = guestsOn({ source, entry }, storage);
-    const isFull = isRunningFull(storage);
+    const isFull = isNearlyFull(storage);
     return [
       clusterAlarm(entry, {
         kind: isFull ? 'storageFull' : 'storageAway',
@@ -65,7 +65,7 @@ function storageImpact(
   const count = known + unknownCount;
   if (count === 0) return storage.content.includes('backup') ? messages.backupsAtRisk : messages.writesAtRisk;
   const isExact = unknownCount === 0;
-  if (!isRunningFull(storage))
+  if (!isNearlyFull(storage))
     return (isExact ? messages.guestsMayFreeze : messages.maxGuestsMayFreeze).message({ count });
   if (isImminent)
     return (isExact ? messages.guestsAboutToStop : messages.maxGuestsAboutToStop).message({ count });

@@ -1,4 +1,4 @@
-import { firstNames } from '../../base/format.ts';
+import { formatNameList } from '../../base/format.ts';
 import type { MessageFormat } from '../../base/messageCatalog.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -201,7 +201,7 @@ function groupAlarm(input: AlarmContext, problem: GuestProblem, affected: readon
     icon: first?.state.icon ?? 'error',
     id: `${problem.kind} ${entry.id} ${problem.key}`,
     recordId: isSingleGuest ? (first?.id ?? entry.id) : entry.id,
-    subject: firstNames(
+    subject: formatNameList(
       affected.map(({ name }) => name),
       maxNames,
     ),

@@ -1,4 +1,4 @@
-import { firstNames } from '../../base/format.ts';
+import { formatNameList } from '../../base/format.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import { type Tone, toneRank } from '../../contract/stateView.ts';
 import { storageLabel } from '../text/labels.ts';
@@ -41,7 +41,7 @@ export function describeGuestStorages(
   used.sort((a, b) => b.rank - a.rank);
   return used.length === 0
     ? null
-    : firstNames(
+    : formatNameList(
         used.map(({ text }) => text),
         3,
       );

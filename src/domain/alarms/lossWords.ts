@@ -1,5 +1,5 @@
-import { clockText } from '../../base/clockText.ts';
-import { firstNames } from '../../base/format.ts';
+import { formatTime } from '../../base/clockText.ts';
+import { formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import { recoveryMessages as messages } from './recoveryMessages.ts';
@@ -64,7 +64,7 @@ function describeHaGuests(status: RecoveryStatus, nowMs: number): string[] {
     ...(blocked.length > maxNames
       ? [messages.moreNotRecoverable({ count: blocked.length - maxNames })]
       : []),
-    ...(skipped.length === 0 ? [] : [messages.notStartedByHa({ names: firstNames(skipped, maxNames) })]),
+    ...(skipped.length === 0 ? [] : [messages.notStartedByHa({ names: formatNameList(skipped, maxNames) })]),
   ];
 }
 
@@ -74,11 +74,11 @@ function describeRestarts(
   nowMs: number,
 ): string[] {
   if (names.length === 0) return [];
-  const guests = { count: names.length, names: firstNames(names, maxNames) };
+  const guests = { count: names.length, names: formatNameList(names, maxNames) };
   const caveat = failingStorages === null ? [] : [messages.storageMayPrevent({ storages: failingStorages })];
   if (recoveryAtMs === null) return [messages.willRestart(guests), ...caveat];
   const format = recoveryAtMs > nowMs ? messages.willRestartAt : messages.restartOverdue;
-  return [format({ ...guests, time: clockText(recoveryAtMs) }), ...caveat];
+  return [format({ ...guests, time: formatTime(recoveryAtMs) }), ...caveat];
 }
 
 function describeBlockedGuest({ name, sid, fate, why }: ResourceOutcome): string {
@@ -90,7 +90,7 @@ function describeBlockedGuest({ name, sid, fate, why }: ResourceOutcome): string
 function describeOtherGuests({ unmanaged, unknownCount }: RecoveryStatus): string[] {
   const count = unmanaged.length;
   return [
-    ...(count === 0 ? [] : [messages.unmanaged({ count, names: firstNames(unmanaged, maxNames) })]),
+    ...(count === 0 ? [] : [messages.unmanaged({ count, names: formatNameList(unmanaged, maxNames) })]),
     ...(unknownCount === 0 ? [] : [messages.unknownGuests({ count: unknownCount })]),
   ];
 }

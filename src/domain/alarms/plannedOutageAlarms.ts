@@ -1,4 +1,4 @@
-import { firstNames } from '../../base/format.ts';
+import { formatNameList } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { shouldBeRunning } from '../states/haResourceStates.ts';
@@ -52,7 +52,7 @@ function whileShuttingDown(
       return { id: source.guestId(entry.id, guest.vmid), ...namesOf(guest) };
     })
     .sort(byVmid);
-  const names = firstNames(
+  const names = formatNameList(
     guests.map(({ name }) => name),
     maxNames,
   );
@@ -76,7 +76,7 @@ function whileOffline(input: AlarmContext, id: string, node: ClusterNode, mode: 
   const affected = offlineNodeGuests(input, [node.name]);
   const { icon, nextStep } = plannedOfflineState(mode, null);
   const hasUnrecoverableGuest = affected.outcomes?.some(({ fate }) => fate === 'stuck' || fate === 'fails') === true;
-  const names = firstNames(
+  const names = formatNameList(
     affected.down.map(({ name }) => name),
     maxNames,
   );

@@ -1,4 +1,4 @@
-import { firstNames } from '../../base/format.ts';
+import { formatNameList } from '../../base/format.ts';
 import { compareNatural } from '../../base/text.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { ActionButton } from '../../contract/panels.ts';
@@ -115,7 +115,7 @@ function noQuorumCondition(quorum: Quorum): Pick<AlarmDetails, 'condition' | 'ti
 }
 
 function nodesText(names: readonly string[]): string {
-  return firstNames(
+  return formatNameList(
     [...names].sort(compareNatural).map((name) => nameText(name)),
     6,
   );

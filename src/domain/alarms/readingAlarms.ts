@@ -1,4 +1,4 @@
-import { clockText } from '../../base/clockText.ts';
+import { formatTime } from '../../base/clockText.ts';
 import type { Message } from '../../base/messageCatalog.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { ActionButton } from '../../contract/panels.ts';
@@ -49,7 +49,7 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
   const { entry, context, nowMs } = input;
   const { readAtMs, freshness } = context;
   const { record, connection } = entry;
-  const dataAgeNote = readAtMs === null ? '' : messages.dataFrom({ time: clockText(readAtMs) });
+  const dataAgeNote = readAtMs === null ? '' : messages.dataFrom({ time: formatTime(readAtMs) });
   const common = { cost: unknownGuestsImpact(input) ?? lastQuorumImpacts[record.quorum.state] };
   if (error === null)
     return clusterAlarm(entry, {

@@ -1,4 +1,4 @@
-import { clockText } from '../../base/clockText.ts';
+import { formatTime } from '../../base/clockText.ts';
 import { formatAge } from '../../base/format.ts';
 import type { Message } from '../../base/messageCatalog.ts';
 import { plainText } from '../../base/text.ts';
@@ -30,7 +30,7 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
         ? messages.backupOnNode({ node: nameText(node) })
         : messages.backupOfGuest({ guest: guest?.label ?? vmid });
     const ended = messages.backupEnded({
-      time: clockText(source.toLocalTime(entry.connection.id, endMs)),
+      time: formatTime(source.toLocalTime(entry.connection.id, endMs)),
       status: plainText(backup.guests?.[0]?.reason ?? status ?? '', 120),
     });
     return clusterAlarm(entry, {

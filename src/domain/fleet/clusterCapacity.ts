@@ -1,6 +1,6 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { missingRightFor } from '../../ha/checks/hiddenParts.ts';
+import { missingPrivilegeFor } from '../../ha/checks/hiddenParts.ts';
 import { isNodeOffline } from '../states/nodeStates.ts';
 import { storageStateMessages } from '../states/storageStateMessages.ts';
 import { labelMessages } from '../text/labelMessages.ts';
@@ -36,7 +36,7 @@ export function clusterCapacity(model: FleetModel, clusterId: string): ClusterCa
     .filter(({ content }) => content.includes('images') || content.includes('rootdir'))
     .filter(({ node }) => !model.isOffline(clusterId, node));
   const cluster = model.cluster(clusterId);
-  const canSeeAllStorages = cluster !== undefined && missingRightFor(cluster, 'storages') === null;
+  const canSeeAllStorages = cluster !== undefined && missingPrivilegeFor(cluster, 'storages') === null;
   const sumOverNodes = (usage: (node: ClusterNode) => Usage | null): Usage | null => sum(nodes.map(usage));
   return {
     cpu: sumOverNodes(({ cpuRatio, maxCpu }) => usageOf(cpuRatio, maxCpu)),

@@ -3,7 +3,7 @@ import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
-import { isRunningFull } from '../../contract/model/storageRisk.ts';
+import { isNearlyFull } from '../../contract/model/storageRisk.ts';
 import { type StateView, type Tone, toneRank, tones } from '../../contract/stateView.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { type GuestContext, guestCategory, guestState, lockState } from '../states/guestStates.ts';
@@ -137,7 +137,7 @@ export function evaluateStorage(storage: ClusterStorage, context: StorageContext
 function storageCategory(storage: ClusterStorage, { tone }: StateView): string | null {
   if (tone === 'unknown') return rollUpMessages.notReported();
   if (!isProblemTone(tone)) return null;
-  return tone === 'fail' || isRunningFull(storage) ? rollUpMessages.full() : rollUpMessages.unavailable();
+  return tone === 'fail' || isNearlyFull(storage) ? rollUpMessages.full() : rollUpMessages.unavailable();
 }
 
 /** Incrementally maintained counts of the records of one kind in one cluster, by tone and by category. */

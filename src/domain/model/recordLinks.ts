@@ -3,7 +3,7 @@ import type { FleetListName } from '../../contract/model/fleetLists.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
-import { keepsBusy } from '../../ha/prediction/maintenanceState.ts';
+import { isActive } from '../../ha/prediction/maintenanceState.ts';
 import { inactiveStatusOf } from '../states/guestStates.ts';
 import type { IndexedFields } from './clusterIndex.ts';
 import type { RecordKind } from './fleetIds.ts';
@@ -31,7 +31,7 @@ export function indexedFieldsOf(kind: MemberKind, record: FleetRecord): IndexedF
         : (guest?.node ?? null),
     sids: kind === 'rule' ? (record as HaRule).resources : [],
     pool: guest?.pool ?? null,
-    isBusy: kind === 'ha' ? keepsBusy(record as HaResource) : false,
+    isBusy: kind === 'ha' ? isActive(record as HaResource) : false,
     haManaged: guest?.haManaged ?? null,
     template: guest?.template ?? false,
     inactiveStatus: inactiveStatusOf(guest),

@@ -1,6 +1,6 @@
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
-import { whyHidden } from '../../ha/checks/hiddenParts.ts';
-import { whyNotRead } from '../../ha/checks/notChecked.ts';
+import { explainHiddenData } from '../../ha/checks/hiddenParts.ts';
+import { explainUnreadSection } from '../../ha/checks/notChecked.ts';
 import type { MemberKind } from './judgement.ts';
 
 /** The sections that must all be loaded before a cluster can be reported as healthy. */
@@ -16,8 +16,8 @@ export const requiredSections = [
 /** Returns one sentence for each section of a cluster that is missing or incomplete. */
 export function describeMissingSections(cluster: Cluster, sectionNames: readonly SectionName[] = requiredSections): string[] {
   return sectionNames.flatMap((name) => [
-    ...toList(whyNotRead(name, cluster.sections[name])),
-    ...toList(name === 'resources' ? whyHidden(cluster, 'guests') : null),
+    ...toList(explainUnreadSection(name, cluster.sections[name])),
+    ...toList(name === 'resources' ? explainHiddenData(cluster, 'guests') : null),
   ]);
 }
 

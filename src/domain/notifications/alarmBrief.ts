@@ -1,4 +1,4 @@
-import { firstNames } from '../../base/format.ts';
+import { formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import { type Alarm, isRisk, isPersistent } from '../alarms/alarm.ts';
 import { staticHeadline } from '../alarms/alarmText.ts';
@@ -36,7 +36,7 @@ export function alarmSummary(model: FleetModel): string {
   );
   return headlines.length === 0
     ? summary
-    : `${summary} ${notificationMessages.otherAlarms({ alarms: firstNames(headlines, 2) })}`;
+    : `${summary} ${notificationMessages.otherAlarms({ alarms: formatNameList(headlines, 2) })}`;
 }
 
 /** Formats the explanation of an alarm without its condition, which the status bar and the row already show. */
@@ -53,7 +53,7 @@ function explanationOf(model: FleetModel, alarm: Alarm): string {
 function affectedGuestsText({ kind, explanation: meaning, guests, namesAllGuests }: Alarm): string {
   if (kind === 'nodeLost' || meaning.length > maxLengthWithGuests || guests.length === 0 || namesAllGuests === true)
     return '';
-  const names = firstNames(
+  const names = formatNameList(
     guests.map(({ name }) => name),
     maxNames,
   );

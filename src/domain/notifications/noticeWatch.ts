@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import { PassedTime } from '../../base/passedTime.ts';
+import { Stopwatch } from '../../base/passedTime.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../fleet/fleetModel.ts';
 import { ClusterTransitions, type DueTransition } from './clusterEdges.ts';
 import {
@@ -30,7 +30,7 @@ interface ReportedTransition {
   readonly clusterId: string;
   /** The subject, in a form that is the same for all connections. */
   readonly subject: string;
-  /** Measured by {@link PassedTime}, like all debounce and quiet periods here. */
+  /** Measured by {@link Stopwatch}, like all debounce and quiet periods here. */
   readonly atMs: number;
 }
 
@@ -42,13 +42,13 @@ export class NotificationMonitor implements Disposable {
   readonly #options: NotificationMonitorOptions;
   readonly #clusters = new Map<string, ClusterTransitions>();
   readonly #subscription: Disposable;
-  readonly #elapsed: PassedTime;
+  readonly #elapsed: Stopwatch;
   #reported: ReportedTransition[] = [];
   #timer: Disposable | null = null;
 
   constructor(options: NotificationMonitorOptions) {
     this.#options = options;
-    this.#elapsed = new PassedTime(options.clock);
+    this.#elapsed = new Stopwatch(options.clock);
     this.#subscription = options.model.onDidChange((change) => this.#modelChanged(change));
     this.#observe(options.model.clusters().map(({ id }) => id));
     this.#flush();

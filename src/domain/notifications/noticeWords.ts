@@ -1,4 +1,4 @@
-import { firstNames, formatAge, formatDuration } from '../../base/format.ts';
+import { formatNameList, formatAge, formatDuration } from '../../base/format.ts';
 import type { PageAction } from '../../contract/panels.ts';
 import type { Alarm, AlarmGuest } from '../alarms/alarm.ts';
 import { alarmMessages } from '../alarms/alarmMessages.ts';
@@ -101,7 +101,7 @@ export function withoutLinks(text: string): string {
 }
 
 function listText(names: readonly string[]): string {
-  return firstNames(names, maxNames);
+  return formatNameList(names, maxNames);
 }
 
 /**

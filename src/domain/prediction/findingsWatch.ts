@@ -1,9 +1,9 @@
 import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import { restSignature } from '../../ha/checks/atRest.ts';
-import { restNeededMs } from '../../ha/checks/bestNode.ts';
-import { findFindings } from '../../ha/checks/findFindings.ts';
+import { stabilitySignature } from '../../ha/checks/atRest.ts';
+import { minStableMs } from '../../ha/checks/bestNode.ts';
+import { runChecks } from '../../ha/checks/findFindings.ts';
 import type { FindingsInput } from '../../ha/checks/finding.ts';
 import { disarmedDueMs } from '../../ha/checks/stack.ts';
 import type { FleetModel, ModelChange } from '../fleet/fleetModel.ts';
@@ -102,18 +102,18 @@ export class FindingsMonitor implements Disposable {
     const notCurrent = this.#model.lastKnown(clusterId);
     const nowMs = this.#clock.now();
     const offsetMs = this.#model.clockOffsetMs(entry.connection.id);
-    const signature = notCurrent === null ? restSignature(snapshot) : null;
+    const signature = notCurrent === null ? stabilitySignature(snapshot) : null;
     if (signature !== state.steadyState?.signature)
       state.steadyState = signature === null ? null : { signature, sinceMs: nowMs };
     state.lastKnown = notCurrent;
     const input: FindingsInput = {
       snapshot,
-      notCurrent,
+      staleReason: notCurrent,
       nowMs: nowMs - offsetMs,
-      atRestSinceMs: state.steadyState === null ? null : state.steadyState.sinceMs - offsetMs,
+      stableSinceMs: state.steadyState === null ? null : state.steadyState.sinceMs - offsetMs,
       disarmedLimitMs: this.#disarmedLimitMs(),
     };
-    this.#model.setFindings(clusterId, findFindings(input));
+    this.#model.setFindings(clusterId, runChecks(input));
     this.#scheduleTimedCheck(clusterId, state, input);
     this.#checked.fire(clusterId);
   }
@@ -121,7 +121,7 @@ export class FindingsMonitor implements Disposable {
   #scheduleTimedCheck(clusterId: string, state: CheckState, input: FindingsInput): void {
     state.timedCheck?.dispose();
     state.timedCheck = null;
-    const steadyAtMs = input.atRestSinceMs === null ? null : input.atRestSinceMs + restNeededMs;
+    const steadyAtMs = input.stableSinceMs === null ? null : input.stableSinceMs + minStableMs;
     const pendingCheck = [disarmedDueMs(input), steadyAtMs].filter((atMs) => atMs !== null && atMs > input.nowMs);
     const [first] = pendingCheck.filter((atMs) => atMs !== null).sort((a, b) => a - b);
     if (first === undefined) return;

@@ -3,7 +3,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
 import { unreportedInputs } from '../../ha/prediction/missingInputs.ts';
-import { foreseeLosses, whatIf } from '../../ha/prediction/whatIf.ts';
+import { createFailurePredictor, whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { RecoveryPrediction } from '../model/lossFates.ts';
 import { nodesToSimulate, evaluateFailureTolerance } from '../states/survival.ts';
@@ -96,7 +96,7 @@ export class PredictionMonitor implements Disposable {
     const nodes = nodesToSimulate(snapshot);
     const predictions: WhatIf[] = [];
     const startedMs = this.#clock.monotonicMs();
-    let predict: ReturnType<typeof foreseeLosses> | null = null;
+    let predict: ReturnType<typeof createFailurePredictor> | null = null;
     const step = (): void => {
       const node = nodes[predictions.length];
       if (node === undefined) {
@@ -107,7 +107,7 @@ export class PredictionMonitor implements Disposable {
         return;
       }
       // Preparing a large snapshot takes a task of its own.
-      if (predict === null) predict = foreseeLosses(snapshot);
+      if (predict === null) predict = createFailurePredictor(snapshot);
       else predictions.push(predict([node]));
       this.#enqueue(clusterId, 0, step);
     };

@@ -1,4 +1,4 @@
-import { clockText } from '../../base/clockText.ts';
+import { formatTime } from '../../base/clockText.ts';
 import { formatAge } from '../../base/format.ts';
 import type { Cluster, ClusterEndpoint, Section } from '../../contract/model/cluster.ts';
 import type { FleetError, FleetErrorCode } from '../../contract/model/fleetError.ts';
@@ -78,7 +78,7 @@ export function freshnessState(cluster: Cluster, connection: ConnectionStatus, n
   if (age === 'stale') {
     if (state.kind === 'waiting' || state.kind === 'halted') {
       return stateView(
-        freshnessStateMessages.unreachableSince.message({ time: clockText(readAtMs) }),
+        freshnessStateMessages.unreachableSince.message({ time: formatTime(readAtMs) }),
         'unknown',
         'debug-disconnect',
         failureStateMessages.unreachableExplanation(),

@@ -1,6 +1,6 @@
 import type { HaFencing, HaMaster } from '../../contract/model/cluster.ts';
 import type { Lrm } from '../../contract/model/node.ts';
-import { isMomentKnown } from '../../contract/model/seenMoment.ts';
+import { isChangeTimeKnown } from '../../contract/model/seenMoment.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { haStackStateMessages as messages } from './haStackStateMessages.ts';
@@ -71,7 +71,7 @@ export interface StackContext {
 export function fencingState(fencing: HaFencing, context: StackContext): StateView {
   const seenMs = fencing.sinceMs === null ? null : fencing.sinceMs + context.clockOffsetMs;
   // Without a known start, the elapsed time would count from the server's start and make an old state look new.
-  const sinceMs = isMomentKnown(fencing.sinceMs, fencing.lastArmedMs) ? seenMs : null;
+  const sinceMs = isChangeTimeKnown(fencing.sinceMs, fencing.lastArmedMs) ? seenMs : null;
   switch (fencing.state) {
     case 'armed':
       return stateView(messages.armed, 'ok', 'shield', messages.armedExplanation());

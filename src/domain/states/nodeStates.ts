@@ -1,6 +1,6 @@
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { isMomentKnown } from '../../contract/model/seenMoment.ts';
+import { isChangeTimeKnown } from '../../contract/model/seenMoment.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
@@ -69,7 +69,7 @@ export function isOutageStartKnown({
   lostSinceMs,
   lastOnlineMs,
 }: Pick<ClusterNode, 'lostSinceMs' | 'lastOnlineMs'>): boolean {
-  return isMomentKnown(lostSinceMs, lastOnlineMs);
+  return isChangeTimeKnown(lostSinceMs, lastOnlineMs);
 }
 
 /** Returns the state of a node, combining its cluster membership and its HA status. */

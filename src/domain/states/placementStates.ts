@@ -1,4 +1,4 @@
-import { firstNames } from '../../base/format.ts';
+import { formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { HaGroup, HaRule, PrioritizedNode } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -188,5 +188,5 @@ function describePlacement(sids: readonly string[], node: string): string {
 }
 
 function formatSids(sids: readonly string[]): string {
-  return firstNames(sids, sids.length <= 4 ? 4 : 3);
+  return formatNameList(sids, sids.length <= 4 ? 4 : 3);
 }

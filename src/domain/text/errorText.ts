@@ -1,11 +1,11 @@
-import { clockText } from '../../base/clockText.ts';
+import { formatTime } from '../../base/clockText.ts';
 import { formatAge, formatDuration } from '../../base/format.ts';
 import type { MessageFormat } from '../../base/messageCatalog.ts';
 import { redactText } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
 import type { Certificate, FleetError, FleetErrorCode } from '../../contract/model/fleetError.ts';
 import type { ActionButton, PageAction } from '../../contract/panels.ts';
-import { haRoutesFloor } from '../../contract/version.ts';
+import { minHaRoutesVersion } from '../../contract/version.ts';
 import { connectionErrorMessages as messages } from './connectionErrorMessages.ts';
 
 /** The origin of an error, and what else is known about it. */
@@ -244,8 +244,8 @@ const templates: Readonly<Record<FleetErrorCode, TemplateFactory>> = {
   }),
   unsupported: (_error, context) => ({
     summary: describeMissingRoute(context),
-    cause: messages.haRequiresVersion({ version: haRoutesFloor }),
-    nextStep: messages.updateServer({ version: haRoutesFloor }),
+    cause: messages.haRequiresVersion({ version: minHaRoutesVersion }),
+    nextStep: messages.updateServer({ version: minHaRoutesVersion }),
     actions: [testAction],
   }),
   nodeUnreachable: (error) => ({
@@ -335,7 +335,7 @@ function portName({ endpoint }: FleetError): string {
 }
 
 function describeLastData({ dataFromMs }: ErrorContext): string | null {
-  return dataFromMs == null ? null : messages.showingDataFrom({ time: clockText(dataFromMs) });
+  return dataFromMs == null ? null : messages.showingDataFrom({ time: formatTime(dataFromMs) });
 }
 
 function describeDataAge({ dataFromMs, nowMs }: ErrorContext): string[] {

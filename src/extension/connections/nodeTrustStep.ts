@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import type { ClusterAddresses, ClusterAuthority } from '../../contract/model/clusterAddresses.ts';
+import type { ClusterAddresses, ClusterCa } from '../../contract/model/clusterAddresses.ts';
 import {
   type ClusterNode,
   hasCaSignedNodes,
@@ -108,7 +108,7 @@ function choicesFor(
       ];
 }
 
-function authorityText({ certificate }: ClusterAuthority): string {
+function authorityText({ certificate }: ClusterCa): string {
   return tlsPromptMessages.authoritySummary({
     subject: plainText(certificate.subject, 60),
     fingerprint: plainText(certificate.fingerprint256, 100),

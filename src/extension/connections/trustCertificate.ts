@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../base/text.ts';
-import type { ClusterAuthority } from '../../contract/model/clusterAddresses.ts';
+import type { ClusterCa } from '../../contract/model/clusterAddresses.ts';
 import type { Certificate } from '../../contract/model/fleetError.ts';
 import { showModal } from '../messages.ts';
 import { tlsPromptMessages } from './tlsPromptMessages.ts';
@@ -27,7 +27,7 @@ export async function confirmCertificate(
 }
 
 /** Asks whether to trust a cluster's CA, which signs the certificates of all its nodes. */
-export async function confirmAuthority({ certificate }: ClusterAuthority, cluster: string): Promise<boolean> {
+export async function confirmAuthority({ certificate }: ClusterCa, cluster: string): Promise<boolean> {
   return confirm(
     tlsPromptMessages.trustAuthorityQuestion({ cluster: plainText(cluster, 60) }),
     [...certificateLines(certificate), '', tlsPromptMessages.trustAuthorityAdvice()],

@@ -1,10 +1,10 @@
-import type { JoinedConsole } from '../../client/consoleClient.ts';
+import type { ConsoleSession } from '../../client/consoleClient.ts';
 import type { ConsoleSubject } from '../../ui/consoles/consoleSubject.ts';
 
 /** Opens the console of one guest or node, and reopens it after it closes. */
 export interface ConsoleOpener {
   readonly subject: ConsoleSubject;
-  open(): Promise<JoinedConsole>;
+  open(): Promise<ConsoleSession>;
   /** Returns a user-facing message for an error from {@link open}. */
   explain(error: unknown): string;
 }

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../base/text.ts';
-import type { JoinedConsole } from '../../client/consoleClient.ts';
-import { fromScreenSchema, type ToScreen } from '../../contract/screen.ts';
+import type { ConsoleSession } from '../../client/consoleClient.ts';
+import { screenToHostSchema, type HostToScreenMessage } from '../../contract/screen.ts';
 import { showError } from '../messages.ts';
 import type { Services } from '../services.ts';
 import { pageHtml } from '../webviews/html.ts';
@@ -12,7 +12,7 @@ import type { ConsoleOpener } from './consoleHost.ts';
 export function openScreen(
   services: Services,
   host: ConsoleOpener,
-  console: JoinedConsole,
+  console: ConsoleSession,
 ): vscode.WebviewPanel {
   const { extensionUri } = services;
   const panel = vscode.window.createWebviewPanel(
@@ -38,10 +38,10 @@ class ScreenPanel {
   readonly #services: Services;
   readonly #panel: vscode.WebviewPanel;
   readonly #host: ConsoleOpener;
-  #console: JoinedConsole | null;
+  #console: ConsoleSession | null;
   #state: 'loading' | 'open' | 'opening' | 'ended' | 'closed' = 'loading';
 
-  constructor(services: Services, panel: vscode.WebviewPanel, host: ConsoleOpener, console: JoinedConsole) {
+  constructor(services: Services, panel: vscode.WebviewPanel, host: ConsoleOpener, console: ConsoleSession) {
     this.#services = services;
     this.#panel = panel;
     this.#host = host;
@@ -54,7 +54,7 @@ class ScreenPanel {
   }
 
   #receive(message: unknown): void {
-    const parsed = fromScreenSchema.safeParse(message).data;
+    const parsed = screenToHostSchema.safeParse(message).data;
     switch (parsed?.type) {
       case undefined:
         this.#services.logger.warn('Ignored an invalid message from the screen page');
@@ -77,7 +77,7 @@ class ScreenPanel {
     }
   }
 
-  #show(console: JoinedConsole): void {
+  #show(console: ConsoleSession): void {
     this.#console = console;
     this.#state = 'open';
     this.#send({
@@ -116,7 +116,7 @@ class ScreenPanel {
     }
   }
 
-  #send(message: ToScreen): void {
+  #send(message: HostToScreenMessage): void {
     if (!this.#isClosed()) void this.#panel.webview.postMessage(message);
   }
 

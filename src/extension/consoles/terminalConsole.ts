@@ -2,15 +2,15 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { plainText } from '../../base/text.ts';
-import type { JoinedConsole } from '../../client/consoleClient.ts';
-import { keepOpenFrame, sizeFrame, typedFrames } from '../../client/terminalFrames.ts';
+import type { ConsoleSession } from '../../client/consoleClient.ts';
+import { keepAliveFrame, resizeFrame, inputFrames } from '../../client/terminalFrames.ts';
 import type { ConsoleOpener } from './consoleHost.ts';
 import { consoleTabMessages } from './consoleTabMessages.ts';
 
 const keepAliveIntervalMs = 30_000;
 
 /** Shows a text console in a VS Code terminal. */
-export function openTerminal(host: ConsoleOpener, console: JoinedConsole): vscode.Terminal {
+export function openTerminal(host: ConsoleOpener, console: ConsoleSession): vscode.Terminal {
   const terminal = vscode.window.createTerminal({
     name: host.subject.title,
     pty: new TerminalConsole(host, console),
@@ -26,14 +26,14 @@ export function openTerminal(host: ConsoleOpener, console: JoinedConsole): vscod
 export class TerminalConsole implements vscode.Pseudoterminal {
   readonly #host: ConsoleOpener;
   readonly #written = new vscode.EventEmitter<string>();
-  #console: JoinedConsole | null;
+  #console: ConsoleSession | null;
   #size: vscode.TerminalDimensions | undefined;
   #state: 'open' | 'opening' | 'ended' | 'closed' = 'open';
   #keepAliveTimer: Disposable | null = null;
 
   readonly onDidWrite = this.#written.event;
 
-  constructor(host: ConsoleOpener, console: JoinedConsole) {
+  constructor(host: ConsoleOpener, console: ConsoleSession) {
     this.#host = host;
     this.#console = console;
   }
@@ -49,7 +49,7 @@ export class TerminalConsole implements vscode.Pseudoterminal {
   }
 
   handleInput(text: string): void {
-    if (this.#state === 'open') for (const frame of typedFrames(text)) this.#console?.send(frame);
+    if (this.#state === 'open') for (const frame of inputFrames(text)) this.#console?.send(frame);
     else if (this.#state === 'ended' && text === '\r') void this.#reopen();
   }
 
@@ -60,7 +60,7 @@ export class TerminalConsole implements vscode.Pseudoterminal {
     this.#written.dispose();
   }
 
-  #show(console: JoinedConsole): void {
+  #show(console: ConsoleSession): void {
     this.#console = console;
     this.#state = 'open';
     const decoder = new TextDecoder();
@@ -74,13 +74,13 @@ export class TerminalConsole implements vscode.Pseudoterminal {
 
   #sendSize(): void {
     if (this.#size !== undefined && this.#state === 'open')
-      this.#console?.send(sizeFrame(this.#size.columns, this.#size.rows));
+      this.#console?.send(resizeFrame(this.#size.columns, this.#size.rows));
   }
 
   #scheduleKeepAlive(): void {
     this.#keepAliveTimer?.dispose();
     this.#keepAliveTimer = systemClock.setTimeout(() => {
-      this.#console?.send(keepOpenFrame);
+      this.#console?.send(keepAliveFrame);
       this.#scheduleKeepAlive();
     }, keepAliveIntervalMs);
   }

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
-import { DataNeed } from '../../base/dataNeed.ts';
+import { ToggledSubscription } from '../../base/dataNeed.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import { activityRows } from '../../ui/activity/activityRows.ts';
@@ -48,7 +48,7 @@ export class ChangeViews implements Disposable {
     );
     const createVisibilityHandler = (): ((visible: boolean) => void) => {
       const lease = this.#disposables.add(
-        new DataNeed(() => {
+        new ToggledSubscription(() => {
           const handles = [registry.acquireData(), this.poller.watch()];
           return toDisposable(() => handles.forEach((handle) => void handle.dispose()));
         }),

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { DataNeed } from '../../base/dataNeed.ts';
+import { ToggledSubscription } from '../../base/dataNeed.ts';
 import { Emitter } from '../../base/event.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import { loadOnce } from '../../base/loadOnce.ts';
@@ -14,7 +14,7 @@ export class FindingsFeature implements Disposable {
   readonly #services: Services;
   readonly #disposables = new DisposableStore();
   readonly #changed = this.#disposables.add(new Emitter<vscode.Uri>());
-  readonly #dataLease: DataNeed;
+  readonly #dataLease: ToggledSubscription;
   readonly load = loadOnce(async () => {
     const { FindingDiagnostics } = await import('./findingProblems.ts');
     return this.#disposables.add(new FindingDiagnostics(this.#services, (uri) => this.#changed.fire(uri)));
@@ -22,7 +22,7 @@ export class FindingsFeature implements Disposable {
 
   constructor(services: Services) {
     this.#services = services;
-    this.#dataLease = this.#disposables.add(new DataNeed(() => services.registry.acquireData()));
+    this.#dataLease = this.#disposables.add(new ToggledSubscription(() => services.registry.acquireData()));
     const firstClusterListener = this.#disposables.add(
       services.model.onDidChange(() => {
         if (services.model.clusters().length === 0) return;

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
-import { DataNeed } from '../../base/dataNeed.ts';
+import { ToggledSubscription } from '../../base/dataNeed.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import { updateNetBoxNotes } from '../../ui/netbox/netboxNotes.ts';
 import { NetBoxPoller } from '../../ui/netbox/netboxPoller.ts';
@@ -36,7 +36,7 @@ export class NetBoxViews implements Disposable {
     this.#problems = this.#disposables.add(
       new DriftDiagnostics((connectionId, subject) => this.labelOf(connectionId, subject)),
     );
-    const need = this.#disposables.add(new DataNeed(() => this.need()));
+    const need = this.#disposables.add(new ToggledSubscription(() => this.need()));
     this.view = this.#disposables.add(
       new ListView({
         viewId: 'proxbox.netbox',

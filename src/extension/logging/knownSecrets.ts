@@ -1,4 +1,4 @@
-import { shortestSecret } from '../../base/secretWords.ts';
+import { minSecretLength } from '../../base/secretWords.ts';
 import { parsePveToken } from '../../contract/pveToken.ts';
 import type { ConnectionSecret } from '../storage/connectionSecret.ts';
 
@@ -12,7 +12,7 @@ export class KnownSecrets {
 
   add(secret: ConnectionSecret): void {
     const values = valuesOf(secret);
-    const added = values.filter((value) => value.length >= shortestSecret && !this.#values.includes(value));
+    const added = values.filter((value) => value.length >= minSecretLength && !this.#values.includes(value));
     if (added.length === 0) return;
     this.#values = [...this.#values, ...added].sort((a, b) => b.length - a.length);
   }

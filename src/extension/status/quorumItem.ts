@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
-import { DataNeed } from '../../base/dataNeed.ts';
+import { ToggledSubscription } from '../../base/dataNeed.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type QuorumSummary, summarizeQuorum } from '../../ui/quorum/quorumSummary.ts';
@@ -20,12 +20,12 @@ export class QuorumStatusBarItem implements Disposable {
   readonly #disposables = new DisposableStore();
   #tick: Disposable | null = null;
   #isShown = false;
-  readonly #dataLease: DataNeed;
+  readonly #dataLease: ToggledSubscription;
 
   /** @param need acquires a lease on live data, which is held while the item is enabled. */
   constructor(model: FleetModel, acquireData: () => Disposable) {
     this.#model = model;
-    this.#dataLease = this.#disposables.add(new DataNeed(acquireData));
+    this.#dataLease = this.#disposables.add(new ToggledSubscription(acquireData));
     this.#item = vscode.window.createStatusBarItem('proxbox.quorum', vscode.StatusBarAlignment.Left, -10);
     this.#item.name = extensionMessages.statusBarName();
     this.#disposables.add(this.#item);

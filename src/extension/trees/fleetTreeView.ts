@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
-import { DataNeed } from '../../base/dataNeed.ts';
+import { ToggledSubscription } from '../../base/dataNeed.ts';
 import type { Event } from '../../base/event.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { FleetTree } from '../../ui/tree/treeRow.ts';
@@ -31,7 +31,7 @@ export class FleetTreeView implements Disposable {
         showCollapseAll: true,
       }),
     );
-    const dataLease = this.#disposables.add(new DataNeed(acquireData));
+    const dataLease = this.#disposables.add(new ToggledSubscription(acquireData));
     this.#disposables.add(
       this.#view.onDidChangeVisibility(({ visible }) => {
         dataLease.set(visible);

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import * as z from 'zod';
 import { systemClock } from '../../base/clock.ts';
-import { DataNeed } from '../../base/dataNeed.ts';
+import { ToggledSubscription } from '../../base/dataNeed.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
-import { fromPageSchema } from '../../contract/page.ts';
+import { pageToHostSchema } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
 import type { ConsolePage } from '../../ui/pages/consolePage.ts';
 import { PageChanges } from '../../ui/pages/pageChanges.ts';
@@ -45,7 +45,7 @@ export class PagePanel implements Disposable {
     const { extensionUri, registry } = services;
     const disposables = this.#disposables;
     disposables.add(page);
-    const dataLease = disposables.add(new DataNeed(() => registry.acquireData()));
+    const dataLease = disposables.add(new ToggledSubscription(() => registry.acquireData()));
     const updateVisibility = (): void => {
       // VS Code unloads a hidden webview, which sends "ready" again when it is shown.
       if (!panel.visible) this.#isReady = false;
@@ -82,7 +82,7 @@ export class PagePanel implements Disposable {
   #receive(message: unknown): void {
     const { logger } = this.#services;
     const { viewType } = this.panel;
-    const parsed = fromPageSchema.safeParse(message).data;
+    const parsed = pageToHostSchema.safeParse(message).data;
     switch (parsed?.type) {
       case undefined:
         logger.warn(`Ignored an invalid message from the ${viewType} page`);

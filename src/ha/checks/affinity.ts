@@ -3,51 +3,51 @@ import { nodeChoice } from '../placement.ts';
 import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
 import type { ResourceActivity } from './atRest.ts';
 import { checkMessages } from './checkMessages.ts';
-import { about, type Finding, titled } from './finding.ts';
+import { subjectsOf, type Finding, titled } from './finding.ts';
 import { sanitizeName, formatNames } from './findingText.ts';
-import { inTheWay, placesOf, usableNodes } from './inTheWay.ts';
-import { type RuleAnalysis, ruleCalled } from './ruleBook.ts';
+import { affinityBlockers, nodesBySid, availableNodes } from './inTheWay.ts';
+import { type RuleAnalysis, ruleLabel } from './ruleBook.ts';
 
 const maxListedNodes = 4;
 
 /** Finds resources that violate a resource affinity rule: together when they must be apart, or the reverse. */
-export function brokenAffinity(
+export function affinityViolations(
   snapshot: ClusterSnapshot,
   analysis: RuleAnalysis,
-  { resting, moving }: ResourceActivity,
+  { settled, moving }: ResourceActivity,
 ): Finding[] {
-  const places = placesOf(resting);
-  return analysis.inForce.flatMap((rule): Finding[] => {
+  const nodeBySid = nodesBySid(settled);
+  return analysis.activeRules.flatMap((rule): Finding[] => {
     // While one of the resources is moving, the others wait for it.
     if (rule.kind !== 'resource' || [...rule.resources].some((sid) => moving.has(sid))) return [];
     const byNode = new Map<string, string[]>();
     for (const sid of rule.resources) {
-      const node = places.get(sid);
+      const node = nodeBySid.get(sid);
       if (node === undefined) continue;
       const there = byNode.get(node);
       if (there === undefined) byNode.set(node, [sid]);
       else there.push(sid);
     }
-    const called = ruleCalled(rule.id, snapshot);
+    const label = ruleLabel(rule.id, snapshot);
     if (!rule.isPositive)
       return [...byNode]
         .filter(([, sids]) => sids.length > 1)
         .map(([node, sids]) => {
-          const why = whyLeftSo(sids, snapshot, analysis, places);
+          const why = explainBlockedFix(sids, snapshot, analysis, nodeBySid);
           return {
             id: `apart-together/${rule.id}/${node}`,
             code: 'apart-together',
             severity: 'warning',
             ...titled(checkMessages.apartTogetherTitle.message({ sids: formatNames(sids), node: sanitizeName(node) })),
-            explanation: joinSentences(checkMessages.apartTogether({ rule: called, node: sanitizeName(node) }), why),
+            explanation: joinSentences(checkMessages.apartTogether({ rule: label, node: sanitizeName(node) }), why),
             nextStep:
               why === null ? checkMessages.apartTogetherStep() : checkMessages.relaxConflictingRulesStep(),
-            subjects: about({ sids, nodes: [node], rules: [rule.id] }),
+            subjects: subjectsOf({ sids, nodes: [node], rules: [rule.id] }),
           };
         });
     if (byNode.size < 2) return [];
     const sids = [...byNode.values()].flat();
-    const why = whyLeftSo(sids, snapshot, analysis, places);
+    const why = explainBlockedFix(sids, snapshot, analysis, nodeBySid);
     const where = [...byNode].map(([node, sids]) =>
       checkMessages.resourcesOnNode({ sids: formatNames(sids), node: sanitizeName(node) }),
     );
@@ -61,11 +61,11 @@ export function brokenAffinity(
         id: `together-split/${rule.id}`,
         code: 'together-split',
         severity: 'warning',
-        ...titled(checkMessages.togetherSplitTitle.message({ rule: called, count: byNode.size })),
+        ...titled(checkMessages.togetherSplitTitle.message({ rule: label, count: byNode.size })),
         explanation: joinSentences(summary, why),
         nextStep:
           why === null ? checkMessages.togetherSplitStep() : checkMessages.relaxConflictingRulesStep(),
-        subjects: about({ sids, nodes: [...byNode.keys()], rules: [rule.id] }),
+        subjects: subjectsOf({ sids, nodes: [...byNode.keys()], rules: [rule.id] }),
       },
     ];
   });
@@ -75,16 +75,16 @@ export function brokenAffinity(
  * Explains why HA does not fix a violation: every preferred node runs a resource that these must be kept apart from.
  * Returns `null` if nothing blocks the move, in which case HA will move them.
  */
-function whyLeftSo(
+function explainBlockedFix(
   sids: readonly string[],
   snapshot: ClusterSnapshot,
   analysis: RuleAnalysis,
-  places: ReadonlyMap<string, string>,
+  nodeBySid: ReadonlyMap<string, string>,
 ): string | null {
-  const usable = usableNodes(snapshot);
+  const usable = availableNodes(snapshot);
   const reasons = sids.map((sid) => {
     const { preferred } = nodeChoice(sid, analysis.compiled, usable);
-    const blocking = inTheWay(sid, preferred, analysis, places);
+    const blocking = affinityBlockers(sid, preferred, analysis, nodeBySid);
     return blocking === null
       ? null
       : checkMessages.affinityBlocked({

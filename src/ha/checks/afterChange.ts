@@ -1,17 +1,17 @@
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
-import { narrow } from '../prediction/judgedNodes.ts';
+import { findCandidates } from '../prediction/judgedNodes.ts';
 import { isPlacementUnread } from '../prediction/missingInputs.ts';
 import { predictionMessages } from '../prediction/predictionMessages.ts';
 import { loadCaveats } from '../prediction/reportedLoad.ts';
 import { settle } from '../prediction/settle.ts';
-import { TiedGuests } from '../ties/tiedGuests.ts';
-import { restNeededMs } from './bestNode.ts';
-import { findFindings } from './findFindings.ts';
+import { LocalResourceChecker } from '../ties/tiedGuests.ts';
+import { minStableMs } from './bestNode.ts';
+import { runChecks } from './findFindings.ts';
 import type { Finding, FindingsInput } from './finding.ts';
 
 /** A resource that HA will move because of a configuration change. */
-export interface ForeseenMove {
+export interface PredictedMove {
   readonly resource: HaResource;
   readonly to: string;
   /** Whether the target depends on load data that is not fully reported. */
@@ -21,49 +21,49 @@ export interface ForeseenMove {
 }
 
 /** The predicted effect of a change to HA groups, rules or resources. */
-export interface ChangeOutlook {
-  readonly moves: readonly ForeseenMove[];
+export interface ChangePrediction {
+  readonly moves: readonly PredictedMove[];
   /** Why the final placement cannot be predicted, as a sentence. `null` if it can. */
   readonly uncertainty: string | null;
   /** Findings that the change introduces. */
   readonly added: readonly Finding[];
   /** Findings that the change resolves. */
-  readonly mended: readonly Finding[];
+  readonly resolved: readonly Finding[];
 }
 
 /** Simulates HA with the changed configuration and compares the findings before and after. */
-export function afterChange(
-  input: Omit<FindingsInput, 'atRestSinceMs'>,
+export function predictChange(
+  input: Omit<FindingsInput, 'stableSinceMs'>,
   changed: ClusterSnapshot,
-): ChangeOutlook {
-  const { snapshot, notCurrent, nowMs } = input;
-  const rested = { ...input, atRestSinceMs: nowMs - restNeededMs };
-  const before = findFindings(rested);
-  if (notCurrent !== null || isPlacementUnread(changed))
+): ChangePrediction {
+  const { snapshot, staleReason, nowMs } = input;
+  const stableInput = { ...input, stableSinceMs: nowMs - minStableMs };
+  const before = runChecks(stableInput);
+  if (staleReason !== null || isPlacementUnread(changed))
     return {
       moves: [],
       uncertainty: predictionMessages.changeEffectUnknown(),
-      added: findFindings({ ...rested, snapshot: changed }).filter(isNewTo(before)),
-      mended: [],
+      added: runChecks({ ...stableInput, snapshot: changed }).filter(isNewTo(before)),
+      resolved: [],
     };
   const now = settle(snapshot).round;
-  const { round: then, isAtRest } = settle(changed);
-  const localResources = new TiedGuests(changed);
+  const { round: then, isStable } = settle(changed);
+  const localResources = new LocalResourceChecker(changed);
   const isLoadUncertain = loadCaveats(changed).length > 0;
-  const moves = changed.resources.flatMap((resource): ForeseenMove[] => {
+  const moves = changed.resources.flatMap((resource): PredictedMove[] => {
     const { sid } = resource;
     const to = then.records[sid]?.node;
     if (to === undefined || to === (now.records[sid]?.node ?? resource.node)) return [];
-    const isOneOfSeveral = isLoadUncertain && (narrow(then, sid)?.candidates.length ?? 0) > 1;
+    const isOneOfSeveral = isLoadUncertain && (findCandidates(then, sid)?.candidates.length ?? 0) > 1;
     const { can, why } = localResources.move(sid, to);
     return [{ resource, to, isOneOfSeveral, blocker: can === false ? why : null }];
   });
-  const after = findFindings({ ...rested, snapshot: movedTo(changed, moves) });
+  const after = runChecks({ ...stableInput, snapshot: movedTo(changed, moves) });
   return {
     moves,
-    uncertainty: isAtRest ? null : predictionMessages.changeCausesEndlessMoves(),
+    uncertainty: isStable ? null : predictionMessages.changeCausesEndlessMoves(),
     added: after.filter(isNewTo(before)),
-    mended: before.filter(isNewTo(after)),
+    resolved: before.filter(isNewTo(after)),
   };
 }
 
@@ -73,7 +73,7 @@ function isNewTo(others: readonly Finding[]): (finding: Finding) => boolean {
 }
 
 /** Returns the snapshot after all moves have completed. */
-function movedTo(snapshot: ClusterSnapshot, moves: readonly ForeseenMove[]): ClusterSnapshot {
+function movedTo(snapshot: ClusterSnapshot, moves: readonly PredictedMove[]): ClusterSnapshot {
   const nodeOf = new Map(moves.map(({ resource, to }) => [resource.sid, to]));
   const numbers = new Map(moves.map(({ resource, to }) => [resource.vmid, to]));
   return {

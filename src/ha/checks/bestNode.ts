@@ -2,36 +2,36 @@ import { nodeChoice } from '../placement.ts';
 import { reportedFailback } from '../prediction/reportedFailback.ts';
 import type { ResourceActivity } from './atRest.ts';
 import { checkMessages } from './checkMessages.ts';
-import { about, type FamilyFindings, type Finding, type FindingsInput, titled } from './finding.ts';
+import { subjectsOf, type CheckResult, type Finding, type FindingsInput, titled } from './finding.ts';
 import { sanitizeName, formatNames } from './findingText.ts';
-import { inTheWay, placesOf } from './inTheWay.ts';
+import { affinityBlockers, nodesBySid } from './inTheWay.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
-import { type RuleAnalysis, ruleCalled, ruleSubject } from './ruleBook.ts';
+import { type RuleAnalysis, ruleLabel, ruleSubject } from './ruleBook.ts';
 
 /**
  * How long the cluster must be stable before a resource on a less preferred node is reported, in milliseconds. The HA
  * manager works in ten-second rounds and may make several moves in sequence.
  */
-export const restNeededMs = 60_000;
+export const minStableMs = 60_000;
 
 /**
  * Finds resources that are not on their preferred node although failback is enabled. Runs only once the cluster has
  * been stable for a while, because HA may still be about to move them.
  */
 export function notOnBestNode(
-  { snapshot, nowMs, atRestSinceMs }: FindingsInput,
+  { snapshot, nowMs, stableSinceMs }: FindingsInput,
   analysis: RuleAnalysis,
-  { resting, moving }: ResourceActivity,
-): FamilyFindings {
+  { settled, moving }: ResourceActivity,
+): CheckResult {
   const { nodes, groups, cluster } = snapshot;
-  const { compiled, inForce, unclear } = analysis;
-  const isQuiet =
-    atRestSinceMs !== null &&
-    nowMs - atRestSinceMs >= restNeededMs &&
+  const { compiled, activeRules, unpredictable } = analysis;
+  const isStable =
+    stableSinceMs !== null &&
+    nowMs - stableSinceMs >= minStableMs &&
     moving.size === 0 &&
-    resting.length > 0;
-  const isOff = cluster.fencing.state === 'disarmed' || cluster.fencing.state === 'disarming';
-  if (!isQuiet || isOff || compiled.nodes.size === 0) return { findings: [], unknowns: [] };
+    settled.length > 0;
+  const isDisarmed = cluster.fencing.state === 'disarmed' || cluster.fencing.state === 'disarming';
+  if (!isStable || isDisarmed || compiled.nodes.size === 0) return { findings: [], unknowns: [] };
   if (nodes.some(({ online, haState }) => online === true && haState === null))
     return {
       findings: [],
@@ -42,21 +42,21 @@ export function notOnBestNode(
     .filter(({ online, haState }) => online === true && haState === 'online')
     .map(({ name }) => name);
   const ruleOf = new Map<string, string>();
-  for (const rule of inForce)
+  for (const rule of activeRules)
     if (rule.kind === 'node') for (const sid of rule.resources) ruleOf.set(sid, rule.id);
-  const places = placesOf(resting);
+  const nodeBySid = nodesBySid(settled);
   let unreported = 0;
-  const findings = resting.flatMap(({ resource, node }): Finding[] => {
+  const findings = settled.flatMap(({ resource, node }): Finding[] => {
     const { sid, state } = resource;
-    if (state !== 'started' || unclear.has(sid)) return [];
+    if (state !== 'started' || unpredictable.has(sid)) return [];
     const { allowed, preferred } = nodeChoice(sid, compiled, usable);
     if (preferred.length === 0 || preferred.includes(node) || !allowed.includes(node)) return [];
     const failback = reportedFailback(resource, groups);
     if (failback === null) unreported += 1;
     if (failback !== true) return [];
-    const isBlocked = inTheWay(sid, preferred, analysis, places) !== null;
+    const isBlocked = affinityBlockers(sid, preferred, analysis, nodeBySid) !== null;
     const id = ruleOf.get(sid);
-    const rule = id === undefined ? checkMessages.inheritedRuleLabel() : ruleCalled(id, snapshot);
+    const rule = id === undefined ? checkMessages.inheritedRuleLabel() : ruleLabel(id, snapshot);
     const preferredNames = formatNames(preferred, 'or');
     return [
       {
@@ -74,7 +74,7 @@ export function notOnBestNode(
           ? checkMessages.bestNodeBlocked({ rule, preferred: preferredNames })
           : checkMessages.bestNodeNotReached({ rule, preferred: preferredNames }),
         nextStep: isBlocked ? checkMessages.bestNodeBlockedStep() : checkMessages.checkMigrationStep(),
-        subjects: about({
+        subjects: subjectsOf({
           sids: [sid],
           nodes: [node, ...preferred],
           ...(id === undefined ? {} : ruleSubject(id, snapshot)),

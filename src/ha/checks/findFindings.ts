@@ -1,24 +1,24 @@
 import type { SectionName } from '../../contract/model/cluster.ts';
 import type { HiddenPart } from '../../contract/model/missingRight.ts';
-import { brokenAffinity } from './affinity.ts';
+import { affinityViolations } from './affinity.ts';
 import { classifyResources } from './atRest.ts';
 import { notOnBestNode } from './bestNode.ts';
-import type { FamilyFindings, Finding, FindingSeverity, FindingsInput } from './finding.ts';
-import { whyHidden } from './hiddenParts.ts';
+import type { CheckResult, Finding, FindingSeverity, FindingsInput } from './finding.ts';
+import { explainHiddenData } from './hiddenParts.ts';
 import { infeasibleRules } from './infeasible.ts';
-import { notChecked, whyNotCurrent, whyNotRead } from './notChecked.ts';
+import { notChecked, notCurrentReasons, explainUnreadSection } from './notChecked.ts';
 import { unknownGroups, unknownGuests, unknownNodes } from './references.ts';
 import { analyzeRules } from './ruleBook.ts';
-import { disarmedLong, twoVotes } from './stack.ts';
+import { checkDisarmedTooLong, checkTwoVotes } from './stack.ts';
 import { outsideStrictNodes, singleNodeStrict } from './strictNodes.ts';
 import { unmanagedGuests } from './unmanaged.ts';
 
 /** A group of checks and the data it needs. The group is skipped if any of that data is missing. */
-interface Family {
+interface CheckGroup {
   readonly needs: readonly SectionName[];
   /** Data that must be fully visible to the API token, or the checks would report wrong results. */
-  readonly sees?: readonly HiddenPart[];
-  readonly find: () => FamilyFindings;
+  readonly requiresVisible?: readonly HiddenPart[];
+  readonly find: () => CheckResult;
 }
 
 const severityOrder: Readonly<Record<FindingSeverity, number>> = {
@@ -32,16 +32,16 @@ const severityOrder: Readonly<Record<FindingSeverity, number>> = {
  * Runs all HA configuration checks and returns the findings, most severe first. Checks that could not run are
  * combined into one finding, so an empty list means that everything was checked.
  */
-export function findFindings(input: FindingsInput): readonly Finding[] {
-  const { snapshot, notCurrent } = input;
-  if (notCurrent !== null) return [notChecked('none', [whyNotCurrent[notCurrent]()])];
+export function runChecks(input: FindingsInput): readonly Finding[] {
+  const { snapshot, staleReason } = input;
+  if (staleReason !== null) return [notChecked('none', [notCurrentReasons[staleReason]()])];
   const { sections } = snapshot.cluster;
   const reasons = new Set<string>();
   const findings: Finding[] = [];
-  for (const { needs, sees = [], find } of families(input)) {
+  for (const { needs, requiresVisible = [], find } of checkGroups(input)) {
     const missing = [
-      ...needs.flatMap((name) => whyNotRead(name, sections[name]) ?? []),
-      ...sees.flatMap((part) => whyHidden(snapshot.cluster, part) ?? []),
+      ...needs.flatMap((name) => explainUnreadSection(name, sections[name]) ?? []),
+      ...requiresVisible.flatMap((part) => explainHiddenData(snapshot.cluster, part) ?? []),
     ];
     const reported = missing.length === 0 ? find() : { findings: [], unknowns: missing };
     for (const reason of reported.unknowns) reasons.add(reason);
@@ -51,11 +51,11 @@ export function findFindings(input: FindingsInput): readonly Finding[] {
   return findings.sort((a, b) => severityOrder[a.severity] - severityOrder[b.severity]);
 }
 
-function families(input: FindingsInput): Family[] {
+function checkGroups(input: FindingsInput): CheckGroup[] {
   const { snapshot } = input;
-  const only = (findings: readonly Finding[]): FamilyFindings => ({ findings, unknowns: [] });
+  const only = (findings: readonly Finding[]): CheckResult => ({ findings, unknowns: [] });
   return [
-    { needs: ['haStatus'], find: () => disarmedLong(input) },
+    { needs: ['haStatus'], find: () => checkDisarmedTooLong(input) },
     {
       needs: ['status', 'haStatus', 'haResources', 'haRules', 'haGroups', 'resources'],
       find: () => {
@@ -66,7 +66,7 @@ function families(input: FindingsInput): Family[] {
           findings: [
             ...infeasibleRules(snapshot, analysis),
             ...outsideStrictNodes(snapshot, analysis, rest),
-            ...brokenAffinity(snapshot, analysis, rest),
+            ...affinityViolations(snapshot, analysis, rest),
             ...best.findings,
             ...singleNodeStrict(snapshot, analysis),
           ],
@@ -77,14 +77,14 @@ function families(input: FindingsInput): Family[] {
     { needs: ['status', 'haRules', 'haGroups'], find: () => only(unknownNodes(snapshot)) },
     {
       needs: ['resources', 'haResources', 'haStatus', 'haRules'],
-      sees: ['guests'],
+      requiresVisible: ['guests'],
       find: () => only(unknownGuests(snapshot)),
     },
     { needs: ['haResources', 'haGroups'], find: () => only(unknownGroups(snapshot)) },
-    { needs: ['status'], find: () => twoVotes(snapshot) },
+    { needs: ['status'], find: () => checkTwoVotes(snapshot) },
     {
       needs: ['resources', 'haResources', 'haStatus'],
-      sees: ['guests'],
+      requiresVisible: ['guests'],
       find: () => unmanagedGuests(snapshot),
     },
   ];

@@ -51,29 +51,29 @@ export interface Finding {
 }
 
 /** Why a cluster's data cannot be treated as current. */
-export type NotCurrent = 'noQuorum' | 'quorumUnknown' | 'stale' | 'neverRead';
+export type StaleReason = 'noQuorum' | 'quorumUnknown' | 'stale' | 'neverRead';
 
 /** The input of the HA checks. */
 export interface FindingsInput {
   readonly snapshot: ClusterSnapshot;
   /** Why the snapshot is not current, or `null` if it can be checked. */
-  readonly notCurrent: NotCurrent | null;
+  readonly staleReason: StaleReason | null;
   /** The current time on the server that sent the snapshot, in epoch milliseconds. */
   readonly nowMs: number;
   /** When the last resource move or node state change happened, on the same clock. `null` if unknown. */
-  readonly atRestSinceMs: number | null;
+  readonly stableSinceMs: number | null;
   /** How long HA may be disarmed before that is reported. */
   readonly disarmedLimitMs: number;
 }
 
 /** The findings of one group of checks, and the reasons (as sentences) why some could not run. */
-export interface FamilyFindings {
+export interface CheckResult {
   readonly findings: readonly Finding[];
   readonly unknowns: readonly string[];
 }
 
 /** Returns subjects in which the omitted kinds are empty. */
-export function about(subjects: Partial<FindingSubjects>): FindingSubjects {
+export function subjectsOf(subjects: Partial<FindingSubjects>): FindingSubjects {
   return { sids: [], nodes: [], rules: [], groups: [], ...subjects };
 }
 

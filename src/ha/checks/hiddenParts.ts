@@ -1,8 +1,8 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
-import type { HiddenPart, MissingRight } from '../../contract/model/missingRight.ts';
+import type { HiddenPart, MissingPrivilege } from '../../contract/model/missingRight.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 
-const partLabels: Readonly<Record<MissingRight['part'], () => string>> = {
+const partLabels: Readonly<Record<MissingPrivilege['part'], () => string>> = {
   guests: missingDataMessages.guestsPart,
   load: missingDataMessages.loadPart,
   storages: missingDataMessages.storagesPart,
@@ -16,33 +16,33 @@ const partLabels: Readonly<Record<MissingRight['part'], () => string>> = {
  * Returns whether the privilege is missing on a single object, such as `/vms/105`, where a role overrides the
  * inherited one.
  */
-export function isOnObject({ path }: MissingRight): boolean {
+export function isOnObject({ path }: MissingPrivilege): boolean {
   return /^\/[^/]+\/./.test(path);
 }
 
 /** Returns a sentence that names a missing privilege and the data that it hides. */
-export function describeMissingPrivilege(right: MissingRight): string {
-  const { part, extent, privilege, path } = right;
+export function describeMissingPrivilege(missing: MissingPrivilege): string {
+  const { part, extent, privilege, path } = missing;
   const params = { part: partLabels[part](), privilege, path };
-  if (isOnObject(right)) return missingDataMessages.objectHidden(params);
+  if (isOnObject(missing)) return missingDataMessages.objectHidden(params);
   return extent === 'all'
     ? missingDataMessages.partHidden(params)
     : missingDataMessages.partPartlyHidden(params);
 }
 
 /** Returns the missing privilege that hides a part of the cluster, or `null` if none is known to be missing. */
-export function missingRightFor(
+export function missingPrivilegeFor(
   { missingRights }: Pick<Cluster, 'missingRights'>,
   part: HiddenPart,
-): MissingRight | null {
-  return missingRights?.find((right) => right.part === part) ?? null;
+): MissingPrivilege | null {
+  return missingRights?.find((missing) => missing.part === part) ?? null;
 }
 
 /**
  * Returns a sentence that explains why a part of the cluster may be incomplete, or `null` if nothing is known to be
  * hidden.
  */
-export function whyHidden(cluster: Pick<Cluster, 'missingRights'>, part: HiddenPart): string | null {
-  const right = missingRightFor(cluster, part);
-  return right === null ? null : describeMissingPrivilege(right);
+export function explainHiddenData(cluster: Pick<Cluster, 'missingRights'>, part: HiddenPart): string | null {
+  const missing = missingPrivilegeFor(cluster, part);
+  return missing === null ? null : describeMissingPrivilege(missing);
 }

@@ -1,29 +1,29 @@
 import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
-import type { Resting } from './atRest.ts';
+import type { SettledResource } from './atRest.ts';
 import type { RuleAnalysis } from './ruleBook.ts';
 
 /**
  * Returns the resources that block all of `nodes` for `sid` through negative affinity, or `null` if one of the nodes
  * is free.
  */
-export function inTheWay(
+export function affinityBlockers(
   sid: string,
   nodes: readonly string[],
   { compiled }: RuleAnalysis,
-  places: ReadonlyMap<string, string>,
+  nodeBySid: ReadonlyMap<string, string>,
 ): string[] | null {
   const others = [...(compiled.apart.get(sid) ?? [])];
-  const blocking = nodes.map((node) => others.filter((other) => places.get(other) === node));
+  const blocking = nodes.map((node) => others.filter((other) => nodeBySid.get(other) === node));
   return nodes.length > 0 && blocking.every((found) => found.length > 0) ? blocking.flat() : null;
 }
 
 /** Maps each running resource's ID to its node. */
-export function placesOf(resting: readonly Resting[]): Map<string, string> {
-  return new Map(resting.map(({ resource, node }) => [resource.sid, node]));
+export function nodesBySid(settled: readonly SettledResource[]): Map<string, string> {
+  return new Map(settled.map(({ resource, node }) => [resource.sid, node]));
 }
 
 /** Returns the nodes that can accept a resource: online and not in maintenance. */
-export function usableNodes({ nodes }: ClusterSnapshot): string[] {
+export function availableNodes({ nodes }: ClusterSnapshot): string[] {
   return nodes
     .filter(({ online, haState }) => online === true && haState !== 'maintenance')
     .map(({ name }) => name);

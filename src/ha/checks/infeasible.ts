@@ -3,7 +3,7 @@ import { joinSentences, plainText } from '../../base/text.ts';
 import { type ClusterSnapshot, isRejected } from '../prediction/clusterPicture.ts';
 import type { RuleCheck } from '../rules/checkRules.ts';
 import { checkMessages } from './checkMessages.ts';
-import { about, type Finding, titled } from './finding.ts';
+import { subjectsOf, type Finding, titled } from './finding.ts';
 import { sanitizeName, formatNames } from './findingText.ts';
 import { type RuleAnalysis, ruleSubject } from './ruleBook.ts';
 
@@ -48,7 +48,7 @@ export function infeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAn
       ),
       explanation: joinSentences(why(), checkMessages.rulesIgnored({ count: ids.length }), quoted(reported)),
       nextStep: nextStep(),
-      subjects: about({
+      subjects: subjectsOf({
         sids: resources,
         rules: subjects.flatMap(({ rules }) => rules),
         groups: subjects.flatMap(({ groups }) => groups),
@@ -66,7 +66,7 @@ export function infeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAn
         ...titled(checkMessages.ruleRejectedTitle.message({ rule: sanitizeName(name) })),
         explanation: joinSentences(checkMessages.rulesIgnored({ count: 1 }), quoted(text)),
         nextStep: checkMessages.ruleRejectedStep(),
-        subjects: about({ rules: [name] }),
+        subjects: subjectsOf({ rules: [name] }),
       }),
     ),
   ];

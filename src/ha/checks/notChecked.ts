@@ -1,14 +1,14 @@
 import { joinSentences } from '../../base/text.ts';
 import type { Section, SectionName } from '../../contract/model/cluster.ts';
 import { checkMessages } from './checkMessages.ts';
-import { about, type Finding, type NotCurrent, titled } from './finding.ts';
+import { subjectsOf, type Finding, type StaleReason, titled } from './finding.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 
 /** Further reasons are only counted. */
 const maxListedReasons = 5;
 
 /** Explanations of why no check can run on a cluster. */
-export const whyNotCurrent: Readonly<Record<NotCurrent, () => string>> = {
+export const notCurrentReasons: Readonly<Record<StaleReason, () => string>> = {
   noQuorum: missingDataMessages.noQuorum,
   quorumUnknown: missingDataMessages.quorumUnknown,
   stale: missingDataMessages.stale,
@@ -16,7 +16,7 @@ export const whyNotCurrent: Readonly<Record<NotCurrent, () => string>> = {
 };
 
 /** Explains why a section is unreliable. Returns `null` if it was loaded completely or if its absence is normal. */
-export function whyNotRead(name: SectionName, { state, droppedRows }: Section): string | null {
+export function explainUnreadSection(name: SectionName, { state, droppedRows }: Section): string | null {
   const section = missingDataMessages[`${name}Section`]();
   switch (state) {
     case 'read':
@@ -52,6 +52,6 @@ export function notChecked(checked: 'none' | 'some', reasons: readonly string[])
       more > 0 ? checkMessages.moreReasons({ count: more }) : null,
     ),
     nextStep: checkMessages.notCheckedStep(),
-    subjects: about({}),
+    subjects: subjectsOf({}),
   };
 }

@@ -2,7 +2,7 @@ import type { HaRule } from '../../contract/model/placement.ts';
 import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
 import { listOf } from '../rules/sections.ts';
 import { checkMessages } from './checkMessages.ts';
-import { about, type Finding, titled } from './finding.ts';
+import { subjectsOf, type Finding, titled } from './finding.ts';
 import { sanitizeName, formatNames } from './findingText.ts';
 
 /** Finds rules and groups that list nodes that are not in the cluster. */
@@ -30,7 +30,7 @@ export function unknownNodes({ rules, groups, nodes }: ClusterSnapshot): Finding
             ),
             explanation: checkMessages.unknownNode(),
             nextStep: checkMessages.unknownNodeStep(),
-            subjects: about({ nodes: absent, [kind]: [name] }),
+            subjects: subjectsOf({ nodes: absent, [kind]: [name] }),
           },
         ];
   const groupNames = new Set(groups.map(({ name }) => name));
@@ -61,7 +61,7 @@ export function unknownGuests({ rules, resources, guests }: ClusterSnapshot): Fi
         ...titled(checkMessages.resourceWithoutGuestTitle.message({ sid: sanitizeName(sid) })),
         explanation: checkMessages.resourceWithoutGuest(),
         nextStep: checkMessages.resourceWithoutGuestStep(),
-        subjects: about({ sids: [sid] }),
+        subjects: subjectsOf({ sids: [sid] }),
       }),
     ),
     ...rules
@@ -87,7 +87,7 @@ export function unknownGuests({ rules, resources, guests }: ClusterSnapshot): Fi
                   ),
                   explanation: checkMessages.unknownGuest(),
                   nextStep: checkMessages.unknownGuestStep(),
-                  subjects: about({ sids: absent, rules: [rule.name] }),
+                  subjects: subjectsOf({ sids: absent, rules: [rule.name] }),
                 } as const,
               ]),
           ...(outside.length === 0
@@ -106,7 +106,7 @@ export function unknownGuests({ rules, resources, guests }: ClusterSnapshot): Fi
                   ),
                   explanation: checkMessages.notHaResource(),
                   nextStep: checkMessages.notHaResourceStep(),
-                  subjects: about({ sids: outside, rules: [rule.name] }),
+                  subjects: subjectsOf({ sids: outside, rules: [rule.name] }),
                 } as const,
               ]),
         ];
@@ -129,7 +129,7 @@ export function unknownGroups({ resources, groups, cluster }: ClusterSnapshot): 
             ...titled(checkMessages.unknownGroupTitle.message({ sid: sanitizeName(sid), group: sanitizeName(group) })),
             explanation: checkMessages.unknownGroup(),
             nextStep: checkMessages.unknownGroupStep(),
-            subjects: about({ sids: [sid], groups: [group] }),
+            subjects: subjectsOf({ sids: [sid], groups: [group] }),
           },
         ],
   );

@@ -1,13 +1,13 @@
-import { isMomentKnown } from '../../contract/model/seenMoment.ts';
+import { isChangeTimeKnown } from '../../contract/model/seenMoment.ts';
 import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
 import { checkMessages } from './checkMessages.ts';
-import { about, type FamilyFindings, type FindingsInput, titled } from './finding.ts';
+import { subjectsOf, type CheckResult, type FindingsInput, titled } from './finding.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 
-const none: FamilyFindings = { findings: [], unknowns: [] };
+const none: CheckResult = { findings: [], unknowns: [] };
 
 /** Reports a cluster with only two votes, which loses quorum if either node fails. */
-export function twoVotes({ cluster: { mode, quorum } }: ClusterSnapshot): FamilyFindings {
+export function checkTwoVotes({ cluster: { mode, quorum } }: ClusterSnapshot): CheckResult {
   if (mode !== 'cluster') return none;
   const { expectedVotes, device } = quorum;
   if (device.state === 'unknown') return { ...none, unknowns: [missingDataMessages.quorumDeviceMissing()] };
@@ -22,7 +22,7 @@ export function twoVotes({ cluster: { mode, quorum } }: ClusterSnapshot): Family
         ...titled(checkMessages.twoVotesTitle.message()),
         explanation: checkMessages.twoVotes(),
         nextStep: checkMessages.twoVotesStep(),
-        subjects: about({}),
+        subjects: subjectsOf({}),
       },
     ],
     unknowns: [],
@@ -30,13 +30,13 @@ export function twoVotes({ cluster: { mode, quorum } }: ClusterSnapshot): Family
 }
 
 /** Reports HA that has been disarmed for longer than the limit. */
-export function disarmedLong({ snapshot, nowMs, disarmedLimitMs }: FindingsInput): FamilyFindings {
+export function checkDisarmedTooLong({ snapshot, nowMs, disarmedLimitMs }: FindingsInput): CheckResult {
   const { state, sinceMs, lastArmedMs } = snapshot.cluster.fencing;
   if (state === 'unknown') return { ...none, unknowns: [missingDataMessages.armStateMissing()] };
   if (state !== 'disarmed' && state !== 'disarming') return none;
   if (sinceMs === null) return { ...none, unknowns: [missingDataMessages.disarmTimeMissing()] };
   if (nowMs - sinceMs < disarmedLimitMs)
-    return isMomentKnown(sinceMs, lastArmedMs)
+    return isChangeTimeKnown(sinceMs, lastArmedMs)
       ? none
       : { ...none, unknowns: [missingDataMessages.disarmedBeforeMonitoring()] };
   const minutes = Math.round(disarmedLimitMs / 60_000);
@@ -49,7 +49,7 @@ export function disarmedLong({ snapshot, nowMs, disarmedLimitMs }: FindingsInput
         ...titled(checkMessages.disarmedLongTitle.message({ minutes })),
         explanation: checkMessages.disarmedLong(),
         nextStep: checkMessages.disarmedLongStep(),
-        subjects: about({}),
+        subjects: subjectsOf({}),
       },
     ],
     unknowns: [],

@@ -2,25 +2,25 @@ import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
 import type { NodeAffinityRule } from '../rules/affinityRules.ts';
 import type { ResourceActivity } from './atRest.ts';
 import { checkMessages } from './checkMessages.ts';
-import { about, type Finding, titled } from './finding.ts';
+import { subjectsOf, type Finding, titled } from './finding.ts';
 import { sanitizeName, formatNames } from './findingText.ts';
-import { inTheWay, placesOf, usableNodes } from './inTheWay.ts';
-import { type RuleAnalysis, ruleCalled, ruleSubject } from './ruleBook.ts';
+import { affinityBlockers, nodesBySid, availableNodes } from './inTheWay.ts';
+import { type RuleAnalysis, ruleLabel, ruleSubject } from './ruleBook.ts';
 
 /** Finds running resources on nodes that their strict rule or restricted group does not allow. */
 export function outsideStrictNodes(
   snapshot: ClusterSnapshot,
   analysis: RuleAnalysis,
-  { resting }: ResourceActivity,
+  { settled }: ResourceActivity,
 ): Finding[] {
-  const places = placesOf(resting);
-  const usable = usableNodes(snapshot);
-  return analysis.inForce.filter(isStrict).flatMap((rule) =>
+  const nodeBySid = nodesBySid(settled);
+  const usable = availableNodes(snapshot);
+  return analysis.activeRules.filter(isStrict).flatMap((rule) =>
     [...rule.resources].flatMap((sid): Finding[] => {
-      const node = places.get(sid);
+      const node = nodeBySid.get(sid);
       if (node === undefined || rule.nodes.has(node)) return [];
       const allowed = [...rule.nodes.keys()];
-      const advice = whyStillOutside(sid, ruleCalled(rule.id, snapshot), allowed, usable, analysis, places);
+      const advice = adviceForOutsideNode(sid, ruleLabel(rule.id, snapshot), allowed, usable, analysis, nodeBySid);
       return [
         {
           id: `outside-strict-nodes/${rule.id}/${sid}`,
@@ -28,20 +28,20 @@ export function outsideStrictNodes(
           severity: 'warning',
           ...titled(checkMessages.outsideStrictNodesTitle.message({ sid: sanitizeName(sid), node: sanitizeName(node) })),
           ...advice,
-          subjects: about({ sids: [sid], nodes: [node], ...ruleSubject(rule.id, snapshot) }),
+          subjects: subjectsOf({ sids: [sid], nodes: [node], ...ruleSubject(rule.id, snapshot) }),
         },
       ];
     }),
   );
 }
 
-function whyStillOutside(
+function adviceForOutsideNode(
   sid: string,
   rule: string,
   allowed: readonly string[],
   usable: readonly string[],
   analysis: RuleAnalysis,
-  places: ReadonlyMap<string, string>,
+  nodeBySid: ReadonlyMap<string, string>,
 ): Pick<Finding, 'explanation' | 'nextStep'> {
   const nodes = formatNames(allowed);
   const open = allowed.filter((name) => usable.includes(name));
@@ -50,7 +50,7 @@ function whyStillOutside(
       explanation: checkMessages.allowedNodesUnavailable({ rule, nodes }),
       nextStep: checkMessages.allowedNodesUnavailableStep(),
     };
-  const blocking = inTheWay(sid, open, analysis, places);
+  const blocking = affinityBlockers(sid, open, analysis, nodeBySid);
   return blocking === null
     ? { explanation: checkMessages.allowsOnly({ rule, nodes }), nextStep: checkMessages.checkMigrationStep() }
     : {
@@ -60,9 +60,9 @@ function whyStillOutside(
 }
 
 /** Finds strict rules and restricted groups that allow only one node. */
-export function singleNodeStrict(snapshot: ClusterSnapshot, { inForce }: RuleAnalysis): Finding[] {
+export function singleNodeStrict(snapshot: ClusterSnapshot, { activeRules }: RuleAnalysis): Finding[] {
   const members = new Set(snapshot.nodes.map(({ name }) => name));
-  return inForce.filter(isStrict).flatMap((rule): Finding[] => {
+  return activeRules.filter(isStrict).flatMap((rule): Finding[] => {
     const [node, ...others] = [...rule.nodes.keys()].filter((name) => members.has(name));
     if (node === undefined || others.length > 0 || rule.resources.size === 0) return [];
     const sids = [...rule.resources];
@@ -72,16 +72,16 @@ export function singleNodeStrict(snapshot: ClusterSnapshot, { inForce }: RuleAna
         code: 'single-node-strict',
         severity: 'information',
         ...titled(
-          checkMessages.singleNodeTitle.message({ rule: ruleCalled(rule.id, snapshot), node: sanitizeName(node) }),
+          checkMessages.singleNodeTitle.message({ rule: ruleLabel(rule.id, snapshot), node: sanitizeName(node) }),
         ),
         explanation: checkMessages.singleNode({ node: sanitizeName(node), sids: formatNames(sids) }),
         nextStep: checkMessages.singleNodeStep(),
-        subjects: about({ sids, nodes: [node], ...ruleSubject(rule.id, snapshot) }),
+        subjects: subjectsOf({ sids, nodes: [node], ...ruleSubject(rule.id, snapshot) }),
       },
     ];
   });
 }
 
-function isStrict(rule: RuleAnalysis['inForce'][number]): rule is NodeAffinityRule {
+function isStrict(rule: RuleAnalysis['activeRules'][number]): rule is NodeAffinityRule {
   return rule.kind === 'node' && rule.isStrict;
 }

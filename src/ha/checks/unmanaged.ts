@@ -1,13 +1,13 @@
 import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
 import { sidOf } from '../prediction/guestIds.ts';
 import { checkMessages } from './checkMessages.ts';
-import { about, type FamilyFindings, titled } from './finding.ts';
+import { subjectsOf, type CheckResult, titled } from './finding.ts';
 import { formatNames } from './findingText.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 
 /** Finds running guests that are not managed by HA, on clusters that use HA for other guests. */
-export function unmanagedGuests(snapshot: ClusterSnapshot): FamilyFindings {
-  const none: FamilyFindings = { findings: [], unknowns: [] };
+export function unmanagedGuests(snapshot: ClusterSnapshot): CheckResult {
+  const none: CheckResult = { findings: [], unknowns: [] };
   const usesHa = snapshot.resources.some(
     ({ configured, requestState }) => configured !== false && requestState !== 'ignored',
   );
@@ -35,7 +35,7 @@ export function unmanagedGuests(snapshot: ClusterSnapshot): FamilyFindings {
         ),
         explanation: checkMessages.unmanagedGuests({ sids: formatNames(sids), count }),
         nextStep: checkMessages.unmanagedGuestsStep(),
-        subjects: about({
+        subjects: subjectsOf({
           sids,
           nodes: [...new Set(guests.flatMap(({ node }) => (node === null ? [] : [node])))].sort(),
         }),

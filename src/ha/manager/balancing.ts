@@ -49,15 +49,15 @@ export class Balancing {
     const best = chooseCandidate(round, scheduler);
     if (best === null || (imbalance - best.imbalance) / imbalance < settings.margin) return;
     const { leader } = best.bundle;
-    const isMachine = round.services[leader]?.type === 'vm';
-    if (isMachine)
+    const isVm = round.services[leader]?.type === 'vm';
+    if (isVm)
       round.env.emit('auto-rebalance', {
         sid: leader,
         target: best.target,
         imbalance_from: twoDecimals(imbalance),
         imbalance_to: twoDecimals(best.imbalance),
       });
-    queueMove(round, isMachine ? 'migrate' : 'relocate', leader, best.target);
+    queueMove(round, isVm ? 'migrate' : 'relocate', leader, best.target);
   }
 }
 

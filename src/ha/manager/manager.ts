@@ -1,4 +1,4 @@
-import { plainCopy } from '../../base/plainCopy.ts';
+import { deepCopy } from '../../base/plainCopy.ts';
 import type { HaEnvironment } from '../haEnvironment.ts';
 import {
   byCodeUnit,
@@ -38,7 +38,7 @@ export class Manager {
   constructor(env: HaEnvironment, newUid: () => string) {
     this.#env = env;
     this.#newUid = newUid;
-    const { node_status, service_status, node_request, disarm } = plainCopy(
+    const { node_status, service_status, node_request, disarm } = deepCopy(
       env.readManager(),
     ) as ManagerRecord;
     this.#record = {
@@ -57,7 +57,7 @@ export class Manager {
     const env = this.#env;
     const record = this.#record;
     const online = env.onlineNodes();
-    const isOtherNodeSet =
+    const hasNodeSetChanged =
       sortedKeys(record.node_status).join(' ') !== [...online.keys()].sort(byCodeUnit).join(' ');
     const { modes, results } = this.#readLocalManagers();
     updateNodeViews(env, record, online, modes, this.#lastSeen);
@@ -70,7 +70,7 @@ export class Manager {
     const usable = Object.keys(record.node_status).filter((node) => record.node_status[node] === 'online');
     const sids = sortedKeys(record.service_status);
     const usage = buildUsage(env, settings.mode, usable, sids, record.service_status, services);
-    const rules = this.#rules(services, isOtherNodeSet);
+    const rules = this.#rules(services, hasNodeSetChanged);
     const round = new Round({
       env,
       record,
@@ -141,12 +141,12 @@ export class Manager {
   }
 
   /** Returns the compiled rules. A change to the services alone does not recompile them. */
-  #rules(services: Record<string, ServiceConfig>, isOtherNodeSet: boolean): CompiledRules {
+  #rules(services: Record<string, ServiceConfig>, hasNodeSetChanged: boolean): CompiledRules {
     const sections = this.#env.readRules();
     const groups = this.#env.readGroups();
     applyGroupFailback(services, groups);
     const text = JSON.stringify([sections, groups]);
-    if (this.#compiled === null || isOtherNodeSet || this.#compiled.text !== text)
+    if (this.#compiled === null || hasNodeSetChanged || this.#compiled.text !== text)
       this.#compiled = {
         text,
         rules: compileRules(sections, groups, services, sortedKeys(this.#record.node_status)),
@@ -158,9 +158,9 @@ export class Manager {
 /** Settings of the scheduler from `datacenter.cfg`, with Proxmox's defaults. */
 export function schedulerSettings(env: HaEnvironment): SchedulerSettings {
   const { crs } = env.datacenter();
-  const number = (name: string, otherwise: number): number => {
-    const value = Number(crs[name] ?? otherwise);
-    return Number.isFinite(value) ? value : otherwise;
+  const number = (name: string, fallback: number): number => {
+    const value = Number(crs[name] ?? fallback);
+    return Number.isFinite(value) ? value : fallback;
   };
   const text = (name: string): string | undefined => crs[name]?.toString();
   return {

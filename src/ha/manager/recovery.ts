@@ -1,4 +1,4 @@
-import type { Subject } from './subject.ts';
+import type { ServiceContext } from './subject.ts';
 
 /** Guest locks that a fenced node can no longer hold. */
 const staleLocks = new Set([
@@ -14,7 +14,7 @@ const staleLocks = new Set([
 ]);
 
 /** Recovers a service from a fenced node. If no node is eligible, it logs that in every pass and waits. */
-export function recoverService({ round, sid, record, config }: Subject): void {
+export function recoverService({ round, sid, record, config }: ServiceContext): void {
   const { env } = round;
   const fenced = record.node ?? '';
   const node = round.select(sid, record, 'best-score');

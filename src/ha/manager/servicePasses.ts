@@ -4,7 +4,7 @@ import { fenceNodes } from './fencing.ts';
 import type { Round } from './managerState.ts';
 import { recoverService } from './recovery.ts';
 import { processStarted } from './startedService.ts';
-import type { Subject } from './subject.ts';
+import type { ServiceContext } from './subject.ts';
 
 /** The defaults for a service without a configuration. */
 const unconfigured: ServiceConfig = {
@@ -45,42 +45,42 @@ function freezeForRestart(round: Round, sid: string): void {
     round.change(sid, 'freeze');
 }
 
-function processByState(subject: Subject): void {
-  switch (subject.record.state) {
+function processByState(context: ServiceContext): void {
+  switch (context.record.state) {
     case 'request_stop':
-      processRequestStop(subject);
+      processRequestStop(context);
       return;
     case 'migrate':
     case 'relocate':
     case 'request_start_balance':
-      processMove(subject);
+      processMove(context);
       return;
     case 'stopped':
-      processStopped(subject);
+      processStopped(context);
       return;
     case 'request_start':
-      processRequestStart(subject);
+      processRequestStart(context);
       return;
     case 'started':
-      processStarted(subject);
+      processStarted(context);
       return;
     case 'error':
-      processError(subject);
+      processError(context);
       return;
     case 'freeze':
-      processFreeze(subject);
+      processFreeze(context);
       return;
     case 'recovery':
-      recoverService(subject);
+      recoverService(context);
       return;
     case 'fence':
       return;
     default:
-      throw new RoundFailure(`${subject.sid} is in an unknown state`);
+      throw new RoundFailure(`${context.sid} is in an unknown state`);
   }
 }
 
-function processRequestStop({ round, sid, record, result }: Subject): void {
+function processRequestStop({ round, sid, record, result }: ServiceContext): void {
   if (result !== undefined) {
     if (result.exit_code === 0) {
       round.change(sid, 'stopped');
@@ -93,7 +93,7 @@ function processRequestStop({ round, sid, record, result }: Subject): void {
   if (round.isOffline(record.node)) round.change(sid, 'fence');
 }
 
-function processMove({ round, sid, record, config, result }: Subject): void {
+function processMove({ round, sid, record, config, result }: ServiceContext): void {
   const after = config.state === 'started' ? 'started' : 'request_stop';
   if (result !== undefined)
     switch (result.exit_code) {
@@ -115,7 +115,7 @@ function processMove({ round, sid, record, config, result }: Subject): void {
   if (round.isOffline(record.node)) round.change(sid, 'fence');
 }
 
-function processStopped({ round, sid, record, config }: Subject): void {
+function processStopped({ round, sid, record, config }: ServiceContext): void {
   const { env } = round;
   if (round.services[sid] === undefined) delete record.node;
   else record.node = config.node;
@@ -143,7 +143,7 @@ function processStopped({ round, sid, record, config }: Subject): void {
   env.err();
 }
 
-function processRequestStart({ round, sid, record }: Subject): void {
+function processRequestStart({ round, sid, record }: ServiceContext): void {
   if (round.settings.rebalanceOnStart) {
     const target = round.select(sid, record, 'best-score');
     if (target === record.node && target !== null) round.env.emit('startup-keep', { sid, target });
@@ -157,13 +157,13 @@ function processRequestStart({ round, sid, record }: Subject): void {
 }
 
 /** A service leaves the error state only when the user disables it. */
-function processError({ round, sid, record, config }: Subject): void {
+function processError({ round, sid, record, config }: ServiceContext): void {
   if (config.state !== 'disabled') return;
   delete record.failed_nodes;
   round.change(sid, 'stopped');
 }
 
-function processFreeze({ round, sid, record, config }: Subject): void {
+function processFreeze({ round, sid, record, config }: ServiceContext): void {
   if (record.node === undefined || round.modes.get(record.node) !== 'active') return;
   round.change(sid, config.state === 'started' ? 'started' : 'request_stop');
 }

@@ -1,13 +1,13 @@
 import type { PlacementPreference } from '../placement.ts';
-import type { Subject } from './subject.ts';
+import type { ServiceContext } from './subject.ts';
 
 /**
  * Processes a service in the `started` state: runs its pending command, relocates it after failed starts, and applies
  * its rules.
  */
-export function processStarted(subject: Subject): void {
-  const { round, sid, config } = subject;
-  const { record } = subject;
+export function processStarted(context: ServiceContext): void {
+  const { round, sid, config } = context;
+  const { record } = context;
   const view = round.view(record.node);
   if (view !== 'online') {
     if (round.isOffline(record.node)) round.change(sid, 'fence');
@@ -25,8 +25,8 @@ export function processStarted(subject: Subject): void {
   }
   // The change to `fence` above replaces the record, and a result for the old record does not apply to the new one.
   const latest = round.records[sid] ?? record;
-  const current: Subject =
-    latest === record ? subject : { ...subject, record: latest, result: round.results.get(latest.uid) };
+  const current: ServiceContext =
+    latest === record ? context : { ...context, record: latest, result: round.results.get(latest.uid) };
   if (current.record.cmd !== undefined) {
     followCommand(current);
     return;
@@ -35,7 +35,7 @@ export function processStarted(subject: Subject): void {
   if (preference !== null) place(current, preference);
 }
 
-function followCommand({ round, sid, record }: Subject): void {
+function followCommand({ round, sid, record }: ServiceContext): void {
   const { env } = round;
   const [action, argument] = record.cmd ?? ['', ''];
   if (action === 'migrate' || action === 'relocate') {
@@ -53,7 +53,7 @@ function followCommand({ round, sid, record }: Subject): void {
 }
 
 /** Returns the placement preference that follows from the last job, or `null` if the service entered the error state. */
-function evaluateResult({ round, sid, record, config, result }: Subject): PlacementPreference | null {
+function evaluateResult({ round, sid, record, config, result }: ServiceContext): PlacementPreference | null {
   if (result === undefined) return 'none';
   if (result.exit_code === 0) {
     delete record.failed_nodes;
@@ -75,16 +75,16 @@ function evaluateResult({ round, sid, record, config, result }: Subject): Placem
   return null;
 }
 
-function place({ round, sid, record, config, result }: Subject, preference: PlacementPreference): void {
+function place({ round, sid, record, config, result }: ServiceContext, preference: PlacementPreference): void {
   const { env } = round;
   const node = round.select(sid, record, preference);
   if (node !== null && node !== record.node) {
-    const home = record.maintenance_node;
-    if (home !== undefined && (home === node || home !== record.node)) delete record.maintenance_node;
-    const isMachine = config.type === 'vm';
-    if (isMachine) env.emit('service-migrate', { sid, target: node, mode: 'running' });
+    const maintenanceNode = record.maintenance_node;
+    if (maintenanceNode !== undefined && (maintenanceNode === node || maintenanceNode !== record.node)) delete record.maintenance_node;
+    const isVm = config.type === 'vm';
+    if (isVm) env.emit('service-migrate', { sid, target: node, mode: 'running' });
     else env.emit('service-relocate', { sid, target: node });
-    round.change(sid, isMachine ? 'migrate' : 'relocate', { node: record.node, target: node });
+    round.change(sid, isVm ? 'migrate' : 'relocate', { node: record.node, target: node });
     return;
   }
   if (preference === 'try-next' && node === null) env.warn();

@@ -2,7 +2,7 @@ import type { JobResult, ServiceConfig, ServiceRecord } from '../haRecords.ts';
 import type { Round } from './managerState.ts';
 
 /** The context for processing one service in a manager round. */
-export interface Subject {
+export interface ServiceContext {
   readonly round: Round;
   readonly sid: string;
   readonly record: ServiceRecord;

@@ -13,7 +13,7 @@ export function nodeChoiceCaveats(snapshot: ClusterSnapshot): string[] {
   return [
     ...loadCaveats(snapshot),
     ...failbackCaveats(snapshot),
-    ...snapshot.rules.filter(avoidsNodes).map(weighingUnknown),
+    ...snapshot.rules.filter(avoidsNodes).map(avoidanceCaveat),
   ];
 }
 
@@ -26,6 +26,6 @@ export function avoidsNodes({ disabled, kind, affinity }: HaRule): boolean {
 }
 
 /** Returns the caveat for a negative node affinity rule. */
-export function weighingUnknown({ name }: HaRule): string {
+export function avoidanceCaveat({ name }: HaRule): string {
   return missingDataMessages.avoidanceUnsupported({ rule: sanitizeName(name) });
 }

@@ -6,11 +6,11 @@ import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { ruleIdOfGroup } from '../rules/affinityRules.ts';
 import { type ClusterSnapshot, isRejected } from './clusterPicture.ts';
 import { explanationMessages } from './explanationMessages.ts';
-import type { ForeseenRound } from './foreseenRound.ts';
+import type { SimulatedRound } from './foreseenRound.ts';
 
 /** A rule or group that affects a resource, with its entry in the explanation. */
 export interface ConsideredSource {
-  readonly shown: ConsideredRule;
+  readonly entry: ConsideredRule;
   readonly rule: HaRule | null;
   readonly group: HaGroup | null;
   /** The listed resources through which it applies: the resource itself, or one that is kept together with it. */
@@ -20,34 +20,34 @@ export interface ConsideredSource {
 /** Returns the rules and groups that list a resource or one that is kept together with it, and the effect of each. */
 export function consideredRules(
   snapshot: ClusterSnapshot,
-  round: ForeseenRound,
+  round: SimulatedRound,
   sid: string,
 ): ConsideredSource[] {
-  const { leftOut } = round.reported;
-  const family = new Set([sid, ...(round.rules.together.get(sid) ?? [])]);
+  const { ignoredRules } = round.reported;
+  const colocated = new Set([sid, ...(round.rules.together.get(sid) ?? [])]);
   const known = new Set(snapshot.groups.map(({ name }) => name));
   const members = (group: string): string[] =>
-    [...family].filter((member) => round.configs[member]?.group === group);
+    [...colocated].filter((member) => round.configs[member]?.group === group);
   return [
     ...snapshot.rules
       // A rule that represents a group is reported as the group.
       .filter(({ fromGroup }) => fromGroup === null || !known.has(fromGroup))
       .flatMap((rule): ConsideredSource[] => {
-        const via = rule.resources.filter((member) => family.has(member));
+        const via = rule.resources.filter((member) => colocated.has(member));
         if (via.length === 0) return [];
         return [
           {
             rule,
             group: null,
             via,
-            shown: { name: rule.name, kind: 'rule', ...sayOf(rule, round, sid, via) },
+            entry: { name: rule.name, kind: 'rule', ...effectOf(rule, round, sid, via) },
           },
         ];
       }),
     ...snapshot.groups.flatMap((group): ConsideredSource[] => {
       const via = members(group.name);
       if (via.length === 0) return [];
-      const isBad = leftOut.has(ruleIdOfGroup(group.name));
+      const isInfeasible = ignoredRules.has(ruleIdOfGroup(group.name));
       const { restricted } = group;
       const params = { rule: checkMessages.groupLabel({ name: group.name }), nodes: nodesText(group.nodes) };
       return [
@@ -55,10 +55,10 @@ export function consideredRules(
           rule: null,
           group,
           via,
-          shown: {
+          entry: {
             name: group.name,
             kind: 'group',
-            ...(isBad
+            ...(isInfeasible
               ? { effect: 'ignored', text: explanationMessages.ruleInfeasible() }
               : restricted === null
                 ? { effect: 'unknown', text: explanationMessages.ruleStrictnessMissing(params) }
@@ -78,24 +78,24 @@ export function consideredRules(
   ];
 }
 
-function sayOf(
+function effectOf(
   rule: HaRule,
-  round: ForeseenRound,
+  round: SimulatedRound,
   sid: string,
   via: readonly string[],
 ): Pick<ConsideredRule, 'effect' | 'text'> {
-  const ignored = whyIgnored(rule, round.reported.leftOut.has(rule.name));
+  const ignored = whyIgnored(rule, round.reported.ignoredRules.has(rule.name));
   if (ignored !== null) return { effect: 'ignored', text: ignored };
-  const unclear = whyUnclear(rule);
-  if (unclear !== null) return { effect: 'unknown', text: unclear };
+  const uncertainty = whyUnclear(rule);
+  if (uncertainty !== null) return { effect: 'unknown', text: uncertainty };
   return { effect: decides(rule, round) ? 'decides' : 'holds', text: ruleText(rule, sid, via) };
 }
 
-function whyIgnored(rule: HaRule, isBad: boolean): string | null {
+function whyIgnored(rule: HaRule, isInfeasible: boolean): string | null {
   if (rule.disabled) return explanationMessages.ruleDisabled();
   const reported = isRejected(rule) ? Object.values(rule.errors).flat() : [];
   if (reported.length > 0) return explanationMessages.ruleRejected({ errors: reported.join(' ') });
-  return isBad ? explanationMessages.ruleInfeasible() : null;
+  return isInfeasible ? explanationMessages.ruleInfeasible() : null;
 }
 
 function whyUnclear({ name, kind, affinity, disabled, strict, nodes }: HaRule): string | null {
@@ -110,7 +110,7 @@ function whyUnclear({ name, kind, affinity, disabled, strict, nodes }: HaRule): 
     : null;
 }
 
-function decides(rule: HaRule, round: ForeseenRound): boolean {
+function decides(rule: HaRule, round: SimulatedRound): boolean {
   if (rule.kind === 'resourceAffinity')
     return rule.resources.filter((sid) => round.usage.used(sid).current !== null).length > 1;
   return rule.affinity === 'negative'
@@ -119,7 +119,7 @@ function decides(rule: HaRule, round: ForeseenRound): boolean {
 }
 
 /** Returns whether this node list excludes or ranks any of the available nodes. */
-function narrows(nodes: readonly PrioritizedNode[], isStrict: boolean, { usable }: ForeseenRound): boolean {
+function narrows(nodes: readonly PrioritizedNode[], isStrict: boolean, { usable }: SimulatedRound): boolean {
   const named = nodes.filter(({ name }) => usable.includes(name));
   if (named.length < usable.length) return isStrict || named.length > 0;
   return new Set(named.map(({ priority }) => priority)).size > 1;

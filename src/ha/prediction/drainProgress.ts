@@ -1,9 +1,9 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
-import { TiedGuests } from '../ties/tiedGuests.ts';
+import { LocalResourceChecker } from '../ties/tiedGuests.ts';
 import type { ClusterSnapshot } from './clusterPicture.ts';
-import { isInMaintenance, isUnderway, keepsBusy } from './maintenanceState.ts';
+import { isInMaintenance, isMigrating, isActive } from './maintenanceState.ts';
 import { drain } from './settle.ts';
 
 /**
@@ -28,12 +28,12 @@ export function drainProgress(snapshot: ClusterSnapshot, name: string): DrainPro
   if (isMaintained !== true) return { state: isMaintained === false ? 'inUse' : 'unknown', ...nothing };
   const here = snapshot.resources.filter((resource) => resource.node === name);
   const isReported = snapshot.resources.every(
-    (resource) => resource.node !== null && (resource.node !== name || keepsBusy(resource) !== null),
+    (resource) => resource.node !== null && (resource.node !== name || isActive(resource) !== null),
   );
-  const left = here.filter((resource) => keepsBusy(resource) === true);
+  const left = here.filter((resource) => isActive(resource) === true);
   const counts = {
     left: isReported ? left.length : null,
-    underway: left.filter(isUnderway).length,
+    underway: left.filter(isMigrating).length,
     stuck: node.online === true && left.length > 0 ? stuckOn(snapshot, name, left) : 0,
     moved: isManagerRead(snapshot.cluster)
       ? snapshot.resources.filter(
@@ -50,10 +50,10 @@ export function drainProgress(snapshot: ClusterSnapshot, name: string): DrainPro
 /** Counts the resources that have no other eligible node or are held by local disks or devices. */
 function stuckOn(snapshot: ClusterSnapshot, name: string, left: readonly HaResource[]): number {
   const { round } = drain(snapshot, name);
-  const localResources = new TiedGuests(snapshot);
+  const localResources = new LocalResourceChecker(snapshot);
   return left.filter((resource) => {
     const to = round.records[resource.sid]?.node;
-    if (isUnderway(resource) || to === undefined) return false;
+    if (isMigrating(resource) || to === undefined) return false;
     return to === name || localResources.move(resource.sid, to).can === false;
   }).length;
 }

@@ -1,21 +1,21 @@
 import { compareNatural } from '../../base/text.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { PlacementExplanation } from '../../contract/model/placementExplanation.ts';
-import { TiedGuests } from '../ties/tiedGuests.ts';
+import { LocalResourceChecker } from '../ties/tiedGuests.ts';
 import { nodeChoiceCaveats } from './choiceDoubts.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterPicture.ts';
 import { type ConsideredSource, consideredRules } from './consideredRules.ts';
 import { explanationMessages } from './explanationMessages.ts';
-import { ForeseenRound, usableNodes } from './foreseenRound.ts';
-import { evaluateNodes, type Narrowed, narrow, nodeSource, titleOf } from './judgedNodes.ts';
-import { isInMaintenance, isUnderway } from './maintenanceState.ts';
+import { SimulatedRound, availableNodes } from './foreseenRound.ts';
+import { evaluateNodes, type NodeCandidates, findCandidates, nodeSource, labelOf } from './judgedNodes.ts';
+import { isInMaintenance, isMigrating } from './maintenanceState.ts';
 import { isPlacementUnread, unreadInputs } from './missingInputs.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import { readinessMessages } from './readinessMessages.ts';
 import { reportedFailback } from './reportedFailback.ts';
 import { loadCaveats } from './reportedLoad.ts';
 import { reportedServices } from './reportedServices.ts';
-import { whyStuck } from './ruleWords.ts';
+import { explainNoEligibleNode } from './ruleWords.ts';
 import { settle } from './settle.ts';
 
 /**
@@ -31,8 +31,8 @@ export function explainPlacement(reported: ClusterSnapshot, sid: string): Placem
   const gaps = unreadInputs(snapshot);
   const unknowns = [...gaps, ...nodeChoiceCaveats(snapshot)];
   const resource = snapshot.resources.find((candidate) => candidate.sid === sid);
-  const round = new ForeseenRound(reportedServices(snapshot), usableNodes(snapshot));
-  const narrowed = narrow(round, sid);
+  const round = new SimulatedRound(reportedServices(snapshot), availableNodes(snapshot));
+  const filtered = findCandidates(round, sid);
   const head = {
     cluster: cluster.key,
     sid,
@@ -43,7 +43,7 @@ export function explainPlacement(reported: ClusterSnapshot, sid: string): Placem
   };
   const sources = resource === undefined ? [] : consideredRules(snapshot, round, sid);
   const isUnread = isPlacementUnread(snapshot);
-  const isUnclear = round.reported.unclear.has(sid);
+  const isUnclear = round.reported.unpredictable.has(sid);
   if (resource !== undefined && isIgnored(resource))
     return {
       ...head,
@@ -51,12 +51,12 @@ export function explainPlacement(reported: ClusterSnapshot, sid: string): Placem
       movement: 'stays',
       outlook: [],
       best: null,
-      rules: sources.map(({ shown }) => shown),
+      rules: sources.map(({ entry }) => entry),
       nodes: [],
       isExact: unknowns.length === 0,
       unknowns,
     };
-  if (resource === undefined || narrowed === null || isUnclear || isUnread) {
+  if (resource === undefined || filtered === null || isUnclear || isUnread) {
     const why =
       resource === undefined
         ? explanationMessages.notManaged({ sid })
@@ -71,16 +71,16 @@ export function explainPlacement(reported: ClusterSnapshot, sid: string): Placem
       movement: 'unknown',
       outlook: [],
       best: null,
-      rules: sources.map(({ shown }) => shown),
+      rules: sources.map(({ entry }) => entry),
       nodes: [],
       isExact: false,
       unknowns,
     };
   }
-  const facts: Facts = { snapshot, round, resource, narrowed, sources };
+  const facts: PlacementFacts = { snapshot, round, resource, filtered, sources };
   const best = bestNode(facts);
   if (best.isUnknown)
-    unknowns.push(explanationMessages.bestNodeUnknown({ nodes: narrowed.candidates.join(', ') }));
+    unknowns.push(explanationMessages.bestNodeUnknown({ nodes: filtered.candidates.join(', ') }));
   const { answer, movement, outlook } = movementOf(facts);
   return {
     ...head,
@@ -93,18 +93,18 @@ export function explainPlacement(reported: ClusterSnapshot, sid: string): Placem
         }
       : { answer, movement, outlook }),
     best: best.node,
-    rules: sources.map(({ shown }) => shown),
-    nodes: evaluateNodes(snapshot, round, sid, narrowed, sources),
+    rules: sources.map(({ entry }) => entry),
+    nodes: evaluateNodes(snapshot, round, sid, filtered, sources),
     isExact: unknowns.length === 0,
     unknowns,
   };
 }
 
-interface Facts {
+interface PlacementFacts {
   readonly snapshot: ClusterSnapshot;
-  readonly round: ForeseenRound;
+  readonly round: SimulatedRound;
   readonly resource: HaResource;
-  readonly narrowed: Narrowed;
+  readonly filtered: NodeCandidates;
   readonly sources: readonly ConsideredSource[];
 }
 
@@ -112,11 +112,11 @@ interface Facts {
  * Returns the node that HA would choose for a fresh start. It is unknown if there are several candidates and load
  * data is incomplete.
  */
-function bestNode({ snapshot, round, resource: { sid }, narrowed }: Facts): {
+function bestNode({ snapshot, round, resource: { sid }, filtered }: PlacementFacts): {
   readonly node: string | null;
   readonly isUnknown: boolean;
 } {
-  const { candidates } = narrowed;
+  const { candidates } = filtered;
   if (candidates.length > 1 && loadCaveats(snapshot).length > 0) return { node: null, isUnknown: true };
   const record = round.records[sid];
   if (record === undefined) return { node: null, isUnknown: true };
@@ -129,12 +129,12 @@ function bestNode({ snapshot, round, resource: { sid }, narrowed }: Facts): {
 
 type Movement = Pick<PlacementExplanation, 'answer' | 'movement' | 'outlook'>;
 
-function movementOf(facts: Facts): Movement {
+function movementOf(facts: PlacementFacts): Movement {
   const { snapshot, resource } = facts;
   const { sid, node, crmState } = resource;
   const at = { sid, node: node ?? '' };
-  const rests = (answer: string, ...outlook: string[]): Movement => ({ answer, movement: 'stays', outlook });
-  if (isUnderway(resource))
+  const stays = (answer: string, ...outlook: string[]): Movement => ({ answer, movement: 'stays', outlook });
+  if (isMigrating(resource))
     return {
       answer:
         resource.target === null
@@ -145,12 +145,12 @@ function movementOf(facts: Facts): Movement {
     };
   switch (crmState) {
     case 'error':
-      return rests(explanationMessages.inError(at), explanationMessages.inErrorOutlook());
+      return stays(explanationMessages.inError(at), explanationMessages.inErrorOutlook());
     case 'freeze':
-      return rests(explanationMessages.frozen(at), explanationMessages.frozenOutlook());
+      return stays(explanationMessages.frozen(at), explanationMessages.frozenOutlook());
     case 'stopped':
     case 'request_stop':
-      return rests(explanationMessages.stopped(at), whileStopped(resource));
+      return stays(explanationMessages.stopped(at), stoppedOutlook(resource));
     case 'fence':
       return {
         answer: explanationMessages.awaitingFence(at),
@@ -164,20 +164,20 @@ function movementOf(facts: Facts): Movement {
   if (resource.requestState !== 'started' && resource.requestState !== 'enabled')
     return resource.requestState === null
       ? { answer: explanationMessages.requestStateMissing({ sid }), movement: 'unknown', outlook: [] }
-      : rests(explanationMessages.notRequestedToRun({ sid, state: resource.requestState }));
-  const reason = whyHere(facts);
-  const standstill = whyNothingMoves(snapshot);
-  if (standstill !== null)
-    return { answer: reason, movement: standstill.movement, outlook: [standstill.text] };
+      : stays(explanationMessages.notRequestedToRun({ sid, state: resource.requestState }));
+  const reason = explainCurrentNode(facts);
+  const blocked = movementBlocker(snapshot);
+  if (blocked !== null)
+    return { answer: reason, movement: blocked.movement, outlook: [blocked.text] };
   const { round: settled } = settle(snapshot);
   const target = settled.records[sid]?.node ?? null;
-  const outlook = target === node ? whatWouldMoveIt(facts) : [];
-  if ((target !== node || outlook.length > 0) && hangsOnFailback(facts))
+  const outlook = target === node ? futureMoves(facts) : [];
+  if ((target !== node || outlook.length > 0) && dependsOnFailback(facts))
     return { answer: reason, movement: 'unknown', outlook: [predictionMessages.failbackMissing()] };
   if (target !== null && target !== node) {
-    const { can, why } = new TiedGuests(snapshot).move(sid, target);
-    if (can === false) return rests(reason, predictionMessages.moveBlocked({ node: target, reason: why }));
-    const nodes = byLoad(facts, settled);
+    const { can, why } = new LocalResourceChecker(snapshot).move(sid, target);
+    if (can === false) return stays(reason, predictionMessages.moveBlocked({ node: target, reason: why }));
+    const nodes = loadDependentTargets(facts, settled);
     return {
       answer: reason,
       movement: 'moves',
@@ -193,7 +193,7 @@ function movementOf(facts: Facts): Movement {
 }
 
 /** Describes how HA treats a stopped resource. A disabled one is not even recovered (ha-manager, option `state`). */
-function whileStopped({ requestState }: HaResource): string {
+function stoppedOutlook({ requestState }: HaResource): string {
   switch (requestState) {
     case 'disabled':
       return explanationMessages.disabledOutlook();
@@ -206,26 +206,26 @@ function whileStopped({ requestState }: HaResource): string {
 }
 
 /** Returns whether a move depends only on a failback setting that was not reported. */
-function hangsOnFailback({ snapshot, round, resource, narrowed }: Facts): boolean {
+function dependsOnFailback({ snapshot, round, resource, filtered }: PlacementFacts): boolean {
   const here = resource.node ?? '';
   return (
     reportedFailback(resource, snapshot.groups) === null &&
     round.usable.includes(here) &&
-    narrowed.choice.allowed.includes(here)
+    filtered.choice.allowed.includes(here)
   );
 }
 
 /** Lists the candidate nodes if incomplete load data makes HA's choice unpredictable. Returns `null` otherwise. */
-function byLoad({ snapshot, resource }: Facts, round: ForeseenRound): string | null {
+function loadDependentTargets({ snapshot, resource }: PlacementFacts, round: SimulatedRound): string | null {
   if (loadCaveats(snapshot).length === 0) return null;
-  const candidates = narrow(round, resource.sid)?.candidates ?? [];
+  const candidates = findCandidates(round, resource.sid)?.candidates ?? [];
   return candidates.length > 1 ? candidates.join(', ') : null;
 }
 
-function recovering({ snapshot, round, resource: { sid, node }, narrowed }: Facts): Movement {
-  return narrowed.candidates.length === 0
+function recovering({ snapshot, round, resource: { sid, node }, filtered }: PlacementFacts): Movement {
+  return filtered.candidates.length === 0
     ? {
-        answer: explanationMessages.noEligibleNode({ sid, reason: whyStuck(snapshot, sid, round) }),
+        answer: explanationMessages.noEligibleNode({ sid, reason: explainNoEligibleNode(snapshot, sid, round) }),
         movement: 'later',
         outlook: [explanationMessages.retryOutlook()],
       }
@@ -236,7 +236,7 @@ function recovering({ snapshot, round, resource: { sid, node }, narrowed }: Fact
       };
 }
 
-function whyNothingMoves({ cluster }: ClusterSnapshot): {
+function movementBlocker({ cluster }: ClusterSnapshot): {
   readonly movement: 'stays' | 'unknown';
   readonly text: string;
 } | null {
@@ -253,18 +253,18 @@ function whyNothingMoves({ cluster }: ClusterSnapshot): {
 }
 
 /** Returns the main explanation: the rule or circumstance that keeps the resource on its node. */
-function whyHere({ snapshot, round, resource, narrowed, sources }: Facts): string {
+function explainCurrentNode({ snapshot, round, resource, filtered, sources }: PlacementFacts): string {
   const { sid } = resource;
   const here = resource.node ?? '';
-  const { choice, affinity, candidates } = narrowed;
+  const { choice, affinity, candidates } = filtered;
   const node = snapshot.nodes.find(({ name }) => name === here);
   const source = nodeSource(sources);
-  const rule = source === undefined ? explanationMessages.unnamedRule() : titleOf(source);
+  const rule = source === undefined ? explanationMessages.unnamedRule() : labelOf(source);
   const at = { sid, node: here };
   if (node === undefined || !round.usable.includes(here)) {
     if (node !== undefined && isInMaintenance(node) === true && node.online === true)
       return candidates.length === 0
-        ? explanationMessages.inMaintenanceStuck({ ...at, reason: whyStuck(snapshot, sid, round) })
+        ? explanationMessages.inMaintenanceStuck({ ...at, reason: explainNoEligibleNode(snapshot, sid, round) })
         : explanationMessages.inMaintenance(at);
     return explanationMessages.nodeUnavailable(at);
   }
@@ -282,7 +282,7 @@ function whyHere({ snapshot, round, resource, narrowed, sources }: Facts): strin
     return explanationMessages.keptApart(at);
   }
   if (candidates.length === 0)
-    return explanationMessages.violatesRulesStuck({ ...at, reason: whyStuck(snapshot, sid, round) });
+    return explanationMessages.violatesRulesStuck({ ...at, reason: explainNoEligibleNode(snapshot, sid, round) });
   if (!choice.allowed.includes(here)) return explanationMessages.nodeNotAllowed({ ...at, rule });
   if (affinity.separate.has(here)) return explanationMessages.violatesSeparation(at);
   return reportedFailback(resource, snapshot.groups) === false
@@ -291,14 +291,14 @@ function whyHere({ snapshot, round, resource, narrowed, sources }: Facts): strin
 }
 
 /** Simulates the return of each unavailable node and reports the ones that HA would move the resource to. */
-function whatWouldMoveIt(facts: Facts): string[] {
-  const { snapshot, round, resource, narrowed } = facts;
+function futureMoves(facts: PlacementFacts): string[] {
+  const { snapshot, round, resource, filtered } = facts;
   const { sid, node: here } = resource;
   const outlook: string[] = [];
   for (const node of [...snapshot.nodes].sort((a, b) => compareNatural(a.name, b.name))) {
     if (round.usable.includes(node.name) || node.name === here) continue;
-    const { round: then } = settle(withNode(snapshot, node.name));
-    if (then.records[sid]?.node !== node.name || byLoad(facts, then) !== null) continue;
+    const { round: after } = settle(withNode(snapshot, node.name));
+    if (after.records[sid]?.node !== node.name || loadDependentTargets(facts, after) !== null) continue;
     outlook.push(
       isInMaintenance(node) === true
         ? explanationMessages.movesAfterMaintenance({ node: node.name })
@@ -308,7 +308,7 @@ function whatWouldMoveIt(facts: Facts): string[] {
   if (
     here !== null &&
     reportedFailback(resource, snapshot.groups) === false &&
-    !narrowed.candidates.includes(here)
+    !filtered.candidates.includes(here)
   )
     outlook.push(explanationMessages.movesOnlyManually());
   return outlook;

@@ -6,7 +6,7 @@ import type { ClusterSnapshot } from './clusterPicture.ts';
 import type { ReportedServices } from './reportedServices.ts';
 
 /** Returns the nodes that HA can place resources on. An online node whose HA state was not reported is included. */
-export function usableNodes({ nodes }: Pick<ClusterSnapshot, 'nodes'>): string[] {
+export function availableNodes({ nodes }: Pick<ClusterSnapshot, 'nodes'>): string[] {
   return nodes
     .filter(({ online, haState }) => online === true && (haState === 'online' || haState === null))
     .map(({ name }) => name)
@@ -14,19 +14,19 @@ export function usableNodes({ nodes }: Pick<ClusterSnapshot, 'nodes'>): string[]
 }
 
 /** The HA manager's state during a simulated round: service records, rules and node usage. */
-export class ForeseenRound {
+export class SimulatedRound {
   readonly usable: readonly string[];
   readonly records: Readonly<Record<string, ServiceRecord>>;
   readonly configs: Readonly<Record<string, ServiceConfig>>;
   readonly rules: CompiledRules;
   readonly usage: UsageModel;
   /** Services that may move. This excludes the majority, which run on an available node and have no rules. */
-  readonly restless: readonly string[];
+  readonly movable: readonly string[];
   readonly reported: ReportedServices;
   readonly #records: Record<string, ServiceRecord>;
 
   constructor(services: ReportedServices, usable: readonly string[]) {
-    const { records, configs, rules, scheduler, figures } = services;
+    const { records, configs, rules, scheduler, metrics: figures } = services;
     this.reported = services;
     // Changes are layered over the reported records, so that thousands of records are not copied for each prediction.
     this.#records = Object.create(records) as Record<string, ServiceRecord>;
@@ -36,7 +36,7 @@ export class ForeseenRound {
     this.rules = rules;
     this.usage = new UsageModel(usable, chooseScheduler(figures, scheduler, usable, configs));
     const nodes = new Set(usable);
-    this.restless = services.sids.filter((sid) => {
+    this.movable = services.sids.filter((sid) => {
       const record = records[sid];
       if (record === undefined) return false;
       this.usage.setRecord(sid, record);
@@ -54,8 +54,8 @@ export class ForeseenRound {
    * Returns whether a service has no rule and no node to return to. Such a service stays in place, so placement can
    * be skipped.
    */
-  isUnbound(sid: string, { maintenance_node: home }: ServiceRecord): boolean {
-    return home === undefined && !this.reported.bound.has(sid);
+  isUnbound(sid: string, { maintenance_node: maintenanceNode }: ServiceRecord): boolean {
+    return maintenanceNode === undefined && !this.reported.bound.has(sid);
   }
 
   /** Selects a node for a service. Returns `null` if no node is eligible or the service is unknown. */

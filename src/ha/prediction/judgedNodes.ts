@@ -12,18 +12,18 @@ import {
 import type { ClusterSnapshot } from './clusterPicture.ts';
 import type { ConsideredSource } from './consideredRules.ts';
 import { explanationMessages } from './explanationMessages.ts';
-import type { ForeseenRound } from './foreseenRound.ts';
+import type { SimulatedRound } from './foreseenRound.ts';
 import { isInMaintenance } from './maintenanceState.ts';
 
 /** The available nodes for one service, filtered by its rules. */
-export interface Narrowed {
+export interface NodeCandidates {
   readonly choice: NodeChoice;
   readonly affinity: AffinityNodes;
   readonly candidates: readonly string[];
 }
 
 /** Applies node affinity and resource affinity to find a service's candidate nodes. */
-export function narrow(round: ForeseenRound, sid: string): Narrowed | null {
+export function findCandidates(round: SimulatedRound, sid: string): NodeCandidates | null {
   const input = round.placement(sid);
   if (input === null) return null;
   const choice = nodeChoice(sid, round.rules, round.usable);
@@ -34,9 +34,9 @@ export function narrow(round: ForeseenRound, sid: string): Narrowed | null {
 /** Evaluates every node of the cluster as a location for one service, with a reason for each verdict. */
 export function evaluateNodes(
   snapshot: ClusterSnapshot,
-  round: ForeseenRound,
+  round: SimulatedRound,
   sid: string,
-  narrowed: Narrowed,
+  filtered: NodeCandidates,
   sources: readonly ConsideredSource[],
 ): EvaluatedNode[] {
   const current = round.records[sid]?.node ?? null;
@@ -51,7 +51,7 @@ export function evaluateNodes(
     };
     const unusable = whyUnusable(node);
     if (unusable !== null) return { ...head, ...unusable };
-    return { ...head, ...evaluateNode(node.name, round, sid, narrowed, sources) };
+    return { ...head, ...evaluateNode(node.name, round, sid, filtered, sources) };
   });
 }
 
@@ -77,16 +77,16 @@ function whyUnusable(node: ClusterNode): NodeVerdict | null {
 
 function evaluateNode(
   node: string,
-  round: ForeseenRound,
+  round: SimulatedRound,
   sid: string,
-  { choice, affinity, candidates }: Narrowed,
+  { choice, affinity, candidates }: NodeCandidates,
   sources: readonly ConsideredSource[],
 ): NodeVerdict {
   if (!choice.allowed.includes(node)) {
     const source = nodeSource(sources);
     return {
       verdict: 'excluded',
-      why: source === undefined ? explanationMessages.excludedByRules() : source.shown.text,
+      why: source === undefined ? explanationMessages.excludedByRules() : source.entry.text,
     };
   }
   if (affinity.separate.has(node)) {
@@ -96,14 +96,14 @@ function evaluateNode(
       why: explanationMessages.excludedBySeparation({
         others: others.join(', '),
         count: others.length,
-        rule: apartName(sources),
+        rule: separationRuleLabel(sources),
       }),
     };
   }
   if (!choice.preferred.includes(node)) {
     const source = nodeSource(sources);
     const own = round.rules.nodes.get(sid)?.get(node) ?? null;
-    const rule = source === undefined ? explanationMessages.unnamedRule() : titleOf(source);
+    const rule = source === undefined ? explanationMessages.unnamedRule() : labelOf(source);
     const better = choice.preferred.join(', ');
     return {
       verdict: 'lower',
@@ -127,25 +127,25 @@ function evaluateNode(
 /** Returns the node affinity rule or group that applies to a resource. */
 export function nodeSource(sources: readonly ConsideredSource[]): ConsideredSource | undefined {
   return sources.find(
-    ({ shown, rule, group }) =>
-      shown.effect !== 'ignored' && (group !== null || rule?.kind === 'nodeAffinity'),
+    ({ entry, rule, group }) =>
+      entry.effect !== 'ignored' && (group !== null || rule?.kind === 'nodeAffinity'),
   );
 }
 
 /** Returns a label such as "Rule db-home". */
-export function titleOf({ shown }: ConsideredSource): string {
-  return (shown.kind === 'group' ? checkMessages.groupLabel : checkMessages.ruleLabel)({ name: shown.name });
+export function labelOf({ entry }: ConsideredSource): string {
+  return (entry.kind === 'group' ? checkMessages.groupLabel : checkMessages.ruleLabel)({ name: entry.name });
 }
 
-function apartName(sources: readonly ConsideredSource[]): string {
+function separationRuleLabel(sources: readonly ConsideredSource[]): string {
   const source = sources.find(
-    ({ shown, rule }) =>
-      shown.effect !== 'ignored' && rule?.kind === 'resourceAffinity' && rule.affinity === 'negative',
+    ({ entry, rule }) =>
+      entry.effect !== 'ignored' && rule?.kind === 'resourceAffinity' && rule.affinity === 'negative',
   );
-  return source === undefined ? explanationMessages.unnamedRule() : titleOf(source);
+  return source === undefined ? explanationMessages.unnamedRule() : labelOf(source);
 }
 
-function usesNode(round: ForeseenRound, sid: string, node: string): boolean {
+function usesNode(round: SimulatedRound, sid: string, node: string): boolean {
   const { current, target } = round.usage.used(sid);
   return current === node || target === node;
 }

@@ -9,7 +9,7 @@ const reasons: ReadonlyMap<string | null, string> = new Map([
 ]);
 
 /** Returns the running resources that HA would not recover, as a map from ID to reason. */
-export function leftAlone({
+export function unrecoverable({
   resources,
   guests,
 }: Pick<ClusterSnapshot, 'resources' | 'guests'>): ReadonlyMap<string, string> {

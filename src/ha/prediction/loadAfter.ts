@@ -60,8 +60,8 @@ export function targetsAfter(
     });
 }
 
-function reported(figure: number): number | null {
-  return Number.isFinite(figure) ? figure : null;
+function reported(value: number): number | null {
+  return Number.isFinite(value) ? value : null;
 }
 
 /** Returns whether a node runs out of memory if every incoming guest uses its full allocation. */

@@ -5,22 +5,22 @@ import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { byCodeUnit } from '../haRecords.ts';
 import { quorumMargin } from '../quorumMargin.ts';
-import { TiedGuests } from '../ties/tiedGuests.ts';
+import { LocalResourceChecker } from '../ties/tiedGuests.ts';
 import { nodeChoiceCaveats } from './choiceDoubts.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterPicture.ts';
 import { drainProgress } from './drainProgress.ts';
 import { sidOf } from './guestIds.ts';
 import { targetsAfter } from './loadAfter.ts';
-import { readinessAnswer } from './maintenanceAnswer.ts';
-import { isUnderway, keepsBusy } from './maintenanceState.ts';
+import { evaluateReadiness } from './maintenanceAnswer.ts';
+import { isMigrating, isActive } from './maintenanceState.ts';
 import { guestCaveats, isPlacementUnread, unreadInputs } from './missingInputs.ts';
-import { moveThere } from './moveThere.ts';
+import { predictMigration } from './moveThere.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import { quorumAfter } from './quorumAfter.ts';
 import { readinessMessages } from './readinessMessages.ts';
-import { brokenRules, whyStuck } from './ruleWords.ts';
+import { violatedRules, explainNoEligibleNode } from './ruleWords.ts';
 import { drain } from './settle.ts';
-import { startUnknowns } from './startThere.ts';
+import { startCaveats } from './startThere.ts';
 
 /**
  * Predicts the effect of putting a node in maintenance and powering it off: which HA resources move and where, which
@@ -36,12 +36,12 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
     ...unreadInputs(snapshot),
     ...guestCaveats(snapshot.guests.filter((guest) => guest.node === node)),
   ];
-  const localResources = new TiedGuests(snapshot);
-  const { outcomes, isAtRest, leftOut } = outcomesOf(snapshot, node, localResources);
-  if (!isAtRest) gaps.push(predictionMessages.endlessMoves());
+  const localResources = new LocalResourceChecker(snapshot);
+  const { outcomes, isStable, ignoredRules } = outcomesOf(snapshot, node, localResources);
+  if (!isStable) gaps.push(predictionMessages.endlessMoves());
   const quorum = quorumAfter(snapshot, new Set([node]));
   if (quorum.holds === null) gaps.push(missingDataMessages.votesIncomplete());
-  const unknowns = [...gaps, ...nodeChoiceCaveats(snapshot), ...startUnknowns(outcomes, localResources)];
+  const unknowns = [...gaps, ...nodeChoiceCaveats(snapshot), ...startCaveats(outcomes, localResources)];
   const affected = outcomes.filter(({ fate }) => fate !== 'stays');
   const facts = {
     cluster: snapshot.cluster.key,
@@ -55,9 +55,9 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
     targets: targetsAfter(snapshot.nodes, localResources.guestOf, new Set([node]), outcomes),
     brokenRules: affected.some(({ fate }) => fate === 'waits' || fate === 'unknown')
       ? []
-      : brokenRules(snapshot, outcomes, leftOut),
+      : violatedRules(snapshot, outcomes, ignoredRules),
   };
-  return { ...facts, ...readinessAnswer(facts, snapshot, gaps.length === 0) };
+  return { ...facts, ...evaluateReadiness(facts, snapshot, gaps.length === 0) };
 }
 
 function nodeCaveats({ nodes, cluster }: ClusterSnapshot, name: string): string[] {
@@ -72,51 +72,51 @@ function nodeCaveats({ nodes, cluster }: ClusterSnapshot, name: string): string[
 function outcomesOf(
   snapshot: ClusterSnapshot,
   node: string,
-  localResources: TiedGuests,
+  localResources: LocalResourceChecker,
 ): {
   readonly outcomes: readonly ResourceOutcome[];
-  readonly isAtRest: boolean;
-  readonly leftOut: ReadonlySet<string>;
+  readonly isStable: boolean;
+  readonly ignoredRules: ReadonlySet<string>;
 } {
   const ordered = [...snapshot.resources].sort((a, b) => byCodeUnit(a.sid, b.sid));
   const blocker = drainBlocker(snapshot, node);
   if (blocker !== null)
     return {
-      outcomes: ordered.map((resource) => held(resource, node, blocker)),
-      isAtRest: true,
-      leftOut: new Set(),
+      outcomes: ordered.map((resource) => blockedOutcome(resource, node, blocker)),
+      isStable: true,
+      ignoredRules: new Set(),
     };
-  const { round, isAtRest } = drain(snapshot, node);
-  const { unclear, leftOut } = round.reported;
+  const { round, isStable } = drain(snapshot, node);
+  const { unpredictable, ignoredRules } = round.reported;
   return {
-    isAtRest,
-    leftOut,
+    isStable,
+    ignoredRules,
     outcomes: ordered.map((resource): ResourceOutcome => {
       const { sid, name, node: from } = resource;
       const head = { sid, name, from, to: null };
       const isHere = from === node;
-      const isBusy = keepsBusy(resource);
+      const isBusy = isActive(resource);
       if (from === null) return { ...head, fate: 'unknown', why: predictionMessages.nodeMissing() };
       if (isBusy === null && isHere)
         return { ...head, fate: 'unknown', why: predictionMessages.stateMissing() };
-      if (isUnderway(resource) && isHere && round.records[sid]?.node === node)
+      if (isMigrating(resource) && isHere && round.records[sid]?.node === node)
         return { ...head, fate: 'moves', why: readinessMessages.alreadyMigrating() };
       if (isBusy !== true && resource.crmState !== 'request_start')
-        return { ...head, fate: 'stays', why: isHere ? whyLeftAlone(resource) : null };
-      if (unclear.has(sid) && isHere)
+        return { ...head, fate: 'stays', why: isHere ? explainNotMoved(resource) : null };
+      if (unpredictable.has(sid) && isHere)
         return { ...head, fate: 'unknown', why: predictionMessages.ruleNotUnderstood() };
       if (isHere && resource.requestState === null)
         return { ...head, fate: 'unknown', why: predictionMessages.requestStateMissing() };
       const to = round.records[sid]?.node ?? null;
       if (to === from || to === null)
         return isHere && round.records[sid]?.state === 'started' && isRequestedToRun(resource)
-          ? { ...head, fate: 'stuck', why: whyStuck(snapshot, sid, round) }
-          : { ...head, fate: 'stays', why: isHere ? whyLeftAlone(resource) : null };
+          ? { ...head, fate: 'stuck', why: explainNoEligibleNode(snapshot, sid, round) }
+          : { ...head, fate: 'stays', why: isHere ? explainNotMoved(resource) : null };
       if (!isHere && round.reported.failbackUnreported.has(sid))
         return { ...head, fate: 'unknown', why: predictionMessages.failbackMissing() };
-      const why = isHere ? howItMoves(resource) : readinessMessages.movesForRules();
+      const why = isHere ? describeMigration(resource) : readinessMessages.movesForRules();
       const moving: ResourceOutcome = { ...head, fate: 'moves', to, why };
-      return isUnderway(resource) ? moving : moveThere(moving, to, localResources, isHere ? 'stuck' : 'stays');
+      return isMigrating(resource) ? moving : predictMigration(moving, to, localResources, isHere ? 'stuck' : 'stays');
     }),
   };
 }
@@ -144,13 +144,13 @@ function drainBlocker(
   return null;
 }
 
-function held(
+function blockedOutcome(
   resource: HaResource,
   node: string,
   { fate, why }: { readonly fate: 'waits' | 'unknown'; readonly why: string },
 ): ResourceOutcome {
   const { sid, name, node: from } = resource;
-  return (from === node || from === null) && keepsBusy(resource) !== false
+  return (from === node || from === null) && isActive(resource) !== false
     ? { sid, name, from, fate, to: null, why }
     : { sid, name, from, fate: 'stays', to: null, why: null };
 }
@@ -159,11 +159,11 @@ function isRequestedToRun({ requestState }: HaResource): boolean {
   return requestState === 'started' || requestState === 'enabled';
 }
 
-function howItMoves({ kind }: HaResource): string {
+function describeMigration({ kind }: HaResource): string {
   return kind === 'ct' ? readinessMessages.restartMigration() : readinessMessages.liveMigration();
 }
 
-function whyLeftAlone(resource: HaResource): string {
+function explainNotMoved(resource: HaResource): string {
   const { crmState } = resource;
   const state = crmState ?? resource.state;
   switch (crmState) {

@@ -3,11 +3,11 @@ import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import type { ClusterSnapshot } from './clusterPicture.ts';
 import { sidOf } from './guestIds.ts';
 import { isShortOfMemory, shortOfMemory } from './loadAfter.ts';
-import { isUnderway } from './maintenanceState.ts';
+import { isMigrating } from './maintenanceState.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import { readinessMessages } from './readinessMessages.ts';
 
-type Facts = Omit<MaintenanceReadiness, 'answer' | 'reasons'>;
+type ReadinessFacts = Omit<MaintenanceReadiness, 'answer' | 'reasons'>;
 
 /**
  * Decides whether a node is ready for maintenance and lists the problems, most severe first. Missing data never
@@ -15,20 +15,20 @@ type Facts = Omit<MaintenanceReadiness, 'answer' | 'reasons'>;
  *
  * @param isWhole whether all data that affects the decision was reported.
  */
-export function readinessAnswer(
-  facts: Facts,
+export function evaluateReadiness(
+  facts: ReadinessFacts,
   { cluster, guests, resources: haResources }: ClusterSnapshot,
-  isWhole: boolean,
+  isComplete: boolean,
 ): Pick<MaintenanceReadiness, 'answer' | 'reasons'> {
   const { node, quorum, resources, staying, targets, drain } = facts;
-  const blocks: string[] = [];
-  const unclear: string[] = [];
-  const cautions: string[] = [];
+  const blockers: string[] = [];
+  const uncertainties: string[] = [];
+  const warnings: string[] = [];
   const withOutcome = (fate: ResourceOutcome['fate']): readonly ResourceOutcome[] =>
     resources.filter((resource) => resource.fate === fate);
 
   if (quorum.holds === false)
-    blocks.push(
+    blockers.push(
       cluster.mode === 'standalone'
         ? readinessMessages.standalone({ node })
         : cluster.quorum.state === 'notQuorate'
@@ -40,45 +40,45 @@ export function readinessAnswer(
             }),
     );
   for (const { sid, why } of withOutcome('stuck'))
-    blocks.push(readinessMessages.resourceCannotMove({ sid, reason: why ?? '' }).trim());
+    blockers.push(readinessMessages.resourceCannotMove({ sid, reason: why ?? '' }).trim());
   const waiting = withOutcome('waits');
   if (waiting.length > 0)
-    blocks.push(
+    blockers.push(
       readinessMessages.resourcesCannotMove({ count: waiting.length, reason: waiting[0]?.why ?? '' }).trim(),
     );
   else if (cluster.fencing.state === 'disarmed' || cluster.fencing.state === 'disarming')
-    blocks.push(readinessMessages.disarmed());
-  if (drain.state === 'lost') blocks.push(readinessMessages.offlineBeforeDrained({ node }));
+    blockers.push(readinessMessages.disarmed());
+  if (drain.state === 'lost') blockers.push(readinessMessages.offlineBeforeDrained({ node }));
 
-  if (quorum.holds === null) unclear.push(predictionMessages.quorumUnknown());
+  if (quorum.holds === null) uncertainties.push(predictionMessages.quorumUnknown());
   const unknown = withOutcome('unknown');
   if (unknown.length > 0)
-    unclear.push(
+    uncertainties.push(
       readinessMessages.outcomeUnknown({ count: unknown.length, reason: unknown[0]?.why ?? '' }).trim(),
     );
 
-  if (staying.length > 0) cautions.push(readinessMessages.guestsWillStop({ count: staying.length, node }));
+  if (staying.length > 0) warnings.push(readinessMessages.guestsWillStop({ count: staying.length, node }));
   // A guest that is already migrating is locked by that migration.
-  const underway = new Set(haResources.filter(isUnderway).map(({ sid }) => sid));
+  const underway = new Set(haResources.filter(isMigrating).map(({ sid }) => sid));
   const toMove = new Set(withOutcome('moves').flatMap(({ sid }) => (underway.has(sid) ? [] : [sid])));
   for (const guest of guests)
     if (guest.node === node && guest.lock !== null && toMove.has(sidOf(guest)))
-      cautions.push(readinessMessages.guestLocked({ sid: sidOf(guest), lock: guest.lock }));
-  for (const target of targets) if (isShortOfMemory(target)) cautions.push(shortOfMemory(target.node));
+      warnings.push(readinessMessages.guestLocked({ sid: sidOf(guest), lock: guest.lock }));
+  for (const target of targets) if (isShortOfMemory(target)) warnings.push(shortOfMemory(target.node));
   if (quorum.holds === true && quorum.marginAfter === 0)
-    cautions.push(readinessMessages.noVotesToSpare({ node }));
+    warnings.push(readinessMessages.noVotesToSpare({ node }));
   if (cluster.master.node === node && cluster.master.state === 'active')
-    cautions.push(readinessMessages.isMaster({ node }));
+    warnings.push(readinessMessages.isMaster({ node }));
 
   return {
     answer:
-      blocks.length > 0
+      blockers.length > 0
         ? 'blocked'
-        : unclear.length > 0 || !isWhole
+        : uncertainties.length > 0 || !isComplete
           ? 'unknown'
-          : cautions.length > 0
+          : warnings.length > 0
             ? 'attention'
             : 'ready',
-    reasons: [...blocks, ...unclear, ...cautions],
+    reasons: [...blockers, ...uncertainties, ...warnings],
   };
 }

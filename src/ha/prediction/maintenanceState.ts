@@ -7,20 +7,20 @@ const idleStates: ReadonlySet<string | null> = new Set(['stopped', 'freeze', 'er
 const movingStates: ReadonlySet<string | null> = new Set(['migrate', 'relocate', 'request_start_balance']);
 
 /** Returns whether a resource must be moved off a node in maintenance, or `null` if its state was not reported. */
-export function keepsBusy(resource: HaResource): boolean | null {
+export function isActive(resource: HaResource): boolean | null {
   const { crmState, configured } = resource;
   if (configured === false || isIgnored(resource)) return false;
   return crmState === null ? null : !idleStates.has(crmState);
 }
 
 /** Returns whether HA is supposed to keep a resource running, or `null` if that was not reported. */
-export function isToRun({ requestState, crmState, configured }: HaResource): boolean | null {
+export function isSupposedToRun({ requestState, crmState, configured }: HaResource): boolean | null {
   if (configured === false || crmState === 'error') return false;
   return requestState === null ? null : requestState === 'started' || requestState === 'enabled';
 }
 
 /** Returns whether HA is moving a resource to another node. */
-export function isUnderway({ crmState }: HaResource): boolean {
+export function isMigrating({ crmState }: HaResource): boolean {
   return movingStates.has(crmState);
 }
 

@@ -4,11 +4,11 @@ import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement
 import { checkMessages } from '../checks/checkMessages.ts';
 import { sanitizeName } from '../checks/findingText.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
-import { whyNotRead } from '../checks/notChecked.ts';
+import { explainUnreadSection } from '../checks/notChecked.ts';
 import { nodeChoiceCaveats } from './choiceDoubts.ts';
 import { type ClusterSnapshot, isIgnored, recordOf } from './clusterPicture.ts';
 import { sidOf } from './guestIds.ts';
-import { strayResources } from './strayResources.ts';
+import { unknownNodeCaveats } from './strayResources.ts';
 import { unclearRules } from './unclearRules.ts';
 
 /** Returns one sentence for each input that a prediction is missing. The prediction is exact if there are none. */
@@ -37,17 +37,17 @@ export function unreportedInputs(snapshot: ClusterSnapshot): string[] {
     if (isMissing) unknowns.push(text);
   };
   for (const section of ['status', 'haStatus', 'haResources', 'haRules', 'haGroups', 'resources'] as const) {
-    const why = whyNotRead(section, cluster.sections[section]);
+    const why = explainUnreadSection(section, cluster.sections[section]);
     add(why !== null, why ?? '');
   }
   add(
     nodes.some(({ online }) => online === null),
     missingDataMessages.onlineStateMissing(),
   );
-  const silent = resources.filter((resource) => !isIgnored(resource) && recordOf(resource) === null).length;
-  add(silent > 0, missingDataMessages.resourceStateMissing({ count: silent }));
-  const unclear = resources.filter((resource) => !hasValidRequestState(resource)).length;
-  add(unclear > 0, missingDataMessages.requestStateMissing({ count: unclear }));
+  const withoutState = resources.filter((resource) => !isIgnored(resource) && recordOf(resource) === null).length;
+  add(withoutState > 0, missingDataMessages.resourceStateMissing({ count: withoutState }));
+  const withoutRequestState = resources.filter((resource) => !hasValidRequestState(resource)).length;
+  add(withoutRequestState > 0, missingDataMessages.requestStateMissing({ count: withoutRequestState }));
   add(
     resources.length > 0 && cluster.fencing.state === 'unknown',
     missingDataMessages.armStateMissingForRecovery(),
@@ -57,21 +57,21 @@ export function unreportedInputs(snapshot: ClusterSnapshot): string[] {
     resources.length > 0 && isQuorate && cluster.master.state === 'silent',
     missingDataMessages.masterUnresponsive(),
   );
-  const silentNodes = nodes.filter(({ online, lrm }) => online === true && lrm?.state === 'silent');
+  const unresponsiveNodes = nodes.filter(({ online, lrm }) => online === true && lrm?.state === 'silent');
   add(
-    resources.length > 0 && isQuorate && silentNodes.length > 0,
-    missingDataMessages.lrmUnresponsive({ nodes: silentNodes.map(({ name }) => name).join(', ') }),
+    resources.length > 0 && isQuorate && unresponsiveNodes.length > 0,
+    missingDataMessages.lrmUnresponsive({ nodes: unresponsiveNodes.map(({ name }) => name).join(', ') }),
   );
   add(
     resources.length > 0 && nodes.some(({ online, haState }) => online === true && haState === null),
     missingDataMessages.nodeHaStateMissing(),
   );
-  const odd = nodes.filter(({ haState }) => haState !== null && !nodeStates.has(haState));
+  const unrecognized = nodes.filter(({ haState }) => haState !== null && !nodeStates.has(haState));
   add(
-    resources.length > 0 && odd.length > 0,
-    missingDataMessages.nodeHaStateUnrecognized({ nodes: odd.map(({ name }) => sanitizeName(name)).join(', ') }),
+    resources.length > 0 && unrecognized.length > 0,
+    missingDataMessages.nodeHaStateUnrecognized({ nodes: unrecognized.map(({ name }) => sanitizeName(name)).join(', ') }),
   );
-  unknowns.push(...strayResources(snapshot));
+  unknowns.push(...unknownNodeCaveats(snapshot));
   add(
     snapshot.rules.some(({ disabled, conflictsTold }) => !disabled && conflictsTold === false),
     missingDataMessages.ruleConflictsMissing(),
@@ -103,7 +103,7 @@ function ruleCaveats(snapshot: ClusterSnapshot): string[] {
   const known = new Set(nodes.map(({ name }) => name));
   // A name can be reported as unknown only if the node list was loaded.
   const areNodesReported = cluster.sections.status.state === 'read' && known.size > 0;
-  const strangers = (
+  const unknownNodeCaveats = (
     label: typeof checkMessages.ruleLabel,
     { name, nodes: named }: HaRule | HaGroup,
   ): string[] =>
@@ -113,8 +113,8 @@ function ruleCaveats(snapshot: ClusterSnapshot): string[] {
           .map((node) => missingDataMessages.ruleListsUnknownNode({ rule: label({ name }), node: node.name }))
       : [];
   return [
-    ...rules.filter(({ disabled }) => !disabled).flatMap((rule) => strangers(checkMessages.ruleLabel, rule)),
-    ...groups.flatMap((group) => strangers(checkMessages.groupLabel, group)),
+    ...rules.filter(({ disabled }) => !disabled).flatMap((rule) => unknownNodeCaveats(checkMessages.ruleLabel, rule)),
+    ...groups.flatMap((group) => unknownNodeCaveats(checkMessages.groupLabel, group)),
     ...missingGuests(snapshot),
     ...unclearRules(snapshot).flatMap(({ why }) => why),
   ];

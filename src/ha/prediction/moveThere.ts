@@ -1,6 +1,6 @@
 import { joinSentences } from '../../base/text.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
-import type { TiedGuests } from '../ties/tiedGuests.ts';
+import type { LocalResourceChecker } from '../ties/tiedGuests.ts';
 import { predictionMessages } from './predictionMessages.ts';
 
 /**
@@ -9,14 +9,14 @@ import { predictionMessages } from './predictionMessages.ts';
  *
  * @param blocked the outcome to report for a resource that cannot move.
  */
-export function moveThere(
+export function predictMigration(
   outcome: ResourceOutcome,
   to: string,
-  localResources: TiedGuests,
+  localResources: LocalResourceChecker,
   blocked: 'stays' | 'stuck',
 ): ResourceOutcome {
   const { can, why, notes } = localResources.move(outcome.sid, to);
-  if (can === true) return { ...outcome, to, why: sentences(outcome.why, notes) };
+  if (can === true) return { ...outcome, to, why: appendNotes(outcome.why, notes) };
   const reason = (can === null ? predictionMessages.moveUncertain : predictionMessages.moveBlocked)({
     node: to,
     reason: why,
@@ -27,7 +27,7 @@ export function moveThere(
 }
 
 /** Appends notes to a reason. Returns `null` if both are empty. */
-export function sentences(before: string | null, notes: readonly string[]): string | null {
+export function appendNotes(before: string | null, notes: readonly string[]): string | null {
   const text = joinSentences(before, ...notes);
   return text === '' ? null : text;
 }

@@ -2,18 +2,18 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import { byCodeUnit, type ServiceRecord } from '../haRecords.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterPicture.ts';
-import { ForeseenRound, usableNodes } from './foreseenRound.ts';
-import { isToRun } from './maintenanceState.ts';
+import { SimulatedRound, availableNodes } from './foreseenRound.ts';
+import { isSupposedToRun } from './maintenanceState.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import type { ReportedServices } from './reportedServices.ts';
-import { whyStuck } from './ruleWords.ts';
-import { playRounds } from './settle.ts';
+import { explainNoEligibleNode } from './ruleWords.ts';
+import { simulateRounds } from './settle.ts';
 
 /** The placement after recovery, with the final simulated round. */
-export interface PlacedAnew {
+export interface RecoveryPlacement {
   /** Ordered by ID. Resources that are not listed stay on their nodes. */
   readonly outcomes: readonly ResourceOutcome[];
-  readonly round: ForeseenRound;
+  readonly round: SimulatedRound;
   /** Sentences that describe timing effects that could change the placement. */
   readonly caveats: readonly string[];
 }
@@ -26,34 +26,34 @@ export interface PlacedAnew {
  * @param services the reported services of the cluster.
  * @param lost names of the nodes that fail.
  */
-export function placeAll(
+export function simulateRecovery(
   reported: ClusterSnapshot,
   services: ReportedServices,
   lost: ReadonlySet<string>,
-): PlacedAnew {
+): RecoveryPlacement {
   const snapshot: ClusterSnapshot = {
     ...reported,
     nodes: reported.nodes.map((node) => (lost.has(node.name) ? { ...node, online: false } : node)),
   };
-  const round = new ForeseenRound(services, usableNodes(snapshot));
-  const restsFirst = playRounds(round, snapshot);
-  const hasMoved = round.restless.some((sid) => round.records[sid]?.node !== services.records[sid]?.node);
+  const round = new SimulatedRound(services, availableNodes(snapshot));
+  const isStableBefore = simulateRounds(round, snapshot);
+  const hasMoved = round.movable.some((sid) => round.records[sid]?.node !== services.records[sid]?.node);
   const waiting = recovered(snapshot, round);
   const fenced = waiting.filter(({ record }) => record.state !== 'recovery');
   for (const { sid, record } of waiting) round.set(sid, { ...record, state: 'recovery' });
-  const restsThen = playRounds(round, snapshot);
+  const isStableAfter = simulateRounds(round, snapshot);
   const placed = new Set(waiting.map(({ sid }) => sid));
-  const restless = new Set(round.restless);
+  const movable = new Set(round.movable);
   const isMasterLost = lost.has(snapshot.cluster.master.node ?? '');
-  const caveatIf = (isSo: boolean, text: string): string[] => (isSo ? [text] : []);
+  const caveatIf = (applies: boolean, text: string): string[] => (applies ? [text] : []);
   return {
     round,
     outcomes: snapshot.resources
-      .filter(({ sid }) => restless.has(sid) || services.records[sid] === undefined)
+      .filter(({ sid }) => movable.has(sid) || services.records[sid] === undefined)
       .sort((a, b) => byCodeUnit(a.sid, b.sid))
-      .map((resource) => outcomeOf(resource, { snapshot, round, lost, isPlacedAnew: placed.has(resource.sid) })),
+      .map((resource) => outcomeOf(resource, { snapshot, round, lost, isRecovered: placed.has(resource.sid) })),
     caveats: [
-      ...caveatIf(!restsFirst || !restsThen, predictionMessages.endlessMoves()),
+      ...caveatIf(!isStableBefore || !isStableAfter, predictionMessages.endlessMoves()),
       ...caveatIf(hasMoved && waiting.length > 0, predictionMessages.movesMayOverlap()),
       // A new master fences all of the nodes at the same time.
       ...caveatIf(
@@ -67,34 +67,34 @@ export function placeAll(
 /** Returns the services on offline nodes that the manager will recover. */
 function recovered(
   { nodes }: ClusterSnapshot,
-  round: ForeseenRound,
+  round: SimulatedRound,
 ): { readonly sid: string; readonly record: ServiceRecord }[] {
-  const dead = new Map(
+  const offlineStates = new Map(
     nodes.filter(({ online }) => online === false).map(({ name, haState }) => [name, haState]),
   );
-  return round.restless.flatMap((sid) => {
+  return round.movable.flatMap((sid) => {
     const reported = round.records[sid];
-    if (reported?.node === undefined || !dead.has(reported.node)) return [];
+    if (reported?.node === undefined || !offlineStates.has(reported.node)) return [];
     const { target: _, ...record } = reported;
     const { state, node } = record;
-    const isLeftAlone =
+    const isSkipped =
       state === 'error' ||
       state === 'freeze' ||
       // A stopped service on a node in maintenance waits for the node to return.
       (state === 'stopped' &&
-        (round.configs[sid]?.state === 'disabled' || dead.get(node ?? '') === 'maintenance'));
-    return isLeftAlone ? [] : [{ sid, record }];
+        (round.configs[sid]?.state === 'disabled' || offlineStates.get(node ?? '') === 'maintenance'));
+    return isSkipped ? [] : [{ sid, record }];
   });
 }
 
-interface After {
+interface RecoveryContext {
   readonly snapshot: ClusterSnapshot;
-  readonly round: ForeseenRound;
+  readonly round: SimulatedRound;
   readonly lost: ReadonlySet<string>;
-  readonly isPlacedAnew: boolean;
+  readonly isRecovered: boolean;
 }
 
-function outcomeOf(resource: HaResource, { snapshot, round, lost, isPlacedAnew }: After): ResourceOutcome {
+function outcomeOf(resource: HaResource, { snapshot, round, lost, isRecovered }: RecoveryContext): ResourceOutcome {
   const { sid, name, node } = resource;
   const head = { sid, name, from: node, to: null };
   const record = round.records[sid];
@@ -105,11 +105,11 @@ function outcomeOf(resource: HaResource, { snapshot, round, lost, isPlacedAnew }
   const isLost = node !== null && lost.has(node);
   if (record.state === 'recovery') {
     if (!isLost) return { ...head, fate: 'stays', why: predictionMessages.alreadyInRecovery() };
-    if (isToRun(resource) === false)
+    if (isSupposedToRun(resource) === false)
       return { ...head, fate: 'stays', why: predictionMessages.stoppedNotReassigned() };
-    return { ...head, fate: 'stuck', why: whyStuck(snapshot, sid, round) };
+    return { ...head, fate: 'stuck', why: explainNoEligibleNode(snapshot, sid, round) };
   }
-  if (isPlacedAnew) {
+  if (isRecovered) {
     const isStarted = round.configs[sid]?.state === 'started';
     const to = record.node ?? null;
     return isStarted

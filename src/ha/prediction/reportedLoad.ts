@@ -1,6 +1,6 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
-import type { LoadFigures } from '../haEnvironment.ts';
+import type { LoadMetrics } from '../haEnvironment.ts';
 import { byCodeUnit } from '../haRecords.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterPicture.ts';
 import { guestsBySid } from './guestIds.ts';
@@ -9,7 +9,7 @@ import { guestsBySid } from './guestIds.ts';
  * Provides the load schedulers with the reported node capacity, guest sizes and guest usage. Unreported values are
  * omitted, and a running service without metrics counts as idle. Guests are indexed on first use.
  */
-export function loadFigures({ nodes, guests }: ClusterSnapshot): LoadFigures {
+export function loadMetrics({ nodes, guests }: ClusterSnapshot): LoadMetrics {
   const guestOf = (sid: string): Guest | undefined => guestsBySid(guests).get(sid);
   return {
     capacityOf: (name) => {
@@ -50,34 +50,34 @@ export function loadCaveats(snapshot: ClusterSnapshot): string[] {
 }
 
 function nodeCaveats({ nodes, cluster }: ClusterSnapshot): string[] {
-  const silent = nodes
+  const unreported = nodes
     .filter(
       ({ online, maxCpu, maxMemoryBytes }) => online === true && (maxCpu === null || maxMemoryBytes === null),
     )
     .map(({ name }) => name)
     .sort(byCodeUnit);
-  if (silent.length === 0) return [];
+  if (unreported.length === 0) return [];
   const format =
     cluster.master.scheduler === 'static'
       ? missingDataMessages.nodeSizeMissingStatic
       : missingDataMessages.nodeSizeMissingDynamic;
-  return [format({ nodes: silent.join(', ') })];
+  return [format({ nodes: unreported.join(', ') })];
 }
 
 function guestCaveats({ nodes, guests, resources }: ClusterSnapshot): string[] {
   const known = guestsBySid(guests);
   const cores = new Map(nodes.map(({ name, maxCpu }) => [name, maxCpu]));
   const areCoresAlike = new Set(cores.values()).size <= 1;
-  let silent = 0;
+  let unreported = 0;
   let unlimited = 0;
   for (const resource of resources) {
     if (isIgnored(resource)) continue;
     const guest = known.get(resource.sid);
-    if (guest === undefined || guest.maxCpu === null || guest.maxMemoryBytes === null) silent += 1;
+    if (guest === undefined || guest.maxCpu === null || guest.maxMemoryBytes === null) unreported += 1;
     else if (!areCoresAlike && mayBeUnlimited(guest, cores)) unlimited += 1;
   }
   return [
-    ...(silent === 0 ? [] : [missingDataMessages.resourceSizeMissing({ count: silent })]),
+    ...(unreported === 0 ? [] : [missingDataMessages.resourceSizeMissing({ count: unreported })]),
     ...(unlimited === 0 ? [] : [missingDataMessages.coreLimitUnknown({ count: unlimited })]),
   ];
 }

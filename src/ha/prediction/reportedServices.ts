@@ -1,12 +1,12 @@
-import type { LoadFigures } from '../haEnvironment.ts';
+import type { LoadMetrics } from '../haEnvironment.ts';
 import { byCodeUnit, type ServiceConfig, type ServiceRecord } from '../haRecords.ts';
 import { readRules, rulesOfGroups } from '../rules/affinityRules.ts';
-import { findBadRules } from '../rules/checkRules.ts';
+import { findInfeasibleRules } from '../rules/checkRules.ts';
 import { type CompiledRules, compileFeasible } from '../rules/compileRules.ts';
 import { type ClusterSnapshot, configOf, isRejected, recordOf, sectionsOf } from './clusterPicture.ts';
 import { reportedFailback } from './reportedFailback.ts';
-import { loadFigures } from './reportedLoad.ts';
-import { tiedTo, unclearRules } from './unclearRules.ts';
+import { loadMetrics } from './reportedLoad.ts';
+import { connectedResources, unclearRules } from './unclearRules.ts';
 
 /** The HA services and rules of a snapshot, prepared once and shared by all predictions on it. */
 export interface ReportedServices {
@@ -16,9 +16,9 @@ export interface ReportedServices {
   readonly configs: Readonly<Record<string, ServiceConfig>>;
   readonly rules: CompiledRules;
   /** IDs of the rules that HA ignores because they are invalid or conflict. A group appears under the ID of its rule. */
-  readonly leftOut: ReadonlySet<string>;
+  readonly ignoredRules: ReadonlySet<string>;
   /** Resources whose placement depends on a rule or group that is not understood. */
-  readonly unclear: ReadonlySet<string>;
+  readonly unpredictable: ReadonlySet<string>;
   /** Services that are affected by a node affinity or resource affinity rule. */
   readonly bound: ReadonlySet<string>;
   /** Services whose failback setting was not reported. Failback is assumed to be enabled. */
@@ -26,13 +26,13 @@ export interface ReportedServices {
   /** Services whose `max_relocate` setting was not reported. */
   readonly relocationsUnreported: ReadonlySet<string>;
   readonly scheduler: ClusterSnapshot['cluster']['master']['scheduler'];
-  readonly figures: LoadFigures;
+  readonly metrics: LoadMetrics;
 }
 
 /** Converts a snapshot to the HA engine's records and compiles its rules. */
 export function reportedServices(snapshot: ClusterSnapshot): ReportedServices {
   const { scheduler } = snapshot.cluster.master;
-  const figures = loadFigures(snapshot);
+  const metrics = loadMetrics(snapshot);
   const records: Record<string, ServiceRecord> = {};
   const configs: Record<string, ServiceConfig> = {};
   const failbackUnreported = new Set<string>();
@@ -46,14 +46,14 @@ export function reportedServices(snapshot: ClusterSnapshot): ReportedServices {
     const record = recordOf(resource);
     if (record === null) continue;
     const isRunning =
-      scheduler !== 'basic' && record.state === 'started' && figures.isRunning(sid, record.node ?? '');
+      scheduler !== 'basic' && record.state === 'started' && metrics.isRunning(sid, record.node ?? '');
     records[sid] = isRunning ? { ...record, running: 1 } : record;
   }
   const sections = sectionsOf(snapshot);
   const rejected = new Set(snapshot.rules.filter(isRejected).map(({ name }) => name));
   const all = [...readRules(sections.rules), ...rulesOfGroups(sections.groups, configs)];
   const counted = all.filter(({ id }) => !rejected.has(id));
-  const bad = findBadRules(counted, snapshot.nodes.length);
+  const bad = findInfeasibleRules(counted, snapshot.nodes.length);
   const rules = compileFeasible(
     counted.filter((rule) => !bad.has(rule)),
     snapshot.nodes.map(({ name }) => name),
@@ -63,8 +63,8 @@ export function reportedServices(snapshot: ClusterSnapshot): ReportedServices {
     records,
     configs,
     rules,
-    leftOut: new Set([...rejected, ...[...bad].map(({ id }) => id)]),
-    unclear: tiedTo(
+    ignoredRules: new Set([...rejected, ...[...bad].map(({ id }) => id)]),
+    unpredictable: connectedResources(
       unclearRules(snapshot).flatMap(({ sids }) => sids),
       all,
     ),
@@ -72,6 +72,6 @@ export function reportedServices(snapshot: ClusterSnapshot): ReportedServices {
     failbackUnreported,
     relocationsUnreported,
     scheduler,
-    figures,
+    metrics,
   };
 }

@@ -1,20 +1,20 @@
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import { ruleIdOfGroup } from '../rules/affinityRules.ts';
 import { type ClusterSnapshot, preferredNodes } from './clusterPicture.ts';
-import type { ForeseenRound } from './foreseenRound.ts';
+import type { SimulatedRound } from './foreseenRound.ts';
 import { predictionMessages } from './predictionMessages.ts';
 
 /** Explains why a resource has no eligible node, naming the responsible rule or group. */
-export function whyStuck(snapshot: ClusterSnapshot, sid: string, { usable, reported }: ForeseenRound): string {
+export function explainNoEligibleNode(snapshot: ClusterSnapshot, sid: string, { usable, reported }: SimulatedRound): string {
   if (usable.length === 0) return predictionMessages.noAvailableNode();
   const isLeft = (nodes: readonly { readonly name: string }[]): boolean =>
     nodes.some(({ name }) => usable.includes(name));
   const names = (nodes: readonly { readonly name: string }[]): string =>
     nodes.map(({ name }) => name).join(', ');
-  const inForce = snapshot.rules.filter(
-    ({ name, disabled }) => disabled === false && !reported.leftOut.has(name),
+  const activeRules = snapshot.rules.filter(
+    ({ name, disabled }) => disabled === false && !reported.ignoredRules.has(name),
   );
-  const rule = inForce.find(
+  const rule = activeRules.find(
     (candidate) =>
       candidate.kind === 'nodeAffinity' &&
       candidate.strict === true &&
@@ -27,9 +27,9 @@ export function whyStuck(snapshot: ClusterSnapshot, sid: string, { usable, repor
       : predictionMessages.ruleAllowsOnly({ rule: rule.name, nodes: names(rule.nodes) });
   const groupName = snapshot.resources.find((resource) => resource.sid === sid)?.group ?? null;
   const group = snapshot.groups.find(({ name }) => name === groupName);
-  if (group?.restricted === true && !reported.leftOut.has(ruleIdOfGroup(group.name)) && !isLeft(group.nodes))
+  if (group?.restricted === true && !reported.ignoredRules.has(ruleIdOfGroup(group.name)) && !isLeft(group.nodes))
     return predictionMessages.groupAllowsOnly({ group: group.name, nodes: names(group.nodes) });
-  const apart = inForce.find(
+  const apart = activeRules.find(
     ({ kind, affinity, resources }) =>
       kind === 'resourceAffinity' && affinity === 'negative' && resources.includes(sid),
   );
@@ -44,18 +44,18 @@ export function whyStuck(snapshot: ClusterSnapshot, sid: string, { usable, repor
  *
  * @param leftOut IDs of the rules that HA ignores.
  */
-export function brokenRules(
+export function violatedRules(
   snapshot: ClusterSnapshot,
   outcomes: readonly ResourceOutcome[],
-  leftOut: ReadonlySet<string>,
+  ignoredRules: ReadonlySet<string>,
 ): string[] {
   if (snapshot.rules.length === 0) return [];
-  const places = new Map(snapshot.resources.map(({ sid, node }) => [sid, node]));
+  const nodeBySid = new Map(snapshot.resources.map(({ sid, node }) => [sid, node]));
   for (const { sid, from, to, fate } of outcomes)
-    places.set(sid, fate === 'stuck' || fate === 'unknown' ? null : (to ?? from));
+    nodeBySid.set(sid, fate === 'stuck' || fate === 'unknown' ? null : (to ?? from));
   return snapshot.rules.flatMap((rule) => {
-    if (rule.disabled !== false || leftOut.has(rule.name)) return [];
-    const nodes = rule.resources.flatMap((sid) => places.get(sid) ?? []);
+    if (rule.disabled !== false || ignoredRules.has(rule.name)) return [];
+    const nodes = rule.resources.flatMap((sid) => nodeBySid.get(sid) ?? []);
     if (rule.kind === 'resourceAffinity') {
       const different = new Set(nodes).size;
       if (rule.affinity === 'positive' && different > 1)

@@ -1,6 +1,6 @@
 import type { ServiceRecord } from '../haRecords.ts';
 import type { ClusterSnapshot } from './clusterPicture.ts';
-import { ForeseenRound, usableNodes } from './foreseenRound.ts';
+import { SimulatedRound, availableNodes } from './foreseenRound.ts';
 import { reportedServices } from './reportedServices.ts';
 
 /** The simulation stops after this many rounds if resources keep moving. A drain takes two to four. */
@@ -9,9 +9,9 @@ const maxRounds = 20;
 /** The result of simulating the HA manager until the placement is stable. */
 export interface Settled {
   /** The final round, with every service on its final node. */
-  readonly round: ForeseenRound;
+  readonly round: SimulatedRound;
   /** False if the rules cause endless moves. */
-  readonly isAtRest: boolean;
+  readonly isStable: boolean;
 }
 
 /** Simulates the HA manager after a node is put in maintenance. */
@@ -26,8 +26,8 @@ export function drain(snapshot: ClusterSnapshot, node: string): Settled {
 
 /** Simulates the HA manager on a snapshot until no service moves. */
 export function settle(snapshot: ClusterSnapshot): Settled {
-  const round = new ForeseenRound(reportedServices(snapshot), usableNodes(snapshot));
-  return { round, isAtRest: playRounds(round, snapshot) };
+  const round = new SimulatedRound(reportedServices(snapshot), availableNodes(snapshot));
+  return { round, isStable: simulateRounds(round, snapshot) };
 }
 
 /**
@@ -37,24 +37,24 @@ export function settle(snapshot: ClusterSnapshot): Settled {
  *
  * @returns whether the placement became stable.
  */
-export function playRounds(round: ForeseenRound, { nodes }: Pick<ClusterSnapshot, 'nodes'>): boolean {
+export function simulateRounds(round: SimulatedRound, { nodes }: Pick<ClusterSnapshot, 'nodes'>): boolean {
   const alive = nodes.filter(({ online }) => online === true);
   const members: Members = {
     alive: new Set(alive.map(({ name }) => name)),
     leaving: new Set(alive.filter(({ haState }) => haState === 'maintenance').map(({ name }) => name)),
   };
-  const { restless } = round;
+  const { movable } = round;
   // A service that is about to start is first started on its current node.
-  for (const sid of restless) {
+  for (const sid of movable) {
     const record = round.records[sid];
     if (record?.state === 'request_start') round.set(sid, { ...record, state: 'started' });
   }
   for (let count = 0; count < maxRounds; count += 1) {
-    const done = new Set(restless.filter((sid) => isWorkedOn(round.records[sid], members)));
+    const done = new Set(movable.filter((sid) => hasLrmWork(round.records[sid], members)));
     let isChanged = false;
     for (let again = true; again; isChanged ||= again) {
       again = false;
-      for (const sid of restless) if (step(round, sid, members, done)) again = true;
+      for (const sid of movable) if (step(round, sid, members, done)) again = true;
     }
     if (!isChanged) return true;
   }
@@ -68,16 +68,16 @@ interface Members {
 }
 
 /** Returns whether the LRM of a service's node is moving or stopping it. */
-function isWorkedOn(record: ServiceRecord | undefined, { alive }: Members): boolean {
+function hasLrmWork(record: ServiceRecord | undefined, { alive }: Members): boolean {
   if (record?.node === undefined || !alive.has(record.node)) return false;
   return record.target !== undefined || record.state === 'request_stop';
 }
 
 /** Processes one service in one pass. Returns whether its record changed. */
-function step(round: ForeseenRound, sid: string, members: Members, done: Set<string>): boolean {
+function step(round: SimulatedRound, sid: string, members: Members, done: Set<string>): boolean {
   const record = round.records[sid];
   if (record?.node === undefined) return false;
-  if (isWorkedOn(record, members)) {
+  if (hasLrmWork(record, members)) {
     if (!done.delete(sid)) return false;
     round.set(sid, afterWork(record, members));
     return true;
@@ -101,7 +101,7 @@ function afterWork({ target, ...record }: ServiceRecord, { alive }: Members): Se
 }
 
 /** Starts migrating a running service if placement selects a different node. */
-function moves(round: ForeseenRound, sid: string, record: ServiceRecord, { leaving }: Members): boolean {
+function moves(round: SimulatedRound, sid: string, record: ServiceRecord, { leaving }: Members): boolean {
   const { node = '' } = record;
   const isLeaving = leaving.has(node);
   if (!isLeaving && (round.isUnbound(sid, record) || !round.usable.includes(node))) return false;
@@ -109,11 +109,11 @@ function moves(round: ForeseenRound, sid: string, record: ServiceRecord, { leavi
   round.set(sid, present);
   const target = round.select(sid, 'none');
   if (target === null || target === node) return false;
-  const { maintenance_node: home, ...rest } = present;
-  const forgets = home === target || home !== node;
+  const { maintenance_node: maintenanceNode, ...rest } = present;
+  const clearsMaintenanceNode = maintenanceNode === target || maintenanceNode !== node;
   round.set(sid, {
     ...rest,
-    ...(home === undefined || forgets ? {} : { maintenance_node: home }),
+    ...(maintenanceNode === undefined || clearsMaintenanceNode ? {} : { maintenance_node: maintenanceNode }),
     state: 'migrate',
     target,
   });

@@ -1,9 +1,9 @@
 import { joinSentences } from '../../base/text.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
-import type { TiedGuests } from '../ties/tiedGuests.ts';
-import type { ForeseenRound } from './foreseenRound.ts';
-import { moveThere, sentences } from './moveThere.ts';
-import type { PlacedAnew } from './placedAnew.ts';
+import type { LocalResourceChecker } from '../ties/tiedGuests.ts';
+import type { SimulatedRound } from './foreseenRound.ts';
+import { predictMigration, appendNotes } from './moveThere.ts';
+import type { RecoveryPlacement } from './placedAnew.ts';
 import { predictionMessages } from './predictionMessages.ts';
 
 /**
@@ -11,19 +11,19 @@ import { predictionMessages } from './predictionMessages.ts';
  * other nodes, up to its relocation limit. This runs after placement, because HA only learns of the problem from the
  * failed start.
  */
-export function startThere(
-  { outcomes, round }: Pick<PlacedAnew, 'outcomes' | 'round'>,
-  localResources: TiedGuests,
+export function predictStarts(
+  { outcomes, round }: Pick<RecoveryPlacement, 'outcomes' | 'round'>,
+  localResources: LocalResourceChecker,
 ): ResourceOutcome[] {
   return outcomes.map((outcome) => {
     const { fate, to } = outcome;
     if (to === null) return outcome;
-    if (fate === 'moves') return moveThere(outcome, to, localResources, 'stays');
-    return fate === 'recovers' ? started(outcome, to, round, localResources) : outcome;
+    if (fate === 'moves') return predictMigration(outcome, to, localResources, 'stays');
+    return fate === 'recovers' ? predictStart(outcome, to, round, localResources) : outcome;
   });
 }
 
-function started(outcome: ResourceOutcome, first: string, round: ForeseenRound, localResources: TiedGuests): ResourceOutcome {
+function predictStart(outcome: ResourceOutcome, first: string, round: SimulatedRound, localResources: LocalResourceChecker): ResourceOutcome {
   const { sid } = outcome;
   const failed: string[] = [];
   const limit = round.configs[sid]?.maxRelocate ?? 0;
@@ -31,7 +31,7 @@ function started(outcome: ResourceOutcome, first: string, round: ForeseenRound, 
   let before = '';
   for (;;) {
     const { can, why, notes } = localResources.start(sid, to);
-    if (can === true) return { ...outcome, to, why: sentences(before, notes) };
+    if (can === true) return { ...outcome, to, why: appendNotes(before, notes) };
     const isUncertain = can === null;
     const reason = joinSentences(
       before,
@@ -60,13 +60,13 @@ function started(outcome: ResourceOutcome, first: string, round: ForeseenRound, 
 }
 
 /** Returns caveats that count the resources whose start cannot be predicted. */
-export function startUnknowns(outcomes: readonly ResourceOutcome[], localResources: TiedGuests): string[] {
-  const unsure = outcomes.filter(({ fate, to }) => fate === 'unknown' && to !== null);
-  const unread = unsure.filter(({ sid }) => !localResources.isRead(sid)).length;
+export function startCaveats(outcomes: readonly ResourceOutcome[], localResources: LocalResourceChecker): string[] {
+  const uncertain = outcomes.filter(({ fate, to }) => fate === 'unknown' && to !== null);
+  const unread = uncertain.filter(({ sid }) => !localResources.isRead(sid)).length;
   return [
     ...(unread === 0 ? [] : [predictionMessages.configsNotLoaded({ count: unread })]),
-    ...(unsure.length === unread
+    ...(uncertain.length === unread
       ? []
-      : [predictionMessages.startsUncertain({ count: unsure.length - unread })]),
+      : [predictionMessages.startsUncertain({ count: uncertain.length - unread })]),
   ];
 }

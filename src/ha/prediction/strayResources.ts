@@ -3,7 +3,7 @@ import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import type { ClusterSnapshot } from './clusterPicture.ts';
 
 /** Returns a caveat if HA resources are assigned to nodes that are not cluster members, such as a removed node. */
-export function strayResources({
+export function unknownNodeCaveats({
   cluster,
   nodes,
   resources,
@@ -11,12 +11,12 @@ export function strayResources({
   const members = new Set(nodes.map(({ name }) => name));
   // A name can be reported as unknown only if the node list was loaded.
   if (cluster.sections.status.state !== 'read' || members.size === 0) return [];
-  const places = resources.flatMap(({ node }) => (node === null || members.has(node) ? [] : [node]));
-  if (places.length === 0) return [];
+  const nodeBySid = resources.flatMap(({ node }) => (node === null || members.has(node) ? [] : [node]));
+  if (nodeBySid.length === 0) return [];
   return [
     missingDataMessages.resourcesOnUnknownNodes({
-      count: places.length,
-      nodes: formatNames([...new Set(places)]),
+      count: nodeBySid.length,
+      nodes: formatNames([...new Set(nodeBySid)]),
     }),
   ];
 }

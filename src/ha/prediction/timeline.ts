@@ -37,14 +37,14 @@ export function timelineOf({
   isDisarmed,
   outcomes,
 }: TimelineInput): WhatIf['timeline'] {
-  const dying = lost.filter((name) => !off.includes(name));
+  const failing = lost.filter((name) => !off.includes(name));
   const start = [
     ...(off.length === 0
       ? []
       : [{ atS: 0, text: predictionMessages.timelineAlreadyOffline(nodeParams(off)) }]),
-    ...(dying.length === 0
+    ...(failing.length === 0
       ? []
-      : [{ atS: 0, text: predictionMessages.timelineNodesFail(nodeParams(dying)) }]),
+      : [{ atS: 0, text: predictionMessages.timelineNodesFail(nodeParams(failing)) }]),
   ];
   if (quorum.holds === null) return [...start, { atS: 0, text: predictionMessages.quorumUnknown() }];
   if (quorum.holds === false)
@@ -62,7 +62,7 @@ export function timelineOf({
     ];
   if (isDisarmed) return [...start, { atS: 0, text: predictionMessages.timelineDisarmed() }];
   const takeover = isMasterLost ? [{ atS: takeoverS, text: predictionMessages.timelineNewMaster() }] : [];
-  const placed = outcomes.filter(({ from, fate }) => isPlacedAnew.has(fate) && lost.includes(from ?? ''));
+  const placed = outcomes.filter(({ from, fate }) => isRecovered.has(fate) && lost.includes(from ?? ''));
   // HA fences only nodes that have resources to recover.
   const fenced = lost.filter((name) => placed.some(({ from }) => from === name));
   if (fenced.length === 0)
@@ -75,8 +75,8 @@ export function timelineOf({
       atS: isMasterLost ? recoveryAfterTakeoverS : fenceS,
       text: predictionMessages.timelineFenced(nodeParams(fenced)),
     },
-    ...endings.flatMap(({ isSo, format }) => {
-      const count = placed.filter(isSo).length;
+    ...outcomeSummaries.flatMap(({ applies, format }) => {
+      const count = placed.filter(applies).length;
       return count === 0 ? [] : [{ atS: ends, text: format({ count }) }];
     }),
   ];
@@ -86,7 +86,7 @@ function nodeParams(names: readonly string[]): { nodes: string; count: number } 
   return { nodes: names.join(', '), count: names.length };
 }
 /** The outcomes of resources that HA tries to recover from a failed node. */
-const isPlacedAnew: ReadonlySet<ResourceOutcome['fate']> = new Set([
+const isRecovered: ReadonlySet<ResourceOutcome['fate']> = new Set([
   'recovers',
   'takenOver',
   'fails',
@@ -94,34 +94,34 @@ const isPlacedAnew: ReadonlySet<ResourceOutcome['fate']> = new Set([
   'unknown',
 ]);
 
-interface Ending {
-  readonly isSo: (outcome: ResourceOutcome) => boolean;
+interface OutcomeSummary {
+  readonly applies: (outcome: ResourceOutcome) => boolean;
   readonly format: (params: { count: number }) => string;
 }
 
-const endings: readonly Ending[] = [
+const outcomeSummaries: readonly OutcomeSummary[] = [
   {
-    isSo: ({ fate }) => fate === 'recovers',
+    applies: ({ fate }) => fate === 'recovers',
     format: predictionMessages.timelineRecovered,
   },
   {
-    isSo: ({ fate }) => fate === 'takenOver',
+    applies: ({ fate }) => fate === 'takenOver',
     format: predictionMessages.timelineReassigned,
   },
   {
-    isSo: ({ fate }) => fate === 'fails',
+    applies: ({ fate }) => fate === 'fails',
     format: predictionMessages.timelineStartFails,
   },
   {
-    isSo: ({ fate, to }) => fate === 'unknown' && to !== null,
+    applies: ({ fate, to }) => fate === 'unknown' && to !== null,
     format: predictionMessages.timelineStartUncertain,
   },
   {
-    isSo: ({ fate, to }) => fate === 'unknown' && to === null,
+    applies: ({ fate, to }) => fate === 'unknown' && to === null,
     format: predictionMessages.timelineUnpredictable,
   },
   {
-    isSo: ({ fate }) => fate === 'stuck',
+    applies: ({ fate }) => fate === 'stuck',
     format: predictionMessages.timelineNoEligibleNode,
   },
 ];

@@ -25,12 +25,12 @@ export function unclearRules({
   const ofRules = rules
     // A rule that represents a group is checked through the group.
     .filter(({ disabled, fromGroup }) => !disabled && (fromGroup === null || !known.has(fromGroup)))
-    .map((rule): UnclearRule => ({ id: rule.name, sids: rule.resources, why: whyRule(rule) }));
+    .map((rule): UnclearRule => ({ id: rule.name, sids: rule.resources, why: ruleProblems(rule) }));
   const ofGroups = groups.map(
     (group): UnclearRule => ({
       id: ruleIdOfGroup(group.name),
       sids: resources.filter((resource) => resource.group === group.name).map(({ sid }) => sid),
-      why: whyGroup(group),
+      why: groupProblems(group),
     }),
   );
   return [...ofRules, ...ofGroups].filter(({ why }) => why.length > 0);
@@ -40,27 +40,27 @@ export function unclearRules({
  * Returns these resources and all that are connected to them through rules, because an ignored rule can invalidate
  * others.
  */
-export function tiedTo(sids: Iterable<string>, rules: readonly AffinityRule[]): ReadonlySet<string> {
-  const tied = new Set(sids);
-  for (let before = 0; before !== tied.size; ) {
-    before = tied.size;
+export function connectedResources(sids: Iterable<string>, rules: readonly AffinityRule[]): ReadonlySet<string> {
+  const connected = new Set(sids);
+  for (let before = 0; before !== connected.size; ) {
+    before = connected.size;
     for (const { resources } of rules)
-      if ([...resources].some((sid) => tied.has(sid))) for (const sid of resources) tied.add(sid);
+      if ([...resources].some((sid) => connected.has(sid))) for (const sid of resources) connected.add(sid);
   }
-  return tied;
+  return connected;
 }
 
-function whyGroup(group: HaGroup): string[] {
-  const why = whyPriorities(checkMessages.groupLabel, group);
+function groupProblems(group: HaGroup): string[] {
+  const why = priorityProblems(checkMessages.groupLabel, group);
   if (group.nodes.length === 0) why.push(missingDataMessages.groupNodesMissing({ group: sanitizeName(group.name) }));
   if (group.restricted === null)
     why.push(missingDataMessages.groupRestrictedMissing({ group: sanitizeName(group.name) }));
   return why;
 }
 
-function whyRule(rule: HaRule): string[] {
+function ruleProblems(rule: HaRule): string[] {
   const { name, kind, affinity, strict, disabled } = rule;
-  const why = whyPriorities(checkMessages.ruleLabel, rule);
+  const why = priorityProblems(checkMessages.ruleLabel, rule);
   // Proxmox allows no rule without resources and no node affinity rule without nodes.
   if (kind !== 'unknown' && rule.resources.length === 0)
     why.push(missingDataMessages.ruleResourcesMissing({ rule: sanitizeName(name) }));
@@ -74,7 +74,7 @@ function whyRule(rule: HaRule): string[] {
   return why;
 }
 
-function whyPriorities(label: typeof checkMessages.ruleLabel, { name, nodes }: HaRule | HaGroup): string[] {
+function priorityProblems(label: typeof checkMessages.ruleLabel, { name, nodes }: HaRule | HaGroup): string[] {
   return nodes
     .filter(({ priority }) => !isReadable(priority))
     .map((node) =>

@@ -2,19 +2,19 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
-import { TiedGuests } from '../ties/tiedGuests.ts';
+import { LocalResourceChecker } from '../ties/tiedGuests.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterPicture.ts';
 import { sidOf } from './guestIds.ts';
-import { leftAlone } from './leftAlone.ts';
+import { unrecoverable } from './leftAlone.ts';
 import { targetsAfter } from './loadAfter.ts';
-import { isToRun } from './maintenanceState.ts';
+import { isSupposedToRun } from './maintenanceState.ts';
 import { isPlacementUnread, hasValidRequestState, missingInputs } from './missingInputs.ts';
-import { placeAll } from './placedAnew.ts';
+import { simulateRecovery } from './placedAnew.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import { isQuorateSide, quorumAfter } from './quorumAfter.ts';
 import { type ReportedServices, reportedServices } from './reportedServices.ts';
-import { brokenRules } from './ruleWords.ts';
-import { startThere, startUnknowns } from './startThere.ts';
+import { violatedRules } from './ruleWords.ts';
+import { predictStarts, startCaveats } from './startThere.ts';
 import { fenceS, timelineOf } from './timeline.ts';
 import { quorumLoss, withoutQuorum } from './withoutQuorum.ts';
 
@@ -25,11 +25,11 @@ import { quorumLoss, withoutQuorum } from './withoutQuorum.ts';
  * @param lost node names. Names that are not in the cluster are reported in `unknowns`.
  */
 export function whatIf(reported: ClusterSnapshot, lost: readonly string[]): WhatIf {
-  return foreseeLosses(reported)(lost);
+  return createFailurePredictor(reported)(lost);
 }
 
 /** Prepares a snapshot once and returns a function that runs {@link whatIf} on it for any set of nodes. */
-export function foreseeLosses(reported: ClusterSnapshot): (lost: readonly string[]) => WhatIf {
+export function createFailurePredictor(reported: ClusterSnapshot): (lost: readonly string[]) => WhatIf {
   const { cluster } = reported;
   const isSplit = isQuorateSide(reported);
   const snapshot: ClusterSnapshot = {
@@ -40,10 +40,10 @@ export function foreseeLosses(reported: ClusterSnapshot): (lost: readonly string
   };
   const ignored = new Set(snapshot.resources.filter(isIgnored).map(({ sid }) => sid));
   const services = reportedServices(snapshot);
-  const read: Read = {
+  const prepared: PreparedSnapshot = {
     snapshot,
     services,
-    localResources: new TiedGuests(snapshot),
+    localResources: new LocalResourceChecker(snapshot),
     missing: [
       ...(isSplit ? [predictionMessages.networkSplit()] : []),
       ...missingInputs(snapshot),
@@ -56,53 +56,53 @@ export function foreseeLosses(reported: ClusterSnapshot): (lost: readonly string
       (guest) =>
         guest.status === 'running' && (guest.haManaged === 'notManaged' || ignored.has(sidOf(guest))),
     ),
-    leftAlone: leftAlone(snapshot),
+    unrecoverable: unrecoverable(snapshot),
   };
-  return (lost) => foresee(read, lost);
+  return (lost) => predict(prepared, lost);
 }
 
-interface Read {
+interface PreparedSnapshot {
   readonly snapshot: ClusterSnapshot;
   readonly services: ReportedServices;
-  readonly localResources: TiedGuests;
+  readonly localResources: LocalResourceChecker;
   readonly missing: readonly string[];
   /** Returns why a resource's target cannot be predicted, or `null` if it can. */
   readonly whyUnclear: (sid: string) => string | null;
   /** Running guests that HA does not manage. */
   readonly unmanaged: readonly Guest[];
   /** The reason why HA will not recover a running resource, by ID. */
-  readonly leftAlone: ReadonlyMap<string, string>;
+  readonly unrecoverable: ReadonlyMap<string, string>;
 }
 
-function foresee(read: Read, nodeNames: readonly string[]): WhatIf {
-  const { snapshot, services, localResources, missing, unmanaged } = read;
+function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): WhatIf {
+  const { snapshot, services, localResources, missing, unmanaged } = prepared;
   const offline = new Set(nodeNames);
   const lost = [...offline];
-  const strangers = lost.filter((name) => snapshot.nodes.every((node) => node.name !== name));
-  const unknowns = [...strangers.map((name) => missingDataMessages.nodeNotFound({ node: name })), ...missing];
+  const unknownNodes = lost.filter((name) => snapshot.nodes.every((node) => node.name !== name));
+  const unknowns = [...unknownNodes.map((name) => missingDataMessages.nodeNotFound({ node: name })), ...missing];
   const quorum = quorumAfter(snapshot, offline);
-  if (quorum.holds === null && strangers.length === 0) unknowns.push(missingDataMessages.votesIncomplete());
+  if (quorum.holds === null && unknownNodes.length === 0) unknowns.push(missingDataMessages.votesIncomplete());
   const { state: fencing } = snapshot.cluster.fencing;
   const isDisarmed = fencing === 'disarmed' || fencing === 'disarming';
   const loss = quorum.holds === false ? quorumLoss(snapshot, offline) : null;
-  if (loss !== null && loss.unsure.size > 0)
-    unknowns.push(predictionMessages.nodesMaySelfFence({ nodes: [...loss.unsure].join(', ') }));
-  const placed = quorum.holds === true && !isDisarmed ? placeAll(snapshot, services, offline) : null;
+  if (loss !== null && loss.uncertain.size > 0)
+    unknowns.push(predictionMessages.nodesMaySelfFence({ nodes: [...loss.uncertain].join(', ') }));
+  const placed = quorum.holds === true && !isDisarmed ? simulateRecovery(snapshot, services, offline) : null;
   const down = new Set([...offline, ...(loss?.resets ?? [])]);
   const outcomes = (
     placed !== null
-      ? startThere({ ...placed, outcomes: placed.outcomes.map((outcome) => asFarAsReported(outcome, read)) }, localResources)
+      ? predictStarts({ ...placed, outcomes: placed.outcomes.map((outcome) => markUnpredictable(outcome, prepared)) }, localResources)
       : snapshot.resources.map((resource) =>
           loss !== null
             ? withoutQuorum(resource, offline, loss)
             : quorum.holds === null
-              ? unforeseen(resource)
+              ? unknownOutcome(resource)
               : whileDisarmed(resource, offline),
         )
   )
-    .map((outcome) => stopsWithNode(outcome, down, read))
+    .map((outcome) => stopsWithNode(outcome, down, prepared))
     .filter(({ fate }) => fate !== 'stays');
-  unknowns.push(...(placed?.caveats ?? []), ...startUnknowns(outcomes, localResources));
+  unknowns.push(...(placed?.caveats ?? []), ...startCaveats(outcomes, localResources));
   return {
     cluster: snapshot.cluster.key,
     lost,
@@ -116,7 +116,7 @@ function foresee(read: Read, nodeNames: readonly string[]): WhatIf {
       .filter(({ node }) => node !== null && down.has(node))
       .map(({ vmid, name, node, kind }) => ({ vmid, name, node, kind })),
     targets: targetsAfter(snapshot.nodes, localResources.guestOf, down, outcomes),
-    brokenRules: quorum.holds === true ? brokenRules(snapshot, outcomes, services.leftOut) : [],
+    brokenRules: quorum.holds === true ? violatedRules(snapshot, outcomes, services.ignoredRules) : [],
     timeline: timelineOf({
       lost,
       off: snapshot.nodes.flatMap(({ name, online }) => (offline.has(name) && online === false ? [name] : [])),
@@ -129,12 +129,12 @@ function foresee(read: Read, nodeNames: readonly string[]): WhatIf {
   };
 }
 
-function whyUnclear(snapshot: ClusterSnapshot, { unclear }: ReportedServices): (sid: string) => string | null {
+function whyUnclear(snapshot: ClusterSnapshot, { unpredictable }: ReportedServices): (sid: string) => string | null {
   const isUnread = isPlacementUnread(snapshot);
   const unreported = new Set(snapshot.resources.filter((one) => !hasValidRequestState(one)).map(({ sid }) => sid));
   return (sid) => {
     if (isUnread) return predictionMessages.rulesNotLoaded();
-    if (unclear.has(sid)) return predictionMessages.ruleNotUnderstood();
+    if (unpredictable.has(sid)) return predictionMessages.ruleNotUnderstood();
     return unreported.has(sid) ? predictionMessages.requestStateMissing() : null;
   };
 }
@@ -143,26 +143,26 @@ function whyUnclear(snapshot: ClusterSnapshot, { unclear }: ReportedServices): (
  * Marks an outcome as unknown if its target depends on missing data. `stuck` is kept, because it is still a useful
  * warning.
  */
-function asFarAsReported(outcome: ResourceOutcome, read: Read): ResourceOutcome {
+function markUnpredictable(outcome: ResourceOutcome, prepared: PreparedSnapshot): ResourceOutcome {
   if (outcome.fate === 'stays' || outcome.fate === 'stuck') return outcome;
-  const why = read.whyUnclear(outcome.sid);
+  const why = prepared.whyUnclear(outcome.sid);
   return why === null ? outcome : { ...outcome, fate: 'unknown', to: null, why };
 }
 
 /** Marks a running resource that HA will not recover as down if its node is down. */
-function stopsWithNode(outcome: ResourceOutcome, down: ReadonlySet<string>, read: Read): ResourceOutcome {
+function stopsWithNode(outcome: ResourceOutcome, down: ReadonlySet<string>, prepared: PreparedSnapshot): ResourceOutcome {
   const why =
-    outcome.fate === 'stays' && down.has(outcome.from ?? '') ? read.leftAlone.get(outcome.sid) : undefined;
+    outcome.fate === 'stays' && down.has(outcome.from ?? '') ? prepared.unrecoverable.get(outcome.sid) : undefined;
   return why === undefined ? outcome : { ...outcome, fate: 'down', why };
 }
 
-function unforeseen({ sid, name, node }: HaResource): ResourceOutcome {
+function unknownOutcome({ sid, name, node }: HaResource): ResourceOutcome {
   return { sid, name, from: node, fate: 'unknown', to: null, why: predictionMessages.quorumUnknown() };
 }
 
 function whileDisarmed(resource: HaResource, offline: ReadonlySet<string>): ResourceOutcome {
   const { sid, name, node } = resource;
-  if (node === null || !offline.has(node) || isToRun(resource) === false)
+  if (node === null || !offline.has(node) || isSupposedToRun(resource) === false)
     return { sid, name, from: node, fate: 'stays', to: null, why: null };
   const why = predictionMessages.disarmedNotRecovered();
   return { sid, name, from: node, fate: 'waits', to: null, why };

@@ -2,7 +2,7 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import type { ClusterSnapshot } from './clusterPicture.ts';
-import { isToRun, keepsBusy } from './maintenanceState.ts';
+import { isSupposedToRun, isActive } from './maintenanceState.ts';
 import { predictionMessages } from './predictionMessages.ts';
 
 /** The effect of quorum loss on the remaining nodes. */
@@ -10,27 +10,27 @@ export interface QuorumLoss {
   /** Names of the nodes that self-fence, because their LRM has an active watchdog. */
   readonly resets: ReadonlySet<string>;
   /** Names of the nodes for which too little was reported to decide. */
-  readonly unsure: ReadonlySet<string>;
+  readonly uncertain: ReadonlySet<string>;
 }
 
 /** Predicts which of the remaining nodes self-fence when the loss of the `lost` nodes ends quorum. */
 export function quorumLoss(snapshot: ClusterSnapshot, lost: ReadonlySet<string>): QuorumLoss {
   const resets = new Set<string>();
-  const unsure = new Set<string>();
+  const uncertain = new Set<string>();
   for (const node of snapshot.nodes) {
     if (lost.has(node.name) || node.online === false) continue;
-    const isReset = node.online === null ? null : resetsItself(node, snapshot.resources);
+    const isReset = node.online === null ? null : selfFences(node, snapshot.resources);
     if (isReset === true) resets.add(node.name);
-    if (isReset === null) unsure.add(node.name);
+    if (isReset === null) uncertain.add(node.name);
   }
-  return { resets, unsure };
+  return { resets, uncertain };
 }
 
 /**
  * Returns whether a node self-fences without quorum, or `null` if unknown. It does so only while its LRM holds the
  * lock, which a node in maintenance does until it is drained (Proxmox VE HA manager, fencing).
  */
-function resetsItself({ name, lrm }: ClusterNode, resources: readonly HaResource[]): boolean | null {
+function selfFences({ name, lrm }: ClusterNode, resources: readonly HaResource[]): boolean | null {
   switch (lrm?.state) {
     case 'active':
     case 'lostLock':
@@ -42,7 +42,7 @@ function resetsItself({ name, lrm }: ClusterNode, resources: readonly HaResource
     case 'maintenance':
     case 'restarting':
     case 'shuttingDown': {
-      const busy = resources.filter(({ node }) => node === name).map(keepsBusy);
+      const busy = resources.filter(({ node }) => node === name).map(isActive);
       return busy.includes(true) ? true : busy.includes(null) ? null : false;
     }
     default:
@@ -54,11 +54,11 @@ function resetsItself({ name, lrm }: ClusterNode, resources: readonly HaResource
 export function withoutQuorum(
   resource: HaResource,
   lost: ReadonlySet<string>,
-  { resets, unsure }: QuorumLoss,
+  { resets, uncertain }: QuorumLoss,
 ): ResourceOutcome {
   const { sid, name, node } = resource;
   const head = { sid, name, from: node, to: null };
-  const runs = isToRun(resource);
+  const runs = isSupposedToRun(resource);
   if (runs === false) return { ...head, fate: 'stays', why: null };
   if (runs === null || node === null)
     return { ...head, fate: 'unknown', why: predictionMessages.stateMissing() };
@@ -74,7 +74,7 @@ export function withoutQuorum(
       fate: 'waits',
       why: predictionMessages.selfFencedNotRecovered(),
     };
-  return unsure.has(node)
+  return uncertain.has(node)
     ? { ...head, fate: 'unknown', why: predictionMessages.selfFencingUnknown({ node }) }
     : { ...head, fate: 'stays', why: null };
 }

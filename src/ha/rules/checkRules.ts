@@ -33,7 +33,7 @@ export interface RuleConflict {
 }
 
 /** Returns the rules that HA ignores because they are infeasible or conflict. */
-export function findBadRules(rules: readonly AffinityRule[], nodeCount: number): Set<AffinityRule> {
+export function findInfeasibleRules(rules: readonly AffinityRule[], nodeCount: number): Set<AffinityRule> {
   return new Set(findConflicts(rules, nodeCount).flatMap((conflict) => conflict.rules));
 }
 
@@ -43,12 +43,12 @@ export function findBadRules(rules: readonly AffinityRule[], nodeCount: number):
  * @param nodeCount the number of nodes that the manager knows.
  */
 export function findConflicts(rules: readonly AffinityRule[], nodeCount: number): RuleConflict[] {
-  const naming = byResource(rules.filter((rule) => rule.kind === 'node'));
-  const touching = (resources: Iterable<string>): NodeAffinityRule[] => [
-    ...new Set([...resources].flatMap((sid) => naming.get(sid) ?? [])),
+  const rulesByResource = byResource(rules.filter((rule) => rule.kind === 'node'));
+  const nodeRulesOf = (resources: Iterable<string>): NodeAffinityRule[] => [
+    ...new Set([...resources].flatMap((sid) => rulesByResource.get(sid) ?? [])),
   ];
-  const isNamed = (sid: string): boolean => naming.has(sid);
-  const conflicts = severalNodeRules(naming);
+  const isNamed = (sid: string): boolean => rulesByResource.has(sid);
+  const conflicts = severalNodeRules(rulesByResource);
 
   for (const rule of rules) {
     if (rule.kind !== 'resource') continue;
@@ -56,11 +56,11 @@ export function findConflicts(rules: readonly AffinityRule[], nodeCount: number)
     if (resources.length < 2) conflicts.push({ check: 'tooFewResources', rules: [rule], resources });
     if (!rule.isPositive && resources.length > nodeCount)
       conflicts.push({ check: 'moreApartThanNodes', rules: [rule], resources });
-    const touched = touching(resources);
-    if (touched.some(({ nodes }) => new Set(nodes.values()).size > 1))
+    const nodeRules = nodeRulesOf(resources);
+    if (nodeRules.some(({ nodes }) => new Set(nodes.values()).size > 1))
       conflicts.push({
         check: 'prioritiesWithResourceRule',
-        rules: [rule, ...touched],
+        rules: [rule, ...nodeRules],
         resources: resources.filter(isNamed),
       });
   }
@@ -74,41 +74,41 @@ export function findConflicts(rules: readonly AffinityRule[], nodeCount: number)
       if (both.length >= 2)
         conflicts.push({ check: 'togetherAndApart', rules: [...group, negative], resources: both });
     }
-    const touched = touching(union);
-    if (touched.length > 1)
+    const nodeRules = nodeRulesOf(union);
+    if (nodeRules.length > 1)
       conflicts.push({
         check: 'togetherInSeveralNodeRules',
-        rules: [...group, ...touched],
+        rules: [...group, ...nodeRules],
         resources: [...union].filter(isNamed),
       });
   }
 
   for (const negative of negatives) {
-    const touched = touching(negative.resources);
-    const nodes = new Set(touched.flatMap((rule) => [...rule.nodes.keys()]));
+    const nodeRules = nodeRulesOf(negative.resources);
+    const nodes = new Set(nodeRules.flatMap((rule) => [...rule.nodes.keys()]));
     const resources = [...negative.resources].filter(isNamed);
     if (nodes.size < resources.length)
-      conflicts.push({ check: 'apartOnTooFewNodes', rules: [negative, ...touched], resources });
+      conflicts.push({ check: 'apartOnTooFewNodes', rules: [negative, ...nodeRules], resources });
   }
   return conflicts;
 }
 
 function byResource<Rule extends AffinityRule>(rules: readonly Rule[]): Map<string, Rule[]> {
-  const naming = new Map<string, Rule[]>();
+  const rulesByResource = new Map<string, Rule[]>();
   for (const rule of rules)
     for (const sid of rule.resources) {
-      const known = naming.get(sid);
-      if (known === undefined) naming.set(sid, [rule]);
+      const known = rulesByResource.get(sid);
+      if (known === undefined) rulesByResource.set(sid, [rule]);
       else known.push(rule);
     }
-  return naming;
+  return rulesByResource;
 }
 
 /** Returns one conflict per set of overlapping rules, regardless of how many services they share. */
-function severalNodeRules(naming: ReadonlyMap<string, readonly NodeAffinityRule[]>): RuleConflict[] {
+function severalNodeRules(rulesByResource: ReadonlyMap<string, readonly NodeAffinityRule[]>): RuleConflict[] {
   const numbers = new Map<NodeAffinityRule, number>();
   const bySet = new Map<string, { rules: readonly NodeAffinityRule[]; resources: string[] }>();
-  for (const [sid, rules] of naming) {
+  for (const [sid, rules] of rulesByResource) {
     if (rules.length < 2) continue;
     for (const rule of rules) if (!numbers.has(rule)) numbers.set(rule, numbers.size);
     const key = rules.map((rule) => numbers.get(rule)).join();

@@ -10,7 +10,7 @@ import {
   rulesOfGroups,
   shares,
 } from './affinityRules.ts';
-import { findBadRules } from './checkRules.ts';
+import { findInfeasibleRules } from './checkRules.ts';
 import type { Section } from './sections.ts';
 
 /** Rules indexed by service for placement. */
@@ -37,9 +37,9 @@ export function compileRules(
   nodes: readonly string[],
 ): CompiledRules {
   const all: AffinityRule[] = [...readRules(sections), ...rulesOfGroups(groups, services)];
-  const bad = findBadRules(all, nodes.length);
+  const infeasible = findInfeasibleRules(all, nodes.length);
   return compileFeasible(
-    all.filter((rule) => !bad.has(rule)),
+    all.filter((rule) => !infeasible.has(rule)),
     nodes,
   );
 }
@@ -50,11 +50,11 @@ export function compileRules(
  *
  * @param nodes the nodes that the manager knows.
  */
-export function compileFeasible(good: readonly AffinityRule[], nodes: readonly string[]): CompiledRules {
-  const positives = mergePositives(good.filter(isPositive));
-  const negatives = [...good.filter(isNegative)];
+export function compileFeasible(feasible: readonly AffinityRule[], nodes: readonly string[]): CompiledRules {
+  const positives = mergePositives(feasible.filter(isPositive));
+  const negatives = [...feasible.filter(isNegative)];
   negatives.push(...impliedNegatives(positives, negatives));
-  const affinities = good
+  const affinities = feasible
     .filter((rule) => rule.kind === 'node')
     .map((rule) => ({ ...rule, resources: new Set(rule.resources) }));
   for (const { resources } of positives) {

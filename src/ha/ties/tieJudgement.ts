@@ -4,7 +4,7 @@ import type { GuestLocalResources, NodeStorage } from '../../contract/model/gues
 import { localResourceMessages } from './localResourceMessages.ts';
 
 /** The input of a placement check: a guest, its local resources and a target node. */
-export interface TieQuestion {
+export interface PlacementQuery {
   readonly kind: Guest['kind'];
   readonly isTemplate: boolean;
   /** The current node, or `null` if it was not reported. */
@@ -17,7 +17,7 @@ export interface TieQuestion {
 
 /** The results of a placement check, as sentences. */
 export interface Reasons {
-  readonly against: readonly string[];
+  readonly blockers: readonly string[];
   /** Missing information that prevents a decision. */
   readonly unknown: readonly string[];
   /** Side effects that do not block the operation. */
@@ -36,16 +36,16 @@ export interface PlacementVerdict {
 const maxListedReasons = 2;
 
 /** Reduces the results of a check to a verdict. Blockers take precedence over missing information. */
-export function toVerdict({ against, unknown, notes }: Reasons): PlacementVerdict {
-  if (against.length > 0) return { can: false, why: joined(against), notes };
+export function toVerdict({ blockers, unknown, notes }: Reasons): PlacementVerdict {
+  if (blockers.length > 0) return { can: false, why: joined(blockers), notes };
   if (unknown.length > 0) return { can: null, why: joined(unknown), notes };
   return { can: true, why: '', notes };
 }
 
-function joined(clauses: readonly string[]): string {
-  const more = clauses.length - maxListedReasons;
+function joined(reasons: readonly string[]): string {
+  const more = reasons.length - maxListedReasons;
   return joinSentences(
-    ...clauses.slice(0, maxListedReasons),
+    ...reasons.slice(0, maxListedReasons),
     more > 0 ? localResourceMessages.moreReasons({ count: more }) : null,
   );
 }

@@ -4,15 +4,15 @@ import type { NodeStorage } from '../../contract/model/guestTies.ts';
 import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
 import { guestsBySid } from '../prediction/guestIds.ts';
 import { localResourceMessages } from './localResourceMessages.ts';
-import { moveReasons } from './moveReasons.ts';
-import { startReasons } from './startReasons.ts';
+import { checkMigration } from './moveReasons.ts';
+import { checkStart } from './startReasons.ts';
 import { toVerdict, type Reasons, type PlacementVerdict } from './tieJudgement.ts';
 
 /**
  * Checks whether local disks and devices prevent guests from running on other nodes. The HA manager ignores them
  * during placement and finds out only when the start or migration fails.
  */
-export class TiedGuests {
+export class LocalResourceChecker {
   readonly #guests: ReadonlyMap<string, Guest>;
   readonly #storages: ReadonlyMap<string, ReadonlyMap<string, NodeStorage> | null>;
   readonly #memoryBytes: ReadonlyMap<string, number | null>;
@@ -38,20 +38,20 @@ export class TiedGuests {
 
   /** Checks whether a guest could start on a node after its current node has failed. */
   start(sid: string, node: string): PlacementVerdict {
-    return toVerdict(this.#check(sid, node, startReasons));
+    return toVerdict(this.#check(sid, node, checkStart));
   }
 
   /** Checks whether HA could migrate a running guest to a node: a VM live, a container with a restart. */
   move(sid: string, node: string): PlacementVerdict {
-    return toVerdict(this.#check(sid, node, moveReasons));
+    return toVerdict(this.#check(sid, node, checkMigration));
   }
 
-  #check(sid: string, node: string, check: typeof startReasons): Reasons {
+  #check(sid: string, node: string, check: typeof checkStart): Reasons {
     const guest = this.#guests.get(sid);
     const localResources = guest?.ties ?? null;
     if (guest === undefined || localResources === null)
-      return { against: [], unknown: [localResourceMessages.configNotLoaded()], notes: [] };
-    if (guest.node === node) return { against: [], unknown: [], notes: [] };
+      return { blockers: [], unknown: [localResourceMessages.configNotLoaded()], notes: [] };
+    if (guest.node === node) return { blockers: [], unknown: [], notes: [] };
     const reasons = check({
       kind: guest.kind,
       isTemplate: guest.template,
@@ -60,14 +60,14 @@ export class TiedGuests {
       localResources,
       storages: this.#storages.get(node) ?? null,
     });
-    return { ...reasons, unknown: [...this.#tooLarge(guest, node), ...reasons.unknown] };
+    return { ...reasons, unknown: [...this.#checkMemory(guest, node), ...reasons.unknown] };
   }
 
   /**
    * A VM allocates all of its memory at start. The result is only uncertain, because unreported swap space could
    * cover the difference.
    */
-  #tooLarge({ kind, maxMemoryBytes }: Guest, node: string): string[] {
+  #checkMemory({ kind, maxMemoryBytes }: Guest, node: string): string[] {
     const available = this.#memoryBytes.get(node) ?? null;
     return kind === 'lxc' || maxMemoryBytes === null || available === null || maxMemoryBytes <= available
       ? []

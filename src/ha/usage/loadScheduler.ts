@@ -1,4 +1,4 @@
-import type { LoadFigures } from '../haEnvironment.ts';
+import type { LoadMetrics } from '../haEnvironment.ts';
 import type { ServiceConfig } from '../haRecords.ts';
 import type { Scheduler, UsedNodes } from './scheduler.ts';
 import { rateByTopsis } from './topsis.ts';
@@ -10,7 +10,7 @@ export interface Load {
 }
 
 /** The load that a service puts on its node. */
-interface Figures {
+interface ServiceMetrics {
   /** The configured size. 0 cores means no limit, so the service can use every core of its node. */
   readonly full: Load;
   /** The current usage. */
@@ -20,7 +20,7 @@ interface Figures {
 interface Entry {
   readonly nodes: readonly string[];
   readonly isRunning: boolean;
-  readonly figures: Figures;
+  readonly metrics: ServiceMetrics;
 }
 
 /** The assumed size of a node without metrics in dynamic mode. */
@@ -35,7 +35,7 @@ const assumedMemory = 131_072 * 1024 ** 2;
 export class LoadScheduler implements Scheduler {
   readonly mode: 'static' | 'dynamic';
   readonly nodes: readonly string[];
-  readonly #figures: LoadFigures;
+  readonly #metrics: LoadMetrics;
   readonly #capacity: ReadonlyMap<string, Load>;
   readonly #base: ReadonlyMap<string, Load>;
   readonly #entries = new Map<string, Entry>();
@@ -44,13 +44,13 @@ export class LoadScheduler implements Scheduler {
   readonly #sums = new Map<string, Load>();
 
   private constructor(
-    figures: LoadFigures,
+    metrics: LoadMetrics,
     mode: 'static' | 'dynamic',
     nodes: readonly string[],
     capacity: ReadonlyMap<string, Load>,
     base: ReadonlyMap<string, Load>,
   ) {
-    this.#figures = figures;
+    this.#metrics = metrics;
     this.mode = mode;
     this.nodes = nodes;
     this.#capacity = capacity;
@@ -60,43 +60,43 @@ export class LoadScheduler implements Scheduler {
 
   /** Returns `null` if the required metrics are missing. */
   static create(
-    figures: LoadFigures,
+    metrics: LoadMetrics,
     mode: 'static' | 'dynamic',
     nodes: readonly string[],
     services: Readonly<Record<string, ServiceConfig>>,
   ): LoadScheduler | null {
     const capacity = new Map<string, Load>();
     for (const node of nodes) {
-      const { maxcpu, maxmem } = figures.capacityOf(node);
+      const { maxcpu, maxmem } = metrics.capacityOf(node);
       if (mode === 'static' && (maxcpu === null || maxmem === null)) return null;
       // Cores count as whole numbers.
       capacity.set(node, { cpu: Math.trunc(maxcpu ?? assumedCores), mem: maxmem ?? assumedMemory });
     }
     const base = new Map(nodes.map((node) => [node, { cpu: 0, mem: 0 }]));
-    if (mode === 'static') return new LoadScheduler(figures, mode, nodes, capacity, base);
+    if (mode === 'static') return new LoadScheduler(metrics, mode, nodes, capacity, base);
     for (const [sid, { node }] of Object.entries(services)) {
-      const load = figures.dynamicStatsOf(sid);
-      if (figures.staticStatsOf(sid) === undefined || load === undefined) return null;
-      if (!figures.isRunning(sid, node)) continue;
+      const load = metrics.dynamicStatsOf(sid);
+      if (metrics.staticStatsOf(sid) === undefined || load === undefined) return null;
+      if (!metrics.isRunning(sid, node)) continue;
       if (load.cpu === undefined || load.mem === undefined) return null;
       const sum = base.get(node);
       if (sum !== undefined) base.set(node, { cpu: sum.cpu + load.cpu, mem: sum.mem + load.mem });
     }
-    return new LoadScheduler(figures, mode, nodes, capacity, base);
+    return new LoadScheduler(metrics, mode, nodes, capacity, base);
   }
 
   set(sid: string, { current, target }: UsedNodes, isRunning: boolean): void {
     this.#drop(sid);
     if (current === null && target === null) return;
-    const figures = this.#figuresOf(sid);
-    if (figures === null || (current !== null && current === target)) {
-      this.#figures.warn();
+    const metrics = this.#metricsOf(sid);
+    if (metrics === null || (current !== null && current === target)) {
+      this.#metrics.warn();
       return;
     }
     const entry: Entry = {
       nodes: [current, target].filter((node) => node !== null),
       isRunning,
-      figures,
+      metrics,
     };
     this.#entries.set(sid, entry);
     for (const node of entry.nodes) {
@@ -115,14 +115,14 @@ export class LoadScheduler implements Scheduler {
   }
 
   scores(sid: string): ReadonlyMap<string, number> {
-    const figures = this.#figuresOf(sid);
-    if (figures === null) {
-      this.#figures.err();
+    const metrics = this.#metricsOf(sid);
+    if (metrics === null) {
+      this.#metrics.err();
       return new Map(this.nodes.map((node) => [node, 0]));
     }
     const shares = this.nodes.map((node) => this.#shareOf(node, this.#loadForPlacement(node)));
     const rows = this.nodes.map((candidate, index) => {
-      const load = this.#withFull(this.#loadForPlacement(candidate), figures, candidate);
+      const load = this.#withFull(this.#loadForPlacement(candidate), metrics, candidate);
       return criteriaOf(shares.with(index, this.#shareOf(candidate, load)));
     });
     const ratings = rateByTopsis(rows);
@@ -153,15 +153,15 @@ export class LoadScheduler implements Scheduler {
   liveLoadOn(sid: string, node: string): Load | null {
     const entry = this.#entries.get(sid);
     if (entry === undefined || entry.nodes.length > 1 || entry.nodes[0] !== node) return null;
-    return entry.figures.live;
+    return entry.metrics.live;
   }
 
-  #figuresOf(sid: string): Figures | null {
-    const { maxcpu, maxmem } = this.#figures.staticStatsOf(sid) ?? {};
+  #metricsOf(sid: string): ServiceMetrics | null {
+    const { maxcpu, maxmem } = this.#metrics.staticStatsOf(sid) ?? {};
     if (maxcpu === undefined || maxmem === undefined) return null;
     const full = { cpu: maxcpu, mem: maxmem };
     if (this.mode === 'static') return { full, live: full };
-    const { cpu, mem } = this.#figures.dynamicStatsOf(sid) ?? {};
+    const { cpu, mem } = this.#metrics.dynamicStatsOf(sid) ?? {};
     return cpu === undefined || mem === undefined ? null : { full, live: { cpu, mem } };
   }
 
@@ -179,11 +179,11 @@ export class LoadScheduler implements Scheduler {
   }
 
   /** In dynamic mode, the base load already includes running services. */
-  #withEntry(load: Load, { isRunning, figures }: Entry, node: string): Load {
-    return this.mode === 'dynamic' && isRunning ? load : this.#withFull(load, figures, node);
+  #withEntry(load: Load, { isRunning, metrics }: Entry, node: string): Load {
+    return this.mode === 'dynamic' && isRunning ? load : this.#withFull(load, metrics, node);
   }
 
-  #withFull(load: Load, { full }: Figures, node: string): Load {
+  #withFull(load: Load, { full }: ServiceMetrics, node: string): Load {
     return { cpu: load.cpu + (full.cpu === 0 ? this.#coresOf(node) : full.cpu), mem: load.mem + full.mem };
   }
 

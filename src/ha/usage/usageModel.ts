@@ -1,4 +1,4 @@
-import type { LoadFigures } from '../haEnvironment.ts';
+import type { LoadMetrics } from '../haEnvironment.ts';
 import { byCodeUnit, type ServiceConfig, type ServiceRecord, unrecordedServices } from '../haRecords.ts';
 import { BasicScheduler } from './basicScheduler.ts';
 import { LoadScheduler } from './loadScheduler.ts';
@@ -74,7 +74,7 @@ function nodesUsed(state: string, node: string | null, target: string | null): U
  * @param sids the services with a record, in processing order.
  */
 export function buildUsage(
-  figures: LoadFigures,
+  metrics: LoadMetrics,
   mode: string,
   online: readonly string[],
   sids: readonly string[],
@@ -82,7 +82,7 @@ export function buildUsage(
   services: Readonly<Record<string, ServiceConfig>>,
 ): UsageModel {
   const nodes = [...online].sort(byCodeUnit);
-  const model = new UsageModel(nodes, chooseScheduler(figures, mode, nodes, services));
+  const model = new UsageModel(nodes, chooseScheduler(metrics, mode, nodes, services));
   for (const sid of sids) {
     const record = records[sid];
     if (record !== undefined) model.setRecord(sid, record);
@@ -99,16 +99,16 @@ export function buildUsage(
  * basic scheduler.
  */
 export function chooseScheduler(
-  figures: LoadFigures,
+  metrics: LoadMetrics,
   mode: string,
   nodes: readonly string[],
   services: Readonly<Record<string, ServiceConfig>>,
 ): Scheduler {
   if (mode === 'basic') return new BasicScheduler(nodes);
   if (mode === 'static' || mode === 'dynamic') {
-    const scheduler = LoadScheduler.create(figures, mode, nodes, services);
+    const scheduler = LoadScheduler.create(metrics, mode, nodes, services);
     if (scheduler !== null) return scheduler;
   }
-  figures.warn();
+  metrics.warn();
   return new BasicScheduler(nodes);
 }

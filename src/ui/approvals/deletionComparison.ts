@@ -66,8 +66,8 @@ function changesTable(changes: DeletionComparison['changes']): Block {
     caption: requestPageMessages.changedSettings(),
     columns: [
       { title: requestPageMessages.settingColumn() },
-      { title: requestPageMessages.atRequest(), isNeeded: true },
-      { title: requestPageMessages.current(), isNeeded: true },
+      { title: requestPageMessages.atRequest(), isTitleRequired: true },
+      { title: requestPageMessages.current(), isTitleRequired: true },
     ],
     rows: changes.map(({ key, when_asked: requested, now }) => ({
       cells: [plainText(key, 60), formatValue(requested), formatValue(now)],

@@ -275,7 +275,7 @@ function decisionButtons(request: DeletionRequest): (ActionButton | null)[] {
   const button = (name: 'approve' | 'reject' | 'execute', label: string): ActionButton =>
     ownButton(name, label, disabledReason(allowanceOf(request, name)));
   return [
-    isPending ? { ...button('approve', requestPageMessages.approve()), isMain: true } : null,
+    isPending ? { ...button('approve', requestPageMessages.approve()), isPrimary: true } : null,
     isOpen ? button('reject', requestPageMessages.reject()) : null,
     ownButton('compare', requestPageMessages.compare()),
     isOpen

@@ -1,4 +1,4 @@
-import { formatAge, roughDuration } from '../../base/format.ts';
+import { formatAge, formatCoarseDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import { stateView } from '../../domain/states/states.ts';
@@ -199,7 +199,7 @@ function requestRow({ snapshot, request }: GroupedRequest, nowMs: number): ListR
   const state = deletionState(request);
   const guest = `${request.vmid} ${plainText(request.name ?? '', 60)}`.trim();
   const cluster = plainText(snapshot.clusterNameOf(request.cluster ?? ''), 60);
-  const age = request.created_at === null ? null : roughDuration(nowMs - request.created_at * 1000);
+  const age = request.created_at === null ? null : formatCoarseDuration(nowMs - request.created_at * 1000);
   const remaining = timeLeft(request, nowMs);
   const address: DeletionAddress = { connectionId: snapshot.connectionId, requestId: request.id };
   const messages = actionMessagesOf(request);

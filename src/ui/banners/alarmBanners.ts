@@ -1,4 +1,4 @@
-import { clockText } from '../../base/clockText.ts';
+import { formatTime } from '../../base/clockText.ts';
 import type { ActionButton, Banner, PageAction } from '../../contract/panels.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { type Alarm, isPersistent } from '../../domain/alarms/alarm.ts';
@@ -108,7 +108,7 @@ export function alarmBanner(model: FleetModel, alarm: Alarm, isPlaced = true): B
   const by =
     acknowledged === null
       ? ''
-      : ` ${bannerMessages.acknowledgedBy({ user: acknowledged.by, time: clockText(acknowledged.atMs) })}`;
+      : ` ${bannerMessages.acknowledgedBy({ user: acknowledged.by, time: formatTime(acknowledged.atMs) })}`;
   const acknowledge = { label: commonMessages.acknowledge(), action: { kind: 'acknowledge', id } } as const;
   const withCluster = (headline: string): string =>
     isPlaced || alarm.subject === null ? headlineWithCluster(model, alarm, headline) : headline;

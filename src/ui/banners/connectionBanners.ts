@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { Banner } from '../../contract/panels.ts';
-import { haRoutesFloor } from '../../contract/version.ts';
+import { minHaRoutesVersion } from '../../contract/version.ts';
 import { connectionButton, haSummaryRoute } from '../../domain/alarms/bannerParts.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -25,8 +25,8 @@ export function connectionBanners(connection: ModelConnection): Banner[] {
         version === null
           ? bannerMessages.serverWithoutHa({ connection: name })
           : bannerMessages.versionWithoutHa({ connection: name, version: plainText(version, 40) }),
-      why: bannerMessages.haRouteMissing({ route: haSummaryRoute, minimum: haRoutesFloor }),
-      next: bannerMessages.updateServer({ minimum: haRoutesFloor }),
+      why: bannerMessages.haRouteMissing({ route: haSummaryRoute, minimum: minHaRoutesVersion }),
+      next: bannerMessages.updateServer({ minimum: minHaRoutesVersion }),
       buttons: [],
       sinceMs: null,
     });

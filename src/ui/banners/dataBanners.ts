@@ -1,7 +1,7 @@
 import { joinSentences } from '../../base/text.ts';
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import type { MissingRight } from '../../contract/model/missingRight.ts';
+import type { MissingPrivilege } from '../../contract/model/missingRight.ts';
 import { sectionNames } from '../../contract/model/sectionNames.ts';
 import type { Banner } from '../../contract/panels.ts';
 import { banner, connectionButton, refreshButton } from '../../domain/alarms/bannerParts.ts';
@@ -140,7 +140,7 @@ export function droppedRows(cluster: Cluster): number {
 }
 
 /** Parts whose absence could be mistaken for an empty list or an idle cluster. */
-const essentialParts: ReadonlySet<MissingRight['part']> = new Set([
+const essentialParts: ReadonlySet<MissingPrivilege['part']> = new Set([
   'guests',
   'load',
   'storages',

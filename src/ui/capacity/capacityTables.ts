@@ -14,7 +14,7 @@ import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { storageStateMessages } from '../../domain/states/storageStateMessages.ts';
 import { formatFreeSpace } from '../../domain/states/storageStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { missingRightFor, describeMissingPrivilege, whyHidden } from '../../ha/checks/hiddenParts.ts';
+import { missingPrivilegeFor, describeMissingPrivilege, explainHiddenData } from '../../ha/checks/hiddenParts.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { ratioCell, stateCell, unknownCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -50,7 +50,7 @@ function clusterRow(model: FleetModel, entry: ClusterEntry, nowMs: number): Tabl
   const cluster = clusterDisplayName(model, entry);
   const name = isOld ? capacityMessages.staleCluster({ cluster }) : cluster;
   const { tone } = clusterState(model, context, entry.id);
-  const hidden = whyHidden(entry.record, 'storages');
+  const hidden = explainHiddenData(entry.record, 'storages');
   return {
     id: entry.id,
     tone,
@@ -119,7 +119,7 @@ export function storageTable(
 /** Names the clusters with hidden storages and the privilege that each lacks. Returns `null` if there are none. */
 function hiddenStorages(entries: readonly ClusterEntry[]): string | null {
   const sentences = entries.flatMap(({ record }) => {
-    const right = missingRightFor(record, 'storages');
+    const right = missingPrivilegeFor(record, 'storages');
     return right === null ? [] : `${nameText(record.name)}: ${describeMissingPrivilege(right)}`;
   });
   return sentences.length === 0 ? null : sentences.join(' ');

@@ -161,7 +161,7 @@ class StoragePage extends BasePage implements ConsolePage {
             caption: capacityMessages.guestsWithDisks(),
             columns: [
               { title: commonMessages.guest() },
-              { title: capacityMessages.diskSize(), isNeeded: true },
+              { title: capacityMessages.diskSize(), isTitleRequired: true },
               { title: commonMessages.node() },
             ],
             rows: rows.map(({ vmid, sizeBytes }) => {

@@ -1,4 +1,4 @@
-import { isNotOffered } from '../../client/contractCalls.ts';
+import { isUnsupportedRoute } from '../../client/contractCalls.ts';
 import type { IntentClient, Page } from '../../client/intentClient.ts';
 import type { AuditEntry } from '../../contract/intent/audit.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
@@ -118,7 +118,7 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
         isOffered: true,
       });
     } catch (error) {
-      const isOffered = isNotOffered(error) ? false : (previous?.isOffered ?? null);
+      const isOffered = isUnsupportedRoute(error) ? false : (previous?.isOffered ?? null);
       this.known.set(id, {
         ...(previous ?? { ...identity, ...emptySnapshot, me: null, readAtMs: null }),
         isOffered,

@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { SectionName } from '../../contract/model/cluster.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
-import { whyNotRead } from '../../ha/checks/notChecked.ts';
+import { explainUnreadSection } from '../../ha/checks/notChecked.ts';
 import { byCodeUnit } from '../../ha/haRecords.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
@@ -45,7 +45,7 @@ export function haDocument(snapshot: ClusterSnapshot, clusterName: string): HaDo
   add(`# ${haDocumentMessages.header({ cluster: plainText(clusterName, 100) })}`);
   writeCluster(snapshot, block, property);
   const heading = (title: string, section: SectionName, count: number): void => {
-    const why = whyNotRead(section, snapshot.cluster.sections[section]);
+    const why = explainUnreadSection(section, snapshot.cluster.sections[section]);
     add('');
     if (why !== null) add(`# ${haDocumentMessages.staleSection({ section: title, reason: why })}`);
     else add(`# ${count === 0 ? haDocumentMessages.emptySection({ section: title }) : title}`);

@@ -154,8 +154,8 @@ function loadTable(
         caption: guestPageMessages.loadTitle(),
         columns: [
           { title: guestPageMessages.time() },
-          { title: commonMessages.cpu(), isNeeded: true },
-          { title: commonMessages.memory(), isNeeded: true },
+          { title: commonMessages.cpu(), isTitleRequired: true },
+          { title: commonMessages.memory(), isTitleRequired: true },
         ],
         rows: points.flatMap(({ timeS }, index) =>
           index % step === 0 ? [{ cells: [[{ atMs: timeS * 1000 }], formatValue(cpu[index]), formatValue(memory[index])] }] : [],
@@ -228,7 +228,7 @@ function tasksBlock({ rows, notice: noticeText }: GuestPageModel['tasks']): Page
             { title: guestPageMessages.task() },
             { title: guestPageMessages.result() },
             { title: guestPageMessages.started() },
-            { title: guestPageMessages.duration(), isNeeded: true },
+            { title: guestPageMessages.duration(), isTitleRequired: true },
             { title: guestPageMessages.user() },
           ],
           rows: rows.map(({ name, result, startMs, durationMs, user, log }) => ({

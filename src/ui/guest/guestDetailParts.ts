@@ -1,10 +1,10 @@
-import { clockText } from '../../base/clockText.ts';
+import { formatTime } from '../../base/clockText.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
-import { whyHidden } from '../../ha/checks/hiddenParts.ts';
+import { explainHiddenData } from '../../ha/checks/hiddenParts.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { configSections } from './guestConfig.ts';
 import type { GuestPageModel } from './guestModel.ts';
@@ -65,7 +65,7 @@ export function guestTasksPart(input: GuestPageInput): GuestPageModel['tasks'] {
   if (detail.tasksError !== null) return { rows, notice: errorNotice(detail.tasksError, cachedAtMs) };
   if (detail.guest === null) return { rows, notice: notListedText(entry) };
   // Without this privilege, Proxmox lists only the token's own tasks.
-  const hiddenReason = entry === undefined ? null : whyHidden(entry.record, 'load');
+  const hiddenReason = entry === undefined ? null : explainHiddenData(entry.record, 'load');
   const age = ageNotice(cachedAtMs);
   if (hiddenReason !== null) return { rows, notice: [hiddenReason, age].filter((text) => text !== null).join(' ') };
   return { rows, notice: rows.length === 0 ? guestPageMessages.noTasks() : age };
@@ -93,7 +93,7 @@ export function guestConfigPart(input: GuestPageInput): GuestPageModel['config']
 
 /** Explains why no details were requested for a guest that is missing from its cluster's guest list. */
 export function notListedText(entry: ClusterEntry | undefined): string {
-  const hiddenReason = entry === undefined ? null : whyHidden(entry.record, 'guests');
+  const hiddenReason = entry === undefined ? null : explainHiddenData(entry.record, 'guests');
   return guestPageMessages.sectionNotReported({ reason: hiddenReason ?? guestPageMessages.notListed() });
 }
 
@@ -111,7 +111,7 @@ function errorNotice(error: FleetError, cachedAtMs: number | null): string {
 }
 
 function ageNotice(cachedAtMs: number | null): string | null {
-  return cachedAtMs === null ? null : guestPageMessages.cachedAt({ time: clockText(cachedAtMs) });
+  return cachedAtMs === null ? null : guestPageMessages.cachedAt({ time: formatTime(cachedAtMs) });
 }
 
 /** Returns when the cached data of a part was loaded; `null` if the part is current. */

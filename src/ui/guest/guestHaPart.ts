@@ -1,4 +1,4 @@
-import { clockText } from '../../base/clockText.ts';
+import { formatTime } from '../../base/clockText.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { Cell, Fact, PageAction } from '../../contract/panels.ts';
@@ -126,7 +126,7 @@ function unknownSummary(facts: GuestPageInput, notManaged: boolean): string {
   return joinSentences(
     guestPageMessages.managementUnknownExplanation(),
     unknownReason(facts),
-    notManaged && readAtMs !== null ? guestPageMessages.wasUnmanaged({ time: clockText(readAtMs) }) : null,
+    notManaged && readAtMs !== null ? guestPageMessages.wasUnmanaged({ time: formatTime(readAtMs) }) : null,
     guestPageMessages.recoveryUnknown(),
   );
 }

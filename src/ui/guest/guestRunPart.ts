@@ -1,4 +1,4 @@
-import { clockText } from '../../base/clockText.ts';
+import { formatTime } from '../../base/clockText.ts';
 import { formatAge, formatBytes, formatPercent } from '../../base/format.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { Fact } from '../../contract/panels.ts';
@@ -7,7 +7,7 @@ import { guestState, lockState } from '../../domain/states/guestStates.ts';
 import { lastKnownState, notReportedState, stateView } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { whyHidden } from '../../ha/checks/hiddenParts.ts';
+import { explainHiddenData } from '../../ha/checks/hiddenParts.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { cachedAt, proxmoxErrorContext } from './guestDetailParts.ts';
@@ -23,7 +23,7 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
   const { model, guest, detail, entry, context } = input;
   const status = detail?.status ?? null;
   if (guest === null) {
-    const hidden = entry === undefined ? null : whyHidden(entry.record, 'guests');
+    const hidden = entry === undefined ? null : explainHiddenData(entry.record, 'guests');
     if (hidden !== null) return { state: notReportedState(hidden), facts: [] };
     const missing = detail !== null && detail.guest === null && input.result.state === 'read';
     return {
@@ -59,7 +59,7 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
       },
       {
         label: guestPageMessages.uptime(),
-        value: cachedAtMs === null ? uptime : guestPageMessages.uptimeAt({ uptime, time: clockText(cachedAtMs) }),
+        value: cachedAtMs === null ? uptime : guestPageMessages.uptimeAt({ uptime, time: formatTime(cachedAtMs) }),
       },
       {
         label: commonMessages.cpu(),

@@ -1,4 +1,4 @@
-import { clockText } from '../../base/clockText.ts';
+import { formatTime } from '../../base/clockText.ts';
 import { capitalized } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { GuestDetail } from '../../contract/model/guestDetail.ts';
@@ -169,7 +169,7 @@ export class GuestView {
       location,
       from: nameText(from),
       to: nameText(to),
-      time: clockText(atMs),
+      time: formatTime(atMs),
     });
   }
 }

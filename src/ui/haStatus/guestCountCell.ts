@@ -1,6 +1,6 @@
 import type { Cell } from '../../contract/panels.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { whyHidden } from '../../ha/checks/hiddenParts.ts';
+import { explainHiddenData } from '../../ha/checks/hiddenParts.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { haTableMessages } from './haTableMessages.ts';
 
@@ -8,7 +8,7 @@ import { haTableMessages } from './haTableMessages.ts';
 export function guestCountCell(model: FleetModel, clusterId: string, node: string): Cell {
   const count = model.index(clusterId).guestsOn(node).size;
   const cluster = model.cluster(clusterId);
-  const hint = cluster === undefined ? null : whyHidden(cluster, 'guests');
+  const hint = cluster === undefined ? null : explainHiddenData(cluster, 'guests');
   if (hint === null) return { text: String(count), sort: count };
   return {
     text: count === 0 ? commonMessages.notReported() : haTableMessages.atLeast({ count }),

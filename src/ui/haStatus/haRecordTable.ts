@@ -110,12 +110,12 @@ export class HaRecordTable {
       .map(({ id }) => id);
   }
 
-  #frameOf(clusters: readonly ClusterEntry[]): Pick<TableModel, 'empty' | 'notice' | 'awaited'> {
+  #frameOf(clusters: readonly ClusterEntry[]): Pick<TableModel, 'empty' | 'notice' | 'pendingRows'> {
     const awaited = [...this.#due].filter((id) => !this.#rows.has(id)).length;
     return {
       empty: emptySentence(this.id, clusters),
       notice: tableNotice(this.#model, this.id, clusters),
-      ...(awaited === 0 ? {} : { awaited }),
+      ...(awaited === 0 ? {} : { pendingRows: awaited }),
     };
   }
 }

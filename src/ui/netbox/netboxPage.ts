@@ -83,7 +83,7 @@ class NetBoxPage extends BasePage implements ConsolePage {
               : netboxViewMessages.update(),
             busyReason ?? (known.size === 0 ? netboxViewMessages.noDifferences() : null),
           ),
-          isMain: true,
+          isPrimary: true,
         },
         ownButton(
           'compare',

@@ -1,4 +1,4 @@
-import { clockText } from '../../base/clockText.ts';
+import { formatTime } from '../../base/clockText.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateView } from '../../domain/states/states.ts';
@@ -101,7 +101,7 @@ export function netboxStatus(snapshot: NetBoxSnapshot): StateView {
       netboxViewMessages.notComparedExplanation(),
     );
   const count = driftByCluster(difference, []).reduce((sum, drift) => sum + driftCount(drift), 0);
-  const time = clockText(comparedAtMs);
+  const time = formatTime(comparedAtMs);
   const withTime = (explanation: string): string =>
     joinSentences(explanation, netboxViewMessages.comparedAt({ time }));
   if (state.lastError !== null)

@@ -3,7 +3,7 @@ import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { clusterSnapshotOf } from '../../domain/prediction/pictureOf.ts';
 import { nameText, resourceLabel } from '../../domain/text/labels.ts';
-import { afterChange, type ChangeOutlook, type ForeseenMove } from '../../ha/checks/afterChange.ts';
+import { predictChange, type ChangePrediction, type PredictedMove } from '../../ha/checks/afterChange.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { findingState } from '../checks/findingWords.ts';
@@ -34,10 +34,10 @@ export function previewHaChange(model: FleetModel, clusterId: string, change: Ha
   const entry = model.clusterEntry(clusterId);
   if (snapshot === null || entry === undefined)
     return { lines: [haImpactMessages.predictionUnavailable()], hasNoImpact: false };
-  const prediction = afterChange(
+  const prediction = predictChange(
     {
       snapshot,
-      notCurrent: model.lastKnown(clusterId),
+      staleReason: model.lastKnown(clusterId),
       nowMs: nowMs - model.clockOffsetMs(entry.connection.id),
       disarmedLimitMs: Number.POSITIVE_INFINITY,
     },
@@ -69,7 +69,7 @@ function applyChange(snapshot: ClusterSnapshot, { rule, group, resources }: HaCh
 }
 
 /** Formats a prediction as lines of text. While HA is disarmed, the moves are deferred until it is armed. */
-export function formatPrediction({ moves, uncertainty: doubt, added, mended }: ChangeOutlook, isDisarmed: boolean): string[] {
+export function formatPrediction({ moves, uncertainty: doubt, added, resolved: mended }: ChangePrediction, isDisarmed: boolean): string[] {
   return [
     ...(moves.length === 0 && doubt === null ? [haImpactMessages.noMoves()] : []),
     ...(isDisarmed && moves.length > 0 ? [haImpactMessages.onceArmed()] : []),
@@ -85,7 +85,7 @@ export function formatPrediction({ moves, uncertainty: doubt, added, mended }: C
   ];
 }
 
-function moveLine({ resource, to, isOneOfSeveral, blocker: obstacle }: ForeseenMove): string {
+function moveLine({ resource, to, isOneOfSeveral, blocker: obstacle }: PredictedMove): string {
   const move = {
     resource: resourceLabel(resource),
     from: resource.node === null ? haImpactMessages.currentNode() : nameText(resource.node),

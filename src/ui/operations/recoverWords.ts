@@ -1,4 +1,4 @@
-import { clockText } from '../../base/clockText.ts';
+import { formatTime } from '../../base/clockText.ts';
 import { plainText } from '../../base/text.ts';
 import type { TaskLog } from '../../contract/intent/taskLog.ts';
 import type { GuestTask } from '../../contract/model/guestDetail.ts';
@@ -87,7 +87,7 @@ function failedLine({ label: guest, node, task }: FailedResource, offsetMs: numb
   const cause =
     task.startS === null
       ? haImpactMessages.taskFailed(failure)
-      : haImpactMessages.taskFailedAt({ ...failure, time: clockText(task.startS * 1000 + offsetMs) });
+      : haImpactMessages.taskFailedAt({ ...failure, time: formatTime(task.startS * 1000 + offsetMs) });
   return `${state} ${cause}`;
 }
 

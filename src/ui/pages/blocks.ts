@@ -48,7 +48,7 @@ export function listChoice(
     name,
     legend,
     form: 'list',
-    options: options.map((option) => ({ ...option, isChosen: option.value === chosen })),
+    options: options.map((option) => ({ ...option, isSelected: option.value === chosen })),
   };
 }
 

@@ -1,7 +1,7 @@
-import type { PageBlock, SameBlock, TableChange, ToPage } from '../../contract/page.ts';
+import type { PageBlock, UnchangedBlock, TableChange, HostToPageMessage } from '../../contract/page.ts';
 import type { ContentBlock, PageContent } from './consolePage.ts';
 
-type BlockChange = ToPage['blocks'][number];
+type BlockChange = HostToPageMessage['blocks'][number];
 
 /** Tracks what a page's webview has received and computes incremental updates. */
 export class PageChanges {
@@ -16,7 +16,7 @@ export class PageChanges {
   }
 
   /** Returns the update that makes the webview show this content, or `null` if it already does. */
-  next(about: string, { blocks, ...head }: PageContent, nowMs: number): ToPage | null {
+  next(about: string, { blocks, ...head }: PageContent, nowMs: number): HostToPageMessage | null {
     const headText = JSON.stringify([about, head]);
     const isHeadSame = headText === this.#head;
     const known = this.#blocks;
@@ -37,7 +37,7 @@ export class PageChanges {
 
   #changeOf(block: ContentBlock, before: string | undefined): BlockChange {
     const { id } = block;
-    const same: SameBlock = { kind: 'same', id };
+    const same: UnchangedBlock = { kind: 'same', id };
     if (block.kind !== 'liveTable') {
       const text = JSON.stringify(block);
       this.#blocks.set(id, text);

@@ -19,7 +19,7 @@ export function planContent(view: PlanView): PageContent {
         : [...state, `, ${planPageMessages.expiresIn()} `, { untilMs: expiresAtMs }],
     buttons: [
       ...toButtons('planAgain', view.planAgain),
-      ...toButtons('apply', view.apply).map((button) => ({ ...button, isMain: true })),
+      ...toButtons('apply', view.apply).map((button) => ({ ...button, isPrimary: true })),
     ],
     banners: header.banners,
     // The summary omits a run's progress, because screen readers would announce every update.

@@ -1,4 +1,4 @@
-import { DataNeed } from '../../base/dataNeed.ts';
+import { ToggledSubscription } from '../../base/dataNeed.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import { DisposableStore } from '../../base/lifecycle.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
@@ -91,7 +91,7 @@ class PlanPage implements ConsolePage {
   readonly #changed = this.#owned.add(new Emitter<void>());
   readonly onDidChange = this.#changed.event;
   /** Polls approval requests more often while the page shows any. */
-  readonly #need: DataNeed;
+  readonly #need: ToggledSubscription;
   #isVisible = false;
 
   constructor(about: string, services: PageSurroundings, subject: PageSource, poller: RequestSource) {
@@ -99,7 +99,7 @@ class PlanPage implements ConsolePage {
     this.#services = services;
     this.#source = subject;
     this.#poller = poller;
-    this.#need = this.#owned.add(new DataNeed(() => poller.watch()));
+    this.#need = this.#owned.add(new ToggledSubscription(() => poller.watch()));
     this.#owned.add(
       subject.onDidChange(() => {
         this.#updateDataNeed();

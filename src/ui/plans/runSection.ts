@@ -1,4 +1,4 @@
-import { clockTextWithSeconds } from '../../base/clockText.ts';
+import { formatTimeWithSeconds } from '../../base/clockText.ts';
 import { formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
@@ -44,7 +44,7 @@ export function runSection(snapshot: RunSnapshot, known: KnownRequests | null): 
   const title = [
     planPageMessages.runId({ id: short }),
     run?.actor == null ? null : planPageMessages.startedBy({ user: plainText(run.actor, 60) }),
-    startedMs === null ? null : clockTextWithSeconds(startedMs),
+    startedMs === null ? null : formatTimeWithSeconds(startedMs),
   ]
     .filter((part) => part !== null)
     .join(' · ');

@@ -163,7 +163,7 @@ export function predictionContent(
             ? predictionPageMessages.selectMaintenanceNode()
             : predictionPageMessages.selectFailedNodes(),
         form: mode === 'maintenance' ? 'one' : 'several',
-        options: columns.map(({ node }) => ({ value: node, label: node, isChosen: nodes.includes(node) })),
+        options: columns.map(({ node }) => ({ value: node, label: node, isSelected: nodes.includes(node) })),
       },
       ...list('notes', predictionPageMessages.notes(), notes),
       section(
@@ -176,8 +176,8 @@ export function predictionContent(
               caption: commonMessages.guests(),
               columns: [
                 { title: commonMessages.guest() },
-                { title: predictionPageMessages.from(), isNeeded: true },
-                { title: predictionPageMessages.to(), isNeeded: true },
+                { title: predictionPageMessages.from(), isTitleRequired: true },
+                { title: predictionPageMessages.to(), isTitleRequired: true },
                 { title: predictionPageMessages.outcome() },
                 { title: commonMessages.reason() },
               ],

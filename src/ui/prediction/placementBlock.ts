@@ -37,8 +37,8 @@ export function placementBlock(part: PlacementPart): PageBlock {
           columns: [
             { title: commonMessages.node() },
             { title: placementViewMessages.eligibility() },
-            { title: placementViewMessages.priority(), isNeeded: true },
-            { title: placementViewMessages.haResources(), isNeeded: true },
+            { title: placementViewMessages.priority(), isTitleRequired: true },
+            { title: placementViewMessages.haResources(), isTitleRequired: true },
             { title: commonMessages.reason() },
           ],
           rows: nodes.map(({ node, state, priority, resources, why }) => ({

@@ -33,7 +33,7 @@ export class ListedTable implements TableSource {
     });
     const removed = [...before.rows.keys()].filter((id) => !this.#rows.has(id));
     if (upserted.length === 0 && removed.length === 0 && before.frame === this.#frame) return null;
-    return { upserted, removed, isQuiet: true, empty: table.empty, notice: table.notice };
+    return { upserted, removed, deferRemoval: true, empty: table.empty, notice: table.notice };
   }
 
   #take({ rows, empty, notice }: TableModel): void {

@@ -8,7 +8,7 @@ import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fle
 import { toFleetId } from '../../domain/model/fleetIds.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
-import { whyHidden } from '../../ha/checks/hiddenParts.ts';
+import { explainHiddenData } from '../../ha/checks/hiddenParts.ts';
 import { taskState, taskName } from '../guest/guestTasks.ts';
 import { stateCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -112,7 +112,7 @@ function gapsOf(model: FleetModel, place: string, { connection, answer }: Server
   const hidden = model
     .clustersOf(connection.id)
     .filter(({ id }) => place === allClusters || id === model.clusterIdOf(place))
-    .flatMap(({ record }) => whyHidden(record, 'load') ?? []);
+    .flatMap(({ record }) => explainHiddenData(record, 'load') ?? []);
   return [
     ...answer.unread.map(({ cluster, node, error: { message } }) => {
       const error = `${plainText(message, 200).replace(/\.$/, '')}.`;

@@ -1,4 +1,4 @@
-import { dayText } from '../../base/clockText.ts';
+import { formatDay } from '../../base/clockText.ts';
 import { plainText } from '../../base/text.ts';
 import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type { PageAction, TableRow } from '../../contract/panels.ts';
@@ -159,7 +159,7 @@ export function summaryRow(
     unfit: menuTags,
     ...(partOf === null ? {} : { partOf }),
     tone: state.tone,
-    groups: { day: dayText(event.atMs), kind, subject, cluster: clusterName },
+    groups: { day: formatDay(event.atMs), kind, subject, cluster: clusterName },
     cells: {
       time: { text: formatTimestamp(event.atMs, nowMs), sort: event.atMs },
       what: { text: subject },

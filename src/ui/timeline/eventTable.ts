@@ -2,7 +2,7 @@ import { fleetEventKinds } from '../../contract/model/fleetEvent.ts';
 import type { Column, PageAction, TableModel } from '../../contract/panels.ts';
 import { clusterDisplayName, allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { missingRightFor } from '../../ha/checks/hiddenParts.ts';
+import { missingPrivilegeFor } from '../../ha/checks/hiddenParts.ts';
 import { menuTags } from '../operations/unfitVerbs.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { requestedStops } from './askedStops.ts';
@@ -53,7 +53,7 @@ export function eventTable({ model, filter, snapshot, nowMs }: TimelineInput): T
     item.event.kind === 'guest' &&
     item.event.to === 'stopped' &&
     item.event.from !== null &&
-    (entry === undefined || missingRightFor(entry.record, 'tasks') === null) &&
+    (entry === undefined || missingPrivilegeFor(entry.record, 'tasks') === null) &&
     !wasRequested(item);
   const formerName = formerNames(snapshot.events);
   const menus = new Map<string, string>();

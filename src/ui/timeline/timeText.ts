@@ -1,11 +1,11 @@
-import { clockText, clockTextWithSeconds, dayText } from '../../base/clockText.ts';
+import { formatTime, formatTimeWithSeconds, formatDay } from '../../base/clockText.ts';
 
 /** Formats timestamps and axis labels for the timeline. */
 
 /** Formats a local time, with the date if it is not today: "12:03:14", "20 Nov 12:03:14". */
 export function formatTimestamp(epochMs: number, nowMs: number): string {
-  const time = clockTextWithSeconds(epochMs);
-  return isSameDay(epochMs, nowMs) ? time : `${dayText(epochMs)} ${time}`;
+  const time = formatTimeWithSeconds(epochMs);
+  return isSameDay(epochMs, nowMs) ? time : `${formatDay(epochMs)} ${time}`;
 }
 
 const minuteMs = 60_000;
@@ -31,14 +31,14 @@ export function axisMarks(fromMs: number, toMs: number): { readonly atMs: number
   };
   for (let atMs = midnight.getTime(); atMs <= toMs; atMs = next(atMs)) {
     if (atMs < fromMs) continue;
-    marks.push({ atMs, label: stepMs >= dayMs ? dayText(atMs) : markText(atMs) });
+    marks.push({ atMs, label: stepMs >= dayMs ? formatDay(atMs) : markText(atMs) });
   }
   return marks;
 }
 
 function markText(atMs: number): string {
   const date = new Date(atMs);
-  return date.getHours() === 0 && date.getMinutes() === 0 ? dayText(atMs) : clockText(atMs);
+  return date.getHours() === 0 && date.getMinutes() === 0 ? formatDay(atMs) : formatTime(atMs);
 }
 
 function isSameDay(a: number, b: number): boolean {

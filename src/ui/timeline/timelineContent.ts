@@ -80,7 +80,7 @@ export function timelineContent(input: TimelineInput, events: TableSource): Page
         options: (Object.keys(kindLabels) as FleetEventKind[]).map((kind) => ({
           value: kind,
           label: kindLabels[kind],
-          isChosen: filter.kinds.includes(kind),
+          isSelected: filter.kinds.includes(kind),
         })),
       },
       section(

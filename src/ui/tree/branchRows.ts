@@ -3,7 +3,7 @@ import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterIndex, IndexedFields } from '../../domain/model/clusterIndex.ts';
 import { type MemberKind, Tally } from '../../domain/model/judgement.ts';
-import { missingRightFor } from '../../ha/checks/hiddenParts.ts';
+import { missingPrivilegeFor } from '../../ha/checks/hiddenParts.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { rollUpIcon } from '../text/rowWords.ts';
@@ -36,7 +36,7 @@ export function branchRow(
   if (group !== null) {
     const count = members.groups.guests(clusterId, group.kind, group.key).length;
     if (count === 0) return undefined;
-    const label = guestGroupLabel(group.kind, group.key, missingRightFor(entry.record, 'pools') !== null);
+    const label = guestGroupLabel(group.kind, group.key, missingPrivilegeFor(entry.record, 'pools') !== null);
     return categoryRow(
       id,
       label,

@@ -1,5 +1,5 @@
-import { clockText } from '../../base/clockText.ts';
-import { roughDuration } from '../../base/format.ts';
+import { formatTime } from '../../base/clockText.ts';
+import { formatCoarseDuration } from '../../base/format.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { formatTimedText } from '../../contract/timedText.ts';
 import { isPersistent } from '../../domain/alarms/alarm.ts';
@@ -77,7 +77,7 @@ function clusterFacts(
   const { alarm, count } = mergeLeadingAlarms(active) ?? {};
   const { label, sinceMs } = freshness;
   const freshnessFact =
-    sinceMs === null ? label : formatTimedText(timedLabelOf(freshness), roughDuration(nowMs - sinceMs));
+    sinceMs === null ? label : formatTimedText(timedLabelOf(freshness), formatCoarseDuration(nowMs - sinceMs));
   if (alarm !== undefined && alarm.acknowledged === null)
     return [
       {
@@ -95,7 +95,7 @@ function clusterFacts(
       : null;
   const late =
     freshness.icon === 'clock' && readAtMs !== null
-      ? treeMessages.lastUpdated({ time: clockText(readAtMs) })
+      ? treeMessages.lastUpdated({ time: formatTime(readAtMs) })
       : null;
   const duplicate =
     cluster.duplicateOf === null
@@ -155,7 +155,7 @@ export function connectionRow(connection: ModelConnection, nowMs: number): Rende
       label: nameText(connection.name),
       facts: [
         { text: view.label, accessibleText: view.shortLabel },
-        since === null || view.tone !== 'unknown' ? null : commonMessages.since({ time: clockText(since) }),
+        since === null || view.tone !== 'unknown' ? null : commonMessages.since({ time: formatTime(since) }),
         treeMessages.connection(),
       ],
       icon: view.icon,

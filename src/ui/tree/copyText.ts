@@ -1,4 +1,4 @@
-import { clockTextWithSeconds } from '../../base/clockText.ts';
+import { formatTimeWithSeconds } from '../../base/clockText.ts';
 import { redactData } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
 import { alarmHeadline } from '../../domain/alarms/alarmText.ts';
@@ -122,7 +122,7 @@ function readLine(readAtMs: number | null, answeringNode: string | null): string
   if (readAtMs === null) return stateMessages.notLoadedExplanation();
   const time = treeTooltipMessages.utcAndLocalTime({
     utc: new Date(readAtMs).toISOString(),
-    local: clockTextWithSeconds(readAtMs),
+    local: formatTimeWithSeconds(readAtMs),
   });
   return answeringNode === null
     ? treeTooltipMessages.updatedAt({ time })

@@ -1,10 +1,10 @@
-import { clockText } from '../../base/clockText.ts';
+import { formatTime } from '../../base/clockText.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
-import type { MissingRight } from '../../contract/model/missingRight.ts';
+import type { MissingPrivilege } from '../../contract/model/missingRight.ts';
 import type { ClusterIndex } from '../../domain/model/clusterIndex.ts';
 import type { MemberKind } from '../../domain/model/judgement.ts';
-import { missingRightFor, describeMissingPrivilege } from '../../ha/checks/hiddenParts.ts';
+import { missingPrivilegeFor, describeMissingPrivilege } from '../../ha/checks/hiddenParts.ts';
 import { noteRow } from './plainRows.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { TreeRow } from './treeRow.ts';
@@ -116,8 +116,8 @@ export function noteOf(cluster: Cluster, name: CategoryName, memberCount: number
  * Returns the missing privilege that makes Proxmox omit entries of a category, or `null` if none is known to be
  * missing.
  */
-export function hiddenIn(cluster: Cluster, name: CategoryName): MissingRight | null {
-  return name === 'guests' || name === 'storages' ? missingRightFor(cluster, name) : null;
+export function hiddenIn(cluster: Cluster, name: CategoryName): MissingPrivilege | null {
+  return name === 'guests' || name === 'storages' ? missingPrivilegeFor(cluster, name) : null;
 }
 
 /** Counts a category's entries that could not be parsed. HA resources come from two lists, and both are counted. */
@@ -129,12 +129,12 @@ function notUnderstood({ sections }: Cluster, name: CategoryName): number {
 /** Describes a failed read. If Proxmox denied access, the label names the missing privilege. */
 function failureLabel(cluster: Cluster, name: CategoryName, lastReadMs: number | null): string {
   const { label: category, section } = categories[name];
-  const time = lastReadMs === null ? null : clockText(lastReadMs);
+  const time = lastReadMs === null ? null : formatTime(lastReadMs);
   if (cluster.sections[section].error?.code !== 'forbidden')
     return time === null
       ? treeMessages.categoryNoResponse({ category })
       : treeMessages.categoryNoResponseSince({ category, time });
-  const right = missingRightFor(cluster, name === 'guests' ? 'guests' : 'ha');
+  const right = missingPrivilegeFor(cluster, name === 'guests' ? 'guests' : 'ha');
   return joinSentences(
     time === null
       ? treeMessages.categoryForbidden({ category })

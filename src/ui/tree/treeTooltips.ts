@@ -1,4 +1,4 @@
-import { clockTextWithSeconds } from '../../base/clockText.ts';
+import { formatTimeWithSeconds } from '../../base/clockText.ts';
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { capitalized, joinSentences } from '../../base/text.ts';
 import type { CountdownMark } from '../../contract/countdown.ts';
@@ -127,7 +127,7 @@ function provenance(model: FleetModel, context: ClusterContext, clusterId: strin
 
 function lastUpdateText(readAtMs: number | null, node: string | null): string {
   if (readAtMs === null) return stateMessages.notLoadedExplanation();
-  const time = clockTextWithSeconds(readAtMs);
+  const time = formatTimeWithSeconds(readAtMs);
   return node === null
     ? treeTooltipMessages.updatedAt({ time })
     : treeTooltipMessages.updatedAtFromNode({ time, node });
@@ -268,7 +268,7 @@ function nodeLines(model: FleetModel, node: ClusterNode, clusterId: string): Fac
   const formatTime =
     failover?.isStartKnown === true ? treeTooltipMessages.aboutTime : treeTooltipMessages.latestTime;
   const due = (mark: CountdownMark | null | undefined): string | undefined =>
-    mark == null ? undefined : formatTime({ time: clockTextWithSeconds(mark.atMs) });
+    mark == null ? undefined : formatTime({ time: formatTimeWithSeconds(mark.atMs) });
   return [
     [treeTooltipMessages.fencing(), due(failover?.fence)],
     [treeTooltipMessages.earliestRecovery(), due(failover?.recovery)],

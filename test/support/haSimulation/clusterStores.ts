@@ -1,4 +1,4 @@
-import { plainCopy } from '../../../src/base/plainCopy.ts';
+import { deepCopy } from '../../../src/base/plainCopy.ts';
 import { ClusterLocks } from '../../../src/ha/clusterLocks.ts';
 import {
   RoundFailure,
@@ -34,14 +34,14 @@ export class ClusterStores {
   #groups: readonly Section[];
 
   constructor(scenario: Scenario) {
-    this.#manager = plainCopy(scenario.manager);
+    this.#manager = deepCopy(scenario.manager);
     this.#services = { ...scenario.services };
     this.#rules = scenario.rules;
     this.#groups = scenario.groups;
-    this.staticStats = plainCopy(
+    this.staticStats = deepCopy(
       scenario.staticStats ?? forAll<ServiceCapacity>(Object.keys(this.#services), defaultCapacity),
     );
-    this.dynamicStats = plainCopy(
+    this.dynamicStats = deepCopy(
       scenario.dynamicStats ?? forAll<ServiceLoad>(Object.keys(this.staticStats), defaultLoad),
     );
   }
@@ -51,7 +51,7 @@ export class ClusterStores {
   }
 
   writeManager(record: ManagerRecord): void {
-    this.#manager = plainCopy(record);
+    this.#manager = deepCopy(record);
   }
 
   lrm(node: string): LrmRecord {
@@ -64,15 +64,15 @@ export class ClusterStores {
   }
 
   get rules(): Section[] {
-    return plainCopy([...this.#rules]);
+    return deepCopy([...this.#rules]);
   }
 
   set rules(sections: readonly Section[]) {
-    this.#rules = plainCopy([...sections]);
+    this.#rules = deepCopy([...sections]);
   }
 
   get groups(): Section[] {
-    return plainCopy([...this.#groups]);
+    return deepCopy([...this.#groups]);
   }
 
   dropGroups(): void {

@@ -226,7 +226,7 @@ export class DaemonEnvironment implements HaEnvironment {
   }
 
   /** Here everything is done at once. */
-  isUnderWay(): boolean {
+  isInProgress(): boolean {
     return false;
   }
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { messageText } from '../../../src/base/messageText.ts';
+import { escapeEditorMessage } from '../../../src/base/messageText.ts';
 import { formatFleetError } from '../../../src/domain/text/errorText.ts';
 import { buildError } from '../../support/fleetBuilders.ts';
 
@@ -20,21 +20,21 @@ const hostile = [
 describe('escaping of editor messages', () => {
   for (const name of hostile) {
     it(`produces no link or icon for ${JSON.stringify(name)}`, () => {
-      assert.doesNotMatch(messageText(name), live);
+      assert.doesNotMatch(escapeEditorMessage(name), live);
       const reported = formatFleetError(buildError({ code: 'httpError', message: name }), {
         connectionName: name,
         clusterName: name,
       });
-      assert.doesNotMatch(messageText(reported), live);
+      assert.doesNotMatch(escapeEditorMessage(reported), live);
     });
   }
 
   it('hides control characters and keeps line breaks', () => {
-    assert.equal(messageText('a\u202eb\nc\td'), 'a\ufffdb\nc\ufffdd');
+    assert.equal(escapeEditorMessage('a\u202eb\nc\td'), 'a\ufffdb\nc\ufffdd');
   });
 
   it('leaves ordinary text unchanged', () => {
     const text = 'prod-api: the server rejects this key (HTTP 401). Costs 5 $ [see log].';
-    assert.equal(messageText(text), text);
+    assert.equal(escapeEditorMessage(text), text);
   });
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { TextHider } from '../../../src/base/textHider.ts';
+import { MultiStringReplacer } from '../../../src/base/textHider.ts';
 
 describe('replacing many strings at once', () => {
-  const hide = (texts: string[], text: string) => new TextHider(texts).hide(text, '*');
+  const hide = (texts: string[], text: string) => new MultiStringReplacer(texts).replace(text, '*');
 
   it('finds every string, including overlapping and nested ones', () => {
     assert.equal(hide(['he', 'she', 'hers', 'ushers!'], 'ushers and he'), 'u* and *');
@@ -27,7 +27,7 @@ describe('replacing many strings at once', () => {
         for (let at = text.indexOf(one); at !== -1; at = text.indexOf(one, at + 1))
           isHidden.fill(true, at, at + one.length);
       const kept = [...text].filter((_, at) => !isHidden[at]).join('');
-      assert.equal(new TextHider(texts).hide(text, ''), kept, `${texts.join()} in ${text}`);
+      assert.equal(new MultiStringReplacer(texts).replace(text, ''), kept, `${texts.join()} in ${text}`);
     }
   });
 });

@@ -3,7 +3,7 @@ import { ClientError, fleetError } from '../../../src/client/clientError.ts';
 import { clientMessages } from '../../../src/client/clientMessages.ts';
 import { createConsoleClient } from '../../../src/client/consoleClient.ts';
 import type { HttpClient, SocketHandlers } from '../../../src/client/httpClient.ts';
-import { sizeFrame, typedFrames } from '../../../src/client/terminalFrames.ts';
+import { resizeFrame, inputFrames } from '../../../src/client/terminalFrames.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 
 function harness(failure: ClientError | null = null) {
@@ -58,12 +58,12 @@ describe('the console client', () => {
   });
 
   it('measures input in bytes and splits long input into frames', () => {
-    assert.deepEqual(typedFrames('ä\r').map(String), ['0:3:ä\r']);
-    const pieces = typedFrames('x'.repeat(10_000)).map(String);
+    assert.deepEqual(inputFrames('ä\r').map(String), ['0:3:ä\r']);
+    const pieces = inputFrames('x'.repeat(10_000)).map(String);
     assert.deepEqual(
       pieces.map((piece) => piece.length),
       [4_103, 4_103, 1_815],
     );
-    assert.equal(String(sizeFrame(80, 24)), '1:80:24:');
+    assert.equal(String(resizeFrame(80, 24)), '1:80:24:');
   });
 });

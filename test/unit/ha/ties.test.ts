@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import type { Guest } from '../../../src/contract/model/guest.ts';
-import type { GuestLocalResources, NodeStorage, TiedStorage } from '../../../src/contract/model/guestTies.ts';
+import type { GuestLocalResources, NodeStorage, GuestStorage } from '../../../src/contract/model/guestTies.ts';
 import { localResourceMessages } from '../../../src/ha/ties/localResourceMessages.ts';
-import { TiedGuests } from '../../../src/ha/ties/tiedGuests.ts';
+import { LocalResourceChecker } from '../../../src/ha/ties/tiedGuests.ts';
 import { buildNode, buildLocalResources } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { guest } from './pictureBuilders.ts';
 
-const disk = (name: string, shared: boolean | null): TiedStorage => ({ name, shared, use: 'disk' });
+const disk = (name: string, shared: boolean | null): GuestStorage => ({ name, shared, use: 'disk' });
 const has = (
   name: string,
   shared = true,
@@ -32,7 +32,7 @@ function check(
   { ties, storages = usual, kind, isTemplate = false, can, says, notes }: Case,
 ): void {
   it(name, () => {
-    const tied = new TiedGuests({
+    const tied = new LocalResourceChecker({
       guests: [
         guest(101, 'pve1', {
           kind: kind ?? 'qemu',
@@ -156,7 +156,7 @@ describe('starting a guest on another node', () => {
   for (const [name, fields] of Object.entries(cases)) check('start', name, fields);
 
   it('always works on its current node', () => {
-    const tied = new TiedGuests({
+    const tied = new LocalResourceChecker({
       guests: [guest(101, 'pve1', { ties: buildLocalResources({ storages: [disk('local-lvm', false)] }) })],
       nodes: [buildNode('pve1', { storages: [...usual] })],
     });

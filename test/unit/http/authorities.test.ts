@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
-import { NoAuthorities, readAuthorities } from '../../../src/http/authorities.ts';
+import { InvalidCaError, parseCaCertificates } from '../../../src/http/authorities.ts';
 import { httpMessages } from '../../../src/http/httpMessages.ts';
 import { createAuthority, createNodeCertificate } from '../../../src/simulator/certificate.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
@@ -15,9 +15,9 @@ describe('a CA file', () => {
   });
   const fault = (bytes: Uint8Array): string => {
     try {
-      readAuthorities(bytes);
+      parseCaCertificates(bytes);
     } catch (error) {
-      assert.ok(error instanceof NoAuthorities);
+      assert.ok(error instanceof InvalidCaError);
       return error.message;
     }
     return assert.fail('the file was accepted');
@@ -33,8 +33,8 @@ describe('a CA file', () => {
       Buffer.from(`Bag Attributes\n  friendlyName: ca\n${pem}`),
       new X509Certificate(pem).raw,
     ])
-      assert.equal(readAuthorities(bytes), pem);
-    assert.equal(readAuthorities(Buffer.from(pem + windows)), pem + pem);
+      assert.equal(parseCaCertificates(bytes), pem);
+    assert.equal(parseCaCertificates(Buffer.from(pem + windows)), pem + pem);
   });
 
   it('is rejected with a reason if it has no valid certificate', () => {

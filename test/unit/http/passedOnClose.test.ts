@@ -18,7 +18,7 @@ async function connectionsFor(headers: readonly string[], passesCloseOn: boolean
     trust: { mode: 'verified' },
     maxSockets: 2,
     maxBodyBytes: 1_000,
-    passesCloseOn,
+    forwardsConnectionClose: passesCloseOn,
   });
   for (let call = 0; call < 3; call += 1) {
     const reply = await connection.request({ method: 'GET', path: '/', headers: {}, deadlineMs: 5_000 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import {
   agentHostName,
   agentInterfaces,
-  configuredParts,
+  parseGuestHardware,
   containerInterfaces,
   nodeInterfaces,
   parseSize,
@@ -11,7 +11,7 @@ import {
 
 describe('guest hardware parsing', () => {
   it("reads a VM's disks, network devices and static addresses", () => {
-    const parts = configuredParts('qemu', {
+    const parts = parseGuestHardware('qemu', {
       digest: 'x',
       name: 'web',
       ostype: 'l26',
@@ -57,7 +57,7 @@ describe('guest hardware parsing', () => {
   });
 
   it("reads a container's disks and uses its internal interface names", () => {
-    const parts = configuredParts('lxc', {
+    const parts = parseGuestHardware('lxc', {
       digest: 'x',
       hostname: 'dns.example.net',
       ostype: 'debian',
@@ -74,7 +74,7 @@ describe('guest hardware parsing', () => {
   });
 
   it('reports the disks as unknown if one has no readable size', () => {
-    assert.equal(configuredParts('qemu', { digest: 'x', scsi0: 'ceph:vm-1-disk-0' })?.disks, null);
+    assert.equal(parseGuestHardware('qemu', { digest: 'x', scsi0: 'ceph:vm-1-disk-0' })?.disks, null);
     const config = {
       scsi0: 'ceph:vm-1-disk-0,size=8G',
       scsi1: 'ceph:vm-1-disk-1',
@@ -90,7 +90,7 @@ describe('guest hardware parsing', () => {
       ],
       'the others are still on their storages',
     );
-    assert.equal(configuredParts('qemu', { scsi0: 'ceph:vm-1-disk-0,size=1G' }), null);
+    assert.equal(parseGuestHardware('qemu', { scsi0: 'ceph:vm-1-disk-0,size=1G' }), null);
   });
 
   it("reads a node interface's VLAN from its option or its name", () => {
@@ -115,10 +115,10 @@ describe('guest hardware parsing', () => {
       cipassword: 'hunter2',
       sshkeys: 'ssh-ed25519%20AA%2B%20100%%0A',
     };
-    const parts = configuredParts('qemu', config);
+    const parts = parseGuestHardware('qemu', config);
     assert.deepEqual(parts?.cloudInit, { user: 'ops', sshKeys: 'ssh-ed25519 AA+ 100%\n', ipConfig: null });
     assert.doesNotMatch(JSON.stringify(parts), /hunter2/);
-    assert.equal(configuredParts('qemu', { digest: 'x', cipassword: 'hunter2' })?.cloudInit, null);
+    assert.equal(parseGuestHardware('qemu', { digest: 'x', cipassword: 'hunter2' })?.cloudInit, null);
   });
 
   it("reads a disk's format from its option or its file name", () => {
@@ -128,7 +128,7 @@ describe('guest hardware parsing', () => {
       scsi1: 'lvm:vm-1-disk-1,format=raw,size=1G',
     };
     assert.deepEqual(
-      configuredParts('qemu', config)?.disks?.map(({ format }) => format),
+      parseGuestHardware('qemu', config)?.disks?.map(({ format }) => format),
       ['qcow2', 'raw'],
     );
   });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { keepGuestRow, pveGuestRow } from '../../../src/pve/clusterResources.ts';
-import { keepHaResource, pveHaResource } from '../../../src/pve/haConfig.ts';
-import { keepHaStatusRow, pveHaStatusRow } from '../../../src/pve/haStatus.ts';
+import { reuseGuestRow, pveGuestRow } from '../../../src/pve/clusterResources.ts';
+import { reuseHaResource, pveHaResource } from '../../../src/pve/haConfig.ts';
+import { reuseHaStatusRow, pveHaStatusRow } from '../../../src/pve/haStatus.ts';
 
 function noticesEveryField<Row extends object>(
   row: Row | null,
@@ -15,10 +15,10 @@ function noticesEveryField<Row extends object>(
 
 describe('a previous row is reused until any field changes', () => {
   it('in the list of guests', () =>
-    noticesEveryField(pveGuestRow({ type: 'qemu', vmid: 100 }), keepGuestRow));
+    noticesEveryField(pveGuestRow({ type: 'qemu', vmid: 100 }), reuseGuestRow));
 
   it('in the HA status', () =>
-    noticesEveryField(pveHaStatusRow({ type: 'service', sid: 'vm:100' }), keepHaStatusRow));
+    noticesEveryField(pveHaStatusRow({ type: 'service', sid: 'vm:100' }), reuseHaStatusRow));
 
-  it('in the HA resources', () => noticesEveryField(pveHaResource({ sid: 'vm:100' }), keepHaResource));
+  it('in the HA resources', () => noticesEveryField(pveHaResource({ sid: 'vm:100' }), reuseHaResource));
 });

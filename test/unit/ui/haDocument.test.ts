@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
-import { findFindings } from '../../../src/ha/checks/findFindings.ts';
+import { runChecks } from '../../../src/ha/checks/findFindings.ts';
 import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
 import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
 import { haDocument } from '../../../src/ui/checks/haDocument.ts';
@@ -26,11 +26,11 @@ const strict = rule('db', {
 function problems(fields: Partial<ClusterSnapshot>) {
   const snapshot = pictureWith(fields);
   const document = haDocument(snapshot, 'prod');
-  const findings = findFindings({
+  const findings = runChecks({
     snapshot,
-    notCurrent: null,
+    staleReason: null,
     nowMs: builtAtMs,
-    atRestSinceMs: null,
+    stableSinceMs: null,
     disarmedLimitMs: 60_000,
   });
   const lines = document.text.split('\n');

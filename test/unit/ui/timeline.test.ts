@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { dayText } from '../../../src/base/clockText.ts';
+import { formatDay } from '../../../src/base/clockText.ts';
 import { ClientError, fleetError } from '../../../src/client/clientError.ts';
 import type { EventsQuery } from '../../../src/client/timelineClient.ts';
 import { type FleetEvent, fleetEventKinds } from '../../../src/contract/model/fleetEvent.ts';
@@ -361,7 +361,7 @@ describe('the axis across a daylight saving time change', () => {
     assert.deepEqual(
       marks.map(({ label }) => label),
       ['03-26', '03-27', '03-28', '03-29', '03-30', '03-31', '04-01'].map((day) =>
-        dayText(Date.parse(`2026-${day}T12:00Z`)),
+        formatDay(Date.parse(`2026-${day}T12:00Z`)),
       ),
     );
   });

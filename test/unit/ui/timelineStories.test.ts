@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type FleetEvent, fleetEventKinds } from '../../../src/contract/model/fleetEvent.ts';
-import type { MissingRight } from '../../../src/contract/model/missingRight.ts';
+import type { MissingPrivilege } from '../../../src/contract/model/missingRight.ts';
 import type { TableRow } from '../../../src/contract/panels.ts';
 import { guestStateMessages } from '../../../src/domain/states/guestStateMessages.ts';
 import { changeTextMessages } from '../../../src/ui/changes/changeTextMessages.ts';
@@ -15,7 +15,7 @@ const ago = (minutes: number): number => builtAtMs - minutes * 60_000;
 function rowsOf(
   events: readonly FleetEvent[],
   guest: number | null = null,
-  missingRights: MissingRight[] = [],
+  missingRights: MissingPrivilege[] = [],
 ): readonly TableRow[] {
   const { model } = openModel({ demo: buildFleet('prod', { missingRights }) });
   return eventTable({
@@ -132,7 +132,7 @@ describe('groups of timeline events', () => {
   });
 
   it('are not a problem if a task requested the stop during a gap, or a hidden task may have', () => {
-    const isProblem = (events: readonly FleetEvent[], missing: MissingRight[] = []) =>
+    const isProblem = (events: readonly FleetEvent[], missing: MissingPrivilege[] = []) =>
       rowsOf(events, null, missing).find(({ cells }) => cells.change?.text === stopOnPve3)?.problem;
     const seenLate = { ...guestMove(5, 'running', 'stopped'), afterMs: ago(55) };
     assert.equal(isProblem([task('qmshutdown', 30, 101), seenLate]), false);

@@ -1,5 +1,5 @@
 import type { DeletionRequest } from '../../../contract/intent/deletionRequest.ts';
-import { redactAnswer } from '../../../pve/redactAnswer.ts';
+import { redactResponse } from '../../../pve/redactAnswer.ts';
 import { pick, seconds } from '../../database/rowOnWire.ts';
 import type { DeletionStepRow } from '../../database/schema.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
@@ -41,7 +41,7 @@ export function toWireDeletion(
     executed_at: seconds(record.executed_at_ms),
     tagged: record.tagged === null ? null : record.tagged === 1,
     // Earlier releases stored the description with its secrets.
-    snapshot: redactAnswer(record.target),
+    snapshot: redactResponse(record.target),
     metadata_snapshot: record.snapshot,
     history: history.map((step) => ({
       ...pick(step, 'actor', 'key_made_by', 'from_state', 'to_state', 'note'),

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { mayHaveHappened } from '../../../pve/mayHaveHappened.ts';
+import { mayHaveTakenEffect } from '../../../pve/mayHaveHappened.ts';
 import type { AuditJournal, AuditResult } from '../../audit/auditJournal.ts';
 import type { DeletionRecord, DeletionStore } from '../../store/deletionRepository.ts';
 import type { IntentCluster } from '../intentCluster.ts';
@@ -108,7 +108,7 @@ export class PendingTagManager {
         );
       });
     } catch (error) {
-      const isNotApplied = entries.length === 0 || (error instanceof HttpFailure && !mayHaveHappened(error));
+      const isNotApplied = entries.length === 0 || (error instanceof HttpFailure && !mayHaveTakenEffect(error));
       logger.warn('could not update the pending-deletion tag', {
         cluster: record.cluster,
         vmid: record.vmid,

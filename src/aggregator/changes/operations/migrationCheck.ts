@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { saysNotImplemented } from '../../../pve/pveClient.ts';
+import { isNotImplemented } from '../../../pve/pveClient.ts';
 import { parsePveRows, pveFlag, pveText } from '../../../pve/values.ts';
 import { type ClusterApi, guestPath } from '../intentCluster.ts';
 import type { GuestSubject } from './operatedGuest.ts';
@@ -62,7 +62,7 @@ export async function readMigrationCheck(
     return toCheck(await api.get(`${guestPath(node, kind, vmid)}/migrate`));
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
-    if (saysNotImplemented(error)) return toCheck(null);
+    if (isNotImplemented(error)) return toCheck(null);
     const lock = /(?:VM|CT) is locked \(([\w-]+)\)/.exec(error.message)?.[1];
     if (lock === undefined) throw error;
     return { lock };

@@ -1,6 +1,6 @@
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { type PveHaGroup, type PveHaRule, pveHaGroup, pveHaRule } from '../../../pve/haConfig.ts';
-import { saysMigratedToRules, saysNotImplemented } from '../../../pve/pveClient.ts';
+import { isMigratedToRules, isNotImplemented } from '../../../pve/pveClient.ts';
 import { parsePveRows } from '../../../pve/values.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
@@ -68,7 +68,7 @@ async function readRows(api: ClusterApi, path: string): Promise<readonly unknown
     const rows = await api.get(path);
     if (Array.isArray(rows)) return rows;
   } catch (error) {
-    if (error instanceof HttpFailure && (saysMigratedToRules(error) || saysNotImplemented(error)))
+    if (error instanceof HttpFailure && (isMigratedToRules(error) || isNotImplemented(error)))
       return null;
     throw error;
   }

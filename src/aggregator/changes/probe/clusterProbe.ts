@@ -3,7 +3,7 @@ import { compareNatural } from '../../../base/text.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { readReplications } from '../../../pve/clusterRecords.ts';
 import { type PvePermissions, parsePermissions } from '../../../pve/permissions.ts';
-import { saysMigratedToRules, saysNotImplemented } from '../../../pve/pveClient.ts';
+import { isMigratedToRules, isNotImplemented } from '../../../pve/pveClient.ts';
 import { parsePveRows, pveNumber, pveText } from '../../../pve/values.ts';
 import { type ClusterApi, guestPath } from '../intentCluster.ts';
 import { bridgeMtu } from './bridgeMtu.ts';
@@ -189,7 +189,7 @@ export class ClusterProbe {
     try {
       return await this.#api.get(path);
     } catch (error) {
-      if (error instanceof HttpFailure && (saysMigratedToRules(error) || saysNotImplemented(error)))
+      if (error instanceof HttpFailure && (isMigratedToRules(error) || isNotImplemented(error)))
         return [];
       return undefined;
     }

@@ -1,7 +1,7 @@
 import { type Clock, delay } from '../../../base/clock.ts';
 import { KeyedQueue } from '../../../base/keyedQueue.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { mayHaveHappened, mayHaveStartedTask, saysTaskNotRecorded } from '../../../pve/mayHaveHappened.ts';
+import { mayHaveTakenEffect, mayHaveStartedTask, isTaskNotRecorded } from '../../../pve/mayHaveHappened.ts';
 import { RunInterruptedError } from '../runErrors.ts';
 import { findTaskCandidates, type SentCall } from './findTask.ts';
 import { followTask } from './followTask.ts';
@@ -73,7 +73,7 @@ export class TaskRunner {
     if ('state' in reply) return reply;
     const { failure, sent } = reply;
     const lost: Dispatch = { state: 'lost', reason: failure.message, sent };
-    if (mayHaveHappened(failure)) return lost;
+    if (mayHaveTakenEffect(failure)) return lost;
     if (task === null || !mayHaveStartedTask(failure)) return { state: 'refused', failure };
     // Proxmox starts the worker before it records the task, so an error can come with a task that runs.
     let found = await this.#tryAdopt(job, task, sent, context);
@@ -83,7 +83,7 @@ export class TaskRunner {
     }
     if (found?.upid != null) return { state: 'accepted', upid: found.upid, isAdopted: true };
     const isUnproven = found?.uncertainty !== null;
-    return isUnproven && saysTaskNotRecorded(failure) ? lost : { state: 'refused', failure, isUnproven };
+    return isUnproven && isTaskNotRecorded(failure) ? lost : { state: 'refused', failure, isUnproven };
   }
 
   /** Continues after {@link dispatch}, or after a restart from what was recorded. Sends nothing but a request to stop the task. */

@@ -1,5 +1,5 @@
 import { systemClock } from '../../../base/clock.ts';
-import { isNotOffered } from '../../../client/contractCalls.ts';
+import { isUnsupportedRoute } from '../../../client/contractCalls.ts';
 import type { Alarm } from '../../../domain/alarms/alarm.ts';
 import { toSharedAlarm } from '../../../domain/alarms/sharedAcknowledgements.ts';
 import { actorName } from '../../../domain/text/actorName.ts';
@@ -40,7 +40,7 @@ async function tryShareAcknowledgement({ model, registry, logger }: Services, al
     await server.intent.acknowledge(cluster.key, toSharedAlarm(alarm));
     return true;
   } catch (error) {
-    if (!isNotOffered(error)) {
+    if (!isUnsupportedRoute(error)) {
       logger.warn('Failed to share an acknowledgment', { error });
       void showInfo(editorCommandMessages.acknowledgedLocally());
     }

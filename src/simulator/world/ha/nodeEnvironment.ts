@@ -1,4 +1,4 @@
-import { plainCopy } from '../../../base/plainCopy.ts';
+import { deepCopy } from '../../../base/plainCopy.ts';
 import type { ClusterLocks } from '../../../ha/clusterLocks.ts';
 import {
   type Datacenter,
@@ -98,7 +98,7 @@ export class NodeEnvironment implements HaEnvironment {
   }
 
   writeManager(record: ManagerRecord): void {
-    const { node_request: requests, ...rest } = plainCopy(record);
+    const { node_request: requests, ...rest } = deepCopy(record);
     this.#writable.managerStatus = {
       ...rest,
       ...(Object.keys(requests).length === 0 ? {} : { node_request: requests }),
@@ -270,7 +270,7 @@ export class NodeEnvironment implements HaEnvironment {
     });
   }
 
-  isUnderWay(sid: string): boolean {
+  isInProgress(sid: string): boolean {
     const guest = guestOfSid(this.#cluster, sid);
     return guest !== undefined && this.#host.jobs.isBusy(guest.vmid);
   }

@@ -3,7 +3,7 @@ import { GuestConfigCache } from '../../../../src/aggregator/collect/guestConfig
 import { MissedStartDetector } from '../../../../src/aggregator/collect/missedStarts.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import type { Guest } from '../../../../src/contract/model/guest.ts';
-import type { MissingRight } from '../../../../src/contract/model/missingRight.ts';
+import type { MissingPrivilege } from '../../../../src/contract/model/missingRight.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 import { failure } from './harness.ts';
@@ -26,7 +26,7 @@ async function missed(
     uptimeS?: number;
     silent?: string;
     guests?: readonly number[];
-    missingRights?: MissingRight[];
+    missingRights?: MissingPrivilege[];
   } = {},
 ) {
   const clock = new FakeClock();

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { clockText } from '../../../../src/base/clockText.ts';
+import { formatTime } from '../../../../src/base/clockText.ts';
 import { failoverOf } from '../../../../src/domain/alarms/failover.ts';
 import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
@@ -35,7 +35,7 @@ describe('offline node alarm', () => {
     assert.equal(
       alarm?.explanation,
       [
-        recoveryMessages.willRestartAt({ count: 1, names: 'web-1', time: clockText(lostMs + 120_000) }),
+        recoveryMessages.willRestartAt({ count: 1, names: 'web-1', time: formatTime(lostMs + 120_000) }),
         recoveryMessages.notRecoverable({ name: 'cad-licence', reason: ruleAllowsOnlyPve3 }),
         unmanagedStaysDown,
         nodeAlarmMessages.noMarginLeft(),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { clockText } from '../../../../src/base/clockText.ts';
-import { firstNames } from '../../../../src/base/format.ts';
+import { formatTime } from '../../../../src/base/clockText.ts';
+import { formatNameList } from '../../../../src/base/format.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
@@ -43,11 +43,11 @@ const noQuorumIn = (cluster: string) => notificationPattern(cluster, noQuorumHea
 const nineRestartAt = (atMs: number) =>
   recoveryMessages.willRestartAt({
     count: 9,
-    names: firstNames(
+    names: formatNameList(
       Array.from({ length: 9 }, (_, index) => `guest-${101 + index}`),
       3,
     ),
-    time: clockText(atMs),
+    time: formatTime(atMs),
   });
 const unmanagedStayDown = recoveryMessages.unmanaged({ count: 2, names: 'guest-201, guest-202' });
 
@@ -504,7 +504,7 @@ describe('HA resource notifications', () => {
     await fixture.advance(5 * minute);
     assert.deepEqual(fixture.texts(), []);
     await fixture.advance(6 * minute);
-    const names = firstNames(
+    const names = formatNameList(
       [102, 103, 104, 105].map((vmid) => `vm:${vmid} guest-${vmid}`),
       3,
     );

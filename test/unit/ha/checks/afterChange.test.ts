@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { HaRule } from '../../../../src/contract/model/placement.ts';
-import { afterChange } from '../../../../src/ha/checks/afterChange.ts';
-import type { NotCurrent } from '../../../../src/ha/checks/finding.ts';
+import { predictChange } from '../../../../src/ha/checks/afterChange.ts';
+import type { StaleReason } from '../../../../src/ha/checks/finding.ts';
 import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
 import { builtAtMs } from '../../../support/fleetBuilders.ts';
 import { pictureWith, rule } from '../pictureBuilders.ts';
@@ -13,11 +13,11 @@ const strict = (name: string, node: string, ...resources: string[]): HaRule =>
 function outlook(
   rules: readonly HaRule[],
   before: readonly HaRule[] = [],
-  notCurrent: NotCurrent | null = null,
+  notCurrent: StaleReason | null = null,
 ) {
   const picture = pictureWith({ rules: before });
-  const input = { picture, notCurrent, nowMs: builtAtMs, disarmedLimitMs: 60_000 };
-  const { moves, uncertainty: doubt, added, mended } = afterChange(input, { ...picture, rules });
+  const input = { picture, staleReason: notCurrent, nowMs: builtAtMs, disarmedLimitMs: 60_000 };
+  const { moves, uncertainty: doubt, added, resolved: mended } = predictChange(input, { ...picture, rules });
   return {
     moves: moves.map(({ resource: { sid }, to }) => `${sid} ${to}`),
     doubt,
@@ -32,13 +32,13 @@ describe('the prediction of an HA configuration change', () => {
       moves: ['vm:101 pve3'],
       doubt: null,
       added: ['single-node-strict'],
-      mended: [],
+      resolved: [],
     });
   });
 
   it('is empty if the placement already satisfies the change', () => {
     const apart = rule('a', { affinity: 'negative', resources: ['vm:101', 'vm:102'] });
-    assert.deepEqual(outlook([apart]), { moves: [], doubt: null, added: [], mended: [] });
+    assert.deepEqual(outlook([apart]), { moves: [], doubt: null, added: [], resolved: [] });
   });
 
   it('reports rules that HA would ignore', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
-import { findFindings } from '../../../../src/ha/checks/findFindings.ts';
+import { runChecks } from '../../../../src/ha/checks/findFindings.ts';
 import type { Finding } from '../../../../src/ha/checks/finding.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterPicture.ts';
 import { builtAtMs } from '../../../support/fleetBuilders.ts';
@@ -16,11 +16,11 @@ const placementCodes = new Set([
 
 /** Returns the placement warnings of a cluster. */
 function misplaced(picture: ClusterSnapshot): Finding[] {
-  const found = findFindings({
+  const found = runChecks({
     snapshot: picture,
-    notCurrent: null,
+    staleReason: null,
     nowMs: builtAtMs,
-    atRestSinceMs: 0,
+    stableSinceMs: 0,
     disarmedLimitMs: 1,
   });
   return found.filter(({ code, severity }) => placementCodes.has(code) && severity === 'warning');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { HaRule } from '../../../../src/contract/model/placement.ts';
 import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
-import { findFindings } from '../../../../src/ha/checks/findFindings.ts';
+import { runChecks } from '../../../../src/ha/checks/findFindings.ts';
 import type { Finding, FindingCode, FindingsInput } from '../../../../src/ha/checks/finding.ts';
 import { missingDataMessages } from '../../../../src/ha/checks/missingDataMessages.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterPicture.ts';
@@ -15,16 +15,16 @@ const ruleLabel = (name: string): string => checkMessages.ruleLabel({ name });
 function inputOf(picture: Partial<ClusterSnapshot>, over: Partial<FindingsInput> = {}): FindingsInput {
   return {
     snapshot: pictureWith(picture),
-    notCurrent: null,
+    staleReason: null,
     nowMs: builtAtMs,
-    atRestSinceMs: builtAtMs - 10 * minuteMs,
+    stableSinceMs: builtAtMs - 10 * minuteMs,
     disarmedLimitMs: 30 * minuteMs,
     ...over,
   };
 }
 
 const find = (picture: Partial<ClusterSnapshot>, over: Partial<FindingsInput> = {}): readonly Finding[] =>
-  findFindings(inputOf(picture, over));
+  runChecks(inputOf(picture, over));
 const codes = (found: readonly Finding[]): FindingCode[] => found.map(({ code }) => code);
 const only = (found: readonly Finding[]): Finding => {
   const [first, ...others] = found;
@@ -170,8 +170,8 @@ describe('a resource that is not on its best node', () => {
       [found.code, found.severity, found.params],
       ['not-on-best-node', 'warning', { sid: 'vm:101', node: 'pve1', preferred: 'pve2' }],
     );
-    assert.deepEqual(find({ rules }, { atRestSinceMs: builtAtMs - minuteMs + 1 }), []);
-    assert.deepEqual(find({ rules }, { atRestSinceMs: null }), []);
+    assert.deepEqual(find({ rules }, { stableSinceMs: builtAtMs - minuteMs + 1 }), []);
+    assert.deepEqual(find({ rules }, { stableSinceMs: null }), []);
   });
 
   it('is not reported during a move, without failback, or if the better node is unavailable', () => {

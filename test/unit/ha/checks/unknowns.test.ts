@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import type { SectionName } from '../../../../src/contract/model/cluster.ts';
 import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
-import { findFindings } from '../../../../src/ha/checks/findFindings.ts';
-import type { Finding, NotCurrent } from '../../../../src/ha/checks/finding.ts';
+import { runChecks } from '../../../../src/ha/checks/findFindings.ts';
+import type { Finding, StaleReason } from '../../../../src/ha/checks/finding.ts';
 import { missingDataMessages } from '../../../../src/ha/checks/missingDataMessages.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterPicture.ts';
 import { buildCluster, buildFencing, buildGroup, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { guest, pictureWith, rule, service } from '../pictureBuilders.ts';
 
-const find = (picture: Partial<ClusterSnapshot>, notCurrent: NotCurrent | null = null): readonly Finding[] =>
-  findFindings({
+const find = (picture: Partial<ClusterSnapshot>, notCurrent: StaleReason | null = null): readonly Finding[] =>
+  runChecks({
     snapshot: pictureWith(picture),
-    notCurrent,
+    staleReason: notCurrent,
     nowMs: builtAtMs,
-    atRestSinceMs: 0,
+    stableSinceMs: 0,
     disarmedLimitMs: 1_800_000,
   });
 const codes = (found: readonly Finding[]): string[] => found.map(({ code }) => code);

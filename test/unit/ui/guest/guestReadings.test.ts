@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { clockText } from '../../../../src/base/clockText.ts';
+import { formatTime } from '../../../../src/base/clockText.ts';
 import type { GuestDetail } from '../../../../src/contract/model/guestDetail.ts';
 import type { LoadTimeframe } from '../../../../src/contract/model/loadTimeframe.ts';
 import type { GuestDetailResult } from '../../../../src/ui/guest/guestPageFacts.ts';
@@ -61,7 +61,7 @@ describe("the cache of a guest's details", () => {
     cache.read(buildDetail({ ...broken, config: complete.config, configError: null }), laterMs);
     const reading = cache.failed(error);
     assert.deepEqual(show(reading).counts, [true, 1, 2]);
-    assert.equal(show(reading).notices[0], guestPageMessages.cachedAt({ time: clockText(laterMs) }));
+    assert.equal(show(reading).notices[0], guestPageMessages.cachedAt({ time: formatTime(laterMs) }));
     assert.ok(reading.state === 'failed');
     assert.deepEqual([reading.cachedAtMs?.config, reading.cachedAtMs?.tasks], [laterMs, builtAtMs]);
   });

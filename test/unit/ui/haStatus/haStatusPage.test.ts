@@ -675,13 +675,13 @@ describe('a long table of the HA status page', () => {
     });
     const view = new HaStatusHarness(model, prod);
     const first = view.whole(builtAtMs);
-    const { rows, awaited } = first.tables.resources;
+    const { rows, pendingRows: awaited } = first.tables.resources;
     assert.equal(rows[0]?.id, 'ha:demo.prod/vm:9000');
     assert.equal(rows[1]?.id, 'ha:demo.prod/vm:100');
     assert.ok(first.more && rows.length < 500, 'the first message is short');
     assert.equal(rows.length + (awaited ?? 0), 2_501);
     const parts = view.rest(builtAtMs).map(({ tables }) => tables.resources);
-    assert.equal(parts.at(-1)?.awaited, undefined);
+    assert.equal(parts.at(-1)?.pendingRows, undefined);
     const all = [...idsOf(rows), ...parts.flatMap((part) => idsOf(part?.upserted))];
     assert.deepEqual([all.length, new Set(all).size], [2_501, 2_501]);
   });
@@ -713,7 +713,7 @@ describe('a long table of the HA status page', () => {
     await bench.clock.advance(250);
     const [patch] = patches;
     assertIncludes(patch?.tables.resources?.notice, staleNoQuorum);
-    assert.equal(patch?.tables.resources?.awaited, undefined, 'the page has all rows already');
+    assert.equal(patch?.tables.resources?.pendingRows, undefined, 'the page has all rows already');
     assert.equal(patch?.more, true);
     const rows = [...patches, ...view.rest(builtAtMs)].flatMap(
       (each) => each?.tables.resources?.upserted ?? [],

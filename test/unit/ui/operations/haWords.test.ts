@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { clockText } from '../../../../src/base/clockText.ts';
+import { formatTime } from '../../../../src/base/clockText.ts';
 import type { Guest } from '../../../../src/contract/model/guest.ts';
 import { haGroupOperations, haRuleOperations } from '../../../../src/contract/operate/haConfigVerbs.ts';
 import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
@@ -200,7 +200,7 @@ describe('recovery from the HA error state', () => {
     );
     const cause = haImpactMessages.taskFailedAt({
       task: 'qmstart',
-      time: clockText(builtAtMs),
+      time: formatTime(builtAtMs),
       status: 'no such disk',
     });
     assert.equal(lines[0], `${inError} ${cause}`);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { clockTextWithSeconds } from '../../../../src/base/clockText.ts';
+import { formatTimeWithSeconds } from '../../../../src/base/clockText.ts';
 import { countdownText, nextMark } from '../../../../src/contract/countdown.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import {
@@ -170,7 +170,7 @@ describe('failover countdowns in the UI', () => {
       [nodeStateMessages.offline(), 'fail'],
     );
     const dueAt = (delayMs: number): string =>
-      escapeMarkdown(treeTooltipMessages.aboutTime({ time: clockTextWithSeconds(builtAtMs + delayMs) }));
+      escapeMarkdown(treeTooltipMessages.aboutTime({ time: formatTimeWithSeconds(builtAtMs + delayMs) }));
     assertIncludes(
       tree.tooltip(nodeId).markdown,
       `\n- ${treeTooltipMessages.fencing()}: ${dueAt(60_000)}\n- ${treeTooltipMessages.earliestRecovery()}: ${dueAt(120_000)}\n`,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
-import { clockTextWithSeconds } from '../../../../src/base/clockText.ts';
+import { formatTimeWithSeconds } from '../../../../src/base/clockText.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { StateView } from '../../../../src/contract/stateView.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
@@ -689,7 +689,7 @@ describe('clusters tree', () => {
       },
     });
     const { markdown } = tree.tooltip('ha:demo.prod/vm:105');
-    const time = clockTextWithSeconds(builtAtMs);
+    const time = formatTimeWithSeconds(builtAtMs);
     for (const part of [
       escapeMarkdown(haResourceStateMessages.errorExplanation()),
       `**${treeTooltipMessages.nextStep()}:** ${escapeMarkdown(haResourceStateMessages.errorNextStep())}`,

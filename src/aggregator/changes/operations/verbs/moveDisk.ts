@@ -2,7 +2,7 @@ import { forEachBounded } from '../../../../base/boundedWork.ts';
 import { formatBytes } from '../../../../base/format.ts';
 import { moveDisk as declared } from '../../../../contract/operate/guest/moveDisk.ts';
 import type { OptionChoices } from '../../../../contract/operate/optionChoices.ts';
-import { configuredParts } from '../../../../pve/guestParts.ts';
+import { parseGuestHardware } from '../../../../pve/guestParts.ts';
 import { parsePropertyString } from '../../../../pve/propertyString.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import { type ClusterApi, guestPath } from '../../intentCluster.ts';
@@ -38,7 +38,7 @@ async function readDisks(api: ClusterApi, guest: GuestSubject): Promise<readonly
   const config = await readConfig(api, guest, 'current=1');
   const volumes = volumesOf(config);
   const lines = new Map(Object.entries(config ?? {}).map(([key, value]) => [key, String(value)]));
-  return (configuredParts(guest.kind, config)?.disks ?? []).map((disk) => ({
+  return (parseGuestHardware(guest.kind, config)?.disks ?? []).map((disk) => ({
     ...disk,
     volume: volumes.get(disk.key) ?? '',
     isMarkedShared: guest.kind === 'qemu' && /,shared=(?:1|on|yes|true)\b/.test(lines.get(disk.key) ?? ''),
