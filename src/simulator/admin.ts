@@ -8,8 +8,8 @@ import {
   type AdminRoute,
   type AdminServices,
   command,
-  needCluster,
-  nothing,
+  requireCluster,
+  emptyBody,
   post,
   route,
   type Segments,
@@ -31,12 +31,12 @@ const routes: readonly AdminRoute[] = [
   route('GET', '/requests', ({ clusters }) => ({
     clusters: Object.fromEntries([...clusters].map(([name, { requests }]) => [name, requests.counts])),
   })),
-  post('/requests/reset', nothing, ({ clusters }) => {
+  post('/requests/reset', emptyBody, ({ clusters }) => {
     for (const { requests } of clusters.values()) requests.reset();
     return { ok: true };
   }),
   post('/clusters/{name}/fault', faultSchema, async (services, { name = '' }, fault) => {
-    const cluster = needCluster(services, name);
+    const cluster = requireCluster(services, name);
     if (fault.endpoint !== undefined && fault.endpoint >= cluster.listeners.length) {
       throw new AdminError(400, 'The request body is not valid.', [
         `endpoint: '${name}' has ${cluster.listeners.length}`,
@@ -47,64 +47,64 @@ const routes: readonly AdminRoute[] = [
     return { ok: true, faults: cluster.faults.list };
   }),
   post('/clusters/{name}/nodes/{node}/power', z.strictObject({ on: z.boolean() }), (services, at, { on }) =>
-    command(services, at, (behaviour, nowMs) => behaviour.setNodePower(at.node ?? '', on, nowMs)),
+    command(services, at, (behavior, nowMs) => behavior.setNodePower(at.node ?? '', on, nowMs)),
   ),
   post(
     '/clusters/{name}/nodes/{node}/partition',
     z.strictObject({ isolated: z.boolean() }),
     (services, at, input) =>
-      command(services, at, (behaviour, nowMs) =>
-        behaviour.setNodeIsolated(at.node ?? '', input.isolated, nowMs),
+      command(services, at, (behavior, nowMs) =>
+        behavior.setNodeIsolated(at.node ?? '', input.isolated, nowMs),
       ),
   ),
   post(
     '/clusters/{name}/nodes/{node}/maintenance',
     z.strictObject({ enabled: z.boolean() }),
     (services, at, input) =>
-      command(services, at, (behaviour, nowMs) =>
-        behaviour.setNodeMaintenance(at.node ?? '', input.enabled, nowMs),
+      command(services, at, (behavior, nowMs) =>
+        behavior.setNodeMaintenance(at.node ?? '', input.enabled, nowMs),
       ),
   ),
   post(
     '/clusters/{name}/nodes/{node}/shutdown',
     z.strictObject({ kind: z.enum(['shutdown', 'reboot']) }),
     (services, at, { kind }) =>
-      command(services, at, (behaviour, nowMs) => behaviour.shutDownNode(at.node ?? '', kind, nowMs)),
+      command(services, at, (behavior, nowMs) => behavior.shutDownNode(at.node ?? '', kind, nowMs)),
   ),
   post(
     '/clusters/{name}/nodes/{node}/load',
     z.strictObject({ share: z.number().min(0).max(1) }),
     (services, at, { share }) =>
-      command(services, at, (behaviour, nowMs) => behaviour.setNodeLoad(at.node ?? '', share, nowMs)),
+      command(services, at, (behavior, nowMs) => behavior.setNodeLoad(at.node ?? '', share, nowMs)),
   ),
   post(
     '/clusters/{name}/qdevice',
     z.strictObject({ state: z.enum(['none', 'connected', 'disconnected']) }),
     (services, at, input) =>
-      command(services, at, (behaviour, nowMs) => behaviour.setQdevice(input.state, nowMs)),
+      command(services, at, (behavior, nowMs) => behavior.setQdevice(input.state, nowMs)),
   ),
   post(
     '/clusters/{name}/guests/{vmid}/migrate',
     z.strictObject({ target: z.string().min(1) }),
     (services, at, input) =>
-      command(services, at, (behaviour, nowMs) =>
-        behaviour.migrateGuest(Number(at.vmid), input.target, nowMs),
+      command(services, at, (behavior, nowMs) =>
+        behavior.migrateGuest(Number(at.vmid), input.target, nowMs),
       ),
   ),
   post(
     '/clusters/{name}/ha/disarm',
     z.strictObject({ mode: z.enum(['freeze', 'ignore']) }),
-    (services, at, input) => command(services, at, (behaviour, nowMs) => behaviour.disarm(input.mode, nowMs)),
+    (services, at, input) => command(services, at, (behavior, nowMs) => behavior.disarm(input.mode, nowMs)),
   ),
-  post('/clusters/{name}/ha/arm', nothing, (services, at) =>
-    command(services, at, (behaviour, nowMs) => behaviour.arm(nowMs)),
+  post('/clusters/{name}/ha/arm', emptyBody, (services, at) =>
+    command(services, at, (behavior, nowMs) => behavior.arm(nowMs)),
   ),
   post(
     '/clusters/{name}/ha/{sid}',
     z.strictObject({ state: z.enum(requestStates).optional(), crmState: z.enum(serviceStates).optional() }),
     (services, at, input) =>
-      command(services, at, (behaviour, nowMs) =>
-        behaviour.setHaResource(
+      command(services, at, (behavior, nowMs) =>
+        behavior.setHaResource(
           at.sid ?? '',
           {
             ...(input.state === undefined ? {} : { state: input.state }),
@@ -129,7 +129,7 @@ const routes: readonly AdminRoute[] = [
       z.strictObject({ action: z.literal('expireTickets') }),
     ]),
     (services, { name = '' }, input) => {
-      const { access } = needCluster(services, name);
+      const { access } = requireCluster(services, name);
       if (input.action === 'set')
         return { ok: true, token: access.setToken(input.id, input.permissions ?? null, input.secret) };
       if (input.action === 'expireTickets') {

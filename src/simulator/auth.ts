@@ -12,7 +12,7 @@ export interface Identity {
   readonly byTicket: boolean;
   /** Paths on which the caller has privileges. */
   readonly grantedPaths: readonly string[];
-  mayUse(path: string, privilege: string): boolean;
+  hasPrivilege(path: string, privilege: string): boolean;
 }
 
 /** A permission of a restricted token: privileges on a path and everything below it. */
@@ -145,7 +145,7 @@ export class AccessControl {
       cacheKey: permissions === null ? '' : `${id} ${version}`,
       byTicket: false,
       grantedPaths: permissions?.map(({ path }) => path) ?? [],
-      mayUse: (path, privilege) => permissions === null || isGranted(permissions, path, privilege),
+      hasPrivilege: (path, privilege) => permissions === null || isGranted(permissions, path, privilege),
     };
   }
 
@@ -158,7 +158,7 @@ export class AccessControl {
     if (method !== 'GET' && (csrfToken === null || !isSame(ticket.csrfToken, csrfToken))) {
       throw unauthorized();
     }
-    return { user: ticket.user, cacheKey: '', byTicket: true, grantedPaths: [], mayUse: () => true };
+    return { user: ticket.user, cacheKey: '', byTicket: true, grantedPaths: [], hasPrivilege: () => true };
   }
 
   #isFresh(ticket: Ticket, nowMs: number): boolean {

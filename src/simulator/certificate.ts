@@ -34,7 +34,7 @@ const dayMs = 24 * 3_600_000;
 /** Creates a cluster CA with the subject that Proxmox uses. `id` distinguishes the CAs of different clusters. */
 export async function createAuthority(id: string): Promise<Authority> {
   const keys = await newKeys();
-  const made = await X509CertificateGenerator.createSelfSigned({
+  const created = await X509CertificateGenerator.createSelfSigned({
     ...validity(),
     name: [{ CN: ['Proxmox Virtual Environment'] }, { OU: [id] }, { O: ['PVE Cluster Manager CA'] }],
     keys,
@@ -44,7 +44,7 @@ export async function createAuthority(id: string): Promise<Authority> {
       new KeyUsagesExtension(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, true),
     ],
   });
-  return { cert: made.toString('pem'), subject: made.subject, signingKey: keys.privateKey };
+  return { cert: created.toString('pem'), subject: created.subject, signingKey: keys.privateKey };
 }
 
 /**
@@ -56,11 +56,11 @@ export async function createNodeCertificate(
   authority: Authority,
   node: string,
   hosts: readonly string[],
-  leftDays?: number,
+  daysValid?: number,
 ): Promise<Certificate> {
   const keys = await newKeys();
-  const made = await X509CertificateGenerator.create({
-    ...validity(leftDays),
+  const created = await X509CertificateGenerator.create({
+    ...validity(daysValid),
     subject: [{ OU: ['PVE Cluster Node'] }, { O: ['Proxmox Virtual Environment'] }, { CN: [node] }],
     issuer: authority.subject,
     publicKey: keys.publicKey,
@@ -76,7 +76,7 @@ export async function createNodeCertificate(
       ),
     ],
   });
-  const cert = made.toString('pem');
+  const cert = created.toString('pem');
   const key = Buffer.from(await webcrypto.subtle.exportKey('pkcs8', keys.privateKey));
   return {
     key: `-----BEGIN PRIVATE KEY-----\n${key.toString('base64')}\n-----END PRIVATE KEY-----\n`,
@@ -90,7 +90,7 @@ function newKeys(): Promise<webcrypto.CryptoKeyPair> {
 }
 
 /** Uses the system clock even if the simulation has its own, because clients validate against theirs. */
-function validity(leftDays = 3650): { readonly notBefore: Date; readonly notAfter: Date } {
+function validity(daysValid = 3650): { readonly notBefore: Date; readonly notAfter: Date } {
   const nowMs = systemClock.now();
-  return { notBefore: new Date(nowMs - dayMs), notAfter: new Date(nowMs + leftDays * dayMs) };
+  return { notBefore: new Date(nowMs - dayMs), notAfter: new Date(nowMs + daysValid * dayMs) };
 }

@@ -32,20 +32,20 @@ export class Connections {
       connection.idle?.dispose();
       if (this.#byPeer.get(peer) === connection) this.#byPeer.delete(peer);
     });
-    this.#rest(connection);
+    this.#startIdleTimer(connection);
   }
 
   /** Keeps the connection open until the current response has been sent. */
-  work(socket: Socket): void {
+  markBusy(socket: Socket): void {
     const connection = this.#byPeer.get(peerOf(socket));
     connection?.idle?.dispose();
     if (connection !== undefined) connection.idle = null;
   }
 
   /** Starts the idle timer after a response. */
-  rest(socket: Socket): void {
+  markIdle(socket: Socket): void {
     const connection = this.#byPeer.get(peerOf(socket));
-    if (connection !== undefined) this.#rest(connection);
+    if (connection !== undefined) this.#startIdleTimer(connection);
   }
 
   /** Sends a TCP reset. */
@@ -58,7 +58,7 @@ export class Connections {
     for (const { socket } of [...this.#byPeer.values()]) socket.destroy();
   }
 
-  #rest(connection: Connection): void {
+  #startIdleTimer(connection: Connection): void {
     connection.idle?.dispose();
     connection.idle = this.#clock.setTimeout(() => connection.socket.destroy(), this.#idleMs);
   }

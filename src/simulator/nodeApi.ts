@@ -11,7 +11,7 @@ import { queryRules } from './routes/queryRules.ts';
 import type { RouteReply } from './routes/route.ts';
 import { matchRoute } from './routes/routeTable.ts';
 import { ClusterView } from './world/clusterView.ts';
-import type { NodeWorld } from './world/model.ts';
+import type { SimNode } from './world/model.ts';
 import type { LiveCluster } from './world/world.ts';
 import { runWrite } from './writes/runWrite.ts';
 import { matchWrite } from './writes/writeTable.ts';
@@ -39,7 +39,7 @@ export interface ApiCall {
 }
 
 /** An HTTP response, before it is sent. */
-export interface Answer {
+export interface ApiResponse {
   readonly status: number;
   readonly reason: string;
   readonly body: string;
@@ -48,22 +48,22 @@ export interface Answer {
   /** The response time of a real node. */
   readonly delayMs: number;
   /** Whether it was proxied from pvedaemon or another node, whose `Connection: close` header stays in the response. */
-  readonly isPassedOn: boolean;
+  readonly isProxied: boolean;
 }
 
 /** The API of one node: the equivalent of pvedaemon. */
 export class NodeApi {
-  readonly node: NodeWorld;
+  readonly node: SimNode;
   readonly #services: ApiServices;
   readonly #cache = new Map<string, { revision: number; body: string }>();
 
-  constructor(node: NodeWorld, services: ApiServices) {
+  constructor(node: SimNode, services: ApiServices) {
     this.node = node;
     this.#services = services;
   }
 
   /** Handles a call. Never rejects. */
-  async answer(call: ApiCall): Promise<Answer> {
+  async response(call: ApiCall): Promise<ApiResponse> {
     const { request, method, path, target, fault } = call;
     if (fault?.kind === 'html')
       return { ...json(200, htmlPage, false), contentType: 'text/html; charset=utf-8' };
@@ -86,7 +86,7 @@ export class NodeApi {
     }
   }
 
-  #read(identity: Identity, path: string, { target, fault }: ApiCall): Answer {
+  #read(identity: Identity, path: string, { target, fault }: ApiCall): ApiResponse {
     const match = matchRoute('GET', path);
     if (match === null) throw new PveError(501, `Method 'GET ${path}' not implemented`);
     const { route, parameters } = match;
@@ -96,11 +96,11 @@ export class NodeApi {
         /\{(\w+)\}/g,
         (_all, name: string) => parameters[name] ?? '',
       );
-      if (!identity.mayUse(privilegePath, route.privilege[1])) {
+      if (!identity.hasPrivilege(privilegePath, route.privilege[1])) {
         throw new PveError(403, `Permission check failed (${privilegePath}, ${route.privilege[1]})\n`);
       }
     }
-    const isPassedOn = view.node !== this.node || isDaemonPath(route.template);
+    const isProxied = view.node !== this.node || isDaemonPath(route.template);
     const query = new URLSearchParams(
       checkCall(parameters.vmid, Object.fromEntries(target.searchParams), queryRules(route.template)),
     );
@@ -112,18 +112,18 @@ export class NodeApi {
         random: this.#services.cluster.random,
         user: identity.user,
         grantedPaths: identity.grantedPaths,
-        mayUse: identity.mayUse,
+        hasPrivilege: identity.hasPrivilege,
       });
-    if (fault?.kind === 'wrongTypes') return json(200, { data: wrongTypes(compute().data) }, isPassedOn);
+    if (fault?.kind === 'wrongTypes') return json(200, { data: wrongTypes(compute().data) }, isProxied);
     const key = `${identity.cacheKey} ${target.pathname}${target.search}`;
     const { revision } = view.cluster;
     const cached = this.#cache.get(key);
-    if (cached?.revision === revision) return json(200, cached.body, isPassedOn);
+    if (cached?.revision === revision) return json(200, cached.body, isProxied);
     const { data, total } = compute();
     const body = JSON.stringify(total === undefined ? { data } : { data, total });
     if (this.#cache.size >= maxCacheEntries) this.#cache.clear();
     this.#cache.set(key, { revision, body });
-    return json(200, body, isPassedOn);
+    return json(200, body, isProxied);
   }
 
   /** Performs a write and returns its `data`. */
@@ -140,7 +140,7 @@ export class NodeApi {
         ? Object.fromEntries(target.searchParams)
         : readFields(request.headers['content-type'], body);
     const { cluster } = this.#services;
-    const view = match.route.isDoneHere === true ? this.#view() : this.#viewFor(match.parameters.node);
+    const view = match.route.isHandledLocally === true ? this.#view() : this.#viewFor(match.parameters.node);
     return runWrite({ match, view, live: cluster, identity, given });
   }
 
@@ -159,13 +159,13 @@ export class NodeApi {
         `hostname lookup '${name}' failed - failed to get address info for: ${name}: Temporary failure in name resolution\n`,
       );
     }
-    const isApart = node.isolated || this.node.isolated;
-    if (node.power !== 'on' || isApart) throw this.#unreachable(node, view);
+    const isPartitioned = node.isolated || this.node.isolated;
+    if (node.power !== 'on' || isPartitioned) throw this.#unreachable(node, view);
     return view.from(node);
   }
 
   /** Returns pveproxy's error for an unreachable node: a connection timeout at first, and "no route to host" later. */
-  #unreachable(node: NodeWorld, { cluster, nowMs }: ClusterView): PveError {
+  #unreachable(node: SimNode, { cluster, nowMs }: ClusterView): PveError {
     const { connectTimeoutMs, noRouteMs } = cluster.timings;
     const lostAtMs = Math.min(node.lostAtMs ?? nowMs, this.node.lostAtMs ?? nowMs);
     return nowMs - lostAtMs < connectTimeoutMs
@@ -189,27 +189,27 @@ export class NodeApi {
     return this.#services.access.issueTicket(username, fields.password ?? '', this.#services.clock.now());
   }
 
-  #errorAnswer(error: unknown): Answer {
+  #errorAnswer(error: unknown): ApiResponse {
     const pveError = error instanceof PveError ? error : new PveError(500, 'internal error\n');
     const reason = plainText(pveError.message.split('\n', 1)[0] ?? '').replace(/[^\x20-\x7e\xa0-\xff]/g, '?');
-    const answer = { ...json(pveError.status, '', false), reason, delayMs: pveError.delayMs };
-    if (pveError.body === 'none') return answer;
-    if (pveError.body === 'text') return { ...answer, body: pveError.message, contentType: '' };
+    const response = { ...json(pveError.status, '', false), reason, delayMs: pveError.delayMs };
+    if (pveError.body === 'none') return response;
+    if (pveError.body === 'text') return { ...response, body: pveError.message, contentType: '' };
     const body: Record<string, unknown> = { data: null };
     if (pveError.errors !== null) body.errors = pveError.errors;
     if (this.#services.cluster.world.release.messageInBody) body.message = pveError.message;
-    return { ...answer, body: JSON.stringify(body) };
+    return { ...response, body: JSON.stringify(body) };
   }
 }
 
-function json(status: number, body: unknown, isPassedOn: boolean): Answer {
+function json(status: number, body: unknown, isProxied: boolean): ApiResponse {
   return {
     status,
     reason: 'OK',
     body: typeof body === 'string' ? body : JSON.stringify(body),
     contentType: 'application/json;charset=UTF-8',
     delayMs: 0,
-    isPassedOn,
+    isProxied,
   };
 }
 

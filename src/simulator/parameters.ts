@@ -72,7 +72,7 @@ export function checkParams(given: Params, rules: Rules): Record<string, string>
       continue;
     }
     const stored = rule.type === 'boolean' ? flagValue(value) : value;
-    const wrong = mistakeIn(value, rule, name);
+    const wrong = validationError(value, rule, name);
     if (wrong !== null) errors[name] = wrong;
     else if (stored !== null) checked[name] = stored;
   }
@@ -101,7 +101,7 @@ function typeError(type: string, value: string): string {
 }
 
 /** Returns Proxmox's error message for an invalid value, or `null`. */
-export function mistakeIn(value: string, rule: Rule, name: string): string | null {
+export function validationError(value: string, rule: Rule, name: string): string | null {
   if (rule.type === 'boolean') return flagValue(value) === null ? typeError('boolean', value) : null;
   if (rule.type === 'integer' && !/^-?\d+$/.test(value)) return typeError('integer', value);
   if (rule.type === 'number' && !/^-?\d+(?:\.\d+)?$/.test(value)) return typeError('number', value);

@@ -38,7 +38,7 @@ export class RequestLog {
     this.#byEndpoint.set(endpoint, (this.#byEndpoint.get(endpoint) ?? 0) + 1);
   }
 
-  note(entry: RequestEntry): void {
+  record(entry: RequestEntry): void {
     this.#recent.push(entry);
     if (this.#recent.length > maxRecent) this.#recent.shift();
   }

@@ -10,12 +10,12 @@ import { gzipSync } from 'node:zlib';
 import type { Certificate } from './certificate.ts';
 import { Connections } from './connections.ts';
 import { ConsoleSockets } from './consoles/consoleSockets.ts';
-import type { Fault, FaultBoard } from './faults/fault.ts';
+import type { Fault, FaultRegistry } from './faults/fault.ts';
 import { brokenJson } from './faults/spoil.ts';
-import { type Answer, type ApiServices, NodeApi } from './nodeApi.ts';
+import { type ApiResponse, type ApiServices, NodeApi } from './nodeApi.ts';
 import type { RequestLog } from './requestLog.ts';
 import { matchRoute } from './routes/routeTable.ts';
-import type { NodeWorld } from './world/model.ts';
+import type { SimNode } from './world/model.ts';
 import { matchWrite } from './writes/writeTable.ts';
 
 const apiPrefix = '/api2/json';
@@ -24,7 +24,7 @@ const defaultSlowMs = 5000;
 
 /** What the listeners of one cluster share. */
 export interface ClusterServices extends ApiServices {
-  readonly faults: FaultBoard;
+  readonly faults: FaultRegistry;
   readonly requests: RequestLog;
   /** The delay of every response. */
   readonly latencyMs: number;
@@ -37,7 +37,7 @@ export interface ClusterServices extends ApiServices {
 /** One node's HTTP listener: the equivalent of pveproxy. */
 export class NodeListener {
   readonly index: number;
-  readonly node: NodeWorld;
+  readonly node: SimNode;
   readonly #services: ClusterServices;
   readonly #host: string;
   readonly #certificate: Certificate | null;
@@ -55,7 +55,7 @@ export class NodeListener {
    */
   constructor(
     index: number,
-    node: NodeWorld,
+    node: SimNode,
     host: string,
     certificate: Certificate | null,
     services: ClusterServices,
@@ -165,15 +165,15 @@ export class NodeListener {
 
   #onRequest(request: IncomingMessage, response: ServerResponse): void {
     const { faults, requests, clock, latencyMs } = this.#services;
-    this.#connections.work(request.socket);
-    response.once('finish', () => this.#connections.rest(request.socket));
+    this.#connections.markBusy(request.socket);
+    response.once('finish', () => this.#connections.markIdle(request.socket));
     const target = new URL(request.url ?? '/', 'http://node');
     const path = target.pathname.startsWith(`${apiPrefix}/`) ? target.pathname.slice(apiPrefix.length) : null;
     const method = request.method ?? 'GET';
     const known = path === null ? null : (matchRoute(method, path) ?? matchWrite(method, path));
     const template = known?.route.template ?? path ?? target.pathname;
     requests.count(`${method} ${template}`, this.index);
-    const fault = faults.hitting(this.index, path ?? target.pathname);
+    const fault = faults.matching(this.index, path ?? target.pathname);
     if (fault?.kind === 'hang') {
       request.resume();
       return;
@@ -184,12 +184,12 @@ export class NodeListener {
     }
     const isLost = fault?.kind === 'lostReply' && method !== 'GET';
     const delayMs = latencyMs + (fault?.delayMs ?? (fault?.kind === 'slow' ? defaultSlowMs : 0));
-    void this.#api.answer({ request, method, path, target, fault }).then((answer) => {
+    void this.#api.response({ request, method, path, target, fault }).then((answer) => {
       const waitMs =
         delayMs + answer.delayMs + (answer.status === 401 ? this.#services.unauthorizedDelayMs : 0);
       const send = (): void => {
         if (response.destroyed) return;
-        requests.note({
+        requests.record({
           atMs: clock.now(),
           endpoint: this.index,
           method,
@@ -211,11 +211,11 @@ export class NodeListener {
   /** Handles a console WebSocket. Faults apply as to any other call. */
   #onUpgrade(request: IncomingMessage, socket: Socket, head: Buffer): void {
     const { faults, requests, clock } = this.#services;
-    this.#connections.work(socket);
+    this.#connections.markBusy(socket);
     socket.on('error', () => undefined);
     const target = new URL(request.url ?? '/', 'http://node');
     const path = target.pathname.replace(apiPrefix, '');
-    const fault = faults.hitting(this.index, path);
+    const fault = faults.matching(this.index, path);
     if (fault?.kind === 'hang') return;
     if (fault?.kind === 'refuse' || fault?.kind === 'down') {
       this.#connections.reset(socket);
@@ -223,16 +223,16 @@ export class NodeListener {
     }
     const status = this.#consoles.open(request, socket, head, path, target.searchParams);
     // The ticket in the query is a secret.
-    requests.note({ atMs: clock.now(), endpoint: this.index, method: 'GET', path, status });
+    requests.record({ atMs: clock.now(), endpoint: this.index, method: 'GET', path, status });
   }
 
-  #send(request: IncomingMessage, response: ServerResponse, answer: Answer, fault: Fault | null): void {
+  #send(request: IncomingMessage, response: ServerResponse, answer: ApiResponse, fault: Fault | null): void {
     let payload: Buffer = Buffer.from(fault?.kind === 'brokenJson' ? brokenJson(answer.body) : answer.body);
     response.setHeader('Server', 'pve-api-daemon/3.0');
     response.setHeader('Cache-Control', 'max-age=0');
     response.setHeader('Pragma', 'no-cache');
     if (answer.status !== 200) response.setHeader('Connection', 'close');
-    else response.setHeader('Connection', answer.isPassedOn ? ['close', 'Keep-Alive'] : 'Keep-Alive');
+    else response.setHeader('Connection', answer.isProxied ? ['close', 'Keep-Alive'] : 'Keep-Alive');
     if (payload.length > 0 && answer.contentType !== '')
       response.setHeader('Content-Type', answer.contentType);
     const acceptsGzip = /\bgzip\b/.test(String(request.headers['accept-encoding'] ?? ''));
@@ -243,7 +243,7 @@ export class NodeListener {
     response.setHeader('Content-Length', payload.length);
     response.writeHead(answer.status, answer.reason);
     // A proxied response says "close", but pveproxy keeps the connection open. Node would close it.
-    if (answer.isPassedOn && answer.status === 200) Object.assign(response, { _last: false });
+    if (answer.isProxied && answer.status === 200) Object.assign(response, { _last: false });
     if (fault?.kind === 'halfBody') {
       response.write(payload.subarray(0, Math.floor(payload.length / 2)), () => request.socket.destroy());
       return;

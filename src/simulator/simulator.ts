@@ -5,14 +5,14 @@ import { AdminServer } from './admin.ts';
 import { AccessControl } from './auth.ts';
 import { type Certificate, createAuthority, createNodeCertificate } from './certificate.ts';
 import { realIdleMs } from './connections.ts';
-import { FaultBoard } from './faults/fault.ts';
+import { FaultRegistry } from './faults/fault.ts';
 import { RequestLog } from './requestLog.ts';
 import type { ScenarioId } from './scenario/scenario.ts';
 import { ScenarioRunner } from './scenario/scenarioRunner.ts';
 import { type ClusterServices, NodeListener } from './server.ts';
 import type { ClusterSpec } from './world/clusterSpec.ts';
 import { defaultClusterSpecs } from './world/defaultWorld.ts';
-import type { ClusterWorld, NodeWorld } from './world/model.ts';
+import type { SimCluster, SimNode } from './world/model.ts';
 import type { ReleaseName } from './world/release.ts';
 import { sizedClusterSpecs } from './world/sizedWorld.ts';
 import { World } from './world/world.ts';
@@ -104,7 +104,7 @@ export interface Simulator {
   /** Requests so far, by cluster name. */
   readonly requests: ReadonlyMap<string, RequestLog>;
   /** Active faults by cluster name. Call {@link updateListeners} after setting `down`. */
-  readonly faults: ReadonlyMap<string, FaultBoard>;
+  readonly faults: ReadonlyMap<string, FaultRegistry>;
   /** Resolves once every listener is open or closed according to power and faults. */
   updateListeners(): Promise<void>;
   /** Stops the simulator immediately and drops open connections. */
@@ -138,7 +138,7 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
       const services: ClusterServices = {
         cluster,
         access,
-        faults: new FaultBoard(),
+        faults: new FaultRegistry(),
         requests: new RequestLog(),
         clock,
         latencyMs: options.latencyMs ?? 0,
@@ -147,7 +147,7 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
       };
       const count = options.listenersPerCluster ?? (options.ownAddresses === true ? undefined : 1);
       const nodes = [...cluster.world.nodes.values()].slice(0, count);
-      const certificates = await certify(cluster.world, options.http === true ? [] : nodes, options.host);
+      const certificates = await issueCertificates(cluster.world, options.http === true ? [] : nodes, options.host);
       const own: NodeListener[] = [];
       for (const [index, node] of nodes.entries()) {
         const certificate = certificates.get(node.name) ?? null;
@@ -206,9 +206,9 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
  * Issues node certificates signed by the cluster's CA. Nodes without a listener get only a fingerprint, because key
  * generation would dominate the startup of a large fleet.
  */
-async function certify(
-  cluster: ClusterWorld,
-  reachable: readonly NodeWorld[],
+async function issueCertificates(
+  cluster: SimCluster,
+  reachable: readonly SimNode[],
   host: string | undefined,
 ): Promise<ReadonlyMap<string, Certificate>> {
   for (const node of cluster.nodes.values())
@@ -216,14 +216,14 @@ async function certify(
   if (reachable.length === 0) return new Map();
   const authority = await createAuthority(randomUUID());
   cluster.authority = authority.cert;
-  const made = reachable.map(async (node): Promise<[string, Certificate]> => {
+  const created = reachable.map(async (node): Promise<[string, Certificate]> => {
     const hosts = host === undefined ? [node.ip] : [node.ip, host];
     const certificate = await createNodeCertificate(authority, node.name, hosts);
     node.certificate = certificate.cert;
     node.fingerprint = certificate.fingerprint;
     return [node.name, certificate];
   });
-  return new Map(await Promise.all(made));
+  return new Map(await Promise.all(created));
 }
 
 /** Opens each cluster's first listener, then the admin listener, then the remaining ones. */

@@ -139,8 +139,8 @@ describe('HA operations in a real extension host', () => {
   it('prompt once on a double click, and skip a guest that recovered while the dialog was open', async () => {
     const id = 'ha:ha.lab/vm:101';
     const force = async (crmState: 'error' | 'started'): Promise<void> => {
-      simulated.simulator.world.command('lab', (behaviour, nowMs) =>
-        behaviour.setHaResource('vm:101', { crmState }, nowMs),
+      simulated.simulator.world.command('lab', (behavior, nowMs) =>
+        behavior.setHaResource('vm:101', { crmState }, nowMs),
       );
       await eventually(crmState, () => parts.services.model.resource(id)?.state === crmState || undefined);
     };

@@ -31,9 +31,9 @@ describe('notifications in a real extension host', () => {
     const shownTitles: string[] = [];
     const ended: string[] = [];
     const power = (isOn: boolean): void =>
-      simulated.simulator.world.command('lab', (behaviour, nowMs) => {
+      simulated.simulator.world.command('lab', (behavior, nowMs) => {
         for (const name of simulated.simulator.clusters[0]?.nodes.slice(1) ?? [])
-          behaviour.setNodePower(name, isOn, nowMs);
+          behavior.setNodePower(name, isOn, nowMs);
       });
     await withStubbedPrompt(
       'withProgress',

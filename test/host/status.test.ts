@@ -113,8 +113,8 @@ describe('the status bar item in a real extension host', () => {
     const { world } = simulated.simulator;
     const names = simulated.simulator.clusters[0]?.nodes.slice(1) ?? [];
     const setPower = (on: boolean): void =>
-      world.command('lab', (behaviour, nowMs) => {
-        for (const name of names) behaviour.setNodePower(name, on, nowMs);
+      world.command('lab', (behavior, nowMs) => {
+        for (const name of names) behavior.setNodePower(name, on, nowMs);
       });
     setPower(false);
     await waitForText(startsWith(`$(error) lab: ${quorumAlarmMessages.noQuorum()}`, '1/3'));

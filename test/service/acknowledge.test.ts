@@ -57,8 +57,8 @@ describe('an acknowledged alarm', function () {
     const mira = openConsole(service, 'mira');
     const tom = openConsole(service, 'tom');
     const power = (isOn: boolean): void =>
-      service.simulator.world.command('lab', (behaviour, nowMs) =>
-        behaviour.setNodePower('pve3', isOn, nowMs),
+      service.simulator.world.command('lab', (behavior, nowMs) =>
+        behavior.setNodePower('pve3', isOn, nowMs),
       );
     try {
       await waitUntil(

@@ -157,12 +157,12 @@ describe('connections to Proxmox', () => {
       return states;
     };
     await reader.until(() => nodeStates().get('pve3') === true);
-    service.simulator.world.command('lab', (behaviour, nowMs) =>
-      behaviour.setNodePower('pve3', false, nowMs),
+    service.simulator.world.command('lab', (behavior, nowMs) =>
+      behavior.setNodePower('pve3', false, nowMs),
     );
     await reader.until(() => nodeStates().get('pve3') === false);
     assert.equal(nodeStates().get('pve1'), true);
-    service.simulator.world.command('lab', (behaviour, nowMs) => behaviour.setNodePower('pve3', true, nowMs));
+    service.simulator.world.command('lab', (behavior, nowMs) => behavior.setNodePower('pve3', true, nowMs));
     await reader.until(() => nodeStates().get('pve3') === true);
     const last = reader.events.at(-1);
     const resumed = await EventReader.open(service.url, serviceKey, { 'last-event-id': last?.id ?? '' });

@@ -10,7 +10,7 @@ import { createConsoleClient } from '../../src/client/consoleClient.ts';
 import { createHttpTransport } from '../../src/client/httpTransport.ts';
 import { inputFrames } from '../../src/client/terminalFrames.ts';
 import { keyProtocolPrefix } from '../../src/contract/consoles.ts';
-import type { GuestWorld } from '../../src/simulator/world/model.ts';
+import type { SimGuest } from '../../src/simulator/world/model.ts';
 import { RfbClient } from '../support/consoles/rfbVisitor.ts';
 import { SocketReader, statusOf, terminalInput } from '../support/consoles/socketReader.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -40,7 +40,7 @@ describe('consoles of guests and nodes', () => {
     assert.equal(response.status, 200, response.text);
     return { response, reader: await new SocketReader(join(response.body.console_id)).opened() };
   };
-  const guest = (vmid: number): GuestWorld => {
+  const guest = (vmid: number): SimGuest => {
     const found = service.simulator.world.cluster('lab').world.guests.get(vmid);
     assert.ok(found !== undefined);
     return found;

@@ -58,7 +58,7 @@ function tasklessCases(service: IntentService): Readonly<Record<string, Taskless
   const [lab, prod] = [worldOf(service, 'lab'), worldOf(service, 'prod')];
   const node = lab.nodes.get('pve3');
   assert.ok(node);
-  Object.assign(node, { wakeAddress: '02:00:00:00:00:03' });
+  Object.assign(node, { wakeOnLanMac: '02:00:00:00:00:03' });
   const power = async (on: boolean): Promise<void> => {
     await service.admin('/nodes/pve3/power', { on });
     await until(() => node.member === on && (node.power === 'on') === on);
@@ -76,7 +76,7 @@ function tasklessCases(service: IntentService): Readonly<Record<string, Taskless
   const ruleOptions = { type: 'node-affinity', resources: ['vm:1021'], nodes: [{ name: 'px-05' }] };
   const disarmed = (): boolean => prod.store.managerStatus?.disarm?.state === 'disarmed';
   const disarm = async (isDesired: boolean): Promise<void> => {
-    const { behaviour: behavior } = service.simulator.world.cluster('prod');
+    const { behavior } = service.simulator.world.cluster('prod');
     if (disarmed() === isDesired) return;
     if (isDesired) behavior.disarm('freeze', Date.now());
     else behavior.arm(Date.now());

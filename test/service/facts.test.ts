@@ -7,7 +7,7 @@ import { guestBackupsSchema, guestFactsSchema } from '../../src/contract/model/g
 import { guestSearchSchema } from '../../src/contract/model/guestSearch.ts';
 import { guestSnapshotSchema } from '../../src/contract/model/guestSnapshot.ts';
 import { storageDetailSchema } from '../../src/contract/model/storageDetail.ts';
-import { keepSnapshot } from '../../src/simulator/world/snapshots.ts';
+import { createSnapshot } from '../../src/simulator/world/snapshots.ts';
 import { type Service, startService } from './harness.ts';
 
 describe('guest, storage and task details', function () {
@@ -68,7 +68,7 @@ describe('guest, storage and task details', function () {
     const unlisted = await ask('/fleet/clusters/lab/guests/9999/snapshots/first', guestSnapshotSchema);
     assert.deepEqual([unlisted.config, unlisted.error?.httpStatus], [null, 404]);
     guest.config.set('cipassword', 'hunter2');
-    keepSnapshot(guest, 'first', { takenAtS: 1_700_000_000, description: '', withMemory: false });
+    createSnapshot(guest, 'first', { takenAtS: 1_700_000_000, description: '', withMemory: false });
     const { config, error } = await ask(`${path}/first`, guestSnapshotSchema);
     assert.equal(error, null);
     assert.equal(config?.memory, guest.config.get('memory'));

@@ -75,8 +75,8 @@ interface Incident {
 const power =
   (...nodes: readonly string[]) =>
   ({ simulator }: Service, { world }: LiveCluster): void =>
-    simulator.world.command(world.name, (behaviour, nowMs) => {
-      for (const node of nodes) behaviour.setNodePower(node, false, nowMs);
+    simulator.world.command(world.name, (behavior, nowMs) => {
+      for (const node of nodes) behavior.setNodePower(node, false, nowMs);
     });
 
 /** Matches the patterns in this order. */
@@ -108,8 +108,8 @@ const incidents: readonly Incident[] = [
   {
     title: 'the network is partitioned',
     stage: ({ simulator }) =>
-      simulator.world.command('prod', (behaviour, nowMs) => {
-        for (const node of ['px-03', 'px-04', 'px-05']) behaviour.setNodeIsolated(node, true, nowMs);
+      simulator.world.command('prod', (behavior, nowMs) => {
+        for (const node of ['px-03', 'px-04', 'px-05']) behavior.setNodeIsolated(node, true, nowMs);
       }),
     bar: inOrder(
       /prod: /,
@@ -160,7 +160,7 @@ const incidents: readonly Incident[] = [
   {
     title: 'HA is disarmed',
     stage: ({ simulator }) =>
-      simulator.world.command('prod', (behaviour, nowMs) => behaviour.disarm('freeze', nowMs)),
+      simulator.world.command('prod', (behavior, nowMs) => behavior.disarm('freeze', nowMs)),
     bar: inOrder(
       /prod: /,
       new RegExp(

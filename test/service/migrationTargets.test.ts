@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type DrainStep, drainPlanSchema } from '../../src/contract/operate/drain.ts';
 import { optionChoicesSchema } from '../../src/contract/operate/optionChoices.ts';
 import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
-import type { ClusterWorld } from '../../src/simulator/world/model.ts';
+import type { SimCluster } from '../../src/simulator/world/model.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
 import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
@@ -10,7 +10,7 @@ import { runOf, worldOf } from './sentToProxmox.ts';
 
 describe('migration targets', () => {
   let service: IntentService;
-  let cluster: ClusterWorld;
+  let cluster: SimCluster;
   let nextVmid = 5_000;
   before(async () => {
     service = await startIntentService();

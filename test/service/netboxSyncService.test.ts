@@ -3,7 +3,7 @@ import type { NetBoxObject } from '../../src/contract/netboxObjects.ts';
 import type { NetBoxReport } from '../../src/contract/netboxReport.ts';
 import type { NetBoxState } from '../../src/contract/netboxRoutes.ts';
 import { httpMessages } from '../../src/http/httpMessages.ts';
-import { refreshFacts } from '../../src/simulator/world/guestConfig.ts';
+import { refreshDerivedFields } from '../../src/simulator/world/guestConfig.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { configFor, eventually, type Service, serviceKey, startService } from './harness.ts';
@@ -103,7 +103,7 @@ describe('an aggregator that syncs to NetBox', () => {
     const lab = service.simulator.world.clusters.get('lab')?.world ?? assert.fail();
     const guest = lab.guests.get(102) ?? assert.fail();
     guest.config.set('name', 'shop');
-    refreshFacts(guest);
+    refreshDerivedFields(guest);
     await eventually(
       async () => (await netbox.all(vms)).map(({ name }) => name),
       (names) => names.includes('shop') && !names.includes('web-2'),

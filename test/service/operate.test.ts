@@ -305,7 +305,7 @@ describe('guest and node operations on a simulated cluster', () => {
     );
     const found = cluster().nodes.get('pve3');
     assert.ok(found);
-    Object.assign(found, { wakeAddress: '02:00:00:00:00:03' });
+    Object.assign(found, { wakeOnLanMac: '02:00:00:00:00:03' });
     const up = await runOf([{ verb: 'wake_node', node: 'pve3' }]);
     assert.deepEqual(
       [up.results[0]?.status, up.results[0]?.message],

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { type IntentRun, runSchema } from '../../src/contract/intent/run.ts';
-import type { ClusterWorld } from '../../src/simulator/world/model.ts';
+import type { SimCluster } from '../../src/simulator/world/model.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
 import { type IntentService, people, startIntentService, enableWrites } from './intentHarness.ts';
@@ -12,7 +12,7 @@ const migrations = (target = 'pve2') => vmids.map((vmid) => ({ verb: 'migrate', 
 
 describe('drains on two aggregators that share a store', () => {
   let service: IntentService;
-  let cluster: ClusterWorld;
+  let cluster: SimCluster;
   beforeEach(async () => {
     service = await startIntentService({ processes: 2 });
     await enableWrites(service);

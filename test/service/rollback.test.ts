@@ -5,7 +5,7 @@ import { changeServiceMessages } from '../../src/aggregator/changes/changeServic
 import { preflightMessages } from '../../src/aggregator/changes/preflight/preflightMessages.ts';
 import type { DeletionComparison, DeletionRequest } from '../../src/contract/intent/deletionRequest.ts';
 import { stopGuest } from '../../src/simulator/world/guestJobs.ts';
-import { keepSnapshot } from '../../src/simulator/world/snapshots.ts';
+import { createSnapshot } from '../../src/simulator/world/snapshots.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { patternSequence } from '../support/patternSequence.ts';
 import { eventually } from './harness.ts';
@@ -124,7 +124,7 @@ describe('rolling back a snapshot with two people', () => {
     const found = [...service.simulator.world.clusters.values()][0]?.world.guests.get(110);
     assert.ok(found);
     for (const [index, name] of ['older', 'newer'].entries())
-      keepSnapshot(found, name, { takenAtS: 1_700_000_000 + index, description: '', withMemory: false });
+      createSnapshot(found, name, { takenAtS: 1_700_000_000 + index, description: '', withMemory: false });
     const target = { vmid: 110, node: 'pve2', kind: 'qemu', cluster: 'lab', action: 'rollback' };
     const refused = await send('mira', 'POST', '', { ...target, snapshot: 'older' });
     assert.match(
@@ -169,7 +169,7 @@ describe('rolling back a snapshot with two people', () => {
   ) => {
     const found = [...service.simulator.world.clusters.values()][0]?.world.guests.get(vmid);
     assert.ok(found);
-    keepSnapshot(found, 'good', { takenAtS: 1_700_000_000, description: '', withMemory });
+    createSnapshot(found, 'good', { takenAtS: 1_700_000_000, description: '', withMemory });
     if (isOff) stopGuest(found);
     const target = { vmid, node, kind, action: 'rollback', snapshot: 'good' };
     const filed = await send('mira', 'POST', '', { ...target, cluster: 'lab' });

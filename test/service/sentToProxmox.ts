@@ -5,7 +5,7 @@ import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
 import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
 import { disksOf } from '../../src/simulator/world/guestDisks.ts';
 import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
-import type { ClusterWorld, GuestWorld } from '../../src/simulator/world/model.ts';
+import type { SimCluster, SimGuest } from '../../src/simulator/world/model.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { until } from './harness.ts';
 import type { IntentService, Person } from './intentHarness.ts';
@@ -61,8 +61,8 @@ const gone = { status: '', lock: null } as const;
 /** Returns a case for every kind of call that targets one guest, by description. */
 export function guestCallCases(service: ServiceClient): Readonly<Record<string, CallCase>> {
   const cluster = worldOf(service, 'lab');
-  const world = (vmid: number): GuestWorld | undefined => cluster.guests.get(vmid);
-  const knownState = (vmid: number): GuestWorld => {
+  const world = (vmid: number): SimGuest | undefined => cluster.guests.get(vmid);
+  const knownState = (vmid: number): SimGuest => {
     const guest = world(vmid);
     assert.ok(guest, String(vmid));
     return guest;
@@ -76,7 +76,7 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
       name: OperateStep['verb'],
       spec: Partial<GuestSpec>,
       options: (vmid: number) => Record<string, unknown>,
-      matches: (guest: GuestWorld, vmid: number) => boolean,
+      matches: (guest: SimGuest, vmid: number) => boolean,
     ): CallCase => {
       const step = (vmid: number): OperateStep => ({ verb: name, vmid, options: options(vmid) });
       return {
@@ -97,11 +97,11 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
     };
     const none = (): Record<string, unknown> => ({});
     const off = { status: 'stopped' };
-    const runs = ({ status }: GuestWorld): boolean => status === 'running';
-    const isOff = ({ status }: GuestWorld): boolean => status === 'stopped';
-    const isNew = ({ startedAtMs }: GuestWorld, vmid: number): boolean =>
+    const runs = ({ status }: SimGuest): boolean => status === 'running';
+    const isOff = ({ status }: SimGuest): boolean => status === 'stopped';
+    const isNew = ({ startedAtMs }: SimGuest, vmid: number): boolean =>
       startedAtMs !== null && startedAtMs !== started.get(vmid);
-    const isOnTarget = (_guest: GuestWorld, vmid: number): boolean => cluster.store.guestNodes.get(vmid) === to;
+    const isOnTarget = (_guest: SimGuest, vmid: number): boolean => cluster.store.guestNodes.get(vmid) === to;
     const clone = operation(
       'clone',
       off,
@@ -278,7 +278,7 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
     snapshots: [{ name: 'then', description: '', hoursAgo: 1 }],
   };
   const machine = operations('qemu');
-  const plain = (name: OperateStep['verb'], status: string, matches: (guest: GuestWorld) => boolean): CallCase => ({
+  const plain = (name: OperateStep['verb'], status: string, matches: (guest: SimGuest) => boolean): CallCase => ({
     by: 'task',
     prepare: (vmid) => put({ vmid, status }),
     changeRequest: (vmid) => runOf(service, [{ verb: name, vmid }]),
@@ -431,7 +431,7 @@ function haCallCases(service: ServiceClient, put: PutGuest): Readonly<Record<str
   };
 }
 
-export function worldOf(service: ServiceClient, name: string): ClusterWorld {
+export function worldOf(service: ServiceClient, name: string): SimCluster {
   return service.simulator.world.cluster(name).world;
 }
 

@@ -146,7 +146,7 @@ class WriteExerciser {
 
   async #nodes(): Promise<void> {
     const node = 'pve3';
-    Object.assign(worldOf(this.#service, 'lab').nodes.get(node) ?? {}, { wakeAddress: '02:00:00:00:00:03' });
+    Object.assign(worldOf(this.#service, 'lab').nodes.get(node) ?? {}, { wakeOnLanMac: '02:00:00:00:00:03' });
     for (const operation of ['reboot_node', 'shut_down_node', 'wake_node'] as const)
       await this.#operate('lab', [{ verb: operation, node }]);
   }

@@ -148,7 +148,7 @@ describe('simulator admin routes', () => {
     assert.equal(world.nodes.get('px-04')?.power, 'booting');
     assert.equal(world.store.managerStatus?.service_status['vm:1020']?.state, 'freeze');
     const busy = [...(world.guestsByNode.get('px-01') ?? [])];
-    assert.ok(busy.length > 0 && busy.every(({ busyness }) => busyness === 1));
+    assert.ok(busy.length > 0 && busy.every(({ averageCpu: busyness }) => busyness === 1));
     const again = await admin('POST', '/clusters/prod/nodes/px-04/shutdown', { kind: 'reboot' });
     assert.equal(again.status, 409);
     assert.match(String(errorOf(again).error), /px-04/);

@@ -49,21 +49,21 @@ async function runLifecycle(probe: WorldProbe, inspect: () => void): Promise<voi
     }
   };
   await watch(15);
-  world.command('prod', (behaviour, nowMs) => {
-    behaviour.migrateGuest(1021, 'px-05', nowMs);
-    behaviour.setHaResource('vm:1070', { state: 'stopped' }, nowMs);
-    behaviour.setHaResource('vm:1030', { crmState: 'error' }, nowMs);
+  world.command('prod', (behavior, nowMs) => {
+    behavior.migrateGuest(1021, 'px-05', nowMs);
+    behavior.setHaResource('vm:1070', { state: 'stopped' }, nowMs);
+    behavior.setHaResource('vm:1030', { crmState: 'error' }, nowMs);
   });
   await watch(60);
-  world.command('prod', (behaviour, nowMs) => behaviour.setNodePower('px-05', false, nowMs));
-  world.command('lab', (behaviour, nowMs) => behaviour.setNodePower('pve3', false, nowMs));
+  world.command('prod', (behavior, nowMs) => behavior.setNodePower('px-05', false, nowMs));
+  world.command('lab', (behavior, nowMs) => behavior.setNodePower('pve3', false, nowMs));
   await watch(340);
-  world.command('prod', (behaviour, nowMs) => behaviour.setNodePower('px-05', true, nowMs));
-  world.command('lab', (behaviour, nowMs) => behaviour.setNodePower('pve3', true, nowMs));
+  world.command('prod', (behavior, nowMs) => behavior.setNodePower('px-05', true, nowMs));
+  world.command('lab', (behavior, nowMs) => behavior.setNodePower('pve3', true, nowMs));
   await watch(90);
-  world.command('prod', (behaviour, nowMs) => behaviour.setNodeMaintenance('px-04', true, nowMs));
+  world.command('prod', (behavior, nowMs) => behavior.setNodeMaintenance('px-04', true, nowMs));
   await watch(90);
-  world.command('prod', (behaviour, nowMs) => behaviour.disarm('freeze', nowMs));
+  world.command('prod', (behavior, nowMs) => behavior.disarm('freeze', nowMs));
   await watch(40);
 }
 

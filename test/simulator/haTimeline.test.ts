@@ -9,9 +9,9 @@ describe('simulated HA over time', () => {
   afterEach(() => probe.dispose());
 
   const power = (cluster: string, node: string, on: boolean): void =>
-    probe.world.command(cluster, (behaviour, nowMs) => behaviour.setNodePower(node, on, nowMs));
+    probe.world.command(cluster, (behavior, nowMs) => behavior.setNodePower(node, on, nowMs));
   const isolate = (cluster: string, node: string, isolated: boolean): void =>
-    probe.world.command(cluster, (behaviour, nowMs) => behaviour.setNodeIsolated(node, isolated, nowMs));
+    probe.world.command(cluster, (behavior, nowMs) => behavior.setNodeIsolated(node, isolated, nowMs));
 
   describe('when a node loses power', () => {
     beforeEach(async () => {
@@ -204,18 +204,18 @@ describe('simulated HA over time', () => {
 
   it('a quorum device lets half of the votes go on', async () => {
     const prod = (run: () => void): void => run();
-    prod(() => probe.world.command('prod', (behaviour, nowMs) => behaviour.setQdevice('connected', nowMs)));
+    prod(() => probe.world.command('prod', (behavior, nowMs) => behavior.setQdevice('connected', nowMs)));
     for (const node of ['px-02', 'px-03', 'px-04', 'px-05']) power('prod', node, false);
     await probe.seconds(10);
     assert.equal(probe.haRow('prod', 'px-01', 'quorum').quorate, 1);
-    probe.world.command('prod', (behaviour, nowMs) => behaviour.setQdevice('disconnected', nowMs));
+    probe.world.command('prod', (behavior, nowMs) => behavior.setQdevice('disconnected', nowMs));
     await probe.seconds(2);
     assert.equal(probe.haRow('prod', 'px-01', 'quorum').quorate, 0);
   });
 
   it('maintenance moves started guests away and brings them back', async () => {
     await probe.seconds(5);
-    probe.world.command('prod', (behaviour, nowMs) => behaviour.setNodeMaintenance('px-04', true, nowMs));
+    probe.world.command('prod', (behavior, nowMs) => behavior.setNodeMaintenance('px-04', true, nowMs));
     await probe.seconds(120);
     assert.equal(probe.nodeStatus('prod')['px-04'], 'maintenance');
     assert.match(
@@ -227,7 +227,7 @@ describe('simulated HA over time', () => {
     assert.equal(service.state, 'started');
     assert.equal(probe.haRow('prod', 'px-01', 'service:ct:2010').node, service.node, 'kept together');
     assert.notEqual(probe.haRow('prod', 'px-01', 'service:vm:1021').node, 'px-04');
-    probe.world.command('prod', (behaviour, nowMs) => behaviour.setNodeMaintenance('px-04', false, nowMs));
+    probe.world.command('prod', (behavior, nowMs) => behavior.setNodeMaintenance('px-04', false, nowMs));
     await probe.seconds(120);
     assert.equal(probe.haRow('prod', 'px-01', 'service:vm:1021').node, 'px-04');
     // Of a pair that is kept together neither leaves the other, so it stays where it went.
@@ -237,7 +237,7 @@ describe('simulated HA over time', () => {
 
   it('disarming freezes services and releases every watchdog; nothing is fenced meanwhile', async () => {
     await probe.seconds(5);
-    probe.world.command('prod', (behaviour, nowMs) => behaviour.disarm('freeze', nowMs));
+    probe.world.command('prod', (behavior, nowMs) => behavior.disarm('freeze', nowMs));
     await probe.seconds(8);
     assert.equal(probe.haRow('prod', 'px-01', 'fencing')['armed-state'], 'disarming');
     await probe.seconds(20);
@@ -250,7 +250,7 @@ describe('simulated HA over time', () => {
     assert.equal(probe.haRow('prod', 'px-01', 'service:vm:1031').crm_state, 'freeze');
     power('prod', 'px-05', true);
     await probe.seconds(60);
-    probe.world.command('prod', (behaviour, nowMs) => behaviour.arm(nowMs));
+    probe.world.command('prod', (behavior, nowMs) => behavior.arm(nowMs));
     await probe.seconds(60);
     assert.equal(probe.haRow('prod', 'px-01', 'fencing')['armed-state'], 'armed');
     assert.equal(probe.haRow('prod', 'px-01', 'service:vm:1031').state, 'started');
@@ -258,7 +258,7 @@ describe('simulated HA over time', () => {
 
   it('disarming with mode ignore changes only the verbose state', async () => {
     await probe.seconds(5);
-    probe.world.command('prod', (behaviour, nowMs) => behaviour.disarm('ignore', nowMs));
+    probe.world.command('prod', (behavior, nowMs) => behavior.disarm('ignore', nowMs));
     await probe.seconds(30);
     const row = probe.haRow('prod', 'px-01', 'service:vm:1031');
     assert.equal(row.state, 'ignore');
@@ -268,8 +268,8 @@ describe('simulated HA over time', () => {
   it('the only way out of the error state is to ask for disabled', async () => {
     await probe.seconds(5);
     const set = (change: Parameters<ReturnType<typeof behaviourOf>['setHaResource']>[1]): void =>
-      probe.world.command('prod', (behaviour, nowMs) => behaviour.setHaResource('vm:1030', change, nowMs));
-    const behaviourOf = () => probe.world.cluster('prod').behaviour;
+      probe.world.command('prod', (behavior, nowMs) => behavior.setHaResource('vm:1030', change, nowMs));
+    const behaviourOf = () => probe.world.cluster('prod').behavior;
     set({ crmState: 'error' });
     assert.equal(probe.haRow('prod', 'px-01', 'service:vm:1030').state, 'error');
     set({ state: 'stopped' });
@@ -285,7 +285,7 @@ describe('simulated HA over time', () => {
 
   describe('migration', () => {
     const migrate = (vmid: number, target: string): void =>
-      probe.world.command('prod', (behaviour, nowMs) => behaviour.migrateGuest(vmid, target, nowMs));
+      probe.world.command('prod', (behavior, nowMs) => behavior.migrateGuest(vmid, target, nowMs));
 
     it('of a managed VM goes started, migrate on the source, started on the target, and never stops the VM', async () => {
       await probe.seconds(5);

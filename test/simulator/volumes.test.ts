@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import type { StorageWorld } from '../../src/simulator/world/storageWorld.ts';
+import type { SimStorage } from '../../src/simulator/world/storageWorld.ts';
 import { StorageError, VolumeStore } from '../../src/simulator/world/volumes.ts';
 
 const gib = 1024 ** 3;
 
 describe('room on ZFS', () => {
-  const pool = (configuration: StorageWorld['configuration']) =>
+  const pool = (configuration: SimStorage['configuration']) =>
     new VolumeStore([
       {
         storage: 'zfs',

@@ -44,7 +44,7 @@ describe('simulated worlds', () => {
   it('speed divides the delays of the behaviour', async () => {
     const fast = await startSimulator({ clock, http: true, clusters: ['prod'], calm: true, speed: 20 });
     await clock.advance(2000);
-    fast.world.command('prod', (behaviour, nowMs) => behaviour.setNodePower('px-05', false, nowMs));
+    fast.world.command('prod', (behavior, nowMs) => behavior.setNodePower('px-05', false, nowMs));
     await clock.advance(9000);
     const record = fast.world.cluster('prod').world.store.managerStatus?.service_status['vm:1031'];
     assert.equal(record?.state, 'started');

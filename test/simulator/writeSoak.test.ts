@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { disksOf, unusedOf } from '../../src/simulator/world/guestDisks.ts';
-import type { ClusterWorld } from '../../src/simulator/world/model.ts';
+import type { SimCluster } from '../../src/simulator/world/model.ts';
 import { createRandom } from '../../src/simulator/world/random.ts';
 import { passTime } from './support/passTime.ts';
 import { type Row, WritingClient } from './support/writingClient.ts';
@@ -19,7 +19,7 @@ const lists = [
 ];
 
 /** What must hold whatever was written. */
-function checkInvariants(cluster: ClusterWorld): void {
+function checkInvariants(cluster: SimCluster): void {
   for (const guest of cluster.guests.values()) {
     const node = cluster.store.guestNodes.get(guest.vmid) ?? '';
     assert.ok(cluster.guestsByNode.get(node)?.has(guest), `${guest.vmid} is indexed on ${node}`);

@@ -1,12 +1,12 @@
 import { buildGuest, type GuestSpec } from '../../src/simulator/world/guestSpec.ts';
-import { type ClusterWorld, type GuestWorld, moveGuest, sidOf } from '../../src/simulator/world/model.ts';
+import { type SimCluster, type SimGuest, moveGuest, sidOf } from '../../src/simulator/world/model.ts';
 import { createRandom } from '../../src/simulator/world/random.ts';
 
 /** Puts a small guest into a running simulation, as if it had been there for a while; its disk lies on `nas`. */
 export function putGuest(
-  cluster: ClusterWorld,
+  cluster: SimCluster,
   spec: Partial<GuestSpec> & Pick<GuestSpec, 'vmid' | 'node'>,
-): GuestWorld {
+): SimGuest {
   const complete = { name: `g-${spec.vmid}`, storage: 'nas', memoryGib: 0.5, diskGib: 1, ...spec };
   const guest = buildGuest(complete, cluster, createRandom(spec.vmid), Date.now());
   cluster.guests.set(guest.vmid, guest);

@@ -1,16 +1,16 @@
 import * as z from 'zod';
 import type { AccessControl } from '../auth.ts';
-import type { FaultBoard } from '../faults/fault.ts';
+import type { FaultRegistry } from '../faults/fault.ts';
 import type { RequestLog } from '../requestLog.ts';
 import type { ScenarioRunner } from '../scenario/scenarioRunner.ts';
 import type { NodeListener } from '../server.ts';
-import { type WorldBehaviour, WorldCommandError } from '../world/behaviour.ts';
+import { type WorldBehavior, WorldCommandError } from '../world/behaviour.ts';
 import type { World } from '../world/world.ts';
 
 /** The parts of one cluster that admin routes can access. */
 export interface AdminCluster {
   readonly access: AccessControl;
-  readonly faults: FaultBoard;
+  readonly faults: FaultRegistry;
   readonly requests: RequestLog;
   readonly listeners: readonly NodeListener[];
 }
@@ -76,10 +76,10 @@ export function post<S extends z.ZodType>(
 }
 
 /** The schema for a route that takes no body. */
-export const nothing = z.union([z.undefined(), z.strictObject({})]);
+export const emptyBody = z.union([z.undefined(), z.strictObject({})]);
 
 /** Returns the cluster named in the path, or throws 404. */
-export function needCluster({ clusters }: AdminServices, name: string): AdminCluster {
+export function requireCluster({ clusters }: AdminServices, name: string): AdminCluster {
   const cluster = clusters.get(name);
   if (cluster === undefined) {
     throw new AdminError(
@@ -94,9 +94,9 @@ export function needCluster({ clusters }: AdminServices, name: string): AdminClu
 export async function command(
   services: AdminServices,
   { name = '' }: Segments,
-  run: (behaviour: WorldBehaviour, nowMs: number) => void,
+  run: (behavior: WorldBehavior, nowMs: number) => void,
 ): Promise<unknown> {
-  needCluster(services, name);
+  requireCluster(services, name);
   try {
     services.world.command(name, run);
   } catch (error) {

@@ -2,17 +2,17 @@ import * as z from 'zod';
 import { scenarioIds } from '../scenario/scenario.ts';
 import { scenarios } from '../scenario/scenarios.ts';
 import { WorldCommandError } from '../world/behaviour.ts';
-import { AdminError, type AdminRoute, nothing, post, route } from './adminRoute.ts';
+import { AdminError, type AdminRoute, emptyBody, post, route } from './adminRoute.ts';
 
 /** Admin routes that list, start and stop scenarios. */
 export const scenarioRoutes: readonly AdminRoute[] = [
   route('GET', '/scenario', ({ scenario, world }) => ({
-    scenarios: scenarios.map(({ id, title, description, fits }) => ({
+    scenarios: scenarios.map(({ id, title, description, isApplicable }) => ({
       id,
       title,
       description,
       clusters: [...world.clusters.values()]
-        .filter((live) => fits(live.world))
+        .filter((live) => isApplicable(live.world))
         .map((live) => live.world.name),
     })),
     playing: scenario.state,
@@ -31,7 +31,7 @@ export const scenarioRoutes: readonly AdminRoute[] = [
       return { ok: true, playing: scenario.state };
     },
   ),
-  post('/scenario/stop', nothing, async ({ scenario, updateListeners }) => {
+  post('/scenario/stop', emptyBody, async ({ scenario, updateListeners }) => {
     scenario.stop();
     await updateListeners();
     return { ok: true, playing: scenario.state };

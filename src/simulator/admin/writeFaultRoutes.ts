@@ -2,15 +2,15 @@ import * as z from 'zod';
 import { taskFaultSchema } from '../faults/taskFault.ts';
 import { storeBackup } from '../world/backups.ts';
 import { guestLocks } from '../world/guestLocks.ts';
-import type { ClusterWorld, GuestWorld } from '../world/model.ts';
-import type { StorageWorld } from '../world/storageWorld.ts';
+import type { SimCluster, SimGuest } from '../world/model.ts';
+import type { SimStorage } from '../world/storageWorld.ts';
 import type { LiveCluster } from '../world/world.ts';
 import {
   AdminError,
   type AdminRoute,
   type AdminServices,
-  needCluster,
-  nothing,
+  requireCluster,
+  emptyBody,
   post,
   type Segments,
 } from './adminRoute.ts';
@@ -24,7 +24,7 @@ export const writeFaultRoutes: readonly AdminRoute[] = [
     workers.faults.add(fault);
     return { ok: true, taskFaults: workers.faults.list };
   }),
-  post('/clusters/{name}/tasks/faults/clear', nothing, (services, at) => {
+  post('/clusters/{name}/tasks/faults/clear', emptyBody, (services, at) => {
     live(services, at).workers.faults.clear();
     return { ok: true };
   }),
@@ -38,7 +38,7 @@ export const writeFaultRoutes: readonly AdminRoute[] = [
     }),
     (services, at, { freeBytes, node }) => {
       const { world } = live(services, at);
-      const storage = needStorage(world, at.storage ?? '');
+      const storage = requireStorage(world, at.storage ?? '');
       const places = [...storage.usedBytes.keys()].filter(
         (place) => node === undefined || storage.shared || place === node,
       );
@@ -56,7 +56,7 @@ export const writeFaultRoutes: readonly AdminRoute[] = [
     }),
     (services, at, { pruneBackups }) => {
       const { world } = live(services, at);
-      needStorage(world, at.storage ?? '').configuration['prune-backups'] = pruneBackups;
+      requireStorage(world, at.storage ?? '').configuration['prune-backups'] = pruneBackups;
       world.revision += 1;
       return { ok: true };
     },
@@ -70,8 +70,8 @@ export const writeFaultRoutes: readonly AdminRoute[] = [
     }),
     (services, at, { vmid, days }) => {
       const { world } = live(services, at);
-      const guest = needGuest(world, vmid);
-      const { storage } = needStorage(world, at.storage ?? '');
+      const guest = requireGuest(world, vmid);
+      const { storage } = requireStorage(world, at.storage ?? '');
       const node = world.store.guestNodes.get(vmid) ?? '';
       const backup = { guest, node, storage, sizeBytes: 1024 ** 2, notes: null, isProtected: false };
       const volids = Array.from(
@@ -88,26 +88,26 @@ export const writeFaultRoutes: readonly AdminRoute[] = [
     z.strictObject({ lock: z.enum(guestLocks).nullable() }),
     (services, at, { lock }) => {
       const { world } = live(services, at);
-      needGuest(world, Number(at.vmid)).lock = lock;
+      requireGuest(world, Number(at.vmid)).lock = lock;
       world.revision += 1;
       return { ok: true };
     },
   ),
 ];
 
-function needStorage(world: ClusterWorld, name: string): StorageWorld {
+function requireStorage(world: SimCluster, name: string): SimStorage {
   const storage = world.volumes.storage(name);
   if (storage === undefined) throw new AdminError(404, `'${world.name}' has no storage '${name}'.`);
   return storage;
 }
 
-function needGuest(world: ClusterWorld, vmid: number): GuestWorld {
+function requireGuest(world: SimCluster, vmid: number): SimGuest {
   const guest = world.guests.get(vmid);
   if (guest === undefined) throw new AdminError(404, `'${world.name}' has no guest ${vmid}.`);
   return guest;
 }
 
 function live(services: AdminServices, { name = '' }: Segments): LiveCluster {
-  needCluster(services, name);
+  requireCluster(services, name);
   return services.world.cluster(name);
 }

@@ -21,7 +21,7 @@ const shellRules: Rules = {
  */
 export const consoleRoutes: readonly WriteRoute[] = [
   ...forBothTypes((type) => {
-    const console = { method: 'POST', isDoneHere: true } as const;
+    const console = { method: 'POST', isHandledLocally: true } as const;
     const privileges = [{ path: '/vms/{vmid}', privileges: ['VM.Console'] }];
     const template = `/nodes/{node}/${type}/{vmid}`;
     return [
@@ -43,7 +43,7 @@ export const consoleRoutes: readonly WriteRoute[] = [
   }),
   {
     method: 'POST',
-    isDoneHere: true,
+    isHandledLocally: true,
     template: '/nodes/{node}/termproxy',
     privileges: [{ path: '/nodes/{node}', privileges: ['Sys.Console'] }],
     rules: shellRules,
@@ -55,7 +55,7 @@ export const consoleRoutes: readonly WriteRoute[] = [
   ...['vncshell', 'spiceshell'].map(
     (shell): WriteRoute => ({
       method: 'POST',
-      isDoneHere: true,
+      isHandledLocally: true,
       template: `/nodes/{node}/${shell}`,
       privileges: [{ path: '/nodes/{node}', privileges: ['Sys.Console'] }],
       rules: { ...shellRules, ...vncRules },

@@ -5,7 +5,7 @@ import type { AccessControl, Identity } from '../auth.ts';
 import { checkParams, integer, type Rules, required, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { matchIn, prepareRoutes } from '../routes/routeTable.ts';
-import type { GuestWorld, NodeWorld } from '../world/model.ts';
+import type { SimGuest, SimNode } from '../world/model.ts';
 import type { LiveCluster } from '../world/world.ts';
 import type { ConsoleTicket } from './consoleTickets.ts';
 import { RfbServer } from './rfbServer.ts';
@@ -15,7 +15,7 @@ import { TextScreen } from './textPicture.ts';
 
 export interface ConsoleSocketsOptions {
   /** The node that receives the connection. */
-  readonly node: NodeWorld;
+  readonly node: SimNode;
   readonly cluster: LiveCluster;
   readonly access: AccessControl;
   readonly now: () => number;
@@ -36,7 +36,7 @@ const rules: Rules = {
 interface Session {
   readonly ticket: ConsoleTicket;
   readonly socket: WebSocket;
-  readonly guest: GuestWorld | null;
+  readonly guest: SimGuest | null;
 }
 
 /** The console WebSockets of one node, as pveproxy opens them. */
@@ -71,8 +71,8 @@ export class ConsoleSockets {
       socket.destroy();
       return 0;
     }
-    const taken = ticket;
-    this.#server.handleUpgrade(request, socket, head, (opened) => this.#begin(opened, taken));
+    const claimed = ticket;
+    this.#server.handleUpgrade(request, socket, head, (opened) => this.#begin(opened, claimed));
     return 101;
   }
 
@@ -86,14 +86,14 @@ export class ConsoleSockets {
     const match = matchIn(places, 'GET', path);
     if (match === null) throw new PveError(501, `Method 'GET ${path}' not implemented`);
     const identity = access.authenticate(request.headers, 'GET', now());
-    const about =
+    const description =
       match.parameters.vmid === undefined
         ? { path: `/nodes/${match.parameters.node}`, privilege: 'Sys.Console' }
         : { path: `/vms/${match.parameters.vmid}`, privilege: 'VM.Console' };
-    requirePrivilege(identity, about);
+    requirePrivilege(identity, description);
     const { port, vncticket = '' } = checkParams(Object.fromEntries(query), rules);
     const found = cluster.consoles.take(
-      { ticket: vncticket, port: Number(port), user: identity.user, path: about.path, host: node.name },
+      { ticket: vncticket, port: Number(port), user: identity.user, path: description.path, host: node.name },
       now(),
     );
     if (found === 'refused') throw new PveError(401, 'permission denied - invalid PVEVNC ticket\n');
@@ -174,21 +174,21 @@ function requirePrivilege(
   identity: Identity,
   { path, privilege }: { readonly path: string; readonly privilege: string },
 ): void {
-  if (!identity.mayUse(path, privilege))
+  if (!identity.hasPrivilege(path, privilege))
     throw new PveError(403, `Permission check failed (${path}, ${privilege})\n`);
 }
 
 function reject(socket: Duplex, { status, message, errors, body }: PveError): void {
-  const answer =
+  const response =
     body === 'none' ? '' : JSON.stringify({ data: null, message, ...(errors === null ? {} : { errors }) });
   socket.end(
     [
       `HTTP/1.1 ${status} ${message.trim()}`,
       'Connection: close',
       'Content-Type: application/json;charset=UTF-8',
-      `Content-Length: ${Buffer.byteLength(answer)}`,
+      `Content-Length: ${Buffer.byteLength(response)}`,
       '',
-      answer,
+      response,
     ].join('\r\n'),
   );
 }

@@ -2,9 +2,9 @@ import { randomBytes } from 'node:crypto';
 import type { Task, TaskStore } from '../world/tasks.ts';
 
 /** How long a console process waits for its single client. */
-const waitsMs = 10_000;
+const connectTimeoutMs = 10_000;
 /** How long a ticket is valid. */
-const ticketLifeMs = 40_000;
+const ticketLifetimeMs = 40_000;
 const firstPort = 5900;
 
 /** The console type: a terminal, or a VM's screen. */
@@ -41,13 +41,13 @@ export class ConsoleTickets {
     requested: Pick<ConsoleTicket, 'kind' | 'user' | 'host' | 'path'> & { readonly task: Task },
     nowMs: number,
   ): ConsoleTicket {
-    const taken = new Set(
+    const claimed = new Set(
       [...this.#tickets].flatMap(({ host, port, state }) =>
         host === requested.host && state !== 'over' ? [port] : [],
       ),
     );
     let port = firstPort;
-    while (taken.has(port)) port += 1;
+    while (claimed.has(port)) port += 1;
     const stamp = Math.floor(nowMs / 1000)
       .toString(16)
       .toUpperCase();
@@ -77,8 +77,8 @@ export class ConsoleTickets {
       ({ ticket, port, user, path }) =>
         ticket === shown.ticket && port === shown.port && user === shown.user && path === shown.path,
     );
-    if (found === undefined || nowMs - found.issuedAtMs > ticketLifeMs) return 'refused';
-    if (found.host !== shown.host || found.state !== 'waiting' || nowMs - found.issuedAtMs > waitsMs)
+    if (found === undefined || nowMs - found.issuedAtMs > ticketLifetimeMs) return 'refused';
+    if (found.host !== shown.host || found.state !== 'waiting' || nowMs - found.issuedAtMs > connectTimeoutMs)
       return 'silent';
     found.state = 'open';
     return found;
@@ -95,8 +95,8 @@ export class ConsoleTickets {
   step(nowMs: number): void {
     for (const ticket of this.#tickets) {
       const ageMs = nowMs - ticket.issuedAtMs;
-      if (ticket.state === 'waiting' && ageMs > waitsMs) this.end(ticket, nowMs, 'connection timed out');
-      if (ticket.state === 'over' && ageMs > ticketLifeMs) this.#tickets.delete(ticket);
+      if (ticket.state === 'waiting' && ageMs > connectTimeoutMs) this.end(ticket, nowMs, 'connection timed out');
+      if (ticket.state === 'over' && ageMs > ticketLifetimeMs) this.#tickets.delete(ticket);
     }
   }
 }

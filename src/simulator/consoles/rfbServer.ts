@@ -13,7 +13,7 @@ export interface RfbServerOptions {
 }
 
 /** The positions of the color channels in a 32-bit pixel. */
-interface DotForm {
+interface PixelFormat {
   readonly isBigEndian: boolean;
   readonly shifts: readonly [red: number, green: number, blue: number];
 }
@@ -23,7 +23,7 @@ const keys = { backspace: 0xff08, enter: 0xff0d, delete: 0xffff };
 const controls = [0xffe3, 0xffe4];
 const alts = [0xffe9, 0xffea];
 
-const maxWaiting = 1024 * 1024;
+const maxBufferBytes = 1024 * 1024;
 
 type Step = 'version' | 'security' | 'response' | 'init' | 'open';
 
@@ -31,12 +31,12 @@ type Step = 'version' | 'security' | 'response' | 'init' | 'open';
 export class RfbServer {
   readonly #options: RfbServerOptions;
   readonly #challenge = randomBytes(16);
-  readonly #down = new Set<number>();
-  #waiting = Buffer.alloc(0);
+  readonly #pressedKeys = new Set<number>();
+  #buffer = Buffer.alloc(0);
   #step: Step = 'version';
-  #form: DotForm = { isBigEndian: false, shifts: [16, 8, 0] };
+  #pixelFormat: PixelFormat = { isBigEndian: false, shifts: [16, 8, 0] };
   /** The client requested an incremental update, and nothing has changed since. */
-  #isAwaited = false;
+  #isUpdateRequested = false;
 
   constructor(options: RfbServerOptions) {
     this.#options = options;
@@ -45,36 +45,36 @@ export class RfbServer {
 
   /** Returns false for invalid input or a wrong password, which closes the connection. */
   read(bytes: Buffer): boolean {
-    this.#waiting = Buffer.concat([this.#waiting, bytes]);
+    this.#buffer = Buffer.concat([this.#buffer, bytes]);
     for (;;) {
-      const length = this.#lengthOfNext();
+      const length = this.#nextMessageLength();
       if (length === null) return false;
-      if (this.#waiting.length < length || length === 0) return this.#waiting.length <= maxWaiting;
-      const message = this.#waiting.subarray(0, length);
-      this.#waiting = this.#waiting.subarray(length);
+      if (this.#buffer.length < length || length === 0) return this.#buffer.length <= maxBufferBytes;
+      const message = this.#buffer.subarray(0, length);
+      this.#buffer = this.#buffer.subarray(length);
       if (!this.#take(message)) return false;
     }
   }
 
   /** Sends the changed area if the client is waiting for an update. */
   refresh(): void {
-    if (!this.#isAwaited) return;
+    if (!this.#isUpdateRequested) return;
     const area = this.#options.screen.takeChanges();
     if (area !== null) this.#sendArea(area);
   }
 
   /** Returns the length of the next message: 0 if more bytes are needed, `null` for an unknown message type. */
-  #lengthOfNext(): number | null {
+  #nextMessageLength(): number | null {
     const steps = { version: 12, security: 1, response: 16, init: 1 } as const;
     if (this.#step !== 'open') return steps[this.#step];
-    const { length } = this.#waiting;
-    switch (this.#waiting[0]) {
+    const { length } = this.#buffer;
+    switch (this.#buffer[0]) {
       case undefined:
         return 0;
       case 0:
         return 20;
       case 2:
-        return length < 4 ? 0 : 4 + 4 * this.#waiting.readUInt16BE(2);
+        return length < 4 ? 0 : 4 + 4 * this.#buffer.readUInt16BE(2);
       case 3:
         return 10;
       case 4:
@@ -82,7 +82,7 @@ export class RfbServer {
       case 5:
         return 6;
       case 6:
-        return length < 8 ? 0 : 8 + Math.abs(this.#waiting.readInt32BE(4));
+        return length < 8 ? 0 : 8 + Math.abs(this.#buffer.readInt32BE(4));
       default:
         return null;
     }
@@ -131,15 +131,15 @@ export class RfbServer {
     const { screen } = this.#options;
     if (message[0] === 0) {
       if (message[4] !== 32) return false;
-      this.#form = {
+      this.#pixelFormat = {
         isBigEndian: message[6] === 1,
         shifts: [message[14] ?? 0, message[15] ?? 0, message[16] ?? 0],
       };
     } else if (message[0] === 3) {
-      const isForChanges = message[1] === 1;
+      const isIncremental = message[1] === 1;
       const changes = screen.takeChanges();
-      const area = isForChanges ? changes : { top: 0, height: screen.height };
-      this.#isAwaited = area === null;
+      const area = isIncremental ? changes : { top: 0, height: screen.height };
+      this.#isUpdateRequested = area === null;
       if (area !== null) this.#sendArea(area);
     } else if (message[0] === 4) {
       this.#press(message.readUInt32BE(4), message[1] === 1);
@@ -150,18 +150,18 @@ export class RfbServer {
 
   #sendArea({ top, height }: Area): void {
     const { screen, send } = this.#options;
-    this.#isAwaited = false;
-    const dots = screen.dots({ top, height });
-    const bytes = Buffer.alloc(16 + dots.length * 4);
+    this.#isUpdateRequested = false;
+    const pixels = screen.pixels({ top, height });
+    const bytes = Buffer.alloc(16 + pixels.length * 4);
     bytes.writeUInt16BE(1, 2);
     bytes.writeUInt16BE(top, 6);
     bytes.writeUInt16BE(screen.width, 8);
     bytes.writeUInt16BE(height, 10);
-    const [red, green, blue] = this.#form.shifts;
-    for (const [index, colour] of dots.entries()) {
+    const [red, green, blue] = this.#pixelFormat.shifts;
+    for (const [index, color] of pixels.entries()) {
       const value =
-        (((colour >> 16) & 255) << red) | (((colour >> 8) & 255) << green) | ((colour & 255) << blue);
-      if (this.#form.isBigEndian) bytes.writeInt32BE(value, 16 + index * 4);
+        (((color >> 16) & 255) << red) | (((color >> 8) & 255) << green) | ((color & 255) << blue);
+      if (this.#pixelFormat.isBigEndian) bytes.writeInt32BE(value, 16 + index * 4);
       else bytes.writeInt32LE(value, 16 + index * 4);
     }
     send(bytes);
@@ -169,11 +169,11 @@ export class RfbServer {
 
   #press(key: number, isDown: boolean): void {
     if (!isDown) {
-      this.#down.delete(key);
+      this.#pressedKeys.delete(key);
       return;
     }
-    this.#down.add(key);
-    const holds = (either: readonly number[]): boolean => either.some((one) => this.#down.has(one));
+    this.#pressedKeys.add(key);
+    const holds = (either: readonly number[]): boolean => either.some((one) => this.#pressedKeys.has(one));
     const { input, onReset } = this.#options;
     if (key === keys.delete && holds(controls) && holds(alts)) onReset();
     else if (key === keys.enter) input.type('\r');

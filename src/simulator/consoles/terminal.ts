@@ -1,5 +1,5 @@
 /** The guest or node that a simulated terminal belongs to. */
-export interface TerminalPlace {
+export interface TerminalTarget {
   readonly hostname: string;
   /** Whether a login prompt is shown. A root session on a node has none. */
   readonly requiresLogin: boolean;
@@ -19,7 +19,7 @@ const maxLineLength = 4_096;
  * the simulation.
  */
 export class SimulatedTerminal {
-  readonly #place: TerminalPlace;
+  readonly #target: TerminalTarget;
   readonly #write: (text: string) => void;
   readonly #onEnd: () => void;
   #mode: Mode;
@@ -28,12 +28,12 @@ export class SimulatedTerminal {
   #size = { columns: 80, rows: 24 };
   #wasReturn = false;
 
-  constructor(place: TerminalPlace, write: (text: string) => void, onEnd: () => void) {
-    this.#place = place;
+  constructor(target: TerminalTarget, write: (text: string) => void, onEnd: () => void) {
+    this.#target = target;
     this.#write = write;
     this.#onEnd = onEnd;
-    this.#mode = place.requiresLogin ? 'name' : 'shell';
-    if (place.requiresLogin) write('\r\nThis is a simulation: any name and password will do.\r\n\r\n');
+    this.#mode = target.requiresLogin ? 'name' : 'shell';
+    if (target.requiresLogin) write('\r\nThis is a simulation: any name and password will do.\r\n\r\n');
     this.#prompt();
   }
 
@@ -81,26 +81,26 @@ export class SimulatedTerminal {
       this.#leave();
       return;
     } else if (line !== '') {
-      const answer = this.#run(line);
-      if (answer !== '') this.#write(`${answer.replaceAll('\n', '\r\n')}\r\n`);
+      const response = this.#run(line);
+      if (response !== '') this.#write(`${response.replaceAll('\n', '\r\n')}\r\n`);
     }
     this.#prompt();
   }
 
   #prompt(): void {
-    const { hostname } = this.#place;
-    const sign = this.#name === 'root' ? '#' : '$';
+    const { hostname } = this.#target;
+    const promptSign = this.#name === 'root' ? '#' : '$';
     const texts: Readonly<Record<Mode, string>> = {
       name: `${hostname} login: `,
       password: 'Password: ',
-      shell: `${this.#name}@${hostname}:~${sign} `,
+      shell: `${this.#name}@${hostname}:~${promptSign} `,
     };
     this.#write(texts[this.#mode]);
   }
 
   #leave(): void {
     this.#write('logout\r\n');
-    if (!this.#place.requiresLogin) {
+    if (!this.#target.requiresLogin) {
       this.#onEnd();
       return;
     }
@@ -112,7 +112,7 @@ export class SimulatedTerminal {
 
   #run(line: string): string {
     const [command = '', ...args] = line.split(/\s+/);
-    const { hostname, upSinceMs, now } = this.#place;
+    const { hostname, upSinceMs, now } = this.#target;
     switch (command) {
       case 'help':
         return 'date, echo, exit, hostname, seq, stty size, uptime, whoami';

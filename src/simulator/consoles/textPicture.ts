@@ -11,15 +11,15 @@ const glyphs: Readonly<Record<string, string>> = {
   ...{ '\\': '44211', '|': '22222', '&': '25253', '~': '03600', '^': '25000' },
 };
 
-const dot = 3;
-const cellWidth = 4 * dot;
-const cellHeight = 6 * dot;
+const pixelSize = 3;
+const cellWidth = 4 * pixelSize;
+const cellHeight = 6 * pixelSize;
 const columns = 53;
 const rows = 22;
 
 /** RGB colors. */
-const paper = 0x101820;
-const ink = 0xd0d8e0;
+const backgroundColor = 0x101820;
+const foregroundColor = 0xd0d8e0;
 
 /** A changed region of the screen, in pixels. */
 export interface Area {
@@ -40,13 +40,13 @@ export class TextScreen {
     for (const character of text) {
       const last = this.#lines.length - 1;
       const line = this.#lines[last] ?? '';
-      if (character === '\n') this.#feed();
+      if (character === '\n') this.#lineFeed();
       else if (character === '\b') this.#lines[last] = line.slice(0, -1);
       else if (character >= ' ') {
-        if (line.length >= columns) this.#feed();
+        if (line.length >= columns) this.#lineFeed();
         this.#lines[this.#lines.length - 1] += character;
       }
-      this.#note(this.#lines.length - 1);
+      this.#markChanged(this.#lines.length - 1);
     }
   }
 
@@ -68,31 +68,31 @@ export class TextScreen {
   }
 
   /** Returns the color of every pixel in an area, row by row. */
-  dots({ top, height }: Area): Uint32Array {
-    const dots = new Uint32Array(this.width * height).fill(paper);
+  pixels({ top, height }: Area): Uint32Array {
+    const pixels = new Uint32Array(this.width * height).fill(backgroundColor);
     for (let y = 0; y < height; y += 1) {
       const row = Math.floor((top + y) / cellHeight);
-      const inRow = Math.floor(((top + y) % cellHeight) / dot);
+      const inRow = Math.floor(((top + y) % cellHeight) / pixelSize);
       const line = this.#lines[row];
       if (line === undefined || inRow > 4) continue;
       for (const [column, character] of [...line].entries()) {
         const bits = Number(glyphs[character.toUpperCase()]?.[inRow] ?? (character === ' ' ? 0 : 7));
-        for (let x = 0; x < 3 * dot; x += 1)
-          if ((bits >> (2 - Math.floor(x / dot))) & 1)
-            dots[y * this.width + column * cellWidth + x + 2] = ink;
+        for (let x = 0; x < 3 * pixelSize; x += 1)
+          if ((bits >> (2 - Math.floor(x / pixelSize))) & 1)
+            pixels[y * this.width + column * cellWidth + x + 2] = foregroundColor;
       }
     }
-    return dots;
+    return pixels;
   }
 
-  #feed(): void {
+  #lineFeed(): void {
     this.#lines.push('');
     if (this.#lines.length <= rows) return;
     this.#lines.shift();
     this.#changed = { first: 0, last: rows - 1 };
   }
 
-  #note(row: number): void {
+  #markChanged(row: number): void {
     const { first, last } = this.#changed ?? { first: row, last: row };
     this.#changed = { first: Math.min(first, row), last: Math.max(last, row) };
   }

@@ -35,7 +35,7 @@ export type Fault = z.infer<typeof faultSchema>;
 export type FaultKind = Fault['kind'];
 
 /** The faults of one cluster: one for all endpoints, or one per endpoint. */
-export class FaultBoard {
+export class FaultRegistry {
   #forAll: Fault = { kind: 'none' };
   readonly #byEndpoint = new Map<number, Fault>();
 
@@ -52,7 +52,7 @@ export class FaultBoard {
   }
 
   /** Returns the fault that applies to a request, if any. */
-  hitting(endpoint: number, path: string): Fault | null {
+  matching(endpoint: number, path: string): Fault | null {
     const fault = this.of(endpoint);
     if (fault.kind === 'none' || (fault.path !== undefined && !path.startsWith(fault.path))) return null;
     return fault;

@@ -9,18 +9,18 @@ export function brokenJson(body: string): string {
  */
 export function wrongTypes(data: unknown): unknown {
   if (Array.isArray(data)) {
-    return data.length === 0 ? {} : data.map((row, index) => (index % 5 === 4 ? 'row' : spoilRow(row)));
+    return data.length === 0 ? {} : data.map((row, index) => (index % 5 === 4 ? 'row' : corruptRow(row)));
   }
-  return data === null ? 'null' : spoilRow(data);
+  return data === null ? 'null' : corruptRow(data);
 }
 
-function spoilRow(value: unknown): unknown {
-  if (value === null || typeof value !== 'object') return spoilValue(value);
+function corruptRow(value: unknown): unknown {
+  if (value === null || typeof value !== 'object') return corruptValue(value);
   if (Array.isArray(value)) return { 0: value.length };
-  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, spoilValue(inner)]));
+  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, corruptValue(inner)]));
 }
 
-function spoilValue(value: unknown): unknown {
+function corruptValue(value: unknown): unknown {
   if (typeof value === 'number') return value % 2 === 0 ? 'many' : { value };
   if (typeof value === 'string') return value.length % 2 === 0 ? value.length : [value];
   if (value === null) return false;

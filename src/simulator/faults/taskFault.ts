@@ -42,23 +42,23 @@ export const taskFaultSchema = z.strictObject({
 export type TaskFault = z.infer<typeof taskFaultSchema>;
 
 /** The fraction of a task's duration after which a fault ends it. */
-export const failsAtShare = 0.5;
+export const failureProgress = 0.5;
 
 /**
  * Returns the exit status of a task that a fault ended.
  *
  * @param interrupted the status of a task that was stopped
  */
-export function badEnd({ kind, error }: TaskFault, interrupted: string): string {
+export function failureStatus({ kind, error }: TaskFault, interrupted: string): string {
   if (error !== undefined) return error;
   if (kind === 'stop') return interrupted;
   return kind === 'die' ? 'unexpected status' : 'command failed: got signal 9';
 }
 
-const badEnds: ReadonlySet<TaskFault['kind']> = new Set(['fail', 'stop', 'die']);
+const failureKinds: ReadonlySet<TaskFault['kind']> = new Set(['fail', 'stop', 'die']);
 
 /** The error of a node that could not record a task that it started. */
-export const notNoted = "can't lock file '/var/log/pve/tasks/.active.lock' - got timeout";
+export const taskListLockError = "can't lock file '/var/log/pve/tasks/.active.lock' - got timeout";
 
 /** The task faults of one cluster, newest first. */
 export class TaskFaults {
@@ -83,7 +83,7 @@ export class TaskFaults {
   ): TaskFault | null {
     const found = this.#faults.find(
       ({ fault }) =>
-        (fault.kind === kinds || (kinds === 'badEnd' && badEnds.has(fault.kind))) &&
+        (fault.kind === kinds || (kinds === 'badEnd' && failureKinds.has(fault.kind))) &&
         (fault.type === undefined || fault.type === type) &&
         (fault.vmid === undefined || vmids.includes(fault.vmid)),
     );

@@ -9,16 +9,16 @@ const agentPrivileges = ['Audit', 'FileRead', 'FileSystemMgmt', 'FileWrite', 'Un
   (name) => `VM.GuestAgent.${name}`,
 );
 /** Paths that are always listed, in addition to those on which the caller has privileges. */
-const usualPaths = ['/', '/access', '/access/groups', '/nodes', '/pool', '/sdn', '/storage', '/vms'];
+const standardPaths = ['/', '/access', '/access/groups', '/nodes', '/pool', '/sdn', '/storage', '/vms'];
 
 /** Routes that list the caller's privileges by path. The unauthenticated ticket call is handled in `nodeApi.ts`. */
 export const accessRoutes: readonly Route[] = [
-  get('/access/permissions', null, ({ view, query, mayUse, grantedPaths }) => {
+  get('/access/permissions', null, ({ view, query, hasPrivilege, grantedPaths }) => {
     const only = query.get('path');
     const all = [...privileges, ...(view.cluster.release.haRules ? agentPrivileges : ['VM.Monitor'])];
     const permissions: Record<string, Record<string, 1>> = {};
-    for (const path of only === null ? new Set([...usualPaths, ...grantedPaths]) : [only]) {
-      const granted = all.filter((privilege) => mayUse(path, privilege));
+    for (const path of only === null ? new Set([...standardPaths, ...grantedPaths]) : [only]) {
+      const granted = all.filter((privilege) => hasPrivilege(path, privilege));
       if (granted.length > 0)
         permissions[path] = Object.fromEntries(granted.map((privilege) => [privilege, 1]));
     }

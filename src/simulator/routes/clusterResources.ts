@@ -1,9 +1,9 @@
 import { parameterError } from '../pveError.ts';
 import type { ClusterView } from '../world/clusterView.ts';
-import { type GuestWorld, sidOf } from '../world/model.ts';
-import { isOnNode, type StorageWorld } from '../world/storageWorld.ts';
+import { type SimGuest, sidOf } from '../world/model.ts';
+import { isOnNode, type SimStorage } from '../world/storageWorld.ts';
 import { enumParameter, get, integerParameter, type Route, type RouteContext, reply } from './route.ts';
-import { hasStatsOfGuest, nodeStats } from './stats.ts';
+import { hasGuestStats, nodeStats } from './stats.ts';
 
 type Row = Record<string, unknown>;
 export type GuestRow = Row;
@@ -34,23 +34,23 @@ export const clusterResourceRoutes: readonly Route[] = [
   }),
 ];
 
-function visibleGuests(context: RouteContext): GuestWorld[] {
+function visibleGuests(context: RouteContext): SimGuest[] {
   const { view } = context;
   // An isolated node does not know about guests that were created since the partition.
   const all = [...view.cluster.guests.values()].filter(({ vmid }) => view.store.guestNodes.has(vmid));
-  if (context.mayUse('/vms', 'VM.Audit')) return all;
-  return all.filter((guest) => context.mayUse(`/vms/${guest.vmid}`, 'VM.Audit'));
+  if (context.hasPrivilege('/vms', 'VM.Audit')) return all;
+  return all.filter((guest) => context.hasPrivilege(`/vms/${guest.vmid}`, 'VM.Audit'));
 }
 
 /** Returns a guest's row for cluster-wide lists. */
-export function guestRow(view: ClusterView, guest: GuestWorld): GuestRow {
+export function guestRow(view: ClusterView, guest: SimGuest): GuestRow {
   const row: GuestRow = {
     id: `${guest.type}/${guest.vmid}`,
     vmid: guest.vmid,
     node: view.nodeOf(guest),
     type: guest.type,
     status: 'unknown',
-    ...(hasStatsOfGuest(view, guest) ? guest.broadcast : null),
+    ...(hasGuestStats(view, guest) ? guest.broadcast : null),
   };
   if (guest.pool !== null) row.pool = guest.pool;
   if (guest.lock !== null) row.lock = guest.lock;
@@ -66,7 +66,7 @@ export function guestRow(view: ClusterView, guest: GuestWorld): GuestRow {
 function nodeRows(context: RouteContext): Row[] {
   const { view } = context;
   return view.nodes.map((node) => {
-    const row = nodeStats(view, node, context.mayUse(`/nodes/${node.name}`, 'Sys.Audit'));
+    const row = nodeStats(view, node, context.hasPrivilege(`/nodes/${node.name}`, 'Sys.Audit'));
     if (row.maxcpu !== undefined) row['cgroup-mode'] = 2;
     const hastate = view.store.managerStatus?.node_status[node.name];
     if (hastate !== undefined) row.hastate = hastate;
@@ -74,9 +74,9 @@ function nodeRows(context: RouteContext): Row[] {
   });
 }
 
-function poolRows({ view, mayUse }: RouteContext, guests: readonly Row[]): Row[] {
+function poolRows({ view, hasPrivilege }: RouteContext, guests: readonly Row[]): Row[] {
   return [...view.cluster.pools.keys()]
-    .filter((pool) => mayUse(`/pool/${pool}`, 'Pool.Audit'))
+    .filter((pool) => hasPrivilege(`/pool/${pool}`, 'Pool.Audit'))
     .map((pool) => {
       const row: Row = { id: `/pool/${pool}`, pool, type: 'pool' };
       const running = guests.filter((guest) => guest.pool === pool && Number(guest.uptime ?? 0) > 0);
@@ -95,10 +95,10 @@ function poolRows({ view, mayUse }: RouteContext, guests: readonly Row[]): Row[]
     });
 }
 
-function storageRows({ view, mayUse }: RouteContext): Row[] {
+function storageRows({ view, hasPrivilege }: RouteContext): Row[] {
   const rows: Row[] = [];
   for (const storage of view.cluster.storages) {
-    if (!mayUse(`/storage/${storage.storage}`, 'Datastore.Audit')) continue;
+    if (!hasPrivilege(`/storage/${storage.storage}`, 'Datastore.Audit')) continue;
     for (const node of view.nodes.filter(({ name }) => isOnNode(storage, name))) {
       const row: Row = {
         id: `storage/${node.name}/${storage.storage}`,
@@ -122,12 +122,12 @@ function storageRows({ view, mayUse }: RouteContext): Row[] {
 }
 
 /** Returns the used space of a storage as one node sees it. */
-export function usedBytes(storage: StorageWorld, node: string): number {
+export function usedBytes(storage: SimStorage, node: string): number {
   return storage.usedBytes.get(storage.shared ? '' : node) ?? 0;
 }
 
-function networkRows({ view, mayUse }: RouteContext): Row[] {
-  if (!mayUse('/sdn/zones/localnetwork', 'SDN.Audit')) return [];
+function networkRows({ view, hasPrivilege }: RouteContext): Row[] {
+  if (!hasPrivilege('/sdn/zones/localnetwork', 'SDN.Audit')) return [];
   return view.nodes.map((node) => {
     const status = view.hasStatsOf(node) ? 'ok' : 'unknown';
     return view.cluster.release.networkRows

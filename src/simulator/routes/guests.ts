@@ -4,7 +4,7 @@ import type { ClusterView } from '../world/clusterView.ts';
 import { configRow, configValue } from '../world/guestConfig.ts';
 import { disksOf } from '../world/guestDisks.ts';
 import type { GuestType } from '../world/guestType.ts';
-import { type GuestWorld, sidOf } from '../world/model.ts';
+import { type SimGuest, sidOf } from '../world/model.ts';
 import { canSnapshot, snapshotConfig, snapshotRows } from '../world/snapshots.ts';
 import { storageOf } from '../world/volumes.ts';
 import { enumParameter, get, pathGuest, pathNode, type Route, type RouteContext, reply } from './route.ts';
@@ -102,7 +102,7 @@ export const guestRoutes: readonly Route[] = (['qemu', 'lxc'] as const).flatMap(
 });
 
 /** Reports whether a guest supports snapshots, clones or copies, and for VMs, which nodes have its disks. */
-function featureOf({ query, view }: RouteContext, guest: GuestWorld): Row {
+function featureOf({ query, view }: RouteContext, guest: SimGuest): Row {
   const { cluster } = view;
   const can = query.get('feature') === 'snapshot' ? canSnapshot(cluster, guest) : true;
   if (guest.type === 'lxc') return { hasFeature: can ? 1 : 0 };
@@ -115,21 +115,21 @@ function featureOf({ query, view }: RouteContext, guest: GuestWorld): Row {
 function guestList(context: RouteContext, type: GuestType): Row[] {
   const node = pathNode(context).name;
   const { view } = context;
-  const all: Iterable<GuestWorld> =
+  const all: Iterable<SimGuest> =
     view.store === view.cluster.store
       ? (view.cluster.guestsByNode.get(node) ?? [])
       : view.cluster.guests.values();
   const rows: Row[] = [];
   for (const guest of all) {
     if (guest.type !== type || view.nodeOf(guest) !== node) continue;
-    if (!context.mayUse(`/vms/${guest.vmid}`, 'VM.Audit')) continue;
+    if (!context.hasPrivilege(`/vms/${guest.vmid}`, 'VM.Audit')) continue;
     rows.push(guestSummary(guest, view));
   }
   return context.random.shuffle(rows);
 }
 
 /** Returns the fields that guest lists and the current status share. */
-function guestSummary(guest: GuestWorld, view: ClusterView): Row {
+function guestSummary(guest: SimGuest, view: ClusterView): Row {
   const runs = guest.startedAtMs !== null;
   const row: Row = {
     vmid: guest.vmid,
@@ -173,7 +173,7 @@ function guestSummary(guest: GuestWorld, view: ClusterView): Row {
   return row;
 }
 
-function guestStatus(guest: GuestWorld, view: ClusterView): Row {
+function guestStatus(guest: SimGuest, view: ClusterView): Row {
   const row = guestSummary(guest, view);
   const sid = sidOf(guest);
   const resource = view.store.resources.get(sid);
@@ -194,9 +194,9 @@ function guestStatus(guest: GuestWorld, view: ClusterView): Row {
     row['running-machine'] = `pc-i440fx-${view.cluster.release.qemu.split('.').slice(0, 2).join('.')}+pve0`;
     row['running-qemu'] = view.cluster.release.qemu;
     if (guest.config.has('agent')) row.agent = 1;
-    const cards = [...guest.config.keys()].filter((key) => /^net\d+$/.test(key));
+    const nics = [...guest.config.keys()].filter((key) => /^net\d+$/.test(key));
     row.nics = Object.fromEntries(
-      cards.map((key, index) => [
+      nics.map((key, index) => [
         `tap${guest.vmid}i${key.slice('net'.length)}`,
         index === 0 ? { netin: guest.netInBytes, netout: guest.netOutBytes } : { netin: 0, netout: 0 },
       ]),
@@ -214,7 +214,7 @@ function guestStatus(guest: GuestWorld, view: ClusterView): Row {
 }
 
 /** Returns every key with its current value and, if it differs, its pending value. */
-function pendingRows(guest: GuestWorld): Row[] {
+function pendingRows(guest: SimGuest): Row[] {
   const { digest, ...current } = configRow(guest, true);
   const rows: Row[] = Object.entries(current).map(([key, value]) => {
     const pending = guest.pending.get(key);

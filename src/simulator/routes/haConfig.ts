@@ -30,7 +30,7 @@ export const haConfigRoutes: readonly Route[] = [
   }),
   get('/cluster/ha/resources/{sid}', audit, ({ view, parameters }) => {
     const sid = /^\d+$/.test(parameters.sid ?? '')
-      ? sidOfNumber(view, Number(parameters.sid))
+      ? sidOfVmid(view, Number(parameters.sid))
       : (parameters.sid ?? '');
     const resource = view.store.resources.get(sid);
     if (resource === undefined) throw new PveError(500, `no such resource '${sid}'\n`);
@@ -50,7 +50,7 @@ export const haConfigRoutes: readonly Route[] = [
     return reply(groupRow(group, digestOfSections(view.store.groups), random));
   }),
   get('/cluster/ha/rules', audit, ({ view, query }) => {
-    needRules(view, '/cluster/ha/rules');
+    requireRuleSupport(view, '/cluster/ha/rules');
     const type = enumParameter(query, 'type', ['node-affinity', 'resource-affinity']);
     const resource = query.get('resource');
     const rows = ruleRows(view).filter(
@@ -60,7 +60,7 @@ export const haConfigRoutes: readonly Route[] = [
     return reply(rows.map(({ row }) => row));
   }),
   get('/cluster/ha/rules/{rule}', audit, ({ view, parameters }) => {
-    needRules(view, `/cluster/ha/rules/${parameters.rule}`);
+    requireRuleSupport(view, `/cluster/ha/rules/${parameters.rule}`);
     const found = ruleRows(view).find(({ rule }) => rule.rule === parameters.rule);
     if (found === undefined) throw new PveError(500, `no such ha rule '${parameters.rule}'\n`);
     return reply(found.row);
@@ -73,11 +73,11 @@ function areGroupsMigrated({ cluster, store }: ClusterView): boolean {
 }
 
 /** Versions without HA rules do not have the route at all. */
-function needRules(view: ClusterView, path: string): void {
+function requireRuleSupport(view: ClusterView, path: string): void {
   if (!view.cluster.release.haRules) throw new PveError(501, `Method 'GET ${path}' not implemented`);
 }
 
-function sidOfNumber(view: ClusterView, vmid: number): string {
+function sidOfVmid(view: ClusterView, vmid: number): string {
   return `${view.cluster.guests.get(vmid)?.type === 'lxc' ? 'ct' : 'vm'}:${vmid}`;
 }
 

@@ -113,19 +113,19 @@ function serviceRow(view: ClusterView, sid: string): Row {
 
 function managerStatus(view: ClusterView): Row {
   const { managerStatus: manager, lrmStatus } = view.store;
-  const answer: Row = {
+  const response: Row = {
     manager_status: manager ?? { node_status: {} },
     // A Perl boolean as a string: "1" or empty.
     quorum: { node: view.node.name, quorate: view.quorate ? '1' : '' },
   };
   if (manager !== null) {
     const nodes = Object.keys(manager.node_status).sort();
-    answer.lrm_status = Object.fromEntries(
+    response.lrm_status = Object.fromEntries(
       nodes.map((node) => {
         const lrm = lrmStatus.get(node);
         return [node, lrm === undefined ? {} : { ...lrm, results: Object.fromEntries(lrm.results) }];
       }),
     );
   }
-  return answer;
+  return response;
 }

@@ -1,20 +1,20 @@
 import { PveError } from '../pveError.ts';
-import type { GuestWorld } from '../world/model.ts';
+import type { SimGuest } from '../world/model.ts';
 import { parseOptions } from '../world/propertyString.ts';
 import { get, pathGuest, type Route, reply } from './route.ts';
 
 type Row = Record<string, unknown>;
 
 /** Routes for data from inside guests, reported by a VM's guest agent or a container's host. */
-export const insideGuestRoutes: readonly Route[] = [
+export const guestAgentRoutes: readonly Route[] = [
   get('/nodes/{node}/qemu/{vmid}/agent/{command}', null, (context) => {
-    const { view, parameters, mayUse } = context;
+    const { view, parameters, hasPrivilege } = context;
     const path = `/vms/${parameters.vmid}`;
     const privilege = view.cluster.release.haRules ? 'VM.GuestAgent.Audit' : 'VM.Monitor';
-    if (!mayUse(path, privilege))
+    if (!hasPrivilege(path, privilege))
       throw new PveError(403, `Permission check failed (${path}, ${privilege})\n`);
-    const answer = agentAnswers[parameters.command ?? ''];
-    if (answer === undefined)
+    const response = isAgentRunning[parameters.command ?? ''];
+    if (response === undefined)
       throw new PveError(
         501,
         `Method 'GET /nodes/${parameters.node}/qemu/${parameters.vmid}/agent/${parameters.command}' not implemented`,
@@ -23,14 +23,14 @@ export const insideGuestRoutes: readonly Route[] = [
     if (!/^1|enabled=1/.test(guest.config.get('agent') ?? ''))
       throw new PveError(500, 'No QEMU guest agent configured\n');
     if (guest.startedAtMs === null) throw new PveError(500, `VM ${guest.vmid} is not running\n`);
-    return reply({ result: answer(guest, view.cluster.name) });
+    return reply({ result: response(guest, view.cluster.name) });
   }),
   get('/nodes/{node}/lxc/{vmid}/interfaces', ['/vms/{vmid}', 'VM.Audit'], (context) => {
     const guest = pathGuest({ ...context, parameters: { ...context.parameters, type: 'lxc' } });
     if (guest.startedAtMs === null) return reply(null);
     return reply([
       { name: 'lo', hwaddr: '00:00:00:00:00:00', inet: '127.0.0.1/8', inet6: '::1/128' },
-      ...cardsOf(guest, context.view.cluster.name).map(({ name, mac, address }) => ({
+      ...interfacesOf(guest, context.view.cluster.name).map(({ name, mac, address }) => ({
         name,
         hwaddr: mac.toLowerCase(),
         inet: `${address}/24`,
@@ -39,7 +39,7 @@ export const insideGuestRoutes: readonly Route[] = [
   }),
 ];
 
-const agentAnswers: Readonly<Record<string, (guest: GuestWorld, cluster: string) => unknown>> = {
+const isAgentRunning: Readonly<Record<string, (guest: SimGuest, cluster: string) => unknown>> = {
   'get-host-name': ({ name }) => ({ 'host-name': name }),
   'get-osinfo': ({ osType }) =>
     osType.startsWith('w')
@@ -59,7 +59,7 @@ const agentAnswers: Readonly<Record<string, (guest: GuestWorld, cluster: string)
       'hardware-address': '00:00:00:00:00:00',
       'ip-addresses': [{ 'ip-address': '127.0.0.1', 'ip-address-type': 'ipv4', prefix: 8 }],
     },
-    ...cardsOf(guest, cluster).map(({ name, mac, address }) => ({
+    ...interfacesOf(guest, cluster).map(({ name, mac, address }) => ({
       name,
       'hardware-address': mac.toLowerCase(),
       'ip-addresses': [{ 'ip-address': address, 'ip-address-type': 'ipv4', prefix: 24 }],
@@ -71,8 +71,8 @@ const agentAnswers: Readonly<Record<string, (guest: GuestWorld, cluster: string)
  * Returns the guest's network interfaces. The second octet of an address encodes the cluster, and the last two the
  * VMID.
  */
-function cardsOf(
-  { vmid, config }: GuestWorld,
+function interfacesOf(
+  { vmid, config }: SimGuest,
   cluster: string,
 ): { name: string; mac: string; address: string }[] {
   const place = [...cluster].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 200, 7);

@@ -1,4 +1,4 @@
-import type { ReplicationWorld } from '../world/model.ts';
+import type { SimReplicationJob } from '../world/model.ts';
 import { get, pathNode, type Route, type RouteContext, reply } from './route.ts';
 
 const dayMs = 24 * 3_600_000;
@@ -6,7 +6,7 @@ const dayMs = 24 * 3_600_000;
 /** Routes for scheduled backup and replication jobs. */
 export const jobRoutes: readonly Route[] = [
   get('/cluster/replication', null, (context) =>
-    reply(context.view.cluster.replications.filter((job) => maySee(context, job)).map(jobRow)),
+    reply(context.view.cluster.replications.filter((job) => canView(context, job)).map(jobRow)),
   ),
   get('/nodes/{node}/replication', null, (context) => {
     const { view, query } = context;
@@ -14,7 +14,7 @@ export const jobRoutes: readonly Route[] = [
     const only = query.get('guest');
     return reply(
       view.cluster.replications
-        .filter((job) => maySee(context, job) && (only === null || String(job.guest) === only))
+        .filter((job) => canView(context, job) && (only === null || String(job.guest) === only))
         .filter(({ guest }) => view.store.guestNodes.get(guest) === node)
         .map((job) => ({
           ...jobRow(job),
@@ -49,10 +49,10 @@ export const jobRoutes: readonly Route[] = [
   }),
 ];
 
-function maySee({ mayUse }: RouteContext, { guest }: ReplicationWorld): boolean {
-  return mayUse(`/vms/${guest}`, 'VM.Audit');
+function canView({ hasPrivilege }: RouteContext, { guest }: SimReplicationJob): boolean {
+  return hasPrivilege(`/vms/${guest}`, 'VM.Audit');
 }
 
-function jobRow({ guest, target }: ReplicationWorld) {
+function jobRow({ guest, target }: SimReplicationJob) {
   return { id: `${guest}-0`, type: 'local', guest, jobnum: 0, target, schedule: '*/15' };
 }

@@ -3,7 +3,7 @@ import { isCloudInit } from '../world/guestDisks.ts';
 import { isManaged } from '../world/ha/isManaged.ts';
 import { dependentResources, moveEffects } from '../world/ha/moveEffects.ts';
 import { localDevices, localVolumes, mappedDevices, missingStorages } from '../world/migration.ts';
-import { type GuestWorld, sidOf } from '../world/model.ts';
+import { type SimGuest, sidOf } from '../world/model.ts';
 import { get, pathGuest, type Route, type RouteContext, reply } from './route.ts';
 
 type Row = Record<string, unknown>;
@@ -15,11 +15,11 @@ type Row = Record<string, unknown>;
 export const migrationRoutes: readonly Route[] = (['qemu', 'lxc'] as const).map((type) =>
   get(`/nodes/{node}/${type}/{vmid}/migrate`, ['/vms/{vmid}', 'VM.Migrate'], (context) => {
     const typed = { ...context, parameters: { ...context.parameters, type } };
-    return reply(type === 'qemu' ? checkMachine(typed) : checkContainer(typed));
+    return reply(type === 'qemu' ? checkVm(typed) : checkContainer(typed));
   }),
 );
 
-function checkMachine(context: RouteContext): Row {
+function checkVm(context: RouteContext): Row {
   const { view, random } = context;
   const guest = pathGuest(context);
   if (guest.lock !== null) throw new PveError(500, `VM is locked (${guest.lock})\n`);
@@ -65,7 +65,7 @@ function checkMachine(context: RouteContext): Row {
     ...(release !== '8.3' || !runs
       ? {
           allowed_nodes: random.shuffle(
-            others.filter(([, against]) => Object.keys(against).length === 0).map(([node]) => node),
+            others.filter(([, blockers]) => Object.keys(blockers).length === 0).map(([node]) => node),
           ),
           not_allowed_nodes: Object.fromEntries(others),
         }
@@ -92,7 +92,7 @@ function checkContainer(context: RouteContext): Row {
   if (guest.lock !== null) throw new PveError(500, `CT is locked (${guest.lock})\n`);
   const blocked = otherNodes(context, guest)
     .map((node) => [node, blocking(context, guest, node)] as const)
-    .filter(([, against]) => Object.keys(against).length > 0);
+    .filter(([, blockers]) => Object.keys(blockers).length > 0);
   const names = new Set(blocked.map(([node]) => node));
   return {
     running: guest.startedAtMs === null ? 0 : 1,
@@ -102,11 +102,11 @@ function checkContainer(context: RouteContext): Row {
   };
 }
 
-function otherNodes({ view }: RouteContext, guest: GuestWorld): string[] {
+function otherNodes({ view }: RouteContext, guest: SimGuest): string[] {
   return [...view.cluster.nodes.keys()].filter((node) => node !== view.nodeOf(guest));
 }
 
-function blocking({ view }: RouteContext, guest: GuestWorld, node: string): Row {
+function blocking({ view }: RouteContext, guest: SimGuest, node: string): Row {
   if (!isManaged(view.store, guest)) return {};
   const { blocking } = moveEffects(view.store, sidOf(guest), node);
   return blocking.length === 0
@@ -114,7 +114,7 @@ function blocking({ view }: RouteContext, guest: GuestWorld, node: string): Row 
     : { 'blocking-ha-resources': blocking.map((sid) => ({ sid, cause: 'resource-affinity' })) };
 }
 
-function dependent({ view }: RouteContext, guest: GuestWorld): Row {
+function dependent({ view }: RouteContext, guest: SimGuest): Row {
   return isManaged(view.store, guest)
     ? { 'dependent-ha-resources': dependentResources(view.store, sidOf(guest)) }
     : {};

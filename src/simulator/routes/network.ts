@@ -7,22 +7,22 @@ type Row = Record<string, unknown>;
 export const networkRoutes: readonly Route[] = [
   get('/nodes/{node}/network', null, (context) => {
     const requested = context.query.get('type');
-    if (requested === null) return reply([card, ...bridgesOf(context), ...vlansOf(context)]);
+    if (requested === null) return reply([nic, ...bridgesOf(context), ...vlansOf(context)]);
     if (requested === 'vlan') return reply(vlansOf(context));
-    if (requested === 'eth') return reply([card]);
+    if (requested === 'eth') return reply([nic]);
     if (requested === 'bridge') return reply(bridgesOf(context));
     const isAnyBridge = requested === 'any_bridge' || requested === 'any_local_bridge' || requested === 'include_sdn';
     // Only bridges that the caller may use or audit.
     const usable = bridgesOf(context).filter(({ iface }) =>
       ['SDN.Audit', 'SDN.Use'].some((privilege) =>
-        context.mayUse(`/sdn/zones/localnetwork/${String(iface)}`, privilege),
+        context.hasPrivilege(`/sdn/zones/localnetwork/${String(iface)}`, privilege),
       ),
     );
     return reply(isAnyBridge ? usable : []);
   }),
 ];
 
-const card: Row = {
+const nic: Row = {
   iface: 'eno1',
   type: 'eth',
   active: 1,

@@ -1,16 +1,16 @@
 import type { ClusterView } from '../world/clusterView.ts';
-import type { NodeWorld } from '../world/model.ts';
+import type { SimNode } from '../world/model.ts';
 import { enumParameter, get, pathNode, type Route, reply } from './route.ts';
 import { nodeSeries, timeframes } from './rrd.ts';
 import { nodeStats, nodeUptime } from './stats.ts';
 
 /** `/nodes`, `/nodes/{node}/status`, `/nodes/{node}/time`, `/storage`, `/cluster/options`. */
 export const nodeRoutes: readonly Route[] = [
-  get('/nodes', null, ({ view, random, mayUse }) =>
+  get('/nodes', null, ({ view, random, hasPrivilege }) =>
     reply(
       random.shuffle(
         view.nodes.map((node) => ({
-          ...nodeStats(view, node, mayUse(`/nodes/${node.name}`, 'Sys.Audit')),
+          ...nodeStats(view, node, hasPrivilege(`/nodes/${node.name}`, 'Sys.Audit')),
           ssl_fingerprint: node.fingerprint,
         })),
       ),
@@ -40,10 +40,10 @@ export const nodeRoutes: readonly Route[] = [
     return reply({ version, release: name, repoid });
   }),
   get('/nodes/{node}/config', ['/', 'Sys.Audit'], (context) => {
-    const { wakeAddress } = pathNode(context);
+    const { wakeOnLanMac } = pathNode(context);
     return reply({
       digest: '4d1fdbb2c5a0e7f4b3a6978d8c5e2f1a0b9c8d7e',
-      ...(wakeAddress === null ? {} : { wakeonlan: wakeAddress }),
+      ...(wakeOnLanMac === null ? {} : { wakeonlan: wakeOnLanMac }),
     });
   }),
   get('/nodes/{node}/time', ['/nodes/{node}', 'Sys.Audit'], ({ view }) => {
@@ -62,10 +62,10 @@ export const nodeRoutes: readonly Route[] = [
       ),
     ),
   ),
-  get('/storage', null, ({ view, mayUse }) =>
+  get('/storage', null, ({ view, hasPrivilege }) =>
     reply(
       view.cluster.storages
-        .filter((storage) => mayUse(`/storage/${storage.storage}`, 'Datastore.Audit'))
+        .filter((storage) => hasPrivilege(`/storage/${storage.storage}`, 'Datastore.Audit'))
         .map((storage) => ({
           storage: storage.storage,
           type: storage.type,
@@ -77,7 +77,7 @@ export const nodeRoutes: readonly Route[] = [
         })),
     ),
   ),
-  get('/cluster/options', null, ({ view, mayUse }) => {
+  get('/cluster/options', null, ({ view, hasPrivilege }) => {
     const { cluster } = view;
     const options: Record<string, unknown> = {
       description: '',
@@ -86,7 +86,7 @@ export const nodeRoutes: readonly Route[] = [
     };
     const colors = Object.entries(cluster.tagColors).map((pair) => pair.join(':'));
     if (colors.length > 0) options['tag-style'] = { 'color-map': colors.join(';') };
-    if (!mayUse('/', 'Sys.Audit')) return reply(options);
+    if (!hasPrivilege('/', 'Sys.Audit')) return reply(options);
     options.mac_prefix = 'BC:24:11';
     options.migration = { type: 'secure' };
     options.ha = { shutdown_policy: 'conditional' };
@@ -101,7 +101,7 @@ function tagsOf(view: ClusterView): string[] {
   return [...tags].sort();
 }
 
-function nodeStatus(view: ClusterView, node: NodeWorld): Record<string, unknown> {
+function nodeStatus(view: ClusterView, node: SimNode): Record<string, unknown> {
   const { release } = view.cluster;
   const load = node.cpu * node.cores;
   const freeRoot = node.rootBytes - node.usedRootBytes;

@@ -9,7 +9,7 @@ export const poolRoutes: readonly Route[] = [
     if (only !== null) return reply([{ poolid: only, ...poolOf(context, only) }]);
     return reply(
       [...context.view.cluster.pools]
-        .filter(([pool]) => context.mayUse(`/pool/${pool}`, 'Pool.Audit'))
+        .filter(([pool]) => context.hasPrivilege(`/pool/${pool}`, 'Pool.Audit'))
         .map(([poolid, comment]) => ({ poolid, ...(comment === '' ? {} : { comment }) })),
     );
   }),

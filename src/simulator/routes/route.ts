@@ -1,7 +1,7 @@
 import { PveError, parameterError } from '../pveError.ts';
 import type { ClusterView } from '../world/clusterView.ts';
 import type { GuestType } from '../world/guestType.ts';
-import type { GuestWorld, NodeWorld } from '../world/model.ts';
+import type { SimGuest, SimNode } from '../world/model.ts';
 import type { Random } from '../world/random.ts';
 
 /** The context that a route handler receives. */
@@ -16,7 +16,7 @@ export interface RouteContext {
   /** Paths on which the caller has privileges. */
   readonly grantedPaths: readonly string[];
   /** Whether the caller has a privilege on a path. */
-  mayUse(path: string, privilege: string): boolean;
+  hasPrivilege(path: string, privilege: string): boolean;
 }
 
 /** The `data` of a response, with its sibling fields. */
@@ -50,14 +50,14 @@ export function reply(data: unknown): RouteReply {
 }
 
 /** Returns the node named in the path. The caller has checked that it exists. */
-export function pathNode({ view, parameters }: RouteContext): NodeWorld {
+export function pathNode({ view, parameters }: RouteContext): SimNode {
   const node = view.cluster.nodes.get(parameters.node ?? '');
   if (node === undefined) throw new PveError(500, `hostname lookup '${parameters.node}' failed\n`);
   return node;
 }
 
 /** Returns the guest named in the path, which must be on the node named in the path. */
-export function pathGuest(context: RouteContext): GuestWorld {
+export function pathGuest(context: RouteContext): SimGuest {
   const { view, parameters } = context;
   const type: GuestType = parameters.type === 'lxc' ? 'lxc' : 'qemu';
   const vmid = Number(parameters.vmid);

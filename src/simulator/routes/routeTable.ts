@@ -6,7 +6,7 @@ import { firewallRoutes } from './firewall.ts';
 import { guestRoutes } from './guests.ts';
 import { haConfigRoutes } from './haConfig.ts';
 import { haStatusRoutes } from './haStatus.ts';
-import { insideGuestRoutes } from './insideGuests.ts';
+import { guestAgentRoutes } from './insideGuests.ts';
 import { jobRoutes } from './jobs.ts';
 import { migrationRoutes } from './migration.ts';
 import { networkRoutes } from './network.ts';
@@ -31,7 +31,7 @@ const routes: readonly Route[] = [
   ...jobRoutes,
   ...poolRoutes,
   ...firewallRoutes,
-  ...insideGuestRoutes,
+  ...guestAgentRoutes,
   ...storageRoutes,
   ...guestRoutes,
   ...migrationRoutes,
@@ -77,7 +77,7 @@ export function matchRoute(method: string, path: string): RouteMatch<Route> | nu
 /** Finds the route for a method and a path among prepared ones. */
 export function matchIn<R>(prepared: PreparedRoutes<R>, method: string, path: string): RouteMatch<R> | null {
   // Proxmox skips empty parts of a path.
-  const parts = wholeVolume(path.split('/').filter((part) => part !== ''));
+  const parts = joinVolumeSegments(path.split('/').filter((part) => part !== ''));
   for (const { route, segments } of prepared.get(`${method} ${parts.length}`) ?? []) {
     const parameters = matchSegments(segments, parts);
     if (parameters !== null) return { route, parameters };
@@ -86,7 +86,7 @@ export function matchIn<R>(prepared: PreparedRoutes<R>, method: string, path: st
 }
 
 /** Joins the final segments into one volume ID, which can contain slashes: `…/content/nas:backup/vzdump-…`. */
-function wholeVolume(parts: string[]): string[] {
+function joinVolumeSegments(parts: string[]): string[] {
   const isVolume = parts[0] === 'nodes' && parts[2] === 'storage' && parts[4] === 'content';
   return isVolume && parts.length > 6 ? [...parts.slice(0, 5), parts.slice(5).join('/')] : parts;
 }

@@ -1,7 +1,7 @@
 import type { ClusterView } from '../world/clusterView.ts';
 import { guestLoadAt } from '../world/load.ts';
-import type { GuestWorld, NodeWorld } from '../world/model.ts';
-import { wander } from '../world/random.ts';
+import type { SimGuest, SimNode } from '../world/model.ts';
+import { smoothNoise } from '../world/random.ts';
 
 export const timeframes = ['hour', 'day', 'week', 'month', 'year'] as const;
 export type Timeframe = (typeof timeframes)[number];
@@ -19,7 +19,7 @@ const archives: Readonly<
  * existed have only a time, and points while it was stopped have only sizes.
  */
 export function guestSeries(
-  guest: GuestWorld,
+  guest: SimGuest,
   timeframe: Timeframe,
   view: ClusterView,
 ): Record<string, number>[] {
@@ -28,13 +28,13 @@ export function guestSeries(
 
 /** Returns a node's RRD series around its current values. Points from before its boot have only a time. */
 export function nodeSeries(
-  node: NodeWorld,
+  node: SimNode,
   timeframe: Timeframe,
   view: ClusterView,
 ): Record<string, number>[] {
   return timesOf(timeframe, view).map((time) => {
     if (time * 1000 < node.bootedAtMs) return { time };
-    const share = 0.8 + 0.4 * wander(node.loadKey, time * 1000, 1_800_000);
+    const share = 0.8 + 0.4 * smoothNoise(node.loadKey, time * 1000, 1_800_000);
     const point: Record<string, number> = {
       time,
       cpu: Math.min(1, node.cpu * share),
@@ -81,7 +81,7 @@ function timesOf(timeframe: Timeframe, view: ClusterView): number[] {
   return Array.from({ length: points }, (_, index) => last - (points - 1 - index) * seconds);
 }
 
-function pointAt(guest: GuestWorld, time: number, view: ClusterView): Record<string, number> {
+function pointAt(guest: SimGuest, time: number, view: ClusterView): Record<string, number> {
   const timeMs = time * 1000;
   if (timeMs < guest.createdAtMs) return { time };
   const point: Record<string, number> = {

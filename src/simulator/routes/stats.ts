@@ -1,15 +1,15 @@
 import type { ClusterView } from '../world/clusterView.ts';
-import type { GuestWorld, NodeWorld } from '../world/model.ts';
+import type { SimGuest, SimNode } from '../world/model.ts';
 
 type Row = Record<string, unknown>;
 
 /** Seconds since a node booted. */
-export function nodeUptime(view: ClusterView, node: NodeWorld): number {
+export function nodeUptime(view: ClusterView, node: SimNode): number {
   return Math.max(0, Math.floor((view.nowMs - node.bootedAtMs) / 1000));
 }
 
 /** Returns a guest's uptime in seconds. It stops increasing when the guest's node goes offline. */
-export function guestUptime(view: ClusterView, guest: GuestWorld): number {
+export function guestUptime(view: ClusterView, guest: SimGuest): number {
   if (guest.startedAtMs === null) return 0;
   const until = view.cluster.nodes.get(view.nodeOf(guest))?.lostAtMs ?? view.nowMs;
   return Math.max(0, Math.floor((until - guest.startedAtMs) / 1000));
@@ -19,7 +19,7 @@ export function guestUptime(view: ClusterView, guest: GuestWorld): number {
  * Returns a node's statistics: all of them while it is online, only sizes for a few minutes after that, and then
  * none.
  */
-export function nodeStats(view: ClusterView, node: NodeWorld, mayAudit: boolean): Row {
+export function nodeStats(view: ClusterView, node: SimNode, canAudit: boolean): Row {
   const isOnline = view.isOnline(node);
   const row: Row = {
     id: `node/${node.name}`,
@@ -27,7 +27,7 @@ export function nodeStats(view: ClusterView, node: NodeWorld, mayAudit: boolean)
     type: 'node',
     status: isOnline ? 'online' : 'offline',
   };
-  if (!mayAudit || !view.hasStatsOf(node)) return row;
+  if (!canAudit || !view.hasStatsOf(node)) return row;
   row.level = '';
   row.maxcpu = node.cores;
   row.maxmem = node.memoryBytes;
@@ -41,7 +41,7 @@ export function nodeStats(view: ClusterView, node: NodeWorld, mayAudit: boolean)
 }
 
 /** Whether this node still has the statistics of a guest's node. */
-export function hasStatsOfGuest(view: ClusterView, guest: GuestWorld): boolean {
+export function hasGuestStats(view: ClusterView, guest: SimGuest): boolean {
   const node = view.cluster.nodes.get(view.nodeOf(guest));
   return node !== undefined && view.hasStatsOf(node);
 }

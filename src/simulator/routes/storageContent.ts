@@ -1,5 +1,5 @@
 import { PveError, parameterError } from '../pveError.ts';
-import { isOnNode, type StorageWorld } from '../world/storageWorld.ts';
+import { isOnNode, type SimStorage } from '../world/storageWorld.ts';
 import type { Volume } from '../world/volumes.ts';
 import { usedBytes } from './clusterResources.ts';
 import { enumParameter, get, pathNode, type Route, type RouteContext, reply } from './route.ts';
@@ -17,7 +17,7 @@ export const storageRoutes: readonly Route[] = [
     return reply(
       view.cluster.storages
         .filter((storage) => isOnNode(storage, node))
-        .filter((storage) => maySee(context, storage) && (only === null || only === storage.storage))
+        .filter((storage) => canView(context, storage) && (only === null || only === storage.storage))
         .filter((storage) => content?.every((kind) => storage.content.split(',').includes(kind)) ?? true)
         .map((storage) => {
           const row = stateRow(storage, node);
@@ -53,32 +53,32 @@ export const storageRoutes: readonly Route[] = [
     const volumes = view.cluster.volumes
       .ofStorage(pathNode(context).name, storage.storage)
       .filter((volume) => content === null || volume.content === content)
-      .filter((volume) => maySeeVolume(context, volume))
+      .filter((volume) => canViewVolume(context, volume))
       .filter((volume) => vmid === null || String(volume.vmid) === vmid);
     return reply(volumes.sort((a, b) => (a.volid < b.volid ? -1 : 1)).map((volume) => contentRow(volume)));
   }),
 ];
 
-function maySee({ mayUse }: RouteContext, { storage }: StorageWorld): boolean {
+function canView({ hasPrivilege }: RouteContext, { storage }: SimStorage): boolean {
   return (
-    mayUse(`/storage/${storage}`, 'Datastore.Audit') ||
-    mayUse(`/storage/${storage}`, 'Datastore.AllocateSpace')
+    hasPrivilege(`/storage/${storage}`, 'Datastore.Audit') ||
+    hasPrivilege(`/storage/${storage}`, 'Datastore.AllocateSpace')
   );
 }
 
 /** Guest disks are visible only to callers who may modify the storage, and backups to those who may restore them. */
-function maySeeVolume({ mayUse }: RouteContext, { storage, content, vmid }: Volume): boolean {
+function canViewVolume({ hasPrivilege }: RouteContext, { storage, content, vmid }: Volume): boolean {
   const place = `/storage/${storage}`;
-  if (mayUse(place, 'Datastore.Allocate')) return true;
+  if (hasPrivilege(place, 'Datastore.Allocate')) return true;
   if (content !== 'backup') return content !== 'images' && content !== 'rootdir';
-  return mayUse(place, 'Datastore.AllocateSpace') && mayUse(`/vms/${vmid}`, 'VM.Backup');
+  return hasPrivilege(place, 'Datastore.AllocateSpace') && hasPrivilege(`/vms/${vmid}`, 'VM.Backup');
 }
 
-function pathStorage(context: RouteContext): StorageWorld {
+function pathStorage(context: RouteContext): SimStorage {
   const name = context.parameters.storage ?? '';
   const storage = context.view.cluster.volumes.storage(name);
   if (storage === undefined) throw parameterError({ storage: 'No such storage.' });
-  if (!maySee(context, storage))
+  if (!canView(context, storage))
     throw new PveError(
       403,
       `Permission check failed (/storage/${name}, Datastore.Audit|Datastore.AllocateSpace)\n`,
@@ -87,7 +87,7 @@ function pathStorage(context: RouteContext): StorageWorld {
 }
 
 function stateRow(
-  storage: StorageWorld,
+  storage: SimStorage,
   node: string,
 ): Row & { readonly used: number; readonly total: number } {
   const used = usedBytes(storage, node);
@@ -119,6 +119,6 @@ function contentRow(volume: Volume): Row {
     if (notes !== null) row.notes = notes;
     if (isProtected) row.protected = 1;
   }
-  if (volume.format === 'qcow2') row.used = volume.takenBytes;
+  if (volume.format === 'qcow2') row.used = volume.allocatedBytes;
   return row;
 }

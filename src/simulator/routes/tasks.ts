@@ -24,7 +24,7 @@ export const taskRoutes: readonly Route[] = [
         view.cluster.tasks
           .ofNode(node.name)
           // Proxmox compares without the token's name here, so a token does not see even its own tasks.
-          .filter((task) => task.user.split('!')[0] === context.user || context.mayUse('/', 'Sys.Audit'))
+          .filter((task) => task.user.split('!')[0] === context.user || context.hasPrivilege('/', 'Sys.Audit'))
           .slice(0, tasksPerNode)
           .map((task) => {
             const { pid, pstart: _pstart, ...row } = taskRow(task);
@@ -36,7 +36,7 @@ export const taskRoutes: readonly Route[] = [
   get('/cluster/log', null, (context) => {
     const max = integerParameter(context.query, 'max', 0);
     const rows = [...context.view.cluster.tasks.all]
-      .filter((task) => task.user === context.user || context.mayUse('/', 'Sys.Syslog'))
+      .filter((task) => task.user === context.user || context.hasPrivilege('/', 'Sys.Syslog'))
       .flatMap(logRows)
       .sort((a, b) => b.time - a.time)
       .map((row, index, { length }) => ({
@@ -58,7 +58,7 @@ export const taskRoutes: readonly Route[] = [
     const type = query.get('typefilter');
     const onlyErrors = query.get('errors') === '1';
     const matching = view.cluster.tasks.ofNode(pathNode(context).name).filter((task) => {
-      if (!maySee(context, task, `/nodes/${task.node}`)) return false;
+      if (!canView(context, task, `/nodes/${task.node}`)) return false;
       if (source !== 'all' && (task.endtime === undefined) !== (source === 'active')) return false;
       if (vmid !== null && task.id !== vmid) return false;
       if (type !== null && task.type !== type) return false;
@@ -101,11 +101,11 @@ function taskRow({ log: _log, warnings: _warnings, ...task }: Task): Record<stri
 /** Returns a task's cluster log rows. A node writes these before it adds the task to its list. */
 function logRows({ upid, node, pid, user, starttime, endtime, status = '' }: Task) {
   const row = { node, pid, user, tag: 'pvedaemon' };
-  const begun = { ...row, time: starttime, pri: infoPriority, msg: `starting task ${upid}` };
-  if (endtime === undefined) return [begun];
-  const isGood = status === 'OK' || status.startsWith('WARNINGS');
-  const pri = isGood ? infoPriority : errorPriority;
-  return [begun, { ...row, time: endtime, pri, msg: `end task ${upid} ${status}` }];
+  const started = { ...row, time: starttime, pri: infoPriority, msg: `starting task ${upid}` };
+  if (endtime === undefined) return [started];
+  const isSuccess = status === 'OK' || status.startsWith('WARNINGS');
+  const pri = isSuccess ? infoPriority : errorPriority;
+  return [started, { ...row, time: endtime, pri, msg: `end task ${upid} ${status}` }];
 }
 
 /** Returns the row of a running task, where the user still includes the token name. */
@@ -114,8 +114,8 @@ function activeRow({ log: _log, warnings: _warnings, ...task }: Task): Record<st
 }
 
 /** Whether the caller may see a task: its own, or any with Sys.Audit. */
-function maySee({ user, mayUse }: RouteContext, task: Task, path: string): boolean {
-  return task.user === user || task.user.startsWith(`${user}!`) || mayUse(path, 'Sys.Audit');
+function canView({ user, hasPrivilege }: RouteContext, task: Task, path: string): boolean {
+  return task.user === user || task.user.startsWith(`${user}!`) || hasPrivilege(path, 'Sys.Audit');
 }
 
 /** The task named in the path, which must have run on the node named in the path. */
@@ -127,7 +127,7 @@ export function pathTask(context: RouteContext): Task {
   const task = context.view.cluster.tasks.byUpid(upid);
   if (task === undefined || task.node !== pathNode(context).name)
     throw parameterError({ upid: 'no such task' });
-  if (!maySee(context, task, `/nodes/${task.node}`))
+  if (!canView(context, task, `/nodes/${task.node}`))
     throw new PveError(403, `Permission check failed (/nodes/${task.node}, Sys.Audit)\n`);
   return task;
 }

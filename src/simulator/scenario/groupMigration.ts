@@ -10,21 +10,21 @@ export const groupMigration: Scenario = {
   id: 'group-migration',
   title: scenarioMessages.groupMigrationTitle(),
   description: scenarioMessages.groupMigrationDescription(),
-  fits: (cluster) => cluster.release.haRules && cluster.nodes.size >= 3 && free(cluster.store).length > 0,
-  *play({ cluster, say }) {
+  isApplicable: (cluster) => cluster.release.haRules && cluster.nodes.size >= 3 && free(cluster.store).length > 0,
+  *play({ cluster, report }) {
     const { store } = cluster;
     const members = free(store).slice(0, 2);
     const nodes = nodesWithPriority(
       [...cluster.nodes.keys()].map((node, index) => (index === 0 ? `${node}:2` : node)).join(','),
     );
     try {
-      say(scenarioMessages.groupCreated({ resources: members.map(({ sid }) => sid).join(' and '), group }));
+      report(scenarioMessages.groupCreated({ resources: members.map(({ sid }) => sid).join(' and '), group }));
       store.groups.set(group, { group, nodes, comment: 'left by an upgrade' });
       for (const resource of members) resource.group = group;
       yield until(() => store.groups.size === 0, 180);
-      say(scenarioMessages.groupMigrated({ group }));
+      report(scenarioMessages.groupMigrated({ group }));
       yield seconds(120);
-      say(scenarioMessages.migratedRuleRemoved());
+      report(scenarioMessages.migratedRuleRemoved());
     } finally {
       store.groups.delete(group);
       store.rules.delete(`ha-group-${group}`);

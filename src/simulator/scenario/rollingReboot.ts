@@ -1,4 +1,4 @@
-import { isQuiet, type Scenario, type Stage, seconds, until, type Wait } from './scenario.ts';
+import { isSettled, type Scenario, type Stage, seconds, until, type Wait } from './scenario.ts';
 import { scenarioMessages } from './scenarioMessages.ts';
 
 /** Scenario: each node that can be drained is drained, rebooted and returned to service in turn. */
@@ -6,38 +6,38 @@ export const rollingReboot: Scenario = {
   id: 'rolling-reboot',
   title: scenarioMessages.rollingRebootTitle(),
   description: scenarioMessages.rollingRebootDescription(),
-  fits: (cluster) => cluster.nodes.size >= 3 && cluster.store.managerStatus !== null,
+  isApplicable: (cluster) => cluster.nodes.size >= 3 && cluster.store.managerStatus !== null,
   *play(stage) {
     for (const node of [...stage.cluster.nodes.keys()]) yield* rebootOne(stage, node);
-    stage.say(scenarioMessages.rollingRebootCompleted());
+    stage.report(scenarioMessages.rollingRebootCompleted());
   },
 };
 
-function* rebootOne({ cluster, say, do: act }: Stage, node: string): Generator<Wait, void, void> {
+function* rebootOne({ cluster, report, do: act }: Stage, node: string): Generator<Wait, void, void> {
   const servicesLeft = (): number =>
     Object.values(cluster.store.managerStatus?.service_status ?? {}).filter(
       (record) => record.node === node && !['stopped', 'error'].includes(record.state),
     ).length;
-  yield until(() => isQuiet(cluster), 300);
+  yield until(() => isSettled(cluster), 300);
   try {
-    say(scenarioMessages.draining({ node }));
-    act((behaviour, nowMs) => behaviour.setNodeMaintenance(node, true, nowMs));
+    report(scenarioMessages.draining({ node }));
+    act((behavior, nowMs) => behavior.setNodeMaintenance(node, true, nowMs));
     yield until(() => cluster.store.managerStatus?.node_status[node] === 'maintenance', 60);
     yield until(() => servicesLeft() === 0, 180);
     const left = servicesLeft();
     if (left > 0) {
       // The node's LRM would wait for these guests forever, which would block the reboot.
-      say(scenarioMessages.nodeSkipped({ node, count: left }));
+      report(scenarioMessages.nodeSkipped({ node, count: left }));
       return;
     }
-    say(scenarioMessages.rebooting({ node }));
+    report(scenarioMessages.rebooting({ node }));
     const isUp = (): boolean => cluster.nodes.get(node)?.power === 'on';
-    act((behaviour, nowMs) => behaviour.shutDownNode(node, 'reboot', nowMs));
+    act((behavior, nowMs) => behavior.shutDownNode(node, 'reboot', nowMs));
     yield until(() => !isUp(), 180);
     yield until(isUp, 180);
     yield seconds(15);
   } finally {
-    say(scenarioMessages.leavingMaintenance({ node }));
-    act((behaviour, nowMs) => behaviour.setNodeMaintenance(node, false, nowMs));
+    report(scenarioMessages.leavingMaintenance({ node }));
+    act((behavior, nowMs) => behavior.setNodeMaintenance(node, false, nowMs));
   }
 }

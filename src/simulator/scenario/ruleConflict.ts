@@ -9,13 +9,13 @@ export const ruleConflict: Scenario = {
   id: 'rule-conflict',
   title: scenarioMessages.ruleConflictTitle(),
   description: scenarioMessages.ruleConflictDescription(),
-  fits: (cluster) => cluster.release.haRules && keptApart(cluster.store.rules) !== null,
-  *play({ cluster, say }) {
+  isApplicable: (cluster) => cluster.release.haRules && keptApart(cluster.store.rules) !== null,
+  *play({ cluster, report }) {
     const apart = keptApart(cluster.store.rules);
     if (apart === null) return;
     const resources = apart.resources.slice(0, 2);
     try {
-      say(scenarioMessages.conflictAdded({ resources: resources.join(' and '), rule: apart.rule }));
+      report(scenarioMessages.conflictAdded({ resources: resources.join(' and '), rule: apart.rule }));
       cluster.store.rules.set(name, {
         type: 'resource-affinity',
         rule: name,
@@ -24,7 +24,7 @@ export const ruleConflict: Scenario = {
         comment: 'contradicts another rule on purpose',
       });
       yield seconds(240);
-      say(scenarioMessages.conflictRemoved({ rule: apart.rule }));
+      report(scenarioMessages.conflictRemoved({ rule: apart.rule }));
     } finally {
       cluster.store.rules.delete(name);
     }

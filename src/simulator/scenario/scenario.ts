@@ -1,5 +1,5 @@
-import type { WorldBehaviour } from '../world/behaviour.ts';
-import type { ClusterWorld } from '../world/model.ts';
+import type { WorldBehavior } from '../world/behaviour.ts';
+import type { SimCluster } from '../world/model.ts';
 
 /** A condition that a scenario waits for. Times are in simulated seconds. */
 export type Wait =
@@ -7,17 +7,17 @@ export type Wait =
   | {
       readonly kind: 'until';
       /** Checked in every simulation step. */
-      readonly isSo: () => boolean;
+      readonly condition: () => boolean;
       /** The scenario continues after this time even if the condition is false. */
       readonly timeoutSeconds: number;
     };
 
 /** The context in which a scenario acts on a cluster and reports its progress. */
 export interface Stage {
-  readonly cluster: ClusterWorld;
+  readonly cluster: SimCluster;
   /** Reports the current step to the user. */
-  say(text: string): void;
-  do(act: (behaviour: WorldBehaviour, nowMs: number) => void): void;
+  report(text: string): void;
+  do(act: (behavior: WorldBehavior, nowMs: number) => void): void;
 }
 
 /** A scripted incident that can be run on a simulated cluster. */
@@ -26,7 +26,7 @@ export interface Scenario {
   readonly title: string;
   readonly description: string;
   /** Whether the cluster has what the scenario needs. */
-  fits(cluster: ClusterWorld): boolean;
+  isApplicable(cluster: SimCluster): boolean;
   /** The scenario's steps. It undoes its changes in `finally`, so it can be stopped at any point. */
   play(stage: Stage): Generator<Wait, void, void>;
 }
@@ -46,12 +46,12 @@ export function seconds(count: number): Wait {
 }
 
 /** Waits for a condition, with a timeout. */
-export function until(isSo: () => boolean, timeoutSeconds: number): Wait {
-  return { kind: 'until', isSo, timeoutSeconds };
+export function until(condition: () => boolean, timeoutSeconds: number): Wait {
+  return { kind: 'until', condition, timeoutSeconds };
 }
 
 /** Returns the nodes that are running HA resources, busiest first. */
-export function busyNodes({ nodes, store }: ClusterWorld): string[] {
+export function busyNodes({ nodes, store }: SimCluster): string[] {
   const counts = new Map([...nodes.keys()].map((name) => [name, 0]));
   for (const { node, state } of Object.values(store.managerStatus?.service_status ?? {}))
     if (node !== undefined && state === 'started') counts.set(node, (counts.get(node) ?? 0) + 1);
@@ -62,7 +62,7 @@ export function busyNodes({ nodes, store }: ClusterWorld): string[] {
 }
 
 /** Whether the HA manager sees every node online and no resource is in transition. */
-export function isQuiet({ nodes, store, quorate }: ClusterWorld): boolean {
+export function isSettled({ nodes, store, quorate }: SimCluster): boolean {
   const manager = store.managerStatus;
   if (manager === null || !quorate) return false;
   if ([...nodes.keys()].some((name) => manager.node_status[name] !== 'online')) return false;

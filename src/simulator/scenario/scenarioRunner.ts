@@ -1,5 +1,5 @@
 import { WorldCommandError } from '../world/behaviour.ts';
-import type { ClusterWorld } from '../world/model.ts';
+import type { SimCluster } from '../world/model.ts';
 import type { World } from '../world/world.ts';
 import type { ScenarioId, Wait } from './scenario.ts';
 import { scenarioMessages } from './scenarioMessages.ts';
@@ -14,10 +14,10 @@ export interface ScenarioState {
   readonly isOver: boolean;
 }
 
-interface Playing {
+interface ActiveScenario {
   readonly id: ScenarioId;
   readonly cluster: string;
-  readonly course: Generator<Wait, void, void>;
+  readonly steps: Generator<Wait, void, void>;
   readonly said: { atMs: number; text: string }[];
   wait: Wait | null;
   waitSinceMs: number;
@@ -27,7 +27,7 @@ interface Playing {
 /** Runs one scenario at a time, in step with the simulation. */
 export class ScenarioRunner {
   readonly #world: World;
-  #playing: Playing | null = null;
+  #active: ActiveScenario | null = null;
   #isStepping = false;
 
   constructor(world: World) {
@@ -35,8 +35,8 @@ export class ScenarioRunner {
   }
 
   get state(): ScenarioState | null {
-    if (this.#playing === null) return null;
-    const { id, cluster, said, isOver } = this.#playing;
+    if (this.#active === null) return null;
+    const { id, cluster, said, isOver } = this.#active;
     return { id, cluster, said, isOver };
   }
 
@@ -46,27 +46,27 @@ export class ScenarioRunner {
    * @throws WorldCommandError if another scenario is running or no cluster is suitable
    */
   start(id: ScenarioId, clusterName?: string): void {
-    if (this.#playing?.isOver === false)
-      throw new WorldCommandError(scenarioMessages.alreadyRunning({ id: this.#playing.id }));
+    if (this.#active?.isOver === false)
+      throw new WorldCommandError(scenarioMessages.alreadyRunning({ id: this.#active.id }));
     const scenario = scenarios.find((known) => known.id === id);
     if (scenario === undefined) throw new WorldCommandError(scenarioMessages.unknownScenario({ id }));
-    const cluster = this.#clusters(clusterName).find((known) => scenario.fits(known));
+    const cluster = this.#clusters(clusterName).find((known) => scenario.isApplicable(known));
     if (cluster === undefined)
       throw new WorldCommandError(
         clusterName === undefined
           ? scenarioMessages.noSuitableCluster({ id })
           : scenarioMessages.unsuitableCluster({ cluster: clusterName, id }),
       );
-    const said: Playing['said'] = [];
-    const course = scenario.play({
+    const said: ActiveScenario['said'] = [];
+    const steps = scenario.play({
       cluster,
-      say: (text) => void said.push({ atMs: this.#world.nowMs, text }),
+      report: (text) => void said.push({ atMs: this.#world.nowMs, text }),
       do: (act) => this.#world.command(cluster.name, act),
     });
-    this.#playing = {
+    this.#active = {
       id,
       cluster: cluster.name,
-      course,
+      steps,
       said,
       wait: null,
       waitSinceMs: this.#world.nowMs,
@@ -77,12 +77,12 @@ export class ScenarioRunner {
 
   /** Stops the running scenario, which undoes its changes. */
   stop(): void {
-    const playing = this.#playing;
-    if (playing === null || playing.isOver) return;
-    playing.isOver = true;
+    const active = this.#active;
+    if (active === null || active.isOver) return;
+    active.isOver = true;
     this.#isStepping = true;
     try {
-      playing.course.return();
+      active.steps.return();
     } finally {
       this.#isStepping = false;
     }
@@ -90,30 +90,30 @@ export class ScenarioRunner {
 
   /** Advances the scenario to the current simulated time. */
   step(): void {
-    const playing = this.#playing;
+    const active = this.#active;
     // A scenario's actions trigger the change listener, which calls this method again.
-    if (playing === null || playing.isOver || this.#isStepping) return;
+    if (active === null || active.isOver || this.#isStepping) return;
     this.#isStepping = true;
     try {
-      while (!playing.isOver && this.#isDone(playing)) {
-        const next = playing.course.next();
-        playing.isOver = next.done === true;
-        playing.wait = next.done === true ? null : next.value;
-        playing.waitSinceMs = this.#world.nowMs;
+      while (!active.isOver && this.#isDone(active)) {
+        const next = active.steps.next();
+        active.isOver = next.done === true;
+        active.wait = next.done === true ? null : next.value;
+        active.waitSinceMs = this.#world.nowMs;
       }
     } finally {
       this.#isStepping = false;
     }
   }
 
-  #isDone({ wait, waitSinceMs }: Playing): boolean {
+  #isDone({ wait, waitSinceMs }: ActiveScenario): boolean {
     if (wait === null) return true;
-    const passedS = ((this.#world.nowMs - waitSinceMs) / 1000) * this.#world.speed;
-    return wait.kind === 'time' ? passedS >= wait.seconds : wait.isSo() || passedS >= wait.timeoutSeconds;
+    const elapsedSeconds = ((this.#world.nowMs - waitSinceMs) / 1000) * this.#world.speed;
+    return wait.kind === 'time' ? elapsedSeconds >= wait.seconds : wait.condition() || elapsedSeconds >= wait.timeoutSeconds;
   }
 
   /** Larger clusters come first, because they show more. */
-  #clusters(name: string | undefined): ClusterWorld[] {
+  #clusters(name: string | undefined): SimCluster[] {
     return [...this.#world.clusters.values()]
       .map(({ world }) => world)
       .filter((world) => name === undefined || world.name === name)

@@ -1,4 +1,4 @@
-import { isQuiet, type Scenario, seconds, until } from './scenario.ts';
+import { isSettled, type Scenario, seconds, until } from './scenario.ts';
 import { scenarioMessages } from './scenarioMessages.ts';
 
 /** Scenario: a network partition leaves a minority without quorum while the majority continues. */
@@ -6,31 +6,31 @@ export const split: Scenario = {
   id: 'split',
   title: scenarioMessages.splitTitle(),
   description: scenarioMessages.splitDescription(),
-  fits: (cluster) => cluster.nodes.size >= 3 && !cluster.standalone,
-  *play({ cluster, say, do: act }) {
+  isApplicable: (cluster) => cluster.nodes.size >= 3 && !cluster.standalone,
+  *play({ cluster, report, do: act }) {
     const master = cluster.store.managerStatus?.master_node ?? '';
     const names = [...cluster.nodes.keys()];
     const minority = [master, ...names.filter((name) => name !== master)]
       .filter((name) => names.includes(name))
       .slice(0, Math.ceil(names.length / 2) - 1);
     try {
-      say(scenarioMessages.isolated({ nodes: minority.join(' and ') }));
-      for (const node of minority) act((behaviour, nowMs) => behaviour.setNodeIsolated(node, true, nowMs));
+      report(scenarioMessages.isolated({ nodes: minority.join(' and ') }));
+      for (const node of minority) act((behavior, nowMs) => behavior.setNodeIsolated(node, true, nowMs));
       yield until(() => minority.some((node) => cluster.nodes.get(node)?.power === 'booting'), 120);
-      say(scenarioMessages.selfFencing());
+      report(scenarioMessages.selfFencing());
       yield until(() => !minority.includes(cluster.store.managerStatus?.master_node ?? ''), 180);
       const newMaster = cluster.store.managerStatus?.master_node;
-      say(
+      report(
         newMaster === undefined
           ? scenarioMessages.newUnnamedMaster()
           : scenarioMessages.newMaster({ node: newMaster }),
       );
       yield seconds(180);
-      say(scenarioMessages.reconnected());
+      report(scenarioMessages.reconnected());
     } finally {
-      for (const node of minority) act((behaviour, nowMs) => behaviour.setNodeIsolated(node, false, nowMs));
+      for (const node of minority) act((behavior, nowMs) => behavior.setNodeIsolated(node, false, nowMs));
     }
-    yield until(() => isQuiet(cluster), 300);
-    say(scenarioMessages.settled());
+    yield until(() => isSettled(cluster), 300);
+    report(scenarioMessages.settled());
   },
 };

@@ -1,10 +1,10 @@
-import type { ClusterWorld, GuestWorld } from './model.ts';
+import type { SimCluster, SimGuest } from './model.ts';
 import { logStamp } from './tasks.ts';
 import type { Volume } from './volumes.ts';
 
 /** A backup to store. */
 export interface NewBackup {
-  readonly guest: GuestWorld;
+  readonly guest: SimGuest;
   /** Node that writes it. */
   readonly node: string;
   readonly storage: string;
@@ -15,7 +15,7 @@ export interface NewBackup {
 }
 
 /** Stores a backup under the name that its storage type uses. Throws `StorageError` if the storage is full. */
-export function storeBackup({ volumes }: ClusterWorld, backup: NewBackup): Volume {
+export function storeBackup({ volumes }: SimCluster, backup: NewBackup): Volume {
   const { guest, node, storage, startedMs, sizeBytes, notes, isProtected } = backup;
   const world = volumes.storage(storage);
   const isVm = guest.type === 'qemu';
@@ -35,7 +35,7 @@ export function storeBackup({ volumes }: ClusterWorld, backup: NewBackup): Volum
     ctime: Math.floor(startedMs / 1000),
     parent: null,
     sizeBytes,
-    takenBytes: sizeBytes,
+    allocatedBytes: sizeBytes,
     backup: { type: guest.type, notes, isProtected },
   };
   volumes.add(volume);

@@ -8,7 +8,7 @@ export class WorldCommandError extends Error {
 }
 
 /** Changes a simulated cluster over time and on command. Read routes never change it. */
-export interface WorldBehaviour {
+export interface WorldBehavior {
   /** Advances the cluster to the given time. Called at least once per `timings.stepMs`. */
   step(nowMs: number): void;
   /** Cuts or restores the power of a node. */

@@ -1,8 +1,8 @@
-import type { GuestBroadcast, GuestWorld } from './model.ts';
+import type { GuestBroadcast, SimGuest } from './model.ts';
 import type { Release } from './release.ts';
 
 /** Returns the guest status that its node currently broadcasts to the cluster. */
-export function broadcastOf(guest: GuestWorld, release: Release, nowMs: number): GuestBroadcast {
+export function broadcastOf(guest: SimGuest, release: Release, nowMs: number): GuestBroadcast {
   const broadcast = {
     status: guest.status,
     name: guest.name,
@@ -23,6 +23,6 @@ export function broadcastOf(guest: GuestWorld, release: Release, nowMs: number):
 }
 
 /** Returns the memory that a guest uses on its host. */
-export function hostMemory(guest: GuestWorld): number {
+export function hostMemory(guest: SimGuest): number {
   return guest.startedAtMs === null ? 0 : Math.floor(guest.usedMemoryBytes * 1.04) + 180_000_000;
 }

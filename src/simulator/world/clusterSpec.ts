@@ -3,18 +3,18 @@ import { buildGuest, type GuestSpec } from './guestSpec.ts';
 import { newUid } from './ha/uid.ts';
 import { refreshNode } from './load.ts';
 import {
-  type ClusterWorld,
+  type SimCluster,
   guestOfSid,
   type HaGroup,
   type HaRule,
   moveGuest,
-  type NodeWorld,
+  type SimNode,
   sidOf,
   timingsFor,
 } from './model.ts';
 import { hashText, type Random } from './random.ts';
 import { type ReleaseName, releaseOf } from './release.ts';
-import { addFiles, buildStorage, type StorageSpec, settleUsage } from './storageSpec.ts';
+import { addFiles, buildStorage, type StorageSpec, initializeUsage } from './storageSpec.ts';
 import { TaskStore } from './tasks.ts';
 import { VolumeStore } from './volumes.ts';
 
@@ -40,9 +40,9 @@ export interface ClusterSpec {
   readonly standalone?: boolean;
   readonly configVersion?: number;
   readonly utcOffsetMinutes?: number;
-  readonly scheduler?: ClusterWorld['scheduler'];
-  readonly tagColors?: ClusterWorld['tagColors'];
-  readonly nodeVlans?: ClusterWorld['nodeVlans'];
+  readonly scheduler?: SimCluster['scheduler'];
+  readonly tagColors?: SimCluster['tagColors'];
+  readonly nodeVlans?: SimCluster['nodeVlans'];
   /** The initial HA master. Defaults to the first node. */
   readonly master?: string;
   readonly nodes: readonly NodeSpec[];
@@ -54,13 +54,13 @@ export interface ClusterSpec {
 }
 
 /** Builds a cluster that has been running for a while, with its HA stack settled. */
-export function buildCluster(spec: ClusterSpec, random: Random, nowMs: number, speed: number): ClusterWorld {
-  const nodes = new Map<string, NodeWorld>();
+export function buildCluster(spec: ClusterSpec, random: Random, nowMs: number, speed: number): SimCluster {
+  const nodes = new Map<string, SimNode>();
   for (const [index, nodeSpec] of spec.nodes.entries()) {
     nodes.set(nodeSpec.name, buildNode(spec, nodeSpec, index, random, nowMs, speed));
   }
   const storages = spec.storages.map((storage) => buildStorage(storage, spec.nodes, random));
-  const cluster: ClusterWorld = {
+  const cluster: SimCluster = {
     name: spec.name,
     release: releaseOf(spec.release),
     standalone: spec.standalone === true,
@@ -101,9 +101,9 @@ export function buildCluster(spec: ClusterSpec, random: Random, nowMs: number, s
       cluster.store.resources.set(sidOf(guest), { sid: sidOf(guest), ...guestSpec.ha });
   }
   addFiles(cluster, spec.storages, nowMs);
-  settleUsage(cluster);
+  initializeUsage(cluster);
   for (const node of nodes.values()) refreshNode(node, cluster.guestsByNode.get(node.name) ?? [], nowMs);
-  settleHa(cluster, spec.master ?? spec.nodes[0]?.name ?? '', random, nowMs);
+  initializeHa(cluster, spec.master ?? spec.nodes[0]?.name ?? '', random, nowMs);
   addPastTasks(cluster, random, nowMs);
   return cluster;
 }
@@ -115,12 +115,12 @@ function buildNode(
   random: Random,
   nowMs: number,
   speed: number,
-): NodeWorld {
+): SimNode {
   return {
     name: node.name,
     nodeId: spec.standalone === true ? 0 : index + 1,
     ip: node.ip,
-    wakeAddress: node.wakeOnLan === true ? `BC:24:12:00:00:${String(index + 1).padStart(2, '0')}` : null,
+    wakeOnLanMac: node.wakeOnLan === true ? `BC:24:12:00:00:${String(index + 1).padStart(2, '0')}` : null,
     votes: node.votes ?? 1,
     cores: node.cores ?? 16,
     memoryBytes: (node.memoryGib ?? 64) * gib,
@@ -144,7 +144,7 @@ function buildNode(
 }
 
 /** Puts the HA stack into its steady state. */
-function settleHa(cluster: ClusterWorld, master: string, random: Random, nowMs: number): void {
+function initializeHa(cluster: SimCluster, master: string, random: Random, nowMs: number): void {
   const { store } = cluster;
   if (store.resources.size === 0) return;
   const seconds = Math.floor(nowMs / 1000);
@@ -181,7 +181,7 @@ function settleHa(cluster: ClusterWorld, master: string, random: Random, nowMs: 
 }
 
 /** Adds a typical day of past tasks: backups, updates and a guest start. */
-function addPastTasks(cluster: ClusterWorld, random: Random, nowMs: number): void {
+function addPastTasks(cluster: SimCluster, random: Random, nowMs: number): void {
   for (const node of cluster.nodes.values()) {
     const guests = [...(cluster.guestsByNode.get(node.name) ?? [])]
       .filter((guest) => !guest.template)

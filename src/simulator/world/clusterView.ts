@@ -1,17 +1,17 @@
 import type { ServiceRecord } from '../../ha/haRecords.ts';
-import type { ClusterStore, ClusterWorld, GuestWorld, NodeWorld } from './model.ts';
+import type { ClusterStore, SimCluster, SimGuest, SimNode } from './model.ts';
 
 /**
  * The cluster as one node sees it. Members of the main partition share one state. An isolated node keeps its last
  * copy of the cluster file system and sees only itself.
  */
 export class ClusterView {
-  readonly cluster: ClusterWorld;
+  readonly cluster: SimCluster;
   /** The node whose view this is. */
-  readonly node: NodeWorld;
+  readonly node: SimNode;
   readonly nowMs: number;
 
-  constructor(cluster: ClusterWorld, node: NodeWorld, nowMs: number) {
+  constructor(cluster: SimCluster, node: SimNode, nowMs: number) {
     this.cluster = cluster;
     this.node = node;
     this.nowMs = nowMs;
@@ -30,12 +30,12 @@ export class ClusterView {
   }
 
   /** Whether this node sees the other as a member. */
-  isOnline(node: NodeWorld): boolean {
+  isOnline(node: SimNode): boolean {
     return node === this.node || (this.#inMain && node.member);
   }
 
   /** Returns the view of another node, which must be reachable. */
-  from(node: NodeWorld): ClusterView {
+  from(node: SimNode): ClusterView {
     return new ClusterView(this.cluster, node, this.nowMs);
   }
 
@@ -45,7 +45,7 @@ export class ClusterView {
   }
 
   /** Whether this node still has the statistics that `node` last broadcast. */
-  hasStatsOf(node: NodeWorld): boolean {
+  hasStatsOf(node: SimNode): boolean {
     if (this.isOnline(node)) return true;
     const contactLostAt = Math.min(
       node.lostAtMs ?? Number.POSITIVE_INFINITY,
@@ -54,7 +54,7 @@ export class ClusterView {
     return this.nowMs - contactLostAt < this.cluster.timings.statsExpiryMs;
   }
 
-  nodeOf(guest: GuestWorld): string {
+  nodeOf(guest: SimGuest): string {
     return this.store.guestNodes.get(guest.vmid) ?? '';
   }
 
@@ -63,7 +63,7 @@ export class ClusterView {
   }
 
   /** All nodes in order of their node id. */
-  get nodes(): NodeWorld[] {
+  get nodes(): SimNode[] {
     return [...this.cluster.nodes.values()];
   }
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { refreshFacts } from './guestConfig.ts';
+import { refreshDerivedFields } from './guestConfig.ts';
 import type { GuestType } from './guestType.ts';
-import type { ClusterWorld, GuestWorld } from './model.ts';
+import type { SimCluster, SimGuest } from './model.ts';
 import { moveGuest } from './model.ts';
 import { hashText, type Random } from './random.ts';
 
@@ -17,10 +17,10 @@ export interface NewGuest {
 
 /** Adds a guest with an empty, locked configuration, which its creation task fills in later. */
 export function addGuest(
-  cluster: ClusterWorld,
+  cluster: SimCluster,
   { vmid, type, node, lock, pool, nowMs }: NewGuest,
-): GuestWorld {
-  const guest: GuestWorld = {
+): SimGuest {
+  const guest: SimGuest = {
     vmid,
     type,
     name: '',
@@ -37,7 +37,7 @@ export function addGuest(
     config: new Map(),
     pending: new Map(),
     snapshots: new Map(),
-    busyness: 0.05 + (hashText(`${cluster.name}/${vmid}/busyness`) % 200) / 1000,
+    averageCpu: 0.05 + (hashText(`${cluster.name}/${vmid}/busyness`) % 200) / 1000,
     loadKey: hashText(`${cluster.name}/${vmid}/${nowMs}`) & 0x7fffffff,
     createdAtMs: nowMs,
     lock,
@@ -61,8 +61,8 @@ export function addGuest(
 
 /** Replaces a guest's whole configuration. */
 export function setConfig(
-  cluster: ClusterWorld,
-  guest: GuestWorld,
+  cluster: SimCluster,
+  guest: SimGuest,
   node: string,
   entries: Iterable<readonly [key: string, value: string]>,
 ): void {
@@ -70,14 +70,14 @@ export function setConfig(
   for (const [key, value] of entries) {
     if (!setFlagKey(guest, key, value)) guest.config.set(key, value);
   }
-  refreshFacts(guest, cluster.nodes.get(node)?.cores ?? 1);
+  refreshDerivedFields(guest, cluster.nodes.get(node)?.cores ?? 1);
 }
 
 /** Configuration keys that are stored separately from the others. */
 export const flagKeys: ReadonlySet<string> = new Set(['lock', 'template']);
 
 /** Sets one of {@link flagKeys}; false for any other key. */
-export function setFlagKey(guest: GuestWorld, key: string, value: string | null): boolean {
+export function setFlagKey(guest: SimGuest, key: string, value: string | null): boolean {
   if (key === 'lock') guest.lock = value;
   else if (key === 'template') guest.template = value === '1';
   else return false;
@@ -85,7 +85,7 @@ export function setFlagKey(guest: GuestWorld, key: string, value: string | null)
 }
 
 /** Removes a guest's configuration, but not its volumes. */
-export function removeGuest(cluster: ClusterWorld, guest: GuestWorld): void {
+export function removeGuest(cluster: SimCluster, guest: SimGuest): void {
   const node = cluster.store.guestNodes.get(guest.vmid);
   if (node !== undefined) cluster.guestsByNode.get(node)?.delete(guest);
   cluster.store.guestNodes.delete(guest.vmid);

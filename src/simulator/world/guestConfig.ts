@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { isDiskKey, keepUnused, mainDisk, volumeOf } from './guestDisks.ts';
-import type { GuestWorld } from './model.ts';
+import { isDiskKey, markUnused, mainDisk, volumeOf } from './guestDisks.ts';
+import type { SimGuest } from './model.ts';
 
 /** Keys that Proxmox returns as numbers. All others are strings, including a VM's memory. */
 const numericKeys = {
@@ -17,7 +17,7 @@ const numericKeys = {
  *
  * @param nodeCores the cores of a container without a limit; defaults to its previous value
  */
-export function refreshFacts(guest: GuestWorld, nodeCores: number = guest.cores): void {
+export function refreshDerivedFields(guest: SimGuest, nodeCores: number = guest.cores): void {
   const { config, type } = guest;
   const number = (key: string, fallback: number): number => {
     const value = Number(config.get(key) ?? fallback);
@@ -35,12 +35,12 @@ export function refreshFacts(guest: GuestWorld, nodeCores: number = guest.cores)
 }
 
 /** Returns the name of a guest that has none configured. */
-function defaultName({ type, vmid }: Pick<GuestWorld, 'type' | 'vmid'>): string {
+function defaultName({ type, vmid }: Pick<SimGuest, 'type' | 'vmid'>): string {
   return `${type === 'qemu' ? 'VM' : 'CT'} ${vmid}`;
 }
 
 /** Returns the SHA-1 of the configuration file, including pending changes. */
-export function digestOfGuest({ config, pending, lock, template }: GuestWorld): string {
+export function digestOfGuest({ config, pending, lock, template }: SimGuest): string {
   return createHash('sha1')
     .update(JSON.stringify([[...config], [...pending], lock, template]))
     .digest('hex');
@@ -51,7 +51,7 @@ export function digestOfGuest({ config, pending, lock, template }: GuestWorld): 
  *
  * @param isCurrent whether to omit pending changes
  */
-export function configRow(guest: GuestWorld, isCurrent: boolean): Record<string, string | number> {
+export function configRow(guest: SimGuest, isCurrent: boolean): Record<string, string | number> {
   const row: Record<string, string | number> = {};
   const values = new Map(guest.config);
   if (!isCurrent) {
@@ -68,12 +68,12 @@ export function configRow(guest: GuestWorld, isCurrent: boolean): Record<string,
 }
 
 /** Converts a configuration value to the type that the API returns. */
-export function configValue({ type }: Pick<GuestWorld, 'type'>, key: string, value: string): string | number {
+export function configValue({ type }: Pick<SimGuest, 'type'>, key: string, value: string): string | number {
   return numericKeys[type].has(key) && /^-?\d+$/.test(value) ? Number(value) : value;
 }
 
 /** Applies the pending changes. */
-export function applyPending(guest: GuestWorld): void {
+export function applyPending(guest: SimGuest): void {
   if (guest.pending.size === 0) return;
   for (const [key, value] of guest.pending) {
     const before = guest.config.get(key);
@@ -81,8 +81,8 @@ export function applyPending(guest: GuestWorld): void {
     else guest.config.set(key, value);
     if (before === undefined || !isDiskKey(guest.type, key)) continue;
     if (volumeOf(guest.type, before) !== volumeOf(guest.type, value ?? ''))
-      keepUnused(guest.type, guest.config, before);
+      markUnused(guest.type, guest.config, before);
   }
   guest.pending.clear();
-  refreshFacts(guest);
+  refreshDerivedFields(guest);
 }

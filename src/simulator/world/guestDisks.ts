@@ -80,7 +80,7 @@ export function volumeOf(type: GuestType, value: string): string {
  *
  * @returns the `unusedN` key
  */
-export function keepUnused(type: GuestType, config: Map<string, string>, value: string): string | null {
+export function markUnused(type: GuestType, config: Map<string, string>, value: string): string | null {
   const volid = volumeOf(type, value);
   if (!volid.includes(':') || isCdrom(parseDisk(type, value))) return null;
   const taken = new Set(unusedOf(config).map(([key]) => key));

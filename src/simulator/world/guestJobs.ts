@@ -1,20 +1,20 @@
-import { badEnd, failsAtShare, type TaskFaults } from '../faults/taskFault.ts';
+import { failureStatus, failureProgress, type TaskFaults } from '../faults/taskFault.ts';
 import { applyPending } from './guestConfig.ts';
 import { clearGuestLoad, refreshGuest } from './load.ts';
 import { missingBridge } from './migration.ts';
-import { type ClusterWorld, type GuestWorld, moveGuest } from './model.ts';
+import { type SimCluster, type SimGuest, moveGuest } from './model.ts';
 import type { Random } from './random.ts';
 import { logStamp, runTime, type Task } from './tasks.ts';
 
 type JobKind = 'start' | 'stop' | 'migrate' | 'relocate';
 
 /** Called with a job's result when it ends. */
-export type EndOfJob = (ok: boolean, nowMs: number) => void;
+export type JobCallback = (ok: boolean, nowMs: number) => void;
 
 /** Work in progress on one guest. */
 interface GuestJob {
   readonly kind: JobKind;
-  readonly guest: GuestWorld;
+  readonly guest: SimGuest;
   readonly node: string;
   readonly target: string | null;
   endsAtMs: number;
@@ -23,17 +23,17 @@ interface GuestJob {
   readonly task: Task;
   /** The error of an injected fault that ends the job halfway. */
   readonly fault: string | null;
-  readonly onEnd: EndOfJob | null;
+  readonly onEnd: JobCallback | null;
 }
 
 /** Runs guest starts, stops and moves. Each takes time, has a task, and can fail. */
 export class GuestJobs {
-  readonly #cluster: ClusterWorld;
+  readonly #cluster: SimCluster;
   readonly #random: Random;
   readonly #faults: TaskFaults;
   readonly #jobs = new Map<number, GuestJob>();
 
-  constructor(cluster: ClusterWorld, random: Random, faults: TaskFaults) {
+  constructor(cluster: SimCluster, random: Random, faults: TaskFaults) {
     this.#cluster = cluster;
     this.#random = random;
     this.#faults = faults;
@@ -43,21 +43,21 @@ export class GuestJobs {
     return this.#jobs.has(vmid);
   }
 
-  start(guest: GuestWorld, nowMs: number, onEnd: EndOfJob | null = null): void {
+  start(guest: SimGuest, nowMs: number, onEnd: JobCallback | null = null): void {
     this.#begin('start', guest, null, nowMs, this.#cluster.timings.guestStartMs, onEnd);
   }
 
-  stop(guest: GuestWorld, nowMs: number, onEnd: EndOfJob | null = null): void {
+  stop(guest: SimGuest, nowMs: number, onEnd: JobCallback | null = null): void {
     this.#begin('stop', guest, null, nowMs, this.#cluster.timings.guestStopMs, onEnd);
   }
 
   /** Moves a guest: running VMs live, everything else by stop and move. */
   move(
     kind: 'migrate' | 'relocate',
-    guest: GuestWorld,
+    guest: SimGuest,
     target: string,
     nowMs: number,
-    onEnd: EndOfJob | null = null,
+    onEnd: JobCallback | null = null,
   ): void {
     const { migrationMinMs, migrationMaxMs } = this.#cluster.timings;
     const duration = migrationMinMs + this.#random.next() * (migrationMaxMs - migrationMinMs);
@@ -66,11 +66,11 @@ export class GuestJobs {
 
   #begin(
     kind: JobKind,
-    guest: GuestWorld,
+    guest: SimGuest,
     target: string | null,
     nowMs: number,
     durationMs: number,
-    onEnd: EndOfJob | null,
+    onEnd: JobCallback | null,
   ): void {
     if (this.#jobs.has(guest.vmid)) return;
     const node = this.#cluster.store.guestNodes.get(guest.vmid) ?? '';
@@ -79,7 +79,7 @@ export class GuestJobs {
     const slow = this.#faults.take('slow', type, guest.vmid);
     const fail = this.#faults.take('badEnd', type, guest.vmid);
     const lengthMs =
-      durationMs * (slow === null ? 1 : (slow.factor ?? 10)) * (fail === null ? 1 : failsAtShare);
+      durationMs * (slow === null ? 1 : (slow.factor ?? 10)) * (fail === null ? 1 : failureProgress);
     if (target !== null) {
       guest.lock = 'migrate';
       const ip = this.#cluster.nodes.get(target)?.ip ?? '';
@@ -101,7 +101,7 @@ export class GuestJobs {
       stopsAtMs:
         kind === 'relocate' && guest.startedAtMs !== null ? nowMs + this.#cluster.timings.guestStopMs : null,
       task,
-      fault: fail === null ? null : badEnd(fail, interruptedJob(kind)),
+      fault: fail === null ? null : failureStatus(fail, interruptedJob(kind)),
       onEnd,
     });
   }
@@ -136,12 +136,12 @@ export class GuestJobs {
 
   #end(job: GuestJob, nowMs: number): void {
     const { guest } = job;
-    const why =
+    const reason =
       job.fault ??
       this.#startFailure(job) ??
-      (job.target === null || this.#arrive(job, nowMs) ? null : 'migration aborted');
-    if (why !== null) {
-      this.#fail(job, nowMs, why);
+      (job.target === null || this.#completeMove(job, nowMs) ? null : 'migration aborted');
+    if (reason !== null) {
+      this.#fail(job, nowMs, reason);
       return;
     }
     if (job.kind === 'start') startGuest(guest, nowMs, this.#random);
@@ -168,7 +168,7 @@ export class GuestJobs {
   }
 
   /** Completes a move by transferring the configuration, which needs quorum and an online target. */
-  #arrive(job: GuestJob, nowMs: number): boolean {
+  #completeMove(job: GuestJob, nowMs: number): boolean {
     const target = this.#cluster.nodes.get(job.target ?? '');
     if (target === undefined || !target.member || !this.#cluster.quorate) return false;
     job.task.log.push(
@@ -182,18 +182,18 @@ export class GuestJobs {
 }
 
 /** Resets the uptime of a live-migrated VM, which has a new process. */
-export function renewProcess(guest: GuestWorld, nowMs: number, random: Random): void {
+export function renewProcess(guest: SimGuest, nowMs: number, random: Random): void {
   guest.startedAtMs = nowMs;
   guest.pid = random.between(1500, 3_900_000);
 }
 
 /** Returns the status of a start task whose guest did not come up. The cause is only in the task's log. */
-export function failedStart({ type, vmid }: GuestWorld): string {
+export function failedStart({ type, vmid }: SimGuest): string {
   return type === 'lxc' ? `startup for container '${vmid}' failed` : 'start failed: QEMU exited with code 1';
 }
 
 /** Starts a guest immediately. */
-export function startGuest(guest: GuestWorld, nowMs: number, random: Random): void {
+export function startGuest(guest: SimGuest, nowMs: number, random: Random): void {
   if (guest.template || guest.startedAtMs !== null) return;
   applyPending(guest);
   guest.status = 'running';
@@ -203,7 +203,7 @@ export function startGuest(guest: GuestWorld, nowMs: number, random: Random): vo
 }
 
 /** Stops a guest immediately. */
-export function stopGuest(guest: GuestWorld): void {
+export function stopGuest(guest: SimGuest): void {
   guest.status = 'stopped';
   guest.startedAtMs = null;
   guest.pid = 0;
@@ -216,7 +216,7 @@ function interruptedJob(kind: JobKind): string {
   return kind === 'relocate' ? 'migration aborted' : 'received interrupt';
 }
 
-function taskType(kind: JobKind, guest: GuestWorld): string {
+function taskType(kind: JobKind, guest: SimGuest): string {
   const isVm = guest.type === 'qemu';
   if (kind === 'start') return isVm ? 'qmstart' : 'vzstart';
   if (kind === 'stop') return isVm ? 'qmshutdown' : 'vzshutdown';

@@ -1,12 +1,12 @@
 import { broadcastOf } from './broadcast.ts';
 import { uuidOf } from './guestBirth.ts';
-import { refreshFacts } from './guestConfig.ts';
+import { refreshDerivedFields } from './guestConfig.ts';
 import type { GuestType } from './guestType.ts';
 import { refreshGuest } from './load.ts';
-import type { ClusterWorld, GuestWorld, HaResource } from './model.ts';
+import type { SimCluster, SimGuest, HaResource } from './model.ts';
 import { printSize } from './propertyString.ts';
 import type { Random } from './random.ts';
-import { keepSnapshot } from './snapshots.ts';
+import { createSnapshot } from './snapshots.ts';
 import { fileName, formatOf, type Volume } from './volumes.ts';
 
 const gib = 1024 ** 3;
@@ -43,7 +43,7 @@ export interface GuestSpec {
   readonly onboot?: boolean;
   readonly description?: string;
   readonly osType?: string;
-  readonly busyness?: number;
+  readonly averageCpu?: number;
   /** Snapshots, the oldest first. */
   readonly snapshots?: readonly {
     readonly name: string;
@@ -57,16 +57,16 @@ export interface GuestSpec {
 /** Builds a guest that has existed for a while, with its configuration and volumes. */
 export function buildGuest(
   spec: GuestSpec,
-  cluster: ClusterWorld,
+  cluster: SimCluster,
   random: Random,
   nowMs: number,
-): GuestWorld {
+): SimGuest {
   const type = spec.type ?? 'qemu';
   const status = spec.template === true ? 'stopped' : (spec.status ?? 'running');
   const runs = status !== 'stopped';
   const startedAtMs = runs ? nowMs - random.between(1, 900) * hourMs - random.between(0, 3599) * 1000 : null;
   const diskBytes = (spec.diskGib ?? (type === 'qemu' ? 32 : 8)) * gib;
-  const guest: GuestWorld = {
+  const guest: SimGuest = {
     vmid: spec.vmid,
     type,
     config: new Map(),
@@ -83,7 +83,7 @@ export function buildGuest(
     onboot: spec.onboot ?? runs,
     description: spec.description ?? null,
     osType: spec.osType ?? (type === 'qemu' ? 'l26' : 'debian'),
-    busyness: spec.busyness ?? 0.05 + 0.3 * random.next(),
+    averageCpu: spec.averageCpu ?? 0.05 + 0.3 * random.next(),
     loadKey: random.between(1, 0x7ffffff0),
     createdAtMs: nowMs - random.between(1000, 20_000) * hourMs,
     lock: spec.lock ?? null,
@@ -102,7 +102,7 @@ export function buildGuest(
   const storage = spec.storage ?? 'local-zfs';
   const prefix = guest.template ? 'base' : 'vm';
   const { volid } = addVolume(cluster, guest, storage, spec.node, prefix, 'disk-0', guest.diskBytes);
-  for (const [key, value] of usualConfig(cluster, guest, volid)) guest.config.set(key, value);
+  for (const [key, value] of defaultConfig(cluster, guest, volid)) guest.config.set(key, value);
   if (spec.serial === true) guest.config.set('serial0', 'socket');
   if (spec.cloudInitUser !== undefined) {
     const { volid: drive } = addVolume(cluster, guest, storage, spec.node, 'vm', 'cloudinit', 4 * 1024 ** 2);
@@ -117,9 +117,9 @@ export function buildGuest(
   if (spec.protected === true) guest.config.set('protection', '1');
   for (const { name, description, hoursAgo } of spec.snapshots ?? []) {
     const takenAtS = Math.floor((nowMs - hoursAgo * hourMs) / 1000);
-    keepSnapshot(guest, name, { takenAtS, description, withMemory: false });
+    createSnapshot(guest, name, { takenAtS, description, withMemory: false });
   }
-  refreshFacts(guest, cluster.nodes.get(spec.node)?.cores ?? 1);
+  refreshDerivedFields(guest, cluster.nodes.get(spec.node)?.cores ?? 1);
   refreshGuest(guest, nowMs, startedAtMs === null ? 0 : nowMs - startedAtMs);
   guest.broadcast = broadcastOf(guest, cluster.release, nowMs);
   return guest;
@@ -127,8 +127,8 @@ export function buildGuest(
 
 /** Adds an existing volume that is half full. */
 function addVolume(
-  cluster: ClusterWorld,
-  guest: GuestWorld,
+  cluster: SimCluster,
+  guest: SimGuest,
   storageName: string,
   node: string,
   prefix: 'base' | 'vm',
@@ -148,16 +148,16 @@ function addVolume(
     ctime: Math.floor(guest.createdAtMs / 1000),
     parent: null,
     sizeBytes,
-    takenBytes: Math.floor(sizeBytes / 2),
+    allocatedBytes: Math.floor(sizeBytes / 2),
   };
   cluster.volumes.put(volume);
   return volume;
 }
 
 /** Returns the configuration that Proxmox's creation wizard would write. */
-function usualConfig(
-  cluster: ClusterWorld,
-  guest: GuestWorld,
+function defaultConfig(
+  cluster: SimCluster,
+  guest: SimGuest,
   volid: string,
 ): [key: string, value: string][] {
   const { qemu } = cluster.release;

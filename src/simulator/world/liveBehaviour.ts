@@ -1,18 +1,18 @@
 import type { ServiceState } from '../../ha/haRecords.ts';
 import type { ShutdownKind } from '../../ha/lrm.ts';
 import type { TaskFaults } from '../faults/taskFault.ts';
-import { type WorldBehaviour, WorldCommandError } from './behaviour.ts';
+import { type WorldBehavior, WorldCommandError } from './behaviour.ts';
 import { broadcastOf } from './broadcast.ts';
 import { GuestJobs, startGuest, stopGuest } from './guestJobs.ts';
 import { HaStack } from './ha/haStack.ts';
 import { newUid } from './ha/uid.ts';
 import { refreshGuest, refreshNode } from './load.ts';
 import {
-  type ClusterWorld,
+  type SimCluster,
   copyStore,
   type DisarmMode,
-  type GuestWorld,
-  type NodeWorld,
+  type SimGuest,
+  type SimNode,
   type QdeviceState,
   type RequestState,
   sidOf,
@@ -21,8 +21,8 @@ import { isMainPartitionQuorate } from './quorum.ts';
 import type { Random } from './random.ts';
 import { SpontaneousMoves } from './spontaneousMoves.ts';
 
-export interface LiveBehaviourOptions {
-  readonly cluster: ClusterWorld;
+export interface LiveBehaviorOptions {
+  readonly cluster: SimCluster;
   readonly random: Random;
   /** Faults that hit the tasks of guests. */
   readonly faults: TaskFaults;
@@ -34,19 +34,19 @@ export interface LiveBehaviourOptions {
 }
 
 /** Creates the behavior of a live cluster: varying load, occasional migrations, and a running HA stack. */
-export function createLiveBehaviour(options: LiveBehaviourOptions): WorldBehaviour {
-  return new LiveBehaviour(options);
+export function createLiveBehavior(options: LiveBehaviorOptions): WorldBehavior {
+  return new LiveBehavior(options);
 }
 
-class LiveBehaviour implements WorldBehaviour {
-  readonly #cluster: ClusterWorld;
+class LiveBehavior implements WorldBehavior {
+  readonly #cluster: SimCluster;
   readonly #random: Random;
   readonly #jobs: GuestJobs;
   readonly #ha: HaStack;
   readonly #moves: SpontaneousMoves | null;
   #statsAtMs = new Map<string, number>();
 
-  constructor({ cluster, random, faults, spontaneousMoves, speed, nowMs }: LiveBehaviourOptions) {
+  constructor({ cluster, random, faults, spontaneousMoves, speed, nowMs }: LiveBehaviorOptions) {
     this.#cluster = cluster;
     this.#random = random;
     this.#jobs = new GuestJobs(cluster, random.fork('jobs'), faults);
@@ -105,7 +105,7 @@ class LiveBehaviour implements WorldBehaviour {
       throw new WorldCommandError(
         'Maintenance mode is unavailable because HA has never been active in this cluster.',
       );
-    this.#needQuorum();
+    this.#requireQuorum();
     this.#ha.queue.push(`${enabled ? 'enable' : 'disable'}-node-maintenance ${node.name}`);
     this.#cluster.revision += 1;
   }
@@ -122,7 +122,7 @@ class LiveBehaviour implements WorldBehaviour {
     if (guest === undefined)
       throw new WorldCommandError(`There is no guest ${vmid} in ${this.#cluster.name}.`);
     this.#node(target);
-    this.#needQuorum();
+    this.#requireQuorum();
     const source = this.#cluster.store.guestNodes.get(vmid);
     if (source === target) throw new WorldCommandError(`Guest ${vmid} is already on '${target}'.`);
     if (guest.lock !== null) throw new WorldCommandError(`Guest ${vmid} is locked (${guest.lock}).`);
@@ -165,24 +165,24 @@ class LiveBehaviour implements WorldBehaviour {
     const resource = this.#cluster.store.resources.get(sid);
     if (resource === undefined)
       throw new WorldCommandError(`'${sid}' is not managed by HA in ${this.#cluster.name}.`);
-    this.#needQuorum();
+    this.#requireQuorum();
     if (change.state !== undefined) resource.state = change.state;
     if (change.crmState !== undefined) this.#forceState(sid, change.crmState);
     this.#cluster.revision += 1;
   }
 
   disarm(mode: DisarmMode): void {
-    this.#needFencingRow();
+    this.#requireFencingRow();
     this.#ha.queue.push(`disarm-ha ${mode}`);
   }
 
   arm(): void {
-    this.#needFencingRow();
+    this.#requireFencingRow();
     this.#ha.queue.push('arm-ha');
   }
 
   setNodeLoad(name: string, share: number): void {
-    for (const guest of this.#guestsOn(this.#node(name))) guest.busyness = share;
+    for (const guest of this.#guestsOn(this.#node(name))) guest.averageCpu = share;
     this.#cluster.revision += 1;
   }
 
@@ -212,25 +212,25 @@ class LiveBehaviour implements WorldBehaviour {
     this.#ha.restartManager();
   }
 
-  #needFencingRow(): void {
+  #requireFencingRow(): void {
     if (!this.#cluster.release.fencingRow) {
       throw new WorldCommandError(`Proxmox VE ${this.#cluster.release.name} cannot disarm HA.`);
     }
-    this.#needQuorum();
+    this.#requireQuorum();
   }
 
-  #needQuorum(): void {
+  #requireQuorum(): void {
     if (!this.#cluster.quorate) throw new WorldCommandError('cluster not ready - no quorum?');
   }
 
-  #node(name: string): NodeWorld {
+  #node(name: string): SimNode {
     const node = this.#cluster.nodes.get(name);
     if (node === undefined)
       throw new WorldCommandError(`There is no node '${name}' in ${this.#cluster.name}.`);
     return node;
   }
 
-  #cutPower(node: NodeWorld, nowMs: number): void {
+  #cutPower(node: SimNode, nowMs: number): void {
     if (node.power === 'off') return;
     node.power = 'off';
     node.lostAtMs ??= nowMs;
@@ -238,25 +238,25 @@ class LiveBehaviour implements WorldBehaviour {
   }
 
   /** Power-cycles a node. */
-  #reset(node: NodeWorld, nowMs: number): void {
+  #reset(node: SimNode, nowMs: number): void {
     if (node.power !== 'on') return;
     this.#killGuests(node, nowMs);
     this.#powerOn(node, nowMs);
     node.lostAtMs ??= nowMs;
   }
 
-  #powerOn(node: NodeWorld, nowMs: number): void {
+  #powerOn(node: SimNode, nowMs: number): void {
     node.power = 'booting';
     node.readyAtMs = nowMs + this.#cluster.timings.bootMs;
   }
 
   /** Kills the node's guests. Other nodes keep their last status until the node returns or HA recovers them. */
-  #killGuests(node: NodeWorld, nowMs: number): void {
+  #killGuests(node: SimNode, nowMs: number): void {
     this.#jobs.dropNode(node.name, nowMs);
     this.#ha.onNodeLost(node);
   }
 
-  #finishBoot(node: NodeWorld, nowMs: number): void {
+  #finishBoot(node: SimNode, nowMs: number): void {
     if (node.power !== 'booting' || nowMs < node.readyAtMs) return;
     node.power = 'on';
     // Other nodes have seen the previous boot time until now.
@@ -267,17 +267,17 @@ class LiveBehaviour implements WorldBehaviour {
     this.#ha.onNodeBooted(node);
     if (!node.member) return;
     for (const guest of this.#guestsOn(node)) {
-      const mayStart = guest.lock === null || guest.lock === 'suspended';
-      if (guest.onboot && mayStart && !this.#isHandledByHa(guest)) this.#jobs.start(guest, nowMs);
+      const canStart = guest.lock === null || guest.lock === 'suspended';
+      if (guest.onboot && canStart && !this.#isHandledByHa(guest)) this.#jobs.start(guest, nowMs);
     }
   }
 
-  #isHandledByHa(guest: GuestWorld): boolean {
+  #isHandledByHa(guest: SimGuest): boolean {
     const resource = this.#cluster.store.resources.get(sidOf(guest));
     return resource !== undefined && resource.state !== 'ignored';
   }
 
-  #updateMembership(node: NodeWorld, nowMs: number): void {
+  #updateMembership(node: SimNode, nowMs: number): void {
     const reachable = node.power === 'on' && (!node.isolated || this.#cluster.standalone);
     if (reachable) {
       node.lostAtMs = null;
@@ -292,7 +292,7 @@ class LiveBehaviour implements WorldBehaviour {
     }
   }
 
-  #refreshStats(node: NodeWorld, nowMs: number): void {
+  #refreshStats(node: SimNode, nowMs: number): void {
     const elapsed = Math.min(60_000, nowMs - (this.#statsAtMs.get(node.name) ?? nowMs));
     this.#statsAtMs.set(node.name, nowMs);
     node.nextStatsAtMs = nowMs + this.#cluster.timings.statsMs;
@@ -304,7 +304,7 @@ class LiveBehaviour implements WorldBehaviour {
     refreshNode(node, guests, nowMs);
   }
 
-  #guestsOn(node: NodeWorld): Set<GuestWorld> {
+  #guestsOn(node: SimNode): Set<SimGuest> {
     return this.#cluster.guestsByNode.get(node.name) ?? new Set();
   }
 }

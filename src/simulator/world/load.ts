@@ -1,5 +1,5 @@
-import type { GuestWorld, NodeWorld } from './model.ts';
-import { wander } from './random.ts';
+import type { SimGuest, SimNode } from './model.ts';
+import { smoothNoise } from './random.ts';
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
@@ -16,14 +16,14 @@ export interface GuestLoad {
 }
 
 /** Load of a running guest at a time: a daily curve, an hourly drift and a short ripple. */
-export function guestLoadAt(guest: GuestWorld, timeMs: number): GuestLoad {
+export function guestLoadAt(guest: SimGuest, timeMs: number): GuestLoad {
   const day = 0.5 - 0.5 * Math.cos(((timeMs / (24 * hourMs)) % 1) * 2 * Math.PI - 0.6);
-  const drift = wander(guest.loadKey, timeMs, 2 * hourMs);
-  const ripple = wander(guest.loadKey ^ 0x5bd1, timeMs, 2 * minuteMs);
+  const drift = smoothNoise(guest.loadKey, timeMs, 2 * hourMs);
+  const ripple = smoothNoise(guest.loadKey ^ 0x5bd1, timeMs, 2 * minuteMs);
   const activity = 0.35 + 0.35 * day + 0.5 * drift + 0.6 * (ripple - 0.4);
-  const cpu = clamp(guest.busyness * Math.max(0.05, activity), 0.001, 1);
-  const memoryShare = clamp(0.32 + 0.35 * guest.busyness + 0.2 * drift + 0.02 * ripple, 0.08, 0.97);
-  const traffic = guest.busyness * activity * guest.cores;
+  const cpu = clamp(guest.averageCpu * Math.max(0.05, activity), 0.001, 1);
+  const memoryShare = clamp(0.32 + 0.35 * guest.averageCpu + 0.2 * drift + 0.02 * ripple, 0.08, 0.97);
+  const traffic = guest.averageCpu * activity * guest.cores;
   return {
     cpu,
     memoryBytes: Math.floor(guest.memoryBytes * memoryShare),
@@ -35,14 +35,14 @@ export function guestLoadAt(guest: GuestWorld, timeMs: number): GuestLoad {
 }
 
 /** Recomputes a running guest's usage and advances its counters by `elapsedMs`. */
-export function refreshGuest(guest: GuestWorld, nowMs: number, elapsedMs: number): void {
+export function refreshGuest(guest: SimGuest, nowMs: number, elapsedMs: number): void {
   if (guest.startedAtMs === null) {
     clearGuestLoad(guest);
     return;
   }
   const load = guestLoadAt(guest, nowMs);
   const seconds = elapsedMs / 1000;
-  guest.cpu = guest.status === 'paused' ? 0 : printed(load.cpu);
+  guest.cpu = guest.status === 'paused' ? 0 : roundLikePerl(load.cpu);
   guest.usedMemoryBytes = load.memoryBytes;
   guest.netInBytes += Math.floor(load.netInBytesPerSecond * seconds);
   guest.netOutBytes += Math.floor(load.netOutBytesPerSecond * seconds);
@@ -51,7 +51,7 @@ export function refreshGuest(guest: GuestWorld, nowMs: number, elapsedMs: number
 }
 
 /** Resets the usage of a stopped guest. */
-export function clearGuestLoad(guest: GuestWorld): void {
+export function clearGuestLoad(guest: SimGuest): void {
   guest.cpu = 0;
   guest.usedMemoryBytes = 0;
   guest.netInBytes = 0;
@@ -61,22 +61,22 @@ export function clearGuestLoad(guest: GuestWorld): void {
 }
 
 /** Recomputes a node's values from the guests that run on it. */
-export function refreshNode(node: NodeWorld, guests: Iterable<GuestWorld>, nowMs: number): void {
-  let busyCores = 0.02 * node.cores * (0.5 + wander(node.loadKey, nowMs, 5 * minuteMs));
-  let memory = 2_600_000_000 + 400_000_000 * wander(node.loadKey ^ 0x77, nowMs, hourMs);
+export function refreshNode(node: SimNode, guests: Iterable<SimGuest>, nowMs: number): void {
+  let busyCores = 0.02 * node.cores * (0.5 + smoothNoise(node.loadKey, nowMs, 5 * minuteMs));
+  let memory = 2_600_000_000 + 400_000_000 * smoothNoise(node.loadKey ^ 0x77, nowMs, hourMs);
   for (const guest of guests) {
     busyCores += guest.cpu * guest.cores;
     memory += guest.usedMemoryBytes * 1.04;
   }
-  node.cpu = printed(clamp(busyCores / node.cores, 0.002, 1));
+  node.cpu = roundLikePerl(clamp(busyCores / node.cores, 0.002, 1));
   node.usedMemoryBytes = Math.floor(Math.min(memory, node.memoryBytes * 0.985));
   node.usedRootBytes = Math.floor(
-    node.rootBytes * (0.08 + 0.05 * wander(node.loadKey ^ 0x33, nowMs, 48 * hourMs)),
+    node.rootBytes * (0.08 + 0.05 * smoothNoise(node.loadKey ^ 0x33, nowMs, 48 * hourMs)),
   );
 }
 
 /** Rounds a fraction to the digits that Perl prints. */
-function printed(value: number): number {
+function roundLikePerl(value: number): number {
   return Number(value.toPrecision(15));
 }
 

@@ -1,5 +1,5 @@
 import { isCdrom, isCloudInit, isDiskKey, parseDisk, unusedOf, volumeOf } from './guestDisks.ts';
-import type { ClusterWorld, GuestWorld } from './model.ts';
+import type { SimCluster, SimGuest } from './model.ts';
 import { parseOptions } from './propertyString.ts';
 import { isOnNode } from './storageWorld.ts';
 import { storageOf } from './volumes.ts';
@@ -11,7 +11,7 @@ export interface LocalVolume {
   readonly volid: string;
   readonly sizeBytes: number;
   /** The space that it occupies. */
-  readonly takenBytes: number;
+  readonly allocatedBytes: number;
   readonly format: string;
   /** An ISO image in the CD drive, which is not migrated. */
   readonly isImage: boolean;
@@ -19,7 +19,7 @@ export interface LocalVolume {
 }
 
 /** Returns a guest's disks, images and unused volumes on local storages. */
-export function localVolumes(cluster: ClusterWorld, guest: GuestWorld): LocalVolume[] {
+export function localVolumes(cluster: SimCluster, guest: SimGuest): LocalVolume[] {
   const node = cluster.store.guestNodes.get(guest.vmid) ?? '';
   const attached = [...guest.config].flatMap(([key, value]) =>
     isDiskKey(guest.type, key)
@@ -35,7 +35,7 @@ export function localVolumes(cluster: ClusterWorld, guest: GuestWorld): LocalVol
         key,
         volid,
         sizeBytes: volume?.sizeBytes ?? 0,
-        takenBytes: volume?.takenBytes ?? 0,
+        allocatedBytes: volume?.allocatedBytes ?? 0,
         format: volume?.format ?? 'raw',
         isImage: isCd && !isCloudInit(volid),
         isUnused: key.startsWith('unused'),
@@ -45,7 +45,7 @@ export function localVolumes(cluster: ClusterWorld, guest: GuestWorld): LocalVol
 }
 
 /** Returns the storages that a guest uses and a node lacks. */
-export function missingStorages(cluster: ClusterWorld, guest: GuestWorld, node: string): string[] {
+export function missingStorages(cluster: SimCluster, guest: SimGuest, node: string): string[] {
   const names = [...guest.config].flatMap(([key, value]) =>
     isDiskKey(guest.type, key) ? [storageOf(volumeOf(guest.type, value))] : [],
   );
@@ -65,7 +65,7 @@ export interface MappedDevice {
 }
 
 /** Returns the mapped PCI devices, USB devices and directories of a VM. */
-export function mappedDevices(cluster: ClusterWorld, guest: GuestWorld): MappedDevice[] {
+export function mappedDevices(cluster: SimCluster, guest: SimGuest): MappedDevice[] {
   return [...guest.config].flatMap(([key, value]) => {
     const mapping = mappingOf(key, value);
     if (mapping === undefined) return [];
@@ -80,7 +80,7 @@ function mappingOf(key: string, value: string): string | undefined {
 }
 
 /** Returns the unmapped host devices of a VM, such as `usb0`, which prevent any migration. */
-export function localDevices(guest: GuestWorld): string[] {
+export function localDevices(guest: SimGuest): string[] {
   if (guest.type === 'lxc') return [];
   return [...guest.config].flatMap(([key, value]) => {
     const isDevice = /^(?:hostpci|usb|serial|parallel)\d+$/.test(key);
@@ -91,7 +91,7 @@ export function localDevices(guest: GuestWorld): string[] {
 }
 
 /** Returns the first bridge of a guest that a node lacks. The guest cannot start there. */
-export function missingBridge(cluster: ClusterWorld, guest: GuestWorld, node: string): string | null {
+export function missingBridge(cluster: SimCluster, guest: SimGuest, node: string): string | null {
   for (const [key, value] of guest.config) {
     const bridge = /^net\d+$/.test(key) ? parseOptions(value, 'model').get('bridge') : undefined;
     if (bridge !== undefined && cluster.bridgeNodes.get(bridge)?.includes(node) === false) return bridge;

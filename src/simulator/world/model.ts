@@ -1,7 +1,7 @@
 import type { LrmRecord, ManagerRecord } from '../../ha/haRecords.ts';
 import type { GuestType } from './guestType.ts';
 import type { Release } from './release.ts';
-import type { StorageWorld } from './storageWorld.ts';
+import type { SimStorage } from './storageWorld.ts';
 import type { TaskStore } from './tasks.ts';
 import type { VolumeStore } from './volumes.ts';
 
@@ -80,13 +80,13 @@ export interface ClusterStore {
 export type NodePower = 'on' | 'off' | 'booting';
 
 /** One node of a cluster. */
-export interface NodeWorld {
+export interface SimNode {
   readonly name: string;
   /** 0 on a standalone node. */
   readonly nodeId: number;
   readonly ip: string;
   /** The MAC address for Wake-on-LAN; null if not configured. */
-  readonly wakeAddress: string | null;
+  readonly wakeOnLanMac: string | null;
   readonly votes: number;
   readonly cores: number;
   readonly memoryBytes: number;
@@ -118,8 +118,8 @@ export interface NodeWorld {
   fingerprint: string;
 }
 
-/** A snapshot of a guest, under its name in {@link GuestWorld.snapshots}. */
-export interface SnapshotWorld {
+/** A snapshot of a guest, under its name in {@link SimGuest.snapshots}. */
+export interface SimSnapshot {
   readonly takenAtS: number;
   readonly description: string;
   readonly withMemory: boolean;
@@ -129,14 +129,14 @@ export interface SnapshotWorld {
 }
 
 /** One virtual machine or container. */
-export interface GuestWorld {
+export interface SimGuest {
   readonly vmid: number;
   readonly type: GuestType;
   /** The active configuration. The lock and the template flag are stored separately. */
   readonly config: Map<string, string>;
   /** Changes that take effect at the next start; null deletes a key. */
   readonly pending: Map<string, string | null>;
-  readonly snapshots: Map<string, SnapshotWorld>;
+  readonly snapshots: Map<string, SimSnapshot>;
   // Derived from the configuration by refreshDerivedFields.
   name: string;
   tags: readonly string[];
@@ -150,7 +150,7 @@ export interface GuestWorld {
   description: string | null;
   osType: string;
   /** Share of its cores the guest uses on average. */
-  busyness: number;
+  averageCpu: number;
   readonly loadKey: number;
   readonly createdAtMs: number;
   lock: string | null;
@@ -247,7 +247,7 @@ export function timingsFor(speed: number): Timings {
 }
 
 /** A replication job and its status. Times are epoch seconds. */
-export interface ReplicationWorld {
+export interface SimReplicationJob {
   readonly guest: number;
   readonly target: string;
   lastSync: number;
@@ -256,7 +256,7 @@ export interface ReplicationWorld {
 }
 
 /** The complete state of one simulated cluster. */
-export interface ClusterWorld {
+export interface SimCluster {
   readonly name: string;
   readonly release: Release;
   /** A single node outside any cluster. */
@@ -281,15 +281,15 @@ export interface ClusterWorld {
     { readonly nodes: readonly string[]; readonly isLiveMigratable?: boolean }
   >;
   readonly timings: Timings;
-  readonly nodes: Map<string, NodeWorld>;
-  readonly guests: Map<number, GuestWorld>;
-  readonly storages: readonly StorageWorld[];
+  readonly nodes: Map<string, SimNode>;
+  readonly guests: Map<number, SimGuest>;
+  readonly storages: readonly SimStorage[];
   readonly volumes: VolumeStore;
   readonly pools: ReadonlyMap<string, string>;
   /** Initially empty. The jobs copy nothing; tests set their status. */
-  readonly replications: ReplicationWorld[];
+  readonly replications: SimReplicationJob[];
   /** Index over the live store's guest locations; {@link moveGuest} keeps both. */
-  readonly guestsByNode: Map<string, Set<GuestWorld>>;
+  readonly guestsByNode: Map<string, Set<SimGuest>>;
   readonly tasks: TaskStore;
   readonly store: ClusterStore;
   qdevice: QdeviceState;
@@ -300,12 +300,12 @@ export interface ClusterWorld {
 }
 
 /** `vm:101` for a VM, `ct:201` for a container. */
-export function sidOf(guest: Pick<GuestWorld, 'type' | 'vmid'>): string {
+export function sidOf(guest: Pick<SimGuest, 'type' | 'vmid'>): string {
   return `${guest.type === 'qemu' ? 'vm' : 'ct'}:${guest.vmid}`;
 }
 
 /** The guest a service id names, if it exists. */
-export function guestOfSid(cluster: ClusterWorld, sid: string): GuestWorld | undefined {
+export function guestOfSid(cluster: SimCluster, sid: string): SimGuest | undefined {
   const guest = cluster.guests.get(Number(sid.slice(sid.indexOf(':') + 1)));
   return guest !== undefined && sidOf(guest) === sid ? guest : undefined;
 }
@@ -323,7 +323,7 @@ export function copyStore(store: ClusterStore): ClusterStore {
 }
 
 /** Moves a guest's configuration to a node. */
-export function moveGuest(cluster: ClusterWorld, guest: GuestWorld, node: string): void {
+export function moveGuest(cluster: SimCluster, guest: SimGuest, node: string): void {
   const from = cluster.store.guestNodes.get(guest.vmid);
   if (from !== undefined) {
     cluster.guestsByNode.get(from)?.delete(guest);

@@ -1,4 +1,4 @@
-import type { ClusterWorld } from './model.ts';
+import type { SimCluster } from './model.ts';
 
 /** Votes of the quorum device: one for an even number of nodes, one less than the nodes for an odd number. */
 export function qdeviceVotes(nodeCount: number): number {
@@ -6,14 +6,14 @@ export function qdeviceVotes(nodeCount: number): number {
 }
 
 /** Votes needed: more than half of what is expected. */
-export function neededVotes(cluster: ClusterWorld): number {
+export function neededVotes(cluster: SimCluster): number {
   let expected = cluster.qdevice === 'none' ? 0 : qdeviceVotes(cluster.nodes.size);
   for (const node of cluster.nodes.values()) expected += node.votes;
   return Math.floor(expected / 2) + 1;
 }
 
 /** True when the main partition's votes are enough. A standalone node always is quorate. */
-export function isMainPartitionQuorate(cluster: ClusterWorld): boolean {
+export function isMainPartitionQuorate(cluster: SimCluster): boolean {
   if (cluster.standalone) return true;
   let votes = cluster.qdevice === 'connected' ? qdeviceVotes(cluster.nodes.size) : 0;
   let members = 0;

@@ -73,7 +73,7 @@ function hashUnit(key: number, step: number): number {
  * Returns a value in [0, 1) that varies smoothly over time. It depends only on the key and the time, so series and
  * current values agree without being stored.
  */
-export function wander(key: number, timeMs: number, periodMs: number): number {
+export function smoothNoise(key: number, timeMs: number, periodMs: number): number {
   const position = timeMs / periodMs;
   const step = Math.floor(position);
   const part = position - step;

@@ -1,4 +1,4 @@
-import type { ClusterWorld, GuestWorld } from './model.ts';
+import type { SimCluster, SimGuest } from './model.ts';
 import { parseOptions } from './propertyString.ts';
 import type { Volume } from './volumes.ts';
 
@@ -38,8 +38,8 @@ export function backupLimit(retention: Retention): number {
 
 /** Returns the backups of a guest on one storage, newest first. */
 export function backupsOf(
-  { volumes }: ClusterWorld,
-  guest: GuestWorld,
+  { volumes }: SimCluster,
+  guest: SimGuest,
   node: string,
   storage: string,
 ): Volume[] {

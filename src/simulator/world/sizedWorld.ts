@@ -42,7 +42,7 @@ function sizedClusterSpec(name: string, index: number, size: WorldSize, release:
       memoryGib: 1 + (at % 8),
       tags: [roles[at % roles.length] ?? 'misc'],
       storage: 'ceph-vm',
-      busyness: 0.1 + 0.05 * (at % 7),
+      averageCpu: 0.1 + 0.05 * (at % 7),
       ...(at % 17 === 16 && at >= size.ha ? { status: 'stopped' } : {}),
       ...(at % 97 === 96 && at >= size.ha ? { template: true } : {}),
       ...(at < size.ha ? { ha: { state: 'started' as const } } : {}),

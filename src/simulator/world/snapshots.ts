@@ -1,14 +1,14 @@
 import { PveError } from '../pveError.ts';
 import { configValue, digestOfGuest } from './guestConfig.ts';
 import { disksOf } from './guestDisks.ts';
-import type { ClusterWorld, GuestWorld, SnapshotWorld } from './model.ts';
+import type { SimCluster, SimGuest, SimSnapshot } from './model.ts';
 import { storageOf } from './volumes.ts';
 
 /** Storage types that support snapshots. File-based types such as `dir` need the qcow2 format. */
 const snapshotTypes: ReadonlySet<string> = new Set(['lvmthin', 'zfspool', 'rbd', 'btrfs']);
 
 /** Whether all of a guest's disks support snapshots. */
-export function canSnapshot({ volumes }: ClusterWorld, guest: GuestWorld): boolean {
+export function canSnapshot({ volumes }: SimCluster, guest: SimGuest): boolean {
   return disksOf(guest.type, guest.config).every(
     ({ volid }) =>
       snapshotTypes.has(volumes.storage(storageOf(volid))?.type ?? 'dir') || volid.endsWith('.qcow2'),
@@ -16,10 +16,10 @@ export function canSnapshot({ volumes }: ClusterWorld, guest: GuestWorld): boole
 }
 
 /** Saves the current configuration as a snapshot, which becomes the guest's parent. */
-export function keepSnapshot(
-  guest: GuestWorld,
+export function createSnapshot(
+  guest: SimGuest,
   name: string,
-  about: Pick<SnapshotWorld, 'takenAtS' | 'description' | 'withMemory'>,
+  about: Pick<SimSnapshot, 'takenAtS' | 'description' | 'withMemory'>,
 ): void {
   const config = new Map(guest.config);
   const parent = config.get('parent') ?? null;
@@ -31,7 +31,7 @@ export function keepSnapshot(
 }
 
 /** Returns the rows of `GET …/snapshot`: every snapshot, followed by `current`. */
-export function snapshotRows(guest: GuestWorld): Record<string, unknown>[] {
+export function snapshotRows(guest: SimGuest): Record<string, unknown>[] {
   const parent = guest.config.get('parent');
   return [
     ...[...guest.snapshots].map(([name, one]) => ({
@@ -52,7 +52,7 @@ export function snapshotRows(guest: GuestWorld): Record<string, unknown>[] {
 }
 
 /** The configuration that a snapshot holds, as `GET …/config?snapshot=` gives it. */
-export function snapshotConfig(guest: GuestWorld, name: string): Record<string, unknown> {
+export function snapshotConfig(guest: SimGuest, name: string): Record<string, unknown> {
   const found = guest.snapshots.get(name);
   if (found === undefined) throw new PveError(500, `snapshot '${name}' does not exist\n`);
   return {

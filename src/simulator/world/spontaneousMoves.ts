@@ -1,13 +1,13 @@
-import { type ClusterWorld, sidOf } from './model.ts';
+import { type SimCluster, sidOf } from './model.ts';
 import type { Random } from './random.ts';
 
 /** Migrates a random guest every few minutes while the cluster is healthy, as an administrator might. */
 export class SpontaneousMoves {
-  readonly #cluster: ClusterWorld;
+  readonly #cluster: SimCluster;
   readonly #random: Random;
   #nextAtMs: number;
 
-  constructor(cluster: ClusterWorld, random: Random, nowMs: number) {
+  constructor(cluster: SimCluster, random: Random, nowMs: number) {
     this.#cluster = cluster;
     this.#random = random;
     this.#nextAtMs = nowMs + this.#delayMs();

@@ -1,6 +1,6 @@
-import type { ClusterWorld } from './model.ts';
+import type { SimCluster } from './model.ts';
 import type { Random } from './random.ts';
-import type { StorageWorld } from './storageWorld.ts';
+import type { SimStorage } from './storageWorld.ts';
 
 const gib = 1024 ** 3;
 const dayS = 86_400;
@@ -29,7 +29,7 @@ export function buildStorage(
   spec: StorageSpec,
   nodes: readonly { readonly name: string }[],
   random: Random,
-): StorageWorld {
+): SimStorage {
   const totalBytes = spec.totalGib * gib;
   const names = spec.shared === true ? [''] : nodes.map((node) => node.name);
   return {
@@ -45,7 +45,7 @@ export function buildStorage(
 }
 
 /** Adds the described files to their storages. */
-export function addFiles(cluster: ClusterWorld, specs: readonly StorageSpec[], nowMs: number): void {
+export function addFiles(cluster: SimCluster, specs: readonly StorageSpec[], nowMs: number): void {
   for (const { storage, shared, files = [] } of specs) {
     for (const node of shared === true ? [''] : cluster.nodes.keys()) {
       for (const [index, { content, name, mib }] of files.entries()) {
@@ -60,7 +60,7 @@ export function addFiles(cluster: ClusterWorld, specs: readonly StorageSpec[], n
           ctime: Math.floor(nowMs / 1000) - (20 + 31 * index) * dayS,
           parent: null,
           sizeBytes,
-          takenBytes: sizeBytes,
+          allocatedBytes: sizeBytes,
         });
       }
     }
@@ -68,11 +68,11 @@ export function addFiles(cluster: ClusterWorld, specs: readonly StorageSpec[], n
 }
 
 /** Sets each storage's usage from its volumes, capped at 90%. */
-export function settleUsage(cluster: ClusterWorld): void {
+export function initializeUsage(cluster: SimCluster): void {
   const taken = new Map<string, number>();
   for (const volume of cluster.volumes.all) {
     const key = `${volume.node} ${volume.storage}`;
-    taken.set(key, (taken.get(key) ?? 0) + volume.takenBytes);
+    taken.set(key, (taken.get(key) ?? 0) + volume.allocatedBytes);
   }
   for (const storage of cluster.storages) {
     for (const [node, used] of storage.usedBytes) {

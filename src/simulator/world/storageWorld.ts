@@ -1,5 +1,5 @@
 /** One storage of a simulated cluster, with its usage. */
-export interface StorageWorld {
+export interface SimStorage {
   readonly storage: string;
   readonly type: string;
   readonly content: string;
@@ -14,6 +14,6 @@ export interface StorageWorld {
 }
 
 /** Whether a node has the storage. */
-export function isOnNode({ nodes }: StorageWorld, node: string): boolean {
+export function isOnNode({ nodes }: SimStorage, node: string): boolean {
   return nodes === null || nodes.includes(node);
 }

@@ -58,8 +58,8 @@ export class TaskStore {
     this.#unlisted.delete(task);
     task.endtime = Math.max(task.starttime, Math.floor(nowMs / 1000));
     task.status = status;
-    const isGood = status === 'OK' || status.startsWith('WARNINGS: ');
-    task.log.push(isGood ? `TASK ${status}` : `TASK ERROR: ${status}`);
+    const isSuccess = status === 'OK' || status.startsWith('WARNINGS: ');
+    task.log.push(isSuccess ? `TASK ${status}` : `TASK ERROR: ${status}`);
   }
 
   /** Returns the tasks that a node lists, newest first. */

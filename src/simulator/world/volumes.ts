@@ -1,11 +1,11 @@
 import type { GuestType } from './guestType.ts';
-import type { StorageWorld } from './storageWorld.ts';
+import type { SimStorage } from './storageWorld.ts';
 
 /** Volume content types, as named in the storage configuration. */
 export type VolumeContent = 'images' | 'rootdir' | 'iso' | 'vztmpl' | 'import' | 'backup';
 
 /** The metadata that a storage keeps with a backup. */
-export interface BackupFacts {
+export interface BackupMetadata {
   readonly type: GuestType;
   notes: string | null;
   /** Protected from deletion. */
@@ -29,8 +29,8 @@ export interface Volume {
   readonly parent: string | null;
   sizeBytes: number;
   /** The space that it occupies: less than its size for initial volumes, and its full size for later ones. */
-  takenBytes: number;
-  readonly backup?: BackupFacts;
+  allocatedBytes: number;
+  readonly backup?: BackupMetadata;
 }
 
 /** A failed storage operation. The message becomes the task's error. */
@@ -54,14 +54,14 @@ export interface NewVolume {
 
 /** All volumes of a cluster, and the free space on its storages. */
 export class VolumeStore {
-  readonly #storages: ReadonlyMap<string, StorageWorld>;
+  readonly #storages: ReadonlyMap<string, SimStorage>;
   readonly #byKey = new Map<string, Volume>();
 
-  constructor(storages: readonly StorageWorld[]) {
+  constructor(storages: readonly SimStorage[]) {
     this.#storages = new Map(storages.map((storage) => [storage.storage, storage]));
   }
 
-  storage(name: string): StorageWorld | undefined {
+  storage(name: string): SimStorage | undefined {
     return this.#storages.get(name);
   }
 
@@ -105,7 +105,7 @@ export class VolumeStore {
     const place = storage.shared ? '' : node;
     const ownBytes = requested.parent === undefined ? requested.sizeBytes : 0;
     const content = requested.type === 'qemu' ? 'images' : 'rootdir';
-    const takenBytes = isThin(storage, content) ? Math.min(ownBytes, firstBytes) : ownBytes;
+    const allocatedBytes = isThin(storage, content) ? Math.min(ownBytes, thinInitialBytes) : ownBytes;
     const format = newFormat(storage, requested);
     const file = this.#freeName(storage, place, requested, format);
     if (this.#byKey.has(keyOf(place, `${name}:${file}`)))
@@ -120,7 +120,7 @@ export class VolumeStore {
       ctime: Math.floor(requested.nowMs / 1000),
       parent: requested.parent?.volid ?? null,
       sizeBytes: requested.sizeBytes,
-      takenBytes,
+      allocatedBytes,
     };
     this.add(volume);
     return volume;
@@ -130,10 +130,10 @@ export class VolumeStore {
   add(volume: Volume): void {
     const storage = this.#storages.get(volume.storage);
     if (storage === undefined) throw new StorageError(`storage '${volume.storage}' does not exist`);
-    if (volume.takenBytes > this.freeBytes(volume.node, volume.storage))
-      throw new StorageError(noRoom(storage, nameOf(volume.volid)));
+    if (volume.allocatedBytes > this.freeBytes(volume.node, volume.storage))
+      throw new StorageError(outOfSpaceMessage(storage, nameOf(volume.volid)));
     this.put(volume);
-    this.#use(storage, volume.node, volume.takenBytes);
+    this.#use(storage, volume.node, volume.allocatedBytes);
   }
 
   /** Throws {@link StorageError} if there is not enough space for the growth. */
@@ -142,16 +142,16 @@ export class VolumeStore {
     if (storage === undefined) throw new StorageError(`storage '${volume.storage}' does not exist`);
     const more = isThin(storage, volume.content) ? 0 : sizeBytes - volume.sizeBytes;
     if (more > this.freeBytes(volume.node, volume.storage))
-      throw new StorageError(noRoom(storage, nameOf(volume.volid)));
+      throw new StorageError(outOfSpaceMessage(storage, nameOf(volume.volid)));
     this.#use(storage, volume.node, more);
     volume.sizeBytes = sizeBytes;
-    volume.takenBytes += more;
+    volume.allocatedBytes += more;
   }
 
   free(volume: Volume): void {
     if (!this.#byKey.delete(keyOf(volume.node, volume.volid))) return;
     const storage = this.#storages.get(volume.storage);
-    if (storage !== undefined) this.#use(storage, volume.node, -volume.takenBytes);
+    if (storage !== undefined) this.#use(storage, volume.node, -volume.allocatedBytes);
   }
 
   rename(volume: Volume, volid: string): void {
@@ -172,20 +172,20 @@ export class VolumeStore {
       this.put({ ...volume, node: to });
       const storage = this.#storages.get(volume.storage);
       if (storage === undefined) continue;
-      this.#use(storage, from, -volume.takenBytes);
-      this.#use(storage, to, volume.takenBytes);
+      this.#use(storage, from, -volume.allocatedBytes);
+      this.#use(storage, to, volume.allocatedBytes);
     }
   }
 
-  #use(storage: StorageWorld, place: string, bytes: number): void {
+  #use(storage: SimStorage, place: string, bytes: number): void {
     const used = storage.usedBytes.get(place) ?? 0;
     storage.usedBytes.set(place, Math.min(storage.totalBytes, Math.max(0, used + bytes)));
   }
 
-  #freeName(storage: StorageWorld, place: string, requested: NewVolume, format: string): string {
+  #freeName(storage: SimStorage, place: string, requested: NewVolume, format: string): string {
     if (requested.suffix !== undefined)
       return fileName(storage, requested.type, requested.vmid, 'vm', requested.suffix, format);
-    const taken = new Set([...this.#byKey.values()].filter(({ node }) => node === place).map(lastName));
+    const taken = new Set([...this.#byKey.values()].filter(({ node }) => node === place).map(baseName));
     for (let index = 0; ; index += 1) {
       const file = fileName(storage, requested.type, requested.vmid, 'vm', `disk-${index}`, format);
       if (!taken.has(`${storage.storage} ${file.slice(file.lastIndexOf('/') + 1)}`)) return file;
@@ -194,13 +194,13 @@ export class VolumeStore {
 }
 
 /** The initial allocation of a new thin-provisioned disk. */
-const firstBytes = 1024 ** 3;
+const thinInitialBytes = 1024 ** 3;
 
 /** Thin-provisioned storage types, on which a disk of any size can be created. */
 const thinTypes: ReadonlySet<string> = new Set(['lvmthin', 'rbd', 'dir', 'nfs', 'cifs', 'btrfs', 'cephfs']);
 
 /** ZFS reserves a VM disk's full size unless the storage is sparse. A container's disk has only a quota. */
-function isThin({ type, configuration }: StorageWorld, content: VolumeContent): boolean {
+function isThin({ type, configuration }: SimStorage, content: VolumeContent): boolean {
   return (
     thinTypes.has(type) ||
     (type === 'zfspool' && (content === 'rootdir' || Number(configuration.sparse ?? 0) === 1))
@@ -221,30 +221,30 @@ function keyOf(node: string, volid: string): string {
 }
 
 /** A linked clone's name ends in its own file name. */
-function lastName({ storage, volid }: Volume): string {
+function baseName({ storage, volid }: Volume): string {
   return `${storage} ${volid.slice(Math.max(volid.lastIndexOf('/'), volid.indexOf(':')) + 1)}`;
 }
 
-function isFileStorage({ type }: StorageWorld): boolean {
+function isFileStorage({ type }: SimStorage): boolean {
   return type === 'dir' || type === 'nfs' || type === 'cifs' || type === 'cephfs';
 }
 
 /** Disks created through the API are raw by default. Linked clones need another format. */
-function newFormat(storage: StorageWorld, { type, format, parent, suffix }: NewVolume): string {
+function newFormat(storage: SimStorage, { type, format, parent, suffix }: NewVolume): string {
   if (!isFileStorage(storage) || type === 'lxc' || parent !== undefined || suffix !== undefined)
     return formatOf(storage, type);
   return format ?? 'raw';
 }
 
 /** Returns the format that Proxmox's web interface selects by default. */
-export function formatOf(storage: StorageWorld, type: GuestType): string {
+export function formatOf(storage: SimStorage, type: GuestType): string {
   if (isFileStorage(storage)) return type === 'qemu' ? 'qcow2' : 'raw';
   return storage.type === 'zfspool' && type === 'lxc' ? 'subvol' : 'raw';
 }
 
 /** Returns a guest volume's name without the storage prefix, following the storage type's convention. */
 export function fileName(
-  storage: StorageWorld,
+  storage: SimStorage,
   type: GuestType,
   vmid: number,
   prefix: 'vm' | 'base',
@@ -256,7 +256,7 @@ export function fileName(
 }
 
 /** Returns the out-of-space error of a storage type. */
-function noRoom(storage: StorageWorld, file: string): string {
+function outOfSpaceMessage(storage: SimStorage, file: string): string {
   switch (storage.type) {
     case 'zfspool':
       return `zfs error: cannot create '${storage.configuration.pool ?? storage.storage}/${file}': out of space`;

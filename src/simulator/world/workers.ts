@@ -1,7 +1,7 @@
-import { badEnd, failsAtShare, notNoted, type TaskFault, type TaskFaults } from '../faults/taskFault.ts';
+import { failureStatus, failureProgress, taskListLockError, type TaskFault, type TaskFaults } from '../faults/taskFault.ts';
 import { PveError } from '../pveError.ts';
 import type { GuestType } from './guestType.ts';
-import type { ClusterWorld } from './model.ts';
+import type { SimCluster } from './model.ts';
 import { type Task, warn } from './tasks.ts';
 
 /** A step of a task, which runs once a fraction of the task's duration has passed. An exception fails the task. */
@@ -12,7 +12,7 @@ export interface Stage {
 }
 
 /** The definition of a task that a write starts. */
-export interface NewWork {
+export interface TaskSpec {
   readonly node: string;
   /** Task type such as `qmcreate`. */
   readonly type: string;
@@ -35,11 +35,11 @@ export interface NewWork {
   onDone?(nowMs: number): void;
 }
 
-interface Work extends NewWork {
+interface RunningTask extends TaskSpec {
   readonly task: Task;
   startedAtMs: number;
   /** The deadline for acquiring its guests' locks; null once it has them. */
-  waitsUntilMs: number | null;
+  lockDeadlineMs: number | null;
   readonly fault: TaskFault | null;
   readonly warning: TaskFault | null;
   done: number;
@@ -54,12 +54,12 @@ const lockWaitS = 10;
 /** Runs the tasks that writes start. Each takes time and either succeeds or fails with an error message. */
 export class Workers {
   readonly faults: TaskFaults;
-  readonly #cluster: ClusterWorld;
+  readonly #cluster: SimCluster;
   readonly #isBusyElsewhere: (vmid: number) => boolean;
-  readonly #works = new Map<string, Work>();
+  readonly #running = new Map<string, RunningTask>();
 
   /** @param isBusyElsewhere whether the HA stack is working on a guest */
-  constructor(cluster: ClusterWorld, faults: TaskFaults, isBusyElsewhere: (vmid: number) => boolean) {
+  constructor(cluster: SimCluster, faults: TaskFaults, isBusyElsewhere: (vmid: number) => boolean) {
     this.#cluster = cluster;
     this.faults = faults;
     this.#isBusyElsewhere = isBusyElsewhere;
@@ -69,29 +69,29 @@ export class Workers {
    * Starts a task. Its first steps run immediately, unless it has to wait for a guest's lock. Throws if the node
    * cannot record the task, which then runs anyway.
    */
-  start(work: NewWork, nowMs: number): Task {
+  start(work: TaskSpec, nowMs: number): Task {
     const task = this.#cluster.tasks.start(work.node, work.type, work.id, nowMs, work.user);
     const isBusy = work.holds.some((held) => this.holds(held));
     if (isBusy) task.log.push('trying to acquire lock...');
     // A clone task's ID is the template, while it locks the new guest.
     const vmids = [...work.holds, Number(work.id)];
     const slow = this.faults.take('slow', work.type, ...vmids);
-    const running: Work = {
+    const running: RunningTask = {
       ...work,
       durationMs: work.durationMs * (slow === null ? 1 : (slow.factor ?? 10)),
       task,
       startedAtMs: nowMs,
-      waitsUntilMs: isBusy ? nowMs + lockWaitS * this.#cluster.timings.secondMs : null,
+      lockDeadlineMs: isBusy ? nowMs + lockWaitS * this.#cluster.timings.secondMs : null,
       fault: this.faults.take('badEnd', work.type, ...vmids),
       warning: this.faults.take('warn', work.type, ...vmids),
       done: 0,
     };
-    this.#works.set(task.upid, running);
+    this.#running.set(task.upid, running);
     const unlisted = this.faults.take('unlisted', work.type, ...vmids);
     if (unlisted !== null) this.#cluster.tasks.unlist(task);
     this.#advance(running, nowMs);
     if (unlisted !== null)
-      throw new PveError(500, `${unlisted.error ?? notNoted}\n`, {
+      throw new PveError(500, `${unlisted.error ?? taskListLockError}\n`, {
         delayMs: lockWaitS * this.#cluster.timings.secondMs,
       });
     return task;
@@ -101,62 +101,62 @@ export class Workers {
   holds(vmid: number): boolean {
     return (
       this.#isBusyElsewhere(vmid) ||
-      [...this.#works.values()].some(
-        ({ holds, waitsUntilMs }) => waitsUntilMs === null && holds.includes(vmid),
+      [...this.#running.values()].some(
+        ({ holds, lockDeadlineMs }) => lockDeadlineMs === null && holds.includes(vmid),
       )
     );
   }
 
   /** Tasks of a type that work on a guest now. */
   running(type: string, vmid: number): Task[] {
-    return [...this.#works.values()]
+    return [...this.#running.values()]
       .filter((work) => work.type === type && work.holds.includes(vmid))
       .map(({ task }) => task);
   }
 
   /** Stops a task. Returns false if it is not running here. */
   stop(upid: string, nowMs: number): boolean {
-    const work = this.#works.get(upid);
+    const work = this.#running.get(upid);
     if (work === undefined) return false;
     this.#fail(work, nowMs, work.interrupted ?? interrupted);
     return true;
   }
 
   step(nowMs: number): void {
-    for (const work of [...this.#works.values()]) this.#advance(work, nowMs);
+    for (const work of [...this.#running.values()]) this.#advance(work, nowMs);
   }
 
   /** Tries to acquire the task's guests, and fails the task after the lock timeout. */
-  #hasGuests(work: Work, nowMs: number): boolean {
-    if (work.waitsUntilMs === null) return true;
+  #acquireGuests(work: RunningTask, nowMs: number): boolean {
+    if (work.lockDeadlineMs === null) return true;
     const busy = work.holds.find((held) => this.holds(held));
     if (busy === undefined) {
-      work.waitsUntilMs = null;
+      work.lockDeadlineMs = null;
       work.startedAtMs = nowMs;
       work.task.log.push(' OK');
       return true;
     }
-    if (nowMs >= work.waitsUntilMs) this.#end(work, nowMs, lockTimeout(this.#cluster, busy));
+    if (nowMs >= work.lockDeadlineMs) this.#end(work, nowMs, lockTimeout(this.#cluster, busy));
     return false;
   }
 
   /** Returns the elapsed fraction of the task's duration, which stays below 1 while it waits. */
-  #shareOf(work: Work, nowMs: number): number {
+  #progressOf(work: RunningTask, nowMs: number): number {
     const share = work.durationMs <= 0 ? 1 : (nowMs - work.startedAtMs) / work.durationMs;
-    const isHeldUp = share >= 1 && work.isWaiting?.() === true;
-    return isHeldUp ? Math.min(share, 0.99) : share;
+    const isBlocked = share >= 1 && work.isWaiting?.() === true;
+    return isBlocked ? Math.min(share, 0.99) : share;
   }
 
-  #advance(work: Work, nowMs: number): void {
+  #advance(work: RunningTask, nowMs: number): void {
     const node = this.#cluster.nodes.get(work.node);
     if (node?.power !== 'on') {
       this.#end(work, nowMs, 'unexpected status');
       return;
     }
-    if (!this.#hasGuests(work, nowMs)) return;
-    const share = this.#shareOf(work, nowMs);
+    if (!this.#acquireGuests(work, nowMs)) return;
+    const share = this.#progressOf(work, nowMs);
     for (const stage of work.stages.slice(work.done)) {
-      if (work.fault !== null && stage.share > failsAtShare) break;
+      if (work.fault !== null && stage.share > failureProgress) break;
       if (stage.share > share) return;
       // The cluster file system is read-only without quorum.
       if (work.isLocal !== true && (!node.member || !this.#cluster.quorate)) {
@@ -173,8 +173,8 @@ export class Workers {
         return;
       }
     }
-    if (work.fault !== null && share >= failsAtShare) {
-      const end = badEnd(work.fault, work.interrupted ?? interrupted);
+    if (work.fault !== null && share >= failureProgress) {
+      const end = failureStatus(work.fault, work.interrupted ?? interrupted);
       if (work.fault.kind === 'die') this.#end(work, nowMs, end);
       else this.#fail(work, nowMs, end);
       return;
@@ -186,13 +186,13 @@ export class Workers {
     work.onDone?.(nowMs);
   }
 
-  #fail(work: Work, nowMs: number, message: string): void {
+  #fail(work: RunningTask, nowMs: number, message: string): void {
     work.undo?.(work.task, nowMs);
     this.#end(work, nowMs, message.replace(/\n$/, ''));
   }
 
-  #end(work: Work, nowMs: number, status: string): void {
-    this.#works.delete(work.task.upid);
+  #end(work: RunningTask, nowMs: number, status: string): void {
+    this.#running.delete(work.task.upid);
     this.#cluster.tasks.finish(work.task, nowMs, status);
     this.#cluster.revision += 1;
   }
@@ -204,7 +204,7 @@ export function configPath(node: string, type: GuestType, vmid: number): string 
 }
 
 /** Returns the error for a timeout on a guest's lock file. */
-export function lockTimeout(cluster: ClusterWorld, vmid: number): string {
+export function lockTimeout(cluster: SimCluster, vmid: number): string {
   const file =
     cluster.guests.get(vmid)?.type === 'lxc'
       ? `/run/lock/lxc/pve-config-${vmid}.lock`

@@ -4,11 +4,11 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { ConsoleTickets } from '../consoles/consoleTickets.ts';
 import { TaskFaults } from '../faults/taskFault.ts';
 import type { Params } from '../parameters.ts';
-import type { WorldBehaviour } from './behaviour.ts';
+import type { WorldBehavior } from './behaviour.ts';
 import { buildCluster, type ClusterSpec } from './clusterSpec.ts';
 import { ClusterView } from './clusterView.ts';
-import { createLiveBehaviour } from './liveBehaviour.ts';
-import type { ClusterWorld } from './model.ts';
+import { createLiveBehavior } from './liveBehaviour.ts';
+import type { SimCluster } from './model.ts';
 import { createRandom, type Random } from './random.ts';
 import { Workers } from './workers.ts';
 
@@ -23,8 +23,8 @@ export interface ReceivedWrite {
 
 /** A simulated cluster with its behavior and its running tasks. */
 export interface LiveCluster {
-  readonly world: ClusterWorld;
-  readonly behaviour: WorldBehaviour;
+  readonly world: SimCluster;
+  readonly behavior: WorldBehavior;
   /** Tasks that writes started. */
   readonly workers: Workers;
   readonly consoles: ConsoleTickets;
@@ -65,7 +65,7 @@ export class World implements Disposable {
       const ownRandom = random.fork(spec.name);
       const world = buildCluster(spec, ownRandom.fork('build'), nowMs, speed);
       const faults = new TaskFaults();
-      const behaviour = createLiveBehaviour({
+      const behavior = createLiveBehavior({
         cluster: world,
         faults,
         random: ownRandom.fork('behaviour'),
@@ -75,8 +75,8 @@ export class World implements Disposable {
       });
       clusters.set(spec.name, {
         world,
-        behaviour,
-        workers: new Workers(world, faults, (vmid) => behaviour.isBusy(vmid)),
+        behavior,
+        workers: new Workers(world, faults, (vmid) => behavior.isBusy(vmid)),
         consoles: new ConsoleTickets(world.tasks),
         writes: new Emitter(),
         random: ownRandom.fork('order'),
@@ -100,14 +100,14 @@ export class World implements Disposable {
   /** The cluster as one of its nodes sees it now. */
   view(name: string, node: string): ClusterView {
     const { world } = this.cluster(name);
-    const nodeWorld = world.nodes.get(node);
-    if (nodeWorld === undefined) throw new Error(`There is no node '${node}' in ${name}.`);
-    return new ClusterView(world, nodeWorld, this.#clock.now());
+    const simNode = world.nodes.get(node);
+    if (simNode === undefined) throw new Error(`There is no node '${node}' in ${name}.`);
+    return new ClusterView(world, simNode, this.#clock.now());
   }
 
   /** Runs a command on one cluster and notifies the listener. */
-  command(name: string, run: (behaviour: WorldBehaviour, nowMs: number) => void): void {
-    run(this.cluster(name).behaviour, this.#clock.now());
+  command(name: string, run: (behavior: WorldBehavior, nowMs: number) => void): void {
+    run(this.cluster(name).behavior, this.#clock.now());
     this.onDidChange?.();
   }
 
@@ -120,8 +120,8 @@ export class World implements Disposable {
   #schedule(): void {
     this.#timer = this.#clock.setTimeout(() => {
       const nowMs = this.#clock.now();
-      for (const { behaviour, workers, consoles } of this.clusters.values()) {
-        behaviour.step(nowMs);
+      for (const { behavior, workers, consoles } of this.clusters.values()) {
+        behavior.step(nowMs);
         workers.step(nowMs);
         consoles.step(nowMs);
       }

@@ -4,7 +4,7 @@ import { requestStateOf } from '../routes/haTexts.ts';
 import { storeBackup } from '../world/backups.ts';
 import { startGuest, stopGuest } from '../world/guestJobs.ts';
 import { isManaged } from '../world/ha/isManaged.ts';
-import { type GuestWorld, sidOf } from '../world/model.ts';
+import { type SimGuest, sidOf } from '../world/model.ts';
 import { backupLimit, backupsOf, parseRetention, prunedBackups, type Retention } from '../world/retention.ts';
 import { canSnapshot } from '../world/snapshots.ts';
 import { logStamp, runTime, type Task } from '../world/tasks.ts';
@@ -16,7 +16,7 @@ import { requirePrivileges, type WriteContext, type WriteRoute, guestTypeLabel }
 const gib = 1024 ** 3;
 const progressLines = 9;
 /** The compressed size of a backup, relative to the used disk space. */
-const packed = 0.4;
+const compressionRatio = 0.4;
 /** Protected backups per guest that a caller without Datastore.Allocate may have, unless the storage sets a limit. */
 const defaultMaxProtected = 5;
 
@@ -70,10 +70,10 @@ function backUp(context: WriteContext): string {
 
   const backups = here.map((vmid) => new GuestBackup(context, vmid, storage));
   const totalMs = backups.reduce((sum, { durationMs }) => sum + durationMs, 0);
-  let beganMs = 0;
+  let startedMs = 0;
   const stages = backups.flatMap((backup) => {
-    const [from, length] = [beganMs / totalMs, backup.durationMs / totalMs];
-    beganMs += backup.durationMs;
+    const [from, length] = [startedMs / totalMs, backup.durationMs / totalMs];
+    startedMs += backup.durationMs;
     return backup.stages().map((stage) => ({ ...stage, share: Math.min(1, from + stage.share * length) }));
   });
   return live.workers.start(
@@ -91,7 +91,7 @@ function backUp(context: WriteContext): string {
         {
           share: 0,
           run(task) {
-            needBackupStorage(context, storage);
+            requireBackupStorage(context, storage);
             task.log.push(
               `INFO: starting new backup job: vzdump ${here.join(' ')} --storage ${storage} --node ${node}`,
             );
@@ -101,10 +101,10 @@ function backUp(context: WriteContext): string {
         {
           share: 1,
           run(task, nowMs) {
-            const isGood = backups.every(({ error }) => error === null);
-            if (isGood) task.log.push(`INFO: Backup finished at ${logStamp(nowMs)}`);
-            task.log.push(`INFO: Backup job finished ${isGood ? 'successfully' : 'with errors'}`);
-            if (!isGood) throw new Error('job errors');
+            const isSuccess = backups.every(({ error }) => error === null);
+            if (isSuccess) task.log.push(`INFO: Backup finished at ${logStamp(nowMs)}`);
+            task.log.push(`INFO: Backup job finished ${isSuccess ? 'successfully' : 'with errors'}`);
+            if (!isSuccess) throw new Error('job errors');
           },
         },
       ],
@@ -128,7 +128,7 @@ function selectedGuests({ params, view }: WriteContext, node: string): number[] 
     .sort((a, b) => a - b);
 }
 
-function needBackupStorage({ view }: WriteContext, name: string): void {
+function requireBackupStorage({ view }: WriteContext, name: string): void {
   const storage = view.cluster.volumes.storage(name);
   if (storage === undefined)
     throw new Error(
@@ -150,9 +150,9 @@ class GuestBackup {
   readonly #storage: string;
   readonly #writtenBytes: number;
   /** Present while the guest is locked for this backup. */
-  #held: GuestWorld | null = null;
+  #held: SimGuest | null = null;
   #isDown = false;
-  #beganMs = 0;
+  #startedMs = 0;
 
   constructor(context: WriteContext, vmid: number, storage: string) {
     this.#context = context;
@@ -162,12 +162,12 @@ class GuestBackup {
     this.#writtenBytes = volumes
       .ofGuest(vmid)
       .filter(({ content }) => content !== 'backup')
-      .reduce((sum, { takenBytes }) => sum + takenBytes, 0);
+      .reduce((sum, { allocatedBytes }) => sum + allocatedBytes, 0);
     this.durationMs = timings.secondMs + (this.#writtenBytes / gib) * timings.copyMsPerGib;
   }
 
   stages(): Stage[] {
-    const guarded = (share: number, run: (guest: GuestWorld, task: Task, nowMs: number) => void): Stage => ({
+    const guarded = (share: number, run: (guest: SimGuest, task: Task, nowMs: number) => void): Stage => ({
       share,
       run: (task, nowMs) => {
         const guest = this.#context.view.cluster.guests.get(this.#vmid);
@@ -207,7 +207,7 @@ class GuestBackup {
     if (this.#isDown) startGuest(guest, nowMs, this.#context.random);
   }
 
-  #begin(guest: GuestWorld, task: Task, nowMs: number): void {
+  #begin(guest: SimGuest, task: Task, nowMs: number): void {
     const { params, view } = this.#context;
     let mode = params.mode ?? 'snapshot';
     const isVm = guest.type === 'qemu';
@@ -227,7 +227,7 @@ class GuestBackup {
     if (guest.lock !== null) throw new Error(`${guestTypeLabel(guest.type)} is locked (${guest.lock})`);
     guest.lock = 'backup';
     this.#held = guest;
-    this.#beganMs = nowMs;
+    this.#startedMs = nowMs;
     const runs = guest.startedAtMs !== null;
     task.log.push(`INFO: status = ${runs ? 'running' : 'stopped'}`);
     if (runs && !isVm && mode === 'snapshot' && !canSnapshot(view.cluster, guest)) {
@@ -252,15 +252,15 @@ class GuestBackup {
     else this.#isDown = true;
   }
 
-  #finish(guest: GuestWorld, task: Task, nowMs: number): void {
+  #finish(guest: SimGuest, task: Task, nowMs: number): void {
     const { params, view, parameters } = this.#context;
     const node = parameters.node ?? '';
     const { volid, sizeBytes, backup } = storeBackup(view.cluster, {
       guest,
       node,
       storage: this.#storage,
-      startedMs: this.#beganMs,
-      sizeBytes: Math.max(1024 ** 2, Math.round(this.#writtenBytes * packed)),
+      startedMs: this.#startedMs,
+      sizeBytes: Math.max(1024 ** 2, Math.round(this.#writtenBytes * compressionRatio)),
       notes: notesOf(params['notes-template'], guest, node, view.cluster.name),
       isProtected: params.protected === '1',
     });
@@ -274,12 +274,12 @@ class GuestBackup {
   }
 
   /** Refuses a backup that would exceed the retention without pruning, or the number of protected backups. */
-  #checkLimits(guest: GuestWorld): void {
-    const { params, mayUse } = this.#context;
+  #checkLimits(guest: SimGuest): void {
+    const { params, hasPrivilege } = this.#context;
     const backups = this.#backups(guest);
     const protectedCount = backups.filter(({ backup }) => backup?.isProtected).length;
     if (params.protected === '1') {
-      const isUnlimited = mayUse(`/storage/${this.#storage}`, 'Datastore.Allocate');
+      const isUnlimited = hasPrivilege(`/storage/${this.#storage}`, 'Datastore.Allocate');
       const max = Number(this.#setting('max-protected-backups') ?? (isUnlimited ? -1 : defaultMaxProtected));
       if (max > -1 && protectedCount >= max)
         throw new Error(
@@ -294,7 +294,7 @@ class GuestBackup {
       );
   }
 
-  #prune(guest: GuestWorld, task: Task): void {
+  #prune(guest: SimGuest, task: Task): void {
     const retention = this.#retention();
     if (retention.size === 0) return;
     const options = [...retention].map(([name, count]) => `${name}=${count}`).sort();
@@ -318,7 +318,7 @@ class GuestBackup {
     return this.#context.view.cluster.volumes.storage(this.#storage)?.configuration[key];
   }
 
-  #backups(guest: GuestWorld): Volume[] {
+  #backups(guest: SimGuest): Volume[] {
     const { view, parameters } = this.#context;
     return backupsOf(view.cluster, guest, parameters.node ?? '', this.#storage);
   }
@@ -326,7 +326,7 @@ class GuestBackup {
 
 function notesOf(
   template: string | undefined,
-  guest: GuestWorld,
+  guest: SimGuest,
   node: string,
   cluster: string,
 ): string | null {

@@ -8,7 +8,7 @@ import { requirePrivileges, type WriteContext } from './writeContext.ts';
  * the VLAN for a tagged NIC.
  */
 export function requireBridges(
-  context: Pick<WriteContext, 'mayUse' | 'parameters'>,
+  context: Pick<WriteContext, 'hasPrivilege' | 'parameters'>,
   entries: Iterable<readonly [key: string, value: string]>,
 ): void {
   for (const [key, value] of entries) {
@@ -18,7 +18,7 @@ export function requireBridges(
     if (bridge === undefined) continue;
     const path = `/sdn/zones/localnetwork/${bridge}`;
     const tag = options.get('tag');
-    if (tag !== undefined && context.mayUse(`${path}/${tag}`, 'SDN.Use')) continue;
+    if (tag !== undefined && context.hasPrivilege(`${path}/${tag}`, 'SDN.Use')) continue;
     requirePrivileges(context, { path, privileges: ['SDN.Use'] });
   }
 }

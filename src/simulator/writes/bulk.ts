@@ -1,7 +1,7 @@
 import { flag, integer, type Params, type Rules, required, text } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { localVolumes } from '../world/migration.ts';
-import type { GuestWorld } from '../world/model.ts';
+import type { SimGuest } from '../world/model.ts';
 import { type Task, warn } from '../world/tasks.ts';
 import { nodeName } from './formats.ts';
 import { migrateGuest } from './migrateGuest.ts';
@@ -76,7 +76,7 @@ function runAll(context: WriteContext, type: string, action: BulkAction, isClust
         "either 'max-workers' parameter or max_workers in datacenter.cfg must be set!\n",
       );
   }
-  const begun: string[] = [];
+  const started: string[] = [];
   return live.workers.start(
     {
       node,
@@ -86,15 +86,15 @@ function runAll(context: WriteContext, type: string, action: BulkAction, isClust
       holds: [],
       isLocal: true,
       durationMs: view.cluster.timings.secondMs,
-      isWaiting: () => begun.some((upid) => view.cluster.tasks.byUpid(upid)?.endtime === undefined),
+      isWaiting: () => started.some((upid) => view.cluster.tasks.byUpid(upid)?.endtime === undefined),
       stages: [
         {
           share: 0,
           run(task) {
             if (isCluster) task.log.push(`${headings[action]}${params.target ?? ''}: ${vmids.join(', ')}`);
             for (const guest of selectedGuests(context, vmids, isCluster ? null : node)) {
-              const upid = beginOne(context, guest, action, isCluster, task);
-              if (upid !== null) begun.push(upid);
+              const upid = startGuestTask(context, guest, action, isCluster, task);
+              if (upid !== null) started.push(upid);
             }
           },
         },
@@ -102,7 +102,7 @@ function runAll(context: WriteContext, type: string, action: BulkAction, isClust
           share: 1,
           run(task) {
             if (type === 'migrateall')
-              task.log.push(`All jobs finished, used ${begun.length} workers in total.`);
+              task.log.push(`All jobs finished, used ${started.length} workers in total.`);
           },
         },
       ],
@@ -119,7 +119,7 @@ const headings: Readonly<Record<BulkAction, string>> = {
 };
 
 /** Returns the named guests, or all guests, optionally of one node. Unknown VMIDs are skipped. */
-function selectedGuests({ view }: WriteContext, vmids: readonly string[], node: string | null): GuestWorld[] {
+function selectedGuests({ view }: WriteContext, vmids: readonly string[], node: string | null): SimGuest[] {
   return [...view.cluster.guests.values()]
     .filter((guest) => !guest.template && (node === null || view.nodeOf(guest) === node))
     .filter(({ vmid }) => vmids.length === 0 || vmids.includes(String(vmid)))
@@ -127,9 +127,9 @@ function selectedGuests({ view }: WriteContext, vmids: readonly string[], node: 
 }
 
 /** Starts a guest's own task. Returns null if there is nothing to do, and logs that where Proxmox does. */
-function beginOne(
+function startGuestTask(
   context: WriteContext,
-  guest: GuestWorld,
+  guest: SimGuest,
   action: BulkAction,
   isCluster: boolean,
   task: Task,
@@ -184,7 +184,7 @@ function beginOne(
 function moveOne(
   own: (given: Params) => WriteContext,
   { params, view }: WriteContext,
-  guest: GuestWorld,
+  guest: SimGuest,
   isCluster: boolean,
   task: Task,
 ): string | null {

@@ -3,7 +3,7 @@ import { PveError, parameterError } from '../pveError.ts';
 import { pathGuest } from '../routes/route.ts';
 import { digestOfGuest } from '../world/guestConfig.ts';
 import type { GuestType } from '../world/guestType.ts';
-import type { GuestWorld } from '../world/model.ts';
+import type { SimGuest } from '../world/model.ts';
 import { requireBridges, requireMtu } from './bridgePrivileges.ts';
 import { applyChange, type ConfigChange } from './configChange.ts';
 import { configPrivileges, requireConfigPrivileges } from './configPrivileges.ts';
@@ -18,8 +18,8 @@ import {
   type WriteRoute,
 } from './writeContext.ts';
 
-const steering: Rules = { delete: configIdList, revert: configIdList, digest: text({ maxLength: 40 }) };
-const qemuRules: Rules = { ...configRules.qemu, ...steering, force: flag, skiplock: flag };
+const controlRules: Rules = { delete: configIdList, revert: configIdList, digest: text({ maxLength: 40 }) };
+const qemuRules: Rules = { ...configRules.qemu, ...controlRules, force: flag, skiplock: flag };
 const privileges = [{ path: '/vms/{vmid}', privileges: configPrivileges, any: true }];
 
 /** `PUT …/config`, which is synchronous, and `POST …/config` for VMs, which starts a task. */
@@ -41,7 +41,7 @@ export const configRoutes: readonly WriteRoute[] = [
   {
     method: 'PUT',
     template: '/nodes/{node}/lxc/{vmid}/config',
-    rules: { ...configRules.lxc, ...steering },
+    rules: { ...configRules.lxc, ...controlRules },
     privileges,
     handle: (context) => changeNow(typed(context, 'lxc')),
   },
@@ -79,7 +79,7 @@ function changeInTask(context: WriteContext): string | null {
           share: 1,
           run(task, nowMs) {
             checkLockAndDigest(context, guest);
-            task.log.push(`update VM ${guest.vmid}: ${shownParams(params)}`);
+            task.log.push(`update VM ${guest.vmid}: ${formatParams(params)}`);
             applyChange(context, guest, node, nowMs, change, task.log);
           },
         },
@@ -93,7 +93,7 @@ function changeInTask(context: WriteContext): string | null {
 }
 
 /** Formats parameters as the task log shows them. */
-function shownParams(params: Params): string {
+function formatParams(params: Params): string {
   return Object.entries(params)
     .filter(([key]) => key !== 'background_delay')
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -102,7 +102,7 @@ function shownParams(params: Params): string {
 }
 
 /** Runs the checks that Proxmox makes before it changes anything. */
-function checkChange(context: WriteContext, guest: GuestWorld): ConfigChange {
+function checkChange(context: WriteContext, guest: SimGuest): ConfigChange {
   const { params } = context;
   const { type, vmid, pool } = guest;
   const rules = configRules[type];
@@ -144,7 +144,7 @@ function checkChange(context: WriteContext, guest: GuestWorld): ConfigChange {
 }
 
 /** Checks the lock and the digest. This runs at the call, and again in the task. */
-function checkLockAndDigest(context: WriteContext, guest: GuestWorld): void {
+function checkLockAndDigest(context: WriteContext, guest: SimGuest): void {
   const { params } = context;
   const isSame = params.digest === undefined || params.digest === digestOfGuest(guest);
   if (guest.type === 'lxc') {

@@ -4,13 +4,13 @@ import { pathGuest } from '../routes/route.ts';
 import { addGuest, newMac, newUuid, removeGuest, setConfig } from '../world/guestBirth.ts';
 import { diskDefaultKey, disksOf, type GuestDisk, isCloudInit } from '../world/guestDisks.ts';
 import type { GuestType } from '../world/guestType.ts';
-import { type GuestWorld, moveGuest } from '../world/model.ts';
+import { type SimGuest, moveGuest } from '../world/model.ts';
 import { parseOptions, printOptions, printSize } from '../world/propertyString.ts';
 import type { Task } from '../world/tasks.ts';
 import { storageOf, type Volume } from '../world/volumes.ts';
 import { requireBridges } from './bridgePrivileges.ts';
 import { progressStages } from './copyProgress.ts';
-import { freeVolumes, needDiskStorage, needStorage } from './diskWrites.ts';
+import { freeVolumes, requireDiskStorage, requireStorage } from './diskWrites.ts';
 import { name, nodeName, poolId, storageId } from './formats.ts';
 import {
   forBothTypes,
@@ -53,7 +53,7 @@ export const cloneRoutes = forBothTypes((type) => [
 
 /** A validated clone request. */
 interface ClonePlan {
-  readonly source: GuestWorld;
+  readonly source: SimGuest;
   /** The configuration to copy: the current one or a snapshot's. */
   readonly config: ReadonlyMap<string, string>;
   readonly newid: number;
@@ -146,7 +146,7 @@ function checkClone(context: WriteContext): ClonePlan {
   requirePool(context, pool);
   if (!view.cluster.nodes.has(target)) throw new PveError(500, `no such cluster node '${target}'\n`);
   if (storage !== undefined) {
-    const found = needStorage(context, storage);
+    const found = requireStorage(context, storage);
     if (target !== node && !found.shared)
       throw new PveError(500, `can't clone to non-shared storage '${storage}'\n`);
     if (type === 'qemu' && !found.content.split(',').includes('images'))
@@ -164,7 +164,7 @@ function checkClone(context: WriteContext): ClonePlan {
     throw new PveError(500, "parameter 'format' not allowed for linked clones\n");
   const disks = disksOf(type, config);
   for (const { key, volid } of disks) {
-    const onStorage = needDiskStorage(context, type, storage ?? storageOf(volid));
+    const onStorage = requireDiskStorage(context, type, storage ?? storageOf(volid));
     if (target !== node && !onStorage.shared)
       throw new PveError(
         500,

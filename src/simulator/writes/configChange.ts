@@ -1,10 +1,10 @@
 import { PveError, parameterError } from '../pveError.ts';
 import { flagKeys, setFlagKey } from '../world/guestBirth.ts';
-import { applyPending, refreshFacts } from '../world/guestConfig.ts';
-import { diskDefaultKey, isCdrom, isDiskKey, keepUnused, parseDisk, volumeOf } from '../world/guestDisks.ts';
+import { applyPending, refreshDerivedFields } from '../world/guestConfig.ts';
+import { diskDefaultKey, isCdrom, isDiskKey, markUnused, parseDisk, volumeOf } from '../world/guestDisks.ts';
 import type { GuestType } from '../world/guestType.ts';
-import type { GuestWorld } from '../world/model.ts';
-import { makeDisks } from './diskWrites.ts';
+import type { SimGuest } from '../world/model.ts';
+import { createDisks } from './diskWrites.ts';
 import { uniqueTags, withHwaddr, withMac } from './storedValues.ts';
 import type { WriteContext } from './writeContext.ts';
 
@@ -30,7 +30,7 @@ export interface ConfigChange {
  */
 export function applyChange(
   context: WriteContext,
-  guest: GuestWorld,
+  guest: SimGuest,
   node: string,
   nowMs: number,
   change: ConfigChange,
@@ -48,11 +48,11 @@ export function applyChange(
     if (refused !== null) throw refused.error;
   } finally {
     // Changes made before a failure are kept.
-    refreshFacts(guest, context.view.cluster.nodes.get(node)?.cores);
+    refreshDerivedFields(guest, context.view.cluster.nodes.get(node)?.cores);
   }
 }
 
-function waits(guest: GuestWorld, key: string, value: string): boolean {
+function waits(guest: SimGuest, key: string, value: string): boolean {
   if (guest.startedAtMs === null) return false;
   // CD images can be changed while the guest is running.
   if (isDiskKey(guest.type, key) && isCdrom(parseDisk(guest.type, value)) && guest.config.has(key))
@@ -64,7 +64,7 @@ function waits(guest: GuestWorld, key: string, value: string): boolean {
 
 function deleteKey(
   { view }: WriteContext,
-  guest: GuestWorld,
+  guest: SimGuest,
   node: string,
   key: string,
   log: string[],
@@ -99,26 +99,26 @@ function deleteKey(
     return;
   }
   guest.config.delete(key);
-  if (isDiskKey(guest.type, key)) keepUnused(guest.type, guest.config, value);
+  if (isDiskKey(guest.type, key)) markUnused(guest.type, guest.config, value);
 }
 
 /** Protection covers a container's mount points too. */
-function requireUnprotectedDrive(guest: GuestWorld, key: string, action: 'remove' | 'update'): void {
+function requireUnprotectedDrive(guest: SimGuest, key: string, action: 'remove' | 'update'): void {
   if (guest.type === 'lxc' && guest.protected && (isDiskKey('lxc', key) || /^unused\d+$/.test(key)))
     throw new PveError(500, `can't ${action} CT ${guest.vmid} drive '${key}' - protection mode enabled\n`);
 }
 
 /** Discards a pending change. A volume that was created for it is kept as unused. */
-function dropPending(guest: GuestWorld, key: string): void {
+function dropPending(guest: SimGuest, key: string): void {
   const value = guest.pending.get(key) ?? null;
   guest.pending.delete(key);
   if (value === null || !isDiskKey(guest.type, key)) return;
   if (volumeOf(guest.type, value) !== volumeOf(guest.type, guest.config.get(key) ?? ''))
-    keepUnused(guest.type, guest.config, value);
+    markUnused(guest.type, guest.config, value);
 }
 
 /** Removes a deleted device from the boot order. */
-function dropFromBootOrder(guest: GuestWorld, key: string): void {
+function dropFromBootOrder(guest: SimGuest, key: string): void {
   const boot = guest.config.get('boot');
   const command = /^order=(.*)$/.exec(boot ?? '')?.[1]?.split(';');
   if (command?.includes(key) !== true) return;
@@ -130,7 +130,7 @@ function dropFromBootOrder(guest: GuestWorld, key: string): void {
 /** Converts settings to their stored form, creating new volumes. */
 function storeSettings(
   context: WriteContext,
-  guest: GuestWorld,
+  guest: SimGuest,
   node: string,
   nowMs: number,
   settings: ConfigChange['settings'],
@@ -144,7 +144,7 @@ function storeSettings(
     requireUnprotectedDrive(guest, key, 'update');
     const text = storedValue(context, guest, node, nowMs, key, value);
     stored.set(key, text);
-    if (guest.type === 'qemu') makeWait(guest, key, text);
+    if (guest.type === 'qemu') markPending(guest, key, text);
   }
   return stored;
 }
@@ -152,30 +152,30 @@ function storeSettings(
 /** Returns the setting that an injected fault rejects. */
 function rejectedSetting(
   { live }: WriteContext,
-  { type, vmid, startedAtMs }: GuestWorld,
+  { type, vmid, startedAtMs }: SimGuest,
   stored: ReadonlyMap<string, string>,
 ): { readonly key: string; readonly error: PveError } | null {
   const fault = live.workers.faults.take('partly', type === 'qemu' ? 'qmconfig' : 'vzconfig', vmid);
   const key = fault?.key ?? [...stored.keys()].at(-1);
   if (fault === null || key === undefined || !stored.has(key)) return null;
-  const why = fault.error ?? 'device is busy';
+  const reason = fault.error ?? 'device is busy';
   const said = {
     qemu:
-      startedAtMs === null ? `unable to apply pending change ${key} : ${why}` : `hotplug problem - ${why}`,
-    lxc: `unable to hotplug ${key}: ${why}`,
+      startedAtMs === null ? `unable to apply pending change ${key} : ${reason}` : `hotplug problem - ${reason}`,
+    lxc: `unable to hotplug ${key}: ${reason}`,
   }[type];
   return { key, error: parameterError({ [key]: `${said}\n` }) };
 }
 
-function makeWait(guest: GuestWorld, key: string, stored: string): void {
+function markPending(guest: SimGuest, key: string, stored: string): void {
   if (guest.pending.get(key) !== stored) dropPending(guest, key);
   if (stored !== guest.config.get(key)) guest.pending.set(key, stored);
 }
 
-function applySetting(guest: GuestWorld, key: string, stored: string): void {
+function applySetting(guest: SimGuest, key: string, stored: string): void {
   if (setFlagKey(guest, key, stored)) return;
   if (waits(guest, key, stored)) {
-    makeWait(guest, key, stored);
+    markPending(guest, key, stored);
     return;
   }
   const before = guest.config.get(key);
@@ -187,13 +187,13 @@ function applySetting(guest: GuestWorld, key: string, stored: string): void {
     isDiskKey(guest.type, key) &&
     volumeOf(guest.type, before) !== volumeOf(guest.type, stored)
   )
-    keepUnused(guest.type, guest.config, before);
+    markUnused(guest.type, guest.config, before);
 }
 
 /** Converts a value to its stored form, creating volumes and generating addresses. */
 function storedValue(
   context: WriteContext,
-  { type, vmid, config }: GuestWorld,
+  { type, vmid, config }: SimGuest,
   node: string,
   nowMs: number,
   key: string,
@@ -212,5 +212,5 @@ function storedValue(
     const size = parseDisk(type, present).get('size');
     return size === undefined || parseDisk(type, value).has('size') ? value : `${value},size=${size}`;
   }
-  return makeDisks(context, type, vmid, node, nowMs, [[key, value]]).entries.get(key) ?? value;
+  return createDisks(context, type, vmid, node, nowMs, [[key, value]]).entries.get(key) ?? value;
 }

@@ -53,7 +53,7 @@ function privilegesFor(type: GuestType, key: string, value: string): readonly st
  * @param entries keys with their new values, or with the current value for a deleted key
  */
 export function requireConfigPrivileges(
-  { mayUse }: Pick<WriteContext, 'mayUse'>,
+  { hasPrivilege }: Pick<WriteContext, 'hasPrivilege'>,
   type: GuestType,
   vmid: number,
   pool: string | null,
@@ -62,7 +62,7 @@ export function requireConfigPrivileges(
   for (const [key, value] of entries) {
     const privileges = privilegesFor(type, key, value);
     const paths = [`/vms/${vmid}`, ...(pool === null ? [] : [`/pool/${pool}`])];
-    if (privileges.some((privilege) => paths.some((path) => mayUse(path, privilege)))) continue;
+    if (privileges.some((privilege) => paths.some((path) => hasPrivilege(path, privilege)))) continue;
     throw new PveError(403, `Permission check failed (/vms/${vmid}, ${privileges.join('|')})\n`);
   }
 }

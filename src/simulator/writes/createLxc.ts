@@ -3,7 +3,7 @@ import { PveError, parameterError } from '../pveError.ts';
 import { isDiskKey } from '../world/guestDisks.ts';
 import { storageOf } from '../world/volumes.ts';
 import { lxcConfigRules } from './configRules.ts';
-import { needDiskStorage, needStorage } from './diskWrites.ts';
+import { requireDiskStorage, requireStorage } from './diskWrites.ts';
 import { checkCreation, checkSettings, creationRules, startCreation } from './guestCreation.ts';
 import { uniqueTags, withHwaddr } from './storedValues.ts';
 import {
@@ -60,7 +60,7 @@ function createLxc(context: WriteContext): string {
       for (const { sizeBytes } of volumes)
         task.log.push(`Creating filesystem with ${sizeBytes / 4096} 4k blocks`);
       task.log.push(`extracting archive '${ostemplate}'`);
-      return completed(entries, ostemplate, unprivileged, context);
+      return withDefaults(entries, ostemplate, unprivileged, context);
     },
     lastLines: ['Detected container architecture: amd64'],
   });
@@ -76,7 +76,7 @@ function checkKeys(keys: string | undefined): void {
 function checkTemplate(context: WriteContext, ostemplate: string): void {
   const name = storageOf(ostemplate);
   if (name === '') throw new PveError(500, `unable to parse volume ID '${ostemplate}'\n`);
-  needStorage(context, name);
+  requireStorage(context, name);
   requirePrivileges(context, {
     path: `/storage/${name}`,
     privileges: ['Datastore.Audit', 'Datastore.AllocateSpace'],
@@ -99,12 +99,12 @@ function settingsOf(context: WriteContext): [key: string, value: string][] {
   if (entries.some(([key]) => key === 'rootfs')) return entries;
   if (entries.some(([key]) => isDiskKey('lxc', key)))
     throw new PveError(500, "mount points configured, but 'rootfs' not set - aborting\n");
-  needDiskStorage(context, 'lxc', storage);
+  requireDiskStorage(context, 'lxc', storage);
   return [...entries, ['rootfs', `${storage}:${templateGib}`]];
 }
 
 /** Adds the values that Proxmox generates or reads from the template. */
-function completed(
+function withDefaults(
   entries: Map<string, string>,
   ostemplate: string,
   unprivileged: string,

@@ -29,7 +29,7 @@ function createQemu(context: WriteContext): string {
     complete({ entries }, task, nowMs) {
       for (const { key, volid } of disksOf('qemu', entries))
         task.log.push(`${key}: successfully created disk '${volid}'`);
-      return completed(entries, context, nowMs);
+      return withDefaults(entries, context, nowMs);
     },
   });
 }
@@ -43,7 +43,7 @@ function settingsOf(params: WriteContext['params']): [key: string, value: string
 }
 
 /** Adds the values that Proxmox generates: MAC addresses, boot order, identifiers and metadata. */
-function completed(
+function withDefaults(
   entries: Map<string, string>,
   { view, random }: WriteContext,
   nowMs: number,
@@ -64,6 +64,6 @@ function defaultBootOrder(entries: ReadonlyMap<string, string>): string[] {
   const drives = [...entries].filter(([key]) => /^(?:ide|sata|scsi|virtio)\d+$/.test(key));
   const disk = drives.find(([, value]) => !value.includes('media=cdrom'))?.[0];
   const cd = drives.find(([, value]) => value.includes('media=cdrom') && !value.includes('cloudinit'))?.[0];
-  const card = [...entries.keys()].filter((key) => /^net\d+$/.test(key)).sort()[0];
-  return [disk, cd, card].filter((key) => key !== undefined);
+  const nic = [...entries.keys()].filter((key) => /^net\d+$/.test(key)).sort()[0];
+  return [disk, cd, nic].filter((key) => key !== undefined);
 }

@@ -5,7 +5,7 @@ import { removeGuest } from '../world/guestBirth.ts';
 import { disksOf, unusedOf } from '../world/guestDisks.ts';
 import { stopGuest } from '../world/guestJobs.ts';
 import type { GuestType } from '../world/guestType.ts';
-import { type GuestWorld, sidOf } from '../world/model.ts';
+import { type SimGuest, sidOf } from '../world/model.ts';
 import type { Task } from '../world/tasks.ts';
 import { removeFromHa } from './haSections.ts';
 import { forBothTypes, requireUnlocked, type WriteContext, guestTypeLabel } from './writeContext.ts';
@@ -43,7 +43,7 @@ function destroyGuest(context: WriteContext): string {
         {
           share: 0.1,
           run(task) {
-            requireStillThere(context, guest, task);
+            requireSameGuest(context, guest, task);
             checkRemovable(context, guest, true);
             if (guest.startedAtMs !== null) {
               task.log.push(`forced to stop CT ${guest.vmid} before destroying!`);
@@ -67,7 +67,7 @@ function destroyGuest(context: WriteContext): string {
 }
 
 /** Between the call and its task, the guest may have been deleted or its VMID reused. */
-function requireStillThere(context: WriteContext, guest: GuestWorld, task: Task): void {
+function requireSameGuest(context: WriteContext, guest: SimGuest, task: Task): void {
   if (context.view.cluster.guests.get(guest.vmid) !== guest) {
     const folder = guest.type === 'qemu' ? 'qemu-server' : 'lxc';
     throw new PveError(
@@ -78,7 +78,7 @@ function requireStillThere(context: WriteContext, guest: GuestWorld, task: Task)
 }
 
 /** Runs Proxmox's checks before a deletion, which it makes at the call and again in the task. */
-function checkRemovable(context: WriteContext, guest: GuestWorld, inTask: boolean): void {
+function checkRemovable(context: WriteContext, guest: SimGuest, inTask: boolean): void {
   const { params, view } = context;
   const name = `${guestTypeLabel(guest.type)} ${guest.vmid}`;
   if (guest.protected) throw new PveError(500, `can't remove ${name} - protection mode enabled\n`);
@@ -96,11 +96,11 @@ function checkRemovable(context: WriteContext, guest: GuestWorld, inTask: boolea
 }
 
 /** Frees the guest's volumes. Until the task ends, a placeholder configuration marks it as being destroyed. */
-function freeDisks({ params, live }: WriteContext, guest: GuestWorld, node: string, task: Task): void {
+function freeDisks({ params, live }: WriteContext, guest: SimGuest, node: string, task: Task): void {
   const { volumes } = live.world;
   const named = new Set([
     ...disksOf(guest.type, guest.config).map(({ volid }) => volid),
-    ...disksOf(guest.type, waitingValues(guest)).map(({ volid }) => volid),
+    ...disksOf(guest.type, pendingValues(guest)).map(({ volid }) => volid),
     ...unusedOf(guest.config).map(([, volid]) => volid),
   ]);
   const own = volumes
@@ -111,9 +111,9 @@ function freeDisks({ params, live }: WriteContext, guest: GuestWorld, node: stri
     throw new PveError(500, `base volume '${base.volid}' is still in use by linked cloned`);
   // A destroy that is interrupted here leaves the configuration unchanged, even if some disks are gone.
   const fault = live.workers.faults.take('partly', task.type, guest.vmid);
-  const stuck = fault === null ? undefined : guest.config.get(fault.key ?? '')?.split(',', 1)[0];
+  const blocked = fault === null ? undefined : guest.config.get(fault.key ?? '')?.split(',', 1)[0];
   for (const volume of own) {
-    if (fault !== null && volume.volid === (stuck ?? own.at(-1)?.volid))
+    if (fault !== null && volume.volid === (blocked ?? own.at(-1)?.volid))
       throw new PveError(500, fault.error ?? `cannot destroy '${volume.volid}': dataset is busy`);
     volumes.free(volume);
     task.log.push(`successfully removed '${volume.volid}'`);
@@ -125,11 +125,11 @@ function freeDisks({ params, live }: WriteContext, guest: GuestWorld, node: stri
 }
 
 /** Returns the guest's pending values. */
-function waitingValues({ pending }: GuestWorld): Map<string, string> {
+function pendingValues({ pending }: SimGuest): Map<string, string> {
   return new Map([...pending].flatMap(([key, value]) => (value === null ? [] : [[key, value]])));
 }
 
-function purge({ view }: WriteContext, guest: GuestWorld, task: Task): void {
+function purge({ view }: WriteContext, guest: SimGuest, task: Task): void {
   const name = `${guestTypeLabel(guest.type)} ${guest.vmid}`;
   task.log.push(`purging ${name} from related configurations..`);
   const sid = sidOf(guest);

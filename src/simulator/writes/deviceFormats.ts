@@ -2,7 +2,7 @@ import { isIPv4, isIPv6 } from 'node:net';
 import {
   flag,
   integer,
-  mistakeIn,
+  validationError,
   number,
   type Rule,
   type Rules,
@@ -48,13 +48,13 @@ function optionsRule(rules: Rules, { first, alias = {}, models = [] }: Names = {
       }
       for (const [name, rule] of Object.entries(rules)) {
         const given = options.get(name);
-        const mistake =
+        const problem =
           given === undefined
             ? rule.required === true
               ? 'property is missing and it is not optional'
               : null
-            : mistakeIn(given, rule, name);
-        if (mistake !== null) return `format error\n${key}.${name}: ${mistake}`;
+            : validationError(given, rule, name);
+        if (problem !== null) return `format error\n${key}.${name}: ${problem}`;
       }
       return null;
     },
@@ -187,10 +187,10 @@ const configured = (family: 'ipv4' | 'ipv6', others: readonly string[]): Rule =>
   text({
     format(value) {
       const [address = '', bits = '', ...rest] = value.split('/');
-      const isRight = family === 'ipv4' ? isIPv4(address) : isIPv6(address) && !address.includes('%');
+      const isValid = family === 'ipv4' ? isIPv4(address) : isIPv6(address) && !address.includes('%');
       const isPrefix =
         /^\d+$/.test(bits) && Number(bits) > 7 && Number(bits) <= (family === 'ipv4' ? 32 : 128);
-      return others.includes(value) || (isRight && isPrefix && rest.length === 0)
+      return others.includes(value) || (isValid && isPrefix && rest.length === 0)
         ? null
         : `value does not look like a valid ${family} network configuration`;
     },

@@ -2,7 +2,7 @@ import { PveError, parameterError } from '../pveError.ts';
 import { diskDefaultKey, isCdrom, isDiskKey, parseDisk, parseAllocation } from '../world/guestDisks.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { type Options, printOptions, printSize } from '../world/propertyString.ts';
-import type { StorageWorld } from '../world/storageWorld.ts';
+import type { SimStorage } from '../world/storageWorld.ts';
 import { StorageError, storageOf, type Volume } from '../world/volumes.ts';
 import { requirePrivileges, type WriteContext } from './writeContext.ts';
 
@@ -10,22 +10,22 @@ const gib = 1024 ** 3;
 const cloudInitBytes = 4 * 1024 ** 2;
 
 /** Returns the named storage, or throws 500. */
-export function needStorage({ view }: WriteContext, name: string): StorageWorld {
+export function requireStorage({ view }: WriteContext, name: string): SimStorage {
   const storage = view.cluster.volumes.storage(name);
   if (storage === undefined) throw new PveError(500, `storage '${name}' does not exist\n`);
   return storage;
 }
 
 /** Returns a storage for guest disks. Throws 400 for the wrong content type, and 403 without the privilege. */
-export function needDiskStorage(context: WriteContext, type: GuestType, name: string): StorageWorld {
-  needStorage(context, name);
+export function requireDiskStorage(context: WriteContext, type: GuestType, name: string): SimStorage {
+  requireStorage(context, name);
   requirePrivileges(context, { path: `/storage/${name}`, privileges: ['Datastore.AllocateSpace'] });
-  return needPlaceForDisks(context, type, name);
+  return requireDiskContent(context, type, name);
 }
 
 /** Checks the content type but not privileges, which Proxmox does not check for the cloud-init drive. */
-function needPlaceForDisks(context: WriteContext, type: GuestType, name: string): StorageWorld {
-  const storage = needStorage(context, name);
+function requireDiskContent(context: WriteContext, type: GuestType, name: string): SimStorage {
+  const storage = requireStorage(context, name);
   const content = type === 'qemu' ? 'images' : 'rootdir';
   if (!storage.content.split(',').includes(content))
     throw parameterError({
@@ -47,8 +47,8 @@ export function checkDisks(
     if (volid === '') throw parameterError({ [key]: 'unable to parse drive options' });
     if (isCdrom(options) && (volid === 'none' || volid === 'cdrom')) continue;
     const requested = parseAllocation(volid);
-    if (requested !== null) needDiskStorage(context, type, requested.storage);
-    else if (volid.endsWith(':cloudinit')) needPlaceForDisks(context, type, storageOf(volid));
+    if (requested !== null) requireDiskStorage(context, type, requested.storage);
+    else if (volid.endsWith(':cloudinit')) requireDiskContent(context, type, storageOf(volid));
     else if (type === 'lxc' && volid.startsWith('/'))
       throw new PveError(500, 'Only root can pass arbitrary filesystem paths.\n');
     else if (!volid.includes(':')) throw parameterError({ [key]: `unable to parse volume ID '${volid}'` });
@@ -59,7 +59,7 @@ export function checkDisks(
 /** Validates an existing volume: an ISO image, or a disk of this guest. */
 function checkExisting(context: WriteContext, key: string, volid: string, options: Options): void {
   const name = storageOf(volid);
-  const storage = needStorage(context, name);
+  const storage = requireStorage(context, name);
   requirePrivileges(context, {
     path: `/storage/${name}`,
     privileges: ['Datastore.Audit', 'Datastore.AllocateSpace'],
@@ -73,7 +73,7 @@ function checkExisting(context: WriteContext, key: string, volid: string, option
 }
 
 /** The disks created for a guest, with the volumes to free if the task fails. */
-export interface MadeDisks {
+export interface CreatedDisks {
   /** Configuration entries with the new volume IDs. */
   readonly entries: Map<string, string>;
   readonly volumes: Volume[];
@@ -83,36 +83,36 @@ export interface MadeDisks {
  * Creates the volumes that the entries request, and returns the updated entries. On failure, it frees the volumes
  * created so far and throws the task's error.
  */
-export function makeDisks(
+export function createDisks(
   context: WriteContext,
   type: GuestType,
   vmid: number,
   node: string,
   nowMs: number,
   entries: Iterable<readonly [key: string, value: string]>,
-): MadeDisks {
-  const made: MadeDisks = { entries: new Map(), volumes: [] };
+): CreatedDisks {
+  const created: CreatedDisks = { entries: new Map(), volumes: [] };
   try {
     for (const [key, value] of entries)
-      made.entries.set(
+      created.entries.set(
         key,
-        isDiskKey(type, key) ? makeDisk(context, type, vmid, node, nowMs, value, made) : value,
+        isDiskKey(type, key) ? createDisk(context, type, vmid, node, nowMs, value, created) : value,
       );
   } catch (error) {
-    freeVolumes(context, made.volumes);
+    freeVolumes(context, created.volumes);
     throw error;
   }
-  return made;
+  return created;
 }
 
-function makeDisk(
+function createDisk(
   { live }: WriteContext,
   type: GuestType,
   vmid: number,
   node: string,
   nowMs: number,
   value: string,
-  made: MadeDisks,
+  created: CreatedDisks,
 ): string {
   const { volumes } = live.world;
   const defaultKey = diskDefaultKey[type];
@@ -131,7 +131,7 @@ function makeDisk(
       nowMs,
       suffix: 'cloudinit',
     });
-    made.volumes.push(volume);
+    created.volumes.push(volume);
     options.set('media', 'cdrom');
     options.delete('size');
     options.set(defaultKey, volume.volid);
@@ -149,7 +149,7 @@ function makeDisk(
       ...(format === undefined ? {} : { format }),
     });
     options.delete('format');
-    made.volumes.push(volume);
+    created.volumes.push(volume);
     return fill(volume);
   }
   if (!volid.includes(':')) return printOptions(options, defaultKey);

@@ -2,12 +2,12 @@ import { flag, integer, type Rules, required, vmidRule } from '../parameters.ts'
 import { addGuest, removeGuest, setConfig } from '../world/guestBirth.ts';
 import { startGuest } from '../world/guestJobs.ts';
 import type { GuestType } from '../world/guestType.ts';
-import type { GuestWorld } from '../world/model.ts';
+import type { SimGuest } from '../world/model.ts';
 import type { Task } from '../world/tasks.ts';
 import type { Volume } from '../world/volumes.ts';
 import { requireBridges, requireMtu } from './bridgePrivileges.ts';
 import { requireConfigPrivileges } from './configPrivileges.ts';
-import { checkDisks, freeVolumes, type MadeDisks, makeDisks } from './diskWrites.ts';
+import { checkDisks, freeVolumes, type CreatedDisks, createDisks } from './diskWrites.ts';
 import { poolId, storageId } from './formats.ts';
 import { addToHa } from './haSections.ts';
 import { requireAllocate, requirePool, requirePrivileges, type WriteContext, guestTypeLabel } from './writeContext.ts';
@@ -52,7 +52,7 @@ export interface Creation {
   readonly settings: readonly (readonly [key: string, value: string])[];
   readonly durationMs: number;
   /** Builds the full configuration once the volumes exist. An exception fails the task. */
-  complete(made: MadeDisks, task: Task, nowMs: number): Map<string, string>;
+  complete(created: CreatedDisks, task: Task, nowMs: number): Map<string, string>;
   /** Last lines of the task's log. */
   readonly lastLines?: readonly string[];
 }
@@ -81,13 +81,13 @@ export function startCreation(context: WriteContext, creation: Creation): string
           share: 0.3,
           run(task, nowMs) {
             try {
-              const made = makeDisks(context, type, vmid, node, nowMs, settings);
-              volumes.push(...made.volumes);
-              setConfig(view.cluster, guest, node, complete(made, task, nowMs));
+              const created = createDisks(context, type, vmid, node, nowMs, settings);
+              volumes.push(...created.volumes);
+              setConfig(view.cluster, guest, node, complete(created, task, nowMs));
               guest.lock = 'create';
             } catch (error) {
-              const why = error instanceof Error ? error.message : 'unknown error';
-              throw new Error(`unable to create ${guestTypeLabel(type)} ${vmid} - ${why}`);
+              const reason = error instanceof Error ? error.message : 'unknown error';
+              throw new Error(`unable to create ${guestTypeLabel(type)} ${vmid} - ${reason}`);
             }
           },
         },
@@ -110,7 +110,7 @@ export function startCreation(context: WriteContext, creation: Creation): string
 /** Adds the new guest to HA and starts it, if requested. */
 function afterCreation(
   { params, view, random }: WriteContext,
-  guest: GuestWorld,
+  guest: SimGuest,
   log: string[],
   nowMs: number,
 ): void {

@@ -13,9 +13,9 @@ export const haArmingRoutes: readonly WriteRoute[] = [
     rules: { 'resource-mode': required(allowedValues('freeze', 'ignore')) },
     privileges,
     handle(context) {
-      needArming(context);
+      requireArmingSupport(context);
       const { live, params, view } = context;
-      live.behaviour.disarm(params['resource-mode'] === 'ignore' ? 'ignore' : 'freeze', view.nowMs);
+      live.behavior.disarm(params['resource-mode'] === 'ignore' ? 'ignore' : 'freeze', view.nowMs);
     },
   },
   {
@@ -24,13 +24,13 @@ export const haArmingRoutes: readonly WriteRoute[] = [
     rules: {},
     privileges,
     handle(context) {
-      needArming(context);
-      context.live.behaviour.arm(context.view.nowMs);
+      requireArmingSupport(context);
+      context.live.behavior.arm(context.view.nowMs);
     },
   },
 ];
 
-function needArming(context: WriteContext): void {
+function requireArmingSupport(context: WriteContext): void {
   if (!context.view.cluster.release.fencingRow)
     throw new PveError(501, "Method 'POST /cluster/ha/status' not implemented");
   requireHaLock(context, '');

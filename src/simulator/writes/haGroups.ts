@@ -49,7 +49,7 @@ function createGroup(context: WriteContext): null {
   const { params, view } = context;
   const prefix = 'create ha group failed: ';
   const { groups } = view.cluster.store;
-  needGroups(context, prefix);
+  requireGroupSupport(context, prefix);
   requireQuorum(context);
   const { group = '' } = params;
   if (groups.has(group)) throw new PveError(500, `${prefix}group ID '${group}' already defined\n`);
@@ -61,7 +61,7 @@ function changeGroup(context: WriteContext): null {
   const { params, parameters, view } = context;
   const prefix = 'update ha group failed: ';
   const { groups } = view.cluster.store;
-  needGroups(context, prefix);
+  requireGroupSupport(context, prefix);
   requireHaLock(context, prefix);
   const { delete: dropped = '', digest, ...changes } = params;
   if (digest !== undefined && digest !== digestOfSections(groups))
@@ -88,7 +88,7 @@ function removeGroup(context: WriteContext): null {
   const { parameters, view } = context;
   const prefix = 'delete ha group failed: ';
   const { groups, resources } = view.cluster.store;
-  needGroups(context, prefix);
+  requireGroupSupport(context, prefix);
   requireHaLock(context, prefix);
   const id = parameters.group ?? '';
   const user = [...resources.values()].find(({ group }) => group === id);
@@ -99,8 +99,8 @@ function removeGroup(context: WriteContext): null {
 
 function groupOf({ view }: WriteContext, group: string, fields: Params, prefix: string): HaGroup {
   const nodes = nodesWithPriority(fields.nodes);
-  const stranger = [...nodes.keys()].find((node) => !view.cluster.nodes.has(node));
-  if (stranger !== undefined) throw new PveError(500, `${prefix}no such cluster node '${stranger}'\n`);
+  const unknownNode = [...nodes.keys()].find((node) => !view.cluster.nodes.has(node));
+  if (unknownNode !== undefined) throw new PveError(500, `${prefix}no such cluster node '${unknownNode}'\n`);
   if (nodes.size === 0) throw new PveError(500, `${prefix}missing value for required option 'nodes'\n`);
   return {
     group,
@@ -111,7 +111,7 @@ function groupOf({ view }: WriteContext, group: string, fields: Params, prefix: 
   };
 }
 
-function needGroups({ view }: WriteContext, prefix: string): void {
+function requireGroupSupport({ view }: WriteContext, prefix: string): void {
   if (view.cluster.release.haRules && view.cluster.store.groups.size === 0)
     throw new PveError(500, `${prefix}ha groups have been migrated to rules\n`);
 }

@@ -62,7 +62,7 @@ function moveResource(context: WriteContext, command: 'migrate' | 'relocate'): R
   if (!isManagedSid(view.store, sid)) throw new PveError(500, `resource '${sid}' is not HA managed\n`);
   requireQuorum(context);
   const { node = '' } = params;
-  live.behaviour.queueHaMove(command, sid, node);
+  live.behavior.queueHaMove(command, sid, node);
   const { blocking, dependent } = moveEffects(view.store, sid, node);
   return {
     sid,

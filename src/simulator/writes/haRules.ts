@@ -19,7 +19,7 @@ const settings: Rules = {
   strict: flag,
   type,
 };
-const steering: Rules = { delete: { ...configIdList, maxLength: 4096 }, digest: text({ maxLength: 64 }) };
+const controlRules: Rules = { delete: { ...configIdList, maxLength: 4096 }, digest: text({ maxLength: 64 }) };
 const keysOf: Readonly<Record<HaRule['type'], readonly string[]>> = {
   'node-affinity': ['comment', 'disable', 'nodes', 'resources', 'strict'],
   'resource-affinity': ['affinity', 'comment', 'disable', 'resources'],
@@ -37,9 +37,9 @@ export const haRuleRoutes: readonly WriteRoute[] = [
   {
     method: 'PUT',
     template: '/cluster/ha/rules/{rule}',
-    rules: { ...settings, ...steering },
+    rules: { ...settings, ...controlRules },
     // The allowed parameters depend on the rule's type.
-    rulesFor: (given) => (given.type === undefined ? { type, ...steering } : { ...settings, ...steering }),
+    rulesFor: (given) => (given.type === undefined ? { type, ...controlRules } : { ...settings, ...controlRules }),
     privileges,
     handle: updateRule,
   },
@@ -49,7 +49,7 @@ export const haRuleRoutes: readonly WriteRoute[] = [
     rules: {},
     privileges,
     handle(context) {
-      needRules(context);
+      requireRuleSupport(context);
       requireHaLock(context, 'delete ha rule failed: ');
       context.view.cluster.store.rules.delete(context.parameters.rule ?? '');
       return null;
@@ -60,7 +60,7 @@ export const haRuleRoutes: readonly WriteRoute[] = [
 function createRule(context: WriteContext): null {
   const { params, view } = context;
   const prefix = 'create ha rule failed: ';
-  needRules(context);
+  requireRuleSupport(context);
   requireQuorum(context);
   const { rule: id = '', ...properties } = params;
   if (view.cluster.store.rules.has(id)) throw new PveError(500, `${prefix}HA rule '${id}' already defined\n`);
@@ -72,7 +72,7 @@ function updateRule(context: WriteContext): null {
   const { params, parameters, view } = context;
   const { rules } = view.cluster.store;
   const prefix = 'update HA rules failed: ';
-  needRules(context);
+  requireRuleSupport(context);
   requireHaLock(context, prefix);
   const { delete: dropped = '', digest, ...changes } = params;
   if (digest !== undefined && digest !== digestOfSections(rules))
@@ -108,9 +108,9 @@ function storeRule(
   if (unmanaged.length > 0)
     throw new PveError(500, `${prefix}cannot use unmanaged resource(s) ${unmanaged.join(', ')}.\n`);
   const nodes = rule.type === 'node-affinity' ? [...rule.nodes.keys()] : [];
-  const strangers = nodes.filter((node) => !cluster.nodes.has(node));
-  if (strangers.length > 0)
-    throw new PveError(500, `${prefix}cannot use non-existent node(s) ${strangers.join(', ')}.\n`);
+  const unknownNodes = nodes.filter((node) => !cluster.nodes.has(node));
+  if (unknownNodes.length > 0)
+    throw new PveError(500, `${prefix}cannot use non-existent node(s) ${unknownNodes.join(', ')}.\n`);
   const others = new Map([...store.rules].filter(([name]) => name !== id));
   const errors = [
     ...(ruleErrors(rule, { ...store, rules: others })?.resources ?? []),
@@ -137,6 +137,6 @@ function sharedResources(rule: HaRule, others: Iterable<HaRule>): string[] {
     .map((sid) => `resource '${sid}' is already used in another node affinity rule`);
 }
 
-function needRules({ view }: WriteContext): void {
+function requireRuleSupport({ view }: WriteContext): void {
   if (!view.cluster.release.haRules) throw new PveError(501, "Method '/cluster/ha/rules' not implemented");
 }

@@ -1,5 +1,5 @@
 import { PveError } from '../pveError.ts';
-import { type ClusterWorld, type GuestWorld, type RequestState, sidOf } from '../world/model.ts';
+import { type SimCluster, type SimGuest, type RequestState, sidOf } from '../world/model.ts';
 import type { WriteContext } from './writeContext.ts';
 
 /** Throws 500 if the HA configuration cannot be locked. */
@@ -8,7 +8,7 @@ export function requireHaLock({ view }: WriteContext, prefix: string): void {
 }
 
 /** Adds a guest to HA, or sets the requested state of an existing resource. */
-export function addToHa(cluster: ClusterWorld, guest: GuestWorld, state: RequestState): void {
+export function addToHa(cluster: SimCluster, guest: SimGuest, state: RequestState): void {
   const sid = sidOf(guest);
   const present = cluster.store.resources.get(sid);
   if (present === undefined) cluster.store.resources.set(sid, { sid, state });
@@ -16,7 +16,7 @@ export function addToHa(cluster: ClusterWorld, guest: GuestWorld, state: Request
 }
 
 /** Removes a resource from HA and, on versions with rules, from the rules that name it. */
-export function removeFromHa(cluster: ClusterWorld, sid: string, purge: boolean): void {
+export function removeFromHa(cluster: SimCluster, sid: string, purge: boolean): void {
   cluster.store.resources.delete(sid);
   if (!purge || !cluster.release.haRules) return;
   for (const [name, rule] of cluster.store.rules) {

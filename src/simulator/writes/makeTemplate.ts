@@ -2,7 +2,7 @@ import { type Rules, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { pathGuest } from '../routes/route.ts';
 import { disksOf } from '../world/guestDisks.ts';
-import type { GuestWorld } from '../world/model.ts';
+import type { SimGuest } from '../world/model.ts';
 import {
   forBothTypes,
   requireUnlocked,
@@ -59,7 +59,7 @@ function makeTemplate(context: WriteContext): string | null {
 }
 
 /** Renames a template's disks to base volumes for linked clones. */
-function convert({ view }: WriteContext, guest: GuestWorld, node: string): void {
+function convert({ view }: WriteContext, guest: SimGuest, node: string): void {
   const { volumes } = view.cluster;
   for (const { key, volid } of disksOf(guest.type, guest.config)) {
     const volume = volumes.find(node, volid);

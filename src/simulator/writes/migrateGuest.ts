@@ -13,12 +13,12 @@ import {
   missingBridge,
   missingStorages,
 } from '../world/migration.ts';
-import { type ClusterWorld, type GuestWorld, moveGuest } from '../world/model.ts';
+import { type SimCluster, type SimGuest, moveGuest } from '../world/model.ts';
 import { logStamp, runTime, type Task } from '../world/tasks.ts';
 import { storageOf } from '../world/volumes.ts';
 import type { Stage } from '../world/workers.ts';
 import { requestHaMove } from './askHa.ts';
-import { needDiskStorage } from './diskWrites.ts';
+import { requireDiskStorage } from './diskWrites.ts';
 import { nodeName } from './formats.ts';
 import { forBothTypes, requireQuorum, requireUnlocked, type WriteContext, guestTypeLabel } from './writeContext.ts';
 
@@ -64,7 +64,7 @@ export const migrateRoutes = forBothTypes((type) => [
 
 /** A validated migration request. */
 interface Migration {
-  readonly guest: GuestWorld;
+  readonly guest: SimGuest;
   readonly source: string;
   readonly target: string;
   /** The guest runs and keeps running. */
@@ -117,7 +117,7 @@ function storageMap(context: WriteContext, type: GuestType): Migration['storageF
   for (const entry of list.split(/[;,\s]+/)) {
     const [from = '', to] = entry.split(':');
     if (from === '' || from === '1') continue;
-    needDiskStorage(context, type, to ?? from);
+    requireDiskStorage(context, type, to ?? from);
     pairs.set(to === undefined ? '' : from, to ?? from);
   }
   return (storage) => pairs.get(storage) ?? pairs.get('') ?? storage;
@@ -139,12 +139,12 @@ function startMigration(context: WriteContext, migration: Migration): string {
   const log = (task: Task, nowMs: number, line: string): void => {
     task.log.push(`${logStamp(nowMs)} ${line}`);
   };
-  const abort = (task: Task, nowMs: number, why: string): never => {
-    log(task, nowMs, `ERROR: migration aborted (duration ${runTime(task, nowMs)}): ${why}`);
+  const abort = (task: Task, nowMs: number, reason: string): never => {
+    log(task, nowMs, `ERROR: migration aborted (duration ${runTime(task, nowMs)}): ${reason}`);
     throw new Error('migration aborted');
   };
-  const finishWithProblems = (task: Task, nowMs: number, why: string): never => {
-    log(task, nowMs, `ERROR: ${why}`);
+  const finishWithProblems = (task: Task, nowMs: number, reason: string): never => {
+    log(task, nowMs, `ERROR: ${reason}`);
     log(task, nowMs, `ERROR: migration finished with problems (duration ${runTime(task, nowMs)})`);
     throw new Error('migration problems');
   };
@@ -160,7 +160,7 @@ function startMigration(context: WriteContext, migration: Migration): string {
     }
     startGuest(guest, nowMs, random);
   };
-  const needTarget = (task: Task, nowMs: number): void => {
+  const requireTarget = (task: Task, nowMs: number): void => {
     if (!canReach(view.cluster, target))
       finishWithProblems(task, nowMs, 'online migrate failure - connection to the target was lost');
   };
@@ -169,7 +169,7 @@ function startMigration(context: WriteContext, migration: Migration): string {
     return {
       share,
       run(task, nowMs) {
-        needTarget(task, nowMs);
+        requireTarget(task, nowMs);
         log(task, nowMs, progressLine(migration, bytes, share));
       },
     };
@@ -202,15 +202,15 @@ function startMigration(context: WriteContext, migration: Migration): string {
             {
               share: 0,
               run(task: Task, nowMs: number) {
-                const tie = nodeTie(context, migration);
-                if (tie !== null) abort(task, nowMs, tie);
+                const blocker = localResourceBlocker(context, migration);
+                if (blocker !== null) abort(task, nowMs, blocker);
                 if (restarts) log(task, nowMs, `shutdown CT ${guest.vmid}`);
                 const ip = view.cluster.nodes.get(target)?.ip;
                 const name = `${guestTypeLabel(guest.type)} ${guest.vmid}`;
                 log(task, nowMs, `starting migration of ${name} to node '${target}' (${ip})`);
-                const stuck = volumeBlockers(context, migration);
-                if (stuck.length > 0) {
-                  for (const line of stuck) log(task, nowMs, line);
+                const blocked = volumeBlockers(context, migration);
+                if (blocked.length > 0) {
+                  for (const line of blocked) log(task, nowMs, line);
                   log(task, nowMs, `ERROR: ${scanProblem}`);
                   log(task, nowMs, 'aborting phase 1 - cleanup resources');
                   abort(task, nowMs, scanProblem);
@@ -239,8 +239,8 @@ function startMigration(context: WriteContext, migration: Migration): string {
             {
               share: 1,
               run(task: Task, nowMs: number) {
-                needTarget(task, nowMs);
-                arrive(context, migration, nowMs);
+                requireTarget(task, nowMs);
+                completeMove(context, migration, nowMs);
                 if (restarts) startOnTarget(task, nowMs);
                 log(task, nowMs, `migration finished successfully (duration ${runTime(task, nowMs)})`);
               },
@@ -261,13 +261,13 @@ function startMigration(context: WriteContext, migration: Migration): string {
   ).upid;
 }
 
-function canReach(cluster: ClusterWorld, name: string): boolean {
+function canReach(cluster: SimCluster, name: string): boolean {
   const node = cluster.nodes.get(name);
   return node?.power === 'on' && !node.isolated;
 }
 
 /** Returns the error for a local resource that prevents the migration from starting. */
-function nodeTie(
+function localResourceBlocker(
   { params, view }: WriteContext,
   { guest, target, isLive, restarts }: Migration,
 ): string | null {
@@ -292,11 +292,11 @@ function volumeBlockers(
 ): string[] {
   const isAllowed = !isLive || params['with-local-disks'] === '1';
   // Generated volumes are copied without the option.
-  const stuck = local.filter(
+  const blocked = local.filter(
     ({ key, volid, isImage }) => isImage || !(isAllowed || isCloudInit(volid) || key === 'tpmstate0'),
   );
-  if (stuck.length > 0)
-    return stuck.flatMap(({ volid, isUnused }) => [
+  if (blocked.length > 0)
+    return blocked.flatMap(({ volid, isUnused }) => [
       `found local disk '${volid}' (${isUnused ? 'unused' : 'attached'})`,
       `can't migrate local disk '${volid}': ${
         isAllowed
@@ -305,9 +305,9 @@ function volumeBlockers(
       }`,
     ]);
   const requested = new Map<string, number>();
-  for (const { volid, takenBytes } of local) {
+  for (const { volid, allocatedBytes } of local) {
     const storage = storageFor(storageOf(volid));
-    requested.set(storage, (requested.get(storage) ?? 0) + takenBytes);
+    requested.set(storage, (requested.get(storage) ?? 0) + allocatedBytes);
   }
   return [...requested]
     .filter(([storage, bytes]) => bytes > view.cluster.volumes.freeBytes(target, storage))
@@ -322,7 +322,7 @@ function progressLine({ isLive }: Migration, bytes: number, share: number): stri
 }
 
 /** Moves the guest and its local volumes to the target node. A VM gets a new process there. */
-function arrive(context: WriteContext, migration: Migration, nowMs: number): void {
+function completeMove(context: WriteContext, migration: Migration, nowMs: number): void {
   const { view, random } = context;
   const { guest, source, target, isLive, local, storageFor } = migration;
   const { volumes } = view.cluster;
@@ -330,7 +330,7 @@ function arrive(context: WriteContext, migration: Migration, nowMs: number): voi
     const storage = storageFor(storageOf(volid));
     const old = volumes.find(source, volid);
     if (storage === storageOf(volid) || old === undefined) continue;
-    const made = volumes.allocate(target, storage, {
+    const created = volumes.allocate(target, storage, {
       vmid: guest.vmid,
       type: guest.type,
       sizeBytes,
@@ -338,7 +338,7 @@ function arrive(context: WriteContext, migration: Migration, nowMs: number): voi
       nowMs,
     });
     volumes.free(old);
-    guest.config.set(key, (guest.config.get(key) ?? '').replace(volid, made.volid));
+    guest.config.set(key, (guest.config.get(key) ?? '').replace(volid, created.volid));
   }
   guest.lock = null;
   moveGuest(view.cluster, guest, target);

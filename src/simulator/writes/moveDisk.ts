@@ -7,15 +7,15 @@ import {
   type GuestDisk,
   isCdrom,
   isDiskKey,
-  keepUnused,
+  markUnused,
   parseDisk,
 } from '../world/guestDisks.ts';
 import type { GuestType } from '../world/guestType.ts';
-import type { GuestWorld } from '../world/model.ts';
+import type { SimGuest } from '../world/model.ts';
 import { parseSize, printOptions, printSize } from '../world/propertyString.ts';
 import { formatOf, storageOf, type Volume } from '../world/volumes.ts';
 import { progressStages } from './copyProgress.ts';
-import { freeVolumes, needDiskStorage } from './diskWrites.ts';
+import { freeVolumes, requireDiskStorage } from './diskWrites.ts';
 import { storageId } from './formats.ts';
 import { forBothTypes, requireUnlocked, type WriteContext } from './writeContext.ts';
 
@@ -60,7 +60,7 @@ function moveDisk(context: WriteContext): string {
   const { volumes, timings } = view.cluster;
   const disk = checkMove(context, guest);
   const { storage = '' } = params;
-  let made: Volume | null = null;
+  let created: Volume | null = null;
   return live.workers.start(
     {
       node,
@@ -70,7 +70,7 @@ function moveDisk(context: WriteContext): string {
       holds: [guest.vmid],
       durationMs: timings.secondMs + (disk.sizeBytes / gib) * timings.copyMsPerGib,
       undo() {
-        if (made !== null) freeVolumes(context, [made]);
+        if (created !== null) freeVolumes(context, [created]);
         if (!isVm) guest.lock = null;
       },
       stages: [
@@ -82,7 +82,7 @@ function moveDisk(context: WriteContext): string {
             if (before === undefined) throw new Error(`volume '${disk.volid}' does not exist`);
             if (isVm) task.log.push(`create full clone of drive ${disk.key} (${disk.volid})`);
             const format = params.format ?? before.format;
-            made = volumes.allocate(node, storage, {
+            created = volumes.allocate(node, storage, {
               vmid: guest.vmid,
               type: guest.type,
               sizeBytes: before.sizeBytes,
@@ -96,18 +96,18 @@ function moveDisk(context: WriteContext): string {
         {
           share: 1,
           run(task) {
-            if (made === null) return;
+            if (created === null) return;
             const before = guest.config.get(disk.key) ?? '';
             const options = new Map(disk.options);
-            options.set(diskDefaultKey[guest.type], made.volid);
-            options.set('size', printSize(made.sizeBytes));
+            options.set(diskDefaultKey[guest.type], created.volid);
+            options.set('size', printSize(created.sizeBytes));
             guest.config.set(disk.key, printOptions(options, diskDefaultKey[guest.type]));
             const old = volumes.find(node, disk.volid);
             if (params.delete === '1' && old !== undefined) {
               volumes.free(old);
               task.log.push(`removing source volume '${disk.volid}' after successful copy`);
             } else {
-              const key = keepUnused(guest.type, guest.config, before);
+              const key = markUnused(guest.type, guest.config, before);
               task.log.push(`adding source volume '${disk.volid}' as '${key}' to config`);
             }
             if (!isVm) guest.lock = null;
@@ -120,14 +120,14 @@ function moveDisk(context: WriteContext): string {
 }
 
 /** Returns the disk to move, or throws if it cannot be moved. */
-function checkMove(context: WriteContext, guest: GuestWorld): GuestDisk {
+function checkMove(context: WriteContext, guest: SimGuest): GuestDisk {
   const { params, view } = context;
   const { type } = guest;
   const key = params.disk ?? params.volume ?? '';
   const { storage } = params;
   if (storage === undefined)
     throw new PveError(500, 'reassigning a disk to another guest is not simulated\n');
-  const target = needDiskStorage(context, type, storage);
+  const target = requireDiskStorage(context, type, storage);
   if (type === 'lxc' && guest.status === 'running')
     throw new PveError(500, 'cannot move volumes of a running container\n');
   requireUnlocked(context, guest);

@@ -15,13 +15,13 @@ export const nodePowerRoutes: readonly WriteRoute[] = [
     handle(context) {
       const { live, params, view } = context;
       const kind = params.command === 'reboot' ? 'reboot' : 'shutdown';
-      live.behaviour.shutDownNode(pathNode(context).name, kind, view.nowMs);
+      live.behavior.shutDownNode(pathNode(context).name, kind, view.nowMs);
     },
   },
   {
     method: 'POST',
     template: '/nodes/{node}/wakeonlan',
-    isDoneHere: true,
+    isHandledLocally: true,
     rules: {},
     privileges,
     handle(context) {
@@ -31,11 +31,11 @@ export const nodePowerRoutes: readonly WriteRoute[] = [
         throw new PveError(500, `'${name}' is local node, cannot wake my self!\n`);
       const node = view.cluster.nodes.get(name);
       if (node === undefined) throw new PveError(500, `no such cluster node '${name}'\n`);
-      if (node.wakeAddress === null)
+      if (node.wakeOnLanMac === null)
         throw new PveError(500, `No wake on LAN MAC address defined for '${name}'!\n`);
       // Wake-on-LAN has no effect on a running node.
-      live.behaviour.setNodePower(name, true, view.nowMs);
-      return node.wakeAddress;
+      live.behavior.setNodePower(name, true, view.nowMs);
+      return node.wakeOnLanMac;
     },
   },
 ];

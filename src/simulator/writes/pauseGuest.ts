@@ -2,7 +2,7 @@ import { flag, type Rules, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { pathGuest } from '../routes/route.ts';
 import { startGuest, stopGuest } from '../world/guestJobs.ts';
-import type { GuestWorld } from '../world/model.ts';
+import type { SimGuest } from '../world/model.ts';
 import type { Stage } from '../world/workers.ts';
 import { forBothTypes, requireUnlocked, type WriteContext, guestTypeLabel } from './writeContext.ts';
 
@@ -54,7 +54,7 @@ export function pause(context: WriteContext, action: Action): string {
   if (action === 'resume' && isOnDisk)
     return work(context, guest, 'qmresume', memoryMs, wake(context, guest));
   if (params.todisk === '1' && action === 'suspend')
-    return work(context, guest, 'qmsuspend', memoryMs, putToDisk(context, guest));
+    return work(context, guest, 'qmsuspend', memoryMs, suspendToDisk(context, guest));
   return work(context, guest, action === 'suspend' ? 'qmpause' : 'qmresume', secondMs, [
     { share: 0, run: () => requireUnlocked(context, guest) },
     {
@@ -67,7 +67,7 @@ export function pause(context: WriteContext, action: Action): string {
 }
 
 /** Hibernates a VM. It stays off and locked until it is resumed. */
-function putToDisk(context: WriteContext, guest: GuestWorld): Stage[] {
+function suspendToDisk(context: WriteContext, guest: SimGuest): Stage[] {
   return [
     {
       share: 0,
@@ -86,7 +86,7 @@ function putToDisk(context: WriteContext, guest: GuestWorld): Stage[] {
   ];
 }
 
-function wake({ random }: WriteContext, guest: GuestWorld): Stage[] {
+function wake({ random }: WriteContext, guest: SimGuest): Stage[] {
   return [
     { share: 0, run: (task) => void task.log.push('Resuming suspended VM') },
     {
@@ -102,7 +102,7 @@ function wake({ random }: WriteContext, guest: GuestWorld): Stage[] {
 
 function work(
   { view, live, user }: WriteContext,
-  guest: GuestWorld,
+  guest: SimGuest,
   type: string,
   durationMs: number,
   stages: readonly Stage[],

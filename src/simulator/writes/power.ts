@@ -5,7 +5,7 @@ import { failedStart, startGuest, stopGuest } from '../world/guestJobs.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { isManaged } from '../world/ha/isManaged.ts';
 import { missingBridge } from '../world/migration.ts';
-import type { GuestWorld } from '../world/model.ts';
+import type { SimGuest } from '../world/model.ts';
 import { parseOptions } from '../world/propertyString.ts';
 import type { Task } from '../world/tasks.ts';
 import { requestHaStart, requestHaStop } from './askHa.ts';
@@ -54,7 +54,7 @@ export function power(context: WriteContext, action: Action): string {
   if (action === 'start') requireQuorum(context);
   const guest = findGuest(context, action);
   if (typeof guest === 'string') return guest;
-  checkAtCall(guest, action);
+  checkBeforeTask(guest, action);
   if (action !== 'reboot' && action !== 'reset' && isManaged(context.view.cluster.store, guest))
     return requestHaAction(context, guest, action);
   switch (action) {
@@ -70,7 +70,7 @@ export function power(context: WriteContext, action: Action): string {
   }
 }
 
-function requestHaAction(context: WriteContext, guest: GuestWorld, action: 'start' | 'stop' | 'shutdown'): string {
+function requestHaAction(context: WriteContext, guest: SimGuest, action: 'start' | 'stop' | 'shutdown'): string {
   const { params } = context;
   if (action === 'start') return requestHaStart(context, guest);
   if (params['overrule-shutdown'] === '1')
@@ -79,7 +79,7 @@ function requestHaAction(context: WriteContext, guest: GuestWorld, action: 'star
 }
 
 /** Returns the guest, or a failing task for actions that look the guest up only in their task. */
-function findGuest(context: WriteContext, action: Action): GuestWorld | string {
+function findGuest(context: WriteContext, action: Action): SimGuest | string {
   const { parameters, view, live, user } = context;
   const isVm = parameters.type === 'qemu';
   const node = parameters.node ?? '';
@@ -87,7 +87,7 @@ function findGuest(context: WriteContext, action: Action): GuestWorld | string {
     return pathGuest(context);
   } catch (error) {
     if (!(error instanceof PveError) || !(action === 'start' || (action === 'stop' && isVm))) throw error;
-    const why =
+    const reason =
       action === 'start'
         ? error.message
         : `unable to find configuration file for VM ${parameters.vmid} on node '${node}'`;
@@ -102,7 +102,7 @@ function findGuest(context: WriteContext, action: Action): GuestWorld | string {
         {
           share: 0,
           run() {
-            throw new Error(why);
+            throw new Error(reason);
           },
         },
       ],
@@ -112,7 +112,7 @@ function findGuest(context: WriteContext, action: Action): GuestWorld | string {
 }
 
 /** Runs the checks that fail before a task is created. They differ between VMs and containers. */
-function checkAtCall(guest: GuestWorld, action: Action): void {
+function checkBeforeTask(guest: SimGuest, action: Action): void {
   const runs = guest.startedAtMs !== null;
   const name = `${guestTypeLabel(guest.type)} ${guest.vmid}`;
   if (guest.type === 'lxc') {
@@ -126,7 +126,7 @@ function checkAtCall(guest: GuestWorld, action: Action): void {
     throw new PveError(500, `VM ${guest.vmid} not running\n`);
 }
 
-function start(context: WriteContext, guest: GuestWorld, user: string): string {
+function start(context: WriteContext, guest: SimGuest, user: string): string {
   const { view, live, random } = context;
   const node = view.nodeOf(guest);
   return live.workers.start(
@@ -170,7 +170,7 @@ function start(context: WriteContext, guest: GuestWorld, user: string): string {
   ).upid;
 }
 
-function stop(context: WriteContext, guest: GuestWorld): string {
+function stop(context: WriteContext, guest: SimGuest): string {
   const { params, view, live } = context;
   const type = `${guest.type === 'qemu' ? 'qm' : 'vz'}shutdown`;
   const overruled = params['overrule-shutdown'] === '1' ? live.workers.running(type, guest.vmid) : [];
@@ -183,14 +183,14 @@ function stop(context: WriteContext, guest: GuestWorld): string {
 }
 
 /** Requests a guest shutdown. If the guest does not react in time, it is powered off or the task fails. */
-function shutDown(context: WriteContext, guest: GuestWorld, action: 'shutdown' | 'reboot'): string {
+function shutDown(context: WriteContext, guest: SimGuest, action: 'shutdown' | 'reboot'): string {
   const { params, view, random } = context;
   const { guestStartMs, guestStopMs, secondMs } = view.cluster.timings;
   const isVm = guest.type === 'qemu';
   const ownTimeoutS = isVm ? parseOptions(guest.config.get('startup') ?? '', 'order').get('down') : undefined;
   const timeoutMs = Number(params.timeout ?? ownTimeoutS ?? defaultTimeoutS) * secondMs;
   const isDown = guest.startedAtMs === null;
-  const isInTime = isDown || !isVm || (obeys(guest) && guestStopMs <= timeoutMs);
+  const isInTime = isDown || !isVm || (handlesShutdown(guest) && guestStopMs <= timeoutMs);
   const stopMs = isDown ? 0 : isInTime ? Math.min(guestStopMs, timeoutMs) : timeoutMs;
   const startMs = action === 'reboot' && !isVm ? guestStartMs : 0;
   const finish = (task: Task, nowMs: number): void => {
@@ -218,13 +218,13 @@ function shutDown(context: WriteContext, guest: GuestWorld, action: 'shutdown' |
 }
 
 /** Whether a VM reacts to a shutdown request, through its agent or ACPI. */
-function obeys({ config }: GuestWorld): boolean {
+function handlesShutdown({ config }: SimGuest): boolean {
   return config.get('acpi') !== '0' || /^(?:1|enabled=1)/.test(config.get('agent') ?? '');
 }
 
 function work(
   context: WriteContext,
-  guest: GuestWorld,
+  guest: SimGuest,
   action: Action,
   durationMs: number,
   finish: (task: Task, nowMs: number) => void,
@@ -264,6 +264,6 @@ function work(
 }
 
 /** An isolated node may still list a guest that now runs on another node. */
-function isElsewhere({ view }: WriteContext, { vmid }: GuestWorld, node: string): boolean {
+function isElsewhere({ view }: WriteContext, { vmid }: SimGuest, node: string): boolean {
   return view.cluster.store.guestNodes.get(vmid) !== node;
 }

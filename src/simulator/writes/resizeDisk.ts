@@ -1,9 +1,9 @@
 import { flag, type Rule, required, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { pathGuest } from '../routes/route.ts';
-import { digestOfGuest, refreshFacts } from '../world/guestConfig.ts';
+import { digestOfGuest, refreshDerivedFields } from '../world/guestConfig.ts';
 import { diskDefaultKey, isCdrom, isDiskKey, parseDisk } from '../world/guestDisks.ts';
-import type { GuestWorld } from '../world/model.ts';
+import type { SimGuest } from '../world/model.ts';
 import { parseSize, printOptions, printSize } from '../world/propertyString.ts';
 import { storageOf, type Volume } from '../world/volumes.ts';
 import { forBothTypes, requirePrivileges, requireUnlocked, type WriteContext } from './writeContext.ts';
@@ -58,7 +58,7 @@ function resizeDisk(context: WriteContext): string {
             const options = parseDisk(guest.type, guest.config.get(key) ?? '');
             options.set('size', printSize(newBytes));
             guest.config.set(key, printOptions(options, diskDefaultKey[guest.type]));
-            refreshFacts(guest);
+            refreshDerivedFields(guest);
           },
         },
       ],
@@ -71,7 +71,7 @@ function resizeDisk(context: WriteContext): string {
 /** Returns the volume and its new size, or throws if it cannot be resized. */
 function plan(
   context: WriteContext,
-  guest: GuestWorld,
+  guest: SimGuest,
   node: string,
 ): { readonly volume: Volume; readonly newBytes: number } {
   const { params, view } = context;

@@ -33,7 +33,7 @@ export function runWrite({ match, view, live, identity, given }: WriteCall): unk
     query: new URLSearchParams(),
     random: live.random,
     grantedPaths: identity.grantedPaths,
-    mayUse: identity.mayUse,
+    hasPrivilege: identity.hasPrivilege,
     live,
     user: identity.user,
     params: given,

@@ -1,11 +1,11 @@
 import { flag, type Rule, type Rules, required, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { pathGuest } from '../routes/route.ts';
-import { refreshFacts } from '../world/guestConfig.ts';
-import { disksOf, isDiskKey, keepUnused } from '../world/guestDisks.ts';
+import { refreshDerivedFields } from '../world/guestConfig.ts';
+import { disksOf, isDiskKey, markUnused } from '../world/guestDisks.ts';
 import { startGuest, stopGuest } from '../world/guestJobs.ts';
-import type { GuestWorld } from '../world/model.ts';
-import { canSnapshot, keepSnapshot } from '../world/snapshots.ts';
+import type { SimGuest } from '../world/model.ts';
+import { canSnapshot, createSnapshot } from '../world/snapshots.ts';
 import { storageOf } from '../world/volumes.ts';
 import { power } from './power.ts';
 import {
@@ -82,7 +82,7 @@ function takeSnapshot(context: WriteContext): string {
     {
       share: 1,
       run(_task, nowMs) {
-        keepSnapshot(guest, name, {
+        createSnapshot(guest, name, {
           takenAtS: Math.floor(nowMs / 1000),
           description: params.description ?? '',
           withMemory: params.vmstate === '1' && guest.startedAtMs !== null,
@@ -112,7 +112,7 @@ function deleteSnapshot(context: WriteContext): string {
     {
       share: 0,
       run() {
-        needSnapshot(guest, name);
+        requireSnapshot(guest, name);
         requireUnlocked(context, guest);
         guest.lock = 'snapshot-delete';
       },
@@ -120,7 +120,7 @@ function deleteSnapshot(context: WriteContext): string {
     {
       share: 1,
       run() {
-        const { parent } = needSnapshot(guest, name);
+        const { parent } = requireSnapshot(guest, name);
         guest.snapshots.delete(name);
         for (const other of guest.snapshots.values()) if (other.parent === name) other.parent = parent;
         if (guest.config.get('parent') === name) {
@@ -148,15 +148,15 @@ function rollBack(context: WriteContext): string {
       share: 0,
       run() {
         if (guest.template) throw new PveError(500, "you can't rollback if vm is a template");
-        const { takenAtS } = needSnapshot(guest, name);
+        const { takenAtS } = requireSnapshot(guest, name);
         const newer = [...guest.snapshots].find(([, one]) => one.takenAtS > takenAtS)?.[0];
-        const stuck = disksOf(guest.type, guest.config).find(
+        const blocked = disksOf(guest.type, guest.config).find(
           ({ volid }) => context.view.cluster.volumes.storage(storageOf(volid))?.type === 'zfspool',
         );
-        if (newer !== undefined && stuck !== undefined)
+        if (newer !== undefined && blocked !== undefined)
           throw new PveError(
             500,
-            `can't rollback, '${name}' is not most recent snapshot on '${stuck.volid}'`,
+            `can't rollback, '${name}' is not most recent snapshot on '${blocked.volid}'`,
           );
         requireUnlocked(context, guest);
         stopGuest(guest);
@@ -166,17 +166,17 @@ function rollBack(context: WriteContext): string {
     {
       share: 1,
       run(_task, nowMs) {
-        const { config, withMemory } = needSnapshot(guest, name);
+        const { config, withMemory } = requireSnapshot(guest, name);
         const retained = [...guest.config].filter(([key]) => !config.has(key) && isDiskKey(guest.type, key));
         const description = guest.config.get('description');
         guest.config.clear();
         guest.pending.clear();
         for (const [key, value] of config) guest.config.set(key, value);
         if (description !== undefined) guest.config.set('description', description);
-        for (const [, value] of retained) keepUnused(guest.type, guest.config, value);
+        for (const [, value] of retained) markUnused(guest.type, guest.config, value);
         guest.config.set('parent', name);
         guest.lock = null;
-        refreshFacts(guest);
+        refreshDerivedFields(guest);
         if (withMemory) startGuest(guest, nowMs, random);
         else if (params.start === '1') power({ ...context, view: view.at(nowMs), params: {} }, 'start');
       },
@@ -188,7 +188,7 @@ type Stages = Parameters<WriteContext['live']['workers']['start']>[0]['stages'];
 
 function work(
   context: WriteContext,
-  guest: GuestWorld,
+  guest: SimGuest,
   action: string,
   stages: Stages,
   undo?: () => void,
@@ -209,7 +209,7 @@ function work(
   ).upid;
 }
 
-function needSnapshot(guest: GuestWorld, name: string) {
+function requireSnapshot(guest: SimGuest, name: string) {
   const found = guest.snapshots.get(name);
   if (found === undefined) throw new PveError(500, `snapshot '${name}' does not exist`);
   return found;

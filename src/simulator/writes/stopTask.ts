@@ -11,7 +11,7 @@ export const stopTaskRoute: WriteRoute = {
     if (task.user !== context.user)
       requirePrivileges(context, { path: '/nodes/{node}', privileges: ['Sys.Modify'] });
     const { live, view } = context;
-    if (!live.workers.stop(task.upid, view.nowMs)) live.behaviour.cancelTask(task.upid, view.nowMs);
+    if (!live.workers.stop(task.upid, view.nowMs)) live.behavior.cancelTask(task.upid, view.nowMs);
     return null;
   },
 };

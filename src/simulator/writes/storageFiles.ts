@@ -2,7 +2,7 @@ import { flag, integer, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { pathNode } from '../routes/route.ts';
 import { storageOf, type Volume } from '../world/volumes.ts';
-import { needStorage } from './diskWrites.ts';
+import { requireStorage } from './diskWrites.ts';
 import { requirePrivileges, type WriteContext, type WriteRoute } from './writeContext.ts';
 
 const template = '/nodes/{node}/storage/{storage}/content/{volume}';
@@ -19,7 +19,7 @@ function removeVolume(context: WriteContext): string {
   const node = pathNode(context).name;
   const volid = namedVolume(context);
   const volume = volumes.find(node, volid);
-  mayChange(context, volume);
+  canModify(context, volume);
   return live.workers.start(
     {
       node,
@@ -51,7 +51,7 @@ function removeVolume(context: WriteContext): string {
 function changeBackup(context: WriteContext): null {
   const { params, view } = context;
   const volume = view.cluster.volumes.find(pathNode(context).name, namedVolume(context));
-  mayChange(context, volume);
+  canModify(context, volume);
   if (volume?.backup === undefined) throw new PveError(500, 'volume is no backup\n');
   if (params.notes !== undefined) volume.backup.notes = params.notes === '' ? null : params.notes;
   if (params.protected !== undefined) volume.backup.isProtected = params.protected === '1';
@@ -61,7 +61,7 @@ function changeBackup(context: WriteContext): null {
 /** Returns the volume ID from the path, where the storage prefix is optional. */
 function namedVolume(context: WriteContext): string {
   const { storage = '', volume = '' } = context.parameters;
-  needStorage(context, storage);
+  requireStorage(context, storage);
   if (!volume.includes(':')) return `${storage}:${volume}`;
   if (storageOf(volume) !== storage)
     throw new PveError(500, `storage ID missmatch (${storage} != ${storageOf(volume)})\n`);
@@ -69,9 +69,9 @@ function namedVolume(context: WriteContext): string {
 }
 
 /** Callers who may modify the storage can change any volume. Others can change only backups that they may create. */
-function mayChange(context: WriteContext, volume: Volume | undefined): void {
+function canModify(context: WriteContext, volume: Volume | undefined): void {
   const path = `/storage/${context.parameters.storage}`;
-  if (context.mayUse(path, 'Datastore.Allocate')) return;
+  if (context.hasPrivilege(path, 'Datastore.Allocate')) return;
   requirePrivileges(context, { path, privileges: ['Datastore.AllocateSpace'] });
   if (volume?.content === 'backup' && volume.vmid !== null)
     requirePrivileges(context, { path: `/vms/${volume.vmid}`, privileges: ['VM.Backup'] });

@@ -2,7 +2,7 @@ import type { Params, Rules } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import type { RouteContext } from '../routes/route.ts';
 import type { GuestType } from '../world/guestType.ts';
-import type { GuestWorld } from '../world/model.ts';
+import type { SimGuest } from '../world/model.ts';
 import { configPath, lockTimeout } from '../world/workers.ts';
 import type { LiveCluster } from '../world/world.ts';
 
@@ -22,7 +22,7 @@ export interface WriteRoute {
   /** Returns stricter rules when parameters depend on each other. */
   rulesFor?(given: Params): Rules;
   /** Set if the receiving node handles the call even when the path names another node. */
-  readonly isDoneHere?: boolean;
+  readonly isHandledLocally?: boolean;
   /** The privileges that the route requires. They are checked before the parameters. */
   readonly privileges?: readonly PrivilegeCheck[];
   /** Returns the response's `data`, usually a task ID. */
@@ -50,14 +50,14 @@ export function forBothTypes(make: (type: GuestType) => readonly WriteRoute[]): 
 
 /** Throws 403 unless the caller has the privileges. */
 export function requirePrivileges(
-  { mayUse, parameters }: Pick<WriteContext, 'mayUse' | 'parameters'>,
+  { hasPrivilege, parameters }: Pick<WriteContext, 'hasPrivilege' | 'parameters'>,
   { path, privileges, any }: PrivilegeCheck,
 ): void {
   const filled = path.replace(/\{(\w+)\}/g, (_all, name: string) => parameters[name] ?? '');
   const granted =
     any === true
-      ? privileges.some((privilege) => mayUse(filled, privilege))
-      : privileges.every((privilege) => mayUse(filled, privilege));
+      ? privileges.some((privilege) => hasPrivilege(filled, privilege))
+      : privileges.every((privilege) => hasPrivilege(filled, privilege));
   if (!granted) throw new PveError(403, `Permission check failed (${filled}, ${privileges.join('|')})\n`);
 }
 
@@ -67,7 +67,7 @@ export function requireQuorum({ view }: WriteContext): void {
 }
 
 /** Throws 500 if the guest's configuration is read-only, with the error that the operation would report. */
-export function requireWritableConfig({ view }: WriteContext, guest: GuestWorld): void {
+export function requireWritableConfig({ view }: WriteContext, guest: SimGuest): void {
   if (view.quorate) return;
   const path = configPath(view.nodeOf(guest), guest.type, guest.vmid);
   throw new PveError(500, `unable to open file '${path}.tmp.${process.pid}' - Permission denied\n`);
@@ -79,13 +79,13 @@ export function guestTypeLabel(type: GuestType): 'VM' | 'CT' {
 }
 
 /** Throws 500 if the guest's configuration is locked. Root can skip this check. */
-export function requireUnlocked({ params }: Pick<WriteContext, 'params'>, guest: GuestWorld): void {
+export function requireUnlocked({ params }: Pick<WriteContext, 'params'>, guest: SimGuest): void {
   if (guest.lock !== null && params.skiplock !== '1')
     throw new PveError(500, `${guestTypeLabel(guest.type)} is locked (${guest.lock})\n`);
 }
 
 /** Throws 500 if a task holds the guest's lock file. A real node waits for the lock and then times out. */
-export function requireIdle({ live, view }: WriteContext, { vmid }: GuestWorld): void {
+export function requireIdle({ live, view }: WriteContext, { vmid }: SimGuest): void {
   if (live.workers.holds(vmid)) throw new PveError(500, `${lockTimeout(view.cluster, vmid)}\n`);
 }
 
@@ -107,7 +107,7 @@ export function requirePool({ view }: WriteContext, pool: string | undefined): v
 
 /** Throws 403 without VM.Allocate on the guest or on its pool. */
 export function requireAllocate(context: WriteContext, vmid: number, pool: string | undefined): void {
-  if (context.mayUse(`/vms/${vmid}`, 'VM.Allocate')) return;
-  if (pool !== undefined && context.mayUse(`/pool/${pool}`, 'VM.Allocate')) return;
+  if (context.hasPrivilege(`/vms/${vmid}`, 'VM.Allocate')) return;
+  if (pool !== undefined && context.hasPrivilege(`/pool/${pool}`, 'VM.Allocate')) return;
   throw new PveError(403, 'Permission check failed\n');
 }

@@ -31,7 +31,7 @@ export class WorldProbe {
       random: createRandom(1),
       user: 'root@pam',
       grantedPaths: [],
-      mayUse: () => true,
+      hasPrivilege: () => true,
     }).data;
   }
 

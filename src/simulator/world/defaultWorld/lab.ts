@@ -71,7 +71,7 @@ export function labSpec(): ClusterSpec {
         tags: ['db', 'staging'],
         pool: 'staging',
         storage: 'nas',
-        busyness: 0.4,
+        averageCpu: 0.4,
         snapshots: [
           { name: 'before-upgrade', description: 'PostgreSQL 16 to 17', hoursAgo: 50 },
           { name: 'nightly', description: '', hoursAgo: 9 },
@@ -102,7 +102,7 @@ export function labSpec(): ClusterSpec {
         memoryGib: 12,
         tags: ['ci'],
         pool: 'tools',
-        busyness: 0.7,
+        averageCpu: 0.7,
       },
       {
         vmid: 111,
@@ -113,7 +113,7 @@ export function labSpec(): ClusterSpec {
         memoryGib: 8,
         tags: ['ci'],
         pool: 'tools',
-        busyness: 0.6,
+        averageCpu: 0.6,
       },
       {
         vmid: 150,

@@ -102,7 +102,7 @@ export function prodSpec(): ClusterSpec {
         tags: ['db', 'prod'],
         pool: 'shop',
         storage: 'ceph-vm',
-        busyness: 0.5,
+        averageCpu: 0.5,
         ha: { state: 'started', max_restart: 0, max_relocate: 2, comment: 'primary' },
       },
       {
@@ -115,7 +115,7 @@ export function prodSpec(): ClusterSpec {
         tags: ['db', 'prod'],
         pool: 'shop',
         storage: 'ceph-vm',
-        busyness: 0.3,
+        averageCpu: 0.3,
         ha: { state: 'started', comment: 'replica', failback: 0 },
       },
       {
@@ -127,7 +127,7 @@ export function prodSpec(): ClusterSpec {
         tags: ['prod'],
         pool: 'shop',
         storage: 'ceph-vm',
-        busyness: 0.5,
+        averageCpu: 0.5,
         ha: { state: 'started' },
       },
       {
@@ -173,7 +173,7 @@ export function prodSpec(): ClusterSpec {
         memoryGib: 64,
         tags: ['gpu'],
         storage: 'ceph-vm',
-        busyness: 0.8,
+        averageCpu: 0.8,
         ha: { state: 'started' },
       },
       {
@@ -223,7 +223,7 @@ export function prodSpec(): ClusterSpec {
         memoryGib: 16,
         tags: ['ci'],
         pool: 'infra',
-        busyness: 0.7,
+        averageCpu: 0.7,
       },
       {
         vmid: 1061,
@@ -233,7 +233,7 @@ export function prodSpec(): ClusterSpec {
         memoryGib: 16,
         tags: ['ci'],
         pool: 'infra',
-        busyness: 0.65,
+        averageCpu: 0.65,
       },
       { vmid: 1062, name: 'backup-proxy', node: 'px-01', lock: 'backup', tags: ['infra'], pool: 'infra' },
       { vmid: 1063, name: 'debug-vm', node: 'px-02', status: 'paused', tags: ['test'] },

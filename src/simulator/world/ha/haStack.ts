@@ -5,7 +5,7 @@ import type { HaEventFields } from '../../../ha/haEvent.ts';
 import { Lrm, type ShutdownKind } from '../../../ha/lrm.ts';
 import { Watchdogs } from '../../../ha/watchdogs.ts';
 import type { GuestJobs } from '../guestJobs.ts';
-import type { ClusterWorld, NodeWorld } from '../model.ts';
+import type { SimCluster, SimNode } from '../model.ts';
 import type { Random } from '../random.ts';
 import { type HaHost, NodeEnvironment } from './nodeEnvironment.ts';
 import { newUid } from './uid.ts';
@@ -17,7 +17,7 @@ const idleLrmRoundS = 5;
 /** The daemons start shortly after their node has booted. */
 const startDelayS = 2;
 /** Limits one step, so that a stalled process does not expire all locks and watchdogs at once. */
-const longestStepS = 10;
+const maxStepS = 10;
 
 /** The HA daemons of one running node. */
 interface Daemons {
@@ -26,21 +26,21 @@ interface Daemons {
   nextCrmS: number;
   nextLrmS: number;
   /** Set while the node shuts down. The LRM stops first, then the CRM. */
-  goesDown: ShutdownKind | null;
-  isLrmOver: boolean;
+  pendingShutdown: ShutdownKind | null;
+  hasLrmStopped: boolean;
 }
 
 export interface HaStackOptions {
-  readonly cluster: ClusterWorld;
+  readonly cluster: SimCluster;
   readonly jobs: GuestJobs;
   readonly random: Random;
   /** The ratio of simulated time to wall-clock time. */
   readonly speed: number;
   readonly nowMs: number;
   /** Called when a watchdog expires. */
-  readonly onReset: (node: NodeWorld, nowMs: number) => void;
+  readonly onReset: (node: SimNode, nowMs: number) => void;
   /** Called when the daemons of a node that is shutting down have stopped. */
-  readonly onDown: (node: NodeWorld, kind: ShutdownKind, nowMs: number) => void;
+  readonly onDown: (node: SimNode, kind: ShutdownKind, nowMs: number) => void;
   /** Receives the events of all daemons. */
   readonly onEvent?: (source: string, event: string, fields: HaEventFields) => void;
 }
@@ -50,7 +50,7 @@ export interface HaStackOptions {
  * the decisions; this class schedules it in real time.
  */
 export class HaStack implements HaHost {
-  readonly cluster: ClusterWorld;
+  readonly cluster: SimCluster;
   readonly jobs: GuestJobs;
   readonly locks = new ClusterLocks();
   readonly watchdogs = new Watchdogs();
@@ -90,7 +90,7 @@ export class HaStack implements HaHost {
   }
 
   step(nowMs: number): void {
-    this.#nowS += Math.min(longestStepS, ((nowMs - this.#nowMs) / 1000) * this.#options.speed);
+    this.#nowS += Math.min(maxStepS, ((nowMs - this.#nowMs) / 1000) * this.#options.speed);
     this.#nowMs = nowMs;
     for (const node of this.cluster.nodes.values()) {
       const daemons = this.#daemons.get(node.name);
@@ -102,21 +102,21 @@ export class HaStack implements HaHost {
       if (this.watchdogs.expire(node.name, this.#nowS)) this.#options.onReset(node, nowMs);
   }
 
-  onNodeBooted(node: NodeWorld): void {
+  onNodeBooted(node: SimNode): void {
     this.#start(node, startDelayS, startDelayS);
   }
 
   /** Removes the daemons and watchdogs of a node that lost power. */
-  onNodeLost(node: NodeWorld): void {
+  onNodeLost(node: SimNode): void {
     this.#daemons.delete(node.name);
     this.watchdogs.drop(node.name);
   }
 
   /** Stops a node's daemons as in a clean shutdown. */
-  shutDown(node: NodeWorld, kind: ShutdownKind): void {
+  shutDown(node: SimNode, kind: ShutdownKind): void {
     const daemons = this.#daemons.get(node.name);
-    if (daemons === undefined || daemons.goesDown !== null) return;
-    daemons.goesDown = kind;
+    if (daemons === undefined || daemons.pendingShutdown !== null) return;
+    daemons.pendingShutdown = kind;
     daemons.lrm.requestShutdown(kind);
   }
 
@@ -132,38 +132,38 @@ export class HaStack implements HaHost {
     }
   }
 
-  #start(node: NodeWorld, crmDelayS: number, lrmDelayS: number): void {
+  #start(node: SimNode, crmDelayS: number, lrmDelayS: number): void {
     this.#daemons.set(node.name, {
       crm: this.#newCrm(node),
       lrm: new Lrm(new NodeEnvironment(this, node, 'lrm'), () => this.cluster.store.lrmStatus.size > 0),
       nextCrmS: this.#nowS + crmDelayS,
       nextLrmS: this.#nowS + lrmDelayS,
-      goesDown: null,
-      isLrmOver: false,
+      pendingShutdown: null,
+      hasLrmStopped: false,
     });
   }
 
-  #newCrm(node: NodeWorld): Crm {
+  #newCrm(node: SimNode): Crm {
     return new Crm(new NodeEnvironment(this, node, 'crm'), () => newUid(this.#options.random));
   }
 
-  #run(node: NodeWorld, daemons: Daemons): void {
-    if (!daemons.isLrmOver && this.#nowS >= daemons.nextLrmS) {
-      daemons.isLrmOver = this.#attempt(node, 'lrm', () => daemons.lrm.iterate());
+  #run(node: SimNode, daemons: Daemons): void {
+    if (!daemons.hasLrmStopped && this.#nowS >= daemons.nextLrmS) {
+      daemons.hasLrmStopped = this.#attempt(node, 'lrm', () => daemons.lrm.iterate());
       const isIdle = daemons.lrm.state === 'wait_for_agent_lock';
       daemons.nextLrmS = this.#nowS + (isIdle ? idleLrmRoundS : lrmRoundS);
-      if (daemons.isLrmOver && daemons.goesDown !== null) daemons.crm.requestExit();
+      if (daemons.hasLrmStopped && daemons.pendingShutdown !== null) daemons.crm.requestExit();
     }
     if (this.#nowS < daemons.nextCrmS) return;
     daemons.nextCrmS = this.#nowS + crmRoundS;
     const isOver = this.#attempt(node, 'crm', () => daemons.crm.iterate());
-    if (!isOver || daemons.goesDown === null) return;
+    if (!isOver || daemons.pendingShutdown === null) return;
     this.#daemons.delete(node.name);
-    this.#options.onDown(node, daemons.goesDown, this.#nowMs);
+    this.#options.onDown(node, daemons.pendingShutdown, this.#nowMs);
   }
 
   /** Runs one iteration. Read and write failures are logged and retried in the next one. */
-  #attempt(node: NodeWorld, daemon: 'crm' | 'lrm', iterate: () => boolean): boolean {
+  #attempt(node: SimNode, daemon: 'crm' | 'lrm', iterate: () => boolean): boolean {
     try {
       return iterate();
     } catch (error) {

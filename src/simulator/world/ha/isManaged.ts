@@ -1,7 +1,7 @@
-import { type ClusterStore, type GuestWorld, sidOf } from '../model.ts';
+import { type ClusterStore, type SimGuest, sidOf } from '../model.ts';
 
 /** Whether HA manages a guest, so that starts, stops and moves become requests to HA. */
-export function isManaged(store: ClusterStore, guest: GuestWorld): boolean {
+export function isManaged(store: ClusterStore, guest: SimGuest): boolean {
   return isManagedSid(store, sidOf(guest));
 }
 

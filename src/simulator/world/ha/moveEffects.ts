@@ -14,12 +14,12 @@ export interface MoveEffects {
 export function moveEffects(store: ClusterStore, sid: string, node: string): MoveEffects {
   const { together, apart } = compiled(store);
   const services = store.managerStatus?.service_status ?? {};
-  const isThere = (other: string): boolean =>
+  const isOnTarget = (other: string): boolean =>
     services[other]?.node === node || services[other]?.target === node;
   return {
-    blocking: [...(apart.get(sid) ?? [])].filter(isThere).sort(),
+    blocking: [...(apart.get(sid) ?? [])].filter(isOnTarget).sort(),
     dependent: [...(together.get(sid) ?? [])]
-      .filter((other) => services[other] !== undefined && !isThere(other))
+      .filter((other) => services[other] !== undefined && !isOnTarget(other))
       .sort(),
   };
 }

@@ -22,19 +22,19 @@ import type { GuestJobs } from '../guestJobs.ts';
 import { stopGuest } from '../guestJobs.ts';
 import {
   type ClusterStore,
-  type ClusterWorld,
+  type SimCluster,
   guestOfSid,
   type HaResource,
   type HaRule,
   moveGuest,
-  type NodeWorld,
+  type SimNode,
   requestStates,
 } from '../model.ts';
 import { ruleOfSection, sectionOfGroup, sectionOfRule } from './configSections.ts';
 
 /** The state that the HA daemons of all nodes share. */
 export interface HaHost {
-  readonly cluster: ClusterWorld;
+  readonly cluster: SimCluster;
   readonly jobs: GuestJobs;
   readonly locks: ClusterLocks;
   readonly watchdogs: Watchdogs;
@@ -54,10 +54,10 @@ export interface HaHost {
 export class NodeEnvironment implements HaEnvironment {
   readonly node: string;
   readonly #host: HaHost;
-  readonly #own: NodeWorld;
+  readonly #own: SimNode;
   readonly #source: string;
 
-  constructor(host: HaHost, own: NodeWorld, daemon: 'crm' | 'lrm') {
+  constructor(host: HaHost, own: SimNode, daemon: 'crm' | 'lrm') {
     this.node = own.name;
     this.#host = host;
     this.#own = own;
@@ -275,7 +275,7 @@ export class NodeEnvironment implements HaEnvironment {
     return guest !== undefined && this.#host.jobs.isBusy(guest.vmid);
   }
 
-  get #cluster(): ClusterWorld {
+  get #cluster(): SimCluster {
     return this.#host.cluster;
   }
 
