@@ -6,7 +6,7 @@ import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { announce, cacheDir } from './lib/base.mjs';
 import {
-  calmSettings,
+  quietSettings,
   type EditorServer,
   hasSettings,
   installVsix,
@@ -138,7 +138,7 @@ async function runWorkbench(): Promise<void> {
   const vsixFile = await ensureVsix();
   // Write the defaults only on first start, to preserve the user's changes.
   if (!hasSettings(serverDir, 'User')) {
-    writeSettings(serverDir, 'User', calmSettings);
+    writeSettings(serverDir, 'User', quietSettings);
   }
   if (!hasSettings(serverDir, 'Machine')) {
     writeSettings(serverDir, 'Machine', initialConnections);
@@ -188,7 +188,7 @@ async function runDesktop(): Promise<void> {
   const settingsFile = path.join(desktopDir, 'data', 'User', 'settings.json');
   if (!existsSync(settingsFile)) {
     mkdirSync(path.dirname(settingsFile), { recursive: true });
-    writeFileSync(settingsFile, `${JSON.stringify({ ...calmSettings, ...initialConnections }, null, 2)}\n`);
+    writeFileSync(settingsFile, `${JSON.stringify({ ...quietSettings, ...initialConnections }, null, 2)}\n`);
   }
   // Use a separate profile, so that the user's own settings and extensions are not affected.
   const profile = [

@@ -10,7 +10,7 @@ import { freePort, type OwnedProcess, startOwned, waitUntil } from './processes.
  * Settings that remove distractions at startup: the trust prompt, chat, the secondary side bar, the welcome page, the
  * offer to open the parent repository, and port notifications.
  */
-export const calmSettings: Readonly<Record<string, unknown>> = {
+export const quietSettings: Readonly<Record<string, unknown>> = {
   'security.workspace.trust.enabled': false,
   'chat.disableAIFeatures': true,
   'workbench.secondarySideBar.defaultVisibility': 'hidden',

@@ -8,7 +8,7 @@ import { nullLogger } from '../../src/base/logger.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { startSimulator } from '../../src/simulator/simulator.ts';
 import { summarizeQuorum } from '../../src/ui/quorum/quorumSummary.ts';
-import { incidents, readableStatus } from '../e2e/support/incidents.ts';
+import { incidents, visibleStatusText } from '../e2e/support/incidents.ts';
 import { launchWorkbench, type Workbench } from '../e2e/support/workbench.ts';
 import { FakeConnection } from '../support/fleetBuilders.ts';
 import type { Figure } from './figure.ts';
@@ -35,7 +35,7 @@ export async function measureAlarms(): Promise<Figure[]> {
     await connect(workbench, await aggregator.app.listen({ host: '127.0.0.1', port: 0 }));
     const figures: Figure[] = [];
     for (const { title, begin, headline: news, end } of incidents) {
-      const isShown = async (): Promise<boolean> => news.test(await readableStatus(workbench));
+      const isShown = async (): Promise<boolean> => news.test(await visibleStatusText(workbench));
       const [knownMs, shownMs] = await Promise.all([
         timeWhen(title, () => news.test(known())),
         timeWhen(title, isShown),

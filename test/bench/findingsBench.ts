@@ -1,7 +1,7 @@
 import { runChecks } from '../../src/ha/checks/findFindings.ts';
 import type { ClusterSnapshot } from '../../src/ha/prediction/clusterPicture.ts';
 import { haDocument } from '../../src/ui/checks/haDocument.ts';
-import { problemsOf } from '../../src/ui/checks/problems.ts';
+import { findingProblems } from '../../src/ui/checks/problems.ts';
 import {
   buildCluster,
   buildGuest,
@@ -79,7 +79,7 @@ export async function measureFindings(): Promise<Figure[]> {
     },
     {
       name: `their document and problems, ${findings.length} findings`,
-      value: median(() => problemsOf(findings, haDocument(snapshot, 'prod'))),
+      value: median(() => findingProblems(findings, haDocument(snapshot, 'prod'))),
       unit: 'ms',
       goal: 100,
     },

@@ -34,7 +34,7 @@ import { launchWorkbench, type ThemeName, themes, type Workbench } from './suppo
 
 const demo = { id: 'demo', name: 'Demo', kind: 'demo', enabled: true };
 /** The timeout for anything that takes one polling cycle. */
-const roundMs = 45_000;
+const pollTimeoutMs = 45_000;
 const haStatusTab = haStatusMessages.clusterTab({ cluster: 'prod' });
 const timelineTab = timelinePageMessages.tab({
   subtitle: timelinePageMessages.subtitle({ scope: 'prod', range: timelinePageMessages.lastHour() }),
@@ -42,7 +42,7 @@ const timelineTab = timelinePageMessages.tab({
 const prodQuorum = withVotes(quorumStateMessages.quorate(), 5, 5);
 
 /** Waits until the page's text matches a pattern, and returns the text. */
-async function textWith(frame: Frame, expected: RegExp): Promise<string> {
+async function waitForText(frame: Frame, expected: RegExp): Promise<string> {
   let text = '';
   await waitUntil(
     `the page to show ${expected}`,
@@ -51,7 +51,7 @@ async function textWith(frame: Frame, expected: RegExp): Promise<string> {
       if (!expected.test(text)) throw new Error(`It shows: ${text.replaceAll(/\s+/g, ' ').slice(0, 3_000)}`);
       return true;
     },
-    roundMs,
+    pollTimeoutMs,
   );
   return text;
 }
@@ -72,7 +72,7 @@ describe('the extension in a workbench', function () {
   const statusText = async (): Promise<string> =>
     (await workbench.statusBarItems()).find((item) => item.id.includes('proxbox.quorum'))?.text ?? '';
   const waitForStatus = (expected: RegExp): Promise<unknown> =>
-    waitUntil(`the status bar to show ${expected}`, async () => expected.test(await statusText()), roundMs);
+    waitUntil(`the status bar to show ${expected}`, async () => expected.test(await statusText()), pollTimeoutMs);
 
   it('shows the simulated clusters with their quorum in tree and status bar', async () => {
     const tree = workbench.tree('Clusters');
@@ -105,7 +105,7 @@ describe('the extension in a workbench', function () {
   it('opens the HA status page of a cluster', async () => {
     await workbench.tree('Clusters').click('prod');
     const frame = await workbench.webviewFrame(haStatusTab);
-    const text = await textWith(frame, new RegExp(prodQuorum));
+    const text = await waitForText(frame, new RegExp(prodQuorum));
     for (const expected of [
       haStackStateMessages.master({ node: 'px-02' }),
       haStackStateMessages.armed(),
@@ -243,7 +243,7 @@ describe('the extension in a workbench', function () {
     const outage = withImpact(nodeOffline('px-01'), guestsDown);
     await waitForStatus(withCluster('prod', outage));
     const frame = await workbench.webviewFrame(haStatusTab);
-    await textWith(frame, outage);
+    await waitForText(frame, outage);
     await workbench.screenshot('plug-pulled');
     await workbench.runCommand('Proxbox: Restore Power…');
     await workbench.choose(/px-01/, 'px-01');
@@ -272,7 +272,7 @@ describe('the extension in a workbench', function () {
       change: timelinePageMessages.sameStateAgain({ state: recordedStateMessages.online() }),
       duration: anyAge,
     });
-    await textWith(
+    await waitForText(
       frame,
       inSequence(
         /px-01/,
@@ -312,7 +312,7 @@ describe('the extension in a workbench', function () {
     await workbench.webviewFrame(haStatusTab);
     await workbench.page.locator('.tab', { hasText: timelineTab }).click();
     const again = await workbench.webviewFrame(timelineTab);
-    await problems(again).waitFor({ timeout: roundMs });
+    await problems(again).waitFor({ timeout: pollTimeoutMs });
     assert.equal(await problems(again).getAttribute('aria-pressed'), 'true');
     assert.equal(await again.getByLabel(filterLabel).inputValue(), 'px-01');
   });
@@ -321,7 +321,7 @@ describe('the extension in a workbench', function () {
     await workbench.runCommand('Proxbox: Search Everything…');
     await workbench.choose(/db-01/, 'is:ha cluster:lab db-01');
     const frame = await workbench.webviewFrame(guestPageMessages.tab({ guest: '103 db-01', cluster: 'lab' }));
-    const text = await textWith(frame, /scsi0|virtio0/);
+    const text = await waitForText(frame, /scsi0|virtio0/);
     assert.match(text, messagePattern(guestPageMessages.maxRestart));
     await workbench.screenshot('guest');
   });
@@ -339,7 +339,7 @@ describe('the extension in a workbench', function () {
         (await workbench.notifications()).some((text) =>
           messagePattern(settingMessages.invalidConnection, { name: 'odd', reason: /.*host.*/ }).test(text),
         ),
-      roundMs,
+      pollTimeoutMs,
     );
     await workbench.tree('Clusters').waitForRow('prod');
   });

@@ -10,7 +10,7 @@ const demo = { id: 'demo', name: 'Demo', kind: 'demo', enabled: true };
 const waitMs = 60_000;
 
 /** A script that counts the lit pixels of the screen inside the page. */
-const litDots = `(() => {
+const countLitPixelsScript = `(() => {
   const canvas = document.querySelector('canvas');
   if (canvas === null || canvas.width === 0) return 0;
   const { data } = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
@@ -46,13 +46,13 @@ describe('consoles in the running workbench', function () {
     await workbench.runCommand('Proxbox: Open Console');
     await workbench.choose(new RegExp(guest), `cluster:lab ${guest}`);
   };
-  const shows = (expected: RegExp): Promise<void> => terminalText(workbench, expected);
-  const lit = async (frame: Frame, isExpected: (count: number) => boolean): Promise<number> => {
+  const waitForText = (expected: RegExp): Promise<void> => terminalText(workbench, expected);
+  const waitForLitPixels = async (frame: Frame, isExpected: (count: number) => boolean): Promise<number> => {
     let count = 0;
     await waitUntil(
       'the screen to change',
       async () => {
-        count = Number(await frame.evaluate(litDots));
+        count = Number(await frame.evaluate(countLitPixelsScript));
         if (!isExpected(count)) throw new Error(`${count} pixels are lit`);
         return true;
       },
@@ -64,26 +64,26 @@ describe('consoles in the running workbench', function () {
   it("open a container's terminal and send it input and its size", async () => {
     await workbench.turnOnWrites('lab');
     await openConsole('dns');
-    await shows(/dns login: /);
+    await waitForText(/dns login: /);
     await workbench.page.keyboard.type('root\n');
-    await shows(/Password: /);
+    await waitForText(/Password: /);
     await workbench.page.keyboard.type('secret\n');
-    await shows(/root@dns:~# /);
+    await waitForText(/root@dns:~# /);
     await workbench.page.keyboard.type('stty size\n');
-    await shows(/stty size\s*[1-9]\d* [1-9]\d+\s*root@dns/);
+    await waitForText(/stty size\s*[1-9]\d* [1-9]\d+\s*root@dns/);
     await workbench.screenshot('console-terminal');
   });
 
   it("show a VM's screen and send it keystrokes", async () => {
     await openConsole('web-1');
     const frame = await workbench.webviewFrame('101 web-1 · lab');
-    const first = await lit(frame, (count) => count > 500);
+    const first = await waitForLitPixels(frame, (count) => count > 500);
     await frame.locator('canvas').click();
     await workbench.page.keyboard.type('operator');
-    const typed = await lit(frame, (count) => count > first);
+    const typed = await waitForLitPixels(frame, (count) => count > first);
     await workbench.screenshot('console-screen');
     await frame.getByRole('button', { name: 'Ctrl+Alt+Del' }).click();
-    await lit(frame, (count) => count !== typed);
+    await waitForLitPixels(frame, (count) => count !== typed);
     const fit = frame.getByRole('button', { name: screenMessages.fitToWindow() });
     const width = async (): Promise<number> => (await frame.locator('canvas').boundingBox())?.width ?? 0;
     const fitted = await width();

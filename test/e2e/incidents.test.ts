@@ -7,7 +7,7 @@ import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts
 import { haStatusMessages } from '../../src/ui/haStatus/haStatusMessages.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { connectNodes } from './support/connectNodes.ts';
-import { database, incidents, readableStatus, persistentIncident } from './support/incidents.ts';
+import { setDatabaseStatus, incidents, visibleStatusText, persistentIncident } from './support/incidents.ts';
 import { withSubject } from './support/textPatterns.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
@@ -35,7 +35,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
     await simulator.close();
   });
 
-  const shows = (place: string, read: () => Promise<string>, expected: RegExp) =>
+  const waitForText = (place: string, read: () => Promise<string>, expected: RegExp) =>
     waitUntil(
       `${place} to show ${expected}`,
       async () => {
@@ -50,7 +50,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
    * Asserts that each fact appears in the cluster's row, the status bar and the page's alarm banners, and nowhere
    * else.
    */
-  const statesThreeTimes = async (page: Frame, facts: readonly RegExp[]): Promise<void> => {
+  const assertShownThreeTimes = async (page: Frame, facts: readonly RegExp[]): Promise<void> => {
     const textOf = async (where: Locator): Promise<string> =>
       (await where.allInnerTexts()).join('\n').replaceAll('\u2060', '');
     const count = async (): Promise<true> => {
@@ -76,7 +76,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
     const paused = withSubject('db-01', guestAlarmMessages.ioError());
     const isReported = async (): Promise<boolean> =>
       (await workbench.notifications()).some((text) => paused.test(text));
-    database('io-error')(simulator, workbench);
+    setDatabaseStatus('io-error')(simulator, workbench);
     try {
       await waitUntil('the notification', isReported, waitMs);
       await workbench.page
@@ -84,24 +84,24 @@ describe('incidents in a 1024x768 window while another connection is failing', f
         .waitFor();
       await workbench.screenshot('notice');
     } finally {
-      database('running')(simulator, workbench);
+      setDatabaseStatus('running')(simulator, workbench);
     }
     await waitUntil('the notification to close', async () => !(await isReported()), waitMs);
   });
 
-  for (const { title, begin, headline: news, facts, meaning, end } of [persistentIncident, ...incidents]) {
+  for (const { title, begin, headline: news, facts, explanation: meaning, end } of [persistentIncident, ...incidents]) {
     it(`shows the condition and impact without a click when ${title}`, async () => {
       const tree = workbench.tree('Clusters');
       await begin(simulator, workbench);
       try {
-        await shows('the status bar', () => readableStatus(workbench), news);
+        await waitForText('the status bar', () => visibleStatusText(workbench), news);
         await tree.waitForRow(
           'prod',
           ({ description }) =>
             news.test(description) ||
             news.test(alarmMessages.withCluster({ cluster: 'prod', headline: description })),
         );
-        await shows('the side bar', () => tree.pane.locator('.message').first().innerText(), meaning);
+        await waitForText('the side bar', () => tree.pane.locator('.message').first().innerText(), meaning);
         const name = title.replaceAll(/\W+/g, '-');
         await workbench.screenshot(`incident-${name}`);
         await workbench.page.locator('.statusbar-item[id*="proxbox.quorum"]').click();
@@ -109,14 +109,14 @@ describe('incidents in a 1024x768 window while another connection is failing', f
         await page.getByRole('heading', { name: webviewMessages.alarms() }).waitFor();
         for (const table of ['nodes', 'resources'])
           await page.locator(`#${table} tbody tr`).first().waitFor();
-        await statesThreeTimes(page, facts);
+        await assertShownThreeTimes(page, facts);
         await workbench.screenshot(`page-${name}`);
       } finally {
         await workbench.runCommand('View: Close All Editors');
         await end(simulator, workbench);
       }
       if (title !== persistentIncident.title)
-        await waitUntil('the alarm to end', async () => !news.test(await readableStatus(workbench)), waitMs);
+        await waitUntil('the alarm to end', async () => !news.test(await visibleStatusText(workbench)), waitMs);
     });
   }
 });

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { Emitter } from '../../src/base/event.ts';
 import { PagePanel } from '../../src/extension/webviews/shownPage.ts';
-import type { ConsolePage, PageContent } from '../../src/ui/pages/consolePage.ts';
+import type { PageController, PageContent } from '../../src/ui/pages/consolePage.ts';
 import { access, closePages, eventually } from './support/access.ts';
 
 const content: PageContent = {
@@ -22,7 +22,7 @@ describe('pages in a real extension host', () => {
   it('log a rendering failure', async () => {
     const { services } = await access();
     const warnings: unknown[] = [];
-    const page: ConsolePage = {
+    const page: PageController = {
       about: 'test',
       onDidChange: new Emitter<void>().event,
       // An invalid block, as a bug in the extension would send it.

@@ -8,7 +8,7 @@ import type { Browser, Page } from 'playwright-core';
 import { announce, resultsDir, rootDir } from '../../scripts/lib/base.mjs';
 import { launchBrowser } from '../../scripts/lib/browser.ts';
 import {
-  calmSettings,
+  quietSettings,
   type EditorServer,
   startEditorServer,
   writeSettings,
@@ -118,7 +118,7 @@ async function main(): Promise<number> {
   }
   mkdirSync(path.join(workDir, 'workspace'));
   const dataDir = path.join(workDir, 'data');
-  writeSettings(dataDir, 'User', calmSettings);
+  writeSettings(dataDir, 'User', quietSettings);
   writeSettings(dataDir, 'Machine', notificationsOff);
   server = await startEditorServer({
     host,

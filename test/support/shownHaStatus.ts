@@ -5,8 +5,8 @@ import type { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { type HaStatusHeader, haStatusHeader } from '../../src/ui/haStatus/haStatusHeader.ts';
 import { openHaStatusPage } from '../../src/ui/haStatus/haStatusPage.ts';
 import type { HaRecordTableId } from '../../src/ui/haStatus/haTableIds.ts';
-import type { ConsolePage } from '../../src/ui/pages/consolePage.ts';
-import { PageChanges } from '../../src/ui/pages/pageChanges.ts';
+import type { PageController } from '../../src/ui/pages/consolePage.ts';
+import { PageDiffer } from '../../src/ui/pages/pageChanges.ts';
 import { FakeClock } from './fakeClock.ts';
 
 type TableId = HaRecordTableId | 'findings';
@@ -24,9 +24,9 @@ export interface HaStatusChange {
 
 /** The HA status page with what its host sends, sorted by table. */
 export class HaStatusHarness {
-  readonly page: ConsolePage;
+  readonly page: PageController;
   readonly #model: FleetModel;
-  readonly #changes = new PageChanges();
+  readonly #changes = new PageDiffer();
 
   constructor(model: FleetModel, selected: string) {
     this.#model = model;
@@ -42,7 +42,7 @@ export class HaStatusHarness {
 
   /** What a page gets that was opened just now. */
   whole(nowMs: number): FullHaStatus {
-    this.#changes.forget();
+    this.#changes.reset();
     const sent = this.send(nowMs);
     assert.ok(sent);
     const tables = sent.blocks.flatMap((block) => (block.kind === 'table' ? [[block.id, block.table]] : []));

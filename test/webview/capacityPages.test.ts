@@ -5,8 +5,8 @@ import { openCapacityPage } from '../../src/ui/capacity/capacityPage.ts';
 import { openGuestPage } from '../../src/ui/guest/guestPage.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
 import { guestTaskMessages } from '../../src/ui/guest/guestTaskMessages.ts';
-import type { ConsolePage, OpenPage } from '../../src/ui/pages/consolePage.ts';
-import { aboutFailedTasks, openTasksPage } from '../../src/ui/tasks/tasksPage.ts';
+import type { PageController, OpenPage } from '../../src/ui/pages/consolePage.ts';
+import { failedTasksPageKey, openTasksPage } from '../../src/ui/tasks/tasksPage.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { settle } from '../support/fakeClock.ts';
 import {
@@ -18,7 +18,7 @@ import {
   builtAtMs,
 } from '../support/fleetBuilders.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { only, openModel } from '../unit/ui/support.ts';
+import { onlyConnection, openModel } from '../unit/ui/support.ts';
 import { assertLayoutAndAccessibility } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
@@ -101,7 +101,7 @@ const pages: Readonly<Record<string, readonly [OpenPage, about: string, expected
   ],
   failedTasks: [
     openTasksPage,
-    aboutFailedTasks(null),
+    failedTasksPageKey(null),
     messagePattern(guestTaskMessages.failed, { error: 'job errors' }),
   ],
   guestFacts: [
@@ -119,7 +119,7 @@ describe('capacity, task and guest pages in a browser', function () {
   });
   after(() => shown.close());
 
-  const open = async (name: string): Promise<ConsolePage> => {
+  const open = async (name: string): Promise<PageController> => {
     const [openKind, about] = pages[name] ?? assert.fail(name);
     const bench = openModel({
       demo: {
@@ -129,8 +129,8 @@ describe('capacity, task and guest pages in a browser', function () {
         guests: [buildGuest(101, { name: 'db' })],
       },
     });
-    only(bench).responder = (path) => answers[path] ?? assert.fail(path);
-    only(bench).detail = async () => buildDetail({ vmid: 101 });
+    onlyConnection(bench).responder = (path) => answers[path] ?? assert.fail(path);
+    onlyConnection(bench).detail = async () => buildDetail({ vmid: 101 });
     const { model, clock } = bench;
     const page = openKind(about, { model, clock, run: async () => undefined, copy: async () => undefined });
     assert.ok(page);

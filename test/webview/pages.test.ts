@@ -394,7 +394,7 @@ describe('HA status page', function () {
       await picker().selectOption('all');
       const last = (await shown.sent()).at(-1);
       assert.deepEqual(last, { type: 'action', action: { kind: 'input', name: 'cluster', value: 'all' } });
-      host.page.turnTo?.('all');
+      host.page.navigateTo?.('all');
       await postModel();
       assert.equal(await shownLabel(), commonMessages.allClusters());
       assert.match(await text('h1'), messagePattern(haStatusMessages.titleAllClusters));

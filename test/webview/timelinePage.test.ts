@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type FleetEvent, fleetEventKinds } from '../../src/contract/model/fleetEvent.ts';
 import { haResourceStateMessages } from '../../src/domain/states/haResourceStateMessages.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
-import { ListedTable } from '../../src/ui/table/listedTable.ts';
+import { DiffedTable } from '../../src/ui/table/listedTable.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { eventTable, type TimelineInput } from '../../src/ui/timeline/eventTable.ts';
 import { feedSources } from '../../src/ui/timeline/feedSources.ts';
@@ -15,7 +15,7 @@ import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { buildEvent, buildEvents, buildFleet, builtAtMs } from '../support/fleetBuilders.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { only, openModel } from '../unit/ui/support.ts';
+import { onlyConnection, openModel } from '../unit/ui/support.ts';
 import { assertLayoutAndAccessibility } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
@@ -97,7 +97,7 @@ describe('timeline page in a browser', function () {
     range: 'sixHours',
   };
   let facts: TimelineInput;
-  const table = new ListedTable(() => eventTable(facts));
+  const table = new DiffedTable(() => eventTable(facts));
   const post = async (
     events: readonly FleetEvent[] = failoverEvents,
     over: Partial<TimelineFilter> = {},
@@ -105,7 +105,7 @@ describe('timeline page in a browser', function () {
   ): Promise<void> => {
     const chosen = { ...choice, ...over };
     const bench = openModel({ demo: buildFleet('prod') });
-    only(bench).timeline = async () => buildEvents(events, { next });
+    onlyConnection(bench).timeline = async () => buildEvents(events, { next });
     const feed = new TimelineFeed(feedSources(bench.model, chosen), () => builtAtMs - rangeMs[chosen.range]);
     await feed.refresh();
     facts = { model: bench.model, filter: chosen, snapshot: feed.snapshot(), nowMs: builtAtMs };

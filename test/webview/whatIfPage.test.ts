@@ -3,9 +3,9 @@ import { freshnessStateMessages } from '../../src/domain/states/freshnessStateMe
 import { stateView } from '../../src/domain/states/states.ts';
 import { predictionMessages } from '../../src/ha/prediction/predictionMessages.ts';
 import { readinessMessages } from '../../src/ha/prediction/readinessMessages.ts';
-import { failureAnswer } from '../../src/ui/prediction/failureAnswer.ts';
+import { failureReport } from '../../src/ui/prediction/failureAnswer.ts';
 import { predictionContent } from '../../src/ui/prediction/foresightPage.ts';
-import { maintenanceAnswer } from '../../src/ui/prediction/maintenanceAnswer.ts';
+import { maintenanceReport } from '../../src/ui/prediction/maintenanceAnswer.ts';
 import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
@@ -47,7 +47,7 @@ describe('what-if page in a browser', function () {
   const freshness = stateView(freshnessStateMessages.live, 'calm', 'pass', 'Up to date.');
   const post = (nodes: readonly string[]) =>
     shown.show(
-      predictionContent({ nodes, mode: 'failure' }, failureAnswer(snapshot, 'prod', nodes), freshness),
+      predictionContent({ nodes, mode: 'failure' }, failureReport(snapshot, 'prod', nodes), freshness),
       Date.now(),
     );
   const input = (name: string, value = '') => ({ type: 'action', action: { kind: 'input', name, value } });
@@ -115,7 +115,7 @@ describe('what-if page in a browser', function () {
       shown.show(
         predictionContent(
           { nodes: [node], mode: 'maintenance' },
-          maintenanceAnswer(snapshot, 'prod', node),
+          maintenanceReport(snapshot, 'prod', node),
           freshness,
         ),
         Date.now(),

@@ -1,6 +1,6 @@
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { iconFreeText } from '../../ui/text/markdown.ts';
+import { escapeIcons } from '../../ui/text/markdown.ts';
 import { showQuickPick } from '../pick.ts';
 import { knownRecordId } from './knownRecord.ts';
 
@@ -19,7 +19,7 @@ export async function pickClusterId(
     entries.map((entry) => {
       const quorum = model.context(entry.id)?.quorum;
       return {
-        label: `$(${quorum?.icon ?? 'question'}) ${iconFreeText(clusterDisplayName(model, entry))}`,
+        label: `$(${quorum?.icon ?? 'question'}) ${escapeIcons(clusterDisplayName(model, entry))}`,
         description: quorum?.label ?? '',
         id: entry.id,
       };

@@ -96,7 +96,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   register('proxbox.cluster.failedTasks', async (argument) => {
     const id = knownRecordId(model, argument);
     const scopeId = id === null || model.node(id) !== undefined ? id : model.clusterIdOf(id);
-    const { aboutFailedTasks } = await import('../../ui/tasks/tasksPage.ts');
+    const { failedTasksPageKey: aboutFailedTasks } = await import('../../ui/tasks/tasksPage.ts');
     await pages.open('proxbox.tasks', aboutFailedTasks(scopeId ?? null));
   });
   register('proxbox.cluster.exportTimeline', async (argument) =>

@@ -5,7 +5,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { OperationRejection } from '../../ui/operations/operateGate.ts';
 import { availabilityOf, type OperationCommand } from '../../ui/operations/whyOff.ts';
 import { AddressSearch } from '../../ui/search/addressSearch.ts';
-import { activeAfter, chosenHit, sameHits } from '../../ui/search/renewedSearch.ts';
+import { activeIdAfterRefresh, acceptedHit, sameHits } from '../../ui/search/renewedSearch.ts';
 import { type SearchHit, type SearchResult, searchFleet } from '../../ui/search/search.ts';
 
 /** A quick pick that searches all clusters as the user types. */
@@ -56,9 +56,9 @@ class SearchPick implements Disposable {
     this.#show(this.#search());
     this.result = new Promise((resolve) => {
       this.#pick.onDidAccept(() => {
-        const hit = chosenHit(this.#pick.selectedItems[0], this.#shown.hits);
+        const hit = acceptedHit(this.#pick.selectedItems[0], this.#shown.hits);
         // Ignore Enter on a hint or an unavailable item, so that the user can keep typing.
-        if (hit === undefined || hit.isOff) return;
+        if (hit === undefined || hit.isDisabled) return;
         resolve(hit);
         this.#pick.hide();
       });
@@ -101,7 +101,7 @@ class SearchPick implements Disposable {
     const activeId = this.#pick.activeItems[0]?.hit?.id ?? null;
     this.#pick.keepScrollPosition = true;
     this.#show(after);
-    const nextActiveId = activeAfter(before.hits, activeId, after.hits);
+    const nextActiveId = activeIdAfterRefresh(before.hits, activeId, after.hits);
     this.#pick.activeItems = this.#pick.items.filter(({ hit }) => hit !== undefined && hit.id === nextActiveId);
   }
 

@@ -1,9 +1,9 @@
 import type { ConsoleSession } from '../../client/consoleClient.ts';
-import type { ConsoleSubject } from '../../ui/consoles/consoleSubject.ts';
+import type { ConsoleTarget } from '../../ui/consoles/consoleSubject.ts';
 
 /** Opens the console of one guest or node, and reopens it after it closes. */
 export interface ConsoleOpener {
-  readonly subject: ConsoleSubject;
+  readonly subject: ConsoleTarget;
   open(): Promise<ConsoleSession>;
   /** Returns a user-facing message for an error from {@link open}. */
   explain(error: unknown): string;

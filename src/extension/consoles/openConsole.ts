@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { ServerRejectionError } from '../../client/contractCalls.ts';
 import { type ConsoleDisplay, consoleDisplays } from '../../contract/consoles.ts';
 import { formatIntentError } from '../../ui/changes/intentErrors.ts';
-import { type ConsoleSubject, consoleRejection, consoleSubject } from '../../ui/consoles/consoleSubject.ts';
+import { type ConsoleTarget, consoleRejection, consoleTarget } from '../../ui/consoles/consoleSubject.ts';
 import { UserFacingError } from '../commands/commandRegistry.ts';
 import { pickBySearch } from '../commands/searchPick.ts';
 import type { ChangeViews } from '../deletion/writeViews.ts';
@@ -35,7 +35,7 @@ export async function openConsole(
   display?: ConsoleDisplay,
 ): Promise<void> {
   const { services, poller } = views;
-  const subject = consoleSubject(services.model, recordId);
+  const subject = consoleTarget(services.model, recordId);
   if (subject === null) throw new UserFacingError(consoleTabMessages.targetNotFound());
   const rejection = consoleRejection(services.model, subject, poller.snapshot(subject.connectionId));
   // A fixable problem may have been fixed since the last poll, so let the aggregator decide in that case.
@@ -72,7 +72,7 @@ export function requestedDisplay(argument: unknown): ConsoleDisplay | undefined 
 
 function createOpener(
   services: Services,
-  subject: ConsoleSubject,
+  subject: ConsoleTarget,
   requested: ConsoleDisplay | undefined,
 ): ConsoleOpener {
   let display = requested;
@@ -95,7 +95,7 @@ function createOpener(
   };
 }
 
-async function offerRemedy(subject: ConsoleSubject, sentence: string, remedy: Remedy): Promise<void> {
+async function offerRemedy(subject: ConsoleTarget, sentence: string, remedy: Remedy): Promise<void> {
   const buttons = { turnOnWrites: extensionMessages.turnOnWrites(), start: consoleTabMessages.startButton() };
   const choice = await showWarning(sentence, buttons[remedy]);
   if (choice === buttons.turnOnWrites)

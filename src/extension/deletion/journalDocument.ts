@@ -27,7 +27,7 @@ export async function readJournal(services: Services, { query: connectionId }: v
   const { intent, setting } = active;
   try {
     const { rows, nextBefore } = await intent.audit({ limit: maxEntries });
-    return journalText({ connectionName: setting.name, entries: rows, isCut: nextBefore !== null });
+    return journalText({ connectionName: setting.name, entries: rows, isTruncated: nextBefore !== null });
   } catch (error) {
     return `${formatIntentError(error, setting.name)}\n`;
   }

@@ -6,7 +6,7 @@ import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import { FindingsMonitor } from '../../domain/prediction/findingsWatch.ts';
 import { clusterSnapshotOf } from '../../domain/prediction/pictureOf.ts';
 import { type HaDocument, haDocument } from '../../ui/checks/haDocument.ts';
-import { alarmProblems, type Problem, type ProblemRange, problemsOf } from '../../ui/checks/problems.ts';
+import { alarmProblems, type Problem, type ProblemRange, findingProblems } from '../../ui/checks/problems.ts';
 import { haDocumentScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
 import { disarmedLimitMs, disarmedSetting } from '../settings/disarmedSetting.ts';
@@ -104,7 +104,7 @@ export class FindingDiagnostics implements Disposable {
       uri,
       document === null
         ? []
-        : [...alarmProblems(alarms, document), ...problemsOf(findings, document)].map((problem) =>
+        : [...alarmProblems(alarms, document), ...findingProblems(findings, document)].map((problem) =>
             toDiagnostic(uri, problem),
           ),
     );

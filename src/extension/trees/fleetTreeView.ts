@@ -93,7 +93,7 @@ export class FleetTreeView implements Disposable {
 
   /** Updates countdowns every second while there are any and the view is visible. */
   #updateTickTimer(): void {
-    const isDue = this.#view.visible && this.#tree.isCounting;
+    const isDue = this.#view.visible && this.#tree.hasCountdown;
     if (!isDue) {
       this.#tickTimer?.dispose();
       this.#tickTimer = null;

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
-import type { ConsolePage, PageSurroundings } from '../../ui/pages/consolePage.ts';
+import type { PageController, PageServices } from '../../ui/pages/consolePage.ts';
 import { extensionMessages } from '../extensionMessages.ts';
 import type { Services } from '../services.ts';
 import { type PageSources, type PageType, pageKinds } from './pageKinds.ts';
@@ -37,13 +37,13 @@ export class PageManager implements Disposable {
     type: PageType,
     pageKey: string,
     { isBeside = false, isPreview = false } = {},
-  ): Promise<ConsolePage> {
+  ): Promise<PageController> {
     const { openPage, show } = await this.#load(type, pageKey);
     const known = this.#find(type, pageKey);
     if (known !== undefined) {
       known.isPreview = false;
       known.panel.reveal(undefined, isBeside);
-      known.page.turnTo?.(pageKey);
+      known.page.navigateTo?.(pageKey);
       return known.page;
     }
     const page = openPage(pageKey);
@@ -95,7 +95,7 @@ export class PageManager implements Disposable {
       pageKinds[type](this.#sources, pageKey),
       import('./shownPage.ts'),
     ]);
-    const pageServices: PageSurroundings = {
+    const pageServices: PageServices = {
       model: this.#services.model,
       clock: systemClock,
       run: async (command, argument) => void (await vscode.commands.executeCommand(command, argument)),
@@ -103,7 +103,7 @@ export class PageManager implements Disposable {
     };
     return {
       openPage: (pageKey: string) => openPage(pageKey, pageServices),
-      show: (page: ConsolePage, panel: vscode.WebviewPanel): PagePanel => {
+      show: (page: PageController, panel: vscode.WebviewPanel): PagePanel => {
         const shown = new Shown(this.#services, panel, page);
         this.#shown.add(shown);
         panel.onDidDispose(() => this.#shown.delete(shown));
@@ -122,12 +122,12 @@ export class PageManager implements Disposable {
 
   #find(type: PageType, pageKey: string): PagePanel | undefined {
     return [...this.#shown].find(
-      ({ panel, page }) => panel.viewType === type && (page.about === pageKey || page.turnTo !== undefined),
+      ({ panel, page }) => panel.viewType === type && (page.about === pageKey || page.navigateTo !== undefined),
     );
   }
 }
 
 /** VS Code takes a webview's accessible name from its initial title, so the title must be set from the start. */
-function titleOf(page: ConsolePage): string {
+function titleOf(page: PageController): string {
   return page.build(systemClock.now()).tab;
 }

@@ -5,8 +5,8 @@ import { ToggledSubscription } from '../../base/dataNeed.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import { pageToHostSchema } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
-import type { ConsolePage } from '../../ui/pages/consolePage.ts';
-import { PageChanges } from '../../ui/pages/pageChanges.ts';
+import type { PageController } from '../../ui/pages/consolePage.ts';
+import { PageDiffer } from '../../ui/pages/pageChanges.ts';
 import { runPageAction } from '../commands/pageAction.ts';
 import { extensionMessages } from '../extensionMessages.ts';
 import { showError } from '../messages.ts';
@@ -29,16 +29,16 @@ export function restoredPageKey(state: unknown): string {
  */
 export class PagePanel implements Disposable {
   readonly panel: vscode.WebviewPanel;
-  readonly page: ConsolePage;
+  readonly page: PageController;
   /** Whether the page is a preview, which the next preview replaces. */
   isPreview = false;
   readonly #services: Services;
   readonly #disposables = new DisposableStore();
-  readonly #changes = new PageChanges();
+  readonly #changes = new PageDiffer();
   /** Whether the webview is listening for messages. */
   #isReady = false;
 
-  constructor(services: Services, panel: vscode.WebviewPanel, page: ConsolePage) {
+  constructor(services: Services, panel: vscode.WebviewPanel, page: PageController) {
     this.#services = services;
     this.panel = panel;
     this.page = page;
@@ -89,7 +89,7 @@ export class PagePanel implements Disposable {
         return;
       case 'ready':
         this.#isReady = true;
-        this.#changes.forget();
+        this.#changes.reset();
         this.#send();
         return;
       case 'more':

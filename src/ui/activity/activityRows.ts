@@ -13,7 +13,7 @@ import { runState } from '../changes/runStates.ts';
 import { taskOfRequest, taskOfRun } from '../changes/taskLogText.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { activityMessages } from './activityMessages.ts';
-import { journalDeed, journalState, taskOfEntry } from './journalStates.ts';
+import { journalActionLabel, journalState, taskOfEntry } from './journalStates.ts';
 
 /**
  * Returns the rows of the Activity view: runs with their items, then the audit journal, newest first.
@@ -24,14 +24,14 @@ export function activityRows(
   snapshots: readonly ChangesSnapshot[],
   serverNowMs: (connectionId: string) => number,
 ): ListRow[] {
-  const offered = snapshots.filter(({ isOffered }) => isOffered !== false);
-  const runs = offered
+  const supported = snapshots.filter(({ isOffered }) => isOffered !== false);
+  const runs = supported
     .flatMap((snapshot) => snapshot.runs.map((run) => ({ picture: snapshot, run })))
     .sort((a, b) => (b.run.created_at ?? 0) - (a.run.created_at ?? 0));
-  const entries = offered
+  const entries = supported
     .flatMap((snapshot) => snapshot.entries.map((entry) => ({ picture: snapshot, entry })))
     .sort((a, b) => (b.entry.at ?? 0) - (a.entry.at ?? 0));
-  const failures = offered.flatMap(({ connectionId, connectionName, failure }) =>
+  const failures = supported.flatMap(({ connectionId, connectionName, failure }) =>
     failure === null
       ? []
       : [
@@ -107,7 +107,7 @@ function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListR
         task,
         open:
           item.deletion_request_id === null
-            ? openingLog(task)
+            ? openLogCommand(task)
             : {
                 command: 'proxbox.deletion.open',
                 argument: { connectionId, requestId: item.deletion_request_id },
@@ -139,7 +139,7 @@ function journalRow(
         entry.at === null
           ? ''
           : commonMessages.ago({ age: formatAge(serverNowMs(connectionId) - entry.at * 1000) });
-      const label = journalDeed({
+      const label = journalActionLabel({
         ...entry,
         cluster: entry.cluster && nameCluster(entry.cluster),
       });
@@ -157,12 +157,12 @@ function journalRow(
         children: [],
         isVirtualized: false,
         task,
-        open: openingLog(task),
+        open: openLogCommand(task),
       };
     }),
   };
 }
 
-function openingLog(task: TaskAddress | null): ListRow['open'] {
+function openLogCommand(task: TaskAddress | null): ListRow['open'] {
   return task === null ? null : { command: 'proxbox.intent.openTaskLog', argument: task };
 }

@@ -9,7 +9,7 @@ import { outcomeState } from '../changes/runStates.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
 import { activityMessages } from './activityMessages.ts';
 
-const requestDetails = z.object({
+const requestDetailsSchema = z.object({
   action: z.enum(requestActions),
   snapshot: z.string().nullable().default(null),
 });
@@ -18,10 +18,10 @@ const requestDetails = z.object({
  * Formats the action and target of an audit entry: "deletion request execute lab/qemu/105". The cluster is included
  * because VMIDs are not unique across clusters.
  */
-export function journalDeed({ action, target, cluster, details }: AuditEntry): string {
+export function journalActionLabel({ action, target, cluster, details }: AuditEntry): string {
   const path = [cluster, target].filter((part) => part !== null && part !== '').join('/');
   // The journal records every approval request as `deletion_request_*`, including rollbacks.
-  const { data: request } = requestDetails.safeParse(details);
+  const { data: request } = requestDetailsSchema.safeParse(details);
   const code =
     request?.action === 'rollback' ? action?.replace(/^deletion(?=_request_)/, 'rollback') : action;
   const name = code?.replaceAll('_', ' ') ?? activityMessages.unknownAction();
@@ -38,8 +38,8 @@ export function taskOfEntry(connectionId: string, { cluster, outcome }: AuditEnt
 
 /** Returns the result of an audit entry, using the same states as runs and approval requests. */
 export function journalState({ result, outcome }: AuditEntry): StateView {
-  const ended = outcomeState(auditedChangeSchema.parse(outcome).outcome);
-  if (ended !== null) return ended;
+  const finalState = outcomeState(auditedChangeSchema.parse(outcome).outcome);
+  if (finalState !== null) return finalState;
   switch (result) {
     case 'succeeded':
       return stateView(activityMessages.succeeded, 'calm', 'pass', activityMessages.succeededExplanation());

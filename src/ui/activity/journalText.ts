@@ -2,7 +2,7 @@ import { plainText } from '../../base/text.ts';
 import type { AuditEntry } from '../../contract/intent/audit.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import { activityMessages } from './activityMessages.ts';
-import { journalDeed, journalState } from './journalStates.ts';
+import { journalActionLabel, journalState } from './journalStates.ts';
 
 /** The input for rendering the audit journal as a text document. */
 export interface JournalInput {
@@ -10,11 +10,11 @@ export interface JournalInput {
   /** Newest first. */
   readonly entries: readonly AuditEntry[];
   /** Whether the server has older entries. */
-  readonly isCut: boolean;
+  readonly isTruncated: boolean;
 }
 
 /** Renders the audit journal as text: one line per entry, followed by its message. Times are in UTC. */
-export function journalText({ connectionName, entries, isCut }: JournalInput): string {
+export function journalText({ connectionName, entries, isTruncated }: JournalInput): string {
   const lines = [
     `# ${activityMessages.journalHeader({ connection: plainText(connectionName, 60) })}`,
     `# ${activityMessages.journalCommands()}`,
@@ -22,13 +22,13 @@ export function journalText({ connectionName, entries, isCut }: JournalInput): s
     ...entries.flatMap(entryLines),
   ];
   if (entries.length === 0) lines.push(activityMessages.journalEmpty());
-  if (isCut) lines.push('', `# ${activityMessages.journalTruncated()}`);
+  if (isTruncated) lines.push('', `# ${activityMessages.journalTruncated()}`);
   return `${lines.join('\n')}\n`;
 }
 
 function entryLines(entry: AuditEntry): string[] {
   const at = entry.at === null ? activityMessages.timeNotReported() : utcText(entry.at);
-  const line = [at, `#${entry.seq}`, journalState(entry).label, actorName(entry.actor), journalDeed(entry)].join(
+  const line = [at, `#${entry.seq}`, journalState(entry).label, actorName(entry.actor), journalActionLabel(entry)].join(
     '  ',
   );
   const message = plainText(entry.message ?? '', 300);

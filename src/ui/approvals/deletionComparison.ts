@@ -5,7 +5,7 @@ import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { requestGuestLabel } from '../changes/guestLabel.ts';
-import { explained, section, text } from '../pages/blocks.ts';
+import { explainedState, section, text } from '../pages/blocks.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 
@@ -20,7 +20,7 @@ export type ComparisonResult =
 /** Returns the page section that lists the changes since the request. */
 export function comparisonSection(result: ComparisonResult, request: DeletionRequest): PageBlock {
   const sectionWith = (state: StateView, ...blocks: readonly (Block | null)[]): PageBlock =>
-    section('comparison', requestPageMessages.comparisonTitle(), explained(state), ...blocks);
+    section('comparison', requestPageMessages.comparisonTitle(), explainedState(state), ...blocks);
   if (result.kind === 'reading')
     return sectionWith(
       stateView(requestPageMessages.comparing, 'busy', 'sync', requestPageMessages.comparingExplanation()),

@@ -17,8 +17,8 @@ import { actionMessagesOf } from '../changes/requestWords.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { buttons, explained, lines, ownButton, section, text } from '../pages/blocks.ts';
-import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
+import { buttons, explainedState, lines, pageButton, section, text } from '../pages/blocks.ts';
+import type { PageController, PageContent, PageServices } from '../pages/consolePage.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 import { deletionBanners } from './deletionBanners.ts';
 import { type ComparisonResult, comparisonSection } from './deletionComparison.ts';
@@ -40,19 +40,19 @@ export function deletionPageKey({ connectionId, requestId }: DeletionAddress): s
 /** Opens the page of a request. Returns `null` if the key is invalid. */
 export function openDeletionPage(
   about: string,
-  services: PageSurroundings,
+  services: PageServices,
   poller: ChangesPoller,
-): ConsolePage | null {
+): PageController | null {
   const [, connectionId, requestId] = /^([a-z0-9-]+)\/(\d{1,15})$/.exec(about) ?? [];
   if (connectionId === undefined || requestId === undefined) return null;
   return new DeletionPage({ connectionId, requestId: Number(requestId) }, services, poller);
 }
 
 /** Shows the polled request. Compares it with the live guest whenever the request changes or the comparison expires. */
-class DeletionPage extends BasePage implements ConsolePage {
+class DeletionPage extends BasePage implements PageController {
   readonly about: string;
   readonly #address: DeletionAddress;
-  readonly #services: PageSurroundings;
+  readonly #services: PageServices;
   readonly #poller: ChangesPoller;
   #watch: Disposable | null = null;
   #request: DeletionRequest | null = null;
@@ -61,13 +61,13 @@ class DeletionPage extends BasePage implements ConsolePage {
   #comparedVersion = '';
   #comparedAtMs = 0;
 
-  constructor(address: DeletionAddress, services: PageSurroundings, poller: ChangesPoller) {
+  constructor(address: DeletionAddress, services: PageServices, poller: ChangesPoller) {
     super();
     this.about = deletionPageKey(address);
     this.#address = address;
     this.#services = services;
     this.#poller = poller;
-    this.owned.add(
+    this.disposables.add(
       poller.onDidChange(() => {
         // A hidden page refreshes when it becomes visible again.
         if (this.#watch !== null) void this.#refresh();
@@ -234,11 +234,11 @@ export function deletionContent(input: DeletionPageInput): PageContent {
       section(
         'fourEyes',
         requestPageMessages.fourEyesTitle(),
-        explained(fourEyesState(input.me)),
+        explainedState(fourEyesState(input.me)),
         request.upid === null ? null : text([`${requestPageMessages.task()} `, { code: request.upid }]),
         request.upid === null
           ? null
-          : buttons(ownButton('openTaskLog', runStateMessages.openTaskLog()), {
+          : buttons(pageButton('openTaskLog', runStateMessages.openTaskLog()), {
               label: requestPageMessages.copyTaskId(),
               action: { kind: 'copy', text: request.upid },
             }),
@@ -273,11 +273,11 @@ function decisionButtons(request: DeletionRequest): (ActionButton | null)[] {
   const isPending = request.state === 'pending';
   const isOpen = isPending || request.state === 'approved';
   const button = (name: 'approve' | 'reject' | 'execute', label: string): ActionButton =>
-    ownButton(name, label, disabledReason(allowanceOf(request, name)));
+    pageButton(name, label, disabledReason(allowanceOf(request, name)));
   return [
     isPending ? { ...button('approve', requestPageMessages.approve()), isPrimary: true } : null,
     isOpen ? button('reject', requestPageMessages.reject()) : null,
-    ownButton('compare', requestPageMessages.compare()),
+    pageButton('compare', requestPageMessages.compare()),
     isOpen
       ? {
           ...button('execute', `${actionMessagesOf(request).command({ guest: requestGuestLabel(request) })}…`),

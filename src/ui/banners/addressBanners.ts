@@ -9,7 +9,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { bannerMessages } from './bannerMessages.ts';
 
 /** How long an address may be unreachable without a warning, for example while its node is being updated. */
-const briefMs = 30_000;
+const gracePeriodMs = 30_000;
 
 /** Errors that `transportBanners` already reports. */
 const transportErrorCodes: ReadonlySet<FleetErrorCode> = new Set(['tlsFingerprintMismatch', 'tlsUntrusted']);
@@ -24,29 +24,29 @@ export function addressBanners(model: FleetModel, entry: ClusterEntry, nowMs: nu
   const serverMs = nowMs - model.clockOffsetMs(entry.connection.id);
   return endpoints.flatMap((endpoint) => {
     const { error, endpointId, url } = endpoint;
-    if (error === null || transportErrorCodes.has(error.code) || isOfLostNode(model, entry, endpoint)) return [];
-    if (error.sinceMs !== null && serverMs - error.sinceMs < briefMs) return [];
+    if (error === null || transportErrorCodes.has(error.code) || belongsToOfflineNode(model, entry, endpoint)) return [];
+    if (error.sinceMs !== null && serverMs - error.sinceMs < gracePeriodMs) return [];
     const { summary: what, cause: why, nextStep: next, buttons } = explainFleetError(error, {
       connectionName: entry.connection.name,
       clusterName: name,
       connectionId: entry.connection.id,
       isOnAggregator: entry.connection.kind === 'aggregator',
     });
-    const who = `${nameText(name)}/${nameText(url.replace(/^https?:\/\//, ''))}`;
+    const endpointLabel = `${nameText(name)}/${nameText(url.replace(/^https?:\/\//, ''))}`;
     return [
       banner(
         entry,
         `endpoint/${endpointId}/standIn`,
         'warn',
         'debug-disconnect',
-        bannerMessages.fallbackUnavailable({ endpoint: who, error: what }),
+        bannerMessages.fallbackUnavailable({ endpoint: endpointLabel, error: what }),
         { why, next, buttons },
       ),
     ];
   });
 }
 
-function isOfLostNode(model: FleetModel, entry: ClusterEntry, { node, url }: ClusterEndpoint): boolean {
+function belongsToOfflineNode(model: FleetModel, entry: ClusterEntry, { node, url }: ClusterEndpoint): boolean {
   const host = url.replace(/^https?:\/\/\[?|\]?(?::\d+)?$/gi, '');
   return [...model.index(entry.id).ids.node].some((id) => {
     const member = model.node(id);

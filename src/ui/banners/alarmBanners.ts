@@ -23,41 +23,41 @@ const maxNamedGuests = 12;
 export function alarmBanners(
   model: FleetModel,
   clusters: readonly ClusterEntry[],
-  ownId: string | null = null,
-  isFleet = false,
+  recordId: string | null = null,
+  isFleetPage = false,
 ): Banner[] {
-  const alarms = shownAlarms(model, clusters);
-  if (ownId !== null)
-    return reasonsOnce(
+  const alarms = visibleAlarms(model, clusters);
+  if (recordId !== null)
+    return dedupeDisabledReasons(
       alarms
         .filter(
           ({ kind, recordId: about, guests }) =>
-            alarmKind(kind).scope === 'cluster' || about === ownId || guests.some(({ id }) => id === ownId),
+            alarmKind(kind).scope === 'cluster' || about === recordId || guests.some(({ id }) => id === recordId),
         )
-        .map((alarm) => alarmBanner(model, withoutWayTo(alarm, ownId))),
+        .map((alarm) => alarmBanner(model, withoutLinkTo(alarm, recordId))),
     );
   const active = alarms.filter((alarm) => !isPersistent(alarm));
   const persistent = persistentAlarmsBanner(model, alarms.filter(isPersistent), clusters.length > 1);
   if (active.length > 0)
-    return [...reasonsOnce(active.map((alarm) => alarmBanner(model, alarm, clusters.length > 1))), ...persistent];
-  const isKnown = ({ id, record, connection }: ClusterEntry): boolean =>
+    return [...dedupeDisabledReasons(active.map((alarm) => alarmBanner(model, alarm, clusters.length > 1))), ...persistent];
+  const isFullyRead = ({ id, record, connection }: ClusterEntry): boolean =>
     model.lastKnown(id) === null &&
     connection.connection.state.kind === 'live' &&
     describeMissingSections(record).length === 0;
-  const isWhole = !isFleet || model.connections.every(({ connection }) => connection.state.kind === 'live');
-  return isWhole && clusters.length > 0 && clusters.every(isKnown) ? [calmBanner(persistent[0])] : persistent;
+  const allServersReachable = !isFleetPage || model.connections.every(({ connection }) => connection.state.kind === 'live');
+  return allServersReachable && clusters.length > 0 && clusters.every(isFullyRead) ? [allClearBanner(persistent[0])] : persistent;
 }
 
 /** Summarizes the most severe alarms for screen readers, without elapsed times. */
 export function alarmAnnouncement(model: FleetModel, clusters: readonly ClusterEntry[]): string {
-  return shownAlarms(model, clusters)
+  return visibleAlarms(model, clusters)
     .filter((alarm) => alarm.acknowledged === null && !isPersistent(alarm))
     .slice(0, 3)
     .map((alarm) => `${headlineWithCluster(model, alarm, staticHeadline(alarm))}.`)
     .join(' ');
 }
 
-function shownAlarms(model: FleetModel, clusters: readonly ClusterEntry[]): Alarm[] {
+function visibleAlarms(model: FleetModel, clusters: readonly ClusterEntry[]): Alarm[] {
   const shown = new Set(clusters.map(({ id }) => id));
   const alarms = model.alarms.all().filter(({ clusterId }) => clusterId !== null && shown.has(clusterId));
   // A partition alarm with known sides already covers the nodes in the other partition, whose guests are still
@@ -77,7 +77,7 @@ function shownAlarms(model: FleetModel, clusters: readonly ClusterEntry[]): Alar
 }
 
 /** Removes the buttons that would open the page that is already shown. */
-function withoutWayTo(alarm: Alarm, id: string): Alarm {
+function withoutLinkTo(alarm: Alarm, id: string): Alarm {
   return {
     ...alarm,
     actions: alarm.actions.filter(({ action }) => action.kind !== 'open' || action.id !== id),
@@ -85,7 +85,7 @@ function withoutWayTo(alarm: Alarm, id: string): Alarm {
 }
 
 /** Shows the reason for disabled buttons only in the first banner that has it. */
-function reasonsOnce(banners: readonly Banner[]): Banner[] {
+function dedupeDisabledReasons(banners: readonly Banner[]): Banner[] {
   const seenReasons = new Set<ActionButton['off']>();
   return banners.map((banner) => {
     const buttons = banner.buttons.map((button) =>
@@ -101,7 +101,7 @@ function reasonsOnce(banners: readonly Banner[]): Banner[] {
  *
  * @param includeCluster whether to name the cluster; a single-cluster page already has the name in its title.
  */
-export function alarmBanner(model: FleetModel, alarm: Alarm, isPlaced = true): Banner {
+export function alarmBanner(model: FleetModel, alarm: Alarm, includeCluster = true): Banner {
   const { id, tone, icon, sinceMs, explanation: meaning, nextStep, guests, actions, acknowledged } = alarm;
   // The guest that the alarm is about already appears in the headline and has a button.
   const named = guests.filter((guest) => guest.id !== alarm.recordId).slice(0, maxNamedGuests);
@@ -111,7 +111,7 @@ export function alarmBanner(model: FleetModel, alarm: Alarm, isPlaced = true): B
       : ` ${bannerMessages.acknowledgedBy({ user: acknowledged.by, time: formatTime(acknowledged.atMs) })}`;
   const acknowledge = { label: commonMessages.acknowledge(), action: { kind: 'acknowledge', id } } as const;
   const withCluster = (headline: string): string =>
-    isPlaced || alarm.subject === null ? headlineWithCluster(model, alarm, headline) : headline;
+    includeCluster || alarm.subject === null ? headlineWithCluster(model, alarm, headline) : headline;
   return {
     id,
     tone: acknowledged === null ? tone : 'calm',
@@ -124,15 +124,15 @@ export function alarmBanner(model: FleetModel, alarm: Alarm, isPlaced = true): B
       more: named.length === 0 ? 0 : guests.length - named.length,
     },
     next: nextStep === '' ? null : nextStep,
-    buttons: buttonsOf(
-      actions.map((button) => asItIsNow(model, button)),
+    buttons: selectButtons(
+      actions.map((button) => withAvailability(model, button)),
       acknowledged === null ? [acknowledge] : [],
     ),
     sinceMs,
   };
 }
 
-function calmBanner(persistent: Banner | undefined): Banner {
+function allClearBanner(persistent: Banner | undefined): Banner {
   return {
     id: 'well',
     tone: 'ok',
@@ -146,12 +146,12 @@ function calmBanner(persistent: Banner | undefined): Banner {
 }
 
 /** Combines persistent alarms (configuration risks) into one low-key banner, with one button for each. */
-function persistentAlarmsBanner(model: FleetModel, persistent: readonly Alarm[], hasSeveral: boolean): Banner[] {
+function persistentAlarmsBanner(model: FleetModel, persistent: readonly Alarm[], includeCluster: boolean): Banner[] {
   if (persistent.length === 0) return [];
   const named = persistent.slice(0, 3);
   const more = persistent.length - named.length;
   const warnings = named
-    .map((alarm) => (hasSeveral ? headlineWithCluster(model, alarm, staticHeadline(alarm)) : staticHeadline(alarm)))
+    .map((alarm) => (includeCluster ? headlineWithCluster(model, alarm, staticHeadline(alarm)) : staticHeadline(alarm)))
     .join('; ');
   const buttons = named.flatMap(({ actions }) => actions.slice(0, 1));
   return [
@@ -172,7 +172,7 @@ function persistentAlarmsBanner(model: FleetModel, persistent: readonly Alarm[],
 }
 
 /** Disables a remedy button, with the reason, if its operation is not currently available. */
-function asItIsNow(model: FleetModel, button: ActionButton): ActionButton {
+function withAvailability(model: FleetModel, button: ActionButton): ActionButton {
   const { action } = button;
   switch (action.kind) {
     case 'operate':
@@ -186,13 +186,13 @@ function asItIsNow(model: FleetModel, button: ActionButton): ActionButton {
   }
 }
 
-const mends: ReadonlySet<PageAction['kind']> = new Set(['operate', 'recover', 'drain']);
+const remedyKinds: ReadonlySet<PageAction['kind']> = new Set(['operate', 'recover', 'drain']);
 
 /** Selects at most two buttons in addition to Acknowledge. Remedies take precedence over other actions. */
-function buttonsOf(actions: readonly ActionButton[], acknowledge: readonly ActionButton[]): ActionButton[] {
-  const mending = actions.filter(({ action: { kind } }) => mends.has(kind));
-  const others = actions.filter((button) => !mending.includes(button));
-  return mending.length === 0
+function selectButtons(actions: readonly ActionButton[], acknowledge: readonly ActionButton[]): ActionButton[] {
+  const remedies = actions.filter(({ action: { kind } }) => remedyKinds.has(kind));
+  const others = actions.filter((button) => !remedies.includes(button));
+  return remedies.length === 0
     ? [...others.slice(0, 2), ...acknowledge]
-    : [...others.slice(0, 1), ...acknowledge, ...mending.slice(0, others.length === 0 ? 2 : 1)];
+    : [...others.slice(0, 1), ...acknowledge, ...remedies.slice(0, others.length === 0 ? 2 : 1)];
 }

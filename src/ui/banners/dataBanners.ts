@@ -18,13 +18,13 @@ import { bannerMessages } from './bannerMessages.ts';
 export function transportBanners(entry: ClusterEntry): Banner[] {
   const hasServer = entry.connection.kind === 'aggregator';
   return entry.record.endpoints.flatMap((endpoint) => {
-    const who = `${nameText(entry.record.name)}/${nameText(endpoint.node ?? endpoint.url.replace(/^https?:\/\//, ''))}`;
+    const endpointLabel = `${nameText(entry.record.name)}/${nameText(endpoint.node ?? endpoint.url.replace(/^https?:\/\//, ''))}`;
     const banners: Banner[] = [];
     const { error } = endpoint;
-    const standsForCluster = entry.record.freshness.error?.code === error?.code;
+    const isClusterWide = entry.record.freshness.error?.code === error?.code;
     if (
       error !== null &&
-      !standsForCluster &&
+      !isClusterWide &&
       (error.code === 'tlsFingerprintMismatch' || error.code === 'tlsUntrusted')
     ) {
       const text = explainFleetError(error, {
@@ -39,7 +39,7 @@ export function transportBanners(entry: ClusterEntry): Banner[] {
           `endpoint/${endpoint.endpointId}/${error.code}`,
           'fail',
           'shield',
-          `${who}: ${text.summary}`,
+          `${endpointLabel}: ${text.summary}`,
           {
             why: text.cause,
             next: text.nextStep,
@@ -55,7 +55,7 @@ export function transportBanners(entry: ClusterEntry): Banner[] {
           `endpoint/${endpoint.endpointId}/notVerified`,
           'warn',
           'unlock',
-          bannerMessages.certificateNotVerified({ endpoint: who }),
+          bannerMessages.certificateNotVerified({ endpoint: endpointLabel }),
           {
             why: bannerMessages.nodeImpersonationRisk(),
             next: hasServer ? bannerMessages.configureFingerprint() : bannerMessages.pinOrVerify(),
@@ -97,9 +97,9 @@ export function sectionBanners(entry: ClusterEntry): Banner[] {
   for (const section of sectionNames) {
     const { state, error } = sections[section];
     if (state !== 'failed' || error === null || error.code === freshness.error?.code) continue;
-    const known = byCode.get(error.code);
-    if (known === undefined) byCode.set(error.code, { error, parts: [sectionLabels[section]] });
-    else known.parts.push(sectionLabels[section]);
+    const existing = byCode.get(error.code);
+    if (existing === undefined) byCode.set(error.code, { error, parts: [sectionLabels[section]] });
+    else existing.parts.push(sectionLabels[section]);
   }
   const banners = [...byCode].map(([code, { error, parts }]) => {
     const text = explainFleetError(error, {

@@ -8,7 +8,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { bannerMessages } from './bannerMessages.ts';
 
 /** Returns a banner while a cluster is migrating HA groups to rules, with the conditions that block the migration. */
-export function migrationBanners(model: FleetModel, entry: ClusterEntry, context: ClusterContext): Banner[] {
+export function groupMigrationBanners(model: FleetModel, entry: ClusterEntry, context: ClusterContext): Banner[] {
   if (entry.record.placementModel !== 'both') return [];
   const blockers = [...model.index(entry.id).ids.node].flatMap((id) => {
     const node = model.node(id);

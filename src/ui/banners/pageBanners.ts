@@ -5,7 +5,7 @@ import { addressBanners } from './addressBanners.ts';
 import { alarmBanner, alarmBanners } from './alarmBanners.ts';
 import { connectionBanners } from './connectionBanners.ts';
 import { duplicateBanners, missingPrivilegeBanners, sectionBanners, transportBanners } from './dataBanners.ts';
-import { migrationBanners } from './haBanners.ts';
+import { groupMigrationBanners } from './haBanners.ts';
 
 /**
  * Returns all banners for the top of a page: alarms first, then notices about connections and incomplete data.
@@ -18,11 +18,11 @@ export function pageBanners(
   clusters: readonly ClusterEntry[],
   nowMs: number,
   guestId: string | null = null,
-  isFleet = false,
+  isFleetPage = false,
 ): Banner[] {
   const connections = new Map(clusters.map(({ connection }) => [connection.id, connection]));
   return [
-    ...alarmBanners(model, clusters, guestId, isFleet).filter(
+    ...alarmBanners(model, clusters, guestId, isFleetPage).filter(
       ({ id }) => !clusters.some((entry) => isMissingPrivilegeAlarm(entry, id)),
     ),
     ...sortBanners([
@@ -50,7 +50,7 @@ function clusterBanners(model: FleetModel, entry: ClusterEntry, nowMs: number): 
   const context = model.context(entry.id, nowMs);
   if (context === undefined) return [];
   return [
-    ...migrationBanners(model, entry, context),
+    ...groupMigrationBanners(model, entry, context),
     ...transportBanners(entry),
     ...addressBanners(model, entry, nowMs),
     ...sectionBanners(entry),
@@ -60,13 +60,13 @@ function clusterBanners(model: FleetModel, entry: ClusterEntry, nowMs: number): 
 }
 
 /** Returns the alarms and notices of servers that have not reported any cluster. */
-export function silentBanners(model: FleetModel): Banner[] {
-  const silent = model.connections.filter(({ connection }) => connection.store.list('clusters').size === 0);
+export function emptyConnectionBanners(model: FleetModel): Banner[] {
+  const empty = model.connections.filter(({ connection }) => connection.store.list('clusters').size === 0);
   return [
     ...model.alarms
       .all()
       .filter(({ clusterId }) => clusterId === null)
       .map((alarm) => alarmBanner(model, alarm)),
-    ...sortBanners(silent.flatMap(connectionBanners)),
+    ...sortBanners(empty.flatMap(connectionBanners)),
   ];
 }

@@ -1,38 +1,38 @@
 import type { PageInput } from '../../contract/page.ts';
 import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
-import { leadingBanners } from '../banners/leadingBanners.ts';
+import { headerBanners } from '../banners/leadingBanners.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { liveTable } from '../pages/blocks.ts';
-import { clusterChoice } from '../pages/clusterChoice.ts';
-import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
-import { ListedTable } from '../table/listedTable.ts';
+import { clusterDropdown } from '../pages/clusterChoice.ts';
+import type { PageController, PageContent, PageServices } from '../pages/consolePage.ts';
+import { DiffedTable } from '../table/listedTable.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { capacityMessages } from './capacityMessages.ts';
 import { clusterTable, storageTable } from './capacityTables.ts';
 import { openStoragePage } from './storagePage.ts';
 
 /** Opens the Capacity page for one cluster or for {@link allClusters}, or the storage page for a storage id. */
-export function openCapacityPage(about: string, surroundings: PageSurroundings): ConsolePage | null {
+export function openCapacityPage(about: string, services: PageServices): PageController | null {
   return about.startsWith('storage:')
-    ? openStoragePage(about, surroundings)
-    : new CapacityPage(about === '' ? allClusters : about, surroundings);
+    ? openStoragePage(about, services)
+    : new CapacityPage(about === '' ? allClusters : about, services);
 }
 
-class CapacityPage extends BasePage implements ConsolePage {
-  readonly #surroundings: PageSurroundings;
-  readonly #clusters: ListedTable;
-  readonly #storages: ListedTable;
+class CapacityPage extends BasePage implements PageController {
+  readonly #services: PageServices;
+  readonly #clusters: DiffedTable;
+  readonly #storages: DiffedTable;
   #selected: string;
 
-  constructor(selected: string, surroundings: PageSurroundings) {
+  constructor(selected: string, services: PageServices) {
     super();
-    const { model, clock } = surroundings;
-    this.#surroundings = surroundings;
+    const { model, clock } = services;
+    this.#services = services;
     this.#selected = selected;
     const entries = () => selectedClusters(model, this.#selected);
-    this.#clusters = new ListedTable(() => clusterTable(model, entries(), clock.now()));
-    this.#storages = new ListedTable(() => storageTable(model, entries(), this.#selected === allClusters));
-    this.owned.add(model.onDidChange(() => this.changed.fire()));
+    this.#clusters = new DiffedTable(() => clusterTable(model, entries(), clock.now()));
+    this.#storages = new DiffedTable(() => storageTable(model, entries(), this.#selected === allClusters));
+    this.disposables.add(model.onDidChange(() => this.changed.fire()));
   }
 
   get about(): string {
@@ -40,15 +40,15 @@ class CapacityPage extends BasePage implements ConsolePage {
   }
 
   build(): PageContent {
-    const { model } = this.#surroundings;
+    const { model } = this.#services;
     return {
       tab: capacityMessages.title(),
       title: capacityMessages.title(),
       subtitle: capacityMessages.subtitle(),
       state: '',
-      choices: [clusterChoice(model, this.#selected)],
+      choices: [clusterDropdown(model, this.#selected)],
       buttons: [{ label: commonMessages.refresh(), action: { kind: 'refresh' } }],
-      banners: leadingBanners(model, this.#selected),
+      banners: headerBanners(model, this.#selected),
       summary: '',
       blocks: [
         liveTable('clusters', this.#selected, this.#clusters),

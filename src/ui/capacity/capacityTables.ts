@@ -46,9 +46,9 @@ function clusterRow(model: FleetModel, entry: ClusterEntry, nowMs: number): Tabl
   if (context === undefined) return undefined;
   const { cpu, memory, storage } = clusterCapacity(model, entry.id);
   // The figures of an unreachable cluster are only the last known values.
-  const isOld = context.lastKnown === 'stale' || context.lastKnown === 'neverRead';
+  const isStale = context.lastKnown === 'stale' || context.lastKnown === 'neverRead';
   const cluster = clusterDisplayName(model, entry);
-  const name = isOld ? capacityMessages.staleCluster({ cluster }) : cluster;
+  const name = isStale ? capacityMessages.staleCluster({ cluster }) : cluster;
   const { tone } = clusterState(model, context, entry.id);
   const hidden = explainHiddenData(entry.record, 'storages');
   return {
@@ -58,10 +58,10 @@ function clusterRow(model: FleetModel, entry: ClusterEntry, nowMs: number): Tabl
     cells: {
       cluster: { text: name, action: { kind: 'open', id: entry.id } },
       memory: freeCell(memory),
-      memoryUse: useCell(memory, freeCapacityText(memory)),
-      cpu: useCell(cpu, cpuText(cpu)),
+      memoryUse: usageCell(memory, freeCapacityText(memory)),
+      cpu: usageCell(cpu, cpuText(cpu)),
       storage: hidden === null ? freeCell(storage) : unknownCell(hidden),
-      storageUse: hidden === null ? useCell(storage, freeCapacityText(storage)) : unknownCell(hidden),
+      storageUse: hidden === null ? usageCell(storage, freeCapacityText(storage)) : unknownCell(hidden),
     },
     open: { kind: 'open', id: entry.id },
     problem: tone === 'fail' || tone === 'warn',
@@ -77,7 +77,7 @@ function freeCell(share: Usage | null): Cell {
     : { text: formatBytes(share.max - share.used), hint: text, sort: share.used - share.max };
 }
 
-function useCell(share: Usage | null, hint: string | null): Cell {
+function usageCell(share: Usage | null, hint: string | null): Cell {
   return ratioCell(share === null ? null : ratioOf(share), hint);
 }
 
@@ -85,7 +85,7 @@ function useCell(share: Usage | null, hint: string | null): Cell {
 export function storageTable(
   model: FleetModel,
   entries: readonly ClusterEntry[],
-  isEvery: boolean,
+  isAllClusters: boolean,
 ): TableModel {
   const rows = entries.flatMap((entry) => {
     const cluster = clusterDisplayName(model, entry);
@@ -96,7 +96,7 @@ export function storageTable(
     title: commonMessages.storage(),
     columns: [
       { id: 'storage', title: commonMessages.storage(), priority: 1 },
-      ...(isEvery ? [{ id: 'cluster', title: commonMessages.cluster(), priority: 1 } as const] : []),
+      ...(isAllClusters ? [{ id: 'cluster', title: commonMessages.cluster(), priority: 1 } as const] : []),
       { id: 'node', title: commonMessages.node(), priority: 1 },
       { id: 'use', title: capacityMessages.usage(), priority: 1, align: 'end' },
       { id: 'free', title: capacityMessages.free(), priority: 1, align: 'end' },
@@ -106,27 +106,27 @@ export function storageTable(
     ],
     rows,
     empty: capacityMessages.noStorages(),
-    notice: hiddenStorages(entries),
+    notice: hiddenStoragesNotice(entries),
     sortedBy: 'use',
     groupings: [
       { key: 'node', label: commonMessages.node() },
       { key: 'type', label: commonMessages.type() },
-      ...(isEvery ? [{ key: 'cluster', label: commonMessages.cluster() }] : []),
+      ...(isAllClusters ? [{ key: 'cluster', label: commonMessages.cluster() }] : []),
     ],
   };
 }
 
 /** Names the clusters with hidden storages and the privilege that each lacks. Returns `null` if there are none. */
-function hiddenStorages(entries: readonly ClusterEntry[]): string | null {
+function hiddenStoragesNotice(entries: readonly ClusterEntry[]): string | null {
   const sentences = entries.flatMap(({ record }) => {
-    const right = missingPrivilegeFor(record, 'storages');
-    return right === null ? [] : `${nameText(record.name)}: ${describeMissingPrivilege(right)}`;
+    const privilege = missingPrivilegeFor(record, 'storages');
+    return privilege === null ? [] : `${nameText(record.name)}: ${describeMissingPrivilege(privilege)}`;
   });
   return sentences.length === 0 ? null : sentences.join(' ');
 }
 
 /** Returns the state without the percentage, which has its own column. */
-function usabilityText({ tone, code, label }: StateView): string {
+function storageStatusLabel({ tone, code, label }: StateView): string {
   if (code === storageStateMessages.full.code) return capacityMessages.lowSpace();
   return tone === 'calm' ? capacityMessages.available() : label;
 }
@@ -157,7 +157,7 @@ function storageRow(model: FleetModel, id: string, cluster: string): TableRow | 
         free === null || freeBytes === null
           ? unknownCell(stateMessages.notReportedExplanation())
           : { text: free, sort: freeBytes },
-      state: { ...stateCell(state), text: usabilityText(state) },
+      state: { ...stateCell(state), text: storageStatusLabel(state) },
       type: { text: type },
       content: { text: content },
     },

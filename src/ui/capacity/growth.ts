@@ -3,7 +3,7 @@ import type { StoragePoint } from '../../contract/model/storageDetail.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { capacityMessages } from './capacityMessages.ts';
 
-const dayS = 86_400;
+const secondsPerDay = 86_400;
 
 /** Returns a storage's growth in bytes per day by linear regression, or `null` with fewer than two data points. */
 export function growthPerDay(points: readonly StoragePoint[]): number | null {
@@ -12,17 +12,17 @@ export function growthPerDay(points: readonly StoragePoint[]): number | null {
   );
   const [first] = reported;
   if (first === undefined || reported.length < 2) return null;
-  const days = reported.map(({ timeS }) => (timeS - first.timeS) / dayS);
+  const days = reported.map(({ timeS }) => (timeS - first.timeS) / secondsPerDay);
   const meanDay = days.reduce((sum, day) => sum + day, 0) / reported.length;
   const meanBytes = reported.reduce((sum, { usedBytes }) => sum + usedBytes, 0) / reported.length;
-  let spread = 0;
-  let common = 0;
+  let variance = 0;
+  let covariance = 0;
   for (const [index, { usedBytes }] of reported.entries()) {
     const day = (days[index] ?? 0) - meanDay;
-    spread += day * day;
-    common += day * (usedBytes - meanBytes);
+    variance += day * day;
+    covariance += day * (usedBytes - meanBytes);
   }
-  return spread === 0 ? null : common / spread;
+  return variance === 0 ? null : covariance / variance;
 }
 
 /** Describes a storage's growth, with a forecast if it will be full within a year. */
@@ -33,13 +33,13 @@ export function growthText(
 ): string {
   const perDay = growthPerDay(points);
   if (perDay === null) return commonMessages.notReported();
-  const enough = (totalBytes ?? 0) / 10_000;
-  if (Math.abs(perDay) <= enough) return capacityMessages.growthStable();
+  const threshold = (totalBytes ?? 0) / 10_000;
+  if (Math.abs(perDay) <= threshold) return capacityMessages.growthStable();
   if (perDay < 0) return capacityMessages.shrinking({ size: formatBytes(-perDay) });
-  const leftDays = usedBytes === null || totalBytes === null ? null : (totalBytes - usedBytes) / perDay;
+  const daysLeft = usedBytes === null || totalBytes === null ? null : (totalBytes - usedBytes) / perDay;
   const size = formatBytes(perDay);
-  if (leftDays === null || leftDays <= 0 || leftDays > 365) return capacityMessages.growing({ size });
-  return leftDays < 1
+  if (daysLeft === null || daysLeft <= 0 || daysLeft > 365) return capacityMessages.growing({ size });
+  return daysLeft < 1
     ? capacityMessages.fullWithinDay({ size })
-    : capacityMessages.fullInDays({ size, days: Math.round(leftDays) });
+    : capacityMessages.fullInDays({ size, days: Math.round(daysLeft) });
 }

@@ -14,55 +14,55 @@ import { guestLabel, nameText, storageLabel } from '../../domain/text/labels.ts'
 import { alarmBanners } from '../banners/alarmBanners.ts';
 import { proxmoxErrorContext } from '../guest/guestDetailParts.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { ownButton, section, text, timeframeChoice } from '../pages/blocks.ts';
-import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
+import { pageButton, section, text, timeframeDropdown } from '../pages/blocks.ts';
+import type { PageController, PageContent, PageServices } from '../pages/consolePage.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
-import { serverOf } from '../serverOf.ts';
+import { fleetConnectionOf } from '../serverOf.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { capacityMessages } from './capacityMessages.ts';
 import { growthText } from './growth.ts';
 
 /** The polling interval while the page is visible. The shorter one applies while guests are still being scanned. */
-const everyMs = 60_000;
-const soonMs = 2_000;
+const pollIntervalMs = 60_000;
+const scanningIntervalMs = 2_000;
 
 /** Warning threshold for thin pool metadata. Full metadata stops every disk in the pool, and no other view shows it. */
 const metadataWarnRatio = 0.8;
 
 /** Opens the page of a storage, which shows its usage, its growth and the guests that have disks on it. */
-export function openStoragePage(about: string, surroundings: PageSurroundings): ConsolePage {
-  return new StoragePage(about, surroundings);
+export function openStoragePage(about: string, services: PageServices): PageController {
+  return new StoragePage(about, services);
 }
 
-class StoragePage extends BasePage implements ConsolePage {
+class StoragePage extends BasePage implements PageController {
   readonly about: string;
-  readonly #surroundings: PageSurroundings;
+  readonly #services: PageServices;
   readonly #poller: PagePoller<StorageDetail>;
   #timeframe: LoadTimeframe = 'week';
 
-  constructor(storageId: string, surroundings: PageSurroundings) {
+  constructor(storageId: string, services: PageServices) {
     super();
     this.about = storageId;
-    this.#surroundings = surroundings;
-    const { model, clock } = surroundings;
-    this.#poller = this.owned.add(
+    this.#services = services;
+    const { model, clock } = services;
+    this.#poller = this.disposables.add(
       new PagePoller({
         clock,
-        everyMs: (detail) => (detail !== null && detail.guestsRead < detail.guestsAsked ? soonMs : everyMs),
-        changed: () => this.changed.fire(),
+        intervalMs: (detail) => (detail !== null && detail.guestsRead < detail.guestsAsked ? scanningIntervalMs : pollIntervalMs),
+        onChange: () => this.changed.fire(),
         read: () => this.#read(),
       }),
     );
-    this.owned.add(
+    this.disposables.add(
       model.onDidChange(({ changed, removed, ticked }) => {
-        const isTouched = changed.has(storageId) || changed.has(this.#entry?.id ?? '');
-        if (ticked || isTouched || removed.has(storageId)) this.changed.fire();
+        const isAffected = changed.has(storageId) || changed.has(this.#entry?.id ?? '');
+        if (ticked || isAffected || removed.has(storageId)) this.changed.fire();
       }),
     );
   }
 
   build(): PageContent {
-    const { model } = this.#surroundings;
+    const { model } = this.#services;
     const storage = model.storage(this.about);
     const label =
       storage === undefined ? this.about.slice(this.about.lastIndexOf('/') + 1) : storageLabel(storage);
@@ -74,7 +74,7 @@ class StoragePage extends BasePage implements ConsolePage {
       title: label,
       subtitle: cluster === null ? commonMessages.storage() : capacityMessages.storageSubtitle({ cluster }),
       state: [{ state: model.state(this.about) ?? notReportedState(capacityMessages.storageNotFound()) }],
-      buttons: [ownButton('refresh', commonMessages.refresh())],
+      buttons: [pageButton('refresh', commonMessages.refresh())],
       banners: entry === undefined ? [] : alarmBanners(model, [entry], this.about),
       summary: '',
       blocks: [
@@ -82,7 +82,7 @@ class StoragePage extends BasePage implements ConsolePage {
         // No request is sent for an unknown storage, and the page header already reports it as missing.
         ...(error === null || storage === undefined
           ? []
-          : [{ id: 'error', ...text([{ quiet: unread(error) }]) }]),
+          : [{ id: 'error', ...text([{ quiet: readErrorText(error) }]) }]),
         ...(detail === null ? [] : [growthBlock(detail, this.#timeframe), this.#guestsBlock(detail)]),
       ],
     };
@@ -100,20 +100,20 @@ class StoragePage extends BasePage implements ConsolePage {
   }
 
   get #entry(): ClusterEntry | undefined {
-    return this.#surroundings.model.entryOf(this.about);
+    return this.#services.model.entryOf(this.about);
   }
 
   async #read(): Promise<StorageDetail> {
-    const storage = this.#surroundings.model.storage(this.about);
+    const storage = this.#services.model.storage(this.about);
     const entry = this.#entry;
     if (storage === undefined || entry === undefined) throw new Error(capacityMessages.storageNotFound());
     const query = { timeframe: this.#timeframe, ...(storage.node === null ? {} : { node: storage.node }) };
     const params = { cluster: entry.record.key, storage: storage.name };
-    return serverOf(entry.connection).read(routes.storageDetail, params, query);
+    return fleetConnectionOf(entry.connection).read(routes.storageDetail, params, query);
   }
 
   #facts(detail: StorageDetail | null): Fact[] {
-    const storage = this.#surroundings.model.storage(this.about) ?? detail?.storage ?? undefined;
+    const storage = this.#services.model.storage(this.about) ?? detail?.storage ?? undefined;
     const used = detail?.usedBytes ?? null;
     const total = detail?.totalBytes ?? null;
     const nodes = storage?.nodes.map(nameText).join(', ') ?? commonMessages.notReported();
@@ -141,19 +141,19 @@ class StoragePage extends BasePage implements ConsolePage {
         label: commonMessages.nodes(),
         value: storage?.node === null ? capacityMessages.sharedBy({ nodes }) : nodes,
       },
-      ...(detail === null ? [] : thinFacts(detail)),
+      ...(detail === null ? [] : thinPoolFacts(detail)),
     ];
   }
 
   #guestsBlock({ guests, guestsRead, guestsAsked }: StorageDetail): PageBlock {
-    const { model } = this.#surroundings;
+    const { model } = this.#services;
     const clusterId = this.#entry?.id ?? '';
     const rows = [...guests].sort((a, b) => (b.sizeBytes ?? 0) - (a.sizeBytes ?? 0));
-    const left = guestsAsked - guestsRead;
+    const remaining = guestsAsked - guestsRead;
     return section(
       'guests',
       capacityMessages.guestsWithDisksCount({ count: guests.length }),
-      left > 0 ? text([{ quiet: capacityMessages.guestsPending({ count: left }) }]) : null,
+      remaining > 0 ? text([{ quiet: capacityMessages.guestsPending({ count: remaining }) }]) : null,
       rows.length === 0
         ? null
         : {
@@ -182,11 +182,11 @@ class StoragePage extends BasePage implements ConsolePage {
 }
 
 /** Returns the data and metadata usage of a thin pool. */
-function thinFacts({ thinPool, thinPoolError }: StorageDetail): Fact[] {
+function thinPoolFacts({ thinPool, thinPoolError }: StorageDetail): Fact[] {
   if (thinPool === null)
     return thinPoolError === null
       ? []
-      : [{ label: capacityMessages.thinPool(), value: unread(thinPoolError) }];
+      : [{ label: capacityMessages.thinPool(), value: readErrorText(thinPoolError) }];
   const { name, usedBytes, totalBytes, metadataUsedBytes, metadataTotalBytes } = thinPool;
   const ratio = (used: number | null, total: number | null): number | null =>
     used === null || !total ? null : used / total;
@@ -196,7 +196,7 @@ function thinFacts({ thinPool, thinPoolError }: StorageDetail): Fact[] {
     metadata === null
       ? commonMessages.notReported.message()
       : capacityMessages.metadataUsage.message({ percent: formatPercent(metadata) });
-  const isTight = metadata !== null && metadata >= metadataWarnRatio;
+  const isNearlyFull = metadata !== null && metadata >= metadataWarnRatio;
   return [
     {
       label: capacityMessages.thinPool(),
@@ -208,7 +208,7 @@ function thinFacts({ thinPool, thinPoolError }: StorageDetail): Fact[] {
     {
       label: capacityMessages.metadata(),
       value: usage.text,
-      ...(isTight
+      ...(isNearlyFull
         ? {
             state: stateView(
               usage,
@@ -233,7 +233,7 @@ function growthBlock(
   );
   const note: Block | null =
     growthError !== null
-      ? text([{ quiet: unread(growthError) }])
+      ? text([{ quiet: readErrorText(growthError) }])
       : growthTimeframe !== timeframe
         ? text([{ quiet: capacityMessages.loadingHistory() }])
         : points.length === 0
@@ -242,7 +242,7 @@ function growthBlock(
   return section(
     'growth',
     capacityMessages.usageHistory(),
-    timeframeChoice(timeframe),
+    timeframeDropdown(timeframe),
     note,
     points.length === 0
       ? null
@@ -254,7 +254,7 @@ function growthBlock(
   );
 }
 
-function unread(error: FleetError): string {
+function readErrorText(error: FleetError): string {
   const { summary: what, cause: why } = explainFleetError(error, proxmoxErrorContext);
   return capacityMessages.loadFailed({ error: joinSentences(what, why) });
 }

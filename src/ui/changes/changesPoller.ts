@@ -48,19 +48,19 @@ const closedStates = ['rejected', 'succeeded', 'failed'];
 /** Polls the user's identity, the approval requests and the runs of every reachable server that allows changes. */
 export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapshot> {
   request(connectionId: string, requestId: number): DeletionRequest | undefined {
-    return this.known.get(connectionId)?.requests.find(({ id }) => id === requestId);
+    return this.cached.get(connectionId)?.requests.find(({ id }) => id === requestId);
   }
 
   /** Discards the data polled under the previous identity and polls again. */
   async identityChanged(connectionId: string): Promise<void> {
-    this.known.delete(connectionId);
+    this.cached.delete(connectionId);
     // A poll in progress still uses the previous identity and would store that identity's permissions.
     await this.poller.inFlight;
-    this.known.delete(connectionId);
+    this.cached.delete(connectionId);
     await this.refresh();
   }
 
-  protected override pauseMs(isWatched: boolean): number {
+  protected override intervalMs(isWatched: boolean): number {
     return !isWatched ? idleIntervalMs : this.#isBusy() ? busyIntervalMs : visibleIntervalMs;
   }
 
@@ -72,12 +72,12 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
   }
 
   protected override async read({ id, name, intent, clusterNameOf: nameCluster }: ChangesConnection): Promise<void> {
-    const previous = this.known.get(id);
+    const previous = this.cached.get(id);
     const identity = { connectionId: id, connectionName: name, clusterNameOf: nameCluster };
     try {
       const me = await intent.me();
       if (!me.intent_available) {
-        this.known.set(id, { ...identity, ...emptySnapshot, me, isOffered: false, readAtMs: this.clock.now() });
+        this.cached.set(id, { ...identity, ...emptySnapshot, me, isOffered: false, readAtMs: this.clock.now() });
         return;
       }
       // Each list can fail independently. A failed list keeps its previous rows.
@@ -107,7 +107,7 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
         rowsOrPrevious(intent.runs({ limit: maxRows }), previous?.runs),
         rowsOrPrevious(intent.audit({ limit: maxRows }), previous?.entries),
       ]);
-      this.known.set(id, {
+      this.cached.set(id, {
         ...identity,
         me,
         requests: [...open, ...closed],
@@ -119,7 +119,7 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
       });
     } catch (error) {
       const isOffered = isUnsupportedRoute(error) ? false : (previous?.isOffered ?? null);
-      this.known.set(id, {
+      this.cached.set(id, {
         ...(previous ?? { ...identity, ...emptySnapshot, me: null, readAtMs: null }),
         isOffered,
         failure: isOffered === false ? null : formatIntentError(error, name),

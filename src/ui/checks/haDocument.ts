@@ -20,7 +20,7 @@ export interface HaDocument {
   lineAt(line: number): string;
 }
 
-const valueLength = 500;
+const maxValueLength = 500;
 const notReported = haDocumentMessages.notReported();
 
 /** Renders a cluster's HA configuration. The text contains no times, so it only changes when the configuration does. */
@@ -34,33 +34,33 @@ export function haDocument(snapshot: ClusterSnapshot, clusterName: string): HaDo
   };
   const property = (key: string, value: string | number | boolean | null, anchor?: Anchor): void => {
     if (value === null || value === '') return;
-    const text = typeof value === 'boolean' ? (value ? '1' : '0') : plainText(String(value), valueLength);
+    const text = typeof value === 'boolean' ? (value ? '1' : '0') : plainText(String(value), maxValueLength);
     add(`\t${key} ${text}`, anchor);
   };
   const block = (type: string, id: string, anchor: Anchor): void => {
     add('');
-    add(`${type}: ${plainText(id, valueLength)}`, anchor);
+    add(`${type}: ${plainText(id, maxValueLength)}`, anchor);
   };
 
   add(`# ${haDocumentMessages.header({ cluster: plainText(clusterName, 100) })}`);
   writeCluster(snapshot, block, property);
   const heading = (title: string, section: SectionName, count: number): void => {
-    const why = explainUnreadSection(section, snapshot.cluster.sections[section]);
+    const reason = explainUnreadSection(section, snapshot.cluster.sections[section]);
     add('');
-    if (why !== null) add(`# ${haDocumentMessages.staleSection({ section: title, reason: why })}`);
+    if (reason !== null) add(`# ${haDocumentMessages.staleSection({ section: title, reason })}`);
     else add(`# ${count === 0 ? haDocumentMessages.emptySection({ section: title }) : title}`);
   };
   const { groups, rules, resources, cluster } = snapshot;
   if (cluster.placementModel !== 'rules' || groups.length > 0) {
     heading(haDocumentMessages.groups(), 'haGroups', groups.length);
-    for (const group of byName(groups)) writeGroup(group, block, property);
+    for (const group of sortByName(groups)) writeGroup(group, block, property);
   }
   if (cluster.placementModel !== 'groups' || rules.length > 0) {
     heading(haDocumentMessages.rules(), 'haRules', rules.length);
-    for (const rule of byName(rules)) writeRule(rule, block, property);
+    for (const rule of sortByName(rules)) writeRule(rule, block, property);
   }
   heading(haDocumentMessages.resources(), 'haResources', resources.length);
-  for (const resource of [...resources].sort((a, b) => byNumber(a, b)))
+  for (const resource of [...resources].sort((a, b) => compareByVmid(a, b)))
     writeResource(resource, groups, block, property);
 
   const unmanaged = snapshot.guests
@@ -87,10 +87,10 @@ export function haDocument(snapshot: ClusterSnapshot, clusterName: string): HaDo
   };
 }
 
-type Block = (type: string, id: string, anchor: Anchor) => void;
-type Property = (key: string, value: string | number | boolean | null, anchor?: Anchor) => void;
+type WriteBlock = (type: string, id: string, anchor: Anchor) => void;
+type WriteProperty = (key: string, value: string | number | boolean | null, anchor?: Anchor) => void;
 
-function writeCluster({ cluster, nodes }: ClusterSnapshot, block: Block, property: Property): void {
+function writeCluster({ cluster, nodes }: ClusterSnapshot, block: WriteBlock, property: WriteProperty): void {
   const { quorum, fencing } = cluster;
   block('cluster', cluster.name, 'cluster');
   property(
@@ -109,7 +109,7 @@ function writeCluster({ cluster, nodes }: ClusterSnapshot, block: Block, propert
   );
 }
 
-function writeGroup(group: HaGroup, block: Block, property: Property): void {
+function writeGroup(group: HaGroup, block: WriteBlock, property: WriteProperty): void {
   block('group', group.name, `group:${group.name}`);
   property('nodes', nodesText(group.nodes));
   property('restricted', group.restricted ?? notReported);
@@ -117,7 +117,7 @@ function writeGroup(group: HaGroup, block: Block, property: Property): void {
   property('comment', group.comment);
 }
 
-function writeRule(rule: HaRule, block: Block, property: Property): void {
+function writeRule(rule: HaRule, block: WriteBlock, property: WriteProperty): void {
   const type = { nodeAffinity: 'node-affinity', resourceAffinity: 'resource-affinity', unknown: 'rule' }[
     rule.kind
   ];
@@ -133,8 +133,8 @@ function writeRule(rule: HaRule, block: Block, property: Property): void {
 function writeResource(
   resource: HaResource,
   groups: readonly HaGroup[],
-  block: Block,
-  property: Property,
+  block: WriteBlock,
+  property: WriteProperty,
 ): void {
   const colon = resource.sid.indexOf(':');
   block(resource.sid.slice(0, colon), resource.sid.slice(colon + 1), `sid:${resource.sid}`);
@@ -154,10 +154,10 @@ function nodesText(nodes: HaRule['nodes']): string {
     .join(',');
 }
 
-function byName<Named extends { readonly name: string }>(records: readonly Named[]): Named[] {
+function sortByName<Named extends { readonly name: string }>(records: readonly Named[]): Named[] {
   return [...records].sort((a, b) => byCodeUnit(a.name, b.name));
 }
 
-function byNumber(a: HaResource, b: HaResource): number {
+function compareByVmid(a: HaResource, b: HaResource): number {
   return (a.vmid ?? 0) - (b.vmid ?? 0) || byCodeUnit(a.sid, b.sid);
 }

@@ -42,10 +42,10 @@ export function alarmProblems(alarms: readonly Alarm[], document: HaDocument): P
     });
 }
 
-const relatedShown = 10;
+const maxRelatedLines = 10;
 
 /** Converts findings to problems on the lines of the objects that they refer to. */
-export function problemsOf(findings: readonly Finding[], document: HaDocument): Problem[] {
+export function findingProblems(findings: readonly Finding[], document: HaDocument): Problem[] {
   return findings.map((finding) => {
     const { code, severity, title, explanation, nextStep } = finding;
     const [first = 0, ...others] = linesOf(finding, document);
@@ -55,20 +55,20 @@ export function problemsOf(findings: readonly Finding[], document: HaDocument): 
       message: `${title}. ${explanation} ${commonMessages.nextStep({ step: nextStep })}`,
       range: rangeOf(first, document),
       related: others
-        .slice(0, relatedShown)
+        .slice(0, maxRelatedLines)
         .map((line) => ({ range: rangeOf(line, document), message: document.lineAt(line).trim() })),
     };
   });
 }
 
 /** Findings that are reported once per resource, and therefore point to the resource instead of the rule. */
-const aboutOneResource: ReadonlySet<FindingCode> = new Set([
+const perResourceCodes: ReadonlySet<FindingCode> = new Set([
   'outside-strict-nodes',
   'not-on-best-node',
   'unknown-group',
 ]);
 
-const ownLines: Readonly<Partial<Record<FindingCode, Anchor>>> = {
+const dedicatedAnchors: Readonly<Partial<Record<FindingCode, Anchor>>> = {
   'two-votes': 'votes',
   'disarmed-long': 'stack',
   'unmanaged-guests': 'unmanaged',
@@ -76,14 +76,14 @@ const ownLines: Readonly<Partial<Record<FindingCode, Anchor>>> = {
 
 function linesOf({ code, subjects }: Finding, { lines }: HaDocument): number[] {
   const resources = subjects.sids.map((sid): Anchor => `sid:${sid}`);
-  const limits = [
+  const constraints = [
     ...subjects.rules.map((name): Anchor => `rule:${name}`),
     ...subjects.groups.map((name): Anchor => `group:${name}`),
   ];
-  const own = ownLines[code];
+  const dedicated = dedicatedAnchors[code];
   const anchors: Anchor[] = [
-    ...(own === undefined ? [] : [own]),
-    ...(aboutOneResource.has(code) ? [...resources, ...limits] : [...limits, ...resources]),
+    ...(dedicated === undefined ? [] : [dedicated]),
+    ...(perResourceCodes.has(code) ? [...resources, ...constraints] : [...constraints, ...resources]),
   ];
   const found = [...new Set(anchors.flatMap((anchor) => lines.get(anchor) ?? []))];
   return found.length > 0 ? found : [lines.get('cluster') ?? 0];

@@ -8,7 +8,7 @@ import { type OperationRejection, checkWriteAccess } from '../operations/operate
 import { consoleTargetMessages } from './consoleTargetMessages.ts';
 
 /** A guest or node whose console can be opened. */
-export interface ConsoleSubject {
+export interface ConsoleTarget {
   /** The id of the guest or node in the fleet model. */
   readonly id: string;
   readonly connectionId: string;
@@ -27,11 +27,11 @@ export interface ConsoleRejection {
 }
 
 /** Returns the console target for a node, a guest or an HA resource, or `null` for any other record. */
-export function consoleSubject(model: FleetModel, recordId: string): ConsoleSubject | null {
+export function consoleTarget(model: FleetModel, recordId: string): ConsoleTarget | null {
   const entry = model.entryOf(recordId);
   if (entry === undefined) return null;
   const cluster = entry.record.key;
-  const of = (id: string, label: string, request: ConsoleRequest): ConsoleSubject => ({
+  const toTarget = (id: string, label: string, request: ConsoleRequest): ConsoleTarget => ({
     id,
     connectionId: entry.connection.id,
     connectionName: plainText(entry.connection.name, 60),
@@ -40,17 +40,17 @@ export function consoleSubject(model: FleetModel, recordId: string): ConsoleSubj
     request: { cluster, ...request },
   });
   const node = model.node(recordId);
-  if (node !== undefined) return of(recordId, nameText(node.name), { node: node.name });
+  if (node !== undefined) return toTarget(recordId, nameText(node.name), { node: node.name });
   const guest = model.guest(recordId) ?? model.guestOf(recordId);
   return guest === undefined
     ? null
-    : of(model.guestId(entry.id, guest.vmid), guestLabel(guest), { vmid: guest.vmid, name: guest.name });
+    : toTarget(model.guestId(entry.id, guest.vmid), guestLabel(guest), { vmid: guest.vmid, name: guest.name });
 }
 
 /** Checks on the client whether a console can be opened. The server checks again. */
 export function consoleRejection(
   model: FleetModel,
-  { id, cluster }: ConsoleSubject,
+  { id, cluster }: ConsoleTarget,
   snapshot: Pick<ChangesSnapshot, 'me' | 'isOffered' | 'connectionName' | 'clusterNameOf'> | undefined,
 ): ConsoleRejection | null {
   const guest = model.guest(id);

@@ -4,7 +4,7 @@ import type { LoadPoint } from '../../contract/model/guestDetail.ts';
 import type { Block, Line, PageBlock } from '../../contract/page.ts';
 import type { ActionButton, Card } from '../../contract/panels.ts';
 import { stateView } from '../../domain/states/states.ts';
-import { buttons, ownButton, section, text, timeframeChoice } from '../pages/blocks.ts';
+import { buttons, pageButton, section, text, timeframeDropdown } from '../pages/blocks.ts';
 import type { PageContent } from '../pages/consolePage.ts';
 import { placementBlock } from '../prediction/placementBlock.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -35,12 +35,12 @@ export function guestContent(
       // A guest that was not found has no actions.
       ...(timeline === null
         ? []
-        : [{ ...ownButton('console', guestPageMessages.openConsole()), off: consoleDisabledReason }]),
+        : [{ ...pageButton('console', guestPageMessages.openConsole()), off: consoleDisabledReason }]),
       ...(timeline === null ? [] : [{ label: guestPageMessages.timeline(), action: timeline }]),
       ...(openInProxmox === null
         ? []
         : [{ label: guestPageMessages.openInProxmox(), action: openInProxmox }]),
-      ownButton('refresh', commonMessages.refresh()),
+      pageButton('refresh', commonMessages.refresh()),
     ],
     banners: header.banners,
     ...(timeline === null ? {} : { record: guest.id }),
@@ -117,7 +117,7 @@ function loadBlock({ timeframe, points, notice: noticeText }: GuestPageModel['lo
   return section(
     'load',
     guestPageMessages.loadTitle(),
-    timeframeChoice(timeframe),
+    timeframeDropdown(timeframe),
     notice(noticeText),
     ...(points.length === 0
       ? []
@@ -202,8 +202,8 @@ function snapshotsBlock({ rows, notice: noticeText }: GuestPageModel['snapshots'
             })),
           },
           buttons(
-            ownButton('rollBack', guestPageMessages.rollBack()),
-            ...(rows.length > 1 ? [ownButton('compare', guestPageMessages.compareSnapshots())] : []),
+            pageButton('rollBack', guestPageMessages.rollBack()),
+            ...(rows.length > 1 ? [pageButton('compare', guestPageMessages.compareSnapshots())] : []),
           ),
         ]),
   );

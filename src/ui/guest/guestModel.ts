@@ -3,7 +3,7 @@ import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { Fact, PageAction } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { PageStatus } from '../pages/consolePage.ts';
-import type { PlacementPart } from '../prediction/placementWords.ts';
+import type { PlacementView } from '../prediction/placementWords.ts';
 
 /** The view model of the guest page. */
 
@@ -33,7 +33,7 @@ export interface GuestPageModel {
     readonly facts: readonly Fact[];
     readonly clusterPage: PageAction;
     /** The placement explanation; `folded` until the user expands it, and `null` if HA does not manage the guest. */
-    readonly placement: PlacementPart | 'folded' | null;
+    readonly placement: PlacementView | 'folded' | null;
   };
   /** Addresses and data from the guest agent. */
   readonly network: readonly Fact[];

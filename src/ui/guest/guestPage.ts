@@ -7,14 +7,14 @@ import type { ActionButton } from '../../contract/panels.ts';
 import { type Route, routes } from '../../contract/routes.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
-import { consoleRejection, consoleSubject } from '../consoles/consoleSubject.ts';
+import { consoleRejection, consoleTarget } from '../consoles/consoleSubject.ts';
 import { menuTags } from '../operations/unfitVerbs.ts';
 import { guestButton, guestButtons, guestHaButtons } from '../operations/verbButtons.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { text } from '../pages/blocks.ts';
-import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
+import type { PageController, PageContent, PageServices } from '../pages/consolePage.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
-import { serverOf } from '../serverOf.ts';
+import { fleetConnectionOf } from '../serverOf.ts';
 import { guestContent } from './guestContent.ts';
 import type { GuestDetailResult } from './guestPageFacts.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
@@ -32,15 +32,15 @@ const factsIntervalMs = 5 * 60_000;
 /** Opens the page of a guest. Returns `null` if the ID is not a guest's. */
 export function openGuestPage(
   about: string,
-  services: PageSurroundings,
+  services: PageServices,
   poller: Pick<ChangesPoller, 'snapshot' | 'onDidChange'>,
-): ConsolePage | null {
+): PageController | null {
   return about.startsWith('guest:') ? new GuestPage(about, services, poller) : null;
 }
 
-class GuestPage extends BasePage implements ConsolePage {
+class GuestPage extends BasePage implements PageController {
   readonly about: string;
-  readonly #services: PageSurroundings;
+  readonly #services: PageServices;
   readonly #poller: Pick<ChangesPoller, 'snapshot'>;
   readonly #view: GuestView;
   readonly #detailCache = new GuestDetailCache();
@@ -56,18 +56,18 @@ class GuestPage extends BasePage implements ConsolePage {
 
   constructor(
     guestId: string,
-    services: PageSurroundings,
+    services: PageServices,
     poller: Pick<ChangesPoller, 'snapshot' | 'onDidChange'>,
   ) {
     super();
     this.about = guestId;
     this.#services = services;
     const pagePoller = <T>(intervalMs: number, read: () => Promise<T>): PagePoller<T> =>
-      this.owned.add(
+      this.disposables.add(
         new PagePoller({
           clock: services.clock,
-          everyMs: () => intervalMs,
-          changed: () => this.changed.fire(),
+          intervalMs: () => intervalMs,
+          onChange: () => this.changed.fire(),
           read,
         }),
       );
@@ -75,7 +75,7 @@ class GuestPage extends BasePage implements ConsolePage {
     this.#facts = pagePoller(factsIntervalMs, () => this.#request(routes.guestFacts));
     this.#backups = pagePoller(factsIntervalMs, () => this.#request(routes.guestBackups));
     this.#poller = poller;
-    this.owned.add(
+    this.disposables.add(
       poller.onDidChange(() => {
         this.changed.fire();
         this.#checkLatestRun();
@@ -83,7 +83,7 @@ class GuestPage extends BasePage implements ConsolePage {
     );
     this.#view = new GuestView(services.model, guestId);
     this.#checkStatus();
-    this.owned.add(
+    this.disposables.add(
       services.model.onDidChange((change) => {
         if (!this.#view.isAffectedBy(change)) return;
         this.changed.fire();
@@ -143,7 +143,7 @@ class GuestPage extends BasePage implements ConsolePage {
     const { address } = this.#view;
     const entry = this.#connection;
     if (address === null || entry === undefined) throw new Error(guestPageMessages.connectionRemoved());
-    return { ...address, connection: serverOf(entry) };
+    return { ...address, connection: fleetConnectionOf(entry) };
   }
 
   /** Reloads pending changes when a run progresses, because the run may have reverted them. */
@@ -154,7 +154,7 @@ class GuestPage extends BasePage implements ConsolePage {
     this.#lastRun = run;
     const pagePoller = this.#detail.value;
     if (pagePoller !== null && 'detail' in pagePoller && (pagePoller.detail?.pending ?? []).length > 0)
-      this.#detail.renew();
+      this.#detail.refreshIfVisible();
   }
 
   /** Reloads a guest that has started or stopped, because its metrics and agent data are then out of date. */
@@ -163,8 +163,8 @@ class GuestPage extends BasePage implements ConsolePage {
     const before = this.#lastStatus;
     this.#lastStatus = status ?? before;
     if (before === null || status === null || status === before) return;
-    this.#detail.renew();
-    this.#facts.renew();
+    this.#detail.refreshIfVisible();
+    this.#facts.refreshIfVisible();
   }
 
   #operationButtons(): ActionButton[] {
@@ -203,7 +203,7 @@ class GuestPage extends BasePage implements ConsolePage {
 
   #consoleDisabledReason(): string | null {
     const { model } = this.#services;
-    const subject = consoleSubject(model, this.about);
+    const subject = consoleTarget(model, this.about);
     if (subject === null) return null;
     return consoleRejection(model, subject, this.#poller.snapshot(subject.connectionId))?.sentence ?? null;
   }

@@ -13,8 +13,8 @@ import { notReportedState } from '../../domain/states/states.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
 import { sortBanners, pageBanners } from '../banners/pageBanners.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { PlacementMemory } from '../prediction/placementMemory.ts';
-import { hasInterface } from '../proxmoxUrl.ts';
+import { PlacementCache } from '../prediction/placementMemory.ts';
+import { hasWebInterface } from '../proxmoxUrl.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { guestKindLabel } from '../text/rowWords.ts';
 import { guestConfigPart, guestLoadPart, guestSnapshotsPart, guestTasksPart } from './guestDetailParts.ts';
@@ -42,13 +42,13 @@ export class GuestView {
   readonly #model: FleetModel;
   readonly id: string;
   #node: string | null;
-  readonly #placement: PlacementMemory;
+  readonly #placement: PlacementCache;
   #moved: { readonly from: string; readonly to: string; readonly atMs: number } | null = null;
 
   /** @param id the guest's record ID, `guest:<connection>.<cluster>/<vmid>` */
   constructor(model: FleetModel, id: string) {
     this.#model = model;
-    this.#placement = new PlacementMemory(model);
+    this.#placement = new PlacementCache(model);
     this.id = id;
     this.#node = model.guest(id)?.node ?? null;
   }
@@ -79,7 +79,7 @@ export class GuestView {
     const { clusterId } = this;
     const resourceId = this.#model.resourceIdOf(this.id);
     return (
-      this.#placement.forget(change) ||
+      this.#placement.invalidate(change) ||
       change.ticked ||
       change.changed.has(this.id) ||
       change.removed.has(this.id) ||
@@ -132,7 +132,7 @@ export class GuestView {
       config: guestConfigPart(input),
       timeline: guest === null ? null : { kind: 'timeline', id: this.id },
       openInProxmox:
-        guest !== null && hasInterface(this.#model, this.id) ? { kind: 'openInProxmox', id: this.id } : null,
+        guest !== null && hasWebInterface(this.#model, this.id) ? { kind: 'openInProxmox', id: this.id } : null,
     };
   }
 

@@ -18,38 +18,38 @@ export class FindingsTable {
   readonly #model: FleetModel;
   readonly #rows = new Map<string, TableRow>();
   /** The findings last rendered for each cluster, so that unchanged ones are not rebuilt. */
-  readonly #shown = new Map<string, readonly Finding[] | undefined>();
-  #empty = '';
+  readonly #renderedFindings = new Map<string, readonly Finding[] | undefined>();
+  #emptyText = '';
 
   constructor(model: FleetModel) {
     this.#model = model;
   }
 
   /** Returns the full table, which becomes the baseline for later patches. */
-  whole(clusters: readonly ClusterEntry[], all: boolean): TableModel {
+  full(clusters: readonly ClusterEntry[], isAllClusters: boolean): TableModel {
     this.#rows.clear();
-    this.#shown.clear();
+    this.#renderedFindings.clear();
     for (const entry of clusters) {
       for (const row of this.#rowsOf(entry)) this.#rows.set(row.id, row);
-      this.#shown.set(entry.id, this.#model.findings(entry.id));
+      this.#renderedFindings.set(entry.id, this.#model.findings(entry.id));
     }
-    this.#empty = this.#emptySentence(clusters);
+    this.#emptyText = this.#emptyTextFor(clusters);
     return {
       id: 'findings',
       title: haTableMessages.findings(),
       columns: [
         { id: 'finding', title: haTableMessages.finding(), priority: 1 },
-        ...(all ? [clusterColumn] : []),
+        ...(isAllClusters ? [clusterColumn] : []),
         { id: 'severity', title: haTableMessages.severity(), priority: 1 },
         { id: 'next', title: haTableMessages.nextStep(), priority: 2 },
         { id: 'why', title: haTableMessages.explanation(), priority: 2 },
         { id: 'about', title: haTableMessages.affects(), priority: 3 },
       ],
       rows: [...this.#rows.values()].sort(compareTableRows),
-      empty: this.#empty,
+      empty: this.#emptyText,
       notice: null,
       groupings: [
-        ...(all ? [{ key: 'cluster', label: commonMessages.cluster() }] : []),
+        ...(isAllClusters ? [{ key: 'cluster', label: commonMessages.cluster() }] : []),
         { key: 'severity', label: haTableMessages.severity() },
       ],
     };
@@ -60,17 +60,17 @@ export class FindingsTable {
     const upserted: TableRow[] = [];
     const removed: string[] = [];
     const entriesById = new Map(clusters.map((entry) => [entry.id, entry]));
-    for (const id of new Set([...this.#shown.keys(), ...entriesById.keys()])) {
+    for (const id of new Set([...this.#renderedFindings.keys(), ...entriesById.keys()])) {
       const entry = entriesById.get(id);
-      const reported = this.#model.findings(id);
-      if (entry !== undefined && this.#shown.has(id) && this.#shown.get(id) === reported) continue;
-      if (entry === undefined) this.#shown.delete(id);
-      else this.#shown.set(id, reported);
+      const findings = this.#model.findings(id);
+      if (entry !== undefined && this.#renderedFindings.has(id) && this.#renderedFindings.get(id) === findings) continue;
+      if (entry === undefined) this.#renderedFindings.delete(id);
+      else this.#renderedFindings.set(id, findings);
       this.#replace(id, entry === undefined ? [] : this.#rowsOf(entry), upserted, removed);
     }
-    const empty = this.#emptySentence(clusters);
-    if (upserted.length === 0 && removed.length === 0 && empty === this.#empty) return null;
-    this.#empty = empty;
+    const empty = this.#emptyTextFor(clusters);
+    if (upserted.length === 0 && removed.length === 0 && empty === this.#emptyText) return null;
+    this.#emptyText = empty;
     return { upserted, removed, empty, notice: null };
   }
 
@@ -131,16 +131,16 @@ export class FindingsTable {
       if (model.resource(resourceId) !== undefined) return { kind: 'reveal', id: resourceId };
     }
     const scope = clusterId.slice('cluster:'.length);
-    const known = [
+    const existingId = [
       ...subjects.rules.map((name) => `rule:${scope}/${name}`),
       ...subjects.groups.map((name) => `group:${scope}/${name}`),
       ...subjects.nodes.map((name) => model.nodeId(clusterId, name)),
     ].find((id) => model.record(id) !== undefined);
-    return { kind: 'reveal', id: known ?? clusterId };
+    return { kind: 'reveal', id: existingId ?? clusterId };
   }
 
   /** Reports "no findings" only after every cluster has been checked. */
-  #emptySentence(clusters: readonly ClusterEntry[]): string {
+  #emptyTextFor(clusters: readonly ClusterEntry[]): string {
     if (clusters.length === 0) return stateMessages.notLoadedExplanation();
     return clusters.every(({ id }) => this.#model.findings(id) !== undefined)
       ? haTableMessages.noFindings()

@@ -55,14 +55,14 @@ export function cardGroup(
   };
 }
 
-const rowCards: readonly string[] = ['quorum', 'attention', 'survival', 'stack'];
+const compactCardIds: readonly string[] = ['quorum', 'attention', 'survival', 'stack'];
 
 /** Reduces a cluster's cards to one row of headlines and its alarms, for a page that shows several clusters. */
-export function cardRow(group: CardGroup): CardGroup {
+export function compactCardGroup(group: CardGroup): CardGroup {
   return {
     ...group,
     cards: group.cards
-      .filter(({ id }) => rowCards.includes(id))
+      .filter(({ id }) => compactCardIds.includes(id))
       .map(({ id, title, state, facts }) => ({
         id,
         title,
@@ -76,7 +76,7 @@ function clusterCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
   const { record, connection } = entry;
   const { cpu, memory, storage } = clusterCapacity(model, entry.id);
   const answering = record.endpoints.find(({ state }) => state === 'answering');
-  const by = answering === undefined ? null : (answering.node ?? answering.url);
+  const source = answering === undefined ? null : (answering.node ?? answering.url);
   const mode = modeBadge(record.mode);
   const transport = connection.tls ?? answering?.tls ?? null;
   return {
@@ -103,7 +103,7 @@ function clusterCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
         ? fact(haStatusMessages.tls(), null)
         : { label: haStatusMessages.tls(), value: tlsState(transport).label, state: tlsState(transport) },
       // The node that reports quorum is already named on the quorum card.
-      ...(by === null || by === record.quorum.answeringNode ? [] : [fact(haStatusMessages.dataSource(), by)]),
+      ...(source === null || source === record.quorum.answeringNode ? [] : [fact(haStatusMessages.dataSource(), source)]),
       ...netboxFacts(model, entry.id),
     ],
   };
@@ -160,7 +160,7 @@ function quorumCard(context: ClusterContext): ClusterCard {
 
 /** Shows whether the cluster tolerates a node failure, and which guests would stay down in the worst case. */
 function failureToleranceCard({ lastKnown }: ClusterContext, clusterId: string, tolerance?: FailureTolerance): ClusterCard {
-  const unforeseen =
+  const pending =
     lastKnown === null
       ? stateView(haStatusMessages.calculating, 'busy', 'sync', haStatusMessages.calculatingExplanation())
       : stateView(
@@ -173,8 +173,8 @@ function failureToleranceCard({ lastKnown }: ClusterContext, clusterId: string, 
     id: 'survival',
     title: haStatusMessages.failureTolerance(),
     // The What If button replaces the next step.
-    state: tolerance === undefined ? unforeseen : { ...withLabel(tolerance, tolerance.badge), nextStep: null },
-    facts: (lastKnown === null ? failureToleranceDetails(tolerance) : [unforeseen.explanation]).map((value) => ({
+    state: tolerance === undefined ? pending : { ...withLabel(tolerance, tolerance.badge), nextStep: null },
+    facts: (lastKnown === null ? failureToleranceDetails(tolerance) : [pending.explanation]).map((value) => ({
       label: '',
       value,
     })),
@@ -242,11 +242,11 @@ function attentionCard(
   const title = haStatusMessages.alarms();
   const alarms = model.alarms.forCluster(entry.id);
   const [worst] = alarms;
-  const own = clusterState(model, context, entry.id);
+  const overall = clusterState(model, context, entry.id);
   if (worst === undefined) {
     const state =
-      own.tone === 'unknown'
-        ? stateView(haStatusMessages.alarmsUnknown, 'unknown', 'question', own.explanation, own.nextStep)
+      overall.tone === 'unknown'
+        ? stateView(haStatusMessages.alarmsUnknown, 'unknown', 'question', overall.explanation, overall.nextStep)
         : stateView(haStatusMessages.noAlarms, 'ok', 'pass', haStatusMessages.noAlarmsExplanation());
     return { id: 'attention', title, state, facts: [] };
   }
@@ -257,7 +257,7 @@ function attentionCard(
       haStatusMessages.alarmCount.message({ count: alarms.length }),
       worst.tone,
       toneIcons[worst.tone],
-      own.explanation,
+      overall.explanation,
     ),
     facts: alarms.slice(0, 4).map((alarm) => ({ label: '', value: alarmHeadline(alarm, nowMs) })),
   };
@@ -274,11 +274,11 @@ export function nodesText(model: FleetModel, clusterId: string, context: Cluster
 /** Formats a total with its notable states: "48 · 1 in error state · 2 migrating". Stale data shows only the total. */
 export function tallyText(tally: Tally, context: Pick<ClusterContext, 'lastKnown'>): string {
   if (context.lastKnown !== null) return haStatusMessages.lastKnownCount({ count: tally.total });
-  const mentioned = tally.categories
+  const notable = tally.categories
     .filter(({ tone }) => toneRank[tone] >= toneRank.pendingResources)
     .slice(0, 3)
     .map(({ category: word, count }) => `${count} ${word}`);
-  return [String(tally.total), ...mentioned].join(' · ');
+  return [String(tally.total), ...notable].join(' · ');
 }
 
 function fact(label: string, value: string | null): Fact {

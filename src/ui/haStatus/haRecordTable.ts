@@ -5,13 +5,13 @@ import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { compareTableRows, sameTableRow } from '../table/tableRowOrder.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
-import { emptySentence, tableNotice } from './haTableNotices.ts';
+import { emptyTableText, tableNotice } from './haTableNotices.ts';
 import { tableColumns, tableGroupings, tableKinds, tableRow, tableTitles } from './haTables.ts';
 
 /** The number of rows in the first message: more than fit on a screen, so that the rest can follow later. */
-const firstRows = 200;
+const initialRowCount = 200;
 /** The number of records processed per patch, small enough to keep the extension and the webview responsive. */
-const laterRows = 1_000;
+const rowsPerPatch = 1_000;
 
 /**
  * A table of fleet records on the HA status page. It sends its first rows at once, and the remaining rows and all
@@ -22,8 +22,8 @@ export class HaRecordTable {
   readonly id: HaRecordTableId;
   readonly #rows = new Map<string, TableRow>();
   /** The queue of records whose rows still have to be built or rebuilt. */
-  readonly #due = new Set<string>();
-  #frame = '';
+  readonly #pending = new Set<string>();
+  #metadataJson = '';
 
   constructor(model: FleetModel, table: HaRecordTableId) {
     this.#model = model;
@@ -32,42 +32,42 @@ export class HaRecordTable {
 
   /** Whether {@link patch} has more records to process. */
   get hasMore(): boolean {
-    return this.#due.size > 0;
+    return this.#pending.size > 0;
   }
 
   /** Returns the table with its first rows, most severe first. This becomes the baseline for later patches. */
-  whole(clusters: readonly ClusterEntry[], all: boolean): TableModel {
+  full(clusters: readonly ClusterEntry[], isAllClusters: boolean): TableModel {
     const table = this.id;
     this.#rows.clear();
-    this.#due.clear();
-    for (const id of this.#worstFirst(clusters)) this.#due.add(id);
-    const { upserted } = this.#build(new Map(clusters.map((entry) => [entry.id, entry])), firstRows);
-    const frame = this.#frameOf(clusters);
-    this.#frame = JSON.stringify(frame);
+    this.#pending.clear();
+    for (const id of this.#worstFirst(clusters)) this.#pending.add(id);
+    const { upserted } = this.#build(new Map(clusters.map((entry) => [entry.id, entry])), initialRowCount);
+    const metadata = this.#metadataOf(clusters);
+    this.#metadataJson = JSON.stringify(metadata);
     return {
       id: table,
       title: tableTitles[table],
-      columns: tableColumns(table, all),
+      columns: tableColumns(table, isAllClusters),
       rows: upserted.sort(compareTableRows),
-      groupings: tableGroupings(table, all),
-      ...frame,
+      groupings: tableGroupings(table, isAllClusters),
+      ...metadata,
     };
   }
 
   /** Queues a record so that a later patch rebuilds its row. */
-  touch(id: string, isShown: boolean): void {
-    if (isShown || this.#rows.has(id)) this.#due.add(id);
-    else this.#due.delete(id);
+  invalidate(id: string, isShown: boolean): void {
+    if (isShown || this.#rows.has(id)) this.#pending.add(id);
+    else this.#pending.delete(id);
   }
 
   /** Returns the next batch of changed rows, or `null` if nothing changed. */
   patch(clusters: ReadonlyMap<string, ClusterEntry>): TablePatch | null {
-    const { upserted, removed } = this.#build(clusters, laterRows);
-    const frame = this.#frameOf([...clusters.values()]);
-    const frameText = JSON.stringify(frame);
-    if (upserted.length === 0 && removed.length === 0 && this.#frame === frameText) return null;
-    this.#frame = frameText;
-    return { upserted, removed, ...frame };
+    const { upserted, removed } = this.#build(clusters, rowsPerPatch);
+    const metadata = this.#metadataOf([...clusters.values()]);
+    const metadataJson = JSON.stringify(metadata);
+    if (upserted.length === 0 && removed.length === 0 && this.#metadataJson === metadataJson) return null;
+    this.#metadataJson = metadataJson;
+    return { upserted, removed, ...metadata };
   }
 
   #build(
@@ -77,8 +77,8 @@ export class HaRecordTable {
     const upserted: TableRow[] = [];
     const removed: string[] = [];
     const names = new Map<string, string>();
-    for (const id of [...this.#due].slice(0, count)) {
-      this.#due.delete(id);
+    for (const id of [...this.#pending].slice(0, count)) {
+      this.#pending.delete(id);
       const clusterId = this.#model.clusterIdOf(id);
       const entry = clusterId === undefined ? undefined : clusters.get(clusterId);
       const before = this.#rows.get(id);
@@ -110,10 +110,10 @@ export class HaRecordTable {
       .map(({ id }) => id);
   }
 
-  #frameOf(clusters: readonly ClusterEntry[]): Pick<TableModel, 'empty' | 'notice' | 'pendingRows'> {
-    const awaited = [...this.#due].filter((id) => !this.#rows.has(id)).length;
+  #metadataOf(clusters: readonly ClusterEntry[]): Pick<TableModel, 'empty' | 'notice' | 'pendingRows'> {
+    const awaited = [...this.#pending].filter((id) => !this.#rows.has(id)).length;
     return {
-      empty: emptySentence(this.id, clusters),
+      empty: emptyTableText(this.id, clusters),
       notice: tableNotice(this.#model, this.id, clusters),
       ...(awaited === 0 ? {} : { pendingRows: awaited }),
     };

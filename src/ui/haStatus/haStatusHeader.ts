@@ -3,8 +3,8 @@ import type { StateView } from '../../contract/stateView.ts';
 import { clusterDisplayName, allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { alarmAnnouncement } from '../banners/alarmBanners.ts';
-import { pageBanners, silentBanners } from '../banners/pageBanners.ts';
-import { type CardGroup, cardGroup, cardRow, worstFreshness } from './haCards.ts';
+import { pageBanners, emptyConnectionBanners } from '../banners/pageBanners.ts';
+import { type CardGroup, cardGroup, compactCardGroup, worstFreshness } from './haCards.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
 
 /** The content of the HA status page above its tables. */
@@ -47,7 +47,7 @@ export function haStatusHeader(model: FleetModel, selected: string, nowMs: numbe
       ),
     ),
     banners: bannersOf(model, selected, clusters, nowMs),
-    cardGroups: groups.length > 1 ? groups.map(cardRow) : groups.map((group) => withoutRepeats(model, group)),
+    cardGroups: groups.length > 1 ? groups.map(compactCardGroup) : groups.map((group) => withoutRedundantCards(model, group)),
     announcement: alarmAnnouncement(model, clusters),
   };
 }
@@ -56,12 +56,12 @@ export function haStatusHeader(model: FleetModel, selected: string, nowMs: numbe
  * Removes the alarms card from a single-cluster page, whose banners already show the alarms or the all-clear. The
  * card stays if the state is unknown.
  */
-function withoutRepeats(model: FleetModel, group: CardGroup): CardGroup {
-  const isReported = model.alarms.forCluster(group.clusterId).length > 0;
+function withoutRedundantCards(model: FleetModel, group: CardGroup): CardGroup {
+  const hasAlarms = model.alarms.forCluster(group.clusterId).length > 0;
   return {
     ...group,
     cards: group.cards.filter(
-      ({ id, state }) => id !== 'attention' || (state.tone === 'unknown' && !isReported),
+      ({ id, state }) => id !== 'attention' || (state.tone === 'unknown' && !hasAlarms),
     ),
   };
 }
@@ -74,5 +74,5 @@ function bannersOf(
 ): readonly Banner[] {
   if (selected !== allClusters) return pageBanners(model, clusters, nowMs);
   // Include servers that have not reported any cluster, which would otherwise not appear on this page.
-  return [...pageBanners(model, clusters, nowMs, null, true), ...silentBanners(model)];
+  return [...pageBanners(model, clusters, nowMs, null, true), ...emptyConnectionBanners(model)];
 }

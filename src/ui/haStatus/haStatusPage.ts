@@ -6,8 +6,8 @@ import { menuTags } from '../operations/unfitVerbs.ts';
 import { haStackButtons } from '../operations/verbButtons.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { liveTable } from '../pages/blocks.ts';
-import { clusterChoice } from '../pages/clusterChoice.ts';
-import type { ConsolePage, LiveTable, PageContent, PageSurroundings } from '../pages/consolePage.ts';
+import { clusterDropdown } from '../pages/clusterChoice.ts';
+import type { PageController, LiveTable, PageContent, PageServices } from '../pages/consolePage.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { FindingsTable } from './findingsTable.ts';
 import type { CardGroup } from './haCards.ts';
@@ -23,14 +23,14 @@ type PermissionSource = Pick<ChangesPoller, 'snapshot' | 'onDidChange'>;
 /** Opens the HA status page for one cluster or for {@link allClusters}. */
 export function openHaStatusPage(
   about: string,
-  { model }: PageSurroundings,
+  { model }: PageServices,
   permissions: Promise<PermissionSource> | null = null,
-): ConsolePage {
+): PageController {
   return new HaStatusPage(model, about === '' ? allClusters : about, permissions);
 }
 
 /** The HA status page. Only one instance is open at a time, and the user switches clusters within it. */
-class HaStatusPage extends BasePage implements ConsolePage {
+class HaStatusPage extends BasePage implements PageController {
   readonly #model: FleetModel;
   readonly #records: readonly HaRecordTable[];
   readonly #findings: FindingsTable;
@@ -46,19 +46,19 @@ class HaStatusPage extends BasePage implements ConsolePage {
     this.#records = haRecordTableIds.map((table) => new HaRecordTable(model, table));
     this.#findings = new FindingsTable(model);
     void permissions?.then(
-      (reported) => {
-        if (this.owned.isDisposed) return;
-        this.#permissions = reported;
-        this.owned.add(reported.onDidChange(() => this.changed.fire()));
+      (source) => {
+        if (this.disposables.isDisposed) return;
+        this.#permissions = source;
+        this.disposables.add(source.onDidChange(() => this.changed.fire()));
         this.changed.fire();
       },
       () => undefined,
     );
-    this.owned.add(
+    this.disposables.add(
       model.onDidChange((change) => {
         // A hidden page is rebuilt in full when it becomes visible again.
         if (!this.#isVisible) return;
-        this.#touch(change);
+        this.#invalidate(change);
         this.changed.fire();
       }),
     );
@@ -68,7 +68,7 @@ class HaStatusPage extends BasePage implements ConsolePage {
     return this.#selected;
   }
 
-  turnTo(about: string): void {
+  navigateTo(about: string): void {
     this.#selected = about;
     this.changed.fire();
   }
@@ -82,7 +82,7 @@ class HaStatusPage extends BasePage implements ConsolePage {
       title: header.title,
       subtitle: '',
       state: [{ state: freshness }],
-      choices: [clusterChoice(this.#model, this.#selected, haStatusMessages.show())],
+      choices: [clusterDropdown(this.#model, this.#selected, haStatusMessages.show())],
       buttons: [
         { label: haStatusMessages.timeline(), action: { kind: 'timeline', id: this.#selected } },
         { label: commonMessages.refresh(), action: { kind: 'refresh' } },
@@ -100,7 +100,7 @@ class HaStatusPage extends BasePage implements ConsolePage {
   }
 
   handle({ name, value }: PageInput): void {
-    if (name === 'cluster') this.turnTo(value);
+    if (name === 'cluster') this.navigateTo(value);
   }
 
   setVisible(isVisible: boolean): void {
@@ -108,9 +108,9 @@ class HaStatusPage extends BasePage implements ConsolePage {
   }
 
   /** Adds the arm and disarm buttons to the HA stack card of a single-cluster page. */
-  #withButtons(group: CardGroup, isOnly: boolean): CardGroup {
+  #withButtons(group: CardGroup, isSingleCluster: boolean): CardGroup {
     const entry = this.#model.clusterEntry(group.clusterId);
-    if (!isOnly || entry === undefined || this.#permissions === null) return group;
+    if (!isSingleCluster || entry === undefined || this.#permissions === null) return group;
     const buttons = haStackButtons(entry, this.#permissions.snapshot(entry.connection.id));
     return {
       ...group,
@@ -119,61 +119,61 @@ class HaStatusPage extends BasePage implements ConsolePage {
   }
 
   #tables(): LiveTable[] {
-    const isEvery = this.#selected === allClusters;
+    const isAllClusters = this.#selected === allClusters;
     const clusters = (): readonly ClusterEntry[] => selectedClusters(this.#model, this.#selected);
     return [
       ...this.#records.map((table) =>
         liveTable(table.id, this.#selected, {
           hasMore: () => table.hasMore,
-          whole: () => table.whole(clusters(), isEvery),
+          full: () => table.full(clusters(), isAllClusters),
           patch: () => table.patch(new Map(clusters().map((entry) => [entry.id, entry]))),
         }),
       ),
       liveTable('findings', this.#selected, {
         hasMore: () => false,
-        whole: () => this.#findings.whole(clusters(), isEvery),
+        full: () => this.#findings.full(clusters(), isAllClusters),
         patch: () => this.#findings.patch(clusters()),
       }),
     ];
   }
 
   /** Invalidates the rows of changed records, and all rows of clusters whose context changed. */
-  #touch(change: ModelChange): void {
+  #invalidate(change: ModelChange): void {
     const shown = new Set(selectedClusters(this.#model, this.#selected).map(({ id }) => id));
     for (const id of [...change.changed, ...change.removed]) {
       if (id.startsWith('cluster:')) {
         // The master is marked in the nodes table.
-        if (shown.has(id)) this.#touchAll('nodes', id);
+        if (shown.has(id)) this.#invalidateAll('nodes', id);
         continue;
       }
       const table = this.#records.find((candidate) => id.startsWith(`${tableKinds[candidate.id]}:`));
-      table?.touch(id, shown.has(this.#model.clusterIdOf(id) ?? ''));
+      table?.invalidate(id, shown.has(this.#model.clusterIdOf(id) ?? ''));
     }
-    for (const clusterId of change.contexts) if (shown.has(clusterId)) this.#touchAll(null, clusterId);
+    for (const clusterId of change.contexts) if (shown.has(clusterId)) this.#invalidateAll(null, clusterId);
   }
 
   /** @param only the table to invalidate, or `null` for all tables. */
-  #touchAll(only: HaRecordTable['id'] | null, clusterId: string): void {
+  #invalidateAll(only: HaRecordTable['id'] | null, clusterId: string): void {
     for (const table of this.#records)
       if (only === null || table.id === only)
-        for (const id of this.#model.index(clusterId).ids[tableKinds[table.id]]) table.touch(id, true);
+        for (const id of this.#model.index(clusterId).ids[tableKinds[table.id]]) table.invalidate(id, true);
   }
 }
 
 /** Returns the block with a cluster's cards. If the page shows several clusters, its title links to the cluster. */
-function cardsBlock({ clusterId, name, mode, cards }: CardGroup, isOnly: boolean): PageBlock & SectionBlock {
+function cardsBlock({ clusterId, name, mode, cards }: CardGroup, isSingleCluster: boolean): PageBlock & SectionBlock {
   return {
     id: `cards ${clusterId}`,
     kind: 'section',
-    title: isOnly
+    title: isSingleCluster
       ? name
       : [
           { link: name, action: { kind: 'open', id: clusterId } },
           ' ',
           { badge: mode.label, tone: mode.tone },
         ],
-    isTitleHidden: isOnly,
+    isTitleHidden: isSingleCluster,
     record: clusterId,
-    blocks: [{ kind: 'cards', perRow: isOnly ? 3 : 4, cards }],
+    blocks: [{ kind: 'cards', perRow: isSingleCluster ? 3 : 4, cards }],
   };
 }

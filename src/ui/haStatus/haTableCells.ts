@@ -47,9 +47,9 @@ function nodeCells(model: FleetModel, id: string, entry: ClusterEntry, state: St
   const index = model.index(entry.id);
   const resources = index.resourcesOn(node.name).size;
   const clockOffsetMs = model.clockOffsetMs(entry.connection.id);
-  const isMemory = model.lastKnown(entry.id) !== null;
+  const isStale = model.lastKnown(entry.id) !== null;
   const failover = failoverOf(model, entry, id);
-  const isLrmMemory = isMemory || entry.record.sections.haStatus.state === 'failed';
+  const isLrmStale = isStale || entry.record.sections.haStatus.state === 'failed';
   const lrm = lrmState(node.lrm, {
     latestReportS: latestReportS(model, entry.id, node),
     clockOffsetMs,
@@ -57,23 +57,23 @@ function nodeCells(model: FleetModel, id: string, entry: ClusterEntry, state: St
     isOnline: node.online,
     haUsed: entry.record.master.state !== 'never',
   });
-  const isLost = isNodeOffline(node) === true;
+  const isOffline = isNodeOffline(node) === true;
   // The LRM of an offline node still looks healthy until Proxmox reports it as dead, so show it as last known.
-  const isLrmPast = isLrmMemory || (isLost && toneRank[lrm.tone] === 0);
+  const isLrmOutdated = isLrmStale || (isOffline && toneRank[lrm.tone] === 0);
   // The watchdog state of an offline node is unknown, whatever was last reported.
-  const watchdog = isLost ? null : watchdogState(node.lrm?.watchdog);
+  const watchdog = isOffline ? null : watchdogState(node.lrm?.watchdog);
   const isMaster = entry.record.master.node === node.name && entry.record.master.state === 'active';
   const label = nodeRowLabel(node, state);
   return {
     node: { text: nameText(node.name), action: { kind: 'reveal', id } },
     state: {
       ...stateCell({
-        ...withLabel(state, isMaster && !isMemory ? haTableMessages.masterState({ state: label }) : label),
+        ...withLabel(state, isMaster && !isStale ? haTableMessages.masterState({ state: label }) : label),
         sinceMs: null,
       }),
       ...(failover === null ? {} : { marks: failoverMarks(failover) }),
     },
-    lrm: stateCell(isLrmPast ? lastKnownState(lrm) : lrm),
+    lrm: stateCell(isLrmOutdated ? lastKnownState(lrm) : lrm),
     ha: { text: String(resources), sort: resources },
     cpu: ratioCell(node.cpuRatio, null),
     memory: ratioCell(
@@ -87,8 +87,8 @@ function nodeCells(model: FleetModel, id: string, entry: ClusterEntry, state: St
     watchdog:
       watchdog === null
         ? unknownCell(haTableMessages.nodeOffline())
-        : stateCell(isLrmMemory ? lastKnownState(watchdog) : watchdog),
-    guests: isLost
+        : stateCell(isLrmStale ? lastKnownState(watchdog) : watchdog),
+    guests: isOffline
       ? { ...unknownCell(haTableMessages.nodeOffline()), sort: index.guestsOn(node.name).size }
       : guestCountCell(model, entry.id, node.name),
   };

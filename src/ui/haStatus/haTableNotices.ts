@@ -17,7 +17,7 @@ const tableSections: Readonly<Record<HaRecordTableId, readonly SectionName[]>> =
 };
 
 /** Returns the text for an HA status table without rows. A list that failed to load is never described as empty. */
-export function emptySentence(table: HaRecordTableId, clusters: readonly ClusterEntry[]): string {
+export function emptyTableText(table: HaRecordTableId, clusters: readonly ClusterEntry[]): string {
   const [only] = clusters;
   if (only === undefined) return stateMessages.notLoadedExplanation();
   const cluster = clusters.length === 1 ? nameText(only.record.name) : null;

@@ -72,15 +72,15 @@ const columns: Readonly<Record<HaRecordTableId, readonly Column[]>> = {
 };
 
 /** Returns the columns of a table. For all clusters, the cluster is the second column. */
-export function tableColumns(table: HaRecordTableId, all: boolean): readonly Column[] {
+export function tableColumns(table: HaRecordTableId, isAllClusters: boolean): readonly Column[] {
   const [first, ...rest] = columns[table];
-  return all && first !== undefined ? [first, clusterColumn, ...rest] : columns[table];
+  return isAllClusters && first !== undefined ? [first, clusterColumn, ...rest] : columns[table];
 }
 
 /** Returns the groupings that the user can choose from. */
-export function tableGroupings(table: HaRecordTableId, all: boolean): { key: string; label: string }[] {
+export function tableGroupings(table: HaRecordTableId, isAllClusters: boolean): { key: string; label: string }[] {
   return [
-    ...(all ? [{ key: 'cluster', label: commonMessages.cluster() }] : []),
+    ...(isAllClusters ? [{ key: 'cluster', label: commonMessages.cluster() }] : []),
     ...(table === 'resources' ? [{ key: 'node', label: commonMessages.node() }] : []),
     { key: 'state', label: commonMessages.state() },
   ];

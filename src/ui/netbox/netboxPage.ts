@@ -5,9 +5,9 @@ import type { Line, ListRow, PageBlock, PageInput, Span } from '../../contract/p
 import type { PageAction } from '../../contract/panels.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { lines, ownButton, section, text } from '../pages/blocks.ts';
-import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
-import { hasInterface } from '../proxmoxUrl.ts';
+import { lines, pageButton, section, text } from '../pages/blocks.ts';
+import type { PageController, PageContent, PageServices } from '../pages/consolePage.ts';
+import { hasWebInterface } from '../proxmoxUrl.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { type ClusterDrift, type DriftEntry, driftByCluster, driftCount } from './clusterDrift.ts';
 import type { NetBoxPoller } from './netboxPoller.ts';
@@ -27,26 +27,26 @@ const maxDifferences = 12;
 /** Opens the NetBox page for the connection with the given ID. Returns `null` if the ID is invalid. */
 export function openNetBoxPage(
   about: string,
-  services: PageSurroundings,
+  services: PageServices,
   poller: NetBoxPoller,
-): ConsolePage | null {
+): PageController | null {
   return /^[a-z0-9-]{1,40}$/.test(about) ? new NetBoxPage(about, services, poller) : null;
 }
 
-class NetBoxPage extends BasePage implements ConsolePage {
+class NetBoxPage extends BasePage implements PageController {
   readonly about: string;
-  readonly #services: PageSurroundings;
+  readonly #services: PageServices;
   readonly #poller: NetBoxPoller;
   #watch: Disposable | null = null;
   /** The subjects selected for a partial update. */
   #selected: readonly string[] = [];
 
-  constructor(about: string, services: PageSurroundings, poller: NetBoxPoller) {
+  constructor(about: string, services: PageServices, poller: NetBoxPoller) {
     super();
     this.about = about;
     this.#services = services;
     this.#poller = poller;
-    this.owned.add(poller.onDidChange(() => this.changed.fire()));
+    this.disposables.add(poller.onDidChange(() => this.changed.fire()));
   }
 
   build(): PageContent {
@@ -76,7 +76,7 @@ class NetBoxPage extends BasePage implements ConsolePage {
       state: [{ state: status }],
       buttons: [
         {
-          ...ownButton(
+          ...pageButton(
             'update',
             hasSelection
               ? netboxViewMessages.updateSelected({ count: this.#selected.length })
@@ -85,7 +85,7 @@ class NetBoxPage extends BasePage implements ConsolePage {
           ),
           isPrimary: true,
         },
-        ownButton(
+        pageButton(
           'compare',
           netboxViewMessages.compareAgain(),
           snapshot.isComparing ? netboxViewMessages.comparingExplanation() : null,
@@ -238,7 +238,7 @@ class NetBoxPage extends BasePage implements ConsolePage {
           ),
           ...(id === null ||
           this.#services.model.record(id) === undefined ||
-          !hasInterface(this.#services.model, id)
+          !hasWebInterface(this.#services.model, id)
             ? []
             : [link('Proxmox', label, { kind: 'openInProxmox', id })]),
           ...netboxLink(url, label),
@@ -263,7 +263,7 @@ function otherBlocks({ failed, gone, remarks, changes }: NetBoxReport): PageBloc
       : [
           section('gone', netboxViewMessages.orphansTitle(), text(netboxViewMessages.orphansExplanation()), {
             kind: 'buttons',
-            buttons: [ownButton('sweep', netboxViewMessages.cleanUpOrphans())],
+            buttons: [pageButton('sweep', netboxViewMessages.cleanUpOrphans())],
           }),
         ]),
     ...list(

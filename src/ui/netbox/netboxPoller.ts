@@ -56,7 +56,7 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot>
   /** Compares Proxmox with NetBox. Never rejects. */
   async compare(connectionId: string): Promise<void> {
     const connection = this.connection(connectionId);
-    const previous = this.known.get(connectionId);
+    const previous = this.cached.get(connectionId);
     if (connection === undefined || previous === undefined || previous.isComparing) return;
     const history = this.#historyOf(connectionId);
     history.comparedAtMs = this.clock.now();
@@ -66,7 +66,7 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot>
       comparedAtMs: this.clock.now(),
     }));
     history.comparisonFailure = result.failure ?? null;
-    this.#publish({ ...(this.known.get(connectionId) ?? previous), ...result, isComparing: false });
+    this.#publish({ ...(this.cached.get(connectionId) ?? previous), ...result, isComparing: false });
   }
 
   /** Polls immediately and reloads the NetBox objects. Never rejects. */
@@ -80,12 +80,12 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot>
     const connection = this.connection(connectionId);
     if (connection === undefined) throw new Error(netboxViewMessages.connectionDisabled());
     const state = await connection.netbox.update(request);
-    const previous = this.known.get(connectionId);
+    const previous = this.cached.get(connectionId);
     if (previous !== undefined) this.#publish({ ...previous, state });
     this.reschedule();
   }
 
-  protected override pauseMs(isWatched: boolean): number {
+  protected override intervalMs(isWatched: boolean): number {
     const isBusy = this.snapshots.some(({ state }) => state.running !== null);
     return isBusy ? busyIntervalMs : isWatched ? visibleIntervalMs : idleIntervalMs;
   }
@@ -101,22 +101,22 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot>
   }
 
   #publish(snapshot: NetBoxSnapshot): void {
-    this.known.set(snapshot.connectionId, snapshot);
-    this.announce();
+    this.cached.set(snapshot.connectionId, snapshot);
+    this.emitChange();
   }
 
   protected override async read(connection: NetBoxConnection): Promise<void> {
     const { id, name, netbox } = connection;
-    const previous = this.known.get(id);
+    const previous = this.cached.get(id);
     let state: NetBoxState | null;
     try {
       state = await netbox.state();
     } catch (error) {
-      if (previous !== undefined) this.known.set(id, { ...previous, failure: formatIntentError(error, name) });
+      if (previous !== undefined) this.cached.set(id, { ...previous, failure: formatIntentError(error, name) });
       return;
     }
     if (state === null || (previous !== undefined && previous.state.url !== state.url)) {
-      this.known.delete(id);
+      this.cached.delete(id);
       this.#history.delete(id);
     }
     if (state !== null) await this.#applyState(connection, state);
@@ -124,7 +124,7 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot>
 
   async #applyState(connection: NetBoxConnection, state: NetBoxState): Promise<void> {
     const { id, name, netbox } = connection;
-    const previous = this.known.get(id);
+    const previous = this.cached.get(id);
     const history = this.#historyOf(id);
     const nowMs = this.clock.now();
     // After a write to NetBox, the previous comparison is obsolete.
@@ -137,9 +137,9 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot>
     if (isDue) history.objectsAtMs = nowMs;
     const result = isDue ? await this.#attempt(connection, async () => ({ objects: await netbox.objects() })) : {};
     const { failure = null } = result;
-    this.known.set(id, {
+    this.cached.set(id, {
       ...emptySnapshot,
-      ...this.known.get(id),
+      ...this.cached.get(id),
       ...(isUpdated ? { difference: null, comparedAtMs: null } : {}),
       ...result,
       failure: failure ?? history.comparisonFailure,

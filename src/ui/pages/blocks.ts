@@ -22,7 +22,7 @@ export function text(line: Line): TextBlock {
 }
 
 /** Creates a paragraph with a state and its explanation. */
-export function explained(state: StateView): TextBlock {
+export function explainedState(state: StateView): TextBlock {
   return text(state.explanation === '' ? [{ state }] : [{ state }, ' · ', { quiet: state.explanation }]);
 }
 
@@ -37,10 +37,10 @@ export function buttons(...list: readonly (ActionButton | null)[]): ButtonsBlock
 }
 
 /** Creates a dropdown in which the option with the value `selected` is selected. */
-export function listChoice(
+export function dropdown(
   name: string,
   legend: string,
-  chosen: string,
+  selected: string,
   options: readonly { readonly value: string; readonly label: string }[],
 ): ChoicesBlock {
   return {
@@ -48,7 +48,7 @@ export function listChoice(
     name,
     legend,
     form: 'list',
-    options: options.map((option) => ({ ...option, isSelected: option.value === chosen })),
+    options: options.map((option) => ({ ...option, isSelected: option.value === selected })),
   };
 }
 
@@ -61,9 +61,9 @@ const timeframeLabels: Readonly<Record<LoadTimeframe, string>> = {
 };
 
 /** Creates a dropdown of the time ranges for which Proxmox stores metrics. */
-export function timeframeChoice(chosen: LoadTimeframe): ChoicesBlock {
+export function timeframeDropdown(selected: LoadTimeframe): ChoicesBlock {
   const options = loadTimeframes.map((value) => ({ value, label: timeframeLabels[value] }));
-  return listChoice('timeframe', commonMessages.timeRange(), chosen, options);
+  return dropdown('timeframe', commonMessages.timeRange(), selected, options);
 }
 
 /** Creates a table that is updated with patches. It is rebuilt in full when `about` changes. */
@@ -81,6 +81,6 @@ export function section(
 }
 
 /** Creates a button that the page handles itself. It is disabled if a reason is given. */
-export function ownButton(name: string, label: string, off: string | null = null): ActionButton {
-  return { label, off, action: { kind: 'input', name, value: '' } };
+export function pageButton(name: string, label: string, disabledReason: string | null = null): ActionButton {
+  return { label, off: disabledReason, action: { kind: 'input', name, value: '' } };
 }

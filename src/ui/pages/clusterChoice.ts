@@ -2,22 +2,22 @@ import type { ChoicesBlock } from '../../contract/page.ts';
 import { clusterDisplayName, allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { listChoice } from './blocks.ts';
+import { dropdown } from './blocks.ts';
 
 /**
  * Creates a dropdown for selecting one cluster or all clusters.
  *
  * @param selected the id of the cluster, or {@link allClusters}.
  */
-export function clusterChoice(
+export function clusterDropdown(
   model: FleetModel,
-  chosen: string,
+  selected: string,
   legend = commonMessages.cluster(),
 ): ChoicesBlock {
   const clusters = model
     .clusters()
     .map((entry) => ({ value: entry.id, label: clusterDisplayName(model, entry) }));
-  return listChoice('cluster', legend, chosen, [
+  return dropdown('cluster', legend, selected, [
     { value: allClusters, label: commonMessages.allClusters() },
     ...clusters,
   ]);

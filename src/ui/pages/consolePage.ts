@@ -13,7 +13,7 @@ export interface TableSource {
   /** Whether {@link patch} has more rows to return. */
   hasMore(): boolean;
   /** Returns the table with its first rows. This becomes the baseline for later patches. */
-  whole(): TableModel;
+  full(): TableModel;
   /** Returns the changes since the last call, or `null` if there are none. */
   patch(): TablePatch | null;
 }
@@ -42,13 +42,13 @@ export interface PageContent extends PageHead {
 }
 
 /** An open page. After each change, the host calls `build` and sends the differences to the webview. */
-export interface ConsolePage extends Disposable {
+export interface PageController extends Disposable {
   /** Identifies what the page shows. The editor stores it across reloads, and equal pages have equal values. */
   readonly about: string;
   /** Fires when the page's content may have changed. */
   readonly onDidChange: Event<void>;
   /** Switches to another subject. Implemented by pages that have only one instance. */
-  turnTo?(about: string): void;
+  navigateTo?(about: string): void;
   build(nowMs: number): PageContent;
   /** Handles input from one of the page's controls. If it rejects, the error is shown to the user. */
   handle(input: PageInput): void | Promise<void>;
@@ -57,7 +57,7 @@ export interface ConsolePage extends Disposable {
 }
 
 /** The services of the extension that pages can use. */
-export interface PageSurroundings {
+export interface PageServices {
   readonly model: FleetModel;
   readonly clock: Clock;
   /** Runs an extension command. The command reports its own errors. */
@@ -67,4 +67,4 @@ export interface PageSurroundings {
 }
 
 /** Opens the page that `about` identifies. Returns `null` if `about` is invalid. */
-export type OpenPage = (about: string, surroundings: PageSurroundings) => ConsolePage | null;
+export type OpenPage = (about: string, services: PageServices) => PageController | null;

@@ -4,13 +4,13 @@ import type { ContentBlock, PageContent } from './consolePage.ts';
 type BlockChange = HostToPageMessage['blocks'][number];
 
 /** Tracks what a page's webview has received and computes incremental updates. */
-export class PageChanges {
+export class PageDiffer {
   #head = '';
   /** The JSON of each block by id; for a live table, its subject instead. */
   #blocks = new Map<string, string>();
 
   /** Makes the next update a full one. A webview loses its content while it is hidden. */
-  forget(): void {
+  reset(): void {
     this.#head = '';
     this.#blocks.clear();
   }
@@ -19,11 +19,11 @@ export class PageChanges {
   next(about: string, { blocks, ...head }: PageContent, nowMs: number): HostToPageMessage | null {
     const headText = JSON.stringify([about, head]);
     const isHeadSame = headText === this.#head;
-    const known = this.#blocks;
+    const previous = this.#blocks;
     this.#head = headText;
     this.#blocks = new Map();
-    const changes = blocks.map((block) => this.#changeOf(block, known.get(block.id)));
-    const isOrderSame = [...known.keys()].join('\n') === [...this.#blocks.keys()].join('\n');
+    const changes = blocks.map((block) => this.#changeOf(block, previous.get(block.id)));
+    const isOrderSame = [...previous.keys()].join('\n') === [...this.#blocks.keys()].join('\n');
     if (isHeadSame && isOrderSame && changes.every(({ kind }) => kind === 'same')) return null;
     return {
       type: 'show',
@@ -45,7 +45,7 @@ export class PageChanges {
     }
     const { source, about } = block;
     this.#blocks.set(id, about);
-    if (about !== before) return { kind: 'table', id, table: source.whole() };
+    if (about !== before) return { kind: 'table', id, table: source.full() };
     const patch = source.patch();
     return patch === null ? same : ({ kind: 'tableChange', id, patch } satisfies TableChange);
   }

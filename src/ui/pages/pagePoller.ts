@@ -6,8 +6,8 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 export interface PagePollerOptions<T> {
   readonly read: () => Promise<T>;
   /** Returns the delay until the next read while the page is visible. Called after each read. */
-  readonly everyMs: (value: T | null) => number;
-  readonly changed: () => void;
+  readonly intervalMs: (value: T | null) => number;
+  readonly onChange: () => void;
   readonly clock: Clock;
 }
 
@@ -20,9 +20,9 @@ export class PagePoller<T> implements Disposable {
   #value: T | null = null;
   #error: FleetError | null = null;
   #isVisible = false;
-  #next: Disposable | null = null;
+  #timer: Disposable | null = null;
   /** Incremented for each read, so that the result of a superseded read is discarded. */
-  #turn = 0;
+  #generation = 0;
 
   constructor(options: PagePollerOptions<T>) {
     this.#options = options;
@@ -41,39 +41,39 @@ export class PagePoller<T> implements Disposable {
   setVisible(isVisible: boolean): void {
     if (this.#isVisible === isVisible) return;
     this.#isVisible = isVisible;
-    this.#next?.dispose();
+    this.#timer?.dispose();
     if (isVisible) void this.readNow();
   }
 
   /** Reads immediately if the page is visible. A hidden page reads when it is shown again. */
-  renew(): void {
+  refreshIfVisible(): void {
     if (this.#isVisible) void this.readNow();
   }
 
   /** @param discardValue clears the previous result, because the query has changed. */
-  async readNow(isOther = false): Promise<void> {
-    const turn = ++this.#turn;
-    this.#next?.dispose();
-    if (isOther) this.#value = null;
-    const { read, changed, clock, everyMs } = this.#options;
+  async readNow(discardValue = false): Promise<void> {
+    const generation = ++this.#generation;
+    this.#timer?.dispose();
+    if (discardValue) this.#value = null;
+    const { read, onChange, clock, intervalMs } = this.#options;
     const outcome = await read().then(
       (value) => ({ value, error: null }),
       (error: unknown) => ({ value: this.#value, error: toFleetError(error) }),
     );
-    if (turn !== this.#turn) return;
+    if (generation !== this.#generation) return;
     this.#value = outcome.value;
     this.#error = outcome.error;
-    changed();
+    onChange();
     if (this.#isVisible)
-      this.#next = clock.setTimeout(
+      this.#timer = clock.setTimeout(
         () => void this.readNow(),
-        this.#value === null ? Math.min(retryMs, everyMs(null)) : everyMs(this.#value),
+        this.#value === null ? Math.min(retryMs, intervalMs(null)) : intervalMs(this.#value),
       );
   }
 
   dispose(): void {
     this.#isVisible = false;
-    this.#turn += 1;
-    this.#next?.dispose();
+    this.#generation += 1;
+    this.#timer?.dispose();
   }
 }

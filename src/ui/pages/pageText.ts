@@ -28,15 +28,15 @@ function segmentText(segment: Span): string {
   if ('note' in segment) return ` ${segment.note}`;
   if ('marks' in segment)
     return segment.marks
-      .map(({ event: what, atMs }) => commonMessages.eventAt({ event: what, time: timeOf(atMs) }))
+      .map(({ event: what, atMs }) => commonMessages.eventAt({ event: what, time: isoTime(atMs) }))
       .join(', ');
   if ('ratio' in segment) return formatPercent(segment.ratio);
   if ('link' in segment) return segment.link;
-  if ('sinceMs' in segment) return commonMessages.since({ time: timeOf(segment.sinceMs) });
-  return timeOf('atMs' in segment ? segment.atMs : segment.untilMs);
+  if ('sinceMs' in segment) return commonMessages.since({ time: isoTime(segment.sinceMs) });
+  return isoTime('atMs' in segment ? segment.atMs : segment.untilMs);
 }
 
-function timeOf(timeMs: number): string {
+function isoTime(timeMs: number): string {
   return new Date(timeMs).toISOString();
 }
 

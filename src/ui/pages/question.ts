@@ -1,7 +1,7 @@
 import type * as z from 'zod';
 
 /** Parses the JSON parameters that identify a page. Returns `null` if they are invalid. */
-export function parseQuestion<T>(about: string, schema: z.ZodType<T>): T | null {
+export function parsePageParams<T>(about: string, schema: z.ZodType<T>): T | null {
   try {
     return schema.safeParse(JSON.parse(about)).data ?? null;
   } catch {

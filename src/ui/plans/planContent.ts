@@ -1,6 +1,6 @@
 import type { Line, ListRow, PageBlock } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
-import { buttons, ownButton, text } from '../pages/blocks.ts';
+import { buttons, pageButton, text } from '../pages/blocks.ts';
 import type { PageContent } from '../pages/consolePage.ts';
 import { planPageMessages } from './planPageMessages.ts';
 import type { PlanButton, PlanGroup, PlanRow, PlanView, RunSection } from './planView.ts';
@@ -34,7 +34,7 @@ export function planContent(view: PlanView): PageContent {
 }
 
 function toButtons(name: string, button: PlanButton | null): ActionButton[] {
-  return button === null ? [] : [ownButton(name, button.label, button.disabledReason)];
+  return button === null ? [] : [pageButton(name, button.label, button.disabledReason)];
 }
 
 function runBlock({ title, state, done, total, end, cancel, report }: RunSection): PageBlock {

@@ -9,7 +9,7 @@ import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import type { IntentPort } from '../changes/intentPort.ts';
 import { itemStatus, type KnownRequests } from '../changes/itemStanding.ts';
-import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
+import type { PageController, PageContent, PageServices } from '../pages/consolePage.ts';
 import type { IntentSession } from './intentSession.ts';
 import { PlanError } from './notDone.ts';
 import { planContent } from './planContent.ts';
@@ -54,10 +54,10 @@ export function runPageKey({ connectionId, runUuid }: RunAddress): string {
 /** Opens the page for a run, or for a document's plan, which shows the run once the plan is applied. */
 export function openPlanPage(
   about: string,
-  services: PageSurroundings,
+  services: PageServices,
   sources: PlanSources,
   poller: RequestSource,
-): ConsolePage | null {
+): PageController | null {
   const [, connectionId, runUuid] = /^run:([a-z0-9-]+)\/(.+)$/s.exec(about) ?? [];
   if (connectionId !== undefined && runUuid !== undefined) {
     const run = runSource({ connectionId, runUuid }, services, sources);
@@ -82,9 +82,9 @@ interface PageSource {
   dispose(): void;
 }
 
-class PlanPage implements ConsolePage {
+class PlanPage implements PageController {
   readonly about: string;
-  readonly #services: PageSurroundings;
+  readonly #services: PageServices;
   readonly #source: PageSource;
   readonly #poller: RequestSource;
   readonly #owned = new DisposableStore();
@@ -94,7 +94,7 @@ class PlanPage implements ConsolePage {
   readonly #need: ToggledSubscription;
   #isVisible = false;
 
-  constructor(about: string, services: PageSurroundings, subject: PageSource, poller: RequestSource) {
+  constructor(about: string, services: PageServices, subject: PageSource, poller: RequestSource) {
     this.about = about;
     this.#services = services;
     this.#source = subject;
@@ -183,7 +183,7 @@ function knownGuest(model: FleetModel, clusterId: string, vmid: number): string 
   );
 }
 
-function planSource(about: string, { run }: PageSurroundings, document: PlannedDocument): PageSource {
+function planSource(about: string, { run }: PageServices, document: PlannedDocument): PageSource {
   const { session } = document;
   return {
     onDidChange: session.onDidChange,
@@ -206,7 +206,7 @@ function planSource(about: string, { run }: PageSurroundings, document: PlannedD
 
 function runSource(
   { connectionId, runUuid }: RunAddress,
-  { model, clock }: PageSurroundings,
+  { model, clock }: PageServices,
   sources: PlanSources,
 ): PageSource {
   const changed = new Emitter<void>();

@@ -25,7 +25,7 @@ export abstract class ServerPoller<
 {
   protected readonly clock: Clock;
   /** The last snapshot of each server, by connection id. */
-  protected readonly known = new Map<string, Snapshot>();
+  protected readonly cached = new Map<string, Snapshot>();
   protected readonly poller: Poller;
   readonly #connections: ServerPollerOptions<Server>['connections'];
   /** The ids of the servers that were included in the last poll. */
@@ -39,16 +39,16 @@ export abstract class ServerPoller<
     this.#connections = connections;
     this.poller = new Poller(clock, async () => {
       await this.#readAll();
-      return this.pauseMs(this.isPageVisible);
+      return this.intervalMs(this.isPageVisible);
     });
   }
 
   get snapshots(): readonly Snapshot[] {
-    return [...this.known.values()];
+    return [...this.cached.values()];
   }
 
   snapshot(connectionId: string): Snapshot | undefined {
-    return this.known.get(connectionId);
+    return this.cached.get(connectionId);
   }
 
   /** Returns the connection with this id, if it is enabled. */
@@ -82,11 +82,11 @@ export abstract class ServerPoller<
     this.#changed.dispose();
   }
 
-  /** Reads one server and stores the result in {@link known}. Must not reject. */
+  /** Reads one server and stores the result in {@link cached}. Must not reject. */
   protected abstract read(server: Server): Promise<void>;
 
   /** Returns the delay until the next poll. */
-  protected abstract pauseMs(isWatched: boolean): number;
+  protected abstract intervalMs(isWatched: boolean): number;
 
   protected get isPageVisible(): boolean {
     return this.#watchers > 0;
@@ -94,29 +94,29 @@ export abstract class ServerPoller<
 
   /** Restarts the timer. Call this when the interval may have changed. */
   protected reschedule(): void {
-    this.poller.start(this.pauseMs(this.isPageVisible));
+    this.poller.start(this.intervalMs(this.isPageVisible));
   }
 
-  protected announce(): void {
+  protected emitChange(): void {
     if (!this.poller.isDisposed) this.#changed.fire();
   }
 
   async #readAll(): Promise<void> {
     const connections = this.#connections();
-    for (const id of [...this.known.keys()])
-      if (!connections.some((connection) => connection.id === id)) this.known.delete(id);
+    for (const id of [...this.cached.keys()])
+      if (!connections.some((connection) => connection.id === id)) this.cached.delete(id);
     // Keep the last data of an unreachable server, and mark it as stale.
     for (const { id, name, isLive } of connections) {
-      const known = this.known.get(id);
-      if (!isLive && known !== undefined)
-        this.known.set(id, {
-          ...known,
+      const cached = this.cached.get(id);
+      if (!isLive && cached !== undefined)
+        this.cached.set(id, {
+          ...cached,
           failure: pollingMessages.serverUnreachable({ connection: name }),
         });
     }
     const live = connections.filter(({ isLive }) => isLive);
     this.#polledIds = new Set(live.map(({ id }) => id));
     await Promise.all(live.map((connection) => this.read(connection)));
-    this.announce();
+    this.emitChange();
   }
 }

@@ -3,13 +3,13 @@ import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import { drainStatusMessages } from './drainStatusMessages.ts';
 
 /** Describes the progress of a drain. Returns `null` for a node that is in service. */
-export function drainSentence(drain: DrainProgress, node: string): string | null {
+export function drainStatusText(drain: DrainProgress, node: string): string | null {
   const name = plainText(node, 60);
   switch (drain.state) {
     case 'inUse':
       return null;
     case 'draining':
-      return drainStatusMessages.draining({ node: name, counts: drainFigures(drain) });
+      return drainStatusMessages.draining({ node: name, counts: drainCountsText(drain) });
     case 'drained':
       return drainStatusMessages.drained({ node: name });
     case 'poweredOff':
@@ -22,7 +22,7 @@ export function drainSentence(drain: DrainProgress, node: string): string | null
 }
 
 /** Formats the counts of a drain: "2 of 7 moved, 1 moving, 1 stuck". Counts that were not reported are omitted. */
-export function drainFigures({ left, moved, underway, stuck }: DrainProgress): string {
+export function drainCountsText({ left, moved, underway, stuck }: DrainProgress): string {
   const first =
     left === null
       ? drainStatusMessages.remainingUnknown()

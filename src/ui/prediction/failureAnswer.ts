@@ -24,22 +24,22 @@ import { predictionPageMessages } from './predictionPageMessages.ts';
  *
  * @param name the display name of the cluster.
  */
-export function failureAnswer(
+export function failureReport(
   snapshot: ClusterSnapshot,
   name: string,
   lost: readonly string[],
 ): PredictionReport {
-  const foreseen = whatIf(snapshot, lost);
-  const down = downRows(foreseen, snapshot);
-  const cells = cellsByNode(snapshot, new Map(foreseen.resources.map((predicted) => [predicted.sid, predicted])), down);
+  const prediction = whatIf(snapshot, lost);
+  const down = downRows(prediction, snapshot);
+  const cells = cellsByNode(snapshot, new Map(prediction.resources.map((predicted) => [predicted.sid, predicted])), down);
   const nodes = [...snapshot.nodes].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   return {
     subtitle: subtitleText(lost, plainText(name, 60)),
-    verdict: verdictText(foreseen),
-    reasons: foreseen.targets.filter(isShortOfMemory).map(({ node }) => shortOfMemory(plainText(node, 60))),
-    columns: nodes.map(({ name: node }) => columnOf(node, snapshot, foreseen, cells.get(node))),
-    outcomes: worstFirst([...foreseen.resources.map(outcomeRow), ...down]),
-    timeline: foreseen.timeline.map(({ atS, text }) =>
+    verdict: verdictText(prediction),
+    reasons: prediction.targets.filter(isShortOfMemory).map(({ node }) => shortOfMemory(plainText(node, 60))),
+    columns: nodes.map(({ name: node }) => columnOf(node, snapshot, prediction, cells.get(node))),
+    outcomes: worstFirst([...prediction.resources.map(outcomeRow), ...down]),
+    timeline: prediction.timeline.map(({ atS, text }) =>
       atS === 0
         ? plainText(text, 200)
         : predictionPageMessages.timelineStep({
@@ -47,7 +47,7 @@ export function failureAnswer(
             event: plainText(text, 200),
           }),
     ),
-    notes: [...foreseen.unknowns, ...foreseen.brokenRules].map((text) => plainText(text, 200)),
+    notes: [...prediction.unknowns, ...prediction.brokenRules].map((text) => plainText(text, 200)),
   };
 }
 
@@ -84,12 +84,12 @@ function quorumText({ holds, votesAfter, neededVotes }: WhatIf['quorum']): strin
 function columnOf(
   node: string,
   snapshot: ClusterSnapshot,
-  foreseen: WhatIf,
+  prediction: WhatIf,
   cells: NodeCells | undefined,
 ): NodeColumn {
-  const isLost = foreseen.lost.includes(node);
-  const isReset = foreseen.resets.some((reset) => reset.node === node);
-  const target = foreseen.targets.find((figures) => figures.node === node);
+  const isLost = prediction.lost.includes(node);
+  const isReset = prediction.resets.some((reset) => reset.node === node);
+  const target = prediction.targets.find((candidate) => candidate.node === node);
   return {
     node,
     isOffline: isLost,

@@ -29,15 +29,15 @@ export function failoverOutlook(model: FleetModel, clusterId: string | null, res
   const snapshot = clusterId === null ? null : snapshotForPrediction(model, clusterId);
   const { node } = resource;
   if (snapshot === null || node === null) return placementViewMessages.failoverUnknown();
-  const foreseen = whatIf(snapshot, [node]);
-  const predicted = foreseen.resources.find(({ sid }) => sid === resource.sid);
+  const prediction = whatIf(snapshot, [node]);
+  const predicted = prediction.resources.find(({ sid }) => sid === resource.sid);
   const name = plainText(node, 60);
   const why = plainText(predicted?.why ?? '', 200);
-  const isLost = clusterId !== null && model.outageOf(model.nodeId(clusterId, node)) !== undefined;
-  const formats = isLost ? offlineNodeFormats : onlineNodeFormats;
+  const isOffline = clusterId !== null && model.outageOf(model.nodeId(clusterId, node)) !== undefined;
+  const formats = isOffline ? offlineNodeFormats : onlineNodeFormats;
   switch (predicted?.fate) {
     case 'recovers': {
-      const format = foreseen.isExact ? formats.restart : formats.probableRestart;
+      const format = prediction.isExact ? formats.restart : formats.probableRestart;
       const target = plainText(predicted.to ?? placementViewMessages.anotherNode(), 60);
       return joinSentences(format({ node: name, target }), why);
     }
@@ -50,7 +50,7 @@ export function failoverOutlook(model: FleetModel, clusterId: string | null, res
     default:
       return joinSentences(
         formats.unknown({ node: name }),
-        why || plainText(foreseen.unknowns[0] ?? '', 200),
+        why || plainText(prediction.unknowns[0] ?? '', 200),
       );
   }
 }

@@ -7,18 +7,18 @@ import type { ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { snapshotForPrediction } from '../../domain/prediction/pictureOf.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { lines, ownButton, section, text } from '../pages/blocks.ts';
-import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
+import { lines, pageButton, section, text } from '../pages/blocks.ts';
+import type { PageController, PageContent, PageServices } from '../pages/consolePage.ts';
 import { pageText } from '../pages/pageText.ts';
-import { parseQuestion } from '../pages/question.ts';
+import { parsePageParams } from '../pages/question.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { failureAnswer } from './failureAnswer.ts';
+import { failureReport } from './failureAnswer.ts';
 import type { PredictionReport } from './foresightAnswer.ts';
-import { maintenanceAnswer } from './maintenanceAnswer.ts';
+import { maintenanceReport } from './maintenanceAnswer.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
 
 /** How long changes are collected before the prediction is recalculated. */
-const renewMs = 1_000;
+const refreshDelayMs = 1_000;
 
 /** The scenario that a prediction page shows: the failure of some nodes, or maintenance on one. */
 export interface PredictionParams {
@@ -27,7 +27,7 @@ export interface PredictionParams {
   readonly mode: 'failure' | 'maintenance';
 }
 
-const questionSchema = z.union([
+const paramsSchema = z.union([
   z.tuple([z.string(), z.array(z.string()), z.enum(['failure', 'maintenance'])]),
   z.tuple([z.string(), z.array(z.string())]),
 ]);
@@ -38,81 +38,81 @@ export function predictionPageKey({ clusterId, nodes, mode }: PredictionParams):
 }
 
 /** Opens the What If or Maintenance page. It recalculates its prediction whenever the cluster changes. */
-export function openPredictionPage(about: string, surroundings: PageSurroundings): ConsolePage | null {
-  const question = parseQuestion(about, questionSchema);
-  if (question === null) return null;
-  const [clusterId, nodes, mode = 'failure'] = question;
-  return new PredictionPage({ clusterId, nodes, mode }, surroundings);
+export function openPredictionPage(about: string, services: PageServices): PageController | null {
+  const params = parsePageParams(about, paramsSchema);
+  if (params === null) return null;
+  const [clusterId, nodes, mode = 'failure'] = params;
+  return new PredictionPage({ clusterId, nodes, mode }, services);
 }
 
-class PredictionPage extends BasePage implements ConsolePage {
-  #question: PredictionParams;
-  readonly #surroundings: PageSurroundings;
-  #due: Disposable | null = null;
+class PredictionPage extends BasePage implements PageController {
+  #params: PredictionParams;
+  readonly #services: PageServices;
+  #timer: Disposable | null = null;
 
-  constructor(question: PredictionParams, surroundings: PageSurroundings) {
+  constructor(params: PredictionParams, services: PageServices) {
     super();
-    this.#question = question;
-    this.#surroundings = surroundings;
-    this.owned.add(
-      surroundings.model.onDidChange((change) => {
-        if (this.#concerns(change)) this.#renewSoon();
+    this.#params = params;
+    this.#services = services;
+    this.disposables.add(
+      services.model.onDidChange((change) => {
+        if (this.#isAffectedBy(change)) this.#scheduleRefresh();
       }),
     );
   }
 
   get about(): string {
-    return predictionPageKey(this.#question);
+    return predictionPageKey(this.#params);
   }
 
   build(): PageContent {
-    const { clusterId, nodes, mode } = this.#question;
-    const { model } = this.#surroundings;
+    const { clusterId, nodes, mode } = this.#params;
+    const { model } = this.#services;
     const snapshot = snapshotForPrediction(model, clusterId);
     const entry = model.clusterEntry(clusterId);
-    if (snapshot === null || entry === undefined) return unknownCluster(mode);
+    if (snapshot === null || entry === undefined) return unknownClusterContent(mode);
     const name = clusterDisplayName(model, entry);
-    const answer =
+    const report =
       mode === 'maintenance'
-        ? maintenanceAnswer(snapshot, name, nodes[0] ?? '')
-        : failureAnswer(snapshot, name, nodes);
+        ? maintenanceReport(snapshot, name, nodes[0] ?? '')
+        : failureReport(snapshot, name, nodes);
     const freshness =
       model.context(clusterId)?.freshness ?? notReportedState(predictionPageMessages.ageNotReported());
-    return predictionContent(this.#question, answer, freshness);
+    return predictionContent(this.#params, report, freshness);
   }
 
   handle({ name, value }: PageInput): void | Promise<void> {
-    if (name === 'copy') return this.#surroundings.copy(pageText(this.build()));
+    if (name === 'copy') return this.#services.copy(pageText(this.build()));
     if (name !== 'node') return;
-    const { nodes, mode } = this.#question;
+    const { nodes, mode } = this.#params;
     const others = nodes.filter((node) => node !== value);
-    const chosen = others.length < nodes.length ? others : [...nodes, value];
-    this.#question = { ...this.#question, nodes: mode === 'maintenance' ? [value] : chosen };
+    const toggled = others.length < nodes.length ? others : [...nodes, value];
+    this.#params = { ...this.#params, nodes: mode === 'maintenance' ? [value] : toggled };
     this.changed.fire();
   }
 
   override dispose(): void {
-    this.#due?.dispose();
+    this.#timer?.dispose();
     super.dispose();
   }
 
-  #concerns({ changed, removed, contexts, connections }: ModelChange): boolean {
-    const { clusterId } = this.#question;
+  #isAffectedBy({ changed, removed, contexts, connections }: ModelChange): boolean {
+    const { clusterId } = this.#params;
     return (
       contexts.has(clusterId) ||
       connections.size > 0 ||
       // The cluster of a removed record can no longer be determined.
       removed.size > 0 ||
-      [...changed].some((id) => this.#surroundings.model.clusterIdOf(id) === clusterId)
+      [...changed].some((id) => this.#services.model.clusterIdOf(id) === clusterId)
     );
   }
 
   /** Throttles recalculation, because a large cluster changes constantly and each prediction is computed from scratch. */
-  #renewSoon(): void {
-    this.#due ??= this.#surroundings.clock.setTimeout(() => {
-      this.#due = null;
+  #scheduleRefresh(): void {
+    this.#timer ??= this.#services.clock.setTimeout(() => {
+      this.#timer = null;
       this.changed.fire();
-    }, renewMs);
+    }, refreshDelayMs);
   }
 }
 
@@ -121,7 +121,7 @@ const titles = {
   maintenance: predictionPageMessages.maintenanceTitle(),
 } as const;
 
-function unknownCluster(mode: PredictionParams['mode']): PageContent {
+function unknownClusterContent(mode: PredictionParams['mode']): PageContent {
   const verdict = predictionPageMessages.clusterNotConnected();
   return {
     tab: titles[mode],
@@ -148,7 +148,7 @@ export function predictionContent(
     title: titles[mode],
     subtitle,
     state: [{ state: freshness }],
-    buttons: [ownButton('copy', predictionPageMessages.copyAsText())],
+    buttons: [pageButton('copy', predictionPageMessages.copyAsText())],
     banners: [],
     summary: verdict,
     blocks: [

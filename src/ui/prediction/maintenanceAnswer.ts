@@ -5,7 +5,7 @@ import { notReportedState, stateView } from '../../domain/states/states.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
 import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { drainSentence } from './drainWords.ts';
+import { drainStatusText } from './drainWords.ts';
 import { outcomeCounts } from './fateCounts.ts';
 import type { PredictionReport, GuestOutcome, NodeColumn } from './foresightAnswer.ts';
 import {
@@ -24,35 +24,35 @@ import { predictionPageMessages } from './predictionPageMessages.ts';
  *
  * @param name the display name of the cluster.
  */
-export function maintenanceAnswer(snapshot: ClusterSnapshot, name: string, node: string): PredictionReport {
-  const foreseen = maintenanceReadiness(snapshot, node);
-  const staying = stayingRows(foreseen);
-  const cells = cellsByNode(snapshot, new Map(foreseen.resources.map((predicted) => [predicted.sid, predicted])), staying);
+export function maintenanceReport(snapshot: ClusterSnapshot, name: string, node: string): PredictionReport {
+  const prediction = maintenanceReadiness(snapshot, node);
+  const staying = stayingRows(prediction);
+  const cells = cellsByNode(snapshot, new Map(prediction.resources.map((predicted) => [predicted.sid, predicted])), staying);
   const names = snapshot.nodes.map((member) => member.name).sort(compareNatural);
   return {
     subtitle: predictionPageMessages.maintenanceSubtitle({
       node: plainText(node, 60),
       cluster: plainText(name, 60),
     }),
-    verdict: maintenanceVerdict(foreseen),
-    reasons: foreseen.reasons.map((reason) => plainText(reason, 300)),
-    columns: names.map((member) => columnOf(member, snapshot, foreseen, cells.get(member))),
-    outcomes: worstFirst([...foreseen.resources.map(outcomeRow), ...staying]),
+    verdict: maintenanceVerdict(prediction),
+    reasons: prediction.reasons.map((reason) => plainText(reason, 300)),
+    columns: names.map((member) => columnOf(member, snapshot, prediction, cells.get(member))),
+    outcomes: worstFirst([...prediction.resources.map(outcomeRow), ...staying]),
     timeline: [],
-    notes: [...foreseen.unknowns, ...foreseen.brokenRules].map((text) => plainText(text, 200)),
+    notes: [...prediction.unknowns, ...prediction.brokenRules].map((text) => plainText(text, 200)),
   };
 }
 
 /** Summarizes the drain progress, the readiness of the node, the affected guests and the remaining votes. */
-function maintenanceVerdict(foreseen: MaintenanceReadiness): string {
-  const { drain, isExact, answer } = foreseen;
-  const progress = drainSentence(foreseen.drain, foreseen.node);
+function maintenanceVerdict(prediction: MaintenanceReadiness): string {
+  const { drain, isExact, answer } = prediction;
+  const progress = drainStatusText(prediction.drain, prediction.node);
   return [
     ...(progress === null ? [] : [progress]),
     ...(drain.state === 'poweredOff' || drain.state === 'lost'
       ? []
-      : [answerSentence(foreseen), movesSentence(foreseen)]),
-    votesSentence(foreseen),
+      : [readinessText(prediction), movesText(prediction)]),
+    votesText(prediction),
     ...(answer === 'unknown' || isExact ? [] : [predictionPageMessages.targetsApproximate()]),
     ...(drain.state === 'inUse' && (answer === 'ready' || answer === 'attention')
       ? [predictionPageMessages.howToStart()]
@@ -60,7 +60,7 @@ function maintenanceVerdict(foreseen: MaintenanceReadiness): string {
   ].join(' ');
 }
 
-function answerSentence({ answer, node, drain }: MaintenanceReadiness): string {
+function readinessText({ answer, node, drain }: MaintenanceReadiness): string {
   const params = { node: plainText(node, 60) };
   const isInUse = drain.state === 'inUse';
   switch (answer) {
@@ -77,7 +77,7 @@ function answerSentence({ answer, node, drain }: MaintenanceReadiness): string {
   }
 }
 
-function movesSentence({ resources, staying }: MaintenanceReadiness): string {
+function movesText({ resources, staying }: MaintenanceReadiness): string {
   const outcomes = outcomeCounts(resources, [
     ['moves', predictionPageMessages.resourcesMove],
     ['stuck', predictionPageMessages.resourcesStuck],
@@ -92,7 +92,7 @@ function movesSentence({ resources, staying }: MaintenanceReadiness): string {
   ].join(' ');
 }
 
-function votesSentence({
+function votesText({
   quorum: { votesAfter, neededVotes, marginAfter, holds },
 }: MaintenanceReadiness): string {
   if (holds === null || votesAfter === null || neededVotes === null)
@@ -107,15 +107,15 @@ function votesSentence({
 function columnOf(
   node: string,
   snapshot: ClusterSnapshot,
-  foreseen: MaintenanceReadiness,
+  prediction: MaintenanceReadiness,
   cells: NodeCells = { before: [], after: [] },
 ): NodeColumn {
-  const isLeaving = node === foreseen.node;
-  const target = foreseen.targets.find((figures) => figures.node === node);
+  const isLeaving = node === prediction.node;
+  const target = prediction.targets.find((candidate) => candidate.node === node);
   return {
     node,
     isOffline: isLeaving,
-    state: isLeaving ? leavingState(foreseen.drain) : targetState(node, snapshot, target),
+    state: isLeaving ? leavingState(prediction.drain) : targetState(node, snapshot, target),
     ...cells,
     load: loadText(target),
   };

@@ -2,14 +2,14 @@ import type { PageBlock } from '../../contract/page.ts';
 import { lines, section, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { placementViewMessages } from './placementViewMessages.ts';
-import type { PlacementPart } from './placementWords.ts';
+import type { PlacementView } from './placementWords.ts';
 
 /**
  * Lays out the placement section of a guest page: the summary, expected moves, rules, and the eligibility of each
  * node.
  */
-export function placementBlock(part: PlacementPart): PageBlock {
-  const { answer, movement, outlook, facts, rules, nodes, notes } = part;
+export function placementBlock(view: PlacementView): PageBlock {
+  const { answer, movement, outlook, facts, rules, nodes, notes } = view;
   return section(
     'placement',
     placementViewMessages.title(),

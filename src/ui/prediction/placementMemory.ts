@@ -1,17 +1,17 @@
 import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { guestPlacementFields } from '../../domain/prediction/decidingRecords.ts';
 import { snapshotForPrediction } from '../../domain/prediction/pictureOf.ts';
-import { placementPart } from './placementPart.ts';
-import type { PlacementPart } from './placementWords.ts';
+import { placementView } from './placementPart.ts';
+import type { PlacementView } from './placementWords.ts';
 
 /** Caches the placement explanation of one HA resource until one of its inputs changes. */
-export class PlacementMemory {
+export class PlacementCache {
   readonly #model: FleetModel;
-  #known: {
+  #cached: {
     readonly clusterId: string;
     readonly sid: string;
-    readonly basis: string;
-    readonly part: PlacementPart;
+    readonly fingerprint: string;
+    readonly view: PlacementView;
   } | null = null;
 
   constructor(model: FleetModel) {
@@ -19,13 +19,13 @@ export class PlacementMemory {
   }
 
   /** Returns the placement explanation of a resource, or `null` if the cluster is unknown. */
-  explain(clusterId: string, sid: string): PlacementPart | null {
-    if (this.#known?.sid === sid && this.#known.clusterId === clusterId) return this.#known.part;
+  explain(clusterId: string, sid: string): PlacementView | null {
+    if (this.#cached?.sid === sid && this.#cached.clusterId === clusterId) return this.#cached.view;
     const snapshot = snapshotForPrediction(this.#model, clusterId);
     if (snapshot === null) return null;
-    const part = placementPart(snapshot, sid);
-    this.#known = { clusterId, sid, basis: basisOf(this.#model, clusterId, sid), part };
-    return part;
+    const view = placementView(snapshot, sid);
+    this.#cached = { clusterId, sid, fingerprint: fingerprintOf(this.#model, clusterId, sid), view };
+    return view;
   }
 
   /**
@@ -34,19 +34,19 @@ export class PlacementMemory {
    *
    * @returns whether the cache was cleared.
    */
-  forget({ changed, removed, contexts }: ModelChange): boolean {
-    if (this.#known === null) return false;
-    const { clusterId, sid, basis } = this.#known;
-    const isTouched =
+  invalidate({ changed, removed, contexts }: ModelChange): boolean {
+    if (this.#cached === null) return false;
+    const { clusterId, sid, fingerprint } = this.#cached;
+    const isAffected =
       contexts.has(clusterId) ||
-      basis !== basisOf(this.#model, clusterId, sid) ||
+      fingerprint !== fingerprintOf(this.#model, clusterId, sid) ||
       [...changed].some(
         (id) => /^(node|ha|group|rule):/.test(id) && this.#model.clusterIdOf(id) === clusterId,
       ) ||
       // The cluster of a removed record can no longer be determined.
       [...removed].some((id) => /^(node|ha|group|rule):/.test(id));
-    if (isTouched) this.#known = null;
-    return isTouched;
+    if (isAffected) this.#cached = null;
+    return isAffected;
   }
 }
 
@@ -54,7 +54,7 @@ export class PlacementMemory {
  * Serializes the fields of the cluster and the guest that affect placement; the cluster record as a whole changes too
  * often to compare. The sizes of other guests only matter if HA compares nodes by load.
  */
-function basisOf(model: FleetModel, clusterId: string, sid: string): string {
+function fingerprintOf(model: FleetModel, clusterId: string, sid: string): string {
   const cluster = model.cluster(clusterId);
   const guest = model.guest(model.guestId(clusterId, Number(sid.split(':')[1])) ?? '');
   const isByLoad = cluster?.master.scheduler !== 'basic';

@@ -12,31 +12,31 @@ import { explainPlacement } from '../../ha/prediction/explainPlacement.ts';
 import { schedulerLabels } from '../haStatus/haCards.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { placementViewMessages } from './placementViewMessages.ts';
-import type { PlacementPart } from './placementWords.ts';
+import type { PlacementView } from './placementWords.ts';
 
 /** Explains why an HA resource is on its current node, formatted for the guest page. */
-export function placementPart(snapshot: ClusterSnapshot, sid: string): PlacementPart {
-  const foreseen = explainPlacement(snapshot, sid);
+export function placementView(snapshot: ClusterSnapshot, sid: string): PlacementView {
+  const prediction = explainPlacement(snapshot, sid);
   return {
-    answer: sentence(foreseen.answer),
-    movement: movementState(foreseen),
-    outlook: foreseen.outlook.map(sentence),
-    facts: factsOf(foreseen),
-    rules: foreseen.rules.map((rule) => ({
+    answer: sanitize(prediction.answer),
+    movement: movementState(prediction),
+    outlook: prediction.outlook.map(sanitize),
+    facts: factsOf(prediction),
+    rules: prediction.rules.map((rule) => ({
       name: (rule.kind === 'group' ? placementViewMessages.groupName : placementViewMessages.ruleName)({
         name: plainText(rule.name, 60),
       }),
       state: effectState(rule),
-      text: sentence(rule.text),
+      text: sanitize(rule.text),
     })),
-    nodes: foreseen.nodes.map((node) => ({
+    nodes: prediction.nodes.map((node) => ({
       node: plainText(node.node, 60),
       state: nodeVerdict(node),
       priority: priorityText(node),
       resources: node.resources === null ? '' : String(node.resources),
-      why: sentence(node.why ?? ''),
+      why: sanitize(node.why ?? ''),
     })),
-    notes: foreseen.unknowns.map(sentence),
+    notes: prediction.unknowns.map(sanitize),
   };
 }
 
@@ -69,8 +69,8 @@ function movementState({ movement, isExact }: PlacementExplanation): StateView {
 }
 
 function factsOf({ node, best, scheduler, failback, movement, isExact }: PlacementExplanation): Fact[] {
-  const now = node === null ? commonMessages.notReported() : plainText(node, 60);
-  const anew =
+  const currentNode = node === null ? commonMessages.notReported() : plainText(node, 60);
+  const bestNode =
     best === null
       ? movement === 'unknown' || !isExact
         ? commonMessages.unknown()
@@ -79,10 +79,10 @@ function factsOf({ node, best, scheduler, failback, movement, isExact }: Placeme
         ? placementViewMessages.bestNodeIsCurrent({ node: plainText(best, 60) })
         : plainText(best, 60);
   return [
-    { label: placementViewMessages.currentNode(), value: now },
+    { label: placementViewMessages.currentNode(), value: currentNode },
     {
       label: placementViewMessages.bestNode(),
-      value: anew,
+      value: bestNode,
       hint: placementViewMessages.bestNodeHint(),
     },
     { label: placementViewMessages.scheduling(), value: schedulerLabels[scheduler] },
@@ -168,6 +168,6 @@ function priorityText({ priority }: EvaluatedNode): string {
   return priority === null ? '' : priority < 0 ? placementViewMessages.notListed() : String(priority);
 }
 
-function sentence(text: string): string {
+function sanitize(text: string): string {
   return plainText(text, 300);
 }

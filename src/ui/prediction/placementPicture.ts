@@ -72,12 +72,12 @@ export function cellsByNode(
   outcomes: ReadonlyMap<string, ResourceOutcome>,
   down: readonly GuestOutcome[] = [],
 ): ReadonlyMap<string, NodeCells> {
-  const nodes = new Map<string, { before: Drawn[]; after: Drawn[] }>();
-  const draw = (node: string | null, side: 'before' | 'after', drawn: Drawn): void => {
+  const nodes = new Map<string, { before: LazyCell[]; after: LazyCell[] }>();
+  const addCell = (node: string | null, side: 'before' | 'after', lazyCell: LazyCell): void => {
     if (node === null) return;
     const cells = nodes.get(node) ?? { before: [], after: [] };
     nodes.set(node, cells);
-    cells[side].push(drawn);
+    cells[side].push(lazyCell);
   };
   const isDown = new Set(down.map(({ id }) => id));
   for (const { sid, name, node, configured } of resources) {
@@ -88,27 +88,27 @@ export function cellsByNode(
       label: `${sid.split(':')[1] ?? sid} ${plainText(name ?? '', 40)}`.trim(),
       state: outcomeState(predicted),
     });
-    const drawn = { isAffected: predicted !== undefined, cell };
-    draw(node, 'before', drawn);
-    draw(predicted === undefined ? node : (predicted.to ?? predicted.from), 'after', drawn);
+    const lazyCell = { isAffected: predicted !== undefined, cell };
+    addCell(node, 'before', lazyCell);
+    addCell(predicted === undefined ? node : (predicted.to ?? predicted.from), 'after', lazyCell);
   }
   for (const { id, label, from, state } of down)
     for (const side of ['before', 'after'] as const)
-      draw(from, side, {
+      addCell(from, side, {
         isAffected: true,
         cell: () => ({ id, label: label.replace(/^\w+:/, ''), state }),
       });
   return new Map(
-    [...nodes].map(([node, { before, after }]) => [node, { before: fitting(before), after: fitting(after) }]),
+    [...nodes].map(([node, { before, after }]) => [node, { before: limitCells(before), after: limitCells(after) }]),
   );
 }
 
-interface Drawn {
+interface LazyCell {
   readonly isAffected: boolean;
   readonly cell: () => GuestCell;
 }
 
-function fitting(cells: readonly Drawn[]): GuestCell[] {
+function limitCells(cells: readonly LazyCell[]): GuestCell[] {
   if (cells.length <= maxCellsPerNode) return cells.map(({ cell }) => cell());
   const shown = [...cells].sort((a, b) => Number(b.isAffected) - Number(a.isAffected)).slice(0, maxCellsPerNode);
   const state = stateView(

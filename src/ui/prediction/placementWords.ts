@@ -2,7 +2,7 @@ import type { Fact } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 
 /** The formatted explanation of an HA resource's placement, as shown on the guest page. */
-export interface PlacementPart {
+export interface PlacementView {
   /** A one-sentence summary. */
   readonly answer: string;
   /** Whether HA will move the resource. */

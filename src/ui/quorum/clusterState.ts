@@ -13,23 +13,23 @@ import { statusBarMessages } from './statusBarMessages.ts';
  * quorum.
  */
 export function clusterState(model: FleetModel, context: ClusterContext, clusterId: string): StateView {
-  const own = worstState(freshnessIfNoteworthy(context), context.quorum);
+  const base = worstState(freshnessIfNoteworthy(context), context.quorum);
   const [alarm] = model.alarms.forCluster(clusterId);
   const [unread] = context.lastKnown === null ? describeMissingSections(context.cluster) : [];
   if (alarm !== undefined && alarm.acknowledged === null)
     return {
-      ...own,
+      ...base,
       tone: alarm.tone,
       icon: rollUpIcon(alarm.tone) ?? alarm.icon,
       explanation: `${staticHeadline(alarm)}. ${alarm.explanation}${unread === undefined ? '' : ` ${unread}`}`,
       nextStep: alarm.nextStep,
     };
-  if (unread === undefined || toneRank.unknown <= toneRank[own.tone]) return own;
+  if (unread === undefined || toneRank.unknown <= toneRank[base.tone]) return base;
   return {
-    ...own,
+    ...base,
     tone: 'unknown',
     icon: 'question',
-    explanation: `${own.explanation} ${unread}`,
+    explanation: `${base.explanation} ${unread}`,
     nextStep: statusBarMessages.incompleteDataNextStep(),
   };
 }

@@ -14,7 +14,7 @@ import { stateText } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { haStatusMessages } from '../haStatus/haStatusMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { type CommandLink, editorCommandLink, iconFreeText, escapeMarkdown } from '../text/markdown.ts';
+import { type CommandLink, editorCommandLink, escapeIcons, escapeMarkdown } from '../text/markdown.ts';
 import { statusBarMessages } from './statusBarMessages.ts';
 
 /** The content of the status bar item. */
@@ -34,8 +34,8 @@ export interface QuorumSummary {
   readonly nextTickMs: number | null;
 }
 
-const tooltipRows = 12;
-const tooltipAlarms = 8;
+const maxTooltipRows = 12;
+const maxTooltipAlarms = 8;
 const tooltipColumns = [
   commonMessages.cluster(),
   haStatusMessages.quorum(),
@@ -56,7 +56,7 @@ export function summarizeQuorum(
   const alarms = model.alarms.all();
   const news = model.alarms.prominent().filter((alarm) => !isPersistent(alarm));
   const [first] = news;
-  const shown = first === undefined ? calmLabel(model, nowMs) : alarmLabel(model, news, first, nowMs);
+  const shown = first === undefined ? healthyLabel(model, nowMs) : alarmLabel(model, news, first, nowMs);
   return {
     ...shown,
     tooltipMarkdown: tooltip(model, alarms, nowMs, link),
@@ -67,32 +67,32 @@ export function summarizeQuorum(
 type Label = Omit<QuorumSummary, 'tooltipMarkdown' | 'visible'>;
 
 /** The editor truncates an item at two fifths of the window width, so the headline comes first and the rest is short. */
-function alarmLabel(model: FleetModel, alarms: readonly Alarm[], loudest: Alarm, nowMs: number): Label {
-  const { alarm: first, count } = mergeLeadingAlarms(alarms) ?? { alarm: loudest, count: 1 };
-  const isAlone = leadingClusters(model).length === 1;
+function alarmLabel(model: FleetModel, alarms: readonly Alarm[], mostSevere: Alarm, nowMs: number): Label {
+  const { alarm: first, count } = mergeLeadingAlarms(alarms) ?? { alarm: mostSevere, count: 1 };
+  const isSingleCluster = primaryClusters(model).length === 1;
   const news = alarmHeadline(first, nowMs);
   const rest = alarms.filter(({ acknowledged }) => acknowledged === null).length - count;
-  const place = isAlone && first.subject !== null ? news : headlineWithCluster(model, first, news);
-  const isSeen = first.acknowledged !== null;
+  const place = isSingleCluster && first.subject !== null ? news : headlineWithCluster(model, first, news);
+  const isAcknowledged = first.acknowledged !== null;
   // Count acknowledged alarms, so that an acknowledged node failure is not hidden by a minor alarm.
-  const seen = isSeen ? 0 : alarms.filter(({ acknowledged }) => acknowledged !== null).length;
+  const acknowledgedCount = isAcknowledged ? 0 : alarms.filter(({ acknowledged }) => acknowledged !== null).length;
   const text = [
-    `${place}${isAlone ? firstGuests(first) : ''}`,
+    `${place}${isSingleCluster ? firstGuests(first) : ''}`,
     ...(rest > 0 ? [statusBarMessages.moreAlarms({ count: rest })] : []),
-    ...(seen > 0 ? [statusBarMessages.acknowledgedCount({ count: seen })] : []),
+    ...(acknowledgedCount > 0 ? [statusBarMessages.acknowledgedCount({ count: acknowledgedCount })] : []),
   ].join(' · ');
-  const prefix = isSeen ? `$(bell-slash) ${statusBarMessages.acknowledged()} ·` : `$(${first.icon})`;
+  const prefix = isAcknowledged ? `$(bell-slash) ${statusBarMessages.acknowledged()} ·` : `$(${first.icon})`;
   const headline = headlineWithCluster(model, first, staticHeadline(first));
   return {
-    text: `${prefix} ${iconFreeText(text)}${isAllSimulated(model) ? ` · ${statusBarMessages.demo()}` : ''}`,
+    text: `${prefix} ${escapeIcons(text)}${isAllSimulated(model) ? ` · ${statusBarMessages.demo()}` : ''}`,
     background: backgroundOf(first),
     accessibleLabel: joinSentences(
-      isSeen
+      isAcknowledged
         ? statusBarMessages.accessibleAcknowledgedAlarm({ headline })
         : statusBarMessages.accessibleAlarm({ headline }),
       first.explanation,
       rest > 0 ? statusBarMessages.accessibleMoreAlarms({ count: rest }) : null,
-      seen > 0 ? statusBarMessages.accessibleAcknowledgedCount({ count: seen }) : null,
+      acknowledgedCount > 0 ? statusBarMessages.accessibleAcknowledgedCount({ count: acknowledgedCount }) : null,
     ),
     target:
       first.clusterId === null
@@ -114,7 +114,7 @@ function isAllSimulated({ connections }: FleetModel): boolean {
 }
 
 /** Returns the real clusters, or the simulated ones if there are no others. */
-function leadingClusters(model: FleetModel): readonly ClusterEntry[] {
+function primaryClusters(model: FleetModel): readonly ClusterEntry[] {
   return isAllSimulated(model)
     ? model.clusters()
     : model.clusters().filter(({ connection }) => connection.kind !== 'demo');
@@ -127,9 +127,9 @@ function backgroundOf({ tone, kind, acknowledged }: Alarm): QuorumSummary['backg
   return alarmKind(kind).isUrgentWarning === true ? 'warning' : 'none';
 }
 
-function calmLabel(model: FleetModel, nowMs: number): Label {
+function healthyLabel(model: FleetModel, nowMs: number): Label {
   const isDemo = isAllSimulated(model);
-  const entries = leadingClusters(model);
+  const entries = primaryClusters(model);
   const contexts = entries.flatMap((entry) => {
     const context = model.context(entry.id, nowMs);
     return context === undefined ? [] : [{ entry, context }];
@@ -146,7 +146,7 @@ function calmLabel(model: FleetModel, nowMs: number): Label {
     accessibleStatus = text,
     nextTickMs: number | null = null,
   ): Label => ({
-    text: `$(${icon}) ${iconFreeText(text)}`,
+    text: `$(${icon}) ${escapeIcons(text)}`,
     background: 'none',
     accessibleLabel: statusBarMessages.accessibleQuorum({ status: accessibleStatus }),
     target: open(argument),
@@ -208,9 +208,9 @@ function tooltip(model: FleetModel, alarms: readonly Alarm[], nowMs: number, lin
   const entries = model.clusters();
   if (entries.length === 0 && alarms.length === 0) return statusBarMessages.tooltipNoClusters();
   const [first] = alarms;
-  const rest = entries.slice(tooltipRows);
-  const allWell = rest.every(({ id }) => model.lastKnown(id) === null && model.alarms.forCluster(id).length === 0);
-  const moreClusters = allWell ? statusBarMessages.moreHealthyClusters : statusBarMessages.moreClusters;
+  const rest = entries.slice(maxTooltipRows);
+  const allHealthy = rest.every(({ id }) => model.lastKnown(id) === null && model.alarms.forCluster(id).length === 0);
+  const moreClusters = allHealthy ? statusBarMessages.moreHealthyClusters : statusBarMessages.moreClusters;
   const shownId = first === undefined ? entries[0]?.id : first.clusterId;
   const links = [
     ...(shownId == null
@@ -232,7 +232,7 @@ function tooltip(model: FleetModel, alarms: readonly Alarm[], nowMs: number, lin
       : [
           `| ${tooltipColumns.join(' | ')} |`,
           '|:--|:--|:--|:--|:--|:--|:--|--:|',
-          ...entries.slice(0, tooltipRows).map(({ id }) => tooltipRow(model, id, nowMs)),
+          ...entries.slice(0, maxTooltipRows).map(({ id }) => tooltipRow(model, id, nowMs)),
           ...(rest.length === 0 ? [] : ['', moreClusters({ count: rest.length })]),
         ]),
     '',
@@ -243,7 +243,7 @@ function tooltip(model: FleetModel, alarms: readonly Alarm[], nowMs: number, lin
 /** Lists each alarm with its explanation. */
 function alarmLines(model: FleetModel, alarms: readonly Alarm[], nowMs: number): string[] {
   if (alarms.length === 0) return [];
-  const lines = alarms.slice(0, tooltipAlarms).map((alarm) => {
+  const lines = alarms.slice(0, maxTooltipAlarms).map((alarm) => {
     const news = escapeMarkdown(headlineWithCluster(model, alarm, alarmHeadline(alarm, nowMs)), 200);
     const by =
       alarm.acknowledged === null
@@ -251,7 +251,7 @@ function alarmLines(model: FleetModel, alarms: readonly Alarm[], nowMs: number):
         : ` *${statusBarMessages.acknowledgedBy({ user: escapeMarkdown(alarm.acknowledged.by, 60) })}*`;
     return `- **${news}**${by}: ${escapeMarkdown(alarm.explanation, 400)}`;
   });
-  const more = alarms.length - tooltipAlarms;
+  const more = alarms.length - maxTooltipAlarms;
   return [...lines, ...(more > 0 ? [`- ${statusBarMessages.moreAlarms({ count: more })}`] : []), ''];
 }
 
@@ -263,9 +263,9 @@ function tooltipRow(model: FleetModel, clusterId: string, nowMs: number): string
   const record = context.cluster.quorum;
   const isStandalone = record.state === 'standalone';
   const cells = [
-    unbroken(escapeMarkdown(clusterDisplayName(model, entry), 60)),
+    nonBreaking(escapeMarkdown(clusterDisplayName(model, entry), 60)),
     // Without a word joiner, the line can break after an icon even at a non-breaking space.
-    `$(${quorum.icon})\u2060${unbroken(` ${escapeMarkdown(quorum.shortLabel)}`)}`,
+    `$(${quorum.icon})\u2060${nonBreaking(` ${escapeMarkdown(quorum.shortLabel)}`)}`,
     isStandalone ? '–' : votesText(record),
     isStandalone
       ? '–'
@@ -276,7 +276,7 @@ function tooltipRow(model: FleetModel, clusterId: string, nowMs: number): string
       ? '–'
       : escapeMarkdown(model.failureTolerance(clusterId)?.shortBadge ?? haStatusMessages.calculating(), 80),
     escapeMarkdown(stateText(context.fencing, nowMs)),
-    seenBy(record),
+    reportingNodeText(record),
     readAtMs === null ? statusBarMessages.never() : formatAge(nowMs - readAtMs),
   ];
   return `| ${cells.join(' | ')} |`;
@@ -284,19 +284,19 @@ function tooltipRow(model: FleetModel, clusterId: string, nowMs: number): string
 
 /** Formats the votes so that the cell does not wrap within "3 of 3". */
 function votesText(quorum: Quorum): string {
-  const votes = unbroken(escapeMarkdown(voteFigures({ ...quorum, neededVotes: null })));
+  const votes = nonBreaking(escapeMarkdown(voteFigures({ ...quorum, neededVotes: null })));
   return quorum.votes === null || quorum.neededVotes === null
     ? votes
     : quorumStateMessages.figuresWithNeeded({ votes, needed: quorum.neededVotes });
 }
 
 /** Prevents a short text from wrapping. The tooltip is narrow, and a name that wraps at a hyphen looks like two names. */
-function unbroken(text: string): string {
+function nonBreaking(text: string): string {
   return text.length > 24 ? text : text.replaceAll(' ', '\u00a0').replaceAll('-', '-\u2060');
 }
 
-function seenBy({ answeringNode, state }: Quorum): string {
+function reportingNodeText({ answeringNode, state }: Quorum): string {
   if (answeringNode === null) return commonMessages.notReported();
-  const node = unbroken(escapeMarkdown(answeringNode, 60));
+  const node = nonBreaking(escapeMarkdown(answeringNode, 60));
   return state === 'notQuorate' ? statusBarMessages.minorityNode({ node }) : node;
 }

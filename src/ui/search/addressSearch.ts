@@ -3,21 +3,21 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { GuestSearch } from '../../contract/model/guestSearch.ts';
 import { routes } from '../../contract/routes.ts';
 import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
-import { serverOf } from '../serverOf.ts';
+import { fleetConnectionOf } from '../serverOf.ts';
 import { parseQuery } from './search.ts';
 import { searchMessages } from './searchMessages.ts';
 
 /** Finds guests by IP or MAC address, which only the servers know. */
 
 /** The delay after the last keystroke, and the interval between queries while servers are still scanning guests. */
-const typingMs = 250;
-const againMs = 1_500;
+const debounceMs = 250;
+const repeatMs = 1_500;
 /** Scanning a large fleet takes minutes and each query is more expensive, so queries are repeated less often. */
-const manyGuests = 5_000;
-const seldomMs = 5_000;
+const largeFleetGuests = 5_000;
+const largeFleetRepeatMs = 5_000;
 
 /** Matches the start of an IPv4 address, or hexadecimal digits with a colon (IPv6 or MAC). */
-const addressLike = /^(?:\d{1,3}\.(?:\d{1,3}(?:\.\d{0,3}){0,2})?|[0-9a-f]{0,4}:[0-9a-f:.]*)$/;
+const addressPattern = /^(?:\d{1,3}\.(?:\d{1,3}(?:\.\d{0,3}){0,2})?|[0-9a-f]{0,4}:[0-9a-f:.]*)$/;
 
 interface AddressQuery {
   readonly address: string;
@@ -26,9 +26,9 @@ interface AddressQuery {
 }
 
 /** Extracts the address from a search query. Returns `null` if there is none. */
-export function addressIn(query: string): AddressQuery | null {
+export function parseAddressQuery(query: string): AddressQuery | null {
   const terms = parseQuery(query).filter(({ negated }) => !negated);
-  const address = terms.find(({ key, value }) => key === null && value.length > 2 && addressLike.test(value));
+  const address = terms.find(({ key, value }) => key === null && value.length > 2 && addressPattern.test(value));
   if (address === undefined) return null;
   return { address: address.value, cluster: terms.find(({ key }) => key === 'cluster')?.value ?? null };
 }
@@ -40,22 +40,22 @@ export function addressIn(query: string): AddressQuery | null {
 export class AddressSearch implements Disposable {
   readonly #model: FleetModel;
   readonly #clock: Clock;
-  readonly #changed: () => void;
+  readonly #onChange: () => void;
   #target: AddressQuery | null = null;
   #hasResponded = false;
-  #answers = new Map<string, GuestSearch>();
-  #next: Disposable | null = null;
+  #responses = new Map<string, GuestSearch>();
+  #timer: Disposable | null = null;
 
-  constructor(model: FleetModel, clock: Clock, changed: () => void) {
+  constructor(model: FleetModel, clock: Clock, onChange: () => void) {
     this.#model = model;
     this.#clock = clock;
-    this.#changed = changed;
+    this.#onChange = onChange;
   }
 
   /** The matching addresses, by guest id. */
   get found(): ReadonlyMap<string, string> {
     return new Map(
-      [...this.#answers].flatMap(([connectionId, { hits }]) =>
+      [...this.#responses].flatMap(([connectionId, { hits }]) =>
         hits.map(({ cluster, vmid, address }) => [`guest:${connectionId}.${cluster}/${vmid}`, address]),
       ),
     );
@@ -63,9 +63,9 @@ export class AddressSearch implements Disposable {
 
   /** A progress message, or `null` if the scan is complete or no address is being searched for. */
   get hint(): string | null {
-    const answers = [...this.#answers.values()];
+    const responses = [...this.#responses.values()];
     const sum = (part: 'guestsRead' | 'guestsAsked'): number =>
-      answers.reduce((all, each) => all + each[part], 0);
+      responses.reduce((all, each) => all + each[part], 0);
     const [read, total] = [sum('guestsRead'), sum('guestsAsked')];
     if (this.#target === null) return null;
     if (!this.#hasResponded) return searchMessages.searchingAddress();
@@ -78,22 +78,22 @@ export class AddressSearch implements Disposable {
 
   /** Starts a new search if the address in the query has changed. */
   setQuery(query: string): void {
-    const target = addressIn(query);
+    const target = parseAddressQuery(query);
     if (target?.address === this.#target?.address && target?.cluster === this.#target?.cluster) return;
     this.#target = target;
     this.#hasResponded = false;
-    this.#answers = new Map();
-    this.#next?.dispose();
-    if (target !== null) this.#schedule(typingMs);
+    this.#responses = new Map();
+    this.#timer?.dispose();
+    if (target !== null) this.#schedule(debounceMs);
   }
 
   dispose(): void {
     this.#target = null;
-    this.#next?.dispose();
+    this.#timer?.dispose();
   }
 
-  #schedule(pauseMs: number): void {
-    this.#next = this.#clock.setTimeout(() => void this.#search(), pauseMs);
+  #schedule(delayMs: number): void {
+    this.#timer = this.#clock.setTimeout(() => void this.#search(), delayMs);
   }
 
   async #search(): Promise<void> {
@@ -104,28 +104,28 @@ export class AddressSearch implements Disposable {
         const query = this.#queryFor(connection, target);
         if (query === null) return;
         // Ignore errors: older servers lack this route, and unreachable ones are reported elsewhere.
-        const answer = await serverOf(connection)
+        const response = await fleetConnectionOf(connection)
           .read(routes.guestSearch, {}, query)
           .catch(() => null);
-        if (answer !== null && this.#target === target) this.#answers.set(connection.id, answer);
+        if (response !== null && this.#target === target) this.#responses.set(connection.id, response);
       }),
     );
     if (this.#target !== target) return;
     this.#hasResponded = true;
-    this.#changed();
+    this.#onChange();
     if (this.hint === null) return;
-    const isLarge = [...this.#answers.values()].some(({ guestsAsked }) => guestsAsked > manyGuests);
-    this.#schedule(isLarge ? seldomMs : againMs);
+    const isLarge = [...this.#responses.values()].some(({ guestsAsked }) => guestsAsked > largeFleetGuests);
+    this.#schedule(isLarge ? largeFleetRepeatMs : repeatMs);
   }
 
   /** Returns the query parameters for a connection, or `null` if none of its clusters match. */
   #queryFor(connection: ModelConnection, { address, cluster }: AddressQuery): Record<string, string> | null {
     if (cluster === null) return { address };
-    const meant = this.#model
+    const matching = this.#model
       .clustersOf(connection.id)
       .filter(({ record }) => record.name.toLowerCase().startsWith(cluster));
-    const [first] = meant;
+    const [first] = matching;
     if (first === undefined) return null;
-    return meant.length === 1 ? { address, cluster: first.record.key } : { address };
+    return matching.length === 1 ? { address, cluster: first.record.key } : { address };
   }
 }

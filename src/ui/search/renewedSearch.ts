@@ -23,7 +23,7 @@ export function sameHits(before: readonly SearchHit[], after: readonly SearchHit
  * Returns the hit to activate after a refresh: the previously active one, or else the nearest remaining one after it,
  * or else before it. Returns `null` for an empty list.
  */
-export function activeAfter(
+export function activeIdAfterRefresh(
   before: readonly SearchHit[],
   activeId: string | null,
   after: readonly SearchHit[],
@@ -45,7 +45,7 @@ function subjectOf({ id, target }: SearchHit): string {
  * Returns the hit that the user accepted. There is no selection if the list was refreshed just before Enter, as when
  * the user types and presses Enter at once; the first hit is used then.
  */
-export function chosenHit(
+export function acceptedHit(
   selected: { readonly hit?: SearchHit } | undefined,
   shown: readonly SearchHit[],
 ): SearchHit | undefined {

@@ -8,7 +8,7 @@ import { sidOf } from '../../ha/prediction/guestIds.ts';
 import type { OperationRejection } from '../operations/operateGate.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { iconFreeText } from '../text/markdown.ts';
+import { escapeIcons } from '../text/markdown.ts';
 import { haystackOf } from '../tree/treeFilter.ts';
 import { treeMessages } from '../tree/treeMessages.ts';
 import type { RowTarget } from '../tree/treeRow.ts';
@@ -27,7 +27,7 @@ export interface SearchHit {
   /** The explanation of a problem, or the reason why the hit is disabled; otherwise `null`. */
   readonly detail: string | null;
   /** Whether the hit is listed but cannot be selected. */
-  readonly isOff: boolean;
+  readonly isDisabled: boolean;
   readonly icon: string | null;
   readonly state: StateView;
   readonly target: RowTarget;
@@ -83,12 +83,12 @@ export function searchFleet(
   query: string,
   nowMs: number,
   addresses: ReadonlyMap<string, string> = new Map(),
-  whyOff: (id: string) => OperationRejection | null = () => null,
+  rejectionFor: (id: string) => OperationRejection | null = () => null,
 ): SearchResult {
   const terms = parseQuery(query);
   const filtersByDown = terms.some(({ key, value }) => key === 'is' && value === 'down');
   const words = terms.filter(({ key, negated }) => key === null && !negated).map(({ value }) => value);
-  const found: Found[] = [];
+  const found: Match[] = [];
   for (const entry of model.clusters()) {
     const clusterCandidate = candidateOfCluster(model, entry, nowMs);
     if (clusterCandidate !== undefined && matches(clusterCandidate, terms))
@@ -99,7 +99,7 @@ export function searchFleet(
         severity: clusterCandidate.severity,
       });
     const index = model.index(entry.id);
-    const down = filtersByDown ? downIn(model, entry.id) : new Set<string>();
+    const down = filtersByDown ? downGuestIds(model, entry.id) : new Set<string>();
     for (const kind of memberKinds) {
       for (const id of terms.length === 0 ? index.problems : index.ids[kind]) {
         if (!id.startsWith(`${kind}:`)) continue;
@@ -111,26 +111,26 @@ export function searchFleet(
           found.push({
             id,
             entry,
-            rank: rankOf(candidate, words) + (whyOff(id)?.remedy === null ? offRank : 0),
+            rank: rankOf(candidate, words) + (rejectionFor(id)?.remedy === null ? disabledRank : 0),
             severity: candidate.severity,
           });
       }
     }
   }
-  const inEmpty = terms.length === 0;
-  const results = withoutTwins(model, inEmpty ? found.filter(({ rank }) => rank <= problemRank) : found);
+  const isEmptyQuery = terms.length === 0;
+  const results = withoutDuplicates(model, isEmptyQuery ? found.filter(({ rank }) => rank <= problemRank) : found);
   results.sort((a, b) => sortRank(a) - sortRank(b) || b.severity - a.severity || (a.id < b.id ? -1 : 1));
   return {
     hits: results
       .slice(0, hitLimit)
       .flatMap(({ id, entry }) => toHit(model, entry, id, nowMs, addresses.get(id)) ?? [])
-      .map((hit) => asOff(hit, whyOff(hit.id))),
+      .map((hit) => withRejection(hit, rejectionFor(hit.id))),
     total: results.length,
-    hint: hintFor(results.length, inEmpty),
+    hint: hintFor(results.length, isEmptyQuery),
   };
 }
 
-interface Found {
+interface Match {
   readonly id: string;
   readonly entry: ClusterEntry;
   readonly rank: number;
@@ -138,13 +138,13 @@ interface Found {
 }
 
 /** Ranks simulated objects after equal real ones, so that Enter does not select them by accident. */
-function sortRank({ rank, entry }: Found): number {
+function sortRank({ rank, entry }: Match): number {
   return rank + (entry.connection.kind === 'demo' ? 0.5 : 0);
 }
 
 /** Keeps only one of a guest and its HA resource: the resource if its state is worse, otherwise the guest. */
-function withoutTwins(model: FleetModel, found: readonly Found[]): Found[] {
-  const byId = new Map(found.map((one) => [one.id, one]));
+function withoutDuplicates(model: FleetModel, found: readonly Match[]): Match[] {
+  const byId = new Map(found.map((match) => [match.id, match]));
   for (const resource of found) {
     const vmid = resource.id.startsWith('ha:') ? model.resource(resource.id)?.vmid : null;
     const guest = vmid == null ? undefined : byId.get(model.guestId(resource.entry.id, vmid));
@@ -159,7 +159,7 @@ function severityOf({ tone }: StateView): number {
 }
 
 /** Returns the ids of a cluster's guests that should be running but are not. */
-function downIn(model: FleetModel, clusterId: string): ReadonlySet<string> {
+function downGuestIds(model: FleetModel, clusterId: string): ReadonlySet<string> {
   const alarms = model.alarms.forCluster(clusterId).filter(({ kind }) => alarmKind(kind).hasGuestsDown === true);
   return new Set(alarms.flatMap(({ guests }) => guests.map(({ id }) => id)));
 }
@@ -232,11 +232,11 @@ function candidateOf(
   // Proxmox reports templates as stopped, but they should not match `is:stopped`.
   const status = guest?.template === true ? null : guest?.status;
   if (status === 'running' || status === 'stopped') flags.add(status);
-  const numbers = resource?.vmid ?? guest?.vmid ?? null;
+  const vmid = resource?.vmid ?? guest?.vmid ?? null;
   const sid = resource?.sid ?? (guest === undefined ? null : sidOf(guest));
   return {
     kind,
-    names: [named?.name ?? null, sid, numbers === null ? null : String(numbers), address ?? null]
+    names: [named?.name ?? null, sid, vmid === null ? null : String(vmid), address ?? null]
       .filter((name) => name !== null)
       .map((name) => name.toLowerCase()),
     haystack: address === undefined ? haystackOf(model, id) : `${haystackOf(model, id)}\n${address}`,
@@ -284,12 +284,12 @@ function matchesTerm(candidate: Candidate, { key, value }: SearchTerm): boolean 
 }
 
 const problemRank = 2;
-const offRank = 10;
+const disabledRank = 10;
 
-function asOff(found: SearchHit, why: OperationRejection | null): SearchHit {
-  if (why === null) return found;
-  const isOff = why.remedy === null;
-  return { ...found, isOff, icon: isOff ? 'circle-slash' : found.icon, detail: iconFreeText(why.text) };
+function withRejection(found: SearchHit, rejection: OperationRejection | null): SearchHit {
+  if (rejection === null) return found;
+  const isDisabled = rejection.remedy === null;
+  return { ...found, isDisabled, icon: isDisabled ? 'circle-slash' : found.icon, detail: escapeIcons(rejection.text) };
 }
 
 /** Returns 0 for an exact match, 1 for a prefix match, 2 for a problem and 3 otherwise. */
@@ -357,8 +357,8 @@ function hit(
 ): SearchHit {
   return {
     id,
-    label: iconFreeText(label),
-    description: iconFreeText(
+    label: escapeIcons(label),
+    description: escapeIcons(
       facts
         .filter((fact) => fact !== null)
         .map((fact) => nameText(fact))
@@ -366,9 +366,9 @@ function hit(
     ),
     detail:
       severityOf(state) > 0
-        ? iconFreeText([state.explanation, state.nextStep].filter((part) => part !== null).join(' '))
+        ? escapeIcons([state.explanation, state.nextStep].filter((part) => part !== null).join(' '))
         : null,
-    isOff: false,
+    isDisabled: false,
     icon: state.icon === 'blank' ? null : state.icon,
     state,
     target,

@@ -18,25 +18,25 @@ import { failedTaskMessages } from './failedTaskMessages.ts';
 /** The failed tasks that one server returned, or its error. */
 export interface ServerTasks {
   readonly connection: ModelConnection;
-  readonly answer: FailedTasks | FleetError;
+  readonly response: FailedTasks | FleetError;
 }
 
 /** Builds the table of failed tasks, newest first. Each row opens the task's log. */
 export function failedTaskTable(
   model: FleetModel,
-  place: string,
-  answers: readonly ServerTasks[] | null,
+  scope: string,
+  responses: readonly ServerTasks[] | null,
   nowMs: number,
 ): TableModel {
-  const rows = (answers ?? []).flatMap(({ connection, answer }) =>
-    'tasks' in answer
-      ? answer.tasks.flatMap((task) => {
+  const rows = (responses ?? []).flatMap(({ connection, response }) =>
+    'tasks' in response
+      ? response.tasks.flatMap((task) => {
           const entry = model.clusterEntry(toFleetId(connection.id, `cluster:${task.cluster}`));
           return entry === undefined ? [] : [taskRow(model, entry, task, nowMs)];
         })
       : [],
   );
-  const gaps = (answers ?? []).flatMap((server) => gapsOf(model, place, server));
+  const warnings = (responses ?? []).flatMap((server) => incompleteWarnings(model, scope, server));
   return {
     id: 'tasks',
     title: failedTaskMessages.tasks(),
@@ -45,7 +45,7 @@ export function failedTaskTable(
       { id: 'task', title: failedTaskMessages.task(), priority: 1 },
       { id: 'result', title: failedTaskMessages.result(), priority: 1 },
       { id: 'node', title: commonMessages.node(), priority: 2 },
-      ...(place === allClusters
+      ...(scope === allClusters
         ? [{ id: 'cluster', title: commonMessages.cluster(), priority: 2 } as const]
         : []),
       { id: 'took', title: failedTaskMessages.duration(), priority: 3, align: 'end' },
@@ -53,17 +53,17 @@ export function failedTaskTable(
     ],
     rows,
     empty:
-      answers === null
+      responses === null
         ? failedTaskMessages.loadingTasks()
-        : gaps.length === 0
+        : warnings.length === 0
           ? failedTaskMessages.empty()
           : failedTaskMessages.emptyIncomplete(),
-    notice: gaps.length === 0 ? null : gaps.join(' '),
+    notice: warnings.length === 0 ? null : warnings.join(' '),
     sortedBy: 'time',
     groupings: [
       { key: 'task', label: failedTaskMessages.task() },
       { key: 'node', label: commonMessages.node() },
-      ...(place === allClusters ? [{ key: 'cluster', label: commonMessages.cluster() }] : []),
+      ...(scope === allClusters ? [{ key: 'cluster', label: commonMessages.cluster() }] : []),
     ],
   };
 }
@@ -75,7 +75,7 @@ function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs
   const guestId = task.vmid === null ? null : model.guestId(entry.id, task.vmid);
   const guest = guestId === null ? undefined : model.guest(guestId);
   const subject = guest === undefined ? (task.vmid === null ? '' : ` ${task.vmid}`) : ` ${guestLabel(guest)}`;
-  const what = `${taskName(task.type)}${subject}`;
+  const taskLabel = `${taskName(task.type)}${subject}`;
   const cluster = clusterDisplayName(model, entry);
   const node = nameText(task.node ?? commonMessages.notReported());
   const user = plainText(task.user ?? '', 80);
@@ -86,7 +86,7 @@ function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs
     groups: { task: taskName(task.type), node, cluster },
     cells: {
       time: { text: formatTimestamp(startMs, nowMs), sort: startMs },
-      task: { text: what },
+      task: { text: taskLabel },
       result: stateCell(state),
       node: { text: node },
       cluster: { text: cluster },
@@ -95,32 +95,32 @@ function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs
     },
     open: { kind: 'taskLog', id: entry.id, upid: task.upid },
     problem: state.tone === 'fail' || state.tone === 'warn',
-    haystack: [what, state.label, node, cluster, user].join(' ').toLowerCase(),
+    haystack: [taskLabel, state.label, node, cluster, user].join(' ').toLowerCase(),
   };
 }
 
 /** Returns the reasons why the list may be incomplete, one sentence each. */
-function gapsOf(model: FleetModel, place: string, { connection, answer }: ServerTasks): string[] {
+function incompleteWarnings(model: FleetModel, scope: string, { connection, response }: ServerTasks): string[] {
   const nameOf = (key: string): string => {
     const entry = model.clusterEntry(toFleetId(connection.id, `cluster:${key}`));
     return entry === undefined ? nameText(key) : clusterDisplayName(model, entry);
   };
-  const why = (error: FleetError): string =>
+  const describeError = (error: FleetError): string =>
     explainFleetError(error, { connectionName: connection.name, clusterName: '' }).summary;
-  if (!('tasks' in answer))
-    return [failedTaskMessages.loadFailed({ source: nameText(connection.name), error: why(answer) })];
+  if (!('tasks' in response))
+    return [failedTaskMessages.loadFailed({ source: nameText(connection.name), error: describeError(response) })];
   const hidden = model
     .clustersOf(connection.id)
-    .filter(({ id }) => place === allClusters || id === model.clusterIdOf(place))
+    .filter(({ id }) => scope === allClusters || id === model.clusterIdOf(scope))
     .flatMap(({ record }) => explainHiddenData(record, 'load') ?? []);
   return [
-    ...answer.unread.map(({ cluster, node, error: { message } }) => {
+    ...response.unread.map(({ cluster, node, error: { message } }) => {
       const error = `${plainText(message, 200).replace(/\.$/, '')}.`;
       return node === null
         ? failedTaskMessages.loadFailed({ source: nameOf(cluster), error })
         : failedTaskMessages.nodeLoadFailed({ node: nameText(node), cluster: nameOf(cluster), error });
     }),
-    ...answer.cut.map(({ cluster, node }) =>
+    ...response.cut.map(({ cluster, node }) =>
       failedTaskMessages.truncated({ node: nameText(node), cluster: nameOf(cluster) }),
     ),
     ...new Set(hidden),

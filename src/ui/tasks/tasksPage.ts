@@ -6,15 +6,15 @@ import { routes } from '../../contract/routes.ts';
 import { clusterDisplayName, allClusters } from '../../domain/fleet/clusterNames.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { leadingBanners, watchBanners } from '../banners/leadingBanners.ts';
+import { headerBanners, watchBanners } from '../banners/leadingBanners.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { listChoice, liveTable, ownButton } from '../pages/blocks.ts';
-import { clusterChoice } from '../pages/clusterChoice.ts';
-import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
+import { dropdown, liveTable, pageButton } from '../pages/blocks.ts';
+import { clusterDropdown } from '../pages/clusterChoice.ts';
+import type { PageController, PageContent, PageServices } from '../pages/consolePage.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
-import { parseQuestion } from '../pages/question.ts';
-import { serverOf } from '../serverOf.ts';
-import { ListedTable } from '../table/listedTable.ts';
+import { parsePageParams } from '../pages/question.ts';
+import { fleetConnectionOf } from '../serverOf.ts';
+import { DiffedTable } from '../table/listedTable.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { failedTaskMessages } from './failedTaskMessages.ts';
 import { rangeStartMs, type TaskRange, taskRanges } from './taskRange.ts';
@@ -23,45 +23,45 @@ import { failedTaskTable, type ServerTasks } from './taskTable.ts';
 /** The Failed Tasks page. */
 
 /** The polling interval while the page is visible. */
-const everyMs = 60_000;
+const pollIntervalMs = 60_000;
 
 const rangeSchema = z.enum(['night', 'day', 'week']);
-const questionSchema = z.tuple([z.string().max(400), rangeSchema]);
+const paramsSchema = z.tuple([z.string().max(400), rangeSchema]);
 
 /**
  * Returns the key that identifies a Failed Tasks page.
  *
  * @param scope the id of a cluster or node, or `null` for all clusters.
  */
-export function aboutFailedTasks(place: string | null, range: TaskRange = 'night'): string {
-  return JSON.stringify([place ?? allClusters, range]);
+export function failedTasksPageKey(scope: string | null, range: TaskRange = 'night'): string {
+  return JSON.stringify([scope ?? allClusters, range]);
 }
 
 /** Opens the Failed Tasks page for all clusters, one cluster or one node. */
-export function openTasksPage(about: string, surroundings: PageSurroundings): ConsolePage | null {
-  const question = parseQuestion(about, questionSchema);
-  return question === null ? null : new TasksPage(question[0], question[1], surroundings);
+export function openTasksPage(about: string, services: PageServices): PageController | null {
+  const params = parsePageParams(about, paramsSchema);
+  return params === null ? null : new TasksPage(params[0], params[1], services);
 }
 
 /** Only one instance is open at a time, and the user switches the cluster and time range within it. */
-class TasksPage extends BasePage implements ConsolePage {
-  readonly #surroundings: PageSurroundings;
+class TasksPage extends BasePage implements PageController {
+  readonly #services: PageServices;
   readonly #poller: PagePoller<readonly ServerTasks[]>;
-  readonly #table: ListedTable;
-  #place: string;
+  readonly #table: DiffedTable;
+  #scope: string;
   #range: TaskRange;
 
-  constructor(place: string, range: TaskRange, surroundings: PageSurroundings) {
+  constructor(scope: string, range: TaskRange, services: PageServices) {
     super();
-    this.#place = place;
+    this.#scope = scope;
     this.#range = range;
-    this.#surroundings = surroundings;
-    const { model, clock } = surroundings;
-    this.#poller = this.owned.add(
+    this.#services = services;
+    const { model, clock } = services;
+    this.#poller = this.disposables.add(
       new PagePoller({
         clock,
-        everyMs: () => everyMs,
-        changed: () => this.changed.fire(),
+        intervalMs: () => pollIntervalMs,
+        onChange: () => this.changed.fire(),
         read: () => this.#read(),
       }),
     );
@@ -72,47 +72,47 @@ class TasksPage extends BasePage implements ConsolePage {
         .sort()
         .join();
     let known = clusters();
-    this.owned.add(
+    this.disposables.add(
       model.onDidChange(() => {
         if (known === clusters()) return;
         // A cluster that appears after the page was opened, as after a window reload, has not been queried yet.
         known = clusters();
-        this.#poller.renew();
+        this.#poller.refreshIfVisible();
         this.changed.fire();
       }),
     );
-    this.owned.add(
+    this.disposables.add(
       watchBanners(
         model,
         () => this.#banners(),
         () => this.changed.fire(),
       ),
     );
-    this.#table = new ListedTable(() =>
-      failedTaskTable(model, this.#place, this.#poller.value, clock.now()),
+    this.#table = new DiffedTable(() =>
+      failedTaskTable(model, this.#scope, this.#poller.value, clock.now()),
     );
   }
 
   get about(): string {
-    return aboutFailedTasks(this.#place, this.#range);
+    return failedTasksPageKey(this.#scope, this.#range);
   }
 
-  turnTo(about: string): void {
-    const [place, range] = parseQuestion(about, questionSchema) ?? [this.#place, this.#range];
-    this.#place = place;
+  navigateTo(about: string): void {
+    const [scope, range] = parsePageParams(about, paramsSchema) ?? [this.#scope, this.#range];
+    this.#scope = scope;
     this.#range = range;
-    this.#renew();
+    this.#reload();
   }
 
   build(): PageContent {
-    const { model } = this.#surroundings;
-    const answers = this.#poller.value;
-    const count = answers?.reduce(
-      (sum, { answer }) => sum + ('tasks' in answer ? answer.tasks.length : 0),
+    const { model } = this.#services;
+    const responses = this.#poller.value;
+    const count = responses?.reduce(
+      (sum, { response }) => sum + ('tasks' in response ? response.tasks.length : 0),
       0,
     );
-    const node = model.node(this.#place);
-    const entry = model.entryOf(this.#place);
+    const node = model.node(this.#scope);
+    const entry = model.entryOf(this.#scope);
     return {
       tab: failedTaskMessages.title(),
       title:
@@ -122,15 +122,15 @@ class TasksPage extends BasePage implements ConsolePage {
       subtitle: entry === undefined ? commonMessages.allClusters() : clusterDisplayName(model, entry),
       state: count === undefined ? [{ state: loadingState }] : '',
       choices: [
-        clusterChoice(model, entry?.id ?? allClusters),
-        listChoice(
+        clusterDropdown(model, entry?.id ?? allClusters),
+        dropdown(
           'range',
           commonMessages.timeRange(),
           this.#range,
           Object.entries(taskRanges).map(([value, label]) => ({ value, label })),
         ),
       ],
-      buttons: [ownButton('refresh', commonMessages.refresh())],
+      buttons: [pageButton('refresh', commonMessages.refresh())],
       banners: this.#banners(),
       summary: count === undefined ? '' : failedTaskMessages.summary({ count }),
       blocks: [liveTable('tasks', this.about, this.#table)],
@@ -138,9 +138,9 @@ class TasksPage extends BasePage implements ConsolePage {
   }
 
   handle({ name, value }: PageInput): void {
-    if (name === 'cluster') this.#place = value;
+    if (name === 'cluster') this.#scope = value;
     if (name === 'range') this.#range = rangeSchema.safeParse(value).data ?? this.#range;
-    this.#renew(name !== 'refresh');
+    this.#reload(name !== 'refresh');
   }
 
   setVisible(isVisible: boolean): void {
@@ -148,23 +148,23 @@ class TasksPage extends BasePage implements ConsolePage {
   }
 
   #banners(): Banner[] {
-    const { model } = this.#surroundings;
-    return leadingBanners(model, model.clusterIdOf(this.#place) ?? this.#place);
+    const { model } = this.#services;
+    return headerBanners(model, model.clusterIdOf(this.#scope) ?? this.#scope);
   }
 
-  #renew(isOther = true): void {
-    void this.#poller.readNow(isOther);
+  #reload(discardValue = true): void {
+    void this.#poller.readNow(discardValue);
     this.changed.fire();
   }
 
   async #read(): Promise<readonly ServerTasks[]> {
-    const { model, clock } = this.#surroundings;
+    const { model, clock } = this.#services;
     const sinceMs = rangeStartMs(this.#range, clock.now());
-    const entry = model.entryOf(this.#place);
-    const node = model.node(this.#place)?.name;
+    const entry = model.entryOf(this.#scope);
+    const node = model.node(this.#scope)?.name;
     const connections = entry === undefined ? model.connections : [entry.connection];
     // Without a server to query, an empty result would wrongly suggest that no task failed.
-    if (connections.length === 0 || (this.#place !== allClusters && entry === undefined))
+    if (connections.length === 0 || (this.#scope !== allClusters && entry === undefined))
       throw new Error(failedTaskMessages.clusterNotLoaded());
     return Promise.all(
       connections.map(async (connection) => {
@@ -174,10 +174,10 @@ class TasksPage extends BasePage implements ConsolePage {
           ...(entry === undefined ? {} : { cluster: entry.record.key }),
           ...(node === undefined ? {} : { node }),
         };
-        const answer = await serverOf(connection)
+        const response = await fleetConnectionOf(connection)
           .read(routes.failedTasks, {}, query)
           .catch((error: unknown) => toFleetError(error));
-        return { connection, answer };
+        return { connection, answer: response };
       }),
     );
   }

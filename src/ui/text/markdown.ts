@@ -19,12 +19,12 @@ const entities: Readonly<Record<string, string>> = {
 };
 
 /** Escapes untrusted text for Markdown that is pasted into a ticket. It escapes fewer characters, to stay readable. */
-export function ticketText(text: string, maxLength = 300): string {
+export function escapeCopiedMarkdown(text: string, maxLength = 300): string {
   return plainText(text, maxLength).replace(/[\\`*_[\]<>|#~]/g, '\\$&');
 }
 
 /** Escapes `$(name)` icon syntax in untrusted text for the status bar and quick picks. */
-export function iconFreeText(text: string, maxLength = 300): string {
+export function escapeIcons(text: string, maxLength = 300): string {
   return plainText(text, maxLength).replaceAll('$(', '\\$(');
 }
 
@@ -33,11 +33,11 @@ export type CommandLink = (title: string, command: string, argument?: string | o
 
 /** Formats a VS Code command link. It only works if the tooltip trusts the command. */
 export const editorCommandLink: CommandLink = (title, command, argument) => {
-  const query = argument === undefined ? '' : `?${inLink(JSON.stringify([argument]))}`;
+  const query = argument === undefined ? '' : `?${encodeLinkQuery(JSON.stringify([argument]))}`;
   return `[${title}](command:${command}${query})`;
 };
 
 /** Also encodes parentheses, because a closing one would end the link. */
-function inLink(text: string): string {
+function encodeLinkQuery(text: string): string {
   return encodeURIComponent(text).replaceAll('(', '%28').replaceAll(')', '%29');
 }

@@ -27,21 +27,21 @@ export const toneLabels: Readonly<Record<Tone, string>> = {
 export type BadgeLetter = 'E' | 'W' | 'S' | '?';
 
 /** Returns the badge for a tone: error, warning, stale or unknown. */
-export function badgeLetter(tone: Tone, isMemory: boolean): BadgeLetter | null {
+export function badgeLetter(tone: Tone, isStale: boolean): BadgeLetter | null {
   switch (tone) {
     case 'fail':
       return 'E';
     case 'warn':
       return 'W';
     case 'unknown':
-      return isMemory ? 'S' : '?';
+      return isStale ? 'S' : '?';
     default:
       return null;
   }
 }
 
 /** Joins the first three non-empty facts into a row description. */
-export function threeFacts(facts: readonly (string | null)[], separator = ' · '): string {
+export function rowDescription(facts: readonly (string | null)[], separator = ' · '): string {
   return facts
     .filter((fact): fact is string => fact !== null && fact !== '')
     .slice(0, 3)
@@ -49,7 +49,7 @@ export function threeFacts(facts: readonly (string | null)[], separator = ' · '
 }
 
 /** Joins the non-empty parts of a screen reader label. */
-export function spoken(parts: readonly (string | null)[]): string {
+export function accessibleText(parts: readonly (string | null)[]): string {
   return parts.filter((part): part is string => part !== null && part !== '').join(', ');
 }
 

@@ -8,9 +8,9 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { leadingBanners } from '../banners/leadingBanners.ts';
-import { buttons, listChoice, liveTable, ownButton, section, text } from '../pages/blocks.ts';
-import { clusterChoice } from '../pages/clusterChoice.ts';
+import { headerBanners } from '../banners/leadingBanners.ts';
+import { buttons, dropdown, liveTable, pageButton, section, text } from '../pages/blocks.ts';
+import { clusterDropdown } from '../pages/clusterChoice.ts';
 import type { PageContent, TableSource } from '../pages/consolePage.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { kindLabels } from './eventRows.ts';
@@ -63,10 +63,10 @@ export function timelineContent(input: TimelineInput, events: TableSource): Page
     title: timelinePageMessages.title(),
     subtitle,
     state: [{ state: freshnessOf(input, entries) }],
-    choices: [clusterChoice(model, filter.cluster), guestChoice(input, entries), rangeChoice(filter)],
+    choices: [clusterDropdown(model, filter.cluster), guestChoice(input, entries), rangeChoice(filter)],
     buttons: [
-      ownButton('export', timelinePageMessages.export()),
-      ownButton('refresh', commonMessages.refresh()),
+      pageButton('export', timelinePageMessages.export()),
+      pageButton('refresh', commonMessages.refresh()),
     ],
     banners: [...timelineAlarms(model, filter), ...bannersOf(input, entries)],
     summary: snapshot.isReading && count === 0 ? subtitle : timelinePageMessages.summary({ subtitle, count }),
@@ -100,7 +100,7 @@ export function timelineContent(input: TimelineInput, events: TableSource): Page
             {
               id: 'more',
               ...buttons(
-                ownButton(
+                pageButton(
                   'more',
                   timelinePageMessages.loadOlder(),
                   snapshot.isReading ? timelinePageMessages.loading() : null,
@@ -153,7 +153,7 @@ function guestChoice(input: TimelineInput, entries: readonly ClusterEntry[]): Ch
   const selected = input.filter.guest === null ? '' : String(input.filter.guest);
   const guests = guestsOf(input, entries);
   const isMissing = selected !== '' && !guests.some(({ value }) => value === selected);
-  return listChoice('guest', commonMessages.guest(), selected, [
+  return dropdown('guest', commonMessages.guest(), selected, [
     { value: '', label: timelinePageMessages.allGuests() },
     ...(isMissing ? [{ value: selected, label: selected }] : []),
     ...guests,
@@ -161,7 +161,7 @@ function guestChoice(input: TimelineInput, entries: readonly ClusterEntry[]): Ch
 }
 
 function rangeChoice({ range }: TimelineFilter): ChoicesBlock {
-  return listChoice(
+  return dropdown(
     'range',
     commonMessages.timeRange(),
     range,
@@ -189,7 +189,7 @@ function guestsOf(
 
 /** Returns the banners of the current alarms, without their buttons that open this page. */
 export function timelineAlarms(model: FleetModel, { cluster, guest }: TimelineFilter): Banner[] {
-  return leadingBanners(model, cluster, guest).map((banner) => ({
+  return headerBanners(model, cluster, guest).map((banner) => ({
     ...banner,
     buttons: banner.buttons.filter(({ action }) => action.kind !== 'timeline'),
   }));

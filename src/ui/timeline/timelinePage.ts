@@ -4,9 +4,9 @@ import type { PageInput } from '../../contract/page.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import { watchBanners } from '../banners/leadingBanners.ts';
 import { BasePage } from '../pages/basePage.ts';
-import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
-import { parseQuestion } from '../pages/question.ts';
-import { ListedTable } from '../table/listedTable.ts';
+import type { PageController, PageContent, PageServices } from '../pages/consolePage.ts';
+import { parsePageParams } from '../pages/question.ts';
+import { DiffedTable } from '../table/listedTable.ts';
 import { eventTable, type TimelineInput } from './eventTable.ts';
 import { feedSources } from './feedSources.ts';
 import { rangeMs, type TimelineFilter, timelineFilterSchema, timelineRanges } from './timelineChoice.ts';
@@ -30,14 +30,14 @@ export function timelinePageKey(cluster: string | null, guest: number | null): s
 }
 
 /** Opens the timeline page. Returns `null` if the key is not a valid filter. */
-export function openTimelinePage(about: string, services: PageSurroundings): ConsolePage | null {
-  const filter = parseQuestion(about, timelineFilterSchema);
+export function openTimelinePage(about: string, services: PageServices): PageController | null {
+  const filter = parsePageParams(about, timelineFilterSchema);
   return filter === null ? null : new TimelinePage(filter, services);
 }
 
-class TimelinePage extends BasePage implements ConsolePage {
-  readonly #services: PageSurroundings;
-  readonly #events = new ListedTable(() => eventTable(this.#input()));
+class TimelinePage extends BasePage implements PageController {
+  readonly #services: PageServices;
+  readonly #events = new DiffedTable(() => eventTable(this.#input()));
   #filter: TimelineFilter;
   #feed: TimelineFeed;
   /** Identifies the feed's servers and queries, to detect when they change. */
@@ -45,19 +45,19 @@ class TimelinePage extends BasePage implements ConsolePage {
   #isVisible = false;
   #timer: Disposable | null = null;
 
-  constructor(filter: TimelineFilter, services: PageSurroundings) {
+  constructor(filter: TimelineFilter, services: PageServices) {
     super();
     this.#filter = filter;
     this.#services = services;
     this.#feed = this.#newFeed();
-    this.owned.add(
+    this.disposables.add(
       services.model.onDidChange(() => {
         // Adding or removing a connection changes which servers to query.
         if (this.#isVisible && this.#sources() !== this.#sourcesKey) this.#restart();
       }),
     );
     const alarms = () => timelineAlarms(services.model, this.#filter);
-    this.owned.add(watchBanners(services.model, alarms, () => this.changed.fire()));
+    this.disposables.add(watchBanners(services.model, alarms, () => this.changed.fire()));
   }
 
   get about(): string {

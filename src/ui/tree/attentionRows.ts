@@ -2,9 +2,9 @@ import { type Alarm, isPersistent } from '../../domain/alarms/alarm.ts';
 import { leadingAlarms, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { failoverCountdowns, failoverOf } from '../../domain/alarms/failover.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { badgeLetter, spoken, threeFacts, toneLabels } from '../text/rowWords.ts';
+import { badgeLetter, accessibleText, rowDescription, toneLabels } from '../text/rowWords.ts';
 import { recordsInRow, rowOf } from './guestPairs.ts';
-import { type MemberPlace, memberRow } from './memberRows.ts';
+import { type MemberLocation, memberRow } from './memberRows.ts';
 import type { RenderedRow } from './treeRowParts.ts';
 
 /**
@@ -15,16 +15,16 @@ import type { RenderedRow } from './treeRowParts.ts';
 export function attentionRow(
   model: FleetModel,
   recordId: string,
-  place: MemberPlace,
+  location: MemberLocation,
 ): RenderedRow | undefined {
-  const own = memberRow(model, recordId, place);
-  if (own === undefined) return undefined;
-  const alarms = model.alarms.forCluster(place.clusterId);
+  const base = memberRow(model, recordId, location);
+  if (base === undefined) return undefined;
+  const alarms = model.alarms.forCluster(location.clusterId);
   const records = recordsInRow(model, recordId);
-  const isWell = !records.some((id) => model.index(place.clusterId).problems.has(id));
-  const alarm = isWell ? alarms.find(({ recordId: about }) => records.includes(about)) : undefined;
-  const rendered = alarm === undefined ? own : withAlarm(own, alarm);
-  const next = nextOf(model, recordId, alarms, place);
+  const isHealthy = !records.some((id) => model.index(location.clusterId).problems.has(id));
+  const alarm = isHealthy ? alarms.find(({ recordId: about }) => records.includes(about)) : undefined;
+  const rendered = alarm === undefined ? base : withAlarm(base, alarm);
+  const next = nextStepsOf(model, recordId, alarms, location);
   if (next === '') return rendered;
   const { row } = rendered;
   return { ...rendered, row: { ...row, description: next } };
@@ -38,14 +38,14 @@ function withAlarm({ row }: RenderedRow, alarm: Alarm): RenderedRow {
   // Omit the subject if it is the record itself, whose name is already the label.
   const description = staticHeadline({ ...alarm, subject: alarm.subject === row.label ? null : alarm.subject });
   return {
-    ticks: false,
+    isTimed: false,
     row: {
       ...row,
       description,
       icon: alarm.icon,
       tone: alarm.tone,
       badgeLetter: badgeLetter(alarm.tone, false),
-      accessibleLabel: spoken([row.label, description, toneLabels[alarm.tone]]),
+      accessibleLabel: accessibleText([row.label, description, toneLabels[alarm.tone]]),
     },
   };
 }
@@ -54,11 +54,11 @@ function withAlarm({ row }: RenderedRow, alarm: Alarm): RenderedRow {
  * Returns HA's next steps and the user's next step for a record that the cluster's headline names. Returns an empty
  * string for any other record.
  */
-function nextOf(
+function nextStepsOf(
   model: FleetModel,
   recordId: string,
   alarms: readonly Alarm[],
-  { clusterId, nowMs }: MemberPlace,
+  { clusterId, nowMs }: MemberLocation,
 ): string {
   const active = leadingAlarms(alarms.filter((alarm) => alarm.acknowledged === null && !isPersistent(alarm)));
   const alarm = active.find(({ recordId: about }) => rowOf(model, about) === recordId);
@@ -69,5 +69,5 @@ function nextOf(
   if (entry === undefined || (alarm === undefined && !isCutOff)) return '';
   const failover = failoverOf(model, entry, recordId);
   const step = alarm?.nextStep ?? model.state(recordId)?.nextStep ?? null;
-  return threeFacts([...(failover === null ? [] : failoverCountdowns(failover, nowMs)), step]);
+  return rowDescription([...(failover === null ? [] : failoverCountdowns(failover, nowMs)), step]);
 }

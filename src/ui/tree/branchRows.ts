@@ -8,11 +8,11 @@ import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { rollUpIcon } from '../text/rowWords.ts';
 import { guestGroupLabel } from './guestGrouping.ts';
-import { leadingRecord } from './guestPairs.ts';
+import { primaryRecord } from './guestPairs.ts';
 import { categoryRow } from './plainRows.ts';
-import { type CategoryName, categories, hiddenIn } from './treeCategories.ts';
+import { type CategoryName, categories, missingPrivilegeIn } from './treeCategories.ts';
 import type { Branch } from './treeIds.ts';
-import type { Listed, TreeMembers } from './treeMembers.ts';
+import type { ListedRow, TreeMembers } from './treeMembers.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { TreeRow } from './treeRow.ts';
 
@@ -26,12 +26,12 @@ export function branchRow(
   const entry = model.clusterEntry(clusterId);
   if (entry === undefined) return undefined;
   const minority = name === 'nodes' ? minorityNodes(model, clusterId) : null;
-  const isMemory = model.lastKnown(clusterId) !== null && minority === null;
+  const isStale = model.lastKnown(clusterId) !== null && minority === null;
   const clusterName = clusterDisplayName(model, entry);
   const { kind } = categories[name];
   if (kind === null) {
     const count = String(members.attention(clusterId).length);
-    return categoryRow(id, categories[name].label, [count], 'calm', null, 'expanded', isMemory, clusterName);
+    return categoryRow(id, categories[name].label, [count], 'calm', null, 'expanded', isStale, clusterName);
   }
   if (group !== null) {
     const count = members.groups.guests(clusterId, group.kind, group.key).length;
@@ -44,7 +44,7 @@ export function branchRow(
       'calm',
       null,
       'collapsed',
-      isMemory,
+      isStale,
       clusterName,
     );
   }
@@ -57,20 +57,20 @@ export function branchRow(
   const { label, extra } = titleOf(index, categories[name].label, kind, rows);
   // Templates never run, so they are not counted as guests without HA.
   const templates = kind === 'guest' ? rows.filter(({ rowId }) => index.fields(rowId)?.template).length : 0;
-  const { facts, tone, icon } = rollUp(entry, name, tally, templates, isMemory);
-  const apart = templates === 0 ? null : treeMessages.templateCount({ count: templates });
+  const { facts, tone, icon } = rollUp(entry, name, tally, templates, isStale);
+  const templateCount = templates === 0 ? null : treeMessages.templateCount({ count: templates });
   const collapsible = name === 'nodes' ? 'expanded' : 'collapsed';
-  return categoryRow(id, label, [...facts, ...extra, apart], tone, icon, collapsible, isMemory, clusterName);
+  return categoryRow(id, label, [...facts, ...extra, templateCount], tone, icon, collapsible, isStale, clusterName);
 }
 
 /** Counts rows by the state that they display. */
-function tallyOfRows(model: FleetModel, clusterId: string, rows: readonly Listed[]): Tally {
+function tallyOfRows(model: FleetModel, clusterId: string, rows: readonly ListedRow[]): Tally {
   const index = model.index(clusterId);
   const tally = new Tally();
   for (const { rowId, guestId = rowId } of rows) {
     // Fast path for long lists: most guests add nothing to the state of their HA resource.
     const isPlain = guestId === rowId || toneRank[index.health(guestId)?.state.tone ?? 'calm'] === 0;
-    const judgement = index.health(isPlain ? rowId : leadingRecord(model, rowId));
+    const judgement = index.health(isPlain ? rowId : primaryRecord(model, rowId));
     if (judgement !== undefined) tally.add(judgement);
   }
   return tally;
@@ -84,18 +84,18 @@ function titleOf(
   index: ClusterIndex,
   label: string,
   kind: MemberKind,
-  rows: readonly Listed[],
+  rows: readonly ListedRow[],
 ): { readonly label: string; readonly extra: readonly (string | null)[] } {
-  const isPart = rows.length > 0 && rows.length < index.ids[kind].size;
+  const isPartial = rows.length > 0 && rows.length < index.ids[kind].size;
   if (kind !== 'guest')
-    return { label: isPart && kind === 'ha' ? treeMessages.otherHaResources() : label, extra: [] };
+    return { label: isPartial && kind === 'ha' ? treeMessages.otherHaResources() : label, extra: [] };
   const isWithoutHa = (link: IndexedFields | undefined) =>
     link?.template === true || link?.haManaged === 'notManaged';
-  if (isPart && rows.every(({ rowId }) => isWithoutHa(index.fields(rowId))))
+  if (isPartial && rows.every(({ rowId }) => isWithoutHa(index.fields(rowId))))
     return { label: treeMessages.guestsWithoutHa(), extra: [] };
   const { notManaged, unknown } = index.guestCounts;
   return {
-    label: isPart ? treeMessages.otherGuests() : label,
+    label: isPartial ? treeMessages.otherGuests() : label,
     extra: [
       notManaged > 0 ? treeMessages.unmanagedCount({ count: notManaged }) : null,
       unknown > 0 ? treeMessages.haUnknownCount({ count: unknown }) : null,
@@ -108,27 +108,27 @@ function rollUp(
   name: CategoryName,
   tally: Tally,
   templates: number,
-  isMemory: boolean,
+  isStale: boolean,
 ): Pick<TreeRow, 'tone' | 'icon'> & { readonly facts: readonly string[] } {
   const { state, droppedRows } = record.sections[categories[name].section];
-  const isOld = isMemory || state === 'failed';
-  const hidden = hiddenIn(record, name);
-  const isWhole = state === 'read' && droppedRows === 0 && hidden === null;
-  const total = tally.total === 0 && !isWhole ? [] : [String(tally.total - templates)];
-  const withheld =
+  const isOutdated = isStale || state === 'failed';
+  const hidden = missingPrivilegeIn(record, name);
+  const isComplete = state === 'read' && droppedRows === 0 && hidden === null;
+  const total = tally.total === 0 && !isComplete ? [] : [String(tally.total - templates)];
+  const hiddenFacts =
     hidden === null
       ? []
       : [tally.total === 0 ? commonMessages.notReported() : treeMessages.othersNotReported()];
-  const offered = state === 'notOffered' && tally.total === 0 ? [treeMessages.notSupported()] : [];
-  const memory = offered.length === 0 ? [treeMessages.lastKnown()] : [];
-  const mentioned = isOld
-    ? memory
+  const unsupportedFacts = state === 'notOffered' && tally.total === 0 ? [treeMessages.notSupported()] : [];
+  const staleFacts = unsupportedFacts.length === 0 ? [treeMessages.lastKnown()] : [];
+  const stateCounts = isOutdated
+    ? staleFacts
     : tally.categories.filter(({ tone }) => toneRank[tone] >= 2).map(({ category: word, count }) => `${count} ${word}`);
-  const own = isOld && tally.total > 0 ? 'unknown' : tally.worst;
-  const tone = (droppedRows > 0 || hidden !== null) && toneRank[own] < toneRank.unknown ? 'unknown' : own;
+  const worstTone = isOutdated && tally.total > 0 ? 'unknown' : tally.worst;
+  const tone = (droppedRows > 0 || hidden !== null) && toneRank[worstTone] < toneRank.unknown ? 'unknown' : worstTone;
   return {
-    facts: [...total, ...withheld, ...offered, ...mentioned],
+    facts: [...total, ...hiddenFacts, ...unsupportedFacts, ...stateCounts],
     tone,
-    icon: isOld && tally.total > 0 ? 'history' : rollUpIcon(tone),
+    icon: isOutdated && tally.total > 0 ? 'history' : rollUpIcon(tone),
   };
 }

@@ -33,21 +33,21 @@ export function clusterRow(
   const context = model.context(entry.id, nowMs);
   if (context === undefined) return undefined;
   const state = clusterState(model, context, entry.id);
-  const isMemory = context.lastKnown === 'stale';
-  const isUnread = isMemory || context.lastKnown === 'neverRead';
+  const isStale = context.lastKnown === 'stale';
+  const isUnread = isStale || context.lastKnown === 'neverRead';
   const { kind } = entry.connection;
   // Tokens and certificates of clusters behind an aggregator are configured on the server.
   const remedies = kind === 'aggregator' ? '' : remedyTags(clusterRejection(entry.record));
   return {
-    ticks: true,
+    isTimed: true,
     row: toRow({
       id: entry.id,
       label,
       facts: clusterFacts(model, context, entry.id, nowMs),
-      spokenFact: accessibleFailureTolerance(model.failureTolerance(entry.id)),
+      accessibleFact: accessibleFailureTolerance(model.failureTolerance(entry.id)),
       icon: state.icon,
       tone: state.tone,
-      isMemory,
+      isStale,
       contextValue: `cluster${isUnread ? '+stale' : ''}${context.lastKnown === 'noQuorum' ? '+noQuorum' : ''}${remedies}${kind === 'demo' ? '+demo' : ''}${hiddenTreeTags([...(context.lastKnown === null ? hiddenClusterOperations(entry.record) : []), ...disabledTags(model, entry.id)])}`,
       collapsible,
       kindLabel: commonMessages.cluster(),
@@ -58,7 +58,7 @@ export function clusterRow(
 }
 
 /** Names the node that reports the loss of quorum. */
-function seenBy({ quorum }: ClusterContext['cluster']): string | null {
+function reportedByText({ quorum }: ClusterContext['cluster']): string | null {
   return quorum.answeringNode === null
     ? null
     : treeMessages.reportedBy({ node: nameText(quorum.answeringNode) });
@@ -73,7 +73,7 @@ function clusterFacts(
 ): RowFact[] {
   const { freshness, quorum, cluster, lastKnown, readAtMs } = context;
   const alarms = model.alarms.forCluster(clusterId);
-  const active = alarms.filter((one) => !isPersistent(one));
+  const active = alarms.filter((each) => !isPersistent(each));
   const { alarm, count } = mergeLeadingAlarms(active) ?? {};
   const { label, sinceMs } = freshness;
   const freshnessFact =
@@ -85,7 +85,7 @@ function clusterFacts(
         accessibleText: alarm.kind === 'nodeLost' ? staticHeadline(alarm) : rowHeadline(alarm, nowMs),
       },
       active.length > (count ?? 0) ? treeMessages.moreAlarms({ count: active.length - (count ?? 0) }) : null,
-      alarm.kind === 'quorumLost' ? seenBy(cluster) : quorum.label,
+      alarm.kind === 'quorumLost' ? reportedByText(cluster) : quorum.label,
     ];
   if (lastKnown === 'neverRead') return [freshness.code === quorum.code ? null : freshnessFact];
   if (lastKnown === 'stale') return [freshnessFact, quorum.label];
@@ -149,7 +149,7 @@ export function connectionRow(connection: ModelConnection, nowMs: number): Rende
   ].join('');
   const since = error?.sinceMs ?? null;
   return {
-    ticks: true,
+    isTimed: true,
     row: toRow({
       id: `connection:${connection.id}`,
       label: nameText(connection.name),
@@ -160,7 +160,7 @@ export function connectionRow(connection: ModelConnection, nowMs: number): Rende
       ],
       icon: view.icon,
       tone: view.tone,
-      isMemory: false,
+      isStale: false,
       contextValue: `connection${tags}`,
       collapsible: 'none',
       kindLabel: '',

@@ -13,7 +13,7 @@ import { nodesText, tallyText } from '../haStatus/haCards.ts';
 import { haStatusMessages } from '../haStatus/haStatusMessages.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { ticketText } from '../text/markdown.ts';
+import { escapeCopiedMarkdown } from '../text/markdown.ts';
 import { treeTooltipMessages } from './treeTooltipMessages.ts';
 
 /** The texts that the tree's copy commands put on the clipboard. */
@@ -59,12 +59,12 @@ export function copyMarkdown(model: FleetModel, rowId: string, nowMs: number): s
         : nameText(id.slice(id.lastIndexOf('/') + 1));
   const node = resource?.node ?? guest?.node ?? null;
   return [
-    `**${ticketText(label)}** (${ticketText(clusterDisplayName(model, entry))}${node === null ? '' : `/${ticketText(nameText(node))}`}): ${ticketText(stateText(state, nowMs))}`,
+    `**${escapeCopiedMarkdown(label)}** (${escapeCopiedMarkdown(clusterDisplayName(model, entry))}${node === null ? '' : `/${escapeCopiedMarkdown(nameText(node))}`}): ${escapeCopiedMarkdown(stateText(state, nowMs))}`,
     '',
-    ticketText(state.explanation, 600),
-    ...(state.nextStep === null ? [] : [commonMessages.nextStep({ step: ticketText(state.nextStep) })]),
+    escapeCopiedMarkdown(state.explanation, 600),
+    ...(state.nextStep === null ? [] : [commonMessages.nextStep({ step: escapeCopiedMarkdown(state.nextStep) })]),
     '',
-    readLine(context.readAtMs, context.cluster.quorum.answeringNode),
+    lastReadLine(context.readAtMs, context.cluster.quorum.answeringNode),
   ].join('\n');
 }
 
@@ -78,32 +78,32 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
   const state = clusterState(model, context, clusterId);
   const isStandalone = context.cluster.quorum.state === 'standalone';
   const lines = [
-    `**${ticketText(clusterDisplayName(model, entry))}**: ${ticketText(context.quorum.label)}`,
+    `**${escapeCopiedMarkdown(clusterDisplayName(model, entry))}**: ${escapeCopiedMarkdown(context.quorum.label)}`,
     '',
     `- ${treeTooltipMessages.data()}: ${stateText(context.freshness, nowMs)}`,
     ...(isStandalone ? [] : [`- ${haStatusMessages.votes()}: ${voteFigures(context.cluster.quorum)}`]),
-    `- ${haStatusMessages.manager()}: ${ticketText(context.master.label)}`,
-    `- ${haStatusMessages.haStack()}: ${ticketText(stateText(context.fencing, nowMs))}`,
+    `- ${haStatusMessages.manager()}: ${escapeCopiedMarkdown(context.master.label)}`,
+    `- ${haStatusMessages.haStack()}: ${escapeCopiedMarkdown(stateText(context.fencing, nowMs))}`,
     `- ${commonMessages.nodes()}: ${nodesText(model, clusterId, context)}`,
     `- ${haStatusMessages.haResources()}: ${tallyText(tallies.ha, context)}`,
-    `- ${treeTooltipMessages.proxmoxVersion()}: ${ticketText(entry.record.pveVersion ?? commonMessages.notReported())}`,
+    `- ${treeTooltipMessages.proxmoxVersion()}: ${escapeCopiedMarkdown(entry.record.pveVersion ?? commonMessages.notReported())}`,
   ];
   if (alarms.length > 0)
     lines.push(
       '',
       `${haStatusMessages.alarms()}:`,
-      ...alarms.map((alarm) => `- ${ticketText(alarmHeadline(alarm, nowMs))}: ${ticketText(alarm.explanation, 600)}`),
+      ...alarms.map((alarm) => `- ${escapeCopiedMarkdown(alarmHeadline(alarm, nowMs))}: ${escapeCopiedMarkdown(alarm.explanation, 600)}`),
     );
   const listed = [...problems].slice(0, 20).flatMap((id) => {
     const shown = model.state(id);
     return shown === undefined
       ? []
-      : [`- ${ticketText(copyId(model, id) ?? id)}: ${ticketText(stateText(shown, nowMs))}`];
+      : [`- ${escapeCopiedMarkdown(copyId(model, id) ?? id)}: ${escapeCopiedMarkdown(stateText(shown, nowMs))}`];
   });
   if (listed.length > 0) lines.push('', `${treeTooltipMessages.affectedObjects()}:`, ...listed);
   if (problems.size > 20) lines.push(`- ${commonMessages.andMore({ count: problems.size - 20 })}`);
-  if (state.nextStep !== null) lines.push('', commonMessages.nextStep({ step: ticketText(state.nextStep) }));
-  lines.push('', readLine(context.readAtMs, context.cluster.quorum.answeringNode));
+  if (state.nextStep !== null) lines.push('', commonMessages.nextStep({ step: escapeCopiedMarkdown(state.nextStep) }));
+  lines.push('', lastReadLine(context.readAtMs, context.cluster.quorum.answeringNode));
   return lines.join('\n');
 }
 
@@ -118,7 +118,7 @@ export function copyJson(model: FleetModel, rowId: string): string | null {
   return JSON.stringify(redactData({ ...record, guest: model.guestOf(id) }), null, 2);
 }
 
-function readLine(readAtMs: number | null, answeringNode: string | null): string {
+function lastReadLine(readAtMs: number | null, answeringNode: string | null): string {
   if (readAtMs === null) return stateMessages.notLoadedExplanation();
   const time = treeTooltipMessages.utcAndLocalTime({
     utc: new Date(readAtMs).toISOString(),
@@ -126,5 +126,5 @@ function readLine(readAtMs: number | null, answeringNode: string | null): string
   });
   return answeringNode === null
     ? treeTooltipMessages.updatedAt({ time })
-    : treeTooltipMessages.updatedAtFromNode({ time, node: ticketText(nameText(answeringNode)) });
+    : treeTooltipMessages.updatedAtFromNode({ time, node: escapeCopiedMarkdown(nameText(answeringNode)) });
 }

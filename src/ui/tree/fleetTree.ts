@@ -3,13 +3,13 @@ import { Emitter } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import type { GuestGrouping } from './guestGrouping.ts';
-import { partnersOf, rowOf } from './guestPairs.ts';
+import { pairedIds, rowOf } from './guestPairs.ts';
 import { categoryNames } from './treeCategories.ts';
 import { treeBadge, treeMessage } from './treeHeadline.ts';
 import { attentionId, categoryId } from './treeIds.ts';
 import { TreeLists } from './treeLists.ts';
 import { TreeMatches } from './treeMatches.ts';
-import { categoriesTouchedBy, TreeMembers } from './treeMembers.ts';
+import { categoriesAffectedBy, TreeMembers } from './treeMembers.ts';
 import { TreeRenderer } from './treeRenderer.ts';
 import type { FleetTree, RowTooltip, TreeChange, TreeFilter, TreeRow } from './treeRow.ts';
 import type { RenderedRow } from './treeRowParts.ts';
@@ -30,8 +30,8 @@ class ModelTree implements FleetTree {
   readonly #subscription: Disposable;
   readonly #rows = new Map<string, TreeRow>();
   readonly #children = new Map<string | null, readonly string[]>();
-  readonly #ticking = new Set<string>();
-  readonly #counting = new Set<string>();
+  readonly #timedRows = new Set<string>();
+  readonly #countdownRows = new Set<string>();
   readonly #rowsByCluster = new Map<string, Set<string>>();
   readonly #matches: TreeMatches;
   readonly #members: TreeMembers;
@@ -48,7 +48,7 @@ class ModelTree implements FleetTree {
     this.#members = new TreeMembers(model, this.#matches);
     this.#lists = new TreeLists(model, clock, this.#matches, this.#members);
     this.#renderer = new TreeRenderer(model, clock, this.#lists, this.#members);
-    this.#headline = this.#headlineNow();
+    this.#headline = this.#currentHeadline();
     this.#subscription = model.onDidChange((change) => this.#modelChanged(change));
   }
 
@@ -58,21 +58,21 @@ class ModelTree implements FleetTree {
   }
 
   children(id: string | null): readonly string[] {
-    const known = this.#children.get(id);
-    if (known !== undefined) return known;
+    const cached = this.#children.get(id);
+    if (cached !== undefined) return cached;
     const list = this.#lists.children(id);
     this.#children.set(id, list);
     return list;
   }
 
   row(id: string): TreeRow | undefined {
-    const known = this.#rows.get(id);
-    if (known !== undefined) return known;
+    const cached = this.#rows.get(id);
+    if (cached !== undefined) return cached;
     const rendered = this.#renderer.render(id);
     if (rendered === undefined) return undefined;
-    this.#remember(id, rendered);
+    this.#cacheRow(id, rendered);
     // No row has changed, but the view must start calling `tick`.
-    if (rendered.counts === true) this.#changed.fire({ rows: [] });
+    if (rendered.hasCountdown === true) this.#changed.fire({ rows: [] });
     return rendered.row;
   }
 
@@ -86,19 +86,19 @@ class ModelTree implements FleetTree {
 
   include(id: string): void {
     this.#lists.included = id;
-    this.#announce([this.parent(id)], []);
+    this.#emitChanges([this.parent(id)], []);
   }
 
   tooltip(id: string): RowTooltip {
     return rowTooltip(this.#model, id, this.row(id), this.#clock.now());
   }
 
-  get isCounting(): boolean {
-    return this.#counting.size > 0;
+  get hasCountdown(): boolean {
+    return this.#countdownRows.size > 0;
   }
 
   tick(): void {
-    this.#announce([], [...this.#counting]);
+    this.#emitChanges([], [...this.#countdownRows]);
   }
 
   get filter(): TreeFilter {
@@ -108,7 +108,7 @@ class ModelTree implements FleetTree {
   set filter(filter: TreeFilter) {
     this.#matches.filter = filter;
     this.#members.reset();
-    this.#announce([...this.#children.keys()], [...this.#rows.keys()]);
+    this.#emitChanges([...this.#children.keys()], [...this.#rows.keys()]);
   }
 
   get guestGrouping(): GuestGrouping {
@@ -118,7 +118,7 @@ class ModelTree implements FleetTree {
   set guestGrouping(grouping: GuestGrouping) {
     if (grouping === this.#members.groups.grouping) return;
     this.#members.regroup(grouping);
-    this.#announce([...this.#children.keys()], [...this.#rows.keys()]);
+    this.#emitChanges([...this.#children.keys()], [...this.#rows.keys()]);
   }
 
   get message(): string {
@@ -133,7 +133,7 @@ class ModelTree implements FleetTree {
   #modelChanged(change: ModelChange): void {
     const rows = new Set<string>();
     const parents = new Set<string | null>();
-    if (change.ticked) for (const id of this.#ticking) rows.add(id);
+    if (change.ticked) for (const id of this.#timedRows) rows.add(id);
     for (const connectionId of change.connections) {
       rows.add(`connection:${connectionId}`);
       parents.add(null);
@@ -145,29 +145,29 @@ class ModelTree implements FleetTree {
       parents.add(clusterId);
       parents.add(null);
     }
-    for (const id of change.removed) this.#touch(id, true, rows, parents);
-    for (const id of change.changed) this.#touch(id, false, rows, parents);
-    for (const id of [...rows]) if (id.startsWith('cluster:')) this.#touchSubjects(id, rows);
-    this.#announce(parents, rows);
+    for (const id of change.removed) this.#invalidate(id, true, rows, parents);
+    for (const id of change.changed) this.#invalidate(id, false, rows, parents);
+    for (const id of [...rows]) if (id.startsWith('cluster:')) this.#invalidateAlarmSubjects(id, rows);
+    this.#emitChanges(parents, rows);
   }
 
   /** Invalidates the subjects of a cluster's alarms, whose rows depend on which alarm is the cluster's headline. */
-  #touchSubjects(clusterId: string, rows: Set<string>): void {
+  #invalidateAlarmSubjects(clusterId: string, rows: Set<string>): void {
     if (!this.#children.has(categoryId(clusterId, 'attention'))) return;
     for (const { recordId: about } of this.#model.alarms.forCluster(clusterId))
       if (about !== clusterId) rows.add(attentionId(this.rowOf(about)));
   }
 
-  #touch(id: string, removed: boolean, rows: Set<string>, parents: Set<string | null>): void {
+  #invalidate(id: string, removed: boolean, rows: Set<string>, parents: Set<string | null>): void {
     rows.add(id);
     const clusterId = id.startsWith('cluster:') ? id : this.#lists.clusterOfRow(id);
     if (clusterId === undefined) {
-      this.#members.forget(id);
+      this.#members.evict(id);
       return;
     }
     rows.add(clusterId);
     if (id === clusterId) {
-      if (removed) this.#members.forgetCluster(clusterId);
+      if (removed) this.#members.evictCluster(clusterId);
       parents.add(null);
       parents.add(clusterId);
       for (const name of categoryNames) {
@@ -178,12 +178,12 @@ class ModelTree implements FleetTree {
       for (const row of this.#children.get(categoryId(clusterId, 'attention')) ?? []) rows.add(row);
       return;
     }
-    for (const group of this.#members.touch(id, clusterId, removed)) {
+    for (const group of this.#members.invalidate(id, clusterId, removed)) {
       rows.add(group);
       parents.add(group);
     }
-    for (const one of [id, ...partnersOf(id)]) rows.add(one).add(attentionId(one));
-    for (const name of [...categoriesTouchedBy(id), 'attention' as const]) {
+    for (const each of [id, ...pairedIds(id)]) rows.add(each).add(attentionId(each));
+    for (const name of [...categoriesAffectedBy(id), 'attention' as const]) {
       rows.add(categoryId(clusterId, name));
       parents.add(categoryId(clusterId, name));
     }
@@ -191,8 +191,8 @@ class ModelTree implements FleetTree {
   }
 
   /** Re-renders these rows and child lists, and fires an event for those that differ from the cache. */
-  #announce(parents: Iterable<string | null>, rows: Iterable<string>): void {
-    const differing = new Set<string | null>();
+  #emitChanges(parents: Iterable<string | null>, rows: Iterable<string>): void {
+    const changedIds = new Set<string | null>();
     for (const id of parents) {
       const before = this.#children.get(id);
       if (before === undefined) continue;
@@ -200,59 +200,59 @@ class ModelTree implements FleetTree {
       if (sameList(before, after)) continue;
       this.#children.set(id, after);
       this.#evictRemoved(before, after);
-      differing.add(id);
+      changedIds.add(id);
     }
     for (const id of rows) {
       const before = this.#rows.get(id);
       if (before === undefined) continue;
       const rendered = this.#renderer.render(id);
       if (rendered === undefined) {
-        this.#forget(id);
+        this.#evictRow(id);
         continue;
       }
-      this.#remember(id, rendered);
-      if (!sameRow(before, rendered.row)) differing.add(id);
+      this.#cacheRow(id, rendered);
+      if (!sameRow(before, rendered.row)) changedIds.add(id);
     }
-    const headline = this.#headlineNow();
+    const headline = this.#currentHeadline();
     const headlineDiffers =
       headline.message !== this.#headline.message || headline.badge !== this.#headline.badge;
     this.#headline = headline;
-    if (differing.size > 0 || headlineDiffers) this.#changed.fire({ rows: [...differing] });
+    if (changedIds.size > 0 || headlineDiffers) this.#changed.fire({ rows: [...changedIds] });
   }
 
-  #remember(id: string, rendered: RenderedRow): void {
+  #cacheRow(id: string, rendered: RenderedRow): void {
     this.#rows.set(id, rendered.row);
-    if (rendered.ticks) this.#ticking.add(id);
-    else this.#ticking.delete(id);
-    if (rendered.counts === true) this.#counting.add(id);
-    else this.#counting.delete(id);
+    if (rendered.isTimed) this.#timedRows.add(id);
+    else this.#timedRows.delete(id);
+    if (rendered.hasCountdown === true) this.#countdownRows.add(id);
+    else this.#countdownRows.delete(id);
     const clusterId = id.startsWith('cluster:') ? id : this.#lists.clusterOfRow(id);
     if (clusterId === undefined) return;
-    const known = this.#rowsByCluster.get(clusterId);
-    if (known === undefined) this.#rowsByCluster.set(clusterId, new Set([id]));
-    else known.add(id);
+    const cached = this.#rowsByCluster.get(clusterId);
+    if (cached === undefined) this.#rowsByCluster.set(clusterId, new Set([id]));
+    else cached.add(id);
   }
 
   #evictRemoved(before: readonly string[], after: readonly string[]): void {
     const present = new Set(after);
-    for (const id of before) if (!present.has(id)) this.#forgetBranch(id);
+    for (const id of before) if (!present.has(id)) this.#evictBranch(id);
   }
 
-  #forgetBranch(id: string): void {
-    for (const child of this.#children.get(id) ?? []) this.#forgetBranch(child);
+  #evictBranch(id: string): void {
+    for (const child of this.#children.get(id) ?? []) this.#evictBranch(child);
     this.#children.delete(id);
-    this.#forget(id);
+    this.#evictRow(id);
   }
 
-  #forget(id: string): void {
+  #evictRow(id: string): void {
     this.#rows.delete(id);
-    this.#ticking.delete(id);
-    this.#counting.delete(id);
+    this.#timedRows.delete(id);
+    this.#countdownRows.delete(id);
     const clusterId = id.startsWith('cluster:') ? id : this.#lists.clusterOfRow(id);
     if (clusterId !== undefined) this.#rowsByCluster.get(clusterId)?.delete(id);
   }
 
-  #headlineNow(): { readonly message: string; readonly badge: string } {
+  #currentHeadline(): { readonly message: string; readonly badge: string } {
     const { count, tooltip } = this.badge;
     return { message: this.message, badge: `${count}\n${tooltip}` };
   }

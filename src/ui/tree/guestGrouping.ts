@@ -21,15 +21,15 @@ export const guestGroupingLabels: Readonly<Record<GuestGrouping, string>> = {
 
 /** Parses a stored grouping, falling back to the default for invalid values. */
 export function parseGuestGrouping(value: unknown): GuestGrouping {
-  return guestGroupings.find((known) => known === value) ?? 'automatic';
+  return guestGroupings.find((grouping) => grouping === value) ?? 'automatic';
 }
 
 /** The number of guests above which `automatic` groups by node. */
-const groupAbove = 200;
+const autoGroupThreshold = 200;
 
 /** Returns the property by which a cluster's guests are grouped, or `null` for a flat list. */
 export function effectiveGroupKind(grouping: GuestGrouping, guestCount: number): GuestGroupKind | null {
-  if (grouping === 'automatic') return guestCount > groupAbove ? 'node' : null;
+  if (grouping === 'automatic') return guestCount > autoGroupThreshold ? 'node' : null;
   return grouping === 'none' ? null : grouping;
 }
 

@@ -23,7 +23,7 @@ export class GuestGroups {
 
   constructor(source: GuestGroupsSource) {
     this.#source = source;
-    this.#place();
+    this.#assignGroups();
   }
 
   get grouping(): GuestGrouping {
@@ -33,7 +33,7 @@ export class GuestGroups {
   set grouping(grouping: GuestGrouping) {
     this.#grouping = grouping;
     this.#lists.clear();
-    this.#place();
+    this.#assignGroups();
   }
 
   /** Returns the property by which a cluster's guests are currently grouped, or `null` for a flat list. */
@@ -53,8 +53,8 @@ export class GuestGroups {
   /** Returns the visible rows of a group, in order. */
   guests(clusterId: string, kind: GuestGroupKind, key: string): readonly string[] {
     const id = guestGroupId(clusterId, kind, key);
-    const known = this.#lists.get(id);
-    if (known !== undefined) return known;
+    const cached = this.#lists.get(id);
+    if (cached !== undefined) return cached;
     const inGroup = this.#source.model.index(clusterId).guestsIn(kind, key);
     const all = this.#source.guests(clusterId);
     // For a large group, filter the sorted list of all guests. A small group is cheaper to sort.
@@ -75,18 +75,18 @@ export class GuestGroups {
   }
 
   /** Updates the cache for a guest that was changed, added or removed. Returns the row ids of the affected groups. */
-  touch(clusterId: string, guestId: string, cameOrWent: boolean): readonly string[] {
+  invalidate(clusterId: string, guestId: string, wasAddedOrRemoved: boolean): readonly string[] {
     const before = this.#groupOf.get(guestId);
-    const after = this.#placeOf(clusterId, guestId);
+    const after = this.#groupIdFor(clusterId, guestId);
     if (after === undefined) this.#groupOf.delete(guestId);
     else this.#groupOf.set(guestId, after);
     const groups = [...new Set([before, after])].filter((id) => id !== undefined);
-    if (cameOrWent || before !== after) for (const id of groups) this.#lists.delete(id);
+    if (wasAddedOrRemoved || before !== after) for (const id of groups) this.#lists.delete(id);
     return groups;
   }
 
   /** Removes a guest whose cluster was removed as well. */
-  forget(guestId: string): void {
+  evict(guestId: string): void {
     const group = this.#groupOf.get(guestId);
     if (group !== undefined) this.#lists.delete(group);
     this.#groupOf.delete(guestId);
@@ -97,19 +97,19 @@ export class GuestGroups {
     this.#lists.clear();
   }
 
-  #place(): void {
+  #assignGroups(): void {
     this.#groupOf.clear();
     const { model } = this.#source;
     for (const { id: clusterId } of model.clusters()) {
       for (const guestId of model.index(clusterId).ids.guest) {
-        const group = this.#placeOf(clusterId, guestId);
+        const group = this.#groupIdFor(clusterId, guestId);
         if (group !== undefined) this.#groupOf.set(guestId, group);
       }
     }
   }
 
   /** Returns the group that a guest belongs to, even if its cluster's guests are not currently grouped. */
-  #placeOf(clusterId: string, guestId: string): string | undefined {
+  #groupIdFor(clusterId: string, guestId: string): string | undefined {
     const kind = effectiveGroupKind(this.#grouping, Number.POSITIVE_INFINITY);
     const key = kind === null ? null : this.#source.model.index(clusterId).guestGroupKey(kind, guestId);
     return kind === null || key === null ? undefined : guestGroupId(clusterId, kind, key);

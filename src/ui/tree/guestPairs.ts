@@ -13,7 +13,7 @@ export function rowOf(model: FleetModel, id: string): string {
 /** Returns the guest that a row shows, or `undefined` for other rows and for a resource whose guest is not listed. */
 export function guestInRow(model: FleetModel, rowId: string): string | undefined {
   if (rowId.startsWith('guest:')) return rowId;
-  const [guestId] = partnersOf(rowId);
+  const [guestId] = pairedIds(rowId);
   return guestId !== undefined && model.resourceIdOf(guestId) === rowId ? guestId : undefined;
 }
 
@@ -27,7 +27,7 @@ export function recordsInRow(model: FleetModel, rowId: string): string[] {
  * Returns the possible ids of a guest's resource, or of a resource's guest. Uses only the id, because the record may
  * have been removed.
  */
-export function partnersOf(id: string): string[] {
+export function pairedIds(id: string): string[] {
   const slash = id.lastIndexOf('/');
   const scope = id.slice(id.indexOf(':'), slash + 1);
   if (id.startsWith('guest:')) return ['vm', 'ct'].map((kind) => `ha${scope}${kind}:${id.slice(slash + 1)}`);
@@ -38,7 +38,7 @@ export function partnersOf(id: string): string[] {
  * The guest states that each HA state already conveys. The state of a started resource itself shows that its guest is
  * not running.
  */
-const implied: Readonly<Record<string, readonly string[]>> = {
+const impliedStatuses: Readonly<Record<string, readonly string[]>> = {
   started: [guestStateMessages.running.code, guestStateMessages.stopped.code],
   stopped: [guestStateMessages.stopped.code],
   disabled: [guestStateMessages.stopped.code],
@@ -49,21 +49,21 @@ const implied: Readonly<Record<string, readonly string[]>> = {
  * Returns the guest's state if it adds information to that of its resource, such as a lock, or whether an ignored
  * guest is running.
  */
-export function guestAddition(model: FleetModel, resourceId: string): StateView | undefined {
+export function additionalGuestState(model: FleetModel, resourceId: string): StateView | undefined {
   const guestId = guestInRow(model, resourceId) ?? '';
-  const [ha, own] = [model.state(resourceId), model.state(guestId)];
-  if (ha === undefined || own === undefined) return undefined;
-  if (own.code === ha.code && deepEqual(own.params, ha.params)) return undefined;
+  const [ha, guestState] = [model.state(resourceId), model.state(guestId)];
+  if (ha === undefined || guestState === undefined) return undefined;
+  if (guestState.code === ha.code && deepEqual(guestState.params, ha.params)) return undefined;
   const isOnLostNode = model.isOffline(model.clusterIdOf(guestId) ?? '', model.guest(guestId)?.node ?? null);
   // The guest list lags behind while HA is moving or starting a guest.
   if (ha.tone === 'busy' || isOnLostNode || model.isStale(guestId)) return undefined;
   const state = model.isStale(resourceId) ? null : model.resource(resourceId)?.state;
-  return state != null && implied[state]?.includes(own.code) === true ? undefined : own;
+  return state != null && impliedStatuses[state]?.includes(guestState.code) === true ? undefined : guestState;
 }
 
 /** Returns the record whose state a row displays: its own, unless the resource's guest has a worse state. */
-export function leadingRecord(model: FleetModel, rowId: string): string {
-  const added = rowId.startsWith('ha:') ? guestAddition(model, rowId) : undefined;
+export function primaryRecord(model: FleetModel, rowId: string): string {
+  const added = rowId.startsWith('ha:') ? additionalGuestState(model, rowId) : undefined;
   const isWorse = added !== undefined && toneRank[added.tone] > toneRank[model.state(rowId)?.tone ?? 'calm'];
   return (isWorse ? guestInRow(model, rowId) : undefined) ?? rowId;
 }

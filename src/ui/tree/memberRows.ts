@@ -22,14 +22,14 @@ import { disabledTags } from '../operations/offWords.ts';
 import { hiddenGuestOperations, hiddenResourceOperations, hiddenTreeTags } from '../operations/unfitVerbs.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { guestKindLabel } from '../text/rowWords.ts';
-import { guestAddition, guestInRow, leadingRecord } from './guestPairs.ts';
+import { additionalGuestState, guestInRow, primaryRecord } from './guestPairs.ts';
 import { treeMessages } from './treeMessages.ts';
 import { type RenderedRow, type RowFact, toRow } from './treeRowParts.ts';
 
 /** Renders the tree rows of nodes, HA resources, guests, storages, HA rules and HA groups. */
 
 /** Where a row appears: in its category, or as a link under "Needs Attention". */
-export interface MemberPlace {
+export interface MemberLocation {
   readonly rowId: string;
   readonly clusterId: string;
   readonly nowMs: number;
@@ -38,26 +38,26 @@ export interface MemberPlace {
 }
 
 /** Renders the row of a record. Returns `undefined` if the record no longer exists. */
-export function memberRow(model: FleetModel, recordId: string, place: MemberPlace): RenderedRow | undefined {
+export function memberRow(model: FleetModel, recordId: string, location: MemberLocation): RenderedRow | undefined {
   switch (recordId.slice(0, recordId.indexOf(':'))) {
     case 'node':
-      return nodeRow(model, recordId, place);
+      return nodeRow(model, recordId, location);
     case 'ha':
-      return resourceRow(model, recordId, place);
+      return resourceRow(model, recordId, location);
     case 'guest':
-      return guestRow(model, recordId, place);
+      return guestRow(model, recordId, location);
     case 'storage':
-      return storageRow(model, recordId, place);
+      return storageRow(model, recordId, location);
     case 'rule':
-      return ruleRow(model, recordId, place);
+      return ruleRow(model, recordId, location);
     case 'group':
-      return groupRow(model, recordId, place);
+      return groupRow(model, recordId, location);
     default:
       return undefined;
   }
 }
 
-function memberBase(model: FleetModel, recordId: string, { rowId, clusterId }: MemberPlace) {
+function memberBase(model: FleetModel, recordId: string, { rowId, clusterId }: MemberLocation) {
   const state = model.state(recordId);
   const entry = model.clusterEntry(clusterId);
   if (state === undefined || entry === undefined) return undefined;
@@ -68,7 +68,7 @@ function memberBase(model: FleetModel, recordId: string, { rowId, clusterId }: M
       id: rowId,
       icon: state.icon === 'blank' ? null : state.icon,
       tone: state.tone,
-      isMemory: state.tone === 'unknown' && model.isStale(recordId),
+      isStale: state.tone === 'unknown' && model.isStale(recordId),
       collapsible: 'none',
       clusterName: clusterDisplayName(model, entry),
     } as const,
@@ -76,44 +76,44 @@ function memberBase(model: FleetModel, recordId: string, { rowId, clusterId }: M
   };
 }
 
-function nodeRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow | undefined {
+function nodeRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
   const node = model.node(id);
-  const base = memberBase(model, id, place);
+  const base = memberBase(model, id, location);
   if (node === undefined || base === undefined) return undefined;
   const { state, entry } = base;
-  const lost = isNodeOffline(node) === true;
-  const resources = model.index(place.clusterId).resourcesOn(node.name).size;
+  const isOffline = isNodeOffline(node) === true;
+  const resources = model.index(location.clusterId).resourcesOn(node.name).size;
   const isMaster = entry.record.master.node === node.name && entry.record.master.state === 'active';
   // In the Nodes category, show only the state. The duration and the next steps appear under "Needs Attention".
-  const isListed = place.rowId === id;
+  const isListed = location.rowId === id;
   const failover = isListed ? null : failoverOf(model, entry, id);
-  const steps = failover === null ? [] : countdownFacts(failover, place.nowMs);
+  const steps = failover === null ? [] : countdownFacts(failover, location.nowMs);
   const status = isListed
     ? nodeRowLabel(node, state)
-    : { text: stateText(state, place.nowMs, lost ? 'stopwatch' : 'age'), accessibleText: state.label };
+    : { text: stateText(state, location.nowMs, isOffline ? 'stopwatch' : 'age'), accessibleText: state.label };
   const lrm =
     node.lrm === null
       ? null
       : lrmState(node.lrm, { latestReportS: null, clockOffsetMs: 0, pendingResources: null, haUsed: true }).label;
   const hasHa =
-    resources > 0 && !(lost && isListed) ? treeMessages.haResourceCount({ count: resources }) : null;
+    resources > 0 && !(isOffline && isListed) ? treeMessages.haResourceCount({ count: resources }) : null;
   const load =
     node.cpuRatio === null ? null : treeMessages.cpuUsage({ percent: formatPercent(node.cpuRatio) });
-  const quiet = state.tone === 'calm' && state.icon === 'server';
-  const facts = quiet
+  const isNormal = state.tone === 'calm' && state.icon === 'server';
+  const facts = isNormal
     ? [isMaster ? treeMessages.master() : null, lrm ?? nodeStateMessages.online(), hasHa, load]
-    : [status, ...steps, isMaster && !lost && !model.isStale(id) ? treeMessages.master() : null, hasHa];
-  const maintained = isInMaintenance(node) === true ? '+maintenance' : '';
+    : [status, ...steps, isMaster && !isOffline && !model.isStale(id) ? treeMessages.master() : null, hasHa];
+  const maintenanceTag = isInMaintenance(node) === true ? '+maintenance' : '';
   return {
-    ticks: !isListed && state.sinceMs !== null,
-    counts: failover !== null && isCountdownActive(failover, place.nowMs),
+    isTimed: !isListed && state.sinceMs !== null,
+    hasCountdown: failover !== null && isCountdownActive(failover, location.nowMs),
     row: toRow({
       ...base.parts,
       label: nameText(node.name),
       facts,
-      contextValue: `node${lost ? '+lost' : ''}${maintained}${base.demo}${hiddenTreeTags(disabledTags(model, id))}`,
+      contextValue: `node${isOffline ? '+lost' : ''}${maintenanceTag}${base.demo}${hiddenTreeTags(disabledTags(model, id))}`,
       kindLabel: commonMessages.node(),
-      open: { kind: 'haStatus', clusterId: place.clusterId },
+      open: { kind: 'haStatus', clusterId: location.clusterId },
     }),
   };
 }
@@ -128,31 +128,31 @@ function countdownFacts(failover: Failover, nowMs: number): RowFact[] {
 }
 
 /** Renders an HA resource together with its guest. */
-function resourceRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow | undefined {
+function resourceRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
   const resource = model.resource(id);
   const state = model.state(id);
-  const leading = leadingRecord(model, id);
-  const base = memberBase(model, leading, place);
+  const primary = primaryRecord(model, id);
+  const base = memberBase(model, primary, location);
   if (resource === undefined || state === undefined || base === undefined) return undefined;
   const requested = requestedStateOf(resource);
   const differs = differsFromRequested(resource) === true && state.tone !== 'busy' && requested !== null;
-  const saysNode = resource.state === 'migrate' || resource.state === 'relocate';
-  const guestId = resource.vmid === null ? null : model.guestId(place.clusterId, resource.vmid);
+  const labelNamesNode = resource.state === 'migrate' || resource.state === 'relocate';
+  const guestId = resource.vmid === null ? null : model.guestId(location.clusterId, resource.vmid);
   const guest = model.guestOf(id);
-  const asGuest = place.isAmongGuests && guestInRow(model, id) !== undefined ? guest : undefined;
-  const label = place.rowId === id ? state.label : stateText(state, place.nowMs);
+  const asGuest = location.isAmongGuests && guestInRow(model, id) !== undefined ? guest : undefined;
+  const label = location.rowId === id ? state.label : stateText(state, location.nowMs);
   const ha = asGuest === undefined ? label : treeMessages.haState({ state: label });
-  const added = guestAddition(model, id)?.label ?? null;
-  const own = asGuest === undefined ? undefined : model.state(guestId ?? '');
+  const added = additionalGuestState(model, id)?.label ?? null;
+  const guestState = asGuest === undefined ? undefined : model.state(guestId ?? '');
   return {
-    ticks: state.sinceMs !== null,
+    isTimed: state.sinceMs !== null,
     row: toRow({
       ...base.parts,
-      ...(own?.tone === 'calm' && base.state.tone === 'calm' ? { icon: own.icon } : {}),
+      ...(guestState?.tone === 'calm' && base.state.tone === 'calm' ? { icon: guestState.icon } : {}),
       label: asGuest === undefined ? resourceLabel(resource) : guestLabel(asGuest),
       facts: [
-        ...(leading === id ? [ha, added] : [added, ha]),
-        resource.node === null || (saysNode && state.tone === 'busy') ? null : nameText(resource.node),
+        ...(primary === id ? [ha, added] : [added, ha]),
+        resource.node === null || (labelNamesNode && state.tone === 'busy') ? null : nameText(resource.node),
         differs ? treeMessages.requestedState({ state: nameText(requested) }) : null,
       ],
       contextValue: `ha${resource.state === 'error' ? '+error' : ''}${guest?.lock == null ? '' : '+locked'}${base.demo}${hiddenTreeTags([...hiddenResourceOperations(resource, guest), ...disabledTags(model, id)])}`,
@@ -162,20 +162,20 @@ function resourceRow(model: FleetModel, id: string, place: MemberPlace): Rendere
   };
 }
 
-function guestRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow | undefined {
+function guestRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
   const guest = model.guest(id);
-  const base = memberBase(model, id, place);
+  const base = memberBase(model, id, location);
   if (guest === undefined || base === undefined) return undefined;
   const { state } = base;
   const managed = guest.template ? null : haManagedState(guest).label;
   const tag =
     guest.haManaged === 'managed' ? '+managed' : guest.haManaged === 'notManaged' ? '' : '+haUnknown';
   return {
-    ticks: state.sinceMs !== null,
+    isTimed: state.sinceMs !== null,
     row: toRow({
       ...base.parts,
       label: guestLabel(guest),
-      facts: [stateText(state, place.nowMs), guest.node === null ? null : nameText(guest.node), managed],
+      facts: [stateText(state, location.nowMs), guest.node === null ? null : nameText(guest.node), managed],
       contextValue: `guest${tag}${guest.template ? '+template' : ''}${guest.lock === null ? '' : '+locked'}${base.demo}${hiddenTreeTags([...hiddenGuestOperations(guest), ...disabledTags(model, id)])}`,
       kindLabel: guestKindLabel(guest.kind),
       open: { kind: 'guest', guestId: id },
@@ -183,12 +183,12 @@ function guestRow(model: FleetModel, id: string, place: MemberPlace): RenderedRo
   };
 }
 
-function storageRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow | undefined {
+function storageRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
   const storage = model.storage(id);
-  const base = memberBase(model, id, place);
+  const base = memberBase(model, id, location);
   if (storage === undefined || base === undefined) return undefined;
   return {
-    ticks: false,
+    isTimed: false,
     row: toRow({
       ...base.parts,
       label: storageLabel(storage),
@@ -200,40 +200,40 @@ function storageRow(model: FleetModel, id: string, place: MemberPlace): Rendered
   };
 }
 
-function ruleRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow | undefined {
+function ruleRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
   const rule = model.rule(id);
-  const base = memberBase(model, id, place);
+  const base = memberBase(model, id, location);
   if (rule === undefined || base === undefined) return undefined;
-  const quiet = base.state.tone === 'calm' && base.state.icon === 'law';
+  const isNormal = base.state.tone === 'calm' && base.state.icon === 'law';
   return {
-    ticks: false,
+    isTimed: false,
     row: toRow({
       ...base.parts,
       label: nameText(rule.name),
       facts: [
-        quiet ? null : base.state.label,
+        isNormal ? null : base.state.label,
         describeRule(rule),
         treeMessages.resourceCount({ count: rule.resources.length }),
       ],
       contextValue: `rule${base.state.tone === 'warn' ? '+warn' : ''}${base.demo}${hiddenTreeTags(disabledTags(model, id))}`,
       kindLabel: treeMessages.haRule(),
-      open: { kind: 'haStatus', clusterId: place.clusterId },
+      open: { kind: 'haStatus', clusterId: location.clusterId },
     }),
   };
 }
 
-function groupRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow | undefined {
+function groupRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
   const group = model.group(id);
-  const base = memberBase(model, id, place);
+  const base = memberBase(model, id, location);
   if (group === undefined || base === undefined) return undefined;
-  const quiet = base.state.tone === 'calm' && base.state.icon === 'layers';
+  const isNormal = base.state.tone === 'calm' && base.state.icon === 'layers';
   return {
-    ticks: false,
+    isTimed: false,
     row: toRow({
       ...base.parts,
       label: nameText(group.name),
       facts: [
-        quiet ? null : base.state.label,
+        isNormal ? null : base.state.label,
         describeGroup(group),
         group.nofailback === null
           ? treeMessages.failbackNotReported()
@@ -243,7 +243,7 @@ function groupRow(model: FleetModel, id: string, place: MemberPlace): RenderedRo
       ],
       contextValue: `group${base.demo}${hiddenTreeTags(disabledTags(model, id))}`,
       kindLabel: treeMessages.haGroup(),
-      open: { kind: 'haStatus', clusterId: place.clusterId },
+      open: { kind: 'haStatus', clusterId: location.clusterId },
     }),
   };
 }

@@ -20,7 +20,7 @@ export function noteRow(
     facts: [],
     icon: options.icon,
     tone: options.tone,
-    isMemory: false,
+    isStale: false,
     contextValue: options.contextValue ?? 'row',
     collapsible: 'none',
     kindLabel: '',
@@ -37,7 +37,7 @@ export function categoryRow(
   tone: Tone,
   icon: string | null,
   collapsible: TreeRow['collapsible'],
-  isMemory: boolean,
+  isStale: boolean,
   clusterName: string,
 ): TreeRow {
   return toRow({
@@ -46,7 +46,7 @@ export function categoryRow(
     facts,
     icon,
     tone: icon === null ? 'calm' : tone,
-    isMemory,
+    isStale,
     contextValue: 'category',
     collapsible,
     kindLabel: '',

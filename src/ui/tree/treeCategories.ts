@@ -102,8 +102,8 @@ export function noteOf(cluster: Cluster, name: CategoryName, memberCount: number
   if (name === 'attention') return null;
   const { state } = cluster.sections[categories[name].section];
   if (state === 'failed') return 'failed';
-  if (notUnderstood(cluster, name) > 0) return 'notUnderstood';
-  if (hiddenIn(cluster, name) !== null) return 'hidden';
+  if (droppedRowCount(cluster, name) > 0) return 'notUnderstood';
+  if (missingPrivilegeIn(cluster, name) !== null) return 'hidden';
   if (memberCount > 0) return null;
   if (state === 'notOffered') return 'notOffered';
   if (state === 'read' || state === 'movedToRules') return 'empty';
@@ -116,14 +116,14 @@ export function noteOf(cluster: Cluster, name: CategoryName, memberCount: number
  * Returns the missing privilege that makes Proxmox omit entries of a category, or `null` if none is known to be
  * missing.
  */
-export function hiddenIn(cluster: Cluster, name: CategoryName): MissingPrivilege | null {
+export function missingPrivilegeIn(cluster: Cluster, name: CategoryName): MissingPrivilege | null {
   return name === 'guests' || name === 'storages' ? missingPrivilegeFor(cluster, name) : null;
 }
 
 /** Counts a category's entries that could not be parsed. HA resources come from two lists, and both are counted. */
-function notUnderstood({ sections }: Cluster, name: CategoryName): number {
-  const own = sections[categories[name].section].droppedRows;
-  return name === 'resources' ? own + sections.haStatus.droppedRows : own;
+function droppedRowCount({ sections }: Cluster, name: CategoryName): number {
+  const count = sections[categories[name].section].droppedRows;
+  return name === 'resources' ? count + sections.haStatus.droppedRows : count;
 }
 
 /** Describes a failed read. If Proxmox denied access, the label names the missing privilege. */
@@ -134,12 +134,12 @@ function failureLabel(cluster: Cluster, name: CategoryName, lastReadMs: number |
     return time === null
       ? treeMessages.categoryNoResponse({ category })
       : treeMessages.categoryNoResponseSince({ category, time });
-  const right = missingPrivilegeFor(cluster, name === 'guests' ? 'guests' : 'ha');
+  const privilege = missingPrivilegeFor(cluster, name === 'guests' ? 'guests' : 'ha');
   return joinSentences(
     time === null
       ? treeMessages.categoryForbidden({ category })
       : treeMessages.categoryForbiddenSince({ category, time }),
-    right === null ? null : describeMissingPrivilege(right),
+    privilege === null ? null : describeMissingPrivilege(privilege),
   );
 }
 
@@ -165,9 +165,9 @@ export function renderNote(
         contextValue: 'row+empty',
       });
     case 'hidden': {
-      const right = hiddenIn(cluster, name);
+      const privilege = missingPrivilegeIn(cluster, name);
       return noteRow(id, {
-        label: right === null ? category.empty : describeMissingPrivilege(right),
+        label: privilege === null ? category.empty : describeMissingPrivilege(privilege),
         tone: 'unknown',
         icon: 'key',
         clusterName,
@@ -196,7 +196,7 @@ export function renderNote(
       return noteRow(id, {
         label: treeMessages.categoryDroppedRows({
           category: category.label,
-          count: notUnderstood(cluster, name),
+          count: droppedRowCount(cluster, name),
         }),
         tone: 'unknown',
         icon: 'question',

@@ -64,11 +64,11 @@ export function matchesFilter(
     if (filter.haOnly && guest.haManaged !== 'managed') return false;
   }
   const records = recordsInRow(model, id);
-  const isProblem = (one: string): boolean =>
-    toneRank[model.health(one)?.state.tone ?? 'calm'] >= toneRank.warn;
+  const isProblem = (each: string): boolean =>
+    toneRank[model.health(each)?.state.tone ?? 'calm'] >= toneRank.warn;
   if (filter.problemsOnly && !records.some(isProblem)) return false;
   if (words.length === 0) return true;
-  const haystack = records.map((one) => haystackOf(model, one)).join('\n');
+  const haystack = records.map((each) => haystackOf(model, each)).join('\n');
   return words.every((word) => haystack.includes(word));
 }
 

@@ -40,14 +40,14 @@ const maxNamedAlarms = 4;
 
 /** Returns the view's badge: the number of unacknowledged critical alarms, with the most severe ones in the tooltip. */
 export function treeBadge(model: FleetModel): { readonly count: number; readonly tooltip: string } {
-  const loud = model.alarms
+  const critical = model.alarms
     .prominent()
     .filter(({ tone, acknowledged }) => tone === 'fail' && acknowledged === null);
-  const named = loud.slice(0, maxNamedAlarms).map((alarm) => headlineWithCluster(model, alarm, staticHeadline(alarm)));
-  const more = loud.length - named.length;
+  const named = critical.slice(0, maxNamedAlarms).map((alarm) => headlineWithCluster(model, alarm, staticHeadline(alarm)));
+  const more = critical.length - named.length;
   const list = named.join('; ');
   return {
-    count: loud.length,
+    count: critical.length,
     tooltip: more > 0 ? `${list}; ${commonMessages.andMore({ count: more })}` : list,
   };
 }

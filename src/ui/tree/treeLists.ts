@@ -9,7 +9,7 @@ import {
   type CategoryName,
   categories,
   categoryNames,
-  hiddenIn,
+  missingPrivilegeIn,
   type NoteKind,
   noteOf,
   placementCategories,
@@ -32,7 +32,7 @@ import type { TreeMembers } from './treeMembers.ts';
 /** The maximum number of rows in a branch. Problems beyond the limit still appear under "Needs Attention". */
 export const branchLimit = 1_000;
 /** How long a connection must be down before it gets its own row. Shorter outages only show as data age. */
-const quietReconnectMs = 10_000;
+const reconnectGraceMs = 10_000;
 /** The id of the only row when nothing matches the filter. */
 export const noMatchId = 'row:filter/none';
 
@@ -83,7 +83,7 @@ export class TreeLists {
     return (
       code === 'lockedOut' ||
       code === 'rateLimited' ||
-      (sinceMs !== null && this.#clock.now() - sinceMs >= quietReconnectMs)
+      (sinceMs !== null && this.#clock.now() - sinceMs >= reconnectGraceMs)
     );
   }
 
@@ -116,7 +116,7 @@ export class TreeLists {
       .filter((name) => {
         if (name === 'attention') return this.#members.attention(clusterId).length > 0;
         // Every node has a storage, so an empty list means that the server does not report storages.
-        if (name === 'storages' && index.ids.storage.size === 0 && hiddenIn(cluster, name) === null)
+        if (name === 'storages' && index.ids.storage.size === 0 && missingPrivilegeIn(cluster, name) === null)
           return false;
         if ((name === 'groups' || name === 'rules') && !placement.includes(name)) return false;
         if (this.#members.members(clusterId, name).length > 0) return true;
@@ -145,17 +145,17 @@ export class TreeLists {
     const branch = this.branch(id);
     if (branch === undefined) return [];
     const { clusterId, name, group } = branch;
-    if (name === 'attention') return this.#cut(this.#members.attention(clusterId).map(attentionId), id);
-    if (group !== null) return this.#cut(this.#members.groups.guests(clusterId, group.kind, group.key), id);
+    if (name === 'attention') return this.#truncate(this.#members.attention(clusterId).map(attentionId), id);
+    if (group !== null) return this.#truncate(this.#members.groups.guests(clusterId, group.kind, group.key), id);
     const members = this.#members.members(clusterId, name);
     const note = this.#note(clusterId, name);
     const notes = note === null ? [] : [noteId(clusterId, name, note)];
     const kind = name === 'guests' ? this.#members.groups.kind(clusterId) : null;
     if (kind !== null) return [...notes, ...this.#members.groups.groups(clusterId, kind)];
-    return [...notes, ...this.#cut(members, id)];
+    return [...notes, ...this.#truncate(members, id)];
   }
 
-  #cut(ids: readonly string[], branchId: string): readonly string[] {
+  #truncate(ids: readonly string[], branchId: string): readonly string[] {
     if (ids.length <= branchLimit) return ids;
     const pinned = this.included !== null && ids.includes(this.included, branchLimit) ? [this.included] : [];
     return [...ids.slice(0, branchLimit - pinned.length), ...pinned, moreId(branchId)];

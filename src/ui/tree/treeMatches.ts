@@ -1,6 +1,6 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { memberKinds } from '../../domain/model/judgement.ts';
-import { partnersOf, rowOf } from './guestPairs.ts';
+import { pairedIds, rowOf } from './guestPairs.ts';
 import { emptyFilter, filterTerms, isFiltering, matchesFilter } from './treeFilter.ts';
 import type { TreeFilter } from './treeRow.ts';
 
@@ -47,9 +47,9 @@ export class TreeMatches {
   /** Re-evaluates a record that was changed, added or removed, and the record that shares its row. */
   update(id: string): void {
     if (this.#matching === null) return;
-    for (const one of [id, ...partnersOf(id)])
-      if (this.#isMatchingRow(one)) this.#matching.add(one);
-      else this.#matching.delete(one);
+    for (const each of [id, ...pairedIds(id)])
+      if (this.#isMatchingRow(each)) this.#matching.add(each);
+      else this.#matching.delete(each);
   }
 
   #isMatchingRow(id: string): boolean {

@@ -5,7 +5,7 @@ import { type MemberKind, memberKinds } from '../../domain/model/judgement.ts';
 import { sortMemberIds } from '../../domain/model/memberOrder.ts';
 import type { GuestGrouping } from './guestGrouping.ts';
 import { GuestGroups } from './guestGroups.ts';
-import { guestInRow, partnersOf, rowOf } from './guestPairs.ts';
+import { guestInRow, pairedIds, rowOf } from './guestPairs.ts';
 import { type CategoryName, categories, categoryNames } from './treeCategories.ts';
 import { categoryId } from './treeIds.ts';
 import type { TreeMatches } from './treeMatches.ts';
@@ -19,14 +19,14 @@ import type { TreeMatches } from './treeMatches.ts';
 const attentionKinds = ['node', 'ha', 'guest', 'storage', 'rule', 'group'] as const satisfies MemberKind[];
 
 /** A row of a category. */
-export interface Listed {
+export interface ListedRow {
   readonly rowId: string;
   /** The guest that the row shows, alone or with its HA resource. */
   readonly guestId: string | undefined;
 }
 
 /** The rows of a category that match the filter. */
-interface Shown {
+interface VisibleRows {
   readonly rowIds: readonly string[];
   readonly byGuest: ReadonlyMap<string, string>;
 }
@@ -39,8 +39,8 @@ export class TreeMembers {
   readonly groups: GuestGroups;
   readonly #model: FleetModel;
   readonly #matches: TreeMatches;
-  readonly #listed = new Map<string, readonly Listed[]>();
-  readonly #shown = new Map<string, Shown>();
+  readonly #listed = new Map<string, readonly ListedRow[]>();
+  readonly #shown = new Map<string, VisibleRows>();
   readonly #known = new Set<string>();
 
   constructor(model: FleetModel, matches: TreeMatches) {
@@ -76,11 +76,11 @@ export class TreeMembers {
   }
 
   /** Returns all rows of a category in display order, ignoring the filter. */
-  listed(clusterId: string, name: CategoryName): readonly Listed[] {
+  listed(clusterId: string, name: CategoryName): readonly ListedRow[] {
     const { kind } = categories[name];
     if (kind === null) return [];
     const pairedUnder = this.hasOneGuestList ? 'guests' : 'resources';
-    return remembered(this.#listed, categoryId(clusterId, name), () =>
+    return getOrCompute(this.#listed, categoryId(clusterId, name), () =>
       sortMemberIds(this.#model.index(clusterId).ids[kind], kind)
         .map((id) => ({ rowId: rowOf(this.#model, id), guestId: guestInRow(this.#model, id) }))
         .filter(({ rowId, guestId = rowId }) => guestId === rowId || name === pairedUnder),
@@ -92,8 +92,8 @@ export class TreeMembers {
     return this.#shownOf(clusterId, name).rowIds;
   }
 
-  #shownOf(clusterId: string, name: CategoryName): Shown {
-    return remembered(this.#shown, categoryId(clusterId, name), () => {
+  #shownOf(clusterId: string, name: CategoryName): VisibleRows {
+    return getOrCompute(this.#shown, categoryId(clusterId, name), () => {
       const shown = this.listed(clusterId, name).filter(({ rowId }) => this.#matches.isShown(rowId));
       const byGuest = new Map<string, string>();
       for (const { rowId, guestId } of shown) if (guestId !== undefined) byGuest.set(guestId, rowId);
@@ -115,8 +115,8 @@ export class TreeMembers {
       for (const id of alarmKind(kind).scope === 'guests' ? guests.map((guest) => guest.id) : [about])
         if (!ranks.has(rowOf(model, id))) ranks.set(rowOf(model, id), rank);
     // Records affected by another record's alarm are ranked between failures and risks.
-    const between = alarms.filter((alarm) => !isRisk(alarm)).length - 0.5;
-    const rankOf = (id: string): number => ranks.get(id) ?? between;
+    const middleRank = alarms.filter((alarm) => !isRisk(alarm)).length - 0.5;
+    const rankOf = (id: string): number => ranks.get(id) ?? middleRank;
     return attentionKinds
       .flatMap((kind) =>
         sortMemberIds(
@@ -134,42 +134,42 @@ export class TreeMembers {
   }
 
   /** Updates the caches for a changed record. Returns the row ids of the affected guest groups. */
-  touch(id: string, clusterId: string, removed: boolean): readonly string[] {
+  invalidate(id: string, clusterId: string, removed: boolean): readonly string[] {
     this.#matches.update(id);
     const isNew = !this.#known.has(id);
     if (removed) this.#known.delete(id);
     else this.#known.add(id);
-    const cameOrWent = removed || isNew;
-    const showsOthers = cameOrWent || this.#matches.isFiltering;
-    for (const name of categoriesTouchedBy(id)) {
-      if (cameOrWent) this.#listed.delete(categoryId(clusterId, name));
-      if (showsOthers) this.#shown.delete(categoryId(clusterId, name));
+    const wasAddedOrRemoved = removed || isNew;
+    const visibilityMayChange = wasAddedOrRemoved || this.#matches.isFiltering;
+    for (const name of categoriesAffectedBy(id)) {
+      if (wasAddedOrRemoved) this.#listed.delete(categoryId(clusterId, name));
+      if (visibilityMayChange) this.#shown.delete(categoryId(clusterId, name));
     }
-    const guestId = id.startsWith('guest:') ? id : partnersOf(id)[0];
-    return guestId === undefined ? [] : this.groups.touch(clusterId, guestId, showsOthers);
+    const guestId = id.startsWith('guest:') ? id : pairedIds(id)[0];
+    return guestId === undefined ? [] : this.groups.invalidate(clusterId, guestId, visibilityMayChange);
   }
 
   /** Removes a record whose cluster was removed as well, so that it counts as new if both return. */
-  forget(id: string): void {
+  evict(id: string): void {
     this.#known.delete(id);
-    this.groups.forget(id);
+    this.groups.evict(id);
   }
 
   /** Clears the lists of a removed cluster. */
-  forgetCluster(clusterId: string): void {
+  evictCluster(clusterId: string): void {
     for (const name of categoryNames)
       for (const lists of [this.#listed, this.#shown]) lists.delete(categoryId(clusterId, name));
   }
 }
 
-function remembered<T>(known: Map<string, T>, key: string, make: () => T): T {
-  const value = known.get(key) ?? make();
-  known.set(key, value);
+function getOrCompute<T>(cache: Map<string, T>, key: string, compute: () => T): T {
+  const value = cache.get(key) ?? compute();
+  cache.set(key, value);
   return value;
 }
 
 /** Returns the categories that a change to a record can affect. */
-export function categoriesTouchedBy(id: string): readonly CategoryName[] {
+export function categoriesAffectedBy(id: string): readonly CategoryName[] {
   const name = categoryOf(id);
   if (name === 'guests' || name === 'resources') return ['resources', 'guests'];
   return name === undefined ? [] : [name];

@@ -32,7 +32,7 @@ export class TreeRenderer {
   /** Renders a row. Returns `undefined` if its object no longer exists. */
   render(id: string): RenderedRow | undefined {
     const nowMs = this.#clock.now();
-    if (id === noMatchId) return { row: noMatchRow, ticks: false };
+    if (id === noMatchId) return { row: noMatchRow, isTimed: false };
     if (id.startsWith('connection:')) {
       const connection = this.#model.connection(id.slice('connection:'.length));
       return connection === undefined ? undefined : connectionRow(connection, nowMs);
@@ -49,8 +49,8 @@ export class TreeRenderer {
             nowMs,
           );
     }
-    if (id.startsWith('cat:')) return still(this.#renderCategory(id));
-    if (id.startsWith('row:')) return still(this.#renderNote(id));
+    if (id.startsWith('cat:')) return staticRow(this.#renderCategory(id));
+    if (id.startsWith('row:')) return staticRow(this.#renderNote(id));
     const recordId = id.startsWith('attention:') ? attentionTarget(id) : id;
     const clusterId = recordId === null ? undefined : this.#model.clusterIdOf(recordId);
     if (recordId === null || clusterId === undefined) return undefined;
@@ -67,8 +67,8 @@ export class TreeRenderer {
    * a row.
    */
   #collapsible(clusterId: string): TreeRow['collapsible'] {
-    const known = this.#firstCollapsible.get(clusterId);
-    if (known !== undefined) return known;
+    const cached = this.#firstCollapsible.get(clusterId);
+    if (cached !== undefined) return cached;
     const first = this.#model.clusters().length === 1 ? 'expanded' : 'collapsed';
     this.#firstCollapsible.set(clusterId, first);
     return first;
@@ -86,9 +86,9 @@ export class TreeRenderer {
     const rest = id.slice(`row:${clusterKeyOf(clusterId)}/`.length);
     const parts = rest.split('/');
     const last = parts.at(-1) ?? '';
-    const cutBranch = branchOfMore(id);
-    if (cutBranch !== null) {
-      const branch = this.#lists.branch(cutBranch);
+    const truncatedBranch = branchOfMore(id);
+    if (truncatedBranch !== null) {
+      const branch = this.#lists.branch(truncatedBranch);
       if (branch === undefined) return undefined;
       const { name, group } = branch;
       const all =
@@ -121,6 +121,6 @@ const noMatchRow = noteRow(noMatchId, {
   open: { kind: 'command', command: 'proxbox.view.clearFilter', argument: '' },
 });
 
-function still(row: TreeRow | undefined): RenderedRow | undefined {
-  return row === undefined ? undefined : { row, ticks: false };
+function staticRow(row: TreeRow | undefined): RenderedRow | undefined {
+  return row === undefined ? undefined : { row, isTimed: false };
 }

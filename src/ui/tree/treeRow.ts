@@ -67,7 +67,7 @@ export interface FleetTree extends Disposable {
   /** Fires once per batch of changes, with only the rows whose content or children differ. */
   readonly onDidChange: Event<TreeChange>;
   /** Whether a rendered row shows a countdown. If so, the view calls {@link tick} every second. */
-  readonly isCounting: boolean;
+  readonly hasCountdown: boolean;
   tick(): void;
   filter: TreeFilter;
   /** How the guests of each cluster are grouped. Setting it fires a change event for the affected branches. */

@@ -1,14 +1,14 @@
 import type { Tone } from '../../contract/stateView.ts';
-import { badgeLetter, spoken, threeFacts, toneLabels } from '../text/rowWords.ts';
+import { badgeLetter, accessibleText, rowDescription, toneLabels } from '../text/rowWords.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { RowTarget, TreeRow } from './treeRow.ts';
 
 /** A tree row, and whether its text changes as time passes. */
 export interface RenderedRow {
   readonly row: TreeRow;
-  readonly ticks: boolean;
+  readonly isTimed: boolean;
   /** Whether the row shows a failover countdown, which changes every second. */
-  readonly counts?: boolean;
+  readonly hasCountdown?: boolean;
 }
 
 /**
@@ -23,10 +23,10 @@ export interface RowParts {
   readonly label: string;
   readonly facts: readonly RowFact[];
   /** A fact that screen readers announce even if it does not fit in the description. */
-  readonly spokenFact?: string | null;
+  readonly accessibleFact?: string | null;
   readonly icon: string | null;
   readonly tone: Tone;
-  readonly isMemory: boolean;
+  readonly isStale: boolean;
   readonly contextValue: string;
   readonly collapsible: TreeRow['collapsible'];
   readonly kindLabel: string;
@@ -37,7 +37,7 @@ export interface RowParts {
 /** Assembles a row, including its label for screen readers. */
 export function toRow(parts: RowParts): TreeRow {
   const describe = (field: 'text' | 'accessibleText', separator?: string): string =>
-    threeFacts(
+    rowDescription(
       parts.facts.map((fact) => (fact === null || typeof fact === 'string' ? fact : fact[field])),
       separator,
     );
@@ -47,17 +47,17 @@ export function toRow(parts: RowParts): TreeRow {
     description: describe('text'),
     icon: parts.icon,
     tone: parts.tone,
-    badgeLetter: badgeLetter(parts.tone, parts.isMemory),
+    badgeLetter: badgeLetter(parts.tone, parts.isStale),
     contextValue: parts.contextValue,
     collapsible: parts.collapsible,
-    accessibleLabel: spoken([
+    accessibleLabel: accessibleText([
       parts.label,
       parts.kindLabel,
       describe('accessibleText', ', '),
-      parts.spokenFact ?? null,
+      parts.accessibleFact ?? null,
       toneLabels[parts.tone],
       parts.clusterName === null ? null : treeMessages.accessibleCluster({ cluster: parts.clusterName }),
-      parts.isMemory ? treeMessages.accessibleStale() : null,
+      parts.isStale ? treeMessages.accessibleStale() : null,
     ]),
     open: parts.open,
   };

@@ -31,13 +31,13 @@ import { resourceConfigCells } from '../haStatus/resourceWords.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { lockReason } from '../operations/lockReason.ts';
 import { disabledReasons } from '../operations/offWords.ts';
-import { drainSentence } from '../prediction/drainWords.ts';
+import { drainStatusText } from '../prediction/drainWords.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { flagCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { escapeMarkdown } from '../text/markdown.ts';
 import { guestKindLabel } from '../text/rowWords.ts';
-import { guestInRow, leadingRecord } from './guestPairs.ts';
+import { guestInRow, primaryRecord } from './guestPairs.ts';
 import { categories, categoryNames } from './treeCategories.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { RowTooltip, TreeRow } from './treeRow.ts';
@@ -68,7 +68,7 @@ export function rowTooltip(
   const state =
     recordId === clusterId
       ? clusterState(model, context, clusterId)
-      : model.state(leadingRecord(model, recordId));
+      : model.state(primaryRecord(model, recordId));
   if (state === undefined) return { markdown: '' };
   const lines =
     recordId === clusterId
@@ -77,7 +77,7 @@ export function rowTooltip(
   return {
     markdown: [
       heading(row.label, recordId === clusterId ? null : stateText(state, nowMs)),
-      sentence(state),
+      explanation(state),
       facts([...lines, ...netboxLines(model, guestInRow(model, recordId) ?? recordId)]),
       ...disabledReasons(model, recordId).map((text) => escapeMarkdown(text, 400)),
       provenance(model, context, clusterId),
@@ -95,7 +95,7 @@ function heading(label: string, state: string | null): string {
   return `**${escapeMarkdown(label)}**${state === null ? '' : `: ${escapeMarkdown(state)}`}`;
 }
 
-function sentence(state: StateView): string {
+function explanation(state: StateView): string {
   const explanation = escapeMarkdown(state.explanation, 600);
   return state.nextStep === null ? explanation : `${explanation} ${nextStepLine(state.nextStep)}`;
 }
@@ -141,14 +141,14 @@ function clusterLines(
 ): FactLine[] {
   const { cluster } = context;
   const { cpu, memory, storage } = clusterCapacity(model, clusterId);
-  const troubles = model.alarms.forCluster(clusterId).map((alarm) => alarmHeadline(alarm, nowMs));
+  const alarms = model.alarms.forCluster(clusterId).map((alarm) => alarmHeadline(alarm, nowMs));
   return [
     [haStatusMessages.quorum(), context.quorum.label],
     [
       haStatusMessages.votes(),
       cluster.quorum.state === 'standalone' ? undefined : voteFigures(cluster.quorum),
     ],
-    [treeTooltipMessages.voteSource(), votesFrom(cluster)],
+    [treeTooltipMessages.voteSource(), voteSourcesText(cluster)],
     [
       haStatusMessages.quorumDevice(),
       cluster.quorum.state === 'standalone' ? undefined : context.device.label,
@@ -156,7 +156,7 @@ function clusterLines(
     [treeTooltipMessages.toleratesNodeFailure(), model.failureTolerance(clusterId)?.label],
     [haStatusMessages.manager(), context.master.label],
     [haStatusMessages.haStack(), stateText(context.fencing, nowMs)],
-    [haStatusMessages.alarms(), troubles.length === 0 ? undefined : troubles.join('; ')],
+    [haStatusMessages.alarms(), alarms.length === 0 ? undefined : alarms.join('; ')],
     [commonMessages.cpu(), cpuText(cpu)],
     [commonMessages.memory(), freeCapacityText(memory)],
     [haStatusMessages.guestStorage(), freeCapacityText(storage)],
@@ -173,7 +173,7 @@ function missingPrivilegesText({ missingRights }: Cluster): string | undefined {
   return texts.length === 0 ? undefined : texts.join(' ');
 }
 
-function votesFrom(cluster: Cluster): string | undefined {
+function voteSourcesText(cluster: Cluster): string | undefined {
   const { provenance: from, approximate, votes } = cluster.quorum;
   if (votes === null) return undefined;
   const sources = new Set(
@@ -276,7 +276,7 @@ function nodeLines(model: FleetModel, node: ClusterNode, clusterId: string): Fac
     [haTableMessages.watchdog(), watchdogState(node.lrm?.watchdog).explanation],
     [
       treeTooltipMessages.maintenance(),
-      drain === undefined ? undefined : (drainSentence(drain, node.name) ?? undefined),
+      drain === undefined ? undefined : (drainStatusText(drain, node.name) ?? undefined),
     ],
     [haStatusMessages.haResources(), index.resourcesOn(node.name).size],
     [commonMessages.guests(), guestCountCell(model, clusterId, node.name).text],
@@ -347,7 +347,7 @@ function branchTooltip(model: FleetModel, id: string, row: TreeRow): string {
   if (cluster === undefined || name === undefined || name === 'attention') return lines.join('\n\n');
   const section = cluster.sections[categories[name].section];
   if (section.state !== 'read' && section.state !== 'never')
-    lines.push(escapeMarkdown(sectionStateView(section, offeredBy[name] ?? '').explanation));
+    lines.push(escapeMarkdown(sectionStateView(section, availabilityNotes[name] ?? '').explanation));
   if (section.error !== null) {
     const text = explainFleetError(section.error, {
       connectionName: cluster.name,
@@ -359,7 +359,7 @@ function branchTooltip(model: FleetModel, id: string, row: TreeRow): string {
   return lines.join('\n\n');
 }
 
-const offeredBy: Readonly<Record<string, string>> = {
+const availabilityNotes: Readonly<Record<string, string>> = {
   groups: treeTooltipMessages.groupsAvailability(),
   rules: treeTooltipMessages.rulesAvailability(),
 };

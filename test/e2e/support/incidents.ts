@@ -47,13 +47,13 @@ export interface Incident {
   /** The condition and the impact, each of which must appear exactly three times. A row's plain state does not count. */
   readonly facts: readonly RegExp[];
   /** The explanation above the tree. */
-  readonly meaning: RegExp;
+  readonly explanation: RegExp;
   readonly end: Step;
 }
 
 const prod = ({ world }: Simulator) => world.cluster('prod').world;
 
-const both =
+const allOf =
   (...steps: Step[]): Step =>
   async (...on) => {
     for (const step of steps) await step(...on);
@@ -62,18 +62,18 @@ const both =
 const power =
   (on: boolean, ...nodes: readonly string[]): Step =>
   ({ world }) =>
-    world.command('prod', (behaviour, nowMs) => {
-      for (const node of nodes) behaviour.setNodePower(node, on, nowMs);
+    world.command('prod', (behavior, nowMs) => {
+      for (const node of nodes) behavior.setNodePower(node, on, nowMs);
     });
 
 const isolate =
   (isolated: boolean, ...nodes: readonly string[]): Step =>
   ({ world }) =>
-    world.command('prod', (behaviour, nowMs) => {
-      for (const node of nodes) behaviour.setNodeIsolated(node, isolated, nowMs);
+    world.command('prod', (behavior, nowMs) => {
+      for (const node of nodes) behavior.setNodeIsolated(node, isolated, nowMs);
     });
 
-const reach =
+const setReachable =
   (isUp: boolean): Step =>
   async (simulator) => {
     simulator.faults.get('prod')?.set({ kind: isUp ? 'none' : 'down' });
@@ -81,18 +81,18 @@ const reach =
   };
 
 /** Sets the run state of db-01. */
-export const database =
+export const setDatabaseStatus =
   (status: string): Step =>
   (simulator) =>
     Object.assign(prod(simulator).guests.get(1010) ?? {}, { status });
 
 const fill =
-  (share: number): Step =>
+  (ratio: number): Step =>
   (simulator) => {
-    const storage = prod(simulator).storages.find((one) => one.storage === 'ceph-vm');
+    const storage = prod(simulator).storages.find((each) => each.storage === 'ceph-vm');
     assert.ok(storage);
     for (const place of storage.usedBytes.keys())
-      storage.usedBytes.set(place, Math.round(storage.totalBytes * share));
+      storage.usedBytes.set(place, Math.round(storage.totalBytes * ratio));
   };
 
 /** Records a backup task. Also starts a guest, because a change makes the poller read tasks before the usual 30s. */
@@ -101,25 +101,25 @@ const backUp =
   (simulator) => {
     const { tasks, guests, store } = prod(simulator);
     const task = tasks.start('px-02', 'vzdump', '', simulator.world.nowMs);
-    const own = [...guests.values()].filter(({ vmid }) => store.guestNodes.get(vmid) === 'px-02');
-    task.log.push(...own.slice(0, 2).map(({ vmid }) => line(vmid)));
+    const nodeGuests = [...guests.values()].filter(({ vmid }) => store.guestNodes.get(vmid) === 'px-02');
+    task.log.push(...nodeGuests.slice(0, 2).map(({ vmid }) => line(vmid)));
     tasks.finish(task, simulator.world.nowMs + 1_000, status);
-    const off = [...guests.values()].find((guest) => guest.status === 'stopped' && !guest.template);
-    assert.ok(off);
-    off.status = 'running';
+    const stopped = [...guests.values()].find((guest) => guest.status === 'stopped' && !guest.template);
+    assert.ok(stopped);
+    stopped.status = 'running';
   };
 
 /**
  * Gives px-02 a certificate that is valid for this many more days, and refreshes, because certificates are rarely
  * polled.
  */
-const certify =
-  (leftDays: number): Step =>
+const replaceCertificate =
+  (daysLeft: number): Step =>
   async (simulator, workbench) => {
     const node = prod(simulator).nodes.get('px-02');
     assert.ok(node);
     node.certificate = (
-      await createNodeCertificate(await createAuthority('renewed'), node.name, [], leftDays)
+      await createNodeCertificate(await createAuthority('renewed'), node.name, [], daysLeft)
     ).cert;
     await workbench.runCommand('Proxbox: Refresh');
   };
@@ -163,9 +163,9 @@ const willRestart = anyOf(
 /** The alarm that prod always has. */
 export const persistentIncident: Incident = {
   title: 'HA ignores a rule',
-  begin: both(),
+  begin: allOf(),
   ...reportedAs(ignoredRule, messagePattern(haAlarmMessages.ruleAffectsGuest, { name: 'erp-report' })),
-  meaning: inSequence(
+  explanation: inSequence(
     brief(
       haAlarmMessages.rule({ name: 'lonely' }),
       messagePattern(placementStateMessages.ignoredExplanation),
@@ -178,39 +178,39 @@ export const persistentIncident: Incident = {
       ),
     }),
   ),
-  end: both(),
+  end: allOf(),
 };
 
 /** Ordered so that the cluster has recovered enough for each incident to start. */
 export const incidents: readonly Incident[] = [
   {
     title: 'a certificate has expired',
-    begin: certify(-0.5),
+    begin: replaceCertificate(-0.5),
     ...reportedAs(
       withSubject(certificate, upkeepAlarmMessages.certificateExpired({ age: '12h' })),
       messagePattern(upkeepAlarmMessages.certificateRejected),
     ),
-    meaning: brief(certificate, messagePattern(upkeepAlarmMessages.certificateExpiredExplanation)),
-    end: certify(700),
+    explanation: brief(certificate, messagePattern(upkeepAlarmMessages.certificateExpiredExplanation)),
+    end: replaceCertificate(700),
   },
   {
     title: 'a guest is paused by an I/O error',
-    begin: database('io-error'),
+    begin: setDatabaseStatus('io-error'),
     ...reportedAs(
       withSubject('db-01', withAge(guestAlarmMessages.ioError())),
       messagePattern(alarmMessages.guestsDown, { count: 1 }),
     ),
-    meaning: inSequence(
+    explanation: inSequence(
       brief('db-01', messagePattern(guestAlarmMessages.ioErrorCause)),
       messagePattern(guestAlarmMessages.ioErrorStorages, { storages: /ceph-vm.*/ }),
     ),
-    end: database('running'),
+    end: setDatabaseStatus('running'),
   },
   {
     title: 'a storage is full',
     begin: fill(1),
     ...reportedAs(storageFull, messagePattern(capacityAlarmMessages.guestsAboutToStop, { count })),
-    meaning: inSequence(
+    explanation: inSequence(
       brief(cephStorage, messagePattern(storageStateMessages.fullDisksExplanation)),
       messagePattern(capacityAlarmMessages.guestsWithDisks, { count }),
     ),
@@ -223,7 +223,7 @@ export const incidents: readonly Incident[] = [
       withSubject(upkeepAlarmMessages.backupOnNode({ node: 'px-02' }), upkeepAlarmMessages.failed()),
       messagePattern(upkeepAlarmMessages.notBackedUp, { count: 2 }),
     ),
-    meaning: inSequence(
+    explanation: inSequence(
       /VM is locked/,
       messagePattern(notificationMessages.affectedGuests, { names: /\S+, \S+/ }),
     ),
@@ -231,7 +231,7 @@ export const incidents: readonly Incident[] = [
   },
   {
     title: 'HA is disarmed',
-    begin: ({ world }) => world.command('prod', (behaviour, nowMs) => behaviour.disarm('freeze', nowMs)),
+    begin: ({ world }) => world.command('prod', (behavior, nowMs) => behavior.disarm('freeze', nowMs)),
     ...reportedAs(
       anyOf(
         withAge(haAlarmMessages.disarmed()),
@@ -239,12 +239,12 @@ export const incidents: readonly Incident[] = [
       ),
       messagePattern(haAlarmMessages.noFailover, { count }),
     ),
-    meaning: messagePattern(haAlarmMessages.disarmedExplanation),
-    end: ({ world }) => world.command('prod', (behaviour, nowMs) => behaviour.arm(nowMs)),
+    explanation: messagePattern(haAlarmMessages.disarmedExplanation),
+    end: ({ world }) => world.command('prod', (behavior, nowMs) => behavior.arm(nowMs)),
   },
   {
     title: 'the cluster is unreachable',
-    begin: reach(false),
+    begin: setReachable(false),
     ...clusterReportedAs(
       anyOf(
         withAge(connectivityAlarmMessages.unreachable()),
@@ -253,14 +253,14 @@ export const incidents: readonly Incident[] = [
       ),
       messagePattern(connectivityAlarmMessages.guestsUnknown, { count }),
     ),
-    meaning: messagePattern(connectivityAlarmMessages.allAddressesFail, { count: 5 }),
-    end: reach(true),
+    explanation: messagePattern(connectivityAlarmMessages.allAddressesFail, { count: 5 }),
+    end: setReachable(true),
   },
   {
     title: 'a node is offline',
     begin: power(false, 'px-04'),
     ...reportedAsOffline('px-04'),
-    meaning: inSequence(
+    explanation: inSequence(
       brief('px-04', willRestart),
       messagePattern(recoveryMessages.unmanaged, { count, names: /ci-runner-1.*/ }),
     ),
@@ -270,7 +270,7 @@ export const incidents: readonly Incident[] = [
     title: 'a guest cannot be recovered',
     begin: power(false, 'px-05'),
     ...reportedAsOffline('px-05'),
-    meaning: messagePattern(recoveryMessages.notRecoverable, {
+    explanation: messagePattern(recoveryMessages.notRecoverable, {
       name: 'render-gpu',
       reason: predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'px-05' }),
     }),
@@ -278,13 +278,13 @@ export const incidents: readonly Incident[] = [
   },
   {
     title: 'a node is offline while a storage is full',
-    begin: both(fill(1), power(false, 'px-03')),
+    begin: allOf(fill(1), power(false, 'px-03')),
     ...reportedAsOffline('px-03'),
-    meaning: inSequence(
+    explanation: inSequence(
       brief('px-03', willRestart),
       messagePattern(notificationMessages.otherAlarms, { alarms: new RegExp(`.*${storageFull.source}.*`) }),
     ),
-    end: both(fill(0.5), power(true, 'px-03')),
+    end: allOf(fill(0.5), power(true, 'px-03')),
   },
   {
     title: 'the network is partitioned',
@@ -293,7 +293,7 @@ export const incidents: readonly Incident[] = [
       anyOf(withAge(quorumAlarmMessages.partitioned()), messagePattern(quorumAlarmMessages.partitioned)),
       messagePattern(quorumAlarmMessages.guestsIsolated, { count }),
     ),
-    meaning: inSequence(
+    explanation: inSequence(
       messagePattern(quorumAlarmMessages.partitionExplanation, { minority: 'px-04, px-05' }),
       willRestart,
     ),
@@ -309,7 +309,7 @@ export const incidents: readonly Incident[] = [
       }),
       messagePattern(alarmMessages.guestsAtRisk, { count }),
     ),
-    meaning: inSequence(
+    explanation: inSequence(
       messagePattern(quorumAlarmMessages.unreachableNodes, { nodes: /px-05/ }),
       messagePattern(quorumAlarmMessages.unreachableGuests, { count }),
     ),
@@ -317,7 +317,7 @@ export const incidents: readonly Incident[] = [
   },
 ];
 
-const readableText = `(() => {
+const visibleTextScript = `(() => {
   const label = document.querySelector('.statusbar-item[id*="proxbox.quorum"] .statusbar-item-label');
   if (label === null) return '';
   const edge = Math.min(label.getBoundingClientRect().right, window.innerWidth);
@@ -337,6 +337,6 @@ const readableText = `(() => {
 })()`;
 
 /** Returns the visible part of the status bar item. The editor truncates long items. */
-export async function readableStatus({ page }: Workbench): Promise<string> {
-  return (await page.evaluate(readableText)) as string;
+export async function visibleStatusText({ page }: Workbench): Promise<string> {
+  return (await page.evaluate(visibleTextScript)) as string;
 }

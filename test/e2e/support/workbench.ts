@@ -8,7 +8,7 @@ import type { Frame, Locator, Page } from 'playwright-core';
 import { resultsDir, rootDir } from '../../../scripts/lib/base.mjs';
 import { launchBrowser } from '../../../scripts/lib/browser.ts';
 import {
-  calmSettings,
+  quietSettings,
   type EditorServer,
   installVsix,
   startEditorServer,
@@ -281,7 +281,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
   let theme: ThemeName = options.theme ?? 'dark';
   const applySettings = (): void => {
     const all = {
-      ...calmSettings,
+      ...quietSettings,
       'window.autoDetectColorScheme': false,
       'window.autoDetectHighContrast': false,
       'workbench.colorTheme': themes[theme].id,

@@ -6,7 +6,7 @@ import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.
 import { capacityMessages } from '../../../src/ui/capacity/capacityMessages.ts';
 import { openCapacityPage } from '../../../src/ui/capacity/capacityPage.ts';
 import { growthText } from '../../../src/ui/capacity/growth.ts';
-import type { ConsolePage } from '../../../src/ui/pages/consolePage.ts';
+import type { PageController } from '../../../src/ui/pages/consolePage.ts';
 import { pageText } from '../../../src/ui/pages/pageText.ts';
 import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { settle } from '../../support/fakeClock.ts';
@@ -21,15 +21,15 @@ import {
 } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { assertIncludes, fullStorageHeadline } from './expectedTexts.ts';
-import { type ModelBench, only, openModel } from './support.ts';
+import { type ModelFixture, onlyConnection, openModel } from './support.ts';
 
 const gib = 2 ** 30;
 const dayS = 86_400;
 
-function open(about: string, bench: ModelBench): ConsolePage {
+function open(about: string, fixture: ModelFixture): PageController {
   const page = openCapacityPage(about, {
-    model: bench.model,
-    clock: bench.clock,
+    model: fixture.model,
+    clock: fixture.clock,
     run: async () => undefined,
     copy: async () => undefined,
   });
@@ -37,16 +37,16 @@ function open(about: string, bench: ModelBench): ConsolePage {
   return page;
 }
 
-const tables = (page: ConsolePage): Record<string, TableModel> =>
+const tables = (page: PageController): Record<string, TableModel> =>
   Object.fromEntries(
     page
       .build(builtAtMs)
-      .blocks.flatMap((block) => (block.kind === 'liveTable' ? [[block.id, block.source.whole()]] : [])),
+      .blocks.flatMap((block) => (block.kind === 'liveTable' ? [[block.id, block.source.full()]] : [])),
   );
 
 describe('the Capacity page', () => {
   it('names the missing privilege for hidden storages and shows no partial sum', () => {
-    const right = {
+    const privilege = {
       part: 'storages',
       extent: 'some',
       privilege: 'Datastore.Audit',
@@ -57,7 +57,7 @@ describe('the Capacity page', () => {
       openModel({
         demo: {
           ...buildFleet('prod'),
-          clusters: [buildCluster('prod', { missingRights: [right] })],
+          clusters: [buildCluster('prod', { missingRights: [privilege] })],
           storages: [buildStorage('ceph', { node: null, usedRatio: 0.2 })],
         },
       }),
@@ -78,10 +78,10 @@ describe('the Capacity page', () => {
     nodes: [buildNode('pve1', { cluster: key, memoryBytes: usedGib * gib, maxMemoryBytes: 100 * gib })],
     storages: [buildStorage('ceph', { cluster: key, node: null, usedRatio: usedGib / 100 })],
   });
-  const bench = openModel({ demo: joinFleets(fleet('roomy', 20), fleet('tight', 93)) });
+  const fixture = openModel({ demo: joinFleets(fleet('roomy', 20), fleet('tight', 93)) });
 
   it('lists the cluster with the least free memory and the fullest storage first', () => {
-    const page = open('all', bench);
+    const page = open('all', fixture);
     const { clusters, storages } = tables(page);
     assert.equal(clusters?.sortedBy, 'memory');
     const byMemory = [...(clusters?.rows ?? [])].sort(
@@ -107,7 +107,7 @@ describe('the Capacity page', () => {
     const old = buildCluster('tight', {
       freshness: { lastSuccessMs: builtAtMs - 600_000, consecutiveFailures: 9 },
     });
-    only(bench).change({ clusters: [old] });
+    onlyConnection(fixture).change({ clusters: [old] });
     assert.equal(
       tables(page).clusters?.rows.find(({ id }) => id === old.id.replace(':', ':demo.'))?.cells.cluster?.text,
       capacityMessages.staleCluster({ cluster: 'tight' }),
@@ -148,8 +148,8 @@ describe('the storage page', () => {
 
   it("shows the storage's own alarm without a link to the same page", () => {
     const storages = ['local-lvm', 'local'].map((name) => buildStorage(name, { usedRatio: 1 }));
-    const bench = openModel({ demo: { ...buildFleet('prod'), storages } });
-    const page = open('storage:demo.prod/local-lvm@pve1', bench);
+    const fixture = openModel({ demo: { ...buildFleet('prod'), storages } });
+    const page = open('storage:demo.prod/local-lvm@pve1', fixture);
     const { tab, banners } = page.build(builtAtMs);
     assert.equal(
       tab,
@@ -175,11 +175,11 @@ describe('the storage page', () => {
 
   it('shows usage, thin pool, growth and guests, and polls until all guests are scanned', async () => {
     const storages = [buildStorage('local-lvm')];
-    const bench = openModel({
+    const fixture = openModel({
       demo: { ...buildFleet('prod'), storages, guests: [buildGuest(101, { name: 'db' })] },
     });
     const requests: unknown[] = [];
-    only(bench).responder = (path, query) => {
+    onlyConnection(fixture).responder = (path, query) => {
       requests.push([path, query]);
       return {
         serverTimeMs: builtAtMs,
@@ -200,7 +200,7 @@ describe('the storage page', () => {
         guestsRead: requests.length === 1 ? 3 : 5,
       };
     };
-    const page = open('storage:demo.prod/local-lvm@pve1', bench);
+    const page = open('storage:demo.prod/local-lvm@pve1', fixture);
     assert.equal(page.build(builtAtMs).title, storageLabel({ name: 'local-lvm', node: 'pve1' }));
     page.setVisible?.(true);
     await settle();
@@ -214,23 +214,23 @@ describe('the storage page', () => {
       '101 db · 32 GiB · pve1',
     ])
       assert.ok(text.includes(part), `${part}\n${text}`);
-    await bench.clock.advance(2_000);
+    await fixture.clock.advance(2_000);
     assert.deepEqual(requests[1], [
       '/fleet/clusters/prod/storages/local-lvm',
       { timeframe: 'week', node: 'pve1' },
     ]);
     assert.doesNotMatch(pageText(page.build(builtAtMs)), messagePattern(capacityMessages.guestsPending));
-    await bench.clock.advance(30_000);
+    await fixture.clock.advance(30_000);
     assert.equal(requests.length, 2);
     page.dispose();
     assert.doesNotMatch(JSON.stringify(requests), /undefined/);
   });
 
   it('reports a load error and keeps the known facts', async () => {
-    const bench = openModel({
+    const fixture = openModel({
       demo: { ...buildFleet('prod'), storages: [buildStorage('nas', { node: null })] },
     });
-    const page = open('storage:demo.prod/nas', bench);
+    const page = open('storage:demo.prod/nas', fixture);
     page.setVisible?.(true);
     await settle();
     assert.match(pageText(page.build(builtAtMs)), messagePattern(capacityMessages.loadFailed));

@@ -26,8 +26,8 @@ const cpuUsage = (percent: string, count: number): string =>
 const freeSpace = (free: string, total: string): string => storageStateMessages.freeSpace({ free, total });
 
 describe('the capacity of a cluster', () => {
-  const node = (name: string, over = {}) =>
-    buildNode(name, { cpuRatio: 0.5, maxCpu: 8, memoryBytes: 24 * gib, maxMemoryBytes: 32 * gib, ...over });
+  const node = (name: string, overrides = {}) =>
+    buildNode(name, { cpuRatio: 0.5, maxCpu: 8, memoryBytes: 24 * gib, maxMemoryBytes: 32 * gib, ...overrides });
   const storages = [
     buildStorage('ceph', { node: null, usedRatio: 0.5, maxBytes: 100 * gib }),
     buildStorage('local-lvm', { usedRatio: 0.25, maxBytes: 100 * gib }),
@@ -51,13 +51,13 @@ describe('the capacity of a cluster', () => {
       null,
     ]);
     assert.deepEqual(capacity({ nodes: [node('pve1'), node('pve2', { memoryBytes: null })] })[1], null);
-    const right = {
+    const privilege = {
       part: 'storages',
       extent: 'some',
       privilege: 'Datastore.Audit',
       path: '/storage',
     } as const;
-    const clusters = [buildCluster('prod', { missingRights: [right] })];
+    const clusters = [buildCluster('prod', { missingRights: [privilege] })];
     assert.deepEqual(capacity({ clusters, nodes: [node('pve1')], storages }), [
       cpuUsage('50%', 8),
       freeSpace('8 GiB', '32 GiB'),

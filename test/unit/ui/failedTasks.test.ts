@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import type { TableModel } from '../../../src/contract/panels.ts';
 import { taskState, taskName } from '../../../src/ui/guest/guestTasks.ts';
-import type { ConsolePage } from '../../../src/ui/pages/consolePage.ts';
+import type { PageController } from '../../../src/ui/pages/consolePage.ts';
 import { failedTaskMessages } from '../../../src/ui/tasks/failedTaskMessages.ts';
 import { rangeStartMs } from '../../../src/ui/tasks/taskRange.ts';
-import { aboutFailedTasks, openTasksPage } from '../../../src/ui/tasks/tasksPage.ts';
+import { failedTasksPageKey, openTasksPage } from '../../../src/ui/tasks/tasksPage.ts';
 import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { settle } from '../../support/fakeClock.ts';
 import { buildError, buildFleet, builtAtMs, joinFleets } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { assertIncludes } from './expectedTexts.ts';
-import { only, openModel } from './support.ts';
+import { onlyConnection, openModel } from './support.ts';
 
 const upid = 'UPID:pve1:1:1:1:vzdump:101:root@pam:';
 const task = {
@@ -25,30 +25,30 @@ const task = {
   status: 'job errors',
 };
 
-async function open(place: string | null, reply: object) {
-  const bench = openModel({ demo: buildFleet('prod') });
+async function open(scope: string | null, reply: object) {
+  const fixture = openModel({ demo: buildFleet('prod') });
   const queries: Readonly<Record<string, string>>[] = [];
-  only(bench).responder = (path, query) => {
+  onlyConnection(fixture).responder = (path, query) => {
     assert.equal(path, '/fleet/failed-tasks');
     queries.push(query);
     return { serverTimeMs: builtAtMs, ...reply };
   };
-  const page = openTasksPage(aboutFailedTasks(place), {
-    model: bench.model,
-    clock: bench.clock,
+  const page = openTasksPage(failedTasksPageKey(scope), {
+    model: fixture.model,
+    clock: fixture.clock,
     run: async () => undefined,
     copy: async () => undefined,
   });
   assert.ok(page);
   page.setVisible?.(true);
   await settle();
-  return { page, asked: queries, bench };
+  return { page, asked: queries, bench: fixture };
 }
 
-function table(page: ConsolePage): TableModel {
+function table(page: PageController): TableModel {
   const [block] = page.build(builtAtMs).blocks;
   assert.ok(block?.kind === 'liveTable');
-  return block.source.whole();
+  return block.source.full();
 }
 
 describe('failed tasks', () => {
@@ -74,17 +74,17 @@ describe('failed tasks', () => {
     void page.handle({ kind: 'input', name: 'cluster', value: 'all' });
     void page.handle({ kind: 'input', name: 'range', value: 'century' });
     await settle();
-    assert.equal(page.about, aboutFailedTasks(null, 'week'));
+    assert.equal(page.about, failedTasksPageKey(null, 'week'));
     assert.deepEqual(queries.at(-1), { since: String(builtAtMs / 1000 - 7 * 86_400) });
     page.dispose();
   });
 
   it('are queried as soon as the cluster is loaded, as after a window reload', async () => {
-    const bench = openModel({ demo: joinFleets() });
-    only(bench).responder = () => ({ serverTimeMs: builtAtMs, tasks: [task] });
-    const page = openTasksPage(aboutFailedTasks('cluster:demo.prod'), {
-      model: bench.model,
-      clock: bench.clock,
+    const fixture = openModel({ demo: joinFleets() });
+    onlyConnection(fixture).responder = () => ({ serverTimeMs: builtAtMs, tasks: [task] });
+    const page = openTasksPage(failedTasksPageKey('cluster:demo.prod'), {
+      model: fixture.model,
+      clock: fixture.clock,
       run: async () => undefined,
       copy: async () => undefined,
     });
@@ -95,13 +95,13 @@ describe('failed tasks', () => {
       [page.build(builtAtMs).subtitle, table(page).rows.length],
       [commonMessages.allClusters(), 0],
     );
-    let drawn = 0;
+    let changes = 0;
     page.onDidChange(() => {
-      drawn += 1;
+      changes += 1;
     });
-    only(bench).change(buildFleet('prod'));
-    await bench.clock.advance(1_000);
-    assert.ok(drawn > 0);
+    onlyConnection(fixture).change(buildFleet('prod'));
+    await fixture.clock.advance(1_000);
+    assert.ok(changes > 0);
     assert.deepEqual([page.build(builtAtMs).subtitle, table(page).rows.length], ['prod', 1]);
     page.dispose();
   });
@@ -109,7 +109,7 @@ describe('failed tasks', () => {
   it('are reported as incomplete if a node or server did not respond', async () => {
     const error = { ...buildError({ code: 'nodeUnreachable' }), message: 'pve3 is offline.' };
     const unread = [{ cluster: 'prod', node: 'pve3', error }];
-    const { page, bench } = await open(null, { tasks: [], unread, cut: [{ cluster: 'prod', node: 'pve1' }] });
+    const { page, bench: fixture } = await open(null, { tasks: [], unread, cut: [{ cluster: 'prod', node: 'pve1' }] });
     assert.equal(table(page).empty, failedTaskMessages.emptyIncomplete());
     assert.equal(
       table(page).notice,
@@ -118,7 +118,7 @@ describe('failed tasks', () => {
         failedTaskMessages.truncated({ node: 'pve1', cluster: 'prod' }),
       ].join(' '),
     );
-    only(bench).responder = () => {
+    onlyConnection(fixture).responder = () => {
       throw new Error('no such route');
     };
     void page.handle({ kind: 'input', name: 'range', value: 'day' });

@@ -19,34 +19,34 @@ import {
   joinFleets,
 } from '../../support/fleetBuilders.ts';
 import { HaStatusHarness } from '../../support/shownHaStatus.ts';
-import { only, openModel } from './support.ts';
+import { onlyConnection, openModel } from './support.ts';
 
 const prod = 'cluster:demo.prod';
 
 /** Returns the small fleet without its unmanaged guest, so that it has no findings. */
-const faultless = (key = 'prod'): FleetRecords => {
+const healthyFleet = (key = 'prod'): FleetRecords => {
   const fleet = buildFleet(key);
   return { ...fleet, guests: fleet.guests.filter(({ haManaged }) => haManaged === 'managed') };
 };
 const outside = buildNodeRule('db', ['pve2', 'pve3'], ['vm:101']);
 
-async function watched(records: Partial<FleetRecords>, limitMs = 1_800_000) {
-  const bench = openModel({ demo: records });
+async function startWatch(records: Partial<FleetRecords>, limitMs = 1_800_000) {
+  const fixture = openModel({ demo: records });
   // Let the model emit its initial change before the watch starts.
-  await bench.clock.advance(300);
-  const watch = new FindingsMonitor(bench.model, bench.clock, () => limitMs);
+  await fixture.clock.advance(300);
+  const watch = new FindingsMonitor(fixture.model, fixture.clock, () => limitMs);
   const checks: string[] = [];
   watch.onDidCheck((id) => checks.push(id));
-  await bench.clock.advance(2_500);
-  const codes = (id = prod): string[] | undefined => bench.model.findings(id)?.map(({ code }) => code);
+  await fixture.clock.advance(2_500);
+  const codes = (id = prod): string[] | undefined => fixture.model.findings(id)?.map(({ code }) => code);
   /** Advances the clock while the server keeps polling, so that the data does not become stale. */
-  const pass = async (ms: number, records: Partial<FleetRecords> = {}): Promise<void> => {
+  const advance = async (ms: number, records: Partial<FleetRecords> = {}): Promise<void> => {
     for (let left = ms; left > 0; left -= 5_000) {
-      const nowMs = bench.clock.now();
+      const nowMs = fixture.clock.now();
       const clusters = records.clusters ?? [
         buildCluster('prod', { freshness: { lastSuccessMs: nowMs, lastAttemptMs: nowMs } }),
       ];
-      only(bench).change(
+      onlyConnection(fixture).change(
         {
           clusters: clusters.map((cluster) => ({
             ...cluster,
@@ -56,81 +56,81 @@ async function watched(records: Partial<FleetRecords>, limitMs = 1_800_000) {
         [],
         nowMs,
       );
-      await bench.clock.advance(Math.min(left, 5_000));
+      await fixture.clock.advance(Math.min(left, 5_000));
     }
   };
-  const end = (): void => {
+  const close = (): void => {
     watch.dispose();
-    bench.model.dispose();
-    assert.equal(bench.clock.pendingTimers, 0);
+    fixture.model.dispose();
+    assert.equal(fixture.clock.pendingTimers, 0);
   };
-  return { ...bench, watch, looks: checks, codes, pass, end };
+  return { ...fixture, watch, looks: checks, codes, pass: advance, end: close };
 }
 
 describe('watching for findings', () => {
   it('checks a cluster after it settles, and again only after a relevant change', async () => {
-    const { looks: checks, codes, end, ...bench } = await watched(joinFleets(faultless('prod'), faultless('lab')));
+    const { looks: checks, codes, end: close, ...fixture } = await startWatch(joinFleets(healthyFleet('prod'), healthyFleet('lab')));
     assert.deepEqual(codes(), []);
     assert.deepEqual([...checks].sort(), ['cluster:demo.lab', prod]);
     checks.length = 0;
-    only(bench).change({ guests: [buildGuest(101, { cpuRatio: 0.9, memoryBytes: 5 })] });
-    await bench.clock.advance(3_000);
+    onlyConnection(fixture).change({ guests: [buildGuest(101, { cpuRatio: 0.9, memoryBytes: 5 })] });
+    await fixture.clock.advance(3_000);
     assert.deepEqual(checks, [], 'a change in load triggers no check');
-    only(bench).change({ rules: [outside] });
-    only(bench).change({ guests: [buildGuest(102, { node: 'pve3' })] });
-    await bench.clock.advance(3_000);
+    onlyConnection(fixture).change({ rules: [outside] });
+    onlyConnection(fixture).change({ guests: [buildGuest(102, { node: 'pve3' })] });
+    await fixture.clock.advance(3_000);
     assert.deepEqual(checks, [prod], 'a burst of changes triggers one check');
-    only(bench).change({}, ['rule:prod/db-apart']);
-    await bench.clock.advance(3_000);
+    onlyConnection(fixture).change({}, ['rule:prod/db-apart']);
+    await fixture.clock.advance(3_000);
     assert.equal(checks.length, 2, 'a removal triggers a check');
-    end();
+    close();
   });
 
   it('clears the findings as soon as the data is stale', async () => {
-    const { codes, end, ...bench } = await watched({ ...faultless(), rules: [outside] });
+    const { codes, end: close, ...fixture } = await startWatch({ ...healthyFleet(), rules: [outside] });
     assert.deepEqual(codes(), ['outside-strict-nodes']);
-    only(bench).change({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate' } })] });
+    onlyConnection(fixture).change({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate' } })] });
     assert.equal(codes(), undefined, 'the old findings are cleared immediately');
-    await bench.clock.advance(300);
+    await fixture.clock.advance(300);
     assert.deepEqual(codes(), ['not-checked']);
-    end();
+    close();
   });
 
   it('reports a disarmed stack after the time limit, without any other change', async () => {
     const disarmed = buildCluster('prod', {
       fencing: buildFencing({ state: 'disarmed', sinceMs: builtAtMs }),
     });
-    const { codes, pass, end } = await watched({ ...faultless(), clusters: [disarmed] }, 60_000);
+    const { codes, pass: advance, end: close } = await startWatch({ ...healthyFleet(), clusters: [disarmed] }, 60_000);
     assert.deepEqual(codes(), []);
-    await pass(50_000, { clusters: [disarmed] });
+    await advance(50_000, { clusters: [disarmed] });
     assert.deepEqual(codes(), []);
-    await pass(10_000, { clusters: [disarmed] });
+    await advance(10_000, { clusters: [disarmed] });
     assert.deepEqual(codes(), ['disarmed-long']);
-    end();
+    close();
   });
 
   it('reports a resource that is not on its best node only after a minute without moves', async () => {
     const rule = { ...outside, strict: false };
-    const bench = await watched({ ...faultless(), rules: [rule] });
-    assert.deepEqual(bench.codes(), []);
-    await bench.pass(40_000);
-    only(bench).change({ resources: [buildResource(102, { node: 'pve2', state: 'migrate' })] });
-    await bench.pass(40_000);
-    assert.deepEqual(bench.codes(), []);
-    only(bench).change({ resources: [buildResource(102, { node: 'pve2' })] });
-    await bench.pass(50_000);
-    assert.deepEqual(bench.codes(), []);
-    await bench.pass(20_000);
-    assert.deepEqual(bench.codes(), ['not-on-best-node']);
-    bench.end();
+    const fixture = await startWatch({ ...healthyFleet(), rules: [rule] });
+    assert.deepEqual(fixture.codes(), []);
+    await fixture.pass(40_000);
+    onlyConnection(fixture).change({ resources: [buildResource(102, { node: 'pve2', state: 'migrate' })] });
+    await fixture.pass(40_000);
+    assert.deepEqual(fixture.codes(), []);
+    onlyConnection(fixture).change({ resources: [buildResource(102, { node: 'pve2' })] });
+    await fixture.pass(50_000);
+    assert.deepEqual(fixture.codes(), []);
+    await fixture.pass(20_000);
+    assert.deepEqual(fixture.codes(), ['not-on-best-node']);
+    fixture.end();
   });
 
   it('drops the findings of a removed cluster', async () => {
-    const { codes, end, model, ...bench } = await watched({ ...faultless(), rules: [outside] });
+    const { codes, end: close, model, ...fixture } = await startWatch({ ...healthyFleet(), rules: [outside] });
     model.setConnections([]);
-    await bench.clock.advance(3_000);
+    await fixture.clock.advance(3_000);
     assert.equal(codes(), undefined);
-    end();
+    close();
   });
 });
 
@@ -139,24 +139,24 @@ describe('findings on the HA status page', () => {
     ['finding', 'severity', 'next', 'about'].map((id) => cells[id]?.text);
 
   it('are reported as absent only after a check', async () => {
-    const { model } = openModel({ demo: faultless() });
+    const { model } = openModel({ demo: healthyFleet() });
     assert.equal(
       new HaStatusHarness(model, prod).whole(builtAtMs).tables.findings.empty,
       haTableMessages.notChecked(),
     );
-    const bench = await watched(faultless());
-    const { findings } = new HaStatusHarness(bench.model, prod).whole(builtAtMs).tables;
+    const fixture = await startWatch(healthyFleet());
+    const { findings } = new HaStatusHarness(fixture.model, prod).whole(builtAtMs).tables;
     assert.deepEqual([findings.rows.length, findings.empty], [0, haTableMessages.noFindings()]);
-    bench.end();
+    fixture.end();
   });
 
   it('are sorted by severity, each with a next step and a link', async () => {
-    const bench = await watched({
-      ...faultless(),
+    const fixture = await startWatch({
+      ...healthyFleet(),
       rules: [outside, buildRule('gone', { affinity: 'positive', resources: ['vm:102', 'vm:999'] })],
-      guests: [...faultless().guests, buildGuest(300, { haManaged: 'notManaged' })],
+      guests: [...healthyFleet().guests, buildGuest(300, { haManaged: 'notManaged' })],
     });
-    const { rows, title } = new HaStatusHarness(bench.model, prod).whole(builtAtMs).tables.findings;
+    const { rows, title } = new HaStatusHarness(fixture.model, prod).whole(builtAtMs).tables.findings;
     assert.equal(title, haTableMessages.findings());
     assert.deepEqual(
       rows.map(({ tone }) => tone),
@@ -173,16 +173,16 @@ describe('findings on the HA status page', () => {
     assert.deepEqual(first.open, { kind: 'open', id: 'guest:demo.prod/101' });
     const [missing] = rows.filter(({ id }) => id.includes('unknown-guest'));
     assert.deepEqual(missing?.open, { kind: 'reveal', id: 'rule:demo.prod/gone' });
-    bench.end();
+    fixture.end();
   });
 
   it('are patched when they change and removed when the data is stale', async () => {
-    const bench = await watched(joinFleets(faultless('prod'), faultless('lab')));
-    const view = new HaStatusHarness(bench.model, allClusters);
+    const fixture = await startWatch(joinFleets(healthyFleet('prod'), healthyFleet('lab')));
+    const view = new HaStatusHarness(fixture.model, allClusters);
     view.whole(builtAtMs);
     const patches: { upserted: number; removed: number; empty: string }[] = [];
-    bench.model.onDidChange(() => {
-      const findings = view.next(bench.clock.now())?.tables.findings;
+    fixture.model.onDidChange(() => {
+      const findings = view.next(fixture.clock.now())?.tables.findings;
       if (findings !== undefined)
         patches.push({
           upserted: findings.upserted.length,
@@ -190,15 +190,15 @@ describe('findings on the HA status page', () => {
           empty: findings.empty,
         });
     });
-    only(bench).change({ rules: [outside] });
-    await bench.clock.advance(3_000);
+    onlyConnection(fixture).change({ rules: [outside] });
+    await fixture.clock.advance(3_000);
     assert.deepEqual(patches, [{ upserted: 1, removed: 0, empty: haTableMessages.noFindings() }]);
-    only(bench).change({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate' } })] });
-    await bench.clock.advance(3_000);
+    onlyConnection(fixture).change({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate' } })] });
+    await fixture.clock.advance(3_000);
     assert.deepEqual(patches.slice(1), [
       { upserted: 0, removed: 1, empty: haTableMessages.notChecked() },
       { upserted: 1, removed: 0, empty: haTableMessages.noFindings() },
     ]);
-    bench.end();
+    fixture.end();
   });
 });

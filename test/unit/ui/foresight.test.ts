@@ -15,7 +15,7 @@ import { unreportedInputs } from '../../../src/ha/prediction/missingInputs.ts';
 import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
 import { whatIf } from '../../../src/ha/prediction/whatIf.ts';
 import { localResourceMessages } from '../../../src/ha/ties/localResourceMessages.ts';
-import { failureAnswer } from '../../../src/ui/prediction/failureAnswer.ts';
+import { failureReport } from '../../../src/ui/prediction/failureAnswer.ts';
 import { predictionPageMessages } from '../../../src/ui/prediction/predictionPageMessages.ts';
 import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
@@ -84,8 +84,8 @@ describe('node failure tolerance', () => {
       ],
     );
     assert.deepEqual(tight.details, [failureToleranceMessages.lowMemoryDetail(shortage)]);
-    const gaveUp = service(103, 'pve3', { crmState: 'error', state: 'error' });
-    const state = stateOf(pictureWith({ resources: [service(101, 'pve1'), gaveUp] }));
+    const inError = service(103, 'pve3', { crmState: 'error', state: 'error' });
+    const state = stateOf(pictureWith({ resources: [service(101, 'pve1'), inError] }));
     assert.equal(state.label, notTolerated(cannotStart('pve3')));
   });
 
@@ -157,26 +157,26 @@ describe('node failure tolerance', () => {
 
   it('accounts for guests with local resources, and is unknown if their configuration was not loaded', () => {
     const snapshot = pictureWith();
-    const tied = (ties: GuestLocalResources | null) =>
+    const withLocalResources = (ties: GuestLocalResources | null) =>
       stateOf({
         ...snapshot,
-        guests: snapshot.guests.map((one) => (one.vmid === 103 ? { ...one, ties } : one)),
+        guests: snapshot.guests.map((each) => (each.vmid === 103 ? { ...each, ties } : each)),
       });
     const local = buildLocalResources({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }] });
     assert.deepEqual(
-      [tied(local).label, tied(local).badge],
+      [withLocalResources(local).label, withLocalResources(local).badge],
       [notTolerated(cannotStart('pve3')), oneGuestDownBadge],
     );
-    assert.deepEqual([tied(null).tone, tied(null).badge], ['unknown', unknownBadge]);
+    assert.deepEqual([withLocalResources(null).tone, withLocalResources(null).badge], ['unknown', unknownBadge]);
     assert.match(
-      tied(null).explanation,
+      withLocalResources(null).explanation,
       messagePattern(failureToleranceMessages.uncertainStarts, {
         count: 1,
         sid: 'vm:103',
         reason: new RegExp(`.*${messagePattern(localResourceMessages.configNotLoaded).source}`),
       }),
     );
-    assert.equal(tied(buildLocalResources()).code, failureToleranceMessages.tolerated.code);
+    assert.equal(withLocalResources(buildLocalResources()).code, failureToleranceMessages.tolerated.code);
   });
 
   it('is calculated in the background after a cluster settles, and again after a change', async () => {
@@ -237,7 +237,7 @@ describe('predictions for a cluster that is slow to evaluate', () => {
       clusters: [cluster],
       nodes: [...nodes],
       resources: [...resources],
-      guests: guests.map((one) => (one.vmid === 101 ? { ...one, ties } : one)),
+      guests: guests.map((each) => (each.vmid === 101 ? { ...each, ties } : each)),
     });
     model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
     const watch = new PredictionMonitor(model, busy);
@@ -258,7 +258,7 @@ describe('predictions for a cluster that is slow to evaluate', () => {
 
 describe('the node failure diagram', () => {
   const page = (fields: Partial<ClusterSnapshot>, ...lost: string[]) =>
-    failureAnswer(pictureWith(fields), 'prod', lost);
+    failureReport(pictureWith(fields), 'prod', lost);
 
   it('marks nodes that are offline or would run out of memory', () => {
     const nodes = ['pve1', 'pve2', 'pve3', 'pve4', 'pve5'].map((name) =>
@@ -329,7 +329,7 @@ describe('the node failure diagram', () => {
         guest(200, 'pve3', { haManaged: 'notManaged' }),
       ],
     });
-    const { columns } = failureAnswer(snapshot, 'prod', ['pve3']);
+    const { columns } = failureReport(snapshot, 'prod', ['pve3']);
     const drawn = columns.map(({ node, before, after }) => [
       node,
       ...[before, after].map((cells) => cells.map(({ label, state }) => `${label}: ${state.label}`)),
@@ -353,7 +353,7 @@ describe('the remaining nodes in a failure prediction', () => {
       ...rest,
       nodes: nodes.map((node) => (node.name === 'pve2' ? { ...node, online: false } : node)),
     };
-    const { columns } = failureAnswer(snapshot, 'prod', ['pve3']);
+    const { columns } = failureReport(snapshot, 'prod', ['pve3']);
     assert.deepEqual(columns.map(({ node, state }) => [node, state.code]).slice(0, 2), [
       ['pve1', predictionPageMessages.nodeOnline.code],
       ['pve2', predictionPageMessages.nodeOffline.code],
@@ -403,7 +403,7 @@ describe('the records that invalidate a prediction', () => {
     deciding.track(id);
     const reported: string[][] = [];
     const subscription = model.onDidChange((change) => reported.push([...deciding.changedClusters(change)]));
-    const seenAfter = async (fields: Partial<Guest>): Promise<string[]> => {
+    const invalidatedBy = async (fields: Partial<Guest>): Promise<string[]> => {
       reported.length = 0;
       connection.change({ guests: [guest(102, 'pve2', fields)] });
       await clock.advance(500);
@@ -411,17 +411,17 @@ describe('the records that invalidate a prediction', () => {
       return reported.flat();
     };
     const ties = buildLocalResources({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }] });
-    assert.deepEqual(await seenAfter({ cpuRatio: 0.5 }), []);
-    assert.deepEqual(await seenAfter({ ties }), [id]);
-    assert.deepEqual(await seenAfter({ cpuRatio: 0.9, ties: { ...ties, readAtMs: builtAtMs + 1 } }), []);
-    assert.deepEqual(await seenAfter({ ties: null }), [id]);
-    assert.deepEqual(await seenAfter({ ties: null, maxCpu: 16 }), [id]);
+    assert.deepEqual(await invalidatedBy({ cpuRatio: 0.5 }), []);
+    assert.deepEqual(await invalidatedBy({ ties }), [id]);
+    assert.deepEqual(await invalidatedBy({ cpuRatio: 0.9, ties: { ...ties, readAtMs: builtAtMs + 1 } }), []);
+    assert.deepEqual(await invalidatedBy({ ties: null }), [id]);
+    assert.deepEqual(await invalidatedBy({ ties: null, maxCpu: 16 }), [id]);
     // Load, timestamps and status texts change with every poll.
     const [busyNode] = nodes;
     assert.ok(busyNode);
     const busy = nodes.map((node) => ({ ...node, cpuRatio: 0.9, memoryBytes: 8.5 * gib }));
     const read = { ...cluster, freshness: { ...cluster.freshness, lastSuccessMs: builtAtMs + 5_000 } };
-    const late = resources.map((one) => ({ ...one, rawStatus: 'vm:101 (pve1, started, again)' }));
+    const late = resources.map((each) => ({ ...each, rawStatus: 'vm:101 (pve1, started, again)' }));
     reported.length = 0;
     connection.change({ clusters: [read], nodes: busy, resources: late });
     await clock.advance(500);

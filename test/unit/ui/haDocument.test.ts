@@ -5,7 +5,7 @@ import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.
 import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
 import { haDocument } from '../../../src/ui/checks/haDocument.ts';
 import { haDocumentMessages } from '../../../src/ui/checks/haDocumentMessages.ts';
-import { problemsOf } from '../../../src/ui/checks/problems.ts';
+import { findingProblems } from '../../../src/ui/checks/problems.ts';
 import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { buildCluster, buildFencing, buildGroup, builtAtMs } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
@@ -34,7 +34,7 @@ function problems(fields: Partial<ClusterSnapshot>) {
     disarmedLimitMs: 60_000,
   });
   const lines = document.text.split('\n');
-  return problemsOf(findings, document).map((problem) => ({
+  return findingProblems(findings, document).map((problem) => ({
     ...problem,
     at: lines[problem.range.line]?.slice(problem.range.start, problem.range.end),
   }));

@@ -3,44 +3,44 @@ import { failureStateMessages } from '../../../src/domain/states/failureStateMes
 import { bannerMessages } from '../../../src/ui/banners/bannerMessages.ts';
 import { openCapacityPage } from '../../../src/ui/capacity/capacityPage.ts';
 import { haStatusHeader } from '../../../src/ui/haStatus/haStatusHeader.ts';
-import type { ConsolePage, PageSurroundings } from '../../../src/ui/pages/consolePage.ts';
-import { aboutFailedTasks, openTasksPage } from '../../../src/ui/tasks/tasksPage.ts';
+import type { PageController, PageServices } from '../../../src/ui/pages/consolePage.ts';
+import { failedTasksPageKey, openTasksPage } from '../../../src/ui/tasks/tasksPage.ts';
 import { timelinePageKey, openTimelinePage } from '../../../src/ui/timeline/timelinePage.ts';
 import { buildError, buildFleet, buildStorage, builtAtMs, joinFleets } from '../../support/fleetBuilders.ts';
 import { assertIncludes, assertStartsWith, fullStorageHeadline, headline } from './expectedTexts.ts';
-import { type ModelBench, openModel } from './support.ts';
+import { type ModelFixture, openModel } from './support.ts';
 
-type Open = (cluster: string | null, surroundings: PageSurroundings) => ConsolePage | null;
+type Open = (cluster: string | null, services: PageServices) => PageController | null;
 
 const pages: Record<string, Open> = {
-  capacity: (cluster, surroundings) => openCapacityPage(cluster ?? '', surroundings),
-  'failed tasks': (cluster, surroundings) => openTasksPage(aboutFailedTasks(cluster), surroundings),
-  timeline: (cluster, surroundings) => openTimelinePage(timelinePageKey(cluster, null), surroundings),
+  capacity: (cluster, services) => openCapacityPage(cluster ?? '', services),
+  'failed tasks': (cluster, services) => openTasksPage(failedTasksPageKey(cluster), services),
+  timeline: (cluster, services) => openTimelinePage(timelinePageKey(cluster, null), services),
 };
 
-const surroundingsOf = ({ model, clock }: ModelBench): PageSurroundings => ({
+const servicesOf = ({ model, clock }: ModelFixture): PageServices => ({
   model,
   clock,
   run: async () => undefined,
   copy: async () => undefined,
 });
-const firstLines = (page: ConsolePage): string[] => page.build(builtAtMs).banners.map(({ what }) => what);
+const firstLines = (page: PageController): string[] => page.build(builtAtMs).banners.map(({ what }) => what);
 const full = { storages: [buildStorage('local-lvm', { usedRatio: 1 })] };
 
 for (const [name, open] of Object.entries(pages))
   describe(`alarm banners on the ${name} page`, () => {
     it('appear immediately, and only for the selected cluster', async () => {
-      const bench = openModel({ demo: joinFleets(buildFleet('prod'), buildFleet('lab')) });
-      const prod = open('cluster:demo.prod', surroundingsOf(bench)) ?? assert.fail();
-      const lab = open('cluster:demo.lab', surroundingsOf(bench)) ?? assert.fail();
-      await bench.clock.advance(250);
+      const fixture = openModel({ demo: joinFleets(buildFleet('prod'), buildFleet('lab')) });
+      const prod = open('cluster:demo.prod', servicesOf(fixture)) ?? assert.fail();
+      const lab = open('cluster:demo.lab', servicesOf(fixture)) ?? assert.fail();
+      await fixture.clock.advance(250);
       assert.deepEqual(firstLines(prod), [bannerMessages.allClear()]);
       let changes = 0;
       prod.onDidChange(() => {
         changes += 1;
       });
-      bench.connections.demo?.change(full);
-      await bench.clock.advance(250);
+      fixture.connections.demo?.change(full);
+      await fixture.clock.advance(250);
       assert.equal(changes, 1);
       assertIncludes(firstLines(prod)[0], fullStorageHeadline('local-lvm', 'pve1'));
       assert.deepEqual(firstLines(lab), [bannerMessages.allClear()]);
@@ -49,9 +49,9 @@ for (const [name, open] of Object.entries(pages))
     });
 
     it('replace the all-clear for all clusters if a server has not reported any cluster', () => {
-      const bench = openModel({ demo: buildFleet('prod'), berlin: null });
-      bench.connections.berlin?.setState({ kind: 'halted', error: buildError({ code: 'unauthorized' }) });
-      const page = open(null, surroundingsOf(bench)) ?? assert.fail();
+      const fixture = openModel({ demo: buildFleet('prod'), berlin: null });
+      fixture.connections.berlin?.setState({ kind: 'halted', error: buildError({ code: 'unauthorized' }) });
+      const page = open(null, servicesOf(fixture)) ?? assert.fail();
       assertStartsWith(
         firstLines(page)[0],
         headline(failureStateMessages.keyRejected(), { cluster: 'berlin' }),
@@ -65,17 +65,17 @@ describe('the HA status page while another server is failing', () => {
   it('shows the all-clear for one cluster, but not for all clusters', () => {
     const { model, connections } = openModel({ demo: buildFleet('prod'), berlin: null });
     connections.berlin?.setState({ kind: 'halted', error: buildError({ code: 'unauthorized' }) });
-    const isCalm = (selected: string): boolean =>
+    const showsAllClear = (selected: string): boolean =>
       haStatusHeader(model, selected, builtAtMs).banners.some(({ tone }) => tone === 'ok');
-    assert.deepEqual([isCalm('cluster:demo.prod'), isCalm('all')], [true, false]);
+    assert.deepEqual([showsAllClear('cluster:demo.prod'), showsAllClear('all')], [true, false]);
   });
 });
 
 describe("alarm banners on a guest's timeline", () => {
   it('omit alarms that do not affect the guest', () => {
-    const bench = openModel({ demo: { ...buildFleet('prod'), ...full } });
+    const fixture = openModel({ demo: { ...buildFleet('prod'), ...full } });
     const page =
-      openTimelinePage(timelinePageKey('cluster:demo.prod', 101), surroundingsOf(bench)) ?? assert.fail();
+      openTimelinePage(timelinePageKey('cluster:demo.prod', 101), servicesOf(fixture)) ?? assert.fail();
     assert.deepEqual(firstLines(page), []);
     page.dispose();
   });

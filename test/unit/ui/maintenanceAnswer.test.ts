@@ -3,8 +3,8 @@ import type { DrainProgress } from '../../../src/contract/model/maintenance.ts';
 import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
 import { readinessMessages } from '../../../src/ha/prediction/readinessMessages.ts';
 import { drainStatusMessages } from '../../../src/ui/prediction/drainStatusMessages.ts';
-import { drainFigures, drainSentence } from '../../../src/ui/prediction/drainWords.ts';
-import { maintenanceAnswer } from '../../../src/ui/prediction/maintenanceAnswer.ts';
+import { drainCountsText, drainStatusText } from '../../../src/ui/prediction/drainWords.ts';
+import { maintenanceReport } from '../../../src/ui/prediction/maintenanceAnswer.ts';
 import { predictionPageMessages } from '../../../src/ui/prediction/predictionPageMessages.ts';
 import { buildLrm } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
@@ -12,7 +12,7 @@ import { guest, pictureWith, rule, service } from '../ha/pictureBuilders.ts';
 import { assertStartsWith } from './expectedTexts.ts';
 
 const page = (fields: Partial<ClusterSnapshot> = {}, node = 'pve3') =>
-  maintenanceAnswer(pictureWith(fields), 'prod', node);
+  maintenanceReport(pictureWith(fields), 'prod', node);
 
 const loadText = (memoryAfter: string, cpuAfter: string): string =>
   predictionPageMessages.load({
@@ -88,7 +88,7 @@ describe('the maintenance report', () => {
       ...fields,
     });
     assert.equal(
-      drainFigures(drain({})),
+      drainCountsText(drain({})),
       [
         drainStatusMessages.remaining({ count: 5 }),
         drainStatusMessages.moving({ count: 1 }),
@@ -96,14 +96,14 @@ describe('the maintenance report', () => {
       ].join(', '),
     );
     assert.equal(
-      drainFigures(drain({ moved: 2, underway: 0, stuck: 0 })),
+      drainCountsText(drain({ moved: 2, underway: 0, stuck: 0 })),
       drainStatusMessages.moved({ moved: 2, total: 7 }),
     );
     assert.equal(
-      drainFigures(drain({ left: null, underway: 0, stuck: null })),
+      drainCountsText(drain({ left: null, underway: 0, stuck: null })),
       drainStatusMessages.remainingUnknown(),
     );
-    const statusText = (state: DrainProgress['state']): string | null => drainSentence(drain({ state }), 'pve3');
+    const statusText = (state: DrainProgress['state']): string | null => drainStatusText(drain({ state }), 'pve3');
     assert.equal(statusText('inUse'), null);
     assert.equal(statusText('drained'), drainStatusMessages.drained({ node: 'pve3' }));
     assert.equal(statusText('poweredOff'), drainStatusMessages.poweredOff({ node: 'pve3' }));

@@ -7,19 +7,19 @@ import { assertIncludes, offlineHeadline } from './expectedTexts.ts';
 
 /** Returns what the UI shows after a node with nine HA guests fails. */
 async function watchLoss(sections: NonNullable<ClusterOverrides['sections']>) {
-  const bench = await openNotificationFixture({ cluster: { sections } });
-  const tree = createFleetTree(bench.model, bench.clock);
-  await bench.advance(60_000);
-  bench.texts();
-  bench.change({ quorum: { votes: 4, margin: 1 } }, { nodes: [buildOfflineNode('pve4', bench.clock.now())] });
-  await bench.advance(10_000);
+  const fixture = await openNotificationFixture({ cluster: { sections } });
+  const tree = createFleetTree(fixture.model, fixture.clock);
+  await fixture.advance(60_000);
+  fixture.texts();
+  fixture.change({ quorum: { votes: 4, margin: 1 } }, { nodes: [buildOfflineNode('pve4', fixture.clock.now())] });
+  await fixture.advance(10_000);
   const reported = {
-    notices: bench.texts(),
-    statusBar: summarizeQuorum(bench.model, bench.clock.now()).text,
+    notices: fixture.texts(),
+    statusBar: summarizeQuorum(fixture.model, fixture.clock.now()).text,
     badge: tree.badge.count,
   };
   tree.dispose();
-  bench.close();
+  fixture.close();
   return reported;
 }
 

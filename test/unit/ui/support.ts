@@ -5,7 +5,7 @@ import { FakeClock } from '../../support/fakeClock.ts';
 import { buildEvent, builtAtMs, FakeConnection } from '../../support/fleetBuilders.ts';
 
 /** A fleet model with fake connections and a fake clock. */
-export interface ModelBench {
+export interface ModelFixture {
   readonly clock: FakeClock;
   readonly model: FleetModel;
   readonly connections: Readonly<Record<string, FakeConnection>>;
@@ -14,8 +14,8 @@ export interface ModelBench {
 /** Creates a model with one connection per entry. `null` creates a connection that has not reported any data. */
 export function openModel(
   fleets: Readonly<Record<string, Partial<FleetRecords> | null>>,
-  over: Partial<Omit<ModelConnection, 'id' | 'connection'>> = {},
-): ModelBench {
+  overrides: Partial<Omit<ModelConnection, 'id' | 'connection'>> = {},
+): ModelFixture {
   const clock = new FakeClock(builtAtMs);
   const model = new FleetModel(clock);
   const connections = Object.fromEntries(
@@ -27,7 +27,7 @@ export function openModel(
       name: id,
       kind: 'aggregator',
       tls: null,
-      ...over,
+      ...overrides,
       connection,
     })),
   );
@@ -35,14 +35,14 @@ export function openModel(
 }
 
 /** Returns the connection of a fixture that has only one. */
-export function only(bench: ModelBench): FakeConnection {
-  const [connection] = Object.values(bench.connections);
+export function onlyConnection(fixture: ModelFixture): FakeConnection {
+  const [connection] = Object.values(fixture.connections);
   if (connection === undefined) throw new Error('the fixture has no connection');
   return connection;
 }
 
 /** Builds an event for a change of guest 101's state or node some minutes ago. The default node is pve3. */
-export function guestMove(
+export function guestEvent(
   minutes: number,
   from: string,
   to: string,
@@ -54,6 +54,6 @@ export function guestMove(
 }
 
 /** Builds the same event for the guest's HA resource. */
-export function haMove(...move: Parameters<typeof guestMove>): FleetEvent {
-  return { ...guestMove(...move), kind: 'service', subject: 'vm:101' };
+export function haEvent(...args: Parameters<typeof guestEvent>): FleetEvent {
+  return { ...guestEvent(...args), kind: 'service', subject: 'vm:101' };
 }

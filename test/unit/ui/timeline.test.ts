@@ -13,7 +13,7 @@ import { haStackStateMessages } from '../../../src/domain/states/haStackStateMes
 import { stateMessages } from '../../../src/domain/states/stateMessages.ts';
 import { runStateMessages } from '../../../src/ui/changes/runStateMessages.ts';
 import { guestTaskMessages } from '../../../src/ui/guest/guestTaskMessages.ts';
-import { ListedTable } from '../../../src/ui/table/listedTable.ts';
+import { DiffedTable } from '../../../src/ui/table/listedTable.ts';
 import { changeText, eventRow, subjectText } from '../../../src/ui/timeline/eventRows.ts';
 import { eventTable, type TimelineInput } from '../../../src/ui/timeline/eventTable.ts';
 import { feedSources } from '../../../src/ui/timeline/feedSources.ts';
@@ -39,7 +39,7 @@ import {
   builtAtMs,
 } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
-import { guestMove, haMove, type ModelBench, only, openModel } from './support.ts';
+import { guestEvent, haEvent, type ModelFixture, onlyConnection, openModel } from './support.ts';
 
 const minute = 60_000;
 const ago = (minutes: number): number => builtAtMs - minutes * minute;
@@ -60,28 +60,28 @@ interface Shown {
 
 /** Extracts the parts of the page that these tests check. */
 function shownOf(facts: TimelineInput): Shown {
-  const events = new ListedTable(() => eventTable(facts));
+  const events = new DiffedTable(() => eventTable(facts));
   const { blocks, choices = [], banners } = timelineContent(facts, events);
   const parts = blocks.flatMap((block) => (block.kind === 'section' ? block.blocks : []));
   return {
     strips: parts.flatMap((block) => (block.kind === 'strips' ? block.strips : [])),
-    table: events.whole(),
+    table: events.full(),
     guests: choices.find(({ name }) => name === 'guest')?.options ?? [],
     banners,
   };
 }
 
 /** Returns the page after its events have been loaded. */
-async function pageOf(fixture: ModelBench, chosen: TimelineFilter = choice): Promise<Shown> {
+async function pageOf(fixture: ModelFixture, chosen: TimelineFilter = choice): Promise<Shown> {
   const { model } = fixture;
   const feed = new TimelineFeed(feedSources(model, chosen), () => builtAtMs - rangeMs[chosen.range]);
   await feed.refresh();
   return shownOf({ model, filter: chosen, snapshot: feed.snapshot(), nowMs: builtAtMs });
 }
 
-function fixtureWith(events: readonly FleetEvent[], overrides: Parameters<typeof buildEvents>[1] = {}): ModelBench {
+function fixtureWith(events: readonly FleetEvent[], overrides: Parameters<typeof buildEvents>[1] = {}): ModelFixture {
   const fixture = openModel({ demo: buildFleet('prod') });
-  only(fixture).timeline = async () => buildEvents(events, overrides);
+  onlyConnection(fixture).timeline = async () => buildEvents(events, overrides);
   return fixture;
 }
 
@@ -445,18 +445,18 @@ describe('timeline page', () => {
   });
 
   describe('when a node goes offline', () => {
-    const stripOf = async (fixture: ModelBench, label: string): Promise<string[]> =>
+    const stripOf = async (fixture: ModelFixture, label: string): Promise<string[]> =>
       brief((await pageOf(fixture)).strips.find((strip) => strip.label === label)?.segments ?? []);
 
     it('shows one strip for a recovered guest, with the outage starting at the failure', async () => {
       const fixture = fixtureWith([
         buildEvent({ atMs: ago(40) }),
-        guestMove(40, 'running', 'nodeLost'),
-        haMove(38, 'started', 'fence'),
-        haMove(36, 'fence', 'recovery'),
-        guestMove(35, 'nodeLost', 'stopped', 'pve3', 'pve1'),
-        haMove(34, 'recovery', 'started', 'pve3', 'pve1'),
-        guestMove(33.9, 'stopped', 'running', 'pve1'),
+        guestEvent(40, 'running', 'nodeLost'),
+        haEvent(38, 'started', 'fence'),
+        haEvent(36, 'fence', 'recovery'),
+        guestEvent(35, 'nodeLost', 'stopped', 'pve3', 'pve1'),
+        haEvent(34, 'recovery', 'started', 'pve3', 'pve1'),
+        guestEvent(33.9, 'stopped', 'running', 'pve1'),
       ]);
       const page = await pageOf(fixture);
       const strips = page.strips.filter(({ label }) => label.includes('101'));
@@ -477,17 +477,17 @@ describe('timeline page', () => {
 
     it('shows guests that have been down since before the time range', async () => {
       const fixture = fixtureWith([]);
-      only(fixture).change({ nodes: [buildOfflineNode('pve1', ago(90))] });
+      onlyConnection(fixture).change({ nodes: [buildOfflineNode('pve1', ago(90))] });
       assert.deepEqual(await stripOf(fixture, '103 guest-103'), [`${downWith('pve1')} 60-0`]);
       assert.deepEqual(await stripOf(fixture, '101 guest-101'), [`${downWith('pve1')} 60-0`]);
     });
   });
 
   it('tags each row with the hidden and disabled items of its context menu', async () => {
-    const fixture = fixtureWith([guestMove(5, 'running', 'stopped')]);
+    const fixture = fixtureWith([guestEvent(5, 'running', 'stopped')]);
     const menu = async () => (await pageOf(fixture)).table.rows[0]?.unfit?.split(' ') ?? [];
     assert.deepEqual(await menu(), ['start', 'resume', 'add_to_ha', 'unlock', 'recover']);
-    only(fixture).change({
+    onlyConnection(fixture).change({
       guests: [buildGuest(101, { status: 'stopped', haManaged: 'notManaged', lock: 'backup' })],
     });
     const tags = await menu();
@@ -523,7 +523,7 @@ describe('timeline page', () => {
   it('queries the events of a guest and the cluster events that explain them', async () => {
     const fixture = openModel({ demo: buildFleet('prod') });
     const queries: EventsQuery[] = [];
-    only(fixture).timeline = async (query) => {
+    onlyConnection(fixture).timeline = async (query) => {
       queries.push(query);
       return buildEvents([]);
     };
@@ -565,7 +565,7 @@ describe('timeline page', () => {
     const fixture = fixtureWith([buildEvent({ atMs: ago(30) })]);
     const feed = new TimelineFeed(feedSources(fixture.model, choice), () => ago(60));
     await feed.refresh();
-    only(fixture).timeline = () => Promise.reject(new ClientError(fleetError('timeout', 'no answer')));
+    onlyConnection(fixture).timeline = () => Promise.reject(new ClientError(fleetError('timeout', 'no answer')));
     await feed.refresh();
     const page = shownOf({
       model: fixture.model,
@@ -582,7 +582,7 @@ describe('timeline page', () => {
 
   it('reports a server without a timeline and shows all states as unknown', async () => {
     const fixture = openModel({ demo: buildFleet('prod') });
-    only(fixture).timeline = () => Promise.reject(new ClientError(fleetError('notOffered', 'Not Found')));
+    onlyConnection(fixture).timeline = () => Promise.reject(new ClientError(fleetError('notOffered', 'Not Found')));
     const page = await pageOf(fixture);
     assert.match(
       page.banners.at(-1)?.what ?? '',
@@ -598,7 +598,7 @@ describe('timeline page', () => {
 
   it('shows the time since the connection was lost as unknown', async () => {
     const fixture = fixtureWith([]);
-    const connection = only(fixture);
+    const connection = onlyConnection(fixture);
     await fixture.clock.advance(10 * minute);
     connection.setState({
       kind: 'waiting',
@@ -622,9 +622,9 @@ describe('loading events in pages', () => {
   const event = (index: number): FleetEvent => buildEvent({ id: `e${index}`, atMs: ago(60) + index * 1_000 });
   const all = Array.from({ length: 25 }, (_, index) => event(index)).reverse();
 
-  function paged(fixture: ModelBench): EventsQuery[] {
+  function paged(fixture: ModelFixture): EventsQuery[] {
     const queries: EventsQuery[] = [];
-    only(fixture).timeline = async (query) => {
+    onlyConnection(fixture).timeline = async (query) => {
       queries.push(query);
       const from = query.before === undefined ? 0 : Number(query.before);
       const events = all.filter(({ atMs }) => atMs >= (query.sinceMs ?? 0)).slice(from, from + 10);
@@ -658,11 +658,11 @@ describe('loading events in pages', () => {
   it('reloads recent events with an overlap, and updates a task that has ended', async () => {
     const fixture = openModel({ demo: buildFleet('prod') });
     const task = buildEvent({ kind: 'task', id: 't', subject: 'task:U', atMs: ago(5), to: null });
-    only(fixture).timeline = async () => buildEvents([task]);
+    onlyConnection(fixture).timeline = async () => buildEvents([task]);
     const feed = new TimelineFeed(feedSources(fixture.model, choice), () => ago(60));
     await feed.refresh();
     let sinceMs = 0;
-    only(fixture).timeline = async (query) => {
+    onlyConnection(fixture).timeline = async (query) => {
       sinceMs = query.sinceMs ?? 0;
       return buildEvents([{ ...task, to: 'OK', endMs: builtAtMs }]);
     };

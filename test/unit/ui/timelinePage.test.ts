@@ -1,22 +1,22 @@
 import assert from 'node:assert/strict';
-import type { ConsolePage } from '../../../src/ui/pages/consolePage.ts';
+import type { PageController } from '../../../src/ui/pages/consolePage.ts';
 import { timelinePageKey, openTimelinePage } from '../../../src/ui/timeline/timelinePage.ts';
 import { timelinePageMessages } from '../../../src/ui/timeline/timelinePageMessages.ts';
 import { settle } from '../../support/fakeClock.ts';
 import { buildEvent, buildEvents, buildFleet, builtAtMs } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
-import { type ModelBench, only, openModel } from './support.ts';
+import { type ModelFixture, onlyConnection, openModel } from './support.ts';
 
 describe('an open timeline page', () => {
-  let fixture: ModelBench;
-  let page: ConsolePage;
+  let fixture: ModelFixture;
+  let page: PageController;
   let requestCount: number;
   let commands: string[];
   beforeEach(() => {
     fixture = openModel({ demo: buildFleet('prod') });
     requestCount = 0;
     commands = [];
-    only(fixture).timeline = async () => {
+    onlyConnection(fixture).timeline = async () => {
       requestCount += 1;
       return buildEvents([buildEvent({ atMs: builtAtMs - 60_000 })]);
     };
@@ -58,7 +58,7 @@ describe('an open timeline page', () => {
   ] as const)
     it(`draws ${drawnMinutes} minutes of the last hour if ${recordedMinutes} were recorded`, async () => {
       const recorded = [{ cluster: 'prod', sinceMs: builtAtMs - recordedMinutes * 60_000 }];
-      only(fixture).timeline = async () => buildEvents([], { recorded });
+      onlyConnection(fixture).timeline = async () => buildEvents([], { recorded });
       page.setVisible?.(true);
       await settle();
       const parts = page

@@ -8,7 +8,7 @@ import { eventTable } from '../../../src/ui/timeline/eventTable.ts';
 import { recordedStateMessages } from '../../../src/ui/timeline/recordedStateMessages.ts';
 import { timelinePageMessages } from '../../../src/ui/timeline/timelinePageMessages.ts';
 import { buildEvent, buildFleet, builtAtMs } from '../../support/fleetBuilders.ts';
-import { guestMove, haMove, openModel } from './support.ts';
+import { guestEvent, haEvent, openModel } from './support.ts';
 
 const ago = (minutes: number): number => builtAtMs - minutes * 60_000;
 
@@ -70,13 +70,13 @@ const guestSummary = timelinePageMessages.afterDowntime({
 describe('groups of timeline events', () => {
   const loss = [
     buildEvent({ atMs: ago(40) }),
-    guestMove(40, 'running', 'nodeLost'),
-    haMove(38, 'started', 'fence'),
+    guestEvent(40, 'running', 'nodeLost'),
+    haEvent(38, 'started', 'fence'),
     buildEvent({ kind: 'fencing', atMs: ago(38), from: 'offline', to: 'fence' }),
-    haMove(36, 'fence', 'recovery'),
-    guestMove(35, 'nodeLost', 'stopped', 'pve3', 'pve1'),
-    haMove(35, 'recovery', 'started', 'pve3', 'pve1'),
-    guestMove(34, 'stopped', 'running', 'pve1'),
+    haEvent(36, 'fence', 'recovery'),
+    guestEvent(35, 'nodeLost', 'stopped', 'pve3', 'pve1'),
+    haEvent(35, 'recovery', 'started', 'pve3', 'pve1'),
+    guestEvent(34, 'stopped', 'running', 'pve1'),
     buildEvent({ kind: 'fencing', atMs: ago(30), from: 'fence', to: 'online' }),
   ];
 
@@ -116,11 +116,11 @@ describe('groups of timeline events', () => {
   it('are a problem if a guest stopped unexpectedly', () => {
     const shown = (...events: FleetEvent[]) =>
       heads(rowsOf(events)).map(({ cells, problem }) => [cells.change?.text, problem]);
-    const stop = guestMove(20, 'running', 'stopped');
+    const stop = guestEvent(20, 'running', 'stopped');
     assert.deepEqual(shown(stop), [[stopOnPve3, true]]);
     assert.deepEqual(shown(task('qmshutdown', 20.1, 101), stop), [[stopOnPve3, false]]);
     assert.ok(shown(task('stopall', 20.1, null), stop).every(([, problem]) => problem === false));
-    assert.deepEqual(shown(stop, guestMove(19, 'stopped', 'running')), [
+    assert.deepEqual(shown(stop, guestEvent(19, 'stopped', 'running')), [
       [
         timelinePageMessages.afterDowntime({
           change: timelinePageMessages.sameStateAgain({ state: runningOn('pve3') }),
@@ -134,7 +134,7 @@ describe('groups of timeline events', () => {
   it('are not a problem if a task requested the stop during a gap, or a hidden task may have', () => {
     const isProblem = (events: readonly FleetEvent[], missing: MissingPrivilege[] = []) =>
       rowsOf(events, null, missing).find(({ cells }) => cells.change?.text === stopOnPve3)?.problem;
-    const seenLate = { ...guestMove(5, 'running', 'stopped'), afterMs: ago(55) };
+    const seenLate = { ...guestEvent(5, 'running', 'stopped'), afterMs: ago(55) };
     assert.equal(isProblem([task('qmshutdown', 30, 101), seenLate]), false);
     assert.equal(isProblem([seenLate]), true);
     const right = { part: 'tasks', extent: 'all', privilege: 'Sys.Audit', path: '/' } as const;
@@ -143,8 +143,8 @@ describe('groups of timeline events', () => {
 
   it('exclude events that are far apart and tasks that change no state', () => {
     const rows = rowsOf([
-      guestMove(50, 'running', 'stopped'),
-      guestMove(20, 'stopped', 'running'),
+      guestEvent(50, 'running', 'stopped'),
+      guestEvent(20, 'stopped', 'running'),
       task('vzdump', 19.9, 101),
       task('qmshutdown', 10, 102),
     ]);

@@ -7,7 +7,7 @@ import type { Browser, Page } from 'playwright-core';
 import { launchBrowser } from '../../../scripts/lib/browser.ts';
 import { waitUntil } from '../../../scripts/lib/processes.ts';
 import type { PageContent } from '../../../src/ui/pages/consolePage.ts';
-import { PageChanges } from '../../../src/ui/pages/pageChanges.ts';
+import { PageDiffer } from '../../../src/ui/pages/pageChanges.ts';
 
 /** Loads the webview bundles in a real browser, with a stub for VS Code. */
 
@@ -147,7 +147,7 @@ export async function openPage(width = 1280, bundle: 'page' | 'screen' = 'page')
       (await page.evaluate('window.sentMessages.some((message) => message.type === "ready")')) === true,
     20_000,
   );
-  const changes = new PageChanges();
+  const changes = new PageDiffer();
   const harness: PageHarness = {
     page,
     errors,

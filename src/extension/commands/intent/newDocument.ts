@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { changeGuestText, newIntentDefaults, newIntentText } from '../../../ui/documents/newIntent.ts';
-import { serverOf } from '../../../ui/serverOf.ts';
+import { fleetConnectionOf } from '../../../ui/serverOf.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
 import type { IntentDocumentManager } from '../../intent/openIntents.ts';
 import type { Services } from '../../services.ts';
@@ -25,7 +25,7 @@ export async function changeGuest(
   const guest = model.guest(guestId);
   if (guest === undefined) return;
   const entry = model.entryOf(guestId)?.connection;
-  const connection = entry === undefined ? undefined : serverOf(entry);
+  const connection = entry === undefined ? undefined : fleetConnectionOf(entry);
   // If the request fails, the document contains example values instead.
   const detail = await connection?.guestDetail(guest.cluster, guest.vmid, 'hour').catch(() => null);
   await documents.openNew(

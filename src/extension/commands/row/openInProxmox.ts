@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { hasInterface, proxmoxUrl } from '../../../ui/proxmoxUrl.ts';
+import { hasWebInterface, proxmoxUrl } from '../../../ui/proxmoxUrl.ts';
 import type { Services } from '../../services.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
@@ -12,7 +12,7 @@ export async function openInProxmox(services: Services, argument: unknown): Prom
     knownRecordId(services.model, argument) ??
     (await pickBySearch(services.model, 'is:console', editorCommandMessages.selectObjectForProxmox()))?.id;
   if (id === undefined) return;
-  if (!hasInterface(services.model, id))
+  if (!hasWebInterface(services.model, id))
     throw new UserFacingError(editorCommandMessages.simulatedHasNoProxmox());
   const url = proxmoxUrl(services.model, id);
   if (url === null) throw new UserFacingError(editorCommandMessages.proxmoxAddressUnknown());

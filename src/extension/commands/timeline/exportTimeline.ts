@@ -4,7 +4,7 @@ import { toFleetError } from '../../../client/clientError.ts';
 import type { EventsFilter } from '../../../client/timelineClient.ts';
 import { fleetEventKinds } from '../../../contract/model/fleetEvent.ts';
 import { formatFleetError } from '../../../domain/text/errorText.ts';
-import { serverOf } from '../../../ui/serverOf.ts';
+import { fleetConnectionOf } from '../../../ui/serverOf.ts';
 import { selectedConnections } from '../../../ui/timeline/feedSources.ts';
 import { rangeMs, type TimelineFilter, timelineFilterSchema } from '../../../ui/timeline/timelineChoice.ts';
 import { showQuickPick } from '../../pick.ts';
@@ -43,7 +43,7 @@ export async function exportTimeline(services: Services, argument: unknown): Pro
     savedMessage: (file) => editorCommandMessages.timelineSaved({ name, file }),
     fileName: `${cluster ?? connection.id}-timeline.csv`,
     read: (format) =>
-      readOrExplain(connection.name, () => serverOf(connection).exportEvents(filterOf(), format)),
+      readOrExplain(connection.name, () => fleetConnectionOf(connection).exportEvents(filterOf(), format)),
   });
 
   function filterOf(): EventsFilter {

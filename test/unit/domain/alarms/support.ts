@@ -8,7 +8,7 @@ import {
   buildResource,
   type ClusterOverrides,
 } from '../../../support/fleetBuilders.ts';
-import { only, openModel } from '../../ui/support.ts';
+import { onlyConnection, openModel } from '../../ui/support.ts';
 
 /** Three nodes with a database, a license server and two web servers under HA, and one build machine without HA. */
 export const guestNames = { 101: 'db', 102: 'cad-licence', 103: 'web-1', 104: 'web-2', 105: 'ci-runner' };
@@ -49,7 +49,7 @@ export async function openAlarmFixture(
     async change(cluster: ClusterOverrides, upserted: Partial<FleetRecords> = {}, removed: string[] = []) {
       const nowMs = clock.now();
       const read = { ...cluster, freshness: { lastSuccessMs: nowMs, ...cluster.freshness } };
-      only(fixture).change({ clusters: [buildCluster('prod', read)], ...upserted }, removed, nowMs);
+      onlyConnection(fixture).change({ clusters: [buildCluster('prod', read)], ...upserted }, removed, nowMs);
       await clock.advance(1_000);
     },
     alarms: () => model.alarms.forCluster(clusterId),

@@ -29,7 +29,7 @@ import {
   builtAtMs,
   FakeConnection,
 } from '../../../support/fleetBuilders.ts';
-import { only, openModel } from '../../ui/support.ts';
+import { onlyConnection, openModel } from '../../ui/support.ts';
 
 const started = haResourceStateMessages.started();
 const running = guestStateMessages.running();
@@ -99,7 +99,7 @@ describe('fleet model', () => {
   it('updates indexes and counts on moves, changes and removals', async () => {
     const fixture = openModel({ demo: buildFleet('prod') });
     const index = fixture.model.index('cluster:demo.prod');
-    only(fixture).change({
+    onlyConnection(fixture).change({
       resources: [buildResource(101, { node: 'pve3' }), buildResource(104, { state: 'error' })],
       rules: [buildRule('db-apart', { resources: ['vm:102', 'vm:104'] })],
       guests: [buildGuest(103, { node: 'pve2', haManaged: 'unknown' })],
@@ -108,7 +108,7 @@ describe('fleet model', () => {
     assert.deepEqual([...index.problems], ['ha:demo.prod/vm:104']);
     assert.equal(index.rulesReferencing('vm:101').size, 0);
     assert.equal(index.guestCounts.unknown, 1);
-    only(fixture).change({}, ['ha:prod/vm:104', 'guest:prod/103']);
+    onlyConnection(fixture).change({}, ['ha:prod/vm:104', 'guest:prod/103']);
     assert.equal(index.tallies.ha.total, 2);
     assert.equal(index.problems.size, 0);
     assert.deepEqual(index.guestCounts, { managed: 2, notManaged: 0, unknown: 0, templates: 0 });
@@ -118,11 +118,11 @@ describe('fleet model', () => {
     const fixture = openModel({ demo: buildFleet('prod') });
     const resource = () => fixture.model.state('ha:demo.prod/vm:102')?.label;
     assert.equal(resource(), started);
-    only(fixture).change({ nodes: [buildOfflineNode('pve2', builtAtMs)] });
+    onlyConnection(fixture).change({ nodes: [buildOfflineNode('pve2', builtAtMs)] });
     assert.equal(resource(), lastSeen(started));
     assert.equal(fixture.model.state('guest:demo.prod/102')?.label, lastSeen(running));
     assert.equal(fixture.model.state('guest:demo.prod/101')?.label, running);
-    only(fixture).change({ nodes: [buildNode('pve2')] });
+    onlyConnection(fixture).change({ nodes: [buildNode('pve2')] });
     assert.equal(fixture.model.state('guest:demo.prod/102')?.label, running);
     assert.equal(resource(), started);
   });
@@ -131,19 +131,19 @@ describe('fleet model', () => {
     const fixture = openModel({ demo: buildFleet('prod') });
     const labels = () =>
       ['guest:demo.prod/101', 'ha:demo.prod/vm:101'].map((id) => fixture.model.state(id)?.label);
-    only(fixture).change({}, ['node:prod/pve1']);
+    onlyConnection(fixture).change({}, ['node:prod/pve1']);
     assert.deepEqual(labels(), [lastSeen(running), lastSeen(started)]);
-    only(fixture).change({ nodes: [buildNode('pve1')] });
+    onlyConnection(fixture).change({ nodes: [buildNode('pve1')] });
     assert.deepEqual(labels(), [running, started]);
   });
 
   it('keeps an offline node critical after HA has moved its resources', () => {
     const fixture = openModel({ demo: buildFleet('prod') });
-    only(fixture).change({ nodes: [buildOfflineNode('pve2', builtAtMs)] });
+    onlyConnection(fixture).change({ nodes: [buildOfflineNode('pve2', builtAtMs)] });
     assert.equal(fixture.model.state('node:demo.prod/pve2')?.tone, 'fail');
-    only(fixture).change({ resources: [buildResource(102, { node: 'pve3' })] });
+    onlyConnection(fixture).change({ resources: [buildResource(102, { node: 'pve3' })] });
     assert.equal(fixture.model.state('node:demo.prod/pve2')?.tone, 'fail');
-    only(fixture).change({ guests: [buildGuest(300, { node: 'pve2', haManaged: 'notManaged' })] });
+    onlyConnection(fixture).change({ guests: [buildGuest(300, { node: 'pve2', haManaged: 'notManaged' })] });
     assert.deepEqual(fixture.model.state('node:demo.prod/pve2')?.params, { resources: 0, unmanaged: 1 });
   });
 
@@ -155,8 +155,8 @@ describe('fleet model', () => {
       fixture.model.state('node:demo.prod/pve3')?.label,
       fixture.model.alarms.all().find(({ kind }) => kind === 'nodeLost')?.impact,
     ];
-    only(fixture).change({ guests: [on(300, 'running'), on(301, 'stopped')] });
-    only(fixture).change({ nodes: [buildOfflineNode('pve3', builtAtMs)] });
+    onlyConnection(fixture).change({ guests: [on(300, 'running'), on(301, 'stopped')] });
+    onlyConnection(fixture).change({ nodes: [buildOfflineNode('pve3', builtAtMs)] });
     const atFirst = labels();
     assert.deepEqual(atFirst, [
       nodeStateMessages.offlineWithDetail({
@@ -165,14 +165,14 @@ describe('fleet model', () => {
       }),
       alarmMessages.guestsDown({ count: 1 }),
     ]);
-    only(fixture).change({ guests: [on(300, 'unknown'), on(301, 'unknown')] });
+    onlyConnection(fixture).change({ guests: [on(300, 'unknown'), on(301, 'unknown')] });
     assert.deepEqual(labels(), atFirst);
   });
 
   it('detects a violated anti-affinity rule when its resources share a node', () => {
     const fixture = openModel({ demo: buildFleet('prod') });
     assert.equal(fixture.model.state('rule:demo.prod/db-apart')?.code, placementStateMessages.active.code);
-    only(fixture).change({ resources: [buildResource(102, { node: 'pve1' })] });
+    onlyConnection(fixture).change({ resources: [buildResource(102, { node: 'pve1' })] });
     assert.equal(fixture.model.state('rule:demo.prod/db-apart')?.code, placementStateMessages.violated.code);
   });
 
@@ -185,7 +185,7 @@ describe('fleet model', () => {
       immediate += 1;
     });
     for (const state of ['migrate', 'error', 'stopped'])
-      only(fixture).change({ resources: [buildResource(101, { state })] });
+      onlyConnection(fixture).change({ resources: [buildResource(101, { state })] });
     assert.deepEqual([immediate, batches.length], [3, 0]);
     await fixture.clock.advance(250);
     assert.equal(batches.length, 1);
@@ -197,7 +197,7 @@ describe('fleet model', () => {
     const fixture = openModel({ demo: buildFleet('prod') });
     await fixture.clock.advance(300);
     const batches = recordChanges(fixture.model);
-    only(fixture).change({
+    onlyConnection(fixture).change({
       clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', votes: 1, margin: -1 } })],
     });
     await fixture.clock.advance(250);
@@ -207,7 +207,7 @@ describe('fleet model', () => {
       [shown?.code, shown?.params.stateCode, shown?.tone],
       [stateMessages.lastKnown.code, haResourceStateMessages.started.code, 'unknown'],
     );
-    only(fixture).change({ clusters: [buildCluster('prod')] });
+    onlyConnection(fixture).change({ clusters: [buildCluster('prod')] });
     assert.equal(fixture.model.state('ha:demo.prod/vm:101')?.label, started);
   });
 
@@ -225,7 +225,7 @@ describe('fleet model', () => {
     await fixture.clock.advance(6_000);
     assert.equal(fixture.model.lastKnown('cluster:demo.prod'), 'stale');
     assert.equal(fixture.model.context('cluster:demo.prod')?.quorum.tone, 'unknown');
-    only(fixture).store.updateServerTime(builtAtMs + 6_000, fixture.clock.now());
+    onlyConnection(fixture).store.updateServerTime(builtAtMs + 6_000, fixture.clock.now());
     assert.equal(fixture.model.lastKnown('cluster:demo.prod'), null);
   });
 
@@ -261,12 +261,12 @@ describe('fleet model', () => {
       const state = fixture.model.state('ha:demo.prod/vm:101');
       return [state?.code, state?.tone];
     };
-    only(fixture).change({ guests: [buildGuest(101, { status: 'stopped' })] });
+    onlyConnection(fixture).change({ guests: [buildGuest(101, { status: 'stopped' })] });
     assert.deepEqual(shown(), [haResourceStateMessages.justStarted.code, 'busy']);
     await fixture.clock.advance(36_000);
     assert.deepEqual(shown(), [haResourceStateMessages.notRunning.code, 'warn']);
     assert.ok(fixture.model.index('cluster:demo.prod').problems.has('ha:demo.prod/vm:101'));
-    only(fixture).change({ guests: [buildGuest(101)] });
+    onlyConnection(fixture).change({ guests: [buildGuest(101)] });
     assert.deepEqual(shown(), [haResourceStateMessages.started.code, 'calm']);
   });
 
@@ -293,8 +293,8 @@ describe('fleet model', () => {
     const id = 'cluster:demo.prod';
 
     fixture.model.setFailureTolerance(id, tolerance);
-    only(fixture).change({}, ['cluster:prod']);
-    only(fixture).change({ clusters: [buildCluster('prod')] });
+    onlyConnection(fixture).change({}, ['cluster:prod']);
+    onlyConnection(fixture).change({ clusters: [buildCluster('prod')] });
     assert.equal(fixture.model.failureTolerance(id), undefined);
 
     fixture.model.setFailureTolerance(id, tolerance);
@@ -308,10 +308,10 @@ describe('fleet model', () => {
     const fixture = openModel({ demo: buildFleet('prod') });
     const id = 'cluster:demo.prod';
     fixture.model.setFailureTolerance(id, toleranceWithTone('ok'));
-    only(fixture).change({ nodes: [buildOfflineNode('pve2', builtAtMs)] });
+    onlyConnection(fixture).change({ nodes: [buildOfflineNode('pve2', builtAtMs)] });
     assert.equal(fixture.model.failureTolerance(id), undefined);
     fixture.model.setFailureTolerance(id, toleranceWithTone('warn'));
-    only(fixture).change({ nodes: [buildOfflineNode('pve3', builtAtMs)] });
+    onlyConnection(fixture).change({ nodes: [buildOfflineNode('pve3', builtAtMs)] });
     assert.equal(fixture.model.failureTolerance(id)?.tone, 'warn');
   });
 
@@ -329,7 +329,7 @@ describe('fleet model', () => {
 
   it('keeps records when a server becomes unreachable', () => {
     const fixture = openModel({ demo: buildFleet('prod') });
-    only(fixture).setState({
+    onlyConnection(fixture).setState({
       kind: 'waiting',
       error: {
         ...(buildCluster().freshness.error ?? {

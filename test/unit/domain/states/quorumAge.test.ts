@@ -9,7 +9,7 @@ import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
 import { inOrder } from '../../../support/expectedTexts.ts';
 import { buildError, buildFleet, builtAtMs, type ClusterOverrides } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { only, openModel } from '../../ui/support.ts';
+import { onlyConnection, openModel } from '../../ui/support.ts';
 import { headline, noQuorumHeadline } from '../expectedText.ts';
 
 /** Three minutes after the last complete update. One list keeps failing, and the others are polled every 5s. */
@@ -121,7 +121,7 @@ describe('age of the quorum status', () => {
       server: buildFleet('prod', { quorum: lost, sections: { status: current } }),
     });
     clock.sleep(180_000);
-    only({ clock, model, connections }).setState({
+    onlyConnection({ clock, model, connections }).setState({
       kind: 'halted',
       error: buildError({ code: 'unauthorized' }),
     });

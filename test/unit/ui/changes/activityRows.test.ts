@@ -86,10 +86,10 @@ describe('rows of the Activity view', () => {
 
   it('open the task log of a run, a run item and a journal entry', () => {
     const upid = 'UPID:pve1:0001:0002:69200000:qmcreate:140:root@pam:';
-    const made = { index: 0, op: 'create', kind: 'qemu', vmid: 140, proxmox_upid: upid };
+    const created = { index: 0, op: 'create', kind: 'qemu', vmid: 140, proxmox_upid: upid };
     const written = { ...entry(1, 5), cluster: 'lab', outcome: { upid, outcome: 'done' } };
     const [applied, journal] = rowsOf({
-      runs: [run({ results: [{ ...made, status: 'succeeded' }] })],
+      runs: [run({ results: [{ ...created, status: 'succeeded' }] })],
       entries: [written, entry(2, 4)],
     });
     const task = { connectionId: 'api', cluster: 'lab', upid };

@@ -20,7 +20,7 @@ const entry = (fields: object) =>
   });
 
 const entriesOf = (entries: Parameters<typeof journalText>[0]['entries'], isCut = false): string[] =>
-  journalText({ connectionName: 'prod-api', entries, isCut })
+  journalText({ connectionName: 'prod-api', entries, isTruncated: isCut })
     .split('\n')
     .filter((line) => line !== '' && !line.startsWith('#'));
 
@@ -59,7 +59,7 @@ describe('the audit journal as text', () => {
 
   it('notes when the journal is truncated or empty', () => {
     assert.match(
-      journalText({ connectionName: 'x', entries: [entry({})], isCut: true }),
+      journalText({ connectionName: 'x', entries: [entry({})], isTruncated: true }),
       messagePattern(activityMessages.journalTruncated),
     );
     assert.deepEqual(entriesOf([]), [activityMessages.journalEmpty()]);

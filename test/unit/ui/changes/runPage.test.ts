@@ -8,7 +8,7 @@ import { destroyRequestMessages } from '../../../../src/ui/changes/destroyReques
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
 import { rollbackRequestMessages } from '../../../../src/ui/changes/rollbackRequestMessages.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
-import type { ConsolePage } from '../../../../src/ui/pages/consolePage.ts';
+import type { PageController } from '../../../../src/ui/pages/consolePage.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { runPageKey, openPlanPage } from '../../../../src/ui/plans/planPage.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
@@ -26,7 +26,7 @@ describe('the page of a run that created an approval request', () => {
   let snapshot: ChangesSnapshot | undefined;
   let watching: number;
   let commands: [string, unknown][];
-  let page: ConsolePage;
+  let page: PageController;
 
   beforeEach(() => {
     clock = new FakeClock();

@@ -35,7 +35,7 @@ import {
   builtAtMs,
 } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { only, openModel } from '../support.ts';
+import { onlyConnection, openModel } from '../support.ts';
 
 const read = (overrides: Partial<GuestDetail> = {}): GuestDetailResult => ({
   state: 'read',
@@ -153,13 +153,13 @@ describe('guest page', () => {
       ],
     );
 
-    only(fixture).change({
+    onlyConnection(fixture).change({
       guests: [buildGuest(103, { haManaged: 'notManaged', haState: null, cpuRatio: 0.9 })],
     });
     await fixture.clock.advance(250);
     for (const change of changes.splice(0)) view.isAffectedBy(change);
     assert.equal(placement(), part);
-    only(fixture).change({ nodes: [buildNode('pve3', { haState: 'maintenance' })] });
+    onlyConnection(fixture).change({ nodes: [buildNode('pve3', { haState: 'maintenance' })] });
     await fixture.clock.advance(250);
     assert.ok(changes.splice(0).some((change) => view.isAffectedBy(change)));
     const later = placement();
@@ -332,7 +332,7 @@ describe('guest page', () => {
     const fixture = openModel({ demo: buildFleet() });
     const view = new GuestView(fixture.model, 'guest:demo.prod/101');
     view.build(read(), 'hour', builtAtMs);
-    only(fixture).change({ guests: [buildGuest(101, { node: 'pve2' })] });
+    onlyConnection(fixture).change({ guests: [buildGuest(101, { node: 'pve2' })] });
     const expected = messagePattern(guestPageMessages.subtitleAfterMove, {
       kind: commonMessages.kindVm(),
       location: 'prod/pve2',
@@ -497,9 +497,9 @@ describe('guest page', () => {
     const view = new GuestView(fixture.model, 'guest:demo.prod/101');
     const touched: boolean[] = [];
     fixture.model.onDidChangeNow((change) => touched.push(view.isAffectedBy(change)));
-    only(fixture).change({ resources: [buildResource(101, { state: 'error' })] });
-    only(fixture).change({ guests: [buildGuest(101, { lock: 'backup' })] });
-    only(fixture).change({ clusters: [buildCluster('lab')], nodes: [buildNode('x', { cluster: 'lab' })] });
+    onlyConnection(fixture).change({ resources: [buildResource(101, { state: 'error' })] });
+    onlyConnection(fixture).change({ guests: [buildGuest(101, { lock: 'backup' })] });
+    onlyConnection(fixture).change({ clusters: [buildCluster('lab')], nodes: [buildNode('x', { cluster: 'lab' })] });
     assert.deepEqual(touched, [true, true, false]);
   });
 

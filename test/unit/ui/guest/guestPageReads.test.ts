@@ -8,17 +8,17 @@ import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { settle } from '../../../support/fakeClock.ts';
 import { buildDetail, buildFleet, buildGuest } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { only, openModel } from '../support.ts';
+import { onlyConnection, openModel } from '../support.ts';
 
 describe('polling of the guest page', () => {
   it('reloads when the guest stops, but not when only its metrics change', async () => {
     const fixture = openModel({ demo: { ...buildFleet(), guests: [buildGuest(101)] } });
     const requests: string[] = [];
-    only(fixture).detail = async () => {
+    onlyConnection(fixture).detail = async () => {
       requests.push('detail');
       return buildDetail({ vmid: 101 });
     };
-    only(fixture).responder = (path) => {
+    onlyConnection(fixture).responder = (path) => {
       requests.push(path.split('/').at(-1) ?? '');
       throw new Error('not now');
     };
@@ -31,10 +31,10 @@ describe('polling of the guest page', () => {
     await settle();
     requests.splice(0);
 
-    only(fixture).change({ guests: [buildGuest(101, { cpuRatio: 0.9 })] });
+    onlyConnection(fixture).change({ guests: [buildGuest(101, { cpuRatio: 0.9 })] });
     await fixture.clock.advance(250);
     assert.deepEqual(requests, []);
-    only(fixture).change({ guests: [buildGuest(101, { status: 'stopped' })] });
+    onlyConnection(fixture).change({ guests: [buildGuest(101, { status: 'stopped' })] });
     await fixture.clock.advance(250);
     assert.deepEqual(requests, ['detail', 'facts']);
     page?.dispose();

@@ -51,16 +51,16 @@ import {
   offlineHeadline,
   quorateLabel,
 } from '../expectedTexts.ts';
-import { type ModelBench, only, openModel } from '../support.ts';
+import { type ModelFixture, onlyConnection, openModel } from '../support.ts';
 
 const prod = 'cluster:demo.prod';
 
 function page(
   records: Partial<FleetRecords>,
   selected = prod,
-  over: Partial<ModelConnection> = {},
+  overrides: Partial<ModelConnection> = {},
 ): FullHaStatus {
-  const { model } = openModel({ demo: records }, over);
+  const { model } = openModel({ demo: records }, overrides);
   return new HaStatusHarness(model, selected).whole(builtAtMs);
 }
 
@@ -342,7 +342,7 @@ describe('HA status page', () => {
   });
 
   it('explains why a table is empty', () => {
-    const empty = (over: ClusterOverrides) => page({ clusters: [buildCluster('prod', over)] }).tables;
+    const empty = (overrides: ClusterOverrides) => page({ clusters: [buildCluster('prod', overrides)] }).tables;
     const tables = empty({});
     assert.equal(tables.resources.empty, haTableMessages.noResourcesOn({ cluster: 'prod' }));
     assert.equal(tables.rules.empty, haTableMessages.noRules());
@@ -457,10 +457,10 @@ describe('banners of the HA status page', () => {
   ];
   for (const [code, patterns, actions] of cases) {
     it(`shows the server error ${code}`, () => {
-      const bench = openModel({ demo: buildFleet() });
+      const fixture = openModel({ demo: buildFleet() });
       const error = buildError({ code, sinceMs: builtAtMs - 60_000 });
-      only(bench).setState({ kind: 'waiting', error, retryAtMs: builtAtMs + 252_000 });
-      const view = new HaStatusHarness(bench.model, prod).whole(builtAtMs);
+      onlyConnection(fixture).setState({ kind: 'waiting', error, retryAtMs: builtAtMs + 252_000 });
+      const view = new HaStatusHarness(fixture.model, prod).whole(builtAtMs);
       const shown = banner(view, isRejection(code) ? 'connection' : 'unreachable');
       for (const pattern of patterns) assert.match(bannerText(shown), pattern);
       assert.deepEqual(
@@ -493,9 +493,9 @@ describe('banners of the HA status page', () => {
   }
 
   it('names the route that an outdated server lacks', () => {
-    const bench = openModel({ demo: buildFleet() });
-    only(bench).capabilities = { version: '0.0.10', fleet: false, ha: false };
-    const shown = banner(new HaStatusHarness(bench.model, prod).whole(builtAtMs), '/tooOld');
+    const fixture = openModel({ demo: buildFleet() });
+    onlyConnection(fixture).capabilities = { version: '0.0.10', fleet: false, ha: false };
+    const shown = banner(new HaStatusHarness(fixture.model, prod).whole(builtAtMs), '/tooOld');
     assert.equal(shown.what, bannerMessages.versionWithoutHa({ connection: 'demo', version: '0.0.10' }));
     assert.equal(
       shown.why,
@@ -593,34 +593,34 @@ describe('patches of the HA status page', () => {
   async function openView(
     records: Partial<FleetRecords>,
     selected = prod,
-  ): Promise<ModelBench & { view: HaStatusHarness; next: () => Promise<HaStatusChange | null> }> {
-    const bench = openModel({ demo: records });
-    await bench.clock.advance(300);
-    const view = new HaStatusHarness(bench.model, selected);
-    view.whole(bench.clock.now());
+  ): Promise<ModelFixture & { view: HaStatusHarness; next: () => Promise<HaStatusChange | null> }> {
+    const fixture = openModel({ demo: records });
+    await fixture.clock.advance(300);
+    const view = new HaStatusHarness(fixture.model, selected);
+    view.whole(fixture.clock.now());
     let last: HaStatusChange | null = null;
-    bench.model.onDidChange(() => {
-      last = view.next(bench.clock.now());
+    fixture.model.onDidChange(() => {
+      last = view.next(fixture.clock.now());
     });
     return {
-      ...bench,
+      ...fixture,
       view,
       next: async () => {
-        await bench.clock.advance(250);
+        await fixture.clock.advance(250);
         return last;
       },
     };
   }
 
   it('contain only the rows that changed', async () => {
-    const bench = await openView(buildFleet());
-    only(bench).change({
+    const fixture = await openView(buildFleet());
+    onlyConnection(fixture).change({
       resources: [
         buildResource(101, { state: 'migrate' }),
         buildResource(102, { node: 'pve2', rawStatus: 'x' }),
       ],
     });
-    const patch = await bench.next();
+    const patch = await fixture.next();
     assert.deepEqual(Object.keys(patch?.tables ?? {}), ['resources']);
     assert.deepEqual(
       patch?.tables.resources?.upserted.map(({ id }) => id),
@@ -629,37 +629,37 @@ describe('patches of the HA status page', () => {
   });
 
   it('are not sent if nothing visible changed', async () => {
-    const bench = await openView(buildFleet());
-    only(bench).change({ resources: [buildResource(101, { rawStatus: 'x' })] });
-    assert.equal(await bench.next(), null);
-    only(bench).change(buildFleet('lab'));
-    const patch = await bench.next();
+    const fixture = await openView(buildFleet());
+    onlyConnection(fixture).change({ resources: [buildResource(101, { rawStatus: 'x' })] });
+    assert.equal(await fixture.next(), null);
+    onlyConnection(fixture).change(buildFleet('lab'));
+    const patch = await fixture.next();
     assert.deepEqual(Object.keys(patch?.tables ?? {}), [], 'another cluster is only added to the dropdown');
-    assert.equal(bench.view.page.build(0).choices?.[0]?.options.length, 3);
+    assert.equal(fixture.view.page.build(0).choices?.[0]?.options.length, 3);
   });
 
   it('list removed rows', async () => {
-    const bench = await openView(buildFleet());
-    only(bench).change({}, ['ha:prod/vm:101']);
-    assert.deepEqual((await bench.next())?.tables.resources?.removed, ['ha:demo.prod/vm:101']);
+    const fixture = await openView(buildFleet());
+    onlyConnection(fixture).change({}, ['ha:prod/vm:101']);
+    assert.deepEqual((await fixture.next())?.tables.resources?.removed, ['ha:demo.prod/vm:101']);
   });
 
   it('include every row when quorum is lost', async () => {
-    const bench = await openView(buildFleet());
-    only(bench).change({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', margin: -1 } })] });
-    const patch = await bench.next();
+    const fixture = await openView(buildFleet());
+    onlyConnection(fixture).change({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', margin: -1 } })] });
+    const patch = await fixture.next();
     assert.equal(patch?.tables.nodes?.upserted.length, 3);
     assert.equal(patch?.tables.resources?.upserted.length, 2);
     assertIncludes(patch?.tables.rules?.notice, staleNoQuorum);
   });
 
   it('restart after switching to another cluster', async () => {
-    const bench = await openView(joinFleets(buildFleet('prod'), buildFleet('lab')));
-    bench.view.page.turnTo?.('cluster:demo.lab');
-    const model = bench.view.whole(bench.clock.now());
+    const fixture = await openView(joinFleets(buildFleet('prod'), buildFleet('lab')));
+    fixture.view.page.navigateTo?.('cluster:demo.lab');
+    const model = fixture.view.whole(fixture.clock.now());
     assert.ok(model.tables.nodes.rows.every(({ id }) => id.startsWith('node:demo.lab/')));
-    only(bench).change({ resources: [buildResource(101, { state: 'error' })] });
-    const patch = await bench.next();
+    onlyConnection(fixture).change({ resources: [buildResource(101, { state: 'error' })] });
+    const patch = await fixture.next();
     assert.equal(patch?.tables.resources, undefined);
   });
 });
@@ -687,30 +687,30 @@ describe('a long table of the HA status page', () => {
   });
 
   it('omits a record that is removed while its row is pending', async () => {
-    const bench = openModel({ demo: { ...buildFleet(), resources: many(1_000) } });
-    const view = new HaStatusHarness(bench.model, prod);
+    const fixture = openModel({ demo: { ...buildFleet(), resources: many(1_000) } });
+    const view = new HaStatusHarness(fixture.model, prod);
     view.whole(builtAtMs);
     const reported: (string | undefined)[] = [];
-    bench.model.onDidChange(() => {
-      const patch = view.next(bench.clock.now());
+    fixture.model.onDidChange(() => {
+      const patch = view.next(fixture.clock.now());
       reported.push(...idsOf(patch?.tables.resources?.upserted));
     });
-    only(bench).change({}, ['ha:prod/vm:1099']);
-    await bench.clock.advance(250);
+    onlyConnection(fixture).change({}, ['ha:prod/vm:1099']);
+    await fixture.clock.advance(250);
     reported.push(...view.rest(builtAtMs).flatMap(({ tables }) => idsOf(tables.resources?.upserted)));
     assert.ok(reported.includes('ha:demo.prod/vm:1098'));
     assert.ok(!reported.includes('ha:demo.prod/vm:1099'));
   });
 
   it('reports quorum loss immediately and then marks every row as last known', async () => {
-    const bench = openModel({ demo: { ...buildFleet(), resources: many(2_500) } });
-    const view = new HaStatusHarness(bench.model, prod);
+    const fixture = openModel({ demo: { ...buildFleet(), resources: many(2_500) } });
+    const view = new HaStatusHarness(fixture.model, prod);
     view.whole(builtAtMs);
     view.rest(builtAtMs);
     const patches: (HaStatusChange | null)[] = [];
-    bench.model.onDidChange(() => patches.push(view.next(bench.clock.now())));
-    only(bench).change({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', margin: -1 } })] });
-    await bench.clock.advance(250);
+    fixture.model.onDidChange(() => patches.push(view.next(fixture.clock.now())));
+    onlyConnection(fixture).change({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', margin: -1 } })] });
+    await fixture.clock.advance(250);
     const [patch] = patches;
     assertIncludes(patch?.tables.resources?.notice, staleNoQuorum);
     assert.equal(patch?.tables.resources?.pendingRows, undefined, 'the page has all rows already');

@@ -2,7 +2,7 @@ import type { NetBoxClient } from '../../../../src/client/netboxClient.ts';
 import type { NetBoxReport } from '../../../../src/contract/netboxReport.ts';
 import { openNetBoxPage } from '../../../../src/ui/netbox/netboxPage.ts';
 import { NetBoxPoller } from '../../../../src/ui/netbox/netboxPoller.ts';
-import type { ConsolePage } from '../../../../src/ui/pages/consolePage.ts';
+import type { PageController } from '../../../../src/ui/pages/consolePage.ts';
 import { buildCluster, buildGuest } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
 import { changeOf, reportOf, stateOf } from './support.ts';
@@ -40,7 +40,7 @@ export const differenceOfAllKinds = reportOf({
 
 /** A NetBox page backed by a fake server, with the commands that the page has run. */
 export interface PageFixture {
-  readonly page: ConsolePage;
+  readonly page: PageController;
   readonly poller: NetBoxPoller;
   readonly commands: unknown[][];
   readonly nowMs: number;

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import type { TableRow } from '../../../../src/contract/panels.ts';
 import { lines, section, text } from '../../../../src/ui/pages/blocks.ts';
 import type { PageContent } from '../../../../src/ui/pages/consolePage.ts';
-import { PageChanges } from '../../../../src/ui/pages/pageChanges.ts';
-import { ListedTable } from '../../../../src/ui/table/listedTable.ts';
+import { PageDiffer } from '../../../../src/ui/pages/pageChanges.ts';
+import { DiffedTable } from '../../../../src/ui/table/listedTable.ts';
 
 const content = (fields: Partial<PageContent> = {}): PageContent => ({
   tab: 'Page',
@@ -19,7 +19,7 @@ const content = (fields: Partial<PageContent> = {}): PageContent => ({
 
 describe('page updates', () => {
   it('send the full page first, then only changes', () => {
-    const changes = new PageChanges();
+    const changes = new PageDiffer();
     const whole = changes.next('a', content(), 1);
     assert.equal(whole?.head?.title, 'Page');
     assert.deepEqual(
@@ -43,7 +43,7 @@ describe('page updates', () => {
   });
 
   it('list the blocks in their new order after one is removed or moved', () => {
-    const changes = new PageChanges();
+    const changes = new PageDiffer();
     const [first, second] = content().blocks;
     assert.ok(first && second);
     changes.next('a', content(), 1);
@@ -56,14 +56,14 @@ describe('page updates', () => {
   });
 
   it('send the full page again after a reset', () => {
-    const changes = new PageChanges();
+    const changes = new PageDiffer();
     changes.next('a', content(), 1);
-    changes.forget();
+    changes.reset();
     assert.equal(changes.next('a', content(), 2)?.blocks.filter(({ kind }) => kind === 'same').length, 0);
   });
 
   it("include the header when the page's subject changes", () => {
-    const changes = new PageChanges();
+    const changes = new PageDiffer();
     changes.next('a', content(), 1);
     assert.equal(changes.next('b', content(), 2)?.about, 'b');
   });
@@ -79,8 +79,8 @@ describe('page updates', () => {
     });
     let rows = [row('a', 'one'), row('b', 'two')];
     const frame = { id: 't', title: 'T', columns: [], empty: '', notice: null, groupings: [] };
-    const source = new ListedTable(() => ({ ...frame, rows }));
-    const changes = new PageChanges();
+    const source = new DiffedTable(() => ({ ...frame, rows }));
+    const changes = new PageDiffer();
     const next = (about: string) =>
       changes.next('a', content({ blocks: [{ kind: 'liveTable', id: 't', about, source }] }), 1)?.blocks[0];
     const first = next('x');

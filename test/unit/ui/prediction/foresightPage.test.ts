@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
-import type { ConsolePage } from '../../../../src/ui/pages/consolePage.ts';
+import type { PageController } from '../../../../src/ui/pages/consolePage.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { predictionPageKey, openPredictionPage } from '../../../../src/ui/prediction/foresightPage.ts';
 import { predictionPageMessages } from '../../../../src/ui/prediction/predictionPageMessages.ts';
 import { buildFleet, buildNode } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { assertStartsWith } from '../expectedTexts.ts';
-import { only, openModel } from '../support.ts';
+import { onlyConnection, openModel } from '../support.ts';
 
 const clusterId = 'cluster:demo.prod';
 
@@ -15,27 +15,27 @@ const failureSubtitle = (nodes: string, count: number): string =>
   predictionPageMessages.failureSubtitle({ nodes, count, cluster: 'prod' });
 
 describe('the prediction page', () => {
-  let bench: ReturnType<typeof openModel>;
+  let fixture: ReturnType<typeof openModel>;
   let copied: string[];
   beforeEach(() => {
-    bench = openModel({ demo: buildFleet('prod') });
+    fixture = openModel({ demo: buildFleet('prod') });
     copied = [];
   });
-  afterEach(() => bench.model.dispose());
+  afterEach(() => fixture.model.dispose());
 
-  const openAbout = (about: string): ConsolePage | null =>
+  const openAbout = (about: string): PageController | null =>
     openPredictionPage(about, {
-      model: bench.model,
-      clock: bench.clock,
+      model: fixture.model,
+      clock: fixture.clock,
       run: async () => undefined,
       copy: async (text) => void copied.push(text),
     });
-  const open = (mode: 'failure' | 'maintenance'): ConsolePage => {
+  const open = (mode: 'failure' | 'maintenance'): PageController => {
     const page = openAbout(predictionPageKey({ clusterId, nodes: ['pve1'], mode }));
     assert.ok(page);
     return page;
   };
-  const choose = (page: ConsolePage, value: string) => page.handle({ kind: 'input', name: 'node', value });
+  const choose = (page: PageController, value: string) => page.handle({ kind: 'input', name: 'node', value });
 
   it('toggles failed nodes and updates its key', () => {
     const page = open('failure');
@@ -72,10 +72,10 @@ describe('the prediction page', () => {
       changes += 1;
     });
     for (const online of [false, true, false]) {
-      only(bench).change({ nodes: [buildNode('pve3', { online })] });
-      await bench.clock.advance(300);
+      onlyConnection(fixture).change({ nodes: [buildNode('pve3', { online })] });
+      await fixture.clock.advance(300);
     }
-    await bench.clock.advance(1_000);
+    await fixture.clock.advance(1_000);
     assert.equal(changes, 1);
     page.dispose();
   });

@@ -29,7 +29,7 @@ import {
 } from '../../../support/fleetBuilders.ts';
 import { HaStatusHarness } from '../../../support/shownHaStatus.ts';
 import { assertIncludes, assertStartsWith, fencingIn, recoveryIn } from '../expectedTexts.ts';
-import { only, openModel } from '../support.ts';
+import { onlyConnection, openModel } from '../support.ts';
 
 const long: ClusterOverrides = { freshness: { intervalMs: 600_000 } };
 const nodeId = 'node:c0.prod/pve2';
@@ -37,22 +37,22 @@ const fencingDue = recoveryMessages.fencingDue();
 const bothDue = [fencingDue, recoveryMessages.recoveryDue()];
 
 /** Opens a model in which pve2 has one HA resource and went offline at `builtAtMs`. */
-function openLoss(over: ClusterOverrides = {}, upserted: Partial<FleetRecords> = {}) {
-  const bench = openModel({
+function openLoss(overrides: ClusterOverrides = {}, upserted: Partial<FleetRecords> = {}) {
+  const fixture = openModel({
     c0: {
-      clusters: [buildCluster('prod', { ...long, ...over })],
+      clusters: [buildCluster('prod', { ...long, ...overrides })],
       nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs), buildNode('pve3')],
       resources: [buildResource(101, { node: 'pve2' })],
       ...upserted,
     },
   });
   const failover = (): Failover | null => {
-    const [entry] = bench.model.clusters();
+    const [entry] = fixture.model.clusters();
     assert.ok(entry !== undefined);
-    return failoverOf(bench.model, entry, nodeId);
+    return failoverOf(fixture.model, entry, nodeId);
   };
   const facts = (atS: number): string[] => failoverCountdowns(failover() as Failover, builtAtMs + atS * 1000);
-  return { ...bench, failover, facts };
+  return { ...fixture, failover, facts };
 }
 
 describe('the failover countdown of an offline node', () => {
@@ -86,17 +86,17 @@ describe('the failover countdown of an offline node', () => {
   });
 
   it('takes longer if the node was the master, even after a new one is elected', () => {
-    const bench = openLoss({ master: buildMaster({ node: 'pve2' }) });
-    assert.deepEqual(bench.facts(70), [fencingIn('1m 50s', 'about')]);
-    only(bench).change({
+    const fixture = openLoss({ master: buildMaster({ node: 'pve2' }) });
+    assert.deepEqual(fixture.facts(70), [fencingIn('1m 50s', 'about')]);
+    onlyConnection(fixture).change({
       clusters: [buildCluster('prod', { ...long, master: buildMaster({ node: 'pve1' }) })],
     });
-    assert.deepEqual(bench.facts(130), [fencingIn('50s', 'about')]);
-    assert.deepEqual(bench.facts(181), bothDue);
+    assert.deepEqual(fixture.facts(130), [fencingIn('50s', 'about')]);
+    assert.deepEqual(fixture.facts(181), bothDue);
   });
 
   it("converts the server's timestamps to the local clock", () => {
-    const bench = openLoss();
+    const fixture = openLoss();
     const serverMs = builtAtMs + 600_000;
     const ahead = buildSnapshot(
       {
@@ -106,9 +106,9 @@ describe('the failover countdown of an offline node', () => {
       },
       { seq: 9, serverTimeMs: serverMs },
     );
-    only(bench).store.applySnapshot(ahead, builtAtMs);
-    assert.equal(bench.failover()?.sinceMs, builtAtMs - 42_000);
-    assert.deepEqual(bench.facts(0), [fencingIn('18s')]);
+    onlyConnection(fixture).store.applySnapshot(ahead, builtAtMs);
+    assert.equal(fixture.failover()?.sinceMs, builtAtMs - 42_000);
+    assert.deepEqual(fixture.facts(0), [fencingIn('18s')]);
   });
 
   const none: [string, ClusterOverrides, Partial<FleetRecords>][] = [
@@ -129,25 +129,25 @@ describe('the failover countdown of an offline node', () => {
     ['its resources are frozen', {}, { resources: [buildResource(101, { node: 'pve2', state: 'freeze' })] }],
     ['the node is online', {}, { nodes: [buildNode('pve2')] }],
   ];
-  for (const [why, over, upserted] of none)
-    it(`does not run when ${why}`, () => assert.equal(openLoss(over, upserted).failover(), null));
+  for (const [why, overrides, upserted] of none)
+    it(`does not run when ${why}`, () => assert.equal(openLoss(overrides, upserted).failover(), null));
 });
 
 describe('failover countdowns in the UI', () => {
   it('update only the tree rows that show one', async () => {
-    const bench = openLoss();
-    const tree = createFleetTree(bench.model, bench.clock);
-    assert.equal(tree.isCounting, false);
+    const fixture = openLoss();
+    const tree = createFleetTree(fixture.model, fixture.clock);
+    assert.equal(tree.hasCountdown, false);
     const counting = 'attention:c0.prod/node/pve2';
     let hasCountdown = false;
     tree.onDidChange(() => {
-      hasCountdown = tree.isCounting;
+      hasCountdown = tree.hasCountdown;
     });
     for (const id of [counting, nodeId, 'node:c0.prod/pve1']) tree.row(id);
     assert.equal(hasCountdown, true);
     const announced: (string | null)[] = [];
     tree.onDidChange(({ rows }) => announced.push(...rows));
-    await bench.clock.advance(1_000);
+    await fixture.clock.advance(1_000);
     tree.tick();
     assert.deepEqual(announced, [counting]);
     assert.equal(
@@ -175,13 +175,13 @@ describe('failover countdowns in the UI', () => {
       tree.tooltip(nodeId).markdown,
       `\n- ${treeTooltipMessages.fencing()}: ${dueAt(60_000)}\n- ${treeTooltipMessages.earliestRecovery()}: ${dueAt(120_000)}\n`,
     );
-    only(bench).change({ nodes: [buildNode('pve2')] });
-    await bench.clock.advance(300);
-    assert.equal(tree.isCounting, false);
+    onlyConnection(fixture).change({ nodes: [buildNode('pve2')] });
+    await fixture.clock.advance(300);
+    assert.equal(tree.hasCountdown, false);
   });
 
   it("follow the node's state on the HA status page", () => {
-    const bench = openLoss(
+    const fixture = openLoss(
       {},
       {
         nodes: [
@@ -192,7 +192,7 @@ describe('failover countdowns in the UI', () => {
         resources: [buildResource(101, { node: 'pve2' }), buildResource(102, { node: 'pve3' })],
       },
     );
-    const { tables } = new HaStatusHarness(bench.model, 'cluster:c0.prod').whole(builtAtMs);
+    const { tables } = new HaStatusHarness(fixture.model, 'cluster:c0.prod').whole(builtAtMs);
     const cell = tables.nodes.rows.find(({ id }) => id === nodeId)?.cells.state;
     assert.deepEqual(
       cell?.marks?.map(({ event: what }) => what),

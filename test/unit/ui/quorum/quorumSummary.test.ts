@@ -35,20 +35,20 @@ import {
   offlineHeadline,
   quorateLabel,
 } from '../expectedTexts.ts';
-import { only, openModel } from '../support.ts';
+import { onlyConnection, openModel } from '../support.ts';
 
 const fleets = (...list: [string, ClusterOverrides?][]) =>
-  joinFleets(...list.map(([key, over]) => buildFleet(key, over)));
+  joinFleets(...list.map(([key, overrides]) => buildFleet(key, overrides)));
 
 async function summarize(
   records: Partial<FleetRecords> | null,
-  over: { kind?: 'demo' | 'aggregator'; state?: ConnectionState; atMs?: number } = {},
+  overrides: { kind?: 'demo' | 'aggregator'; state?: ConnectionState; atMs?: number } = {},
 ) {
-  const bench = openModel({ server: records }, { kind: over.kind ?? 'aggregator' });
-  if (over.state !== undefined) only(bench).setState(over.state);
-  await bench.clock.advance(over.atMs ?? 0);
-  const summary = summarizeQuorum(bench.model, bench.clock.now());
-  bench.model.dispose();
+  const fixture = openModel({ server: records }, { kind: overrides.kind ?? 'aggregator' });
+  if (overrides.state !== undefined) onlyConnection(fixture).setState(overrides.state);
+  await fixture.clock.advance(overrides.atMs ?? 0);
+  const summary = summarizeQuorum(fixture.model, fixture.clock.now());
+  fixture.model.dispose();
   return summary;
 }
 
@@ -57,9 +57,9 @@ const noQuorum: ClusterOverrides = {
 };
 const marginGone: ClusterOverrides = { quorum: { votes: 3, expectedVotes: 5, neededVotes: 3, margin: 0 } };
 const small: ClusterOverrides = { quorum: { votes: 2, expectedVotes: 2, neededVotes: 2, margin: 0 } };
-const waiting = (over: Parameters<typeof buildError>[0] = {}): ConnectionState => ({
+const waiting = (overrides: Parameters<typeof buildError>[0] = {}): ConnectionState => ({
   kind: 'waiting',
-  error: buildError(over),
+  error: buildError(overrides),
   retryAtMs: builtAtMs + 252_000,
 });
 
@@ -311,10 +311,10 @@ describe('quorum in the status bar', () => {
   });
 
   it('drops the background of an acknowledged alarm until more guests are affected', async () => {
-    const bench = openModel({ server: lost });
-    const summary = () => summarizeQuorum(bench.model, bench.clock.now());
+    const fixture = openModel({ server: lost });
+    const summary = () => summarizeQuorum(fixture.model, fixture.clock.now());
     const first = summary();
-    bench.model.alarms.acknowledgements.add(bench.model.alarms.all(), 'mira', bench.clock.now());
+    fixture.model.alarms.acknowledgements.add(fixture.model.alarms.all(), 'mira', fixture.clock.now());
     assert.deepEqual(
       [first.background, summary().background, summary().text],
       ['error', 'none', first.text.replace('$(debug-disconnect)', acknowledgedPrefix)],
@@ -323,7 +323,7 @@ describe('quorum in the status bar', () => {
       summary().tooltipMarkdown,
       messagePattern(statusBarMessages.acknowledgedBy, { user: 'mira' }),
     );
-    only(bench).change({ guests: [buildGuest(109, { node: 'pve2' })] });
+    onlyConnection(fixture).change({ guests: [buildGuest(109, { node: 'pve2' })] });
     assert.deepEqual(
       [summary().background, summary().text],
       ['error', `$(debug-disconnect) ${offlineHeadline('pve2', 2, { age: '42s' })} (guest-102, guest-109)`],
@@ -349,11 +349,11 @@ describe('quorum in the status bar', () => {
       [expiring, 'none'],
       [null, 'error'],
     ] as const) {
-      const bench = openModel({ server: records });
-      if (records === null) only(bench).setState(waiting({ code: 'unauthorized' }));
-      const summary = () => summarizeQuorum(bench.model, bench.clock.now());
+      const fixture = openModel({ server: records });
+      if (records === null) onlyConnection(fixture).setState(waiting({ code: 'unauthorized' }));
+      const summary = () => summarizeQuorum(fixture.model, fixture.clock.now());
       assert.equal(summary().background, background);
-      bench.model.alarms.acknowledgements.add(bench.model.alarms.all(), 'mira', bench.clock.now());
+      fixture.model.alarms.acknowledgements.add(fixture.model.alarms.all(), 'mira', fixture.clock.now());
       assert.equal(summary().background, 'none');
       assertStartsWith(summary().text, `${acknowledgedPrefix} `);
       assert.match(summary().accessibleLabel, messagePattern(statusBarMessages.accessibleAcknowledgedAlarm));
@@ -433,9 +433,9 @@ describe('quorum in the status bar', () => {
   it("corrects for the server's clock offset in the duration of an outage", async () => {
     const error = buildError({ sinceMs: builtAtMs + 3_600_000 });
     const records = buildFleet('prod', { freshness: { lastSuccessMs: null, consecutiveFailures: 9, error } });
-    const bench = openModel({ server: records });
-    only(bench).store.updateServerTime(builtAtMs + 3_720_000, builtAtMs);
-    const summary = summarizeQuorum(bench.model, builtAtMs);
+    const fixture = openModel({ server: records });
+    onlyConnection(fixture).store.updateServerTime(builtAtMs + 3_720_000, builtAtMs);
+    const summary = summarizeQuorum(fixture.model, builtAtMs);
     assert.deepEqual(
       [summary.text, summary.background],
       [

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
-import { AddressSearch, addressIn } from '../../../../src/ui/search/addressSearch.ts';
+import { AddressSearch, parseAddressQuery } from '../../../../src/ui/search/addressSearch.ts';
 import { searchFleet } from '../../../../src/ui/search/search.ts';
 import { searchMessages } from '../../../../src/ui/search/searchMessages.ts';
 import { buildFleet, buildGuest, builtAtMs } from '../../../support/fleetBuilders.ts';
-import { only, openModel } from '../support.ts';
+import { onlyConnection, openModel } from '../support.ts';
 
 describe('searching by address', () => {
   it('recognizes partial IP and MAC addresses', () => {
@@ -19,51 +19,51 @@ describe('searching by address', () => {
       ['vm:105', null],
       ['db-01', null],
     ] as const)
-      assert.equal(addressIn(query)?.address ?? null, address, query);
+      assert.equal(parseAddressQuery(query)?.address ?? null, address, query);
   });
 
   it('repeats the query and reports progress until all guests are scanned', async () => {
     const fleet = { ...buildFleet('prod'), guests: [buildGuest(101, { name: 'db' }), buildGuest(102)] };
-    const bench = openModel({ demo: fleet });
+    const fixture = openModel({ demo: fleet });
     let read = 1;
     const requests: unknown[] = [];
-    only(bench).responder = (path, query) => {
+    onlyConnection(fixture).responder = (path, query) => {
       requests.push([path, query]);
       const hits = read > 1 ? [{ cluster: 'prod', vmid: 101, address: '10.0.0.5' }] : [];
       return { hits, total: hits.length, guestsAsked: 1_200, guestsRead: read };
     };
-    let renewals = 0;
-    const search = new AddressSearch(bench.model, bench.clock, () => {
-      renewals += 1;
+    let refreshes = 0;
+    const search = new AddressSearch(fixture.model, fixture.clock, () => {
+      refreshes += 1;
     });
     const find = (query: string) => {
       search.setQuery(query);
-      return searchFleet(bench.model, query, builtAtMs, search.found).hits.map(
+      return searchFleet(fixture.model, query, builtAtMs, search.found).hits.map(
         ({ label, description }) => `${label} | ${description}`,
       );
     };
     assert.deepEqual(find('10.0.0.5 cluster:prod'), []);
     assert.equal(search.hint, searchMessages.searchingAddress());
-    await bench.clock.advance(300);
+    await fixture.clock.advance(300);
     assert.deepEqual(requests, [['/fleet/guests', { address: '10.0.0.5', cluster: 'prod' }]]);
     assert.equal(search.hint, searchMessages.addressProgress({ scanned: 1, total: '1,200' }));
     read = 1_200;
-    await bench.clock.advance(1_500);
+    await fixture.clock.advance(1_500);
     assert.deepEqual(find('10.0.0.5 cluster:prod'), [
       `101 db | 10.0.0.5 · prod · pve1 · ${guestStateMessages.running()}`,
     ]);
-    assert.deepEqual([search.hint, renewals, requests.length], [null, 2, 2]);
-    await bench.clock.advance(10_000);
+    assert.deepEqual([search.hint, refreshes, requests.length], [null, 2, 2]);
+    await fixture.clock.advance(10_000);
     assert.equal(requests.length, 2);
     assert.deepEqual(find('db is:guest').length, 1);
     search.dispose();
   });
 
   it('ignores servers that do not support it', async () => {
-    const bench = openModel({ demo: buildFleet('prod') });
-    const search = new AddressSearch(bench.model, bench.clock, () => undefined);
+    const fixture = openModel({ demo: buildFleet('prod') });
+    const search = new AddressSearch(fixture.model, fixture.clock, () => undefined);
     search.setQuery('10.0.0.5');
-    await bench.clock.advance(300);
+    await fixture.clock.advance(300);
     assert.deepEqual([search.hint, search.found.size], [null, 0]);
     search.dispose();
   });

@@ -67,9 +67,9 @@ describe('search', () => {
       buildGuest(300, { haManaged: 'notManaged', status: 'paused' }),
       buildGuest(301, { haManaged: 'notManaged', status: 'io-error' }),
     ];
-    const bench = openModel({ demo: { ...buildFleet('prod'), guests } });
+    const fixture = openModel({ demo: { ...buildFleet('prod'), guests } });
     assert.deepEqual(
-      searchFleet(bench.model, 'is:problem is:guest', builtAtMs).hits.map(({ id }) => id),
+      searchFleet(fixture.model, 'is:problem is:guest', builtAtMs).hits.map(({ id }) => id),
       ['guest:demo.prod/301', 'guest:demo.prod/300'],
     );
   });
@@ -79,10 +79,10 @@ describe('search', () => {
       buildGuest(300, { status: 'stopped' }),
       buildGuest(900, { status: 'stopped', template: true }),
     ];
-    const bench = openModel({ demo: { ...buildFleet('prod'), guests } });
+    const fixture = openModel({ demo: { ...buildFleet('prod'), guests } });
     for (const query of ['state:stopped', 'is:stopped'])
       assert.deepEqual(
-        searchFleet(bench.model, query, builtAtMs).hits.map(({ id }) => id),
+        searchFleet(fixture.model, query, builtAtMs).hits.map(({ id }) => id),
         ['guest:demo.prod/300'],
       );
   });
@@ -97,14 +97,14 @@ describe('search', () => {
   });
 
   it('finds storages by name, node and kind', () => {
-    const bench = openModel({
+    const fixture = openModel({
       demo: {
         ...buildFleet('prod'),
         storages: [buildStorage('local-lvm', { usedRatio: 0.97 }), buildStorage('ceph', { node: null })],
       },
     });
     const found = (query: string) =>
-      searchFleet(bench.model, query, builtAtMs).hits.map(
+      searchFleet(fixture.model, query, builtAtMs).hits.map(
         ({ label, description }) => `${label} | ${description}`,
       );
     assert.deepEqual(found('local-lvm'), [
@@ -122,9 +122,9 @@ describe('search', () => {
       buildGuest(302, { haManaged: 'notManaged', status: 'io-error' }),
     ];
     const cluster = { missedStarts: [301] };
-    const bench = openModel({ demo: { ...buildFleet('prod', cluster), guests } });
+    const fixture = openModel({ demo: { ...buildFleet('prod', cluster), guests } });
     assert.deepEqual(
-      searchFleet(bench.model, 'is:down', builtAtMs).hits.map(({ id }) => id),
+      searchFleet(fixture.model, 'is:down', builtAtMs).hits.map(({ id }) => id),
       ['guest:demo.prod/301', 'guest:demo.prod/302'],
     );
   });
@@ -179,19 +179,19 @@ describe('search', () => {
   it('lists disabled hits last, with the reason', () => {
     const all = ids('is:guest');
     const [first] = all;
-    const whyOff = (id: string) => (id === first ? rejection('unfit', 'It is running.') : null);
-    const { hits } = searchFleet(model, 'is:guest', builtAtMs, new Map(), whyOff);
+    const rejectionFor = (id: string) => (id === first ? rejection('unfit', 'It is running.') : null);
+    const { hits } = searchFleet(model, 'is:guest', builtAtMs, new Map(), rejectionFor);
     assert.deepEqual(
       hits.map(({ id }) => id),
       [...all.slice(1), first],
     );
     assert.deepEqual(
-      [hits.at(-1)?.isOff, hits.at(-1)?.detail, hits[0]?.isOff],
+      [hits.at(-1)?.isDisabled, hits.at(-1)?.detail, hits[0]?.isDisabled],
       [true, 'It is running.', false],
     );
     const remedy = 'turnOnWrites';
     const closed = { reason: 'writesOff', sentence: 'Writes to prod are off.', remedy } as const;
     const [hit] = searchFleet(model, 'is:guest', builtAtMs, new Map(), () => closed).hits;
-    assert.deepEqual([hit?.isOff, hit?.detail], [false, closed.sentence]);
+    assert.deepEqual([hit?.isDisabled, hit?.detail], [false, closed.sentence]);
   });
 });

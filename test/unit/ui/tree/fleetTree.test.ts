@@ -61,27 +61,27 @@ import {
   recoveryIn,
   withVotes,
 } from '../expectedTexts.ts';
-import { type ModelBench, only, openModel } from '../support.ts';
+import { type ModelFixture, onlyConnection, openModel } from '../support.ts';
 
-interface TreeBench extends ModelBench {
+interface TreeFixture extends ModelFixture {
   readonly tree: FleetTree;
   /** Returns the ids reported as changed since the last call. */
-  readonly announced: () => (string | null)[];
+  readonly changedIds: () => (string | null)[];
 }
 
 async function openTree(
   fleets: Readonly<Record<string, Partial<FleetRecords> | null>>,
   kind: ModelConnection['kind'] = 'aggregator',
-): Promise<TreeBench> {
-  const bench = openModel(fleets, { kind });
-  const tree = createFleetTree(bench.model, bench.clock);
+): Promise<TreeFixture> {
+  const fixture = openModel(fleets, { kind });
+  const tree = createFleetTree(fixture.model, fixture.clock);
   let ids: (string | null)[] = [];
   tree.onDidChange(({ rows }) => ids.push(...rows));
-  await bench.clock.advance(300);
+  await fixture.clock.advance(300);
   return {
-    ...bench,
+    ...fixture,
     tree,
-    announced: () => {
+    changedIds: () => {
       const seen = ids;
       ids = [];
       return seen.sort();
@@ -90,13 +90,13 @@ async function openTree(
 }
 
 /** Requests every row, as an editor does when the whole tree is expanded. */
-function unfold(tree: FleetTree, id: string | null = null): TreeRow[] {
+function expandAll(tree: FleetTree, id: string | null = null): TreeRow[] {
   return tree.children(id).flatMap((child) => {
     const row = tree.row(child);
     assert.ok(row !== undefined, `${child} has no row`);
     assert.equal(row.id, child);
     assert.equal(tree.parent(child), id, `parent of ${child}`);
-    return [row, ...unfold(tree, child)];
+    return [row, ...expandAll(tree, child)];
   });
 }
 
@@ -118,17 +118,17 @@ describe('clusters tree', () => {
     const off = { haManaged: 'notManaged', status: 'stopped' } as const;
     const guests = [201, 202, 203].map((vmid) => buildGuest(vmid, off));
     const cluster = { unaskedStops: [{ vmid: 201, sinceMs: builtAtMs }], missedStarts: [202] };
-    const bench = await openTree({ demo: { ...buildFleet('prod', cluster), guests } });
+    const fixture = await openTree({ demo: { ...buildFleet('prod', cluster), guests } });
     const listed = () =>
-      lines(bench.tree.children('cat:demo.prod/attention').flatMap((id) => bench.tree.row(id) ?? []));
+      lines(fixture.tree.children('cat:demo.prod/attention').flatMap((id) => fixture.tree.row(id) ?? []));
     assert.deepEqual(listed(), [
       `201 guest-201 | ${guestStateMessages.stoppedUnexpectedlyNextStep()}`,
       `202 guest-202 | ${facts(guestStateMessages.notStartedAtBoot(), 'pve1', notHaManaged)}`,
     ]);
-    only(bench).change({ clusters: [buildCluster('prod', { missedStarts: [202] })] });
-    await bench.clock.advance(300);
+    onlyConnection(fixture).change({ clusters: [buildCluster('prod', { missedStarts: [202] })] });
+    await fixture.clock.advance(300);
     assert.equal(listed().length, 1);
-    assertStartsWith(bench.tree.row('guest:demo.prod/201')?.description, `${guestStateMessages.stopped()} ·`);
+    assertStartsWith(fixture.tree.row('guest:demo.prod/201')?.description, `${guestStateMessages.stopped()} ·`);
   });
 
   it('lists an otherwise healthy node under Needs Attention with its alarm', async () => {
@@ -152,9 +152,9 @@ describe('clusters tree', () => {
       buildStorage('local-lvm', { node: 'pve3', silentNodes: ['pve3'], usedRatio: null }),
       buildStorage('nas', { node: null, silentNodes: ['pve2', 'pve3'] }),
     ];
-    const bench = await openTree({ demo: { ...buildFleet('prod'), storages } });
+    const fixture = await openTree({ demo: { ...buildFleet('prod'), storages } });
     const rows = () =>
-      lines(bench.tree.children('cat:demo.prod/storages').flatMap((id) => bench.tree.row(id) ?? []));
+      lines(fixture.tree.children('cat:demo.prod/storages').flatMap((id) => fixture.tree.row(id) ?? []));
     const localOn = (node: string): string => storageLabel({ name: 'local-lvm', node });
     const free = (size: string): string => storageStateMessages.freeSpace({ free: size, total: '1 TiB' });
     assert.deepEqual(rows(), [
@@ -162,19 +162,19 @@ describe('clusters tree', () => {
       `${localOn('pve3')} | ${facts(storageStateMessages.unavailable(), storageStateMessages.totalSpace({ total: '1 TiB' }))}`,
       `nas | ${facts(storageStateMessages.unavailableOn({ nodes: 'pve2, pve3' }), free('614 GiB'), treeMessages.shared())}`,
     ]);
-    assert.equal(bench.tree.row('attention:demo.prod/storage/local-lvm@pve1')?.tone, 'warn');
-    only(bench).change({ nodes: [buildOfflineNode('pve3', builtAtMs)] });
-    await bench.clock.advance(300);
+    assert.equal(fixture.tree.row('attention:demo.prod/storage/local-lvm@pve1')?.tone, 'warn');
+    onlyConnection(fixture).change({ nodes: [buildOfflineNode('pve3', builtAtMs)] });
+    await fixture.clock.advance(300);
     assertStartsWith(rows()[2], `nas | ${storageStateMessages.unavailableOn({ nodes: 'pve2' })} ·`);
     assertIncludes(
-      bench.tree.tooltip('storage:demo.prod/local-lvm@pve3').markdown,
+      fixture.tree.tooltip('storage:demo.prod/local-lvm@pve3').markdown,
       escapeMarkdown(storageStateMessages.nodesOffline({ count: 1 })),
     );
   });
 
   it('shows a healthy cluster without alarms, colors or badges', async () => {
     const { tree } = await openTree({ demo: buildFleet('prod') });
-    const rows = unfold(tree);
+    const rows = expandAll(tree);
     const cpu = treeMessages.cpuUsage({ percent: '34%' });
     assert.deepEqual(lines(rows), [
       `prod | ${quorateLabel()}`,
@@ -200,15 +200,15 @@ describe('clusters tree', () => {
   });
 
   it('lists problems at the top without reordering other rows', async () => {
-    const bench = await openTree({ demo: buildFleet('prod') });
-    const before = bench.tree.children('cat:demo.prod/resources');
-    only(bench).change({
+    const fixture = await openTree({ demo: buildFleet('prod') });
+    const before = fixture.tree.children('cat:demo.prod/resources');
+    onlyConnection(fixture).change({
       nodes: [buildOfflineNode('pve2', builtAtMs - 42_000)],
       resources: [buildResource(102, { node: 'pve2', state: 'error' })],
     });
-    await bench.clock.advance(300);
-    assert.deepEqual(bench.tree.children('cat:demo.prod/resources'), before);
-    const rows = unfold(bench.tree);
+    await fixture.clock.advance(300);
+    assert.deepEqual(fixture.tree.children('cat:demo.prod/resources'), before);
+    const rows = expandAll(fixture.tree);
     assert.deepEqual(lines(rows).slice(0, 4), [
       `prod | ${facts(offlineHeadline('pve2', 1, { age: '<1m' }), quorateLabel())}`,
       `${treeMessages.needsAttention()} | 2`,
@@ -216,30 +216,30 @@ describe('clusters tree', () => {
       `vm:102 guest-102 | ${facts(haResourceStateMessages.error(), 'pve2', requestedStarted)}`,
     ]);
     assertIncludes(
-      bench.tree.tooltip('cluster:demo.prod').markdown,
+      fixture.tree.tooltip('cluster:demo.prod').markdown,
       escapeMarkdown(recoveryMessages.calculating({ count: 1 })),
     );
     const link = rows.find(({ id }) => id === 'attention:demo.prod/ha/vm:102');
     assert.deepEqual([link?.badgeLetter, link?.icon], ['E', 'error']);
     assert.match(link?.contextValue ?? '', /^ha\+error\b/);
     assert.deepEqual(link?.open, { kind: 'guest', guestId: 'guest:demo.prod/102' });
-    assert.deepEqual(bench.tree.badge, {
+    assert.deepEqual(fixture.tree.badge, {
       count: 1,
       tooltip: offlineHeadline('pve2', 1, { cluster: 'prod' }),
     });
-    only(bench).change({ rules: [buildRule('odd', { errors: { resources: ['too few'] } })] });
-    await bench.clock.advance(300);
+    onlyConnection(fixture).change({ rules: [buildRule('odd', { errors: { resources: ['too few'] } })] });
+    await fixture.clock.advance(300);
     assert.deepEqual(
-      bench.tree.children('cat:demo.prod/attention').map((id) => id.slice('attention:demo.prod/'.length)),
+      fixture.tree.children('cat:demo.prod/attention').map((id) => id.slice('attention:demo.prod/'.length)),
       ['node/pve2', 'ha/vm:102', 'rule/odd'],
       'nodes and guests come before rules',
     );
   });
 
   it('shows failure tolerance after quorum, and always includes it in the accessible label', async () => {
-    const bench = await openTree({ demo: buildFleet('prod') });
+    const fixture = await openTree({ demo: buildFleet('prod') });
     const id = 'cluster:demo.prod';
-    const row = () => bench.tree.row(id);
+    const row = () => fixture.tree.row(id);
     const failure = failureToleranceMessages.notTolerated.message({
       failures: failureToleranceMessages.noEligibleNode({ node: 'pve3', count: 2 }),
     });
@@ -258,15 +258,15 @@ describe('clusters tree', () => {
       failureToleranceMessages.guestsDownBadge({ count: 2, node: 'pve3' }),
     );
     row();
-    bench.model.setFailureTolerance(id, pass);
-    await bench.clock.advance(300);
+    fixture.model.setFailureTolerance(id, pass);
+    await fixture.clock.advance(300);
     assert.equal(row()?.description, facts(quorateLabel(), pass.badge));
     assertIncludes(row()?.accessibleLabel, tolerance(pass.label));
-    bench.model.setFailureTolerance(id, no);
-    await bench.clock.advance(300);
+    fixture.model.setFailureTolerance(id, no);
+    await fixture.clock.advance(300);
     assert.equal(row()?.description, facts(quorateLabel(), no.badge));
-    only(bench).change({ resources: [buildResource(102, { node: 'pve2', state: 'error' })] });
-    await bench.clock.advance(300);
+    onlyConnection(fixture).change({ resources: [buildResource(102, { node: 'pve2', state: 'error' })] });
+    await fixture.clock.advance(300);
     assert.equal(
       row()?.description,
       facts(
@@ -279,24 +279,24 @@ describe('clusters tree', () => {
       ),
     );
     assertIncludes(row()?.accessibleLabel, tolerance(no.label));
-    only(bench).change({ clusters: [buildCluster('prod', { quorum: { state: 'unknown' } })] });
-    await bench.clock.advance(300);
+    onlyConnection(fixture).change({ clusters: [buildCluster('prod', { quorum: { state: 'unknown' } })] });
+    await fixture.clock.advance(300);
     assertIncludes(row()?.accessibleLabel, tolerance(commonMessages.unknown()));
     assert.ok([pass, no].every(({ badge }) => row()?.description.includes(badge) === false));
   });
 
   it('shows each step of a failover', async () => {
-    const bench = await openTree({
+    const fixture = await openTree({
       demo: {
         ...buildFleet('prod', { freshness: { intervalMs: 600_000 } }),
         nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs)],
       },
     });
-    const description = () => bench.tree.row('attention:demo.prod/node/pve2')?.description;
+    const description = () => fixture.tree.row('attention:demo.prod/node/pve2')?.description;
     assert.equal(description(), facts(fencingIn('1m'), checkPower));
-    await bench.clock.advance(65_000);
+    await fixture.clock.advance(65_000);
     assertStartsWith(description(), facts(recoveryMessages.fencingDue(), recoveryIn('55s')));
-    await bench.clock.advance(130_000);
+    await fixture.clock.advance(130_000);
     assertStartsWith(description(), facts(recoveryMessages.fencingDue(), recoveryMessages.recoveryDue()));
   });
 
@@ -307,14 +307,14 @@ describe('clusters tree', () => {
       buildNode('pve2', lrmOf('('.repeat(900_000))),
     ];
     const { tree } = await openTree({ demo: { ...buildFleet('prod'), nodes } });
-    unfold(tree);
+    expandAll(tree);
     const hoverOf = (node: string) => JSON.stringify(tree.tooltip(`node:demo.prod/${node}`));
     assert.match(hoverOf('pve1'), /active, watchdog active(?!,)/);
     assert.match(hoverOf('pve2'), messagePattern(haTableMessages.lrm));
   });
 
   it('shows a returning node as rejoining HA in every row and tooltip', async () => {
-    const bench = await openTree({
+    const fixture = await openTree({
       demo: {
         ...buildFleet('prod'),
         nodes: [
@@ -323,7 +323,7 @@ describe('clusters tree', () => {
         ],
       },
     });
-    const rows = unfold(bench.tree);
+    const rows = expandAll(fixture.tree);
     const rejoining = nodeStateMessages.rejoining();
     const row = rows.find(({ id }) => id === 'node:demo.prod/pve2');
     assert.equal(row?.description, facts(rejoining, oneHaResource));
@@ -343,23 +343,23 @@ describe('clusters tree', () => {
       rows[0]?.description,
       facts(headline(nodeAlarmMessages.rejoining(), { subject: 'pve2' }), quorateLabel()),
     );
-    assert.equal(bench.tree.row('cat:demo.prod/nodes')?.description, `2 · 1 ${rollUpMessages.rejoining()}`);
-    assertStartsWith(bench.tree.tooltip('node:demo.prod/pve2').markdown, `**pve2**: ${rejoining}`);
+    assert.equal(fixture.tree.row('cat:demo.prod/nodes')?.description, `2 · 1 ${rollUpMessages.rejoining()}`);
+    assertStartsWith(fixture.tree.tooltip('node:demo.prod/pve2').markdown, `**pve2**: ${rejoining}`);
     // The timestamp is omitted because it is in the node's time zone.
     assertIncludes(
-      bench.tree.tooltip('node:demo.prod/pve2').markdown,
+      fixture.tree.tooltip('node:demo.prod/pve2').markdown,
       `- ${haTableMessages.lrm()}: active, watchdog active\n`,
     );
-    only(bench).change({ nodes: [buildNode('pve2')] });
-    await bench.clock.advance(300);
-    assert.equal(bench.tree.row('node:demo.prod/pve2')?.tone, 'calm');
+    onlyConnection(fixture).change({ nodes: [buildNode('pve2')] });
+    await fixture.clock.advance(300);
+    assert.equal(fixture.tree.row('node:demo.prod/pve2')?.tone, 'calm');
   });
 
   it('marks all rows except nodes as stale without quorum', async () => {
     const { tree } = await openTree({
       demo: buildFleet('prod', { quorum: { state: 'notQuorate', votes: 1, margin: -1 } }),
     });
-    const [cluster, ...rows] = unfold(tree).filter(({ id }) => !/^node:|\/nodes$/.test(id));
+    const [cluster, ...rows] = expandAll(tree).filter(({ id }) => !/^node:|\/nodes$/.test(id));
     const noQuorum = quorumAlarmMessages.noQuorumWithVotes({
       votes: quorumStateMessages.votesOfExpected({ votes: 1, expected: 3 }),
     });
@@ -383,18 +383,18 @@ describe('clusters tree', () => {
   });
 
   it('keeps the rows of an unreachable cluster and shows their age', async () => {
-    const bench = await openTree({ demo: buildFleet('prod') });
-    const before = unfold(bench.tree).map(({ id }) => id);
-    await bench.clock.advance(134_000);
-    const [cluster, ...rows] = unfold(bench.tree);
+    const fixture = await openTree({ demo: buildFleet('prod') });
+    const before = expandAll(fixture.tree).map(({ id }) => id);
+    await fixture.clock.advance(134_000);
+    const [cluster, ...rows] = expandAll(fixture.tree);
     assert.equal(
       cluster?.description,
       facts(headline(connectivityAlarmMessages.noData(), { age: '2m', impact: guestsUnknown }), wasQuorate),
     );
     assert.equal(cluster?.badgeLetter, 'E');
     assert.deepEqual([cluster?.id, ...rows.map(({ id }) => id)], before);
-    assertStartsWith(bench.tree.message, `prod: ${connectivityAlarmMessages.noDataExplanation()}`);
-    assert.deepEqual(bench.tree.badge, {
+    assertStartsWith(fixture.tree.message, `prod: ${connectivityAlarmMessages.noDataExplanation()}`);
+    assert.deepEqual(fixture.tree.badge, {
       count: 1,
       tooltip: headline(connectivityAlarmMessages.noData(), { cluster: 'prod', impact: guestsUnknown }),
     });
@@ -402,11 +402,11 @@ describe('clusters tree', () => {
 
   it('explains why a branch is empty or incomplete', async () => {
     const error = buildError();
-    const of = async (over: Parameters<typeof buildCluster>[1]) => {
+    const of = async (overrides: Parameters<typeof buildCluster>[1]) => {
       const { tree } = await openTree({
-        demo: { clusters: [buildCluster('prod', over)], nodes: [buildNode()] },
+        demo: { clusters: [buildCluster('prod', overrides)], nodes: [buildNode()] },
       });
-      return lines(unfold(tree));
+      return lines(expandAll(tree));
     };
     assert.ok((await of({})).includes(treeMessages.noHaResources()));
     assert.ok((await of({})).includes(treeMessages.noHaRules()));
@@ -450,7 +450,7 @@ describe('clusters tree', () => {
         ],
       },
     });
-    assert.deepEqual(lines(unfold(tree)), [
+    assert.deepEqual(lines(expandAll(tree)), [
       `prod | ${freshnessStateMessages.loading()}`,
       treeMessages.loadingNodes(),
     ]);
@@ -537,22 +537,22 @@ describe('clusters tree', () => {
       tree.children(null).map((id) => tree.row(id)?.label),
       ['prod (left)', 'prod (right)'],
     );
-    const ids = unfold(tree).map(({ id }) => id);
+    const ids = expandAll(tree).map(({ id }) => id);
     assert.equal(new Set(ids).size, ids.length);
   });
 
   it('shows a failing connection as its own row next to the other clusters', async () => {
-    const bench = await openTree({ prod: buildFleet('prod'), 'dr-site': null });
-    bench.connections['dr-site']?.setState({ kind: 'halted', error: buildError({ code: 'unauthorized' }) });
-    await bench.clock.advance(300);
-    assert.deepEqual(bench.tree.children(null), ['cluster:prod.prod', 'connection:dr-site']);
-    const row = bench.tree.row('connection:dr-site');
+    const fixture = await openTree({ prod: buildFleet('prod'), 'dr-site': null });
+    fixture.connections['dr-site']?.setState({ kind: 'halted', error: buildError({ code: 'unauthorized' }) });
+    await fixture.clock.advance(300);
+    assert.deepEqual(fixture.tree.children(null), ['cluster:prod.prod', 'connection:dr-site']);
+    const row = fixture.tree.row('connection:dr-site');
     assert.deepEqual(
       [row?.description, row?.badgeLetter, row?.icon],
       [facts(failureStateMessages.keyRejected(), treeMessages.connection()), 'E', 'key'],
     );
     assert.match(row?.contextValue ?? '', /^connection\b.*\+key/);
-    assert.deepEqual(bench.tree.badge, {
+    assert.deepEqual(fixture.tree.badge, {
       count: 1,
       tooltip: headline(failureStateMessages.keyRejected(), {
         cluster: 'dr-site',
@@ -560,21 +560,21 @@ describe('clusters tree', () => {
       }),
     });
     assertIncludes(
-      bench.tree.tooltip('connection:dr-site').markdown,
+      fixture.tree.tooltip('connection:dr-site').markdown,
       escapeMarkdown(connectionErrorMessages.keyRejected()),
     );
   });
 
   it('omits the lockout countdown from the accessible label', async () => {
-    const bench = await openTree({ 'dr-site': null });
-    const retryAtMs = bench.clock.now() + 252_000;
-    bench.connections['dr-site']?.setState({
+    const fixture = await openTree({ 'dr-site': null });
+    const retryAtMs = fixture.clock.now() + 252_000;
+    fixture.connections['dr-site']?.setState({
       kind: 'waiting',
       retryAtMs,
       error: buildError({ code: 'lockedOut' }),
     });
-    await bench.clock.advance(1_000);
-    const row = bench.tree.row('connection:dr-site');
+    await fixture.clock.advance(1_000);
+    const row = fixture.tree.row('connection:dr-site');
     const lockedOut = failureStateMessages.lockedOut();
     assert.equal(
       row?.description,
@@ -588,57 +588,57 @@ describe('clusters tree', () => {
       ['dr-site', lockedOut, treeMessages.connection(), commonMessages.toneWarning()].join(', '),
     );
     assertIncludes(
-      bench.tree.tooltip('connection:dr-site').markdown,
+      fixture.tree.tooltip('connection:dr-site').markdown,
       `\n${escapeMarkdown(connectionErrorMessages.lockedOut())}`,
     );
   });
 
-  const refuseToken = async (bench: TreeBench): Promise<void> => {
+  const refuseToken = async (fixture: TreeFixture): Promise<void> => {
     const [cluster] = buildFleet('prod').clusters;
     assert.ok(cluster);
     const error = buildError({ code: 'unauthorized' });
-    bench.connections.prod?.change({
+    fixture.connections.prod?.change({
       clusters: [{ ...cluster, freshness: { ...cluster.freshness, consecutiveFailures: 1, error } }],
     });
-    await bench.clock.advance(300);
+    await fixture.clock.advance(300);
   };
 
   it('does not offer to update a token that is stored on the server', async () => {
-    const bench = await openTree({ prod: buildFleet('prod') });
-    await refuseToken(bench);
-    assert.equal(bench.tree.row('cluster:prod.prod')?.contextValue, 'cluster+stale');
+    const fixture = await openTree({ prod: buildFleet('prod') });
+    await refuseToken(fixture);
+    assert.equal(fixture.tree.row('cluster:prod.prod')?.contextValue, 'cluster+stale');
   });
 
   it('offers to update a rejected token and keeps the rows of the cluster', async () => {
-    const bench = await openTree({ prod: buildFleet('prod') }, 'proxmox');
-    const before = unfold(bench.tree).length;
-    await refuseToken(bench);
-    const row = bench.tree.row('cluster:prod.prod');
+    const fixture = await openTree({ prod: buildFleet('prod') }, 'proxmox');
+    const before = expandAll(fixture.tree).length;
+    await refuseToken(fixture);
+    const row = fixture.tree.row('cluster:prod.prod');
     assert.equal(
       row?.description,
       facts(headline(failureStateMessages.keyRejected(), { impact: guestsUnknown }), wasQuorate),
     );
     assert.match(row?.contextValue ?? '', /^cluster\+stale\+key\b/);
     assert.equal(row?.badgeLetter, 'E');
-    assert.equal(unfold(bench.tree).length, before);
+    assert.equal(expandAll(fixture.tree).length, before);
   });
 
   it('shows no connection row for an outage shorter than 10s', async () => {
-    const bench = await openTree({ prod: buildFleet('prod') });
-    only(bench).setState({
+    const fixture = await openTree({ prod: buildFleet('prod') });
+    onlyConnection(fixture).setState({
       kind: 'waiting',
-      error: buildError({ sinceMs: bench.clock.now() }),
-      retryAtMs: bench.clock.now() + 2_000,
+      error: buildError({ sinceMs: fixture.clock.now() }),
+      retryAtMs: fixture.clock.now() + 2_000,
     });
-    await bench.clock.advance(5_000);
-    assert.deepEqual(bench.tree.children(null), ['cluster:prod.prod']);
-    await bench.clock.advance(11_000);
-    assert.deepEqual(bench.tree.children(null), ['cluster:prod.prod', 'connection:prod']);
+    await fixture.clock.advance(5_000);
+    assert.deepEqual(fixture.tree.children(null), ['cluster:prod.prod']);
+    await fixture.clock.advance(11_000);
+    assert.deepEqual(fixture.tree.children(null), ['cluster:prod.prod', 'connection:prod']);
   });
 
   it('escapes markup and control characters in names', async () => {
     const name = '**b** [x](command:rm) <img src=x> $(zap) | \u202e\u0007 https://evil.example';
-    const bench = await openTree({
+    const fixture = await openTree({
       demo: {
         ...buildFleet('prod'),
         guests: [buildGuest(101, { name })],
@@ -646,29 +646,29 @@ describe('clusters tree', () => {
         rules: [buildRule('r', { comment: name, errors: { [name]: [name] } })],
       },
     });
-    const rows = unfold(bench.tree);
+    const rows = expandAll(fixture.tree);
     for (const { label, description, accessibleLabel } of rows)
       assert.doesNotMatch(`${label}${description}${accessibleLabel}`, /[\p{Cc}\p{Cf}]/u);
     const row = rows.find(({ id }) => id === 'ha:demo.prod/vm:101');
     assert.ok([...(row?.label ?? '')].length <= 'vm:101 '.length + 60);
     for (const { id } of rows) {
-      const { markdown } = bench.tree.tooltip(id);
+      const { markdown } = fixture.tree.tooltip(id);
       assert.doesNotMatch(markdown, /\]\(command|<img|\$\(zap\)|https:\/\/evil/, id);
     }
-    assert.match(bench.tree.tooltip('ha:demo.prod/vm:101').markdown, /&#36;\\\(zap\\\)/);
+    assert.match(fixture.tree.tooltip('ha:demo.prod/vm:101').markdown, /&#36;\\\(zap\\\)/);
   });
 
   it('gives every row an accessible label', async () => {
-    const bench = await openTree({
+    const fixture = await openTree({
       demo: {
         ...buildFleet('prod'),
         resources: [buildResource(105, { name: 'db-01', state: 'error', node: 'pve2' })],
       },
     });
-    const rows = unfold(bench.tree);
+    const rows = expandAll(fixture.tree);
     assert.ok(rows.every(({ accessibleLabel }) => accessibleLabel !== ''));
     assert.equal(
-      bench.tree.row('ha:demo.prod/vm:105')?.accessibleLabel,
+      fixture.tree.row('ha:demo.prod/vm:105')?.accessibleLabel,
       [
         'vm:105 db-01',
         treeMessages.haResource(),
@@ -740,30 +740,30 @@ describe('clusters tree', () => {
 
 describe('tree updates', () => {
   it('are empty if nothing visible changed', async () => {
-    const bench = await openTree({ demo: buildFleet('prod') });
-    unfold(bench.tree);
-    only(bench).change({
+    const fixture = await openTree({ demo: buildFleet('prod') });
+    expandAll(fixture.tree);
+    onlyConnection(fixture).change({
       resources: [buildResource(101, { rawStatus: 'other text', maxRestart: 3 })],
       clusters: [buildCluster('prod', { freshness: { lastSuccessMs: builtAtMs + 100 } })],
     });
-    await bench.clock.advance(300);
-    assert.deepEqual(bench.announced(), []);
+    await fixture.clock.advance(300);
+    assert.deepEqual(fixture.changedIds(), []);
   });
 
   it('include exactly the rows that changed', async () => {
-    const bench = await openTree({ demo: buildFleet('prod') });
-    unfold(bench.tree);
-    only(bench).change({ resources: [buildResource(101, { state: 'migrate' })] });
-    await bench.clock.advance(300);
-    assert.deepEqual(bench.announced(), ['cat:demo.prod/resources', 'ha:demo.prod/vm:101']);
+    const fixture = await openTree({ demo: buildFleet('prod') });
+    expandAll(fixture.tree);
+    onlyConnection(fixture).change({ resources: [buildResource(101, { state: 'migrate' })] });
+    await fixture.clock.advance(300);
+    assert.deepEqual(fixture.changedIds(), ['cat:demo.prod/resources', 'ha:demo.prod/vm:101']);
   });
 
   it('include both nodes of a moved resource and its violated rule', async () => {
-    const bench = await openTree({ demo: buildFleet('prod') });
-    unfold(bench.tree);
-    only(bench).change({ resources: [buildResource(102, { node: 'pve1' })] });
-    await bench.clock.advance(300);
-    assert.deepEqual(bench.announced(), [
+    const fixture = await openTree({ demo: buildFleet('prod') });
+    expandAll(fixture.tree);
+    onlyConnection(fixture).change({ resources: [buildResource(102, { node: 'pve1' })] });
+    await fixture.clock.advance(300);
+    assert.deepEqual(fixture.changedIds(), [
       'cat:demo.prod/rules',
       'cluster:demo.prod',
       'ha:demo.prod/vm:102',
@@ -774,73 +774,73 @@ describe('tree updates', () => {
   });
 
   it('include the branch when a row is added or removed', async () => {
-    const bench = await openTree({ demo: buildFleet('prod') });
-    unfold(bench.tree);
-    only(bench).change({ guests: [buildGuest(104, { haManaged: 'notManaged' })] });
-    await bench.clock.advance(300);
-    assert.deepEqual(bench.announced(), ['cat:demo.prod/guests']);
-    assert.ok(bench.tree.children('cat:demo.prod/guests').includes('guest:demo.prod/104'));
-    only(bench).change({}, ['guest:prod/104']);
-    await bench.clock.advance(300);
-    assert.deepEqual(bench.announced(), ['cat:demo.prod/guests']);
-    assert.equal(bench.tree.row('guest:demo.prod/104'), undefined);
+    const fixture = await openTree({ demo: buildFleet('prod') });
+    expandAll(fixture.tree);
+    onlyConnection(fixture).change({ guests: [buildGuest(104, { haManaged: 'notManaged' })] });
+    await fixture.clock.advance(300);
+    assert.deepEqual(fixture.changedIds(), ['cat:demo.prod/guests']);
+    assert.ok(fixture.tree.children('cat:demo.prod/guests').includes('guest:demo.prod/104'));
+    onlyConnection(fixture).change({}, ['guest:prod/104']);
+    await fixture.clock.advance(300);
+    assert.deepEqual(fixture.changedIds(), ['cat:demo.prod/guests']);
+    assert.equal(fixture.tree.row('guest:demo.prod/104'), undefined);
   });
 
   it('skip rows that were never expanded', async () => {
-    const bench = await openTree({ demo: buildFleet('prod') });
-    for (const id of bench.tree.children(null)) bench.tree.row(id);
-    only(bench).change({ guests: [buildGuest(103, { status: 'stopped' })] });
-    await bench.clock.advance(300);
-    assert.deepEqual(bench.announced(), []);
+    const fixture = await openTree({ demo: buildFleet('prod') });
+    for (const id of fixture.tree.children(null)) fixture.tree.row(id);
+    onlyConnection(fixture).change({ guests: [buildGuest(103, { status: 'stopped' })] });
+    await fixture.clock.advance(300);
+    assert.deepEqual(fixture.changedIds(), []);
   });
 
   it('include the roots when a cluster is added', async () => {
-    const bench = await openTree({ demo: buildFleet('prod') });
-    unfold(bench.tree);
-    only(bench).change(buildFleet('lab'));
-    await bench.clock.advance(300);
-    assert.ok(bench.announced().includes(null));
+    const fixture = await openTree({ demo: buildFleet('prod') });
+    expandAll(fixture.tree);
+    onlyConnection(fixture).change(buildFleet('lab'));
+    await fixture.clock.advance(300);
+    assert.ok(fixture.changedIds().includes(null));
   });
 
   it('refresh only time-dependent rows every 5s', async () => {
-    const bench = await openTree({
+    const fixture = await openTree({
       demo: {
         ...buildFleet('prod', { freshness: { intervalMs: 600_000 } }),
         nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs), buildNode('pve3')],
       },
     });
-    unfold(bench.tree);
-    bench.announced();
-    await bench.clock.advance(5_300);
-    assert.deepEqual(bench.announced(), ['attention:demo.prod/node/pve2']);
+    expandAll(fixture.tree);
+    fixture.changedIds();
+    await fixture.clock.advance(5_300);
+    assert.deepEqual(fixture.changedIds(), ['attention:demo.prod/node/pve2']);
   });
 
-  const troubles: Record<string, Partial<FleetRecords>> = {
+  const scenarios: Record<string, Partial<FleetRecords>> = {
     'an offline node': { nodes: [buildOfflineNode('pve2', builtAtMs)] },
     'a resource in error': { resources: [buildResource(101, { state: 'error' })] },
     'an unreachable cluster': {
       clusters: [buildCluster('prod', { freshness: { consecutiveFailures: 3, error: buildError() } })],
     },
   };
-  for (const [trouble, records] of Object.entries(troubles))
+  for (const [scenario, records] of Object.entries(scenarios))
     for (const isAcknowledged of [false, true])
-      it(`redraw parent rows at most once a minute for ${trouble}${isAcknowledged ? ' (acknowledged)' : ''}`, async () => {
-        const bench = await openTree({ demo: buildFleet('prod', { freshness: { intervalMs: 600_000 } }) });
-        const { tree, model, clock } = bench;
-        unfold(tree);
-        only(bench).change(records);
+      it(`redraw parent rows at most once a minute for ${scenario}${isAcknowledged ? ' (acknowledged)' : ''}`, async () => {
+        const fixture = await openTree({ demo: buildFleet('prod', { freshness: { intervalMs: 600_000 } }) });
+        const { tree, model, clock } = fixture;
+        expandAll(tree);
+        onlyConnection(fixture).change(records);
         await clock.advance(300);
         if (isAcknowledged) model.alarms.acknowledgements.add(model.alarms.all(), 'mira', clock.now());
         await clock.advance(300);
-        unfold(tree);
-        bench.announced();
-        const holders: (string | null)[] = [];
+        expandAll(tree);
+        fixture.changedIds();
+        const redrawnParents: (string | null)[] = [];
         for (let second = 0; second < 150; second += 1) {
           await clock.advance(1_000);
           tree.tick();
-          holders.push(...bench.announced().filter((id) => tree.children(id).length > 0));
+          redrawnParents.push(...fixture.changedIds().filter((id) => tree.children(id).length > 0));
         }
-        assert.ok(holders.length <= 2, holders.join());
+        assert.ok(redrawnParents.length <= 2, redrawnParents.join());
       });
 
   it('show the duration of an outage longer than a day in hours', async () => {
@@ -852,15 +852,15 @@ describe('tree updates', () => {
   });
 
   it('include every visible row of a cluster that lost quorum, and move it to the top', async () => {
-    const bench = await openTree({ demo: joinFleets(buildFleet('prod'), buildFleet('lab')) });
-    const shown = unfold(bench.tree).map(({ id }) => id);
-    only(bench).change({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', margin: -1 } })] });
-    await bench.clock.advance(300);
+    const fixture = await openTree({ demo: joinFleets(buildFleet('prod'), buildFleet('lab')) });
+    const shown = expandAll(fixture.tree).map(({ id }) => id);
+    onlyConnection(fixture).change({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', margin: -1 } })] });
+    await fixture.clock.advance(300);
     assert.deepEqual(
-      bench.announced().filter((id) => id !== null),
+      fixture.changedIds().filter((id) => id !== null),
       shown.filter((id) => id.includes('demo.prod')).sort(),
     );
-    assert.deepEqual(bench.tree.children(null), ['cluster:demo.prod', 'cluster:demo.lab']);
+    assert.deepEqual(fixture.tree.children(null), ['cluster:demo.prod', 'cluster:demo.lab']);
   });
 });
 
@@ -881,7 +881,7 @@ describe('the tree filter', () => {
     const { tree } = await openTree({ demo: fleet() });
     const found = (text: string) => {
       tree.filter = { ...emptyFilter, text };
-      return unfold(tree)
+      return expandAll(tree)
         .map(({ id }) => id)
         .filter((id) => /^(guest|ha|node|rule):/.test(id));
     };
@@ -889,7 +889,7 @@ describe('the tree filter', () => {
     assert.deepEqual(found('core prod'), ['ha:demo.prod/vm:102']);
     assert.deepEqual(found('9000'), ['guest:demo.prod/9000']);
     assert.deepEqual(found('nothing-like-it'), []);
-    assert.deepEqual(lines(unfold(tree)), [treeMessages.noMatches()]);
+    assert.deepEqual(lines(expandAll(tree)), [treeMessages.noMatches()]);
   });
 
   it('is described above the tree', async () => {
@@ -916,21 +916,21 @@ describe('the tree filter', () => {
   });
 
   it('applies to later changes', async () => {
-    const bench = await openTree({ demo: fleet() });
-    bench.tree.filter = { ...emptyFilter, problemsOnly: true };
-    unfold(bench.tree);
-    bench.announced();
-    only(bench).change({ guests: [buildGuest(103, { status: 'io-error' })] });
-    await bench.clock.advance(300);
-    assert.deepEqual(bench.tree.children('cat:demo.prod/guests'), ['guest:demo.prod/103']);
-    assert.ok(bench.announced().includes('cluster:demo.prod'));
+    const fixture = await openTree({ demo: fleet() });
+    fixture.tree.filter = { ...emptyFilter, problemsOnly: true };
+    expandAll(fixture.tree);
+    fixture.changedIds();
+    onlyConnection(fixture).change({ guests: [buildGuest(103, { status: 'io-error' })] });
+    await fixture.clock.advance(300);
+    assert.deepEqual(fixture.tree.children('cat:demo.prod/guests'), ['guest:demo.prod/103']);
+    assert.ok(fixture.changedIds().includes('cluster:demo.prod'));
   });
 
   it('fires a change event for branches that lose rows', async () => {
-    const bench = await openTree({ demo: fleet() });
-    unfold(bench.tree);
-    bench.announced();
-    bench.tree.filter = { ...emptyFilter, text: 'db-01' };
-    assert.ok(bench.announced().includes('cat:demo.prod/resources'));
+    const fixture = await openTree({ demo: fleet() });
+    expandAll(fixture.tree);
+    fixture.changedIds();
+    fixture.tree.filter = { ...emptyFilter, text: 'db-01' };
+    assert.ok(fixture.changedIds().includes('cat:demo.prod/resources'));
   });
 });

@@ -19,7 +19,7 @@ import {
   buildNode,
   builtAtMs,
 } from '../../../support/fleetBuilders.ts';
-import { only, openModel } from '../support.ts';
+import { onlyConnection, openModel } from '../support.ts';
 
 const noPool = treeMessages.noPool();
 const notReported = stateMessages.notReported();
@@ -35,8 +35,8 @@ const guests = (): Guest[] => [
 
 /** Opens a tree with these guests and records its change events. */
 function openTree(list: readonly Guest[] = guests()) {
-  const bench = openModel({ demo: { ...buildFleet('prod'), resources: [], guests: [...list] } });
-  const tree = createFleetTree(bench.model, bench.clock);
+  const fixture = openModel({ demo: { ...buildFleet('prod'), resources: [], guests: [...list] } });
+  const tree = createFleetTree(fixture.model, fixture.clock);
   let ids: (string | null)[] = [];
   tree.onDidChange(({ rows }) => ids.push(...rows));
   const branch = 'cat:demo.prod/guests';
@@ -62,12 +62,12 @@ function openTree(list: readonly Guest[] = guests()) {
     }
     return found;
   };
-  const announced = (): (string | null)[] => {
+  const changedIds = (): (string | null)[] => {
     const seen = ids;
     ids = [];
     return seen.sort();
   };
-  return { ...bench, tree, branch, groups, announced };
+  return { ...fixture, tree, branch, groups, announced: changedIds };
 }
 
 describe('guest groups in the tree', () => {
@@ -88,15 +88,15 @@ describe('guest groups in the tree', () => {
   }
 
   it('update only the Guests branch when the grouping changes', () => {
-    const { tree, branch, groups, announced } = openTree();
+    const { tree, branch, groups, announced: changedIds } = openTree();
     groups();
     for (const grouping of ['node', 'state', 'pool', 'none', 'state', 'node'] as const) {
       tree.guestGrouping = grouping;
-      assert.deepEqual(announced(), [branch]);
+      assert.deepEqual(changedIds(), [branch]);
       assert.deepEqual(groups(), expected[grouping]);
     }
     tree.guestGrouping = 'node';
-    assert.deepEqual(announced(), []);
+    assert.deepEqual(changedIds(), []);
   });
 
   it('have stable ids that differ between groupings', () => {
@@ -118,44 +118,44 @@ describe('guest groups in the tree', () => {
   });
 
   it('update only the affected groups when a guest changes state', async () => {
-    const bench = openTree([...guests(), buildGuest(105, { node: 'pve1' })]);
-    bench.tree.guestGrouping = 'state';
-    bench.groups();
-    bench.announced();
-    only(bench).change({ guests: [buildGuest(105, { node: 'pve1', status: 'stopped' })] });
-    await bench.clock.advance(300);
-    assert.deepEqual(bench.announced(), [
+    const fixture = openTree([...guests(), buildGuest(105, { node: 'pve1' })]);
+    fixture.tree.guestGrouping = 'state';
+    fixture.groups();
+    fixture.announced();
+    onlyConnection(fixture).change({ guests: [buildGuest(105, { node: 'pve1', status: 'stopped' })] });
+    await fixture.clock.advance(300);
+    assert.deepEqual(fixture.announced(), [
       `cat:demo.prod/guests/state/${running}`,
       `cat:demo.prod/guests/state/${stopped}`,
     ]);
-    assert.deepEqual(bench.groups()[stopped], ['102', '105']);
-    bench.tree.guestGrouping = 'pool';
-    bench.groups();
-    bench.announced();
-    only(bench).change({ guests: [buildGuest(105, { node: 'pve1', status: 'running' })] });
-    await bench.clock.advance(300);
-    assert.deepEqual(bench.announced(), ['guest:demo.prod/105']);
+    assert.deepEqual(fixture.groups()[stopped], ['102', '105']);
+    fixture.tree.guestGrouping = 'pool';
+    fixture.groups();
+    fixture.announced();
+    onlyConnection(fixture).change({ guests: [buildGuest(105, { node: 'pve1', status: 'running' })] });
+    await fixture.clock.advance(300);
+    assert.deepEqual(fixture.announced(), ['guest:demo.prod/105']);
   });
 
   it('follow a guest to another pool and disappear with their last guest', async () => {
-    const bench = openTree();
-    bench.tree.guestGrouping = 'pool';
-    bench.groups();
-    only(bench).change({ guests: [buildGuest(104, { node: null, pool: 'web', status: null })] });
-    await bench.clock.advance(300);
-    assert.deepEqual(bench.groups(), { web: ['101', '104'], 'web/blue': ['102'], [noPool]: ['103'] });
-    only(bench).change({}, ['guest:prod/102']);
-    await bench.clock.advance(300);
-    assert.deepEqual(bench.groups(), { web: ['101', '104'], [noPool]: ['103'] });
+    const fixture = openTree();
+    fixture.tree.guestGrouping = 'pool';
+    fixture.groups();
+    onlyConnection(fixture).change({ guests: [buildGuest(104, { node: null, pool: 'web', status: null })] });
+    await fixture.clock.advance(300);
+    assert.deepEqual(fixture.groups(), { web: ['101', '104'], 'web/blue': ['102'], [noPool]: ['103'] });
+    onlyConnection(fixture).change({}, ['guest:prod/102']);
+    await fixture.clock.advance(300);
+    assert.deepEqual(fixture.groups(), { web: ['101', '104'], [noPool]: ['103'] });
   });
 
   it('use the last seen state for guests on an offline node', async () => {
-    const bench = openTree();
-    bench.tree.guestGrouping = 'state';
-    bench.groups();
-    only(bench).change({ nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs)] });
-    await bench.clock.advance(300);
-    assert.deepEqual(bench.groups(), {
+    const fixture = openTree();
+    fixture.tree.guestGrouping = 'state';
+    fixture.groups();
+    onlyConnection(fixture).change({ nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs)] });
+    await fixture.clock.advance(300);
+    assert.deepEqual(fixture.groups(), {
       [stateMessages.lastSeen({ state: stopped })]: ['102'],
       [notReported]: ['104'],
       [running]: ['101', '103'],
@@ -183,14 +183,14 @@ describe('guest groups in the tree', () => {
   });
 
   it('are rebuilt when a cluster is removed and returns with other guests', async () => {
-    const bench = openTree();
-    bench.tree.guestGrouping = 'node';
-    bench.groups();
-    only(bench).change({}, ['cluster:prod', ...guests().map(({ id }) => id)]);
-    await bench.clock.advance(300);
-    only(bench).change({ clusters: [buildCluster('prod')], guests: [buildGuest(102, { node: 'pve1' })] });
-    await bench.clock.advance(300);
-    assert.deepEqual(bench.groups(), { pve1: ['102'] });
+    const fixture = openTree();
+    fixture.tree.guestGrouping = 'node';
+    fixture.groups();
+    onlyConnection(fixture).change({}, ['cluster:prod', ...guests().map(({ id }) => id)]);
+    await fixture.clock.advance(300);
+    onlyConnection(fixture).change({ clusters: [buildCluster('prod')], guests: [buildGuest(102, { node: 'pve1' })] });
+    await fixture.clock.advance(300);
+    assert.deepEqual(fixture.groups(), { pve1: ['102'] });
   });
 
   it('fall back to the default grouping if the stored value is invalid', () => {

@@ -15,7 +15,7 @@ import { treeTooltipMessages } from '../../../../src/ui/tree/treeTooltipMessages
 import { buildFleet, buildGuest, buildResource } from '../../../support/fleetBuilders.ts';
 import { seeded } from '../../../support/randomGuests.ts';
 import { assertIncludes } from '../expectedTexts.ts';
-import { only, openModel } from '../support.ts';
+import { onlyConnection, openModel } from '../support.ts';
 
 const withHa = 'ha:demo.prod/vm:101';
 const started = haResourceStateMessages.started();
@@ -27,10 +27,10 @@ const oneTemplate = treeMessages.templateCount({ count: 1 });
 const moreRows = treeMessages.moreRows({ count: 200 });
 
 function openTree(records: Partial<FleetRecords> = {}, grouping: GuestGrouping = 'automatic') {
-  const bench = openModel({ demo: { ...buildFleet('prod'), ...records } });
-  const tree = createFleetTree(bench.model, bench.clock);
+  const fixture = openModel({ demo: { ...buildFleet('prod'), ...records } });
+  const tree = createFleetTree(fixture.model, fixture.clock);
   tree.guestGrouping = grouping;
-  return { ...bench, tree };
+  return { ...fixture, tree };
 }
 
 /** Returns the expanded HA Resources and Guests branches as indented lines. */
@@ -84,10 +84,10 @@ describe('a guest with HA in the tree', () => {
     assert.equal(more()?.label, moreRows);
     assert.deepEqual(more()?.open, { kind: 'command', command: 'proxbox.view.filter', argument: '' });
     assert.ok(!tree.children(branch).includes(last));
-    const announced: (string | null)[] = [];
-    tree.onDidChange(({ rows }) => announced.push(...rows));
+    const changedIds: (string | null)[] = [];
+    tree.onDidChange(({ rows }) => changedIds.push(...rows));
     tree.include(last);
-    assert.deepEqual(announced, [branch]);
+    assert.deepEqual(changedIds, [branch]);
     assert.equal(tree.children(branch).indexOf(last), 999);
     assert.equal(more()?.label, moreRows);
     tree.filter = { ...emptyFilter, text: 'guest-2150' };
@@ -167,12 +167,12 @@ describe('a guest with HA in the tree', () => {
 
   for (const grouping of guestGroupings)
     it(`is listed exactly once in the "${grouping}" grouping as records are added and removed`, async () => {
-      const bench = openTree({}, grouping);
+      const fixture = openTree({}, grouping);
       const random = seeded(16);
       const oneOf = <T>(...choices: T[]): T => choices[Math.floor(random() * choices.length)] as T;
       for (let step = 0; step < 200; step += 1) {
-        if (step === 100) bench.tree.filter = { ...emptyFilter, text: 'pve2' };
-        outline(bench.tree);
+        if (step === 100) fixture.tree.filter = { ...emptyFilter, text: 'pve2' };
+        outline(fixture.tree);
         const [vmid, node] = [oneOf(101, 102, 103), oneOf('pve1', 'pve2')];
         const guest = buildGuest(vmid, {
           node,
@@ -185,14 +185,14 @@ describe('a guest with HA in the tree', () => {
           [{ resources: [resource] }, []],
           [{}, [oneOf(guest.id, resource.id)]],
         );
-        only(bench).change(changed, removed, bench.clock.now());
-        await bench.clock.advance(260);
-        const fresh = createFleetTree(bench.model, bench.clock);
+        onlyConnection(fixture).change(changed, removed, fixture.clock.now());
+        await fixture.clock.advance(260);
+        const fresh = createFleetTree(fixture.model, fixture.clock);
         fresh.guestGrouping = grouping;
-        fresh.filter = bench.tree.filter;
-        const lines = outline(bench.tree);
+        fresh.filter = fixture.tree.filter;
+        const lines = outline(fixture.tree);
         assert.deepEqual(lines, outline(fresh), `step ${step}`);
-        const { guest: guests, ha } = bench.model.index('cluster:demo.prod').ids;
+        const { guest: guests, ha } = fixture.model.index('cluster:demo.prod').ids;
         const isThere = [...guests, ...ha].some((id) => id.endsWith(String(vmid)));
         const count = lines.filter((line) => line.includes(`guest-${vmid} |`)).length;
         assert.ok(count === Number(isThere) || (step >= 100 && count === 0), lines.join('\n'));
