@@ -6,10 +6,10 @@ import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { announce, cacheDir } from './lib/base.mjs';
 import {
-  quietSettings,
   type EditorServer,
   hasSettings,
   installVsix,
+  quietSettings,
   startEditorServer,
   writeSettings,
 } from './lib/editorServer.ts';

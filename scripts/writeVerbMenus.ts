@@ -2,7 +2,7 @@
 // Usage: node scripts/writeVerbMenus.ts
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { type Manifest, withOperationMenus } from './lib/verbMenus.ts';
+import { type Manifest, withOperationMenus } from './lib/operationMenus.ts';
 
 const file = fileURLToPath(new URL('../package.json', import.meta.url));
 const manifest = JSON.parse(readFileSync(file, 'utf8')) as Manifest;

@@ -5,7 +5,7 @@ import { renderButtons } from './button.ts';
 import { sendAction } from './host.ts';
 import { actionLink } from './links.ts';
 import { toneIcon } from './stateBadge.ts';
-import { stopwatch, withAge } from './ticking.ts';
+import { stopwatch, withAge } from './timers.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
 const minVisibleBanners = 2;

@@ -1,13 +1,13 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { live } from 'lit/directives/live.js';
 import type { Block, ChoicesBlock, ListBlock, SectionBlock, TableChange } from '../src/contract/page.ts';
+import { renderDiagram } from './beforeAfterDiagram.ts';
 import { renderButtons } from './button.ts';
 import { renderCards, renderFacts } from './cards.ts';
 import { heading } from './heading.ts';
 import { sendAction } from './host.ts';
 import { renderLine } from './line.ts';
 import { chartKey, PercentChart } from './percentChart.ts';
-import { renderDiagram } from './picture.ts';
 import { rowContext } from './rowContext.ts';
 import { chartLegend, StripChart } from './stripChart.ts';
 import { TableElement } from './table/tableElement.ts';

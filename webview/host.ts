@@ -1,4 +1,4 @@
-import type { PageToHostMessage, HostToPageMessage } from '../src/contract/page.ts';
+import type { HostToPageMessage, PageToHostMessage } from '../src/contract/page.ts';
 import type { PageAction } from '../src/contract/panels.ts';
 import { webviewMessages } from './webviewMessages.ts';
 

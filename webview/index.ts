@@ -1,6 +1,6 @@
 import { html, render, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
-import type { PageHead, HostToPageMessage } from '../src/contract/page.ts';
+import type { HostToPageMessage, PageHead } from '../src/contract/page.ts';
 import { renderBanners } from './banners.ts';
 import { renderBlock, renderChoices } from './blocks.ts';
 import { renderButtons } from './button.ts';
@@ -8,7 +8,7 @@ import { listen, send } from './host.ts';
 import { renderLine } from './line.ts';
 import { skipLink } from './links.ts';
 import { rowContext } from './rowContext.ts';
-import { setHostClock, startTicking } from './ticking.ts';
+import { setHostClock, startTicking } from './timers.ts';
 import { registerControls } from './toolkit.ts';
 import { webviewMessages } from './webviewMessages.ts';
 import './theme.css';

@@ -1,10 +1,10 @@
 import { html, nothing, type TemplateResult } from 'lit';
-import { formatTime, formatDay } from '../src/base/clockText.ts';
+import { formatDay, formatTime } from '../src/base/formatTime.ts';
 import type { Line, Span } from '../src/contract/page.ts';
 import { sendAction } from './host.ts';
 import { actionLink } from './links.ts';
 import { stateBadge } from './stateBadge.ts';
-import { countdown, deadlineTimer, stopwatch } from './ticking.ts';
+import { countdown, deadlineTimer, stopwatch } from './timers.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
 /** Renders a line of rich text: plain strings, emphasis, states, timers and links. */

@@ -1,6 +1,6 @@
 import { html, type TemplateResult } from 'lit';
 import uPlot from 'uplot';
-import { formatTime, formatDay } from '../src/base/clockText.ts';
+import { formatDay, formatTime } from '../src/base/formatTime.ts';
 import type { ChartBlock } from '../src/contract/page.ts';
 import 'uplot/dist/uPlot.min.css';
 
@@ -11,7 +11,9 @@ const heightPx = 130;
 /** Labels midnight with its date, so that a week does not show 00:00 seven times. */
 function formatAxisTime(timeS: number): string {
   const date = new Date(timeS * 1000);
-  return date.getHours() === 0 && date.getMinutes() === 0 ? formatDay(timeS * 1000) : formatTime(timeS * 1000);
+  return date.getHours() === 0 && date.getMinutes() === 0
+    ? formatDay(timeS * 1000)
+    : formatTime(timeS * 1000);
 }
 
 /** Colors of the two series. The second is also dashed, so that they can be distinguished without color. */

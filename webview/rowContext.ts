@@ -31,4 +31,7 @@ export function rowContext(rowId: string, options: RowContextOptions): string {
 }
 
 /** The context for a deleted record, which has no menu. */
-export const deletedRowContext = JSON.stringify({ webviewSection: 'gone', preventDefaultContextMenuItems: true });
+export const deletedRowContext = JSON.stringify({
+  webviewSection: 'gone',
+  preventDefaultContextMenuItems: true,
+});

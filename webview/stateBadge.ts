@@ -1,7 +1,7 @@
 import { html, type TemplateResult } from 'lit';
 import type { StateView, Tone } from '../src/contract/stateView.ts';
 import { defaultTimedText } from '../src/contract/timedText.ts';
-import { age, withAge } from './ticking.ts';
+import { age, withAge } from './timers.ts';
 
 /** Renders a state as an icon and a label. */
 

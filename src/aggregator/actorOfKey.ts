@@ -1,7 +1,7 @@
 import type { Clock } from '../base/clock.ts';
 import type { ActorLookup } from './changes/intentActor.ts';
 import { type ConfiguredKey, configuredKeyId, type KeyIdentity } from './identity/apiKeys.ts';
-import { issuerOf, issuersOf } from './identity/keyMakers.ts';
+import { issuerOf, issuersOf } from './identity/keyIssuers.ts';
 import { isUsable, type KeyRepository } from './identity/keyRepository.ts';
 
 /** Creates a lookup of actors by key ID, for runs that continue after the request that started them has ended. */

@@ -26,7 +26,7 @@ import { KeyChangeError } from './identity/keyRepository.ts';
 import { reportLines } from './netbox/reportLines.ts';
 import { openAggregator } from './openAggregator.ts';
 import { CredentialVault } from './plugin/credentialVault.ts';
-import { RegistrationError } from './plugin/registrationRefusal.ts';
+import { RegistrationError } from './plugin/registrationError.ts';
 import { withRegistered } from './plugin/withRegistered.ts';
 import { siteNamesOf } from './serve/access/sameSite.ts';
 import { createJsonLogger, type LogLevel, logLevels } from './serve/jsonLogger.ts';

@@ -1,16 +1,16 @@
 import type { Clock } from '../base/clock.ts';
 import type { ClusterEndpoint } from '../contract/model/cluster.ts';
 import { parsePveToken } from '../contract/pveToken.ts';
-import { InvalidCaError, parseCaCertificates } from '../http/authorities.ts';
+import { InvalidCaError, parseCaCertificates } from '../http/caCertificates.ts';
 import { authoritiesOf } from '../http/caFile.ts';
 import { HttpFailure } from '../http/httpFailure.ts';
 import { httpMessages } from '../http/httpMessages.ts';
 import { normalizeFingerprint, type TlsTrust } from '../http/tlsConnect.ts';
 import {
-  type ResponseScanner,
   PveClient,
   type PveEndpoint,
   type PveParams,
+  type ResponseScanner,
   sendDestroy,
 } from '../pve/pveClient.ts';
 import type { ConsoleOptions, PveConsole } from '../pve/pveConsole.ts';

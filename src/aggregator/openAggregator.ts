@@ -26,23 +26,23 @@ import {
   recordHistory,
 } from './history/historyRecorder.ts';
 import { memoryHistory } from './history/memoryHistory.ts';
-import { createConfiguredKeys, combineVerifiers } from './identity/apiKeys.ts';
-import { BootstrapSecret } from './identity/firstKeyOffer.ts';
+import { combineVerifiers, createConfiguredKeys } from './identity/apiKeys.ts';
+import { BootstrapSecret } from './identity/bootstrapSecret.ts';
 import { isUsable } from './identity/keyRepository.ts';
 import { KeyRing } from './identity/keyRing.ts';
 import { fleetAccess } from './netbox/fleetAccess.ts';
-import { syncAfterRuns } from './netbox/followRuns.ts';
 import { NetBoxRunError } from './netbox/netboxRun.ts';
 import { NetBoxSyncService } from './netbox/netboxSyncService.ts';
 import { openNetBox } from './netbox/openNetBox.ts';
+import { syncAfterRuns } from './netbox/syncAfterRuns.ts';
 import { Plugin } from './plugin/plugin.ts';
 import type { RegisteredNetBox } from './plugin/pluginNetBox.ts';
 import { RegisteredSyncService } from './plugin/registeredSyncService.ts';
-import { warmUpPrediction } from './serve/practiseForesight.ts';
+import { warmUpPrediction } from './serve/warmUpPrediction.ts';
 import { openStore } from './store/openStore.ts';
 import type { SettingsRepository } from './store/settingsRepository.ts';
 import type { Store } from './store/store.ts';
-import { isStoreUnreachable, demoteStoreOutageLogs } from './store/storeAway.ts';
+import { demoteStoreOutageLogs, isStoreUnreachable } from './store/storeUnreachableError.ts';
 
 export interface OpenAggregatorOptions
   extends Pick<
@@ -177,7 +177,9 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       : null;
   const syncsNetBox = configuredSync !== null || registeredSync !== null;
   const runSubscription =
-    configuredSync === null || writeSide === null ? null : syncAfterRuns(writeSide.intent, configuredSync, logger);
+    configuredSync === null || writeSide === null
+      ? null
+      : syncAfterRuns(writeSide.intent, configuredSync, logger);
   const aggregator = createAggregator({
     ...options,
     clock,
@@ -278,7 +280,8 @@ async function openWriteSide(
   // Over the network, the first caller would gain control of the server. There, only the command line can create the
   // first key.
   const isOffered = !hasConfiguredKeys && !ring.isConfigured && allowedHosts !== null;
-  const folder = config.store?.kind === 'sqlite' ? path.dirname(path.resolve(config.store.file)) : stateFolder;
+  const folder =
+    config.store?.kind === 'sqlite' ? path.dirname(path.resolve(config.store.file)) : stateFolder;
   const firstKey = isOffered ? offerFirstKey(logger, folder) : null;
   ring.onDidAdd(() => firstKey?.dispose());
   return { store, ring, intent, consoles, firstKey };
@@ -311,7 +314,8 @@ function readIntentSettings(settings: SettingsRepository, approvals: ApprovalsCo
       trustedNetBoxActors: approvals.trustedNetBoxActors,
       warnPlaintextPassword: current.intent_warn_plaintext_password,
       deletionTtlDays: current.intent_deletion_request_ttl_days,
-      allowsWrites: ({ key }) => current.endpoints.some((row) => row.cluster === key && row.allow_writes === 1),
+      allowsWrites: ({ key }) =>
+        current.endpoints.some((row) => row.cluster === key && row.allow_writes === 1),
     };
   };
 }

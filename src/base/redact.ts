@@ -1,11 +1,11 @@
 import {
-  truncateForSearch,
+  classifySecretSuffix,
   isSecretName,
   quotedValue,
   replaceValues,
   type Setting,
-  classifySecretSuffix,
-} from './secretWords.ts';
+  truncateForSearch,
+} from './secretNames.ts';
 
 /**
  * Credentials with a recognizable format. Each pattern starts at a marker or at the start of a run of characters and

@@ -1,12 +1,12 @@
+import { fleetError } from '../contract/model/createFleetError.ts';
 import type { FleetError, FleetErrorCode } from '../contract/model/fleetError.ts';
-import { fleetError } from '../contract/model/plainFleetError.ts';
 import { HttpFailure } from '../http/httpFailure.ts';
 import { httpMessages } from '../http/httpMessages.ts';
 import { clientMessages } from './clientMessages.ts';
 import type { HttpReply } from './httpClient.ts';
 import { retryAfterS } from './retryAfter.ts';
 
-export { fleetError } from '../contract/model/plainFleetError.ts';
+export { fleetError } from '../contract/model/createFleetError.ts';
 
 /** A failed request to the aggregator, with its details as a `FleetError`. */
 export class ClientError extends Error {
@@ -95,7 +95,10 @@ function replyText(body: Readonly<Record<string, unknown>> | null): string | nul
 }
 
 /** Formats the reason of a forwarded error: "(proxmox session acquisition failed, Proxmox returned HTTP 401)". */
-function formatUpstreamReason({ reason, upstream_status: status }: Readonly<Record<string, unknown>>): string {
+function formatUpstreamReason({
+  reason,
+  upstream_status: status,
+}: Readonly<Record<string, unknown>>): string {
   if (typeof reason !== 'string') return '';
   const text = reason.replaceAll('_', ' ');
   return typeof status === 'number' ? clientMessages.upstreamReason({ reason: text, status }) : `(${text})`;

@@ -30,7 +30,7 @@ import { clientMessages } from './clientMessages.ts';
 import type { FleetConnection } from './connection.ts';
 import { EventStreamParser, type StreamEvent } from './eventStream.ts';
 import type { HttpClient } from './httpClient.ts';
-import { readRoute } from './readings.ts';
+import { readRoute } from './readRoute.ts';
 import { ReferenceEndpoints } from './referenceEndpoints.ts';
 import { pollReference, referenceGuestDetail } from './referencePolling.ts';
 import { maxRetryAfterS } from './retryAfter.ts';
@@ -74,7 +74,11 @@ const backoff = { baseMs: 1_000, maxMs: 60_000 };
 const slowBackoff = { baseMs: 8_000, maxMs: 300_000 };
 
 /** Failures that halt a first attempt, but are treated as temporary if the server was live before. */
-const transientCodes: ReadonlySet<FleetErrorCode> = new Set(['notOffered', 'redirected', 'htmlInsteadOfJson']);
+const transientCodes: ReadonlySet<FleetErrorCode> = new Set([
+  'notOffered',
+  'redirected',
+  'htmlInsteadOfJson',
+]);
 
 /** Creates a connection, which stays idle until it is watched. */
 export function createFleetConnection(options: FleetConnectionOptions): FleetConnection {

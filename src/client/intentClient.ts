@@ -9,8 +9,8 @@ import {
 import type {
   DeletionComparison,
   DeletionRequest,
-  DeletionTarget,
   DeletionRequestInput,
+  DeletionTarget,
 } from '../contract/intent/deletionRequest.ts';
 import type { IntentDiff } from '../contract/intent/diff.ts';
 import { identityRoutes, type Me } from '../contract/intent/identity.ts';
@@ -31,7 +31,7 @@ import {
 import type { TaskLog } from '../contract/intent/taskLog.ts';
 import type { SharedAcknowledgement } from '../contract/model/acknowledgement.ts';
 import type { DrainPlan } from '../contract/operate/drain.ts';
-import type { GuestOperation } from '../contract/operate/guest/guestVerbs.ts';
+import type { GuestOperation } from '../contract/operate/guest/guestOperations.ts';
 import { type OperateStep, operateRoutes, type StepCheck } from '../contract/operate/operateRoutes.ts';
 import type { OptionChoices } from '../contract/operate/optionChoices.ts';
 import { routePath } from '../contract/routes.ts';

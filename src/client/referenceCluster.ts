@@ -1,3 +1,4 @@
+import { lastArmedMs } from '../contract/model/changeTime.ts';
 import type {
   Cluster,
   HaFencing,
@@ -7,7 +8,6 @@ import type {
   SectionName,
 } from '../contract/model/cluster.ts';
 import { sectionNames } from '../contract/model/sectionNames.ts';
-import { lastArmedMs } from '../contract/model/seenMoment.ts';
 import type { HaStatusItem } from '../contract/wire/ha.ts';
 import { parseHaStatusText } from '../contract/wire/haStatusText.ts';
 import { timestampStates } from './referenceNodes.ts';

@@ -119,7 +119,11 @@ export class ReferenceEndpoints {
 }
 
 /** Rejections of the key or the client address. Further requests would make them worse. */
-export const rejectionCodes: ReadonlySet<FleetErrorCode> = new Set(['unauthorized', 'lockedOut', 'rateLimited']);
+export const rejectionCodes: ReadonlySet<FleetErrorCode> = new Set([
+  'unauthorized',
+  'lockedOut',
+  'rateLimited',
+]);
 
 /** The server forwards Proxmox's status, and uses gateway statuses for an endpoint that does not respond. */
 function toClusterError(error: FleetError): FleetError {

@@ -4,7 +4,7 @@ import type { ClusterResource, ClusterStatus } from '../contract/wire/cluster.ts
 import type { HaStatusItem, HaWireGroup, HaWireResource, HaWireRule } from '../contract/wire/ha.ts';
 import { fleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
-import type { RouteResult, ReferenceResponses, SummaryLists } from './referenceAnswers.ts';
+import type { ReferenceResponses, RouteResult, SummaryLists } from './referenceResponses.ts';
 
 /** The proxbox-api data of one cluster, by section. */
 export interface ReferenceParts {
@@ -109,7 +109,10 @@ function resourcesOf(
   return { state: 'read', value: own.rows, dropped: resources.dropped + own.dropped + unnamed };
 }
 
-function haStatusOf(name: string, summary: ReferenceResponses['summary']): RouteResult<readonly HaStatusItem[]> {
+function haStatusOf(
+  name: string,
+  summary: ReferenceResponses['summary'],
+): RouteResult<readonly HaStatusItem[]> {
   if (summary.state !== 'read') return summary;
   const problem = sectionError('status', name, summary.value);
   if (problem !== null) return failed('internal', problem);

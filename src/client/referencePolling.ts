@@ -11,14 +11,14 @@ import { httpMessages } from '../http/httpMessages.ts';
 import { ClientError, fleetError, replyFailure, toFleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
 import type { HttpClient } from './httpClient.ts';
+import { type FailingEndpoint, type ReferenceEndpoints, rejectionCodes } from './referenceEndpoints.ts';
 import {
-  type RouteResult,
   type ReferenceResponses,
+  type RouteResult,
   readResources,
   readStatus,
   readSummary,
-} from './referenceAnswers.ts';
-import { type FailingEndpoint, type ReferenceEndpoints, rejectionCodes } from './referenceEndpoints.ts';
+} from './referenceResponses.ts';
 import { referenceToFleet } from './referenceToFleet.ts';
 
 const deadlineMs = 15_000;

@@ -1,16 +1,16 @@
 import { emptyRecords, type FleetRecords, type FleetSnapshot } from '../contract/model/fleet.ts';
 import type { FleetError } from '../contract/model/fleetError.ts';
 import type { MemberListName } from '../contract/model/fleetLists.ts';
-import { rightShownMissing } from '../contract/model/missingRight.ts';
+import { rightShownMissing } from '../contract/model/missingPrivilege.ts';
 import { fleetSchemaVersion } from '../contract/version.ts';
 import type { FleetStore } from '../domain/store/fleetStore.ts';
-import type { ReferenceResponses } from './referenceAnswers.ts';
 import { toCluster } from './referenceCluster.ts';
 import type { FailingEndpoint } from './referenceEndpoints.ts';
 import { toGuests, toResources } from './referenceGuests.ts';
 import { lastKnownNodes, toNodes } from './referenceNodes.ts';
 import { failedParts, namesIn, partsOf, rowsIn } from './referenceParts.ts';
 import { toGroups, toRules } from './referencePlacement.ts';
+import type { ReferenceResponses } from './referenceResponses.ts';
 
 /**
  * Converts proxbox-api responses to fleet records. Votes and the quorum device are `null`, because proxbox-api does

@@ -1,7 +1,7 @@
 import type { FleetEventKind, FleetEvents } from '../contract/model/fleetEvent.ts';
 import { routes } from '../contract/routes.ts';
 import type { HttpClient } from './httpClient.ts';
-import { readRoute, readText } from './readings.ts';
+import { readRoute, readText } from './readRoute.ts';
 
 /** Selects timeline events. Times are epoch milliseconds on the server's clock. */
 export interface EventsFilter {

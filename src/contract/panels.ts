@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { CountdownMark } from './countdown.ts';
-import { operationNames } from './operate/verbs.ts';
+import { operationNames } from './operate/operationNames.ts';
 import type { StateView, Tone } from './stateView.ts';
 import type { TimedText } from './timedText.ts';
 

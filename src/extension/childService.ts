@@ -89,7 +89,10 @@ function waitForReadyLine(child: ChildProcess, options: ChildServiceOptions): Pr
   });
 }
 
-function stopChild(child: ChildProcess, { shutdownGraceMs = defaultShutdownGraceMs }: ChildServiceOptions): void {
+function stopChild(
+  child: ChildProcess,
+  { shutdownGraceMs = defaultShutdownGraceMs }: ChildServiceOptions,
+): void {
   if (child.exitCode !== null || child.signalCode !== null) return;
   child.stdin?.end();
   const killTimer = setTimeout(() => child.kill('SIGKILL'), shutdownGraceMs);

@@ -1,23 +1,23 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../base/lifecycle.ts';
 import { allClusters } from '../domain/fleet/clusterNames.ts';
+import { ChangesFeature } from './changes/changesFeature.ts';
 import { registerCommands } from './commands/registerCommands.ts';
 import { restoreGuestGrouping } from './commands/view/groupGuests.ts';
 import { modelConnections } from './connections/modelConnections.ts';
-import { ChangesFeature } from './deletion/writeFeature.ts';
 import { FindingsFeature } from './findings/findingsFeature.ts';
-import { FailureToleranceFeature } from './foresight/survivalFeature.ts';
 import { IntentFeature } from './intent/intentFeature.ts';
-import { NetBoxFeature } from './inventory/netboxFeature.ts';
-import { NotificationFeature } from './notices/noticeFeature.ts';
+import { NetBoxFeature } from './netbox/netboxFeature.ts';
+import { NotificationFeature } from './notifications/notificationFeature.ts';
+import { FailureToleranceFeature } from './prediction/failureToleranceFeature.ts';
 import { createServices, type Services } from './services.ts';
 import { SettingProblemReporter } from './settings/settingProblems.ts';
-import { persistAcknowledgements } from './status/keptAcknowledgements.ts';
-import { QuorumStatusBarItem } from './status/quorumItem.ts';
+import { persistAcknowledgements } from './status/persistAcknowledgements.ts';
+import { QuorumStatusBarItem } from './status/quorumStatusBarItem.ts';
 import { FleetTreeView } from './trees/fleetTreeView.ts';
 import { registerRowDecorations } from './trees/rowDecorations.ts';
 import { openWalkthroughOnce } from './walkthrough.ts';
-import { PageManager } from './webviews/consolePages.ts';
+import { PageManager } from './webviews/pageManager.ts';
 
 /** Entry point of the VS Code extension. */
 
@@ -43,7 +43,9 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
   disposables.add(persistAcknowledgements(services));
   const acquireData = (): Disposable => services.registry.acquireData();
   disposables.add(registerRowDecorations());
-  const treeView = disposables.add(new FleetTreeView(services.tree, services.onDidChangeFilter.event, acquireData));
+  const treeView = disposables.add(
+    new FleetTreeView(services.tree, services.onDidChangeFilter.event, acquireData),
+  );
   const quorumItem = disposables.add(new QuorumStatusBarItem(services.model, acquireData));
   const pages: PageManager = disposables.add(
     new PageManager(services, {

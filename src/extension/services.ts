@@ -8,13 +8,13 @@ import { createFleetTree } from '../ui/tree/fleetTree.ts';
 import type { FleetTree } from '../ui/tree/treeRow.ts';
 import { ConnectionRegistry } from './connections/connectionRegistry.ts';
 import type { OpenConnectionOptions } from './connections/openConnection.ts';
-import { netboxInputOf, onDidChangeNetBox } from './inventory/netboxConnection.ts';
 import { KnownSecrets } from './logging/knownSecrets.ts';
 import { createOutputLogger } from './logging/outputLogger.ts';
+import { netboxInputOf, onDidChangeNetBox } from './netbox/netboxConnection.ts';
 import { proxySetting } from './settings/proxySetting.ts';
-import { getUserSetting } from './settings/userValue.ts';
+import { getUserSetting } from './settings/userSettings.ts';
 import { ConnectionSecrets } from './storage/connectionSecrets.ts';
-import { SecretWriteGuard } from './storage/secretTurns.ts';
+import { SecretWriteGuard } from './storage/secretWriteGuard.ts';
 
 /** The services that exist for the lifetime of the extension. */
 export interface Services extends Disposable {
@@ -59,9 +59,11 @@ export function createServices(context: vscode.ExtensionContext): Services {
   };
   const registry: ConnectionRegistry = disposables.add(
     new ConnectionRegistry(secrets, async () => {
-      const { keepUnusable: preserveInvalidClusters, openConnection, parseConnectionSettings } = await import(
-        './connections/connectionParts.ts'
-      );
+      const {
+        keepUnusable: preserveInvalidClusters,
+        openConnection,
+        parseConnectionSettings,
+      } = await import('./connections/connectionBackend.ts');
       return {
         parse: parseConnectionSettings,
         preserveInvalidClusters,

@@ -87,7 +87,12 @@ export function selectNode(input: PlacementInput, preference: PlacementPreferenc
   const { together, separate } = affinity;
   const currentNode = record.node ?? null;
 
-  if (preference === 'none' && !config.failback && currentNode !== null && choice.allowed.includes(currentNode))
+  if (
+    preference === 'none' &&
+    !config.failback &&
+    currentNode !== null &&
+    choice.allowed.includes(currentNode)
+  )
     if (together.has(currentNode) || !separate.has(currentNode)) return currentNode;
 
   const nodes = candidateNodes(

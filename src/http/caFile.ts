@@ -1,4 +1,4 @@
-import { InvalidCaError, parseCaCertificates } from './authorities.ts';
+import { InvalidCaError, parseCaCertificates } from './caCertificates.ts';
 import { HttpFailure } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
 

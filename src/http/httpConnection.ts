@@ -2,14 +2,14 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Dispatcher, Pool, WebSocket } from 'undici';
 import type { Disposable } from '../base/lifecycle.ts';
 import { CallDeadlines } from './callDeadlines.ts';
+import { ignoreForwardedClose } from './forwardedClose.ts';
 import { HttpFailure } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
-import { ignoreForwardedClose } from './passedOnClose.ts';
-import type { ProxyVariables } from './proxyChoice.ts';
+import type { ProxyVariables } from './proxySettings.ts';
+import { type ReceivedReply, ResponseCollector } from './responseCollector.ts';
 import { SocketAges } from './socketAges.ts';
 import { createConnector, type TlsTrust } from './tlsConnect.ts';
 import { toHttpFailure } from './toHttpFailure.ts';
-import { type ReceivedReply, ResponseCollector } from './wholeReply.ts';
 
 export interface HttpConnectionOptions {
   /** Scheme, host and port; a path is not allowed. */

@@ -1,12 +1,12 @@
 import net from 'node:net';
 import tls from 'node:tls';
 import type { buildConnector } from 'undici';
-import { systemContext } from './authorities.ts';
-import { certificateDetails } from './certificateFacts.ts';
+import { systemContext } from './caCertificates.ts';
+import { certificateDetails } from './certificateDetails.ts';
 import { createClientContext } from './clientContext.ts';
 import type { PresentedCertificate } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
-import { isReachedDirectly, type ProxyVariables, proxyOf } from './proxyChoice.ts';
+import { isReachedDirectly, type ProxyVariables, proxyOf } from './proxySettings.ts';
 import { connectThrough } from './proxyTunnel.ts';
 import { whenOpen } from './whenOpen.ts';
 
@@ -128,7 +128,8 @@ export function createConnector(
         socket.destroy();
         const fingerprint = why.certificate?.fingerprint256 ?? '';
         const isKnown = lastRejected?.fingerprint === fingerprint && performance.now() < lastRejected.untilMs;
-        if (tried + 1 === verifiers.length) lastRejected = { fingerprint, untilMs: performance.now() + 60_000 };
+        if (tried + 1 === verifiers.length)
+          lastRejected = { fingerprint, untilMs: performance.now() + 60_000 };
         // The first error is reported, because it concerns the configured CA.
         attempt(isKnown ? verifiers.length : tried + 1, rejection ?? why);
       });

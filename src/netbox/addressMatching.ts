@@ -1,13 +1,13 @@
+import { type ActualObject, type ActualObjects, assigneeOf, fieldOf, textOf } from './actual.ts';
 import { hostOf } from './addressObjects.ts';
+import { type DesiredObject, type DesiredObjects, whileOwned } from './desired.ts';
 import { isBetween, parseNetwork } from './ipNetworks.ts';
 import { found, type Match, missing } from './match.ts';
 import type { MatchResults } from './matchResults.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { recordedOwnership } from './ownership.ts';
-import { assigneeOf, fieldOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
-import { VrfSelector, type VrfId, vrfOf } from './vrfChoice.ts';
-import { whileOwned, type DesiredObject, type DesiredObjects } from './wanted.ts';
+import { type VrfId, VrfSelector, vrfOf } from './vrfSelector.ts';
 
 /** Roles of addresses that several hosts use. */
 const sharedRoles: readonly unknown[] = ['anycast', 'vip', 'vrrp', 'hsrp', 'glbp', 'carp'];
@@ -97,8 +97,10 @@ export class AddressMatching {
         sharedRoles.includes(fieldOf(object, 'role')) ||
         fieldOf(object, 'assigned_object_type') === 'ipam.fhrpgroup',
     );
-    if (shared !== undefined) return { state: 'skipped', reason: netboxFindingMessages.sharedAddress.message() };
-    const free = assignedTo === undefined ? duplicates.find((object) => this.#isAvailable(object)) : undefined;
+    if (shared !== undefined)
+      return { state: 'skipped', reason: netboxFindingMessages.sharedAddress.message() };
+    const free =
+      assignedTo === undefined ? duplicates.find((object) => this.#isAvailable(object)) : undefined;
     if (free !== undefined) return this.#claim(address, free);
     const [duplicate] = duplicates;
     if (duplicate === undefined && assignedTo === undefined) return null;

@@ -1,7 +1,7 @@
 import type { OverwriteFlags } from '../contract/netboxConfig.ts';
+import { authoritative, type DesiredObjects, overwritable, type Ref, whileOwned } from './desired.ts';
 import type { NetBoxSettings } from './settings.ts';
 import { syncTag } from './sharedObjects.ts';
-import { authoritative, whileOwned, type Ref, overwritable, type DesiredObjects } from './wanted.ts';
 
 /** An IP address that a node or guest reports on one of its interfaces. */
 export interface DesiredAddress {
@@ -53,7 +53,9 @@ export function addAddress(
       assigned_object_type: authoritative(desired.ownerType),
       assigned_object_id: authoritative(owner),
       status: overwritable(overwrite?.ip_status === true, 'active'),
-      ...(dnsName === null ? {} : { dns_name: overwritable(overwrite?.ip_address_dns_name === true, dnsName) }),
+      ...(dnsName === null
+        ? {}
+        : { dns_name: overwritable(overwrite?.ip_address_dns_name === true, dnsName) }),
     },
   });
   return { ref, host, isV6: host.includes(':') };

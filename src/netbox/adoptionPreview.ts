@@ -1,6 +1,6 @@
+import type { DesiredObjects } from './desired.ts';
 import { MultiMap } from './multiMap.ts';
 import type { AdoptionQuestion, Change, NetBoxPlan } from './plan.ts';
-import type { DesiredObjects } from './wanted.ts';
 
 /**
  * Adds an adoption preview to a plan: the follow-up questions, and the changes that each answer would cause.

@@ -1,21 +1,21 @@
 import type { Cluster } from '../contract/model/cluster.ts';
 import type { ClusterNode } from '../contract/model/node.ts';
 import { addAddress, configuredVrf } from './addressObjects.ts';
-import { netboxFindingMessages } from './netboxFindingMessages.ts';
-import type { NetBoxSettings, PluginEndpoint } from './settings.ts';
-import { syncTag, type SharedObjects } from './sharedObjects.ts';
-import { slugOf } from './slug.ts';
-import type { FleetSource, NodeInterface } from './source.ts';
-import { addVlan, type VlanScope } from './vlanObjects.ts';
 import {
-  onCreate,
   authoritative,
-  type Ref,
-  overwritable,
   type DesiredField,
   type DesiredObjects,
   ifEmpty,
-} from './wanted.ts';
+  onCreate,
+  overwritable,
+  type Ref,
+} from './desired.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
+import type { NetBoxSettings, PluginEndpoint } from './settings.ts';
+import { type SharedObjects, syncTag } from './sharedObjects.ts';
+import { slugOf } from './slug.ts';
+import type { FleetSource, NodeInterface } from './source.ts';
+import { addVlan, type VlanScope } from './vlanObjects.ts';
 
 /** References to the desired objects of a cluster and its nodes. */
 export interface DesiredCluster extends VlanScope {

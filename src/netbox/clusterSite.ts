@@ -1,17 +1,17 @@
-import { deferred, type Match } from './match.ts';
-import type { MatchResults } from './matchResults.ts';
-import { netboxFindingMessages } from './netboxFindingMessages.ts';
-import { fieldOf, type ActualObject } from './present.ts';
-import type { SubjectMatching } from './subjectMatching.ts';
+import { type ActualObject, fieldOf } from './actual.ts';
 import {
-  onCreate,
   authoritative,
-  isRef,
-  type Ref,
   type DesiredField,
   type DesiredObject,
   type DesiredObjects,
-} from './wanted.ts';
+  isRef,
+  onCreate,
+  type Ref,
+} from './desired.ts';
+import { deferred, type Match } from './match.ts';
+import type { MatchResults } from './matchResults.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
+import type { SubjectMatching } from './subjectMatching.ts';
 
 /** The ID of an existing site, or a reference to a desired one. */
 type Site = number | Ref;
@@ -113,13 +113,19 @@ function movedFields(
     return isMoved ? { site: authoritative(vm.fields.site.value) } : {};
   }
   const node =
-    isRef(ref) && ['found', 'missing'].includes(matching.of(ref.ref).state) ? desired.get(ref.ref) : undefined;
+    isRef(ref) && ['found', 'missing'].includes(matching.of(ref.ref).state)
+      ? desired.get(ref.ref)
+      : undefined;
   const changesCluster = fieldOf(found, 'cluster') !== matching.idOf(vm.parent ?? '');
   const site =
-    node === undefined ? clusterSite(vm.parent ?? '', desired, matching) : deviceSite(node, desired, matching);
+    node === undefined
+      ? clusterSite(vm.parent ?? '', desired, matching)
+      : deviceSite(node, desired, matching);
   const changesDevice = node !== undefined && fieldOf(found, 'device') !== matching.idOf(node.key);
   return {
-    ...((changesCluster || changesDevice) && fieldOf(found, 'site') !== null ? { site: authoritative(site) } : {}),
+    ...((changesCluster || changesDevice) && fieldOf(found, 'site') !== null
+      ? { site: authoritative(site) }
+      : {}),
     ...(changesCluster && node === undefined ? { device: authoritative(null) } : {}),
   };
 }

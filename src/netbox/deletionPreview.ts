@@ -1,11 +1,11 @@
+import { type ActualObject, type ActualObjects, fieldOf, macsOf, textOf } from './actual.ts';
 import { kindDefinitions, pluginKinds } from './kinds.ts';
-import { addressesByInterface, hasUnreadAddresses } from './leftovers.ts';
 import type { Matching } from './matching.ts';
 import { MultiMap } from './multiMap.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
+import { addressesByInterface, hasUnreadAddresses } from './obsoleteParts.ts';
 import type { DeletionPreview } from './plan.ts';
-import { fieldOf, macsOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
 
 /** Lists the objects that NetBox deletes along with a VM, and the addresses that must be unassigned first to be kept. */
 export class DeletionPreviews {

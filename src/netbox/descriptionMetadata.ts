@@ -1,6 +1,6 @@
+import { isRecord } from './actual.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { splitNotes } from './notes.ts';
-import { isRecord } from './present.ts';
 
 /** The `netbox-metadata` block of a guest's notes. */
 export interface DescriptionMetadata {

@@ -1,7 +1,7 @@
+import { type ActualObject, sourceInfoOf, textOf } from './actual.ts';
+import type { DesiredObject } from './desired.ts';
 import { isSameName } from './hostNames.ts';
 import { recordedOwnership } from './ownership.ts';
-import { sourceInfoOf, type ActualObject, textOf } from './present.ts';
-import type { DesiredObject } from './wanted.ts';
 
 /** Whether a guest and a VM that the sync maintains are the same machine. */
 export type Verdict = 'same' | 'likely' | 'different';

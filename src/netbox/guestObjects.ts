@@ -2,25 +2,25 @@ import { plainText } from '../base/text.ts';
 import type { Guest } from '../contract/model/guest.ts';
 import { addAddress, configuredVrf, dnsNameOf, hostOf } from './addressObjects.ts';
 import type { DesiredCluster } from './clusterObjects.ts';
-import { defaultGuestName } from './naming.ts';
+import {
+  authoritative,
+  type DesiredField,
+  type DesiredObjects,
+  type Identity,
+  ifEmpty,
+  onCreate,
+  overwritable,
+  type Ref,
+  whileOwned,
+} from './desired.ts';
+import { defaultGuestName } from './nameResolver.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { descriptionWithoutNotes, notesOf } from './notes.ts';
 import { platformOf } from './platforms.ts';
 import type { NetBoxSettings } from './settings.ts';
-import { syncTag, type SharedObjects, vmidField } from './sharedObjects.ts';
+import { type SharedObjects, syncTag, vmidField } from './sharedObjects.ts';
 import type { GuestDisk, GuestNic, GuestParts, ReadFailure } from './source.ts';
 import { addVlan } from './vlanObjects.ts';
-import {
-  onCreate,
-  authoritative,
-  type Identity,
-  whileOwned,
-  type Ref,
-  overwritable,
-  type DesiredField,
-  type DesiredObjects,
-  ifEmpty,
-} from './wanted.ts';
 
 /** Adds the desired VM of a guest with its disks, interfaces and addresses. Returns a reference to the VM. */
 export function addGuest(
@@ -81,7 +81,9 @@ export function addGuest(
         ? {}
         : { platform: overwritable(overwrite.vm_platform, shared.platform(platform)) }),
       ...(read === null ? {} : configFields(guest, read, overwrite.vm_description)),
-      ...(read === null ? {} : addParts({ guest, name, key, desiredCluster, parts: read }, objects, settings)),
+      ...(read === null
+        ? {}
+        : addParts({ guest, name, key, desiredCluster, parts: read }, objects, settings)),
     },
   });
 }

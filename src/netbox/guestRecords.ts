@@ -1,9 +1,16 @@
 import type { Guest } from '../contract/model/guest.ts';
 import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 import { hostOf } from './addressObjects.ts';
+import {
+  authoritative,
+  type DesiredObject,
+  type DesiredObjects,
+  onCreate,
+  overwritable,
+  type Ref,
+} from './desired.ts';
 import type { NetBoxKind } from './kinds.ts';
 import type { GuestParts } from './source.ts';
-import { onCreate, authoritative, type Ref, overwritable, type DesiredObject, type DesiredObjects } from './wanted.ts';
 
 /** Maximum length of the plugin's SSH key field, in characters. */
 const maxKeysLength = 10_240;
@@ -34,7 +41,9 @@ export class GuestRecords {
     const { cloudInit } = this.#parts;
     const keys = cloudInit?.sshKeys?.trim() ?? '';
     const isTruncated = keys.length > maxKeysLength;
-    const completeKeys = isTruncated ? keys.slice(0, Math.max(0, keys.lastIndexOf('\n', maxKeysLength))).trim() : keys;
+    const completeKeys = isTruncated
+      ? keys.slice(0, Math.max(0, keys.lastIndexOf('\n', maxKeysLength))).trim()
+      : keys;
     this.#addRecord('cloudInit', '', {
       isOnDemand: cloudInit === null,
       fields: {
@@ -122,7 +131,11 @@ export class GuestRecords {
     return { ref: `vmInterface:${this.#id}/${name}` };
   }
 
-  #addRecord(kind: NetBoxKind, name: string, object: Pick<DesiredObject, 'fields'> & Partial<DesiredObject>): Ref {
+  #addRecord(
+    kind: NetBoxKind,
+    name: string,
+    object: Pick<DesiredObject, 'fields'> & Partial<DesiredObject>,
+  ): Ref {
     return this.#objects.add({
       kind,
       key: `${kind}:${this.#id}${name === '' ? '' : `/${name}`}`,

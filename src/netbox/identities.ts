@@ -1,16 +1,16 @@
-import { haveSameGuests } from '../contract/model/clusterMarks.ts';
-import { MultiMap } from './multiMap.ts';
+import { haveSameGuests } from '../contract/model/clusterFingerprint.ts';
 import {
+  type ActualObject,
+  type ActualObjects,
   fieldOf,
   hasSyncTag,
   isRecord,
   sourceInfoOf,
-  type ActualObject,
-  type ActualObjects,
   textOf,
-} from './present.ts';
+} from './actual.ts';
+import type { DesiredObject, DesiredObjects } from './desired.ts';
+import { MultiMap } from './multiMap.ts';
 import { vmidField } from './sharedObjects.ts';
-import type { DesiredObject, DesiredObjects } from './wanted.ts';
 
 /** The kinds whose NetBox objects store which Proxmox object they represent. */
 export const trackedKinds = ['cluster', 'device', 'vm'] as const;

@@ -1,8 +1,16 @@
+import { type ActualObject, type ActualObjects, fieldOf, isRecord, sourceInfoOf, textOf } from './actual.ts';
+import {
+  authoritative,
+  type DesiredObject,
+  type DesiredObjects,
+  ifEmpty,
+  isRef,
+  type Ref,
+  whileOwned,
+} from './desired.ts';
 import { ownsField, recordedOwnership } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
-import { fieldOf, isRecord, sourceInfoOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
-import { authoritative, isRef, whileOwned, type Ref, type DesiredObject, type DesiredObjects, ifEmpty } from './wanted.ts';
 
 /** Each interface kind with its owner field and the owner's kind. */
 const interfaceKinds = [
@@ -39,9 +47,7 @@ export function vidsToQuery(
         const id = owner === undefined ? '' : sourceInfoOf(owner)?.id;
         const match = subjects.of(`${ownerKind}:${id}`);
         const name = recordedOwnership(nic)?.part ?? textOf(nic, 'name');
-        return match.state === 'found' && match.object === owner
-          ? `${kind}:${id}/${name} ${vidOf(nic)}`
-          : '';
+        return match.state === 'found' && match.object === owner ? `${kind}:${id}/${name} ${vidOf(nic)}` : '';
       }),
     );
     return desired.ofKind(kind).some((nic) => {

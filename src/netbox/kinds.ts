@@ -40,7 +40,12 @@ export const kindDefinitions = {
     readFields: ['name', 'type', 'object_types', 'default'],
   },
   tenantGroup: { path: '/tenancy/tenant-groups/', noun: 'tenant group', readFields: ['name', 'slug'] },
-  tenant: { path: '/tenancy/tenants/', noun: 'tenant', readFields: ['name', 'slug'], requiredFields: ['group'] },
+  tenant: {
+    path: '/tenancy/tenants/',
+    noun: 'tenant',
+    readFields: ['name', 'slug'],
+    requiredFields: ['group'],
+  },
   manufacturer: { path: '/dcim/manufacturers/', noun: 'manufacturer', readFields: ['name', 'slug'] },
   deviceType: {
     path: '/dcim/device-types/',
@@ -91,7 +96,11 @@ export const kindDefinitions = {
     requiredFields: ['device_type', 'role', 'site'],
   },
   // Read only to determine the scope of its VLANs.
-  vlanGroup: { path: '/ipam/vlan-groups/', noun: 'VLAN group', readFields: ['name', 'scope_type', 'scope_id'] },
+  vlanGroup: {
+    path: '/ipam/vlan-groups/',
+    noun: 'VLAN group',
+    readFields: ['name', 'scope_type', 'scope_id'],
+  },
   vlan: {
     path: '/ipam/vlans/',
     noun: 'VLAN',
@@ -101,7 +110,17 @@ export const kindDefinitions = {
   deviceInterface: {
     path: '/dcim/interfaces/',
     noun: 'interface',
-    readFields: ['device', 'name', 'type', 'enabled', 'mode', 'untagged_vlan', 'vrf', 'tags', 'custom_fields'],
+    readFields: [
+      'device',
+      'name',
+      'type',
+      'enabled',
+      'mode',
+      'untagged_vlan',
+      'vrf',
+      'tags',
+      'custom_fields',
+    ],
   },
   vm: {
     path: '/virtualization/virtual-machines/',
@@ -163,7 +182,12 @@ export const kindDefinitions = {
     readFields: ['virtual_machine', 'name', 'size', 'description', 'owner', 'tags', 'custom_fields'],
   },
   vrf: { path: '/ipam/vrfs/', noun: 'VRF', readFields: ['name', 'rd'], isOptional: true },
-  prefix: { path: '/ipam/prefixes/', noun: 'prefix', readFields: ['prefix', 'vrf', 'status'], isOptional: true },
+  prefix: {
+    path: '/ipam/prefixes/',
+    noun: 'prefix',
+    readFields: ['prefix', 'vrf', 'status'],
+    isOptional: true,
+  },
   ipRange: {
     path: '/ipam/ip-ranges/',
     noun: 'IP range',
@@ -326,7 +350,13 @@ function record(
   keyFields: readonly string[],
   { readFields, requiredFields = [] }: Pick<KindDefinition, 'readFields' | 'requiredFields'>,
 ): KindDefinition & { readonly keyFields: readonly string[] } {
-  return { path: `/plugins/proxbox${path}`, noun, keyFields, requiredFields, readFields: [...keyFields, ...readFields] };
+  return {
+    path: `/plugins/proxbox${path}`,
+    noun,
+    keyFields,
+    requiredFields,
+    readFields: [...keyFields, ...readFields],
+  };
 }
 
 export type NetBoxKind = keyof typeof kindDefinitions;

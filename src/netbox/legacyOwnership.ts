@@ -1,15 +1,15 @@
-import { notesOf } from './notes.ts';
-import type { Ownership } from './ownershipRecord.ts';
 import {
+  type ActualObject,
   assigneeOf,
   customValuesOf,
   fieldOf,
   hasSyncTag,
   isRecord,
   sourceInfoOf,
-  type ActualObject,
   textOf,
-} from './present.ts';
+} from './actual.ts';
+import { notesOf } from './notes.ts';
+import type { Ownership } from './ownershipRecord.ts';
 import { legacyVlanField, sourceInfoField } from './sharedObjects.ts';
 import { slugOf } from './slug.ts';
 import { fingerprintOf } from './valueFingerprint.ts';
@@ -47,7 +47,9 @@ function writtenValues(object: ActualObject, dnsNames: ReadonlySet<unknown>): Re
       };
     }
     case 'disk':
-      return ifOwned('description', (text) => /^(?:Storage: \S+(?: \| Format: \S+)?|Format: \S+)$/.test(text));
+      return ifOwned('description', (text) =>
+        /^(?:Storage: \S+(?: \| Format: \S+)?|Format: \S+)$/.test(text),
+      );
     case 'vmInterface': {
       const mac = object.row.primary_mac_address;
       return isRecord(mac) ? { primary_mac_address: mac.mac_address } : {};

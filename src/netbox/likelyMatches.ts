@@ -1,9 +1,16 @@
-import type { MatchIndex } from './evidence.ts';
+import {
+  type ActualObject,
+  type ActualObjects,
+  assigneeOf,
+  fieldOf,
+  sourceInfoOf,
+  textOf,
+} from './actual.ts';
+import type { DesiredObject, DesiredObjects } from './desired.ts';
 import { isSameName } from './hostNames.ts';
 import type { Identities } from './identities.ts';
+import type { MatchIndex } from './matchIndex.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
-import { assigneeOf, fieldOf, sourceInfoOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
-import type { DesiredObject, DesiredObjects } from './wanted.ts';
 
 /** A rule that finds NetBox objects which probably represent a desired object. */
 export interface MatchRule {
@@ -27,9 +34,14 @@ export function matchRulesFor(kind: 'cluster' | 'device' | 'vm', sources: Source
     return (desired, clusterId) =>
       namesOf(desired)
         .flatMap((name) =>
-          matchIndex.named(kind, name).filter((object) => isSameName(textOf(object, 'name'), name) === isExact),
+          matchIndex
+            .named(kind, name)
+            .filter((object) => isSameName(textOf(object, 'name'), name) === isExact),
         )
-        .filter((object) => isUntracked(object) && (kind === 'cluster' || isInClusterOrUnassigned(object, clusterId)))
+        .filter(
+          (object) =>
+            isUntracked(object) && (kind === 'cluster' || isInClusterOrUnassigned(object, clusterId)),
+        )
         .sort((a, b) => Number(fieldOf(a, 'cluster') === null) - Number(fieldOf(b, 'cluster') === null));
   };
   const byName = { describe: netboxChangeMessages.originManualAs, find: named(true) };

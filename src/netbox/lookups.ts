@@ -1,11 +1,11 @@
+import { type ActualObjects, assigneeOf, fieldOf, sourceInfoOf, textOf } from './actual.ts';
 import { hostOf } from './addressObjects.ts';
+import type { DesiredObject, DesiredObjects } from './desired.ts';
 import { isSameName } from './hostNames.ts';
 import { linkedId, type TrackedKind } from './identities.ts';
 import { type NetBoxKind, pluginKinds } from './kinds.ts';
 import { isListNeeded } from './nestedObjects.ts';
-import { assigneeOf, fieldOf, sourceInfoOf, type ActualObjects, textOf } from './present.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
-import type { DesiredObject, DesiredObjects } from './wanted.ts';
 
 /** Decides which further NetBox objects a comparison has to read. */
 /**
@@ -53,7 +53,9 @@ export function unidentified(
 ): DesiredObject[] {
   return desired.ofKind(kind).filter(({ key }) => {
     const match = subjects.of(key);
-    return match.state !== 'found' || match.adoptionOrigin !== undefined || sourceInfoOf(match.object) === null;
+    return (
+      match.state !== 'found' || match.adoptionOrigin !== undefined || sourceInfoOf(match.object) === null
+    );
   });
 }
 
@@ -78,7 +80,11 @@ export function inferredOwnerIds(
 }
 
 /** Returns the desired objects that no source info in NetBox refers to. */
-export function untracked(kind: TrackedKind, desired: DesiredObjects, actual: ActualObjects): DesiredObject[] {
+export function untracked(
+  kind: TrackedKind,
+  desired: DesiredObjects,
+  actual: ActualObjects,
+): DesiredObject[] {
   const tracked = new Set(actual.all(kind).map((object) => sourceInfoOf(object)?.id));
   return desired.ofKind(kind).filter(({ sourceInfo }) => !tracked.has(sourceInfo?.id));
 }
@@ -151,7 +157,8 @@ export function recordKindsToQuery(desired: DesiredObjects, actual: ActualObject
     desired.ofKind('backup').length > 0 ||
     desired.ofKind('pluginCluster').some(({ completeKinds }) => completeKinds.includes('backup'));
   return pluginKinds.filter(
-    (kind) => !actual.wasRequested(kind) && mayExist(recordOwners[kind]) && (kind !== 'backup' || canListBackups),
+    (kind) =>
+      !actual.wasRequested(kind) && mayExist(recordOwners[kind]) && (kind !== 'backup' || canListBackups),
   );
 }
 

@@ -1,5 +1,5 @@
 import type { Message } from '../base/messageCatalog.ts';
-import type { ActualObject } from './present.ts';
+import type { ActualObject } from './actual.ts';
 
 /** The result of searching NetBox for a desired object. */
 export type Match =

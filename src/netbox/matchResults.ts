@@ -1,9 +1,9 @@
+import type { ActualObject } from './actual.ts';
+import type { DesiredObject } from './desired.ts';
 import type { NetBoxKind } from './kinds.ts';
 import type { Match, MatchOptions } from './match.ts';
 import type { Ownership } from './ownershipRecord.ts';
-import type { ActualObject } from './present.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
-import type { DesiredObject } from './wanted.ts';
 
 /** The matches made so far, as the searches for later kinds use them. `Matching` documents the members. */
 export interface MatchResults {

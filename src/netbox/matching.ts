@@ -1,18 +1,18 @@
+import { type ActualObject, type ActualObjects, fieldOf, isRecord, textOf } from './actual.ts';
 import { AddressMatching } from './addressMatching.ts';
 import { deferUndecidedSites } from './clusterSite.ts';
+import { type DesiredObject, type DesiredObjects, isRef } from './desired.ts';
 import { type KindDefinition, kindDefinitions, type NetBoxKind } from './kinds.ts';
-import { found, deferred, isWritable, type Match, type MatchOptions, missing } from './match.ts';
+import { deferred, found, isWritable, type Match, type MatchOptions, missing } from './match.ts';
 import type { MatchResults } from './matchResults.ts';
 import { isInUse } from './nestedObjects.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { ownershipOf, ownsField } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
 import { PartMatching } from './partMatching.ts';
-import { fieldOf, isRecord, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import { sourceInfoField } from './sharedObjects.ts';
 import { SubjectMatching } from './subjectMatching.ts';
 import { userDataOf } from './userData.ts';
-import { isRef, type DesiredObject, type DesiredObjects } from './wanted.ts';
 
 export type { AdoptionPredicate } from './match.ts';
 

@@ -1,7 +1,7 @@
+import { type ActualObjects, fieldOf } from './actual.ts';
+import type { DesiredObjects } from './desired.ts';
 import type { Matching } from './matching.ts';
 import type { Change, PrimaryIpRelease } from './plan.ts';
-import { fieldOf, type ActualObjects } from './present.ts';
-import type { DesiredObjects } from './wanted.ts';
 
 /** Whether an address now belongs to an owner other than the one with this key. */
 export function isReassigned(

@@ -1,15 +1,15 @@
-import { type NetBoxKind, objectTypes } from './kinds.ts';
 import {
+  type ActualObject,
+  type ActualObjects,
   customValuesOf,
   fieldOf,
   isRecord,
   sourceInfoOf,
-  type ActualObject,
-  type ActualObjects,
   textOf,
-} from './present.ts';
-import { customFieldNames, discoveryTags, orphanTag, defaultTagColor } from './sharedObjects.ts';
-import type { DesiredObject, DesiredObjects } from './wanted.ts';
+} from './actual.ts';
+import type { DesiredObject, DesiredObjects } from './desired.ts';
+import { type NetBoxKind, objectTypes } from './kinds.ts';
+import { customFieldNames, defaultTagColor, discoveryTags, orphanTag } from './sharedObjects.ts';
 
 /** The fields whose nested objects contain everything that the sync compares, by the nested object's kind. */
 const nestingFields = {
@@ -87,7 +87,10 @@ function needsTagDetails(desired: DesiredObjects, actual: ActualObjects): boolea
   return [...new Set(desired.ofKind('vm').flatMap(({ tags }) => tags))].some((key) => {
     const { slug, color } = desired.get(key)?.fields ?? {};
     const actualColor = colors.get(slug?.value);
-    return actualColor === undefined || (actualColor === defaultTagColor && (color?.value ?? defaultTagColor) !== defaultTagColor);
+    return (
+      actualColor === undefined ||
+      (actualColor === defaultTagColor && (color?.value ?? defaultTagColor) !== defaultTagColor)
+    );
   });
 }
 
@@ -108,7 +111,9 @@ export function isInUse({ label, fields }: DesiredObject, actual: ActualObjects)
 }
 
 function mayHaveOrphans(desired: DesiredObjects, actual: ActualObjects): boolean {
-  const clusterKeys = actual.all('cluster').map((cluster) => [cluster.id, sourceInfoOf(cluster)?.id] as const);
+  const clusterKeys = actual
+    .all('cluster')
+    .map((cluster) => [cluster.id, sourceInfoOf(cluster)?.id] as const);
   const keys = new Map<unknown, string | undefined>(clusterKeys);
   // A cluster that is not tracked yet could match any NetBox cluster.
   const areAllTracked = desired
@@ -117,7 +122,9 @@ function mayHaveOrphans(desired: DesiredObjects, actual: ActualObjects): boolean
   const isInOtherCluster = (vm: ActualObject): boolean => {
     const key = keys.get(fieldOf(vm, 'cluster'));
     return (
-      key !== undefined && !desired.has(`cluster:${key}`) && sourceInfoOf(vm)?.id.startsWith(`${key}/`) === true
+      key !== undefined &&
+      !desired.has(`cluster:${key}`) &&
+      sourceInfoOf(vm)?.id.startsWith(`${key}/`) === true
     );
   };
   return actual

@@ -1,32 +1,32 @@
+import {
+  type ActualObject,
+  type ActualObjects,
+  customValuesOf,
+  fieldOf,
+  isRecord,
+  sourceInfoOf,
+  tagsOf,
+  textOf,
+} from './actual.ts';
+import {
+  type DesiredField,
+  type DesiredObject,
+  type DesiredObjects,
+  isRef,
+  type Remark,
+  type SourceInfo,
+} from './desired.ts';
 import { hasOwnershipRecord, objectTypes, writeRankOf } from './kinds.ts';
-import { willBeCreated, isWritable, nameOfKey } from './match.ts';
+import { isWritable, nameOfKey, willBeCreated } from './match.ts';
 import type { Matching } from './matching.ts';
 import { isReassigned } from './movedAddresses.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { isBlank, mayWrite, needsFingerprint } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
 import type { Change, FieldChange, WrittenValue } from './plan.ts';
-import {
-  customValuesOf,
-  fieldOf,
-  isRecord,
-  sourceInfoOf,
-  type ActualObject,
-  type ActualObjects,
-  tagsOf,
-  textOf,
-} from './present.ts';
-import { customFieldNames, orphanTag, syncTag, sourceInfoField, ownershipField } from './sharedObjects.ts';
+import { customFieldNames, orphanTag, ownershipField, sourceInfoField, syncTag } from './sharedObjects.ts';
 import { fingerprintOf, naturalKeys } from './valueFingerprint.ts';
 import { valueText } from './valueText.ts';
-import {
-  isRef,
-  type SourceInfo,
-  type Remark,
-  type DesiredField,
-  type DesiredObject,
-  type DesiredObjects,
-} from './wanted.ts';
 
 type Fields = readonly (readonly [name: string, field: DesiredField])[];
 type Values = Readonly<Record<string, unknown>>;
@@ -139,7 +139,11 @@ export class ObjectDiff {
   }
 
   /** Whether a primary address field becomes empty because this plan removes or moves that address. */
-  #isAddressReleased({ key }: DesiredObject, { value, updatePolicy }: DesiredField, before: unknown): boolean {
+  #isAddressReleased(
+    { key }: DesiredObject,
+    { value, updatePolicy }: DesiredField,
+    before: unknown,
+  ): boolean {
     if (updatePolicy !== 'ifEmpty' || !isRef(value) || this.#desired.get(value.ref)?.kind !== 'ipAddress')
       return false;
     const address = this.#actual.get('ipAddress', Number(before));
@@ -155,15 +159,17 @@ export class ObjectDiff {
     );
   }
 
-  #reportPreservedValues({ key, cluster, label }: DesiredObject, actual: ActualObject, preserved: Fields): void {
+  #reportPreservedValues(
+    { key, cluster, label }: DesiredObject,
+    actual: ActualObject,
+    preserved: Fields,
+  ): void {
     const differences = preserved
       .filter(([, { isAuthoritative, updatePolicy }]) => isAuthoritative && updatePolicy === 'always')
       .map(([name, { value }]) => {
         const related = actual.row[name];
         const before =
-          isRecord(related) && name in naturalKeys
-            ? related[naturalKeys[name] ?? '']
-            : fieldOf(actual, name);
+          isRecord(related) && name in naturalKeys ? related[naturalKeys[name] ?? ''] : fieldOf(actual, name);
         return netboxFindingMessages.valueDifference({
           field: name,
           netboxValue: valueText(before, name, this.#actual),
@@ -274,7 +280,11 @@ export class ObjectDiff {
   }
 
   /** Returns the desired custom field values and the source info, except for fields that NetBox does not accept. */
-  #customValues({ sourceInfo, customFields }: DesiredObject, last: SourceInfo | null, isAdopted: boolean): Values {
+  #customValues(
+    { sourceInfo, customFields }: DesiredObject,
+    last: SourceInfo | null,
+    isAdopted: boolean,
+  ): Values {
     const label = sourceInfo?.label ?? last?.label;
     const sourceValue = sourceInfo && {
       ...sourceInfo,

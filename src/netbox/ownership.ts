@@ -1,10 +1,10 @@
+import { type ActualObject, customValuesOf, fieldOf, isRecord } from './actual.ts';
+import type { DesiredField, Scalar } from './desired.ts';
 import { hasOwnershipRecord } from './kinds.ts';
 import { inferredOwnership } from './legacyOwnership.ts';
 import type { Origin, Ownership } from './ownershipRecord.ts';
-import { customValuesOf, fieldOf, isRecord, type ActualObject } from './present.ts';
 import { ownershipField } from './sharedObjects.ts';
 import { fingerprintOf, naturalKeys } from './valueFingerprint.ts';
-import type { Scalar, DesiredField } from './wanted.ts';
 
 const origins: readonly unknown[] = ['created', 'adopted', 'linked'] satisfies Origin[];
 
@@ -80,6 +80,10 @@ export function mayWrite(
 }
 
 /** Whether a write must be recorded. Authoritative fields that are always overwritten need no record. */
-export function needsFingerprint(origin: Origin, name: string, { updatePolicy, isAuthoritative }: DesiredField): boolean {
+export function needsFingerprint(
+  origin: Origin,
+  name: string,
+  { updatePolicy, isAuthoritative }: DesiredField,
+): boolean {
   return origin === 'linked' || !isAuthoritative || updatePolicy !== 'always' || name in naturalKeys;
 }

@@ -1,4 +1,4 @@
-import type { Scalar } from './wanted.ts';
+import type { Scalar } from './desired.ts';
 
 /**
  * How the sync came to manage an object.

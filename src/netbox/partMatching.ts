@@ -1,11 +1,11 @@
+import { type ActualObject, type ActualObjects, assigneeOf, fieldOf, macsOf, textOf } from './actual.ts';
 import { hostOf } from './addressObjects.ts';
-import { addressesByInterface } from './leftovers.ts';
+import type { DesiredObject, DesiredObjects } from './desired.ts';
 import { type Match, missing, nameOfKey } from './match.ts';
 import type { MatchResults } from './matchResults.ts';
 import { MultiMap } from './multiMap.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
-import { assigneeOf, fieldOf, macsOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
-import type { DesiredObject, DesiredObjects } from './wanted.ts';
+import { addressesByInterface } from './obsoleteParts.ts';
 
 /**
  * Matches disks and interfaces by name. Among manually entered ones with other names, an interface is matched by its
@@ -54,7 +54,9 @@ export class PartMatching {
     });
     const isOnly = manualParts.length === 1 && siblings.length === 1;
     const part =
-      kind === 'disk' ? this.#disk(desired, manualParts, isOnly) : this.#interface(desired, manualParts, isOnly);
+      kind === 'disk'
+        ? this.#disk(desired, manualParts, isOnly)
+        : this.#interface(desired, manualParts, isOnly);
     if (part !== undefined) return this.#matching.linked(desired, part);
     return kind === 'disk' ? this.#newDisk(desired, manualParts, siblings, ownerId) : missing;
   }

@@ -1,6 +1,6 @@
 import type { Message } from '../base/messageCatalog.ts';
+import type { FieldValue, Ref, Remark } from './desired.ts';
 import type { NetBoxKind } from './kinds.ts';
-import type { FieldValue, Ref, Remark } from './wanted.ts';
 
 /** A value to write to NetBox. References in it are replaced by IDs at write time. */
 export type WrittenValue = FieldValue | readonly (Ref | number)[] | Readonly<Record<string, unknown>>;

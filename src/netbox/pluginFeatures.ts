@@ -1,7 +1,7 @@
 import type { Message } from '../base/messageCatalog.ts';
 import { syncModes } from '../contract/plugin/stageRoutes.ts';
+import { isRecord } from './actual.ts';
 import { pluginSettingMessages } from './pluginSettingMessages.ts';
-import { isRecord } from './present.ts';
 
 type Row = Readonly<Record<string, unknown>>;
 
@@ -102,7 +102,10 @@ export const featureFields: readonly string[] = [
 /** Returns the value that applies to an endpoint: its own where it has one, else that of the plugin's settings. */
 export function effectiveSetting(endpoint: Row, globalSettings: Row, name: string): unknown {
   const endpointValue = endpoint[name];
-  const value = endpointValue === undefined || endpointValue === null || endpointValue === '' ? globalSettings[name] : endpointValue;
+  const value =
+    endpointValue === undefined || endpointValue === null || endpointValue === ''
+      ? globalSettings[name]
+      : endpointValue;
   return isRecord(value) ? value.value : value;
 }
 

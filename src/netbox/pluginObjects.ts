@@ -2,12 +2,19 @@ import type { Cluster } from '../contract/model/cluster.ts';
 import type { Guest } from '../contract/model/guest.ts';
 import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 import type { DesiredCluster } from './clusterObjects.ts';
+import {
+  authoritative,
+  type DesiredField,
+  type DesiredObjects,
+  type FieldValue,
+  onCreate,
+  type Ref,
+} from './desired.ts';
 import { GuestRecords } from './guestRecords.ts';
-import { optionalGuestFields, type NetBoxKind } from './kinds.ts';
+import { type NetBoxKind, optionalGuestFields } from './kinds.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { syncTag } from './sharedObjects.ts';
 import type { ClusterExtras, FleetSource, GuestParts, Seconds } from './source.ts';
-import { onCreate, type FieldValue, authoritative, type Ref, type DesiredField, type DesiredObjects } from './wanted.ts';
 
 /**
  * Builds the netbox-proxbox plugin's records for a cluster. They link Proxmox objects to NetBox objects, and the
@@ -156,7 +163,17 @@ export class PluginRecords {
 
   /** Adds backups, finished tasks and jobs. Call this after adding all guests. */
   addJobs({ storages, backups, tasks, replications, backupJobs }: ClusterExtras): void {
-    for (const { volume, storage, vmid, timeSeconds, sizeBytes, format, subtype, notes, verification } of backups) {
+    for (const {
+      volume,
+      storage,
+      vmid,
+      timeSeconds,
+      sizeBytes,
+      format,
+      subtype,
+      notes,
+      verification,
+    } of backups) {
       const owner = this.#guests.get(vmid);
       if (owner === undefined) continue;
       this.#add('backup', volume, `${labelOf(owner.guest)} ${volume}`, owner.ref, {

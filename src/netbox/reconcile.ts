@@ -1,28 +1,28 @@
 import type { Message } from '../base/messageCatalog.ts';
+import { type ActualObject, type ActualObjects, fieldOf, sourceInfoOf } from './actual.ts';
 import { withAdoptionPreview } from './adoptionPreview.ts';
 import { withPlacement } from './clusterSite.ts';
-import { findOrphanedVms, reportOrphanedDevices } from './gone.ts';
-import { findObsoleteAgentRecords } from './insideLeftovers.ts';
-import { inVlan, untagged, vidOf, desiredVlan, withoutVlan } from './interfaceVlans.ts';
+import { type DesiredObject, type DesiredObjects, isRef, type Remark } from './desired.ts';
+import { desiredVlan, inVlan, untagged, vidOf, withoutVlan } from './interfaceVlans.ts';
 import { type KindDefinition, kindDefinitions, netBoxKinds } from './kinds.ts';
-import { findObsoleteParts } from './leftovers.ts';
 import { isWritable, type Match, type MatchOptions } from './match.ts';
 import { Matching } from './matching.ts';
 import { findReleases } from './movedAddresses.ts';
-import { NameResolver } from './naming.ts';
+import { NameResolver } from './nameResolver.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { ObjectDiff } from './objectDiff.ts';
+import { findObsoleteAgentRecords } from './obsoleteAgentRecords.ts';
+import { findObsoleteParts } from './obsoleteParts.ts';
+import { findOrphanedVms, reportOrphanedDevices } from './orphans.ts';
 import { ownsField } from './ownership.ts';
 import type { AdoptionQuestion, Change, FieldChange, NetBoxPlan } from './plan.ts';
-import { fieldOf, sourceInfoOf, type ActualObject, type ActualObjects } from './present.ts';
 import { matchRenumbered } from './renumbering.ts';
-import { duplicateProblems, detachReplacedObjects } from './replacedObjects.ts';
+import { detachReplacedObjects, duplicateProblems } from './replacedObjects.ts';
 import { withDependencies } from './selection.ts';
 import { findStaleRecords } from './staleRecords.ts';
-import { withSyncedColor, withRecordedColors } from './tagColors.ts';
+import { withRecordedColors, withSyncedColor } from './tagColors.ts';
 import { VlanMatching } from './vlanMatching.ts';
-import { isRef, type Remark, type DesiredObject, type DesiredObjects } from './wanted.ts';
 
 /** Compares the desired objects with NetBox. Each adoption question includes the changes that adopting would cause. */
 export function reconcile(desired: DesiredObjects, actual: ActualObjects, options: MatchOptions): NetBoxPlan {
@@ -76,7 +76,11 @@ class Reconciler {
         this.#matching.find(object, kind === 'vlan' ? (vlan) => this.#vlans.search(vlan) : undefined);
       if (kind === 'ipAddress') matchRenumbered(this.#desired, this.#actual, this.#matching);
     }
-    const { removals: obsoleteParts, remarks } = findObsoleteParts(this.#desired, this.#actual, this.#matching);
+    const { removals: obsoleteParts, remarks } = findObsoleteParts(
+      this.#desired,
+      this.#actual,
+      this.#matching,
+    );
     const diff = new ObjectDiff(this.#desired, this.#actual, this.#matching, obsoleteParts);
     for (const object of ranked) this.#compare(object, diff);
     // Shared objects are created only if another change refers to them.
@@ -89,14 +93,22 @@ class Reconciler {
         ...changes,
         ...detachReplacedObjects(this.#actual, this.#matching),
         ...findStaleRecords(this.#desired, this.#actual, this.#matching),
-        ...findObsoleteAgentRecords(this.#desired, this.#actual, this.#matching, [...changes, ...obsoleteParts]),
+        ...findObsoleteAgentRecords(this.#desired, this.#actual, this.#matching, [
+          ...changes,
+          ...obsoleteParts,
+        ]),
         ...obsoleteParts,
       ],
       releases: findReleases(this.#desired, this.#actual, this.#matching, changes),
       questions: [...this.#questions.values()],
       orphans: findOrphanedVms(this.#actual, this.#matching),
       problems: [...this.#problems, ...duplicateProblems(this.#matching)],
-      remarks: [...this.#remarks, ...diff.remarks, ...remarks, ...reportOrphanedDevices(this.#actual, this.#matching)],
+      remarks: [
+        ...this.#remarks,
+        ...diff.remarks,
+        ...remarks,
+        ...reportOrphanedDevices(this.#actual, this.#matching),
+      ],
       ids: new Map(
         ranked.flatMap(({ key }): [string, number][] => {
           const id = this.#matching.idOf(key);
@@ -112,7 +124,8 @@ class Reconciler {
     // VLAN problems are reported on the affected interfaces.
     if (desired.kind === 'vlan' && match.state !== 'missing') return;
     if (match.state === 'found') this.#update(this.#resolved(desired, match.object), match, diff);
-    else if (match.state === 'missing') this.#create(this.#resolved(desired, null), match.rejectionRemark, diff);
+    else if (match.state === 'missing')
+      this.#create(this.#resolved(desired, null), match.rejectionRemark, diff);
     else if (match.state === 'blocked') this.#addProblem(desired, match.reason);
     else if (match.state === 'skipped')
       this.#remarks.push({ cluster: desired.cluster, label: desired.label, ...match.reason });
@@ -128,7 +141,8 @@ class Reconciler {
       case 'cluster':
       case 'device':
       case 'vm': {
-        const recorded = desired.kind === 'cluster' ? withRecordedColors(desired, actual, this.#desired) : desired;
+        const recorded =
+          desired.kind === 'cluster' ? withRecordedColors(desired, actual, this.#desired) : desired;
         const object = withPlacement(recorded, actual, this.#desired, this.#matching);
         const { name, reason } = this.#nameResolver.nameFor({ ...object, kind: desired.kind }, actual);
         if (reason !== null) this.#remarks.push({ cluster: object.cluster, label: object.label, ...reason });
@@ -151,8 +165,7 @@ class Reconciler {
 
   #withVlan(nic: DesiredObject, actual: ActualObject | null): DesiredObject {
     const vlan = desiredVlan(nic, this.#desired);
-    if (vlan === null)
-      return actual === null ? nic : untagged(nic, actual, this.#matching.ownership(actual));
+    if (vlan === null) return actual === null ? nic : untagged(nic, actual, this.#matching.ownership(actual));
     if (vidOf(actual) === vlan.vid && !this.#needsNewVlan(nic, actual)) return withoutVlan(nic);
     const match = this.#matching.of(vlan.ref.ref);
     if (isWritable(match)) return inVlan(nic, this.#vlans.canonicalRef(vlan.ref));
@@ -202,7 +215,8 @@ class Reconciler {
   }
 
   #update(object: DesiredObject, match: Extract<Match, { state: 'found' }>, diff: ObjectDiff): void {
-    if (match.adoptionOrigin !== undefined) this.adoptionOrigin.push(toQuestion(object, match.object, match.adoptionOrigin));
+    if (match.adoptionOrigin !== undefined)
+      this.adoptionOrigin.push(toQuestion(object, match.object, match.adoptionOrigin));
     const fields = diff.updated(object, match.object, match.isAdopted);
     if (fields.length === 0) this.#unchanged += 1;
     else

@@ -1,11 +1,11 @@
+import { type ActualObject, type ActualObjects, fieldOf, textOf } from './actual.ts';
 import { hostOf } from './addressObjects.ts';
-import { findObsoleteParts } from './leftovers.ts';
+import type { DesiredObject, DesiredObjects } from './desired.ts';
 import { willBeCreated } from './match.ts';
 import type { Matching } from './matching.ts';
+import { findObsoleteParts } from './obsoleteParts.ts';
 import type { FieldChange } from './plan.ts';
-import { fieldOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
-import { vrfOf } from './vrfChoice.ts';
-import type { DesiredObject, DesiredObjects } from './wanted.ts';
+import { vrfOf } from './vrfSelector.ts';
 
 /**
  * Reuses an address object that would be removed from an interface for a new address on the same interface. This
@@ -48,7 +48,8 @@ function canBeRenumbered(previous: ActualObject, { fields }: DesiredObject): boo
   return (
     textOf(previous, 'address').includes(':') === String(fields.address?.value).includes(':') &&
     ['status', 'dns_name'].every(
-      (name) => fields[name]?.updatePolicy === 'always' || textOf(previous, name) === (fields[name]?.value ?? ''),
+      (name) =>
+        fields[name]?.updatePolicy === 'always' || textOf(previous, name) === (fields[name]?.value ?? ''),
     )
   );
 }

@@ -1,3 +1,5 @@
+import { type ActualObjects, customValuesOf, fieldOf, isRecord, textOf } from './actual.ts';
+import type { Remark } from './desired.ts';
 import { replacedSuffix } from './identities.ts';
 import { kindDefinitions } from './kinds.ts';
 import { isWritable, nameOfKey } from './match.ts';
@@ -5,9 +7,7 @@ import type { Matching } from './matching.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import type { Change, FieldChange, WrittenValue } from './plan.ts';
-import { customValuesOf, fieldOf, isRecord, type ActualObjects, textOf } from './present.ts';
 import { sourceInfoField, vmidField } from './sharedObjects.ts';
-import type { Remark } from './wanted.ts';
 
 /**
  * Detaches NetBox objects whose node name or VMID now belongs to something else. A VM's VMID is cleared in the custom
@@ -30,7 +30,10 @@ export function detachReplacedObjects(actual: ActualObjects, matching: Matching)
       ...(isRecord(stored[sourceInfoField]) ? stored[sourceInfoField] : {}),
       id: `${desired.sourceInfo?.id}${replacedSuffix}`,
     };
-    const custom = { [sourceInfoField]: sourceValue, ...(stored[vmidField] == null ? {} : { [vmidField]: null }) };
+    const custom = {
+      [sourceInfoField]: sourceValue,
+      ...(stored[vmidField] == null ? {} : { [vmidField]: null }),
+    };
     const links =
       object.kind === 'vm'
         ? actual.all('vmState').filter((link) => fieldOf(link, 'virtual_machine') === object.id)

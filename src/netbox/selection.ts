@@ -1,7 +1,7 @@
+import { isRecord } from './actual.ts';
+import { isRef } from './desired.ts';
 import type { Change, NetBoxPlan } from './plan.ts';
-import { isRecord } from './present.ts';
 import { discoveryTags, syncTag } from './sharedObjects.ts';
-import { isRef } from './wanted.ts';
 
 /**
  * Restricts a plan to these clusters, nodes or guests (keys such as `vm:prod/105`) and the objects that they depend
@@ -13,7 +13,10 @@ export function selectChanges(plan: NetBoxPlan, subjects: ReadonlySet<string>): 
     ...subjects,
     ...plan.changes.flatMap(({ key, subject }) => (subjects.has(key) ? (subject ?? []) : [])),
   ]);
-  const preserved = withDependencies(plan.changes, ({ subject }) => subject !== null && selected.has(subject));
+  const preserved = withDependencies(
+    plan.changes,
+    ({ subject }) => subject !== null && selected.has(subject),
+  );
   const addresses = new Set(preserved.filter(({ kind }) => kind === 'ipAddress').map(({ id }) => id));
   const releases = plan.releases.filter(({ addressId }) => addresses.has(addressId));
   return { ...plan, changes: preserved, releases };
@@ -23,7 +26,10 @@ export function selectChanges(plan: NetBoxPlan, subjects: ReadonlySet<string>): 
  * Returns the selected changes and the creations that they refer to. The changes must be in write order, with
  * dependencies first.
  */
-export function withDependencies(changes: readonly Change[], isSelected: (change: Change) => boolean): Change[] {
+export function withDependencies(
+  changes: readonly Change[],
+  isSelected: (change: Change) => boolean,
+): Change[] {
   const needed = new Set<string>();
   // Tag updates go with the cluster, which records the tag colors. Otherwise an old color would later look like a
   // user's choice.

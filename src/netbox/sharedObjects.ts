@@ -1,6 +1,6 @@
+import { type DesiredObjects, onCreate, type Ref } from './desired.ts';
 import { objectTypes } from './kinds.ts';
 import { slugOf } from './slug.ts';
-import { onCreate, type Ref, type DesiredObjects } from './wanted.ts';
 
 /** The tag on every object that the sync creates. List requests filter by it. */
 export const syncTag = 'tag:proxbox';
@@ -35,7 +35,12 @@ export const vmidField = 'proxmox_vm_id';
 export const ownershipField = 'proxbox_owned';
 /** Custom field in which release 0.2.0 recorded the VLAN that it set. It is only read. */
 export const legacyVlanField = 'proxbox_vlan';
-export const customFieldNames: readonly string[] = [sourceInfoField, vmidField, ownershipField, legacyVlanField];
+export const customFieldNames: readonly string[] = [
+  sourceInfoField,
+  vmidField,
+  ownershipField,
+  legacyVlanField,
+];
 
 /** Description of the tags that the sync creates, which distinguishes them from users' tags. */
 export const tagDescription = 'Tag of guests in Proxmox';

@@ -1,9 +1,9 @@
+import { type ActualObject, type ActualObjects, fieldOf, textOf } from './actual.ts';
+import type { DesiredObject, DesiredObjects } from './desired.ts';
 import type { NetBoxKind } from './kinds.ts';
 import type { Matching } from './matching.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import type { Change } from './plan.ts';
-import { fieldOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
-import type { DesiredObject, DesiredObjects } from './wanted.ts';
 
 /** The plugin records that can become stale, with their name field and owner field. */
 const expirableRecords = {

@@ -1,4 +1,12 @@
-import { MatchIndex } from './evidence.ts';
+import {
+  type ActualObject,
+  type ActualObjects,
+  fieldOf,
+  hasSyncTag,
+  sourceInfoOf,
+  textOf,
+} from './actual.ts';
+import type { DesiredObject, DesiredObjects } from './desired.ts';
 import {
   compareGuest,
   type Verdict,
@@ -7,25 +15,24 @@ import {
   verdictForUnreadCluster,
 } from './guestIdentity.ts';
 import { isSameName } from './hostNames.ts';
-import { Identities, isReplaced, type TrackedKind, trackedKinds, localName } from './identities.ts';
+import { Identities, isReplaced, localName, type TrackedKind, trackedKinds } from './identities.ts';
 import { kindDefinitions } from './kinds.ts';
 import { type MatchRule, matchRulesFor } from './likelyMatches.ts';
 import {
-  found,
+  createNewMapping,
   deferred,
+  found,
   isWritable,
   type Match,
   type MatchOptions,
   missing,
   nameOfKey,
-  createNewMapping,
 } from './match.ts';
+import { MatchIndex } from './matchIndex.ts';
 import { MultiMap } from './multiMap.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { recordedOwnership } from './ownership.ts';
-import { fieldOf, hasSyncTag, sourceInfoOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
-import type { DesiredObject, DesiredObjects } from './wanted.ts';
 
 /** A NetBox object whose source info refers to a desired object that another NetBox object matches. */
 export interface Displaced {
@@ -62,7 +69,9 @@ export class SubjectMatching {
         for (const object of desired.ofKind(kind))
           if (!this.#matches.has(object.key)) this.#setMatch(object, search(object));
       };
-      step((object) => (actual.readErrors.has(kind) || !isWritable(this.of(object.parent)) ? deferred : null));
+      step((object) =>
+        actual.readErrors.has(kind) || !isWritable(this.of(object.parent)) ? deferred : null,
+      );
       step((object) => this.#matchByMapping(kind, object));
       step((object) => this.#matchByIdentity(kind, object));
       step((object) => (this.#mappingOf(object) === createNewMapping ? missing : null));
@@ -74,7 +83,9 @@ export class SubjectMatching {
         matchIndex: this.matchIndex,
         identities: this.identities,
       }))
-        step((object) => this.#matchLikely(object, rule.find(object, this.#idOf(object.parent)), rule.describe));
+        step((object) =>
+          this.#matchLikely(object, rule.find(object, this.#idOf(object.parent)), rule.describe),
+        );
     }
   }
 
@@ -109,7 +120,9 @@ export class SubjectMatching {
     const containing = this.#desired
       .ofKind('cluster')
       .find(({ key }) => id !== null && this.#idOf(key) === id);
-    return [sourceInfoOf(object)?.id.replace(/\/[^/]*$/, ''), containing?.cluster].filter((key) => key != null);
+    return [sourceInfoOf(object)?.id.replace(/\/[^/]*$/, ''), containing?.cluster].filter(
+      (key) => key != null,
+    );
   }
 
   #exists(key: string): boolean {
@@ -151,7 +164,11 @@ export class SubjectMatching {
       .filter((object) => object.id === target || isSameName(textOf(object, 'name'), String(target)));
     const [object, other] = candidates.length > 1 ? narrowTo(candidates, tracked) : candidates;
     // A mapping by name still holds after the object was renamed.
-    if (object === undefined && typeof target === 'string' && tracked.some((candidate) => sourceInfoOf(candidate)?.adopted))
+    if (
+      object === undefined &&
+      typeof target === 'string' &&
+      tracked.some((candidate) => sourceInfoOf(candidate)?.adopted)
+    )
       return null;
     const params = { kind: kindDefinitions[kind].noun, target: JSON.stringify(target) };
     if (object === undefined)
@@ -163,7 +180,8 @@ export class SubjectMatching {
         state: 'blocked',
         reason: netboxFindingMessages.mappingInUse.message(params),
       };
-    for (const previous of tracked) this.#displaced.set(previous, { object: previous, desired, isReplaced: true });
+    for (const previous of tracked)
+      this.#displaced.set(previous, { object: previous, desired, isReplaced: true });
     return found(object, sourceInfoOf(object) === null && !this.matchIndex.wasCreatedBySync(object));
   }
 
@@ -172,12 +190,17 @@ export class SubjectMatching {
     const clusterId = this.#idOf(desired.parent);
     const tracked = this.identities.tracked(desired.key);
     const member =
-      clusterId === null ? [] : this.identities.members(kind, clusterId, localName(desired.sourceInfo?.id ?? ''));
+      clusterId === null
+        ? []
+        : this.identities.members(kind, clusterId, localName(desired.sourceInfo?.id ?? ''));
     const others = [...member, this.identities.linked(desired) ?? []]
       .flat()
       .filter((candidate) => this.#isUnclaimed(candidate));
     const candidates = [
-      ...new Set([...tracked, ...(tracked.length > 0 ? member.filter((candidate) => this.#isUnclaimed(candidate)) : others)]),
+      ...new Set([
+        ...tracked,
+        ...(tracked.length > 0 ? member.filter((candidate) => this.#isUnclaimed(candidate)) : others),
+      ]),
     ].filter((object) => !this.#claimed.has(object));
     const verdicts = candidates.map((object): Verdict => {
       const verdict = kind === 'vm' ? verdictForSameVmid(this.#compare(desired, object)) : 'same';
@@ -228,7 +251,9 @@ export class SubjectMatching {
         );
       const mayHaveMoved =
         guest.identity === null &&
-        this.matchIndex.named('vm', guest.label).some((candidate) => isCandidate(candidate) && this.orphanInfo(candidate) !== null);
+        this.matchIndex
+          .named('vm', guest.label)
+          .some((candidate) => isCandidate(candidate) && this.orphanInfo(candidate) !== null);
       return mayHaveMoved ? deferred : null;
     });
   }
@@ -280,11 +305,17 @@ export class SubjectMatching {
     candidates: readonly ActualObject[],
     describe: MatchRule['describe'],
   ): Match | null {
-    const object = candidates.find((candidate) => this.#isUnclaimed(candidate) && !this.#displaced.has(candidate));
+    const object = candidates.find(
+      (candidate) => this.#isUnclaimed(candidate) && !this.#displaced.has(candidate),
+    );
     if (object === undefined) return null;
     const sourceInfo = sourceInfoOf(object);
     if (sourceInfo !== null)
-      return this.#requestAdoption(desired, object, netboxChangeMessages.originOtherConfig({ cluster: sourceInfo.id }));
+      return this.#requestAdoption(
+        desired,
+        object,
+        netboxChangeMessages.originOtherConfig({ cluster: sourceInfo.id }),
+      );
     const hasSameName = isSameName(textOf(object, 'name'), desired.label);
     if (hasSameName && this.matchIndex.wasCreatedBySync(object)) return found(object);
     return this.#requestAdoption(

@@ -1,8 +1,8 @@
 import { type StageQuery, syncModes } from '../contract/plugin/stageRoutes.ts';
+import { isRef } from './desired.ts';
 import type { NetBoxKind } from './kinds.ts';
 import type { Change, NetBoxPlan } from './plan.ts';
 import { withDependencies } from './selection.ts';
-import { isRef } from './wanted.ts';
 
 /** The sync modes that disable each kind of guest part, including the modes of its parent. */
 const modesOfParts: Partial<Record<NetBoxKind, readonly string[]>> = {
@@ -41,7 +41,8 @@ export function withoutDisabledModes(
 ): NetBoxPlan {
   const skipped = new Set(
     plan.changes.filter(
-      (change) => change.cluster !== null && isModeDisabled(change, disabledModesOf(change.cluster), templates),
+      (change) =>
+        change.cluster !== null && isModeDisabled(change, disabledModesOf(change.cluster), templates),
     ),
   );
   if (skipped.size === 0) return plan;

@@ -1,7 +1,7 @@
+import { type ActualObject, sourceInfoOf, textOf } from './actual.ts';
+import { authoritative, type DesiredObject, type DesiredObjects } from './desired.ts';
 import type { Matching } from './matching.ts';
-import { sourceInfoOf, type ActualObject, textOf } from './present.ts';
 import { defaultTagColor, tagDescription, tagKey } from './sharedObjects.ts';
-import { authoritative, type DesiredObject, type DesiredObjects } from './wanted.ts';
 
 /*
  * NetBox does not show who chose a tag's color. Each cluster therefore records the colors that its tags had in

@@ -1,16 +1,16 @@
-import type { NetBoxKind } from './kinds.ts';
-import { isBlank, ownsField } from './ownership.ts';
-import type { Ownership } from './ownershipRecord.ts';
 import {
+  type ActualObject,
+  type ActualObjects,
   customValuesOf,
   fieldOf,
   isRecord,
   macsOf,
-  type ActualObject,
-  type ActualObjects,
   textOf,
   toWritableValue,
-} from './present.ts';
+} from './actual.ts';
+import type { NetBoxKind } from './kinds.ts';
+import { isBlank, ownsField } from './ownership.ts';
+import type { Ownership } from './ownershipRecord.ts';
 import { customFieldNames, isSyncTag } from './sharedObjects.ts';
 
 /** Fields in which a user may have stored something on a part. */
@@ -50,8 +50,7 @@ export function userDataOf(object: ActualObject, ownership: Ownership, actual: A
   );
   const tags = Array.isArray(object.row.tags) ? object.row.tags.filter(isRecord) : [];
   const custom = Object.entries(customValuesOf(object)).filter(
-    ([name, value]) =>
-      !customFieldNames.includes(name) && !isBlank(value) && !isDefault(name, value, actual),
+    ([name, value]) => !customFieldNames.includes(name) && !isBlank(value) && !isDefault(name, value, actual),
   );
   return [
     ...fields,

@@ -1,4 +1,4 @@
-import type { Scalar } from './wanted.ts';
+import type { Scalar } from './desired.ts';
 
 /** Relations that are recorded by a field of their target, because a new target has no ID when the plan is made. */
 export const naturalKeys: Readonly<Record<string, string>> = {

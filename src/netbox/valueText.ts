@@ -1,8 +1,8 @@
 import { plainText } from '../base/text.ts';
+import { type ActualObjects, isRecord, textOf } from './actual.ts';
+import { isRef } from './desired.ts';
 import type { NetBoxKind } from './kinds.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
-import { isRecord, type ActualObjects, textOf } from './present.ts';
-import { isRef } from './wanted.ts';
 
 /** The kind of object that each relation field refers to. */
 const kindsOfFields: Readonly<Record<string, NetBoxKind>> = {

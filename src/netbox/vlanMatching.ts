@@ -1,9 +1,9 @@
+import { type ActualObject, type ActualObjects, fieldOf, isRecord } from './actual.ts';
 import { clusterSite, memberSite } from './clusterSite.ts';
+import { type DesiredObject, type DesiredObjects, isRef, type Ref } from './desired.ts';
 import type { Match } from './match.ts';
 import type { Matching } from './matching.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
-import { fieldOf, isRecord, type ActualObject, type ActualObjects } from './present.ts';
-import { isRef, type Ref, type DesiredObject, type DesiredObjects } from './wanted.ts';
 
 /** How closely a VLAN's scope matches a cluster, best first. */
 const scopeRanks = { own: 0, wider: 1, unclear: 2, global: 3 } as const;
@@ -46,7 +46,9 @@ export class VlanMatching {
       .flatMap((object) => {
         const scopeMatch = this.#scopeMatchOf(object, location);
         const tenant = tenantRank(fieldOf(object, 'tenant'), location.tenant);
-        return scopeMatch === null || tenant === null ? [] : [{ object, fit: scopeMatch, rank: scopeRanks[scopeMatch] * 3 + tenant }];
+        return scopeMatch === null || tenant === null
+          ? []
+          : [{ object, fit: scopeMatch, rank: scopeRanks[scopeMatch] * 3 + tenant }];
       })
       .sort((a, b) => a.rank - b.rank);
     const [best, next] = candidates;

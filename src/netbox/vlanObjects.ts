@@ -1,5 +1,5 @@
+import { authoritative, type DesiredField, type DesiredObjects, onCreate, type Ref } from './desired.ts';
 import { syncTag } from './sharedObjects.ts';
-import { onCreate, authoritative, type Ref, type DesiredField, type DesiredObjects } from './wanted.ts';
 
 /** The properties of a cluster that its VLANs depend on. */
 export interface VlanScope {

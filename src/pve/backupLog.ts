@@ -1,6 +1,6 @@
 import { redactText } from '../base/redact.ts';
 import { plainText } from '../base/text.ts';
-import { type BackupSelection, selectionOfArguments } from './backupChoice.ts';
+import { type BackupSelection, selectionOfArguments } from './backupSelection.ts';
 import { pveTaskLogLine } from './tasks.ts';
 import { parsePveRows } from './values.ts';
 
@@ -33,7 +33,8 @@ export async function readBackupLog(
     const rows = await get(`${path}?start=${start}&limit=${linesPerCall}`);
     if (!Array.isArray(rows)) return null;
     for (const { t } of parsePveRows(pveTaskLogLine, rows).rows) {
-      if (t?.startsWith(jobStartPrefix) === true) selection ??= selectionOfArguments(t.slice(jobStartPrefix.length));
+      if (t?.startsWith(jobStartPrefix) === true)
+        selection ??= selectionOfArguments(t.slice(jobStartPrefix.length));
       const saved = /^INFO: Finished Backup of VM (\d+)/.exec(t ?? '');
       if (saved !== null) guests.set(Number(saved[1]), null);
       const failed = /^ERROR: Backup of VM (\d+) failed - (.*)/.exec(t ?? '');

@@ -1,11 +1,11 @@
 import * as z from 'zod';
-import { redactFreeText } from '../base/freeText.ts';
+import { redactFreeText } from '../base/redactFreeText.ts';
 import {
-  reuseGuestRow,
   type PveResources,
   parseResources,
   ResourceRows,
   resourceFields,
+  reuseGuestRow,
 } from './clusterResources.ts';
 import {
   type PveClusterStatusRow,
@@ -18,26 +18,26 @@ import {
 import {
   haResourceFields,
   haResourceOf,
-  reuseHaResource,
   type PveHaGroup,
   type PveHaResource,
   type PveHaRule,
   pveHaGroup,
   pveHaResource,
   pveHaRule,
+  reuseHaResource,
 } from './haConfig.ts';
 import {
   haStatusFields,
   haStatusOf,
-  reuseHaStatusRow,
   type PveHaStatusRow,
   pveHaStatusRow,
+  reuseHaStatusRow,
 } from './haStatus.ts';
-import { reuseRows } from './keepRows.ts';
 import { type PveManagerStatus, pveManagerStatus } from './managerStatus.ts';
-import { redactResponse } from './redactAnswer.ts';
-import { RowList, type RowCollector, type RowValues } from './rowForm.ts';
+import { redactResponse } from './redactResponse.ts';
+import { reuseRows } from './reuseRows.ts';
 import { RowScanner } from './rowScanner.ts';
+import { type RowCollector, RowList, type RowValues } from './rowValues.ts';
 import { isRow, type PveRows, parsePveRows, pveText, type RawRow } from './values.ts';
 
 const pveVersion = z.object({ version: pveText });

@@ -1,5 +1,5 @@
-import { roundWithHysteresis } from '../base/steady.ts';
-import { fieldIndexes, RowList, type RowCollector, type RowValues, valuesOf } from './rowForm.ts';
+import { roundWithHysteresis } from '../base/hysteresis.ts';
+import { fieldIndexes, type RowCollector, RowList, type RowValues, valuesOf } from './rowValues.ts';
 import {
   isRow,
   type PveRows,

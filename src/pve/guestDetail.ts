@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { redactFreeText, redactSettings } from '../base/freeText.ts';
-import { isSecretName } from '../base/secretWords.ts';
+import { redactFreeText, redactSettings } from '../base/redactFreeText.ts';
+import { isSecretName } from '../base/secretNames.ts';
 import { pveFlag, pveKeyNumber, pveNumber, pveText } from './values.ts';
 
 /** A point of `/nodes/{node}/{type}/{vmid}/rrddata`. A gap has no values. */

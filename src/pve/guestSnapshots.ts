@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { redactResponse } from './redactAnswer.ts';
+import { redactResponse } from './redactResponse.ts';
 import { parsePveRows, pveFlag, pveNumber, pveText } from './values.ts';
 
 const pveSnapshot = z.object({

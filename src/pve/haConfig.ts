@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { compareNatural } from '../base/text.ts';
 import { pveMessages } from './pveMessages.ts';
-import { fieldIndexes, type RowValues, valuesOf } from './rowForm.ts';
+import { fieldIndexes, type RowValues, valuesOf } from './rowValues.ts';
 import {
   pveNumber,
   pveSwitch,

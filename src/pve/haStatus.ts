@@ -1,4 +1,4 @@
-import { fieldIndexes, type RowValues, valuesOf } from './rowForm.ts';
+import { fieldIndexes, type RowValues, valuesOf } from './rowValues.ts';
 import { type RawRow, readFlag, readNumber, readSetting, readText } from './values.ts';
 
 /** Row of `/cluster/ha/status/current`, any type. */

@@ -42,7 +42,11 @@ export function parseNodeCertificates(data: unknown): NodeCertificates {
 /** Returns each node's certificate fingerprint from the response of `/nodes`. */
 export function fingerprintsByNode(data: unknown): ReadonlyMap<string, string> {
   const { rows } = parsePveRows(pveNodeRow, Array.isArray(data) ? data : []);
-  return new Map(rows.flatMap(({ node, ssl_fingerprint: fingerprint }) => (fingerprint === null ? [] : [[node, fingerprint]])));
+  return new Map(
+    rows.flatMap(({ node, ssl_fingerprint: fingerprint }) =>
+      fingerprint === null ? [] : [[node, fingerprint]],
+    ),
+  );
 }
 
 /** Returns the names of the online nodes from the response of `/nodes`. */

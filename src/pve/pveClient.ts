@@ -8,7 +8,13 @@ import { HttpConnection, type RawReply, type RawRequest } from '../http/httpConn
 import { HttpFailure, type HttpFailureCode } from '../http/httpFailure.ts';
 import { httpMessages } from '../http/httpMessages.ts';
 import type { TlsTrust } from '../http/tlsConnect.ts';
-import { type ConsoleOptions, joinConsole, type PveConsole, type PveConsoles, parseConsoleTicket } from './pveConsole.ts';
+import {
+  type ConsoleOptions,
+  joinConsole,
+  type PveConsole,
+  type PveConsoles,
+  parseConsoleTicket,
+} from './pveConsole.ts';
 import { pveMessages } from './pveMessages.ts';
 
 /** An API token, which is sent with every call, or a user's password, which is exchanged for a ticket. */
@@ -136,7 +142,10 @@ export class PveClient implements PveEndpoint {
       ...(proxy === 'vncproxy' ? { websocket: 1 } : {}),
       ...(serial === undefined ? {} : { serial }),
     };
-    const consoleTicket = parseConsoleTicket(await this.write('POST', `${path}/${proxy}`, params), this.endpoint);
+    const consoleTicket = parseConsoleTicket(
+      await this.write('POST', `${path}/${proxy}`, params),
+      this.endpoint,
+    );
     const { origin, trust } = this.#options;
     const headers = await this.#authHeaders('GET');
     return joinConsole(request, consoleTicket, { origin, trust, headers, endpoint: this.endpoint });
@@ -218,7 +227,10 @@ export class PveClient implements PveEndpoint {
       return ticket;
     } catch (error) {
       if (error instanceof HttpFailure && error.code === 'unauthorized')
-        this.#loginFailure = { failure: error, untilMs: this.#options.clock.monotonicMs() + loginRetryDelayMs };
+        this.#loginFailure = {
+          failure: error,
+          untilMs: this.#options.clock.monotonicMs() + loginRetryDelayMs,
+        };
       throw error;
     }
   }

@@ -1,4 +1,4 @@
-import type { RowValues } from './rowForm.ts';
+import type { RowValues } from './rowValues.ts';
 
 /** The bytes before and after the rows of a response. */
 const head = Buffer.from('{"data":[');

@@ -8,9 +8,9 @@ import {
   type AdminRoute,
   type AdminServices,
   command,
-  requireCluster,
   emptyBody,
   post,
+  requireCluster,
   route,
   type Segments,
 } from './admin/adminRoute.ts';
@@ -87,9 +87,7 @@ const routes: readonly AdminRoute[] = [
     '/clusters/{name}/guests/{vmid}/migrate',
     z.strictObject({ target: z.string().min(1) }),
     (services, at, input) =>
-      command(services, at, (behavior, nowMs) =>
-        behavior.migrateGuest(Number(at.vmid), input.target, nowMs),
-      ),
+      command(services, at, (behavior, nowMs) => behavior.migrateGuest(Number(at.vmid), input.target, nowMs)),
   ),
   post(
     '/clusters/{name}/ha/disarm',

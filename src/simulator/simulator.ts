@@ -12,9 +12,9 @@ import { ScenarioRunner } from './scenario/scenarioRunner.ts';
 import { type ClusterServices, NodeListener } from './server.ts';
 import type { ClusterSpec } from './world/clusterSpec.ts';
 import { defaultClusterSpecs } from './world/defaultWorld.ts';
+import { sizedClusterSpecs } from './world/generatedClusters.ts';
 import type { SimCluster, SimNode } from './world/model.ts';
 import type { ReleaseName } from './world/release.ts';
-import { sizedClusterSpecs } from './world/sizedWorld.ts';
 import { World } from './world/world.ts';
 
 /** Name of the API token every cluster starts with. */
@@ -147,7 +147,11 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
       };
       const count = options.listenersPerCluster ?? (options.ownAddresses === true ? undefined : 1);
       const nodes = [...cluster.world.nodes.values()].slice(0, count);
-      const certificates = await issueCertificates(cluster.world, options.http === true ? [] : nodes, options.host);
+      const certificates = await issueCertificates(
+        cluster.world,
+        options.http === true ? [] : nodes,
+        options.host,
+      );
       const own: NodeListener[] = [];
       for (const [index, node] of nodes.entries()) {
         const certificate = certificates.get(node.name) ?? null;

@@ -6,7 +6,7 @@ import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
 import { type Simulator, type SimulatorOptions, startSimulator } from '../../src/simulator/simulator.ts';
 import type { Figure } from './figure.ts';
-import { waitForFreshData } from './freshPicture.ts';
+import { waitForFreshData } from './waitForFreshData.ts';
 
 /** How long healthy clusters are watched for failures, seconds; 600 for the figure in the documents. */
 const watchedS = Number(process.env.BENCH_WATCH_S ?? 30);

@@ -17,7 +17,7 @@ import {
   builtAtMs,
   FakeConnection,
 } from '../support/fleetBuilders.ts';
-import { HaStatusHarness } from '../support/shownHaStatus.ts';
+import { HaStatusHarness } from '../support/haStatusHarness.ts';
 
 /** A measured figure; `limit` is the most it may be. */
 export interface BenchResult {

@@ -4,9 +4,9 @@ import { openAggregator } from '../../src/aggregator/openAggregator.ts';
 import { loopbackHosts } from '../../src/aggregator/serve/access/sameSite.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
-import { type FailureMode, FakeNode } from '../support/playedNode.ts';
+import { type FailureMode, FakeNode } from '../support/fakeNode.ts';
 import type { Figure } from './figure.ts';
-import { waitForFreshData } from './freshPicture.ts';
+import { waitForFreshData } from './waitForFreshData.ts';
 
 const quorumPaths = ['/cluster/status', '/cluster/ha/status/current'];
 

@@ -1,5 +1,5 @@
-import { runChecks } from '../../src/ha/checks/findFindings.ts';
-import type { ClusterSnapshot } from '../../src/ha/prediction/clusterPicture.ts';
+import { runChecks } from '../../src/ha/checks/runChecks.ts';
+import type { ClusterSnapshot } from '../../src/ha/prediction/clusterSnapshot.ts';
 import { haDocument } from '../../src/ui/checks/haDocument.ts';
 import { findingProblems } from '../../src/ui/checks/problems.ts';
 import {

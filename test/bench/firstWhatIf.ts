@@ -1,10 +1,10 @@
 // Prints how many milliseconds the first question about a large cluster takes in a process that has just read it.
-import { warmUpPrediction } from '../../src/aggregator/serve/practiseForesight.ts';
+import { warmUpPrediction } from '../../src/aggregator/serve/warmUpPrediction.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { Emitter } from '../../src/base/event.ts';
 import { emptyRecords, type FleetDelta, type FleetSnapshot } from '../../src/contract/model/fleet.ts';
 import { whatIf } from '../../src/ha/prediction/whatIf.ts';
-import { largeSnapshot } from './largePicture.ts';
+import { largeSnapshot } from './largeSnapshot.ts';
 
 const snapshot = largeSnapshot('static');
 const { cluster, ...lists } = snapshot;

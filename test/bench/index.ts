@@ -10,13 +10,13 @@ import { measureFailover } from './failoverBench.ts';
 import type { Figure } from './figure.ts';
 import { measureFindings } from './findingsBench.ts';
 import { measureFleetSize } from './fleetSizeBench.ts';
-import { measurePredictions } from './foresightBench.ts';
 import { measureHaEngine } from './haBench.ts';
 import { measureIntent } from './intentBench.ts';
 import { measureLimits } from './limitsBench.ts';
 import { measureNetBox } from './netboxBench.ts';
 import { measureOperate } from './operateBench.ts';
 import { measurePage } from './pageBench.ts';
+import { measurePredictions } from './predictionBench.ts';
 import { measureSizes } from './sizeBench.ts';
 
 const measures = {

@@ -1,8 +1,8 @@
 import { performance } from 'node:perf_hooks';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
-import type { DispatchedOperation } from '../../src/contract/operate/publishedVerbs.ts';
+import type { DispatchedOperation } from '../../src/contract/operate/compatOperationRoutes.ts';
 import { eventually } from '../service/harness.ts';
-import { type IntentService, startIntentService, enableWrites } from '../service/intentHarness.ts';
+import { enableWrites, type IntentService, startIntentService } from '../service/intentHarness.ts';
 import { clusterClient } from '../support/clusterClient.ts';
 import type { Figure } from './figure.ts';
 

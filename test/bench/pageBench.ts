@@ -9,7 +9,7 @@ import {
   builtAtMs,
   FakeConnection,
 } from '../support/fleetBuilders.ts';
-import { HaStatusHarness } from '../support/shownHaStatus.ts';
+import { HaStatusHarness } from '../support/haStatusHarness.ts';
 import { openPage } from '../webview/support/pageHarness.ts';
 import type { Figure } from './figure.ts';
 

@@ -4,7 +4,7 @@ import type { ListResult } from '../../src/aggregator/collector.ts';
 import { emptyMetadata } from '../../src/aggregator/model/buildContext.ts';
 import { buildRecords } from '../../src/aggregator/model/buildRecords.ts';
 import { applyRound, emptyParts, type RoundResults } from '../../src/aggregator/model/clusterParts.ts';
-import { noLocalResources } from '../../src/aggregator/model/tieRecords.ts';
+import { noLocalResources } from '../../src/aggregator/model/localResourceRecords.ts';
 import { emptyRecords, fleetRecordsSchema } from '../../src/contract/model/fleet.ts';
 import type { PveListName } from '../../src/pve/clusterLists.ts';
 import type { RawRow } from '../../src/pve/values.ts';

@@ -7,7 +7,7 @@ import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts
 import { haStatusMessages } from '../../src/ui/haStatus/haStatusMessages.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { connectNodes } from './support/connectNodes.ts';
-import { setDatabaseStatus, incidents, visibleStatusText, persistentIncident } from './support/incidents.ts';
+import { incidents, persistentIncident, setDatabaseStatus, visibleStatusText } from './support/incidents.ts';
 import { withSubject } from './support/textPatterns.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
@@ -89,7 +89,10 @@ describe('incidents in a 1024x768 window while another connection is failing', f
     await waitUntil('the notification to close', async () => !(await isReported()), waitMs);
   });
 
-  for (const { title, begin, headline: news, facts, explanation: meaning, end } of [persistentIncident, ...incidents]) {
+  for (const { title, begin, headline: news, facts, explanation: meaning, end } of [
+    persistentIncident,
+    ...incidents,
+  ]) {
     it(`shows the condition and impact without a click when ${title}`, async () => {
       const tree = workbench.tree('Clusters');
       await begin(simulator, workbench);
@@ -116,7 +119,11 @@ describe('incidents in a 1024x768 window while another connection is failing', f
         await end(simulator, workbench);
       }
       if (title !== persistentIncident.title)
-        await waitUntil('the alarm to end', async () => !news.test(await visibleStatusText(workbench)), waitMs);
+        await waitUntil(
+          'the alarm to end',
+          async () => !news.test(await visibleStatusText(workbench)),
+          waitMs,
+        );
     });
   }
 });

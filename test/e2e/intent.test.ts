@@ -8,7 +8,7 @@ import { approvedActionMessages } from '../../src/aggregator/changes/approvals/a
 import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
-import { approvalCommandMessages } from '../../src/extension/commands/deletion/approvalCommandMessages.ts';
+import { approvalCommandMessages } from '../../src/extension/commands/approvals/approvalCommandMessages.ts';
 import { editorCommandMessages } from '../../src/extension/commands/editorCommandMessages.ts';
 import { intentCommandMessages } from '../../src/extension/commands/intent/intentCommandMessages.ts';
 import { predictionMessages } from '../../src/ha/prediction/predictionMessages.ts';

@@ -42,7 +42,9 @@ describe('the demo next to a real cluster with the same name', function () {
       messagePattern(changeTextMessages.enableWritesTitle, { connection: 'Demo' }),
       enableWritesPhrase,
     );
-    await workbench.waitForNotification(messagePattern(intentCommandMessages.writesEnabled, { cluster: demoLab }));
+    await workbench.waitForNotification(
+      messagePattern(intentCommandMessages.writesEnabled, { cluster: demoLab }),
+    );
     await planNew(inOrder(demoLab), demoLab);
     await workbench.runCommand('Proxbox: Apply…');
     const dialog = workbench.page.locator('.monaco-dialog-box', {

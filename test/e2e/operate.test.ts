@@ -6,10 +6,10 @@ import { guestOperationMessages } from '../../src/contract/operate/guest/guestOp
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { haStackStateMessages } from '../../src/domain/states/haStackStateMessages.ts';
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
-import { operationLabels } from '../../src/domain/text/verbWords.ts';
+import { operationLabels } from '../../src/domain/text/operationLabels.ts';
 import { editorCommandMessages } from '../../src/extension/commands/editorCommandMessages.ts';
-import { haCommandMessages } from '../../src/extension/commands/operate/haCommandMessages.ts';
-import { operationCommandMessages } from '../../src/extension/commands/operate/operationCommandMessages.ts';
+import { haCommandMessages } from '../../src/extension/commands/operations/haCommandMessages.ts';
+import { operationCommandMessages } from '../../src/extension/commands/operations/operationCommandMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { capacityMessages } from '../../src/ui/capacity/capacityMessages.ts';
 import { runStateMessages } from '../../src/ui/changes/runStateMessages.ts';

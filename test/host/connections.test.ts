@@ -10,7 +10,7 @@ import { getProtection } from '../../src/extension/settings/protectionSetting.ts
 import { scenarioMessages } from '../../src/simulator/scenario/scenarioMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { access, withStubbedPrompt, eventually, setConnections, withTypedInput } from './support/access.ts';
+import { access, eventually, setConnections, withStubbedPrompt, withTypedInput } from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
 /** Returns the PIDs of a process's children that run a script. */

@@ -7,7 +7,14 @@ import { consoleTabMessages } from '../../src/extension/consoles/consoleTabMessa
 import type { TestAccess } from '../../src/extension/extension.ts';
 import { extensionMessages } from '../../src/extension/extensionMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { access, withStubbedPrompt, closePages, eventually, openTabs, setConnections } from './support/access.ts';
+import {
+  access,
+  closePages,
+  eventually,
+  openTabs,
+  setConnections,
+  withStubbedPrompt,
+} from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
 describe('consoles in a real extension host', () => {

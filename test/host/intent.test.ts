@@ -5,7 +5,7 @@ import * as vscode from 'vscode';
 import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
-import { approvalCommandMessages } from '../../src/extension/commands/deletion/approvalCommandMessages.ts';
+import { approvalCommandMessages } from '../../src/extension/commands/approvals/approvalCommandMessages.ts';
 import { intentCommandMessages } from '../../src/extension/commands/intent/intentCommandMessages.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
 import { openComparison } from '../../src/extension/intent/comparison.ts';
@@ -18,11 +18,11 @@ import { startsWith } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import {
   access,
-  withStubbedPrompt,
   closePages,
   eventually,
   openTabs,
   setConnections,
+  withStubbedPrompt,
   withTypedInput,
 } from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';

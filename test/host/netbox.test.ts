@@ -1,19 +1,19 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
-import { netboxCommandMessages } from '../../src/extension/commands/inventory/netboxCommandMessages.ts';
+import { netboxCommandMessages } from '../../src/extension/commands/netbox/netboxCommandMessages.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
-import type { NetBoxViews } from '../../src/extension/inventory/netboxViews.ts';
+import type { NetBoxViews } from '../../src/extension/netbox/netboxViews.ts';
 import { netboxViewMessages } from '../../src/ui/netbox/netboxViewMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import {
   access,
-  withStubbedPrompt,
   closePages,
   eventually,
   openTabs,
   setConnections,
+  withStubbedPrompt,
   withTypedInput,
 } from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';

@@ -1,8 +1,8 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { Emitter } from '../../src/base/event.ts';
-import { PagePanel } from '../../src/extension/webviews/shownPage.ts';
-import type { PageController, PageContent } from '../../src/ui/pages/consolePage.ts';
+import { PagePanel } from '../../src/extension/webviews/pagePanel.ts';
+import type { PageContent, PageController } from '../../src/ui/pages/pageController.ts';
 import { access, closePages, eventually } from './support/access.ts';
 
 const content: PageContent = {

@@ -8,15 +8,17 @@ import type { Browser, Page } from 'playwright-core';
 import { announce, resultsDir, rootDir } from '../../scripts/lib/base.mjs';
 import { launchBrowser } from '../../scripts/lib/browser.ts';
 import {
-  quietSettings,
   type EditorServer,
+  quietSettings,
   startEditorServer,
   writeSettings,
 } from '../../scripts/lib/editorServer.ts';
 import { notificationKinds } from '../../src/domain/alarms/alarmKinds.ts';
 
 /** Keeps notifications from consuming the stubbed answers of other tests. The notification test enables its own kind. */
-const notificationsOff = Object.fromEntries(notificationKinds.map((kind) => [`proxbox.notifications.${kind}`, false]));
+const notificationsOff = Object.fromEntries(
+  notificationKinds.map((kind) => [`proxbox.notifications.${kind}`, false]),
+);
 
 const deadlineMs = Number(process.env.PROXBOX_HOST_DEADLINE_MS) || 15 * 60_000;
 

@@ -13,7 +13,14 @@ import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { timelinePageMessages } from '../../src/ui/timeline/timelinePageMessages.ts';
 import { startsWith } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { access, withStubbedPrompt, closePages, eventually, openTabs, setConnections } from './support/access.ts';
+import {
+  access,
+  closePages,
+  eventually,
+  openTabs,
+  setConnections,
+  withStubbedPrompt,
+} from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
 interface CapturedPick {

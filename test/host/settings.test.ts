@@ -7,7 +7,7 @@ import { maxConnections } from '../../src/extension/settings/connectionSettings.
 import { settingMessages } from '../../src/extension/settings/settingMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { access, withStubbedPrompt, eventually, setConnections } from './support/access.ts';
+import { access, eventually, setConnections, withStubbedPrompt } from './support/access.ts';
 
 describe('invalid settings in a real extension host', () => {
   let parts: TestAccess;

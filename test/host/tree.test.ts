@@ -113,7 +113,9 @@ describe('the Clusters tree in a real extension host', () => {
         element === undefined ? null : provider.getTreeItem(element),
         provider.getChildren(element).map(({ id }) => id),
       ]);
-    const rendered = new Map([undefined, ...before.values()].map((element) => [element?.id, serialize(element)]));
+    const rendered = new Map(
+      [undefined, ...before.values()].map((element) => [element?.id, serialize(element)]),
+    );
     const unchanged: string[] = [];
     const subscriptions = [
       treeView.view.onDidCollapseElement(({ element }) => collapsed.push(element.id)),

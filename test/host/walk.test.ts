@@ -10,10 +10,10 @@ import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { haResourceStateMessages } from '../../src/domain/states/haResourceStateMessages.ts';
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
-import { operationLabels } from '../../src/domain/text/verbWords.ts';
+import { operationLabels } from '../../src/domain/text/operationLabels.ts';
 import { type EmbeddedAggregator, startEmbeddedAggregator } from '../../src/extension/aggregatorHost.ts';
-import { haCommandMessages } from '../../src/extension/commands/operate/haCommandMessages.ts';
-import { operationCommandMessages } from '../../src/extension/commands/operate/operationCommandMessages.ts';
+import { haCommandMessages } from '../../src/extension/commands/operations/haCommandMessages.ts';
+import { operationCommandMessages } from '../../src/extension/commands/operations/operationCommandMessages.ts';
 import { snapshotScheme } from '../../src/extension/documentSchemes.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
 import { startSimulator } from '../../src/simulator/simulator.ts';
@@ -190,7 +190,9 @@ describe("an operator's day", function () {
     await runCommand('proxbox.ha.setState', licence, { picks: ['started'] });
     await shows(licence, messagePattern(haResourceStateMessages.error));
     await admin('/tasks/faults/clear', {});
-    const shownMessages = await runCommand('proxbox.ha.recover', licence, { buttons: [haCommandMessages.recover()] });
+    const shownMessages = await runCommand('proxbox.ha.recover', licence, {
+      buttons: [haCommandMessages.recover()],
+    });
     assert.match(
       shownMessages[0] ?? '',
       inOrder(

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { parseArgs } from 'node:util';
 import JsonLinesReporter from '../../scripts/lib/reporter.mjs';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
-import { operationNames } from '../../src/contract/operate/verbs.ts';
+import { operationNames } from '../../src/contract/operate/operationNames.ts';
 import { armHa, findLeftoverTags, removeRun } from './support/cleanup.ts';
 import { Lab } from './support/lab.ts';
 import { checkUnused, inspectCluster } from './support/preflight.ts';

@@ -61,7 +61,9 @@ function restrictToKnown(line: string, known: ReadonlySet<string>): string {
 
 /** Returns one sentence for each promise of a release that no longer holds. Additions are allowed. */
 export function breakingChanges(released: readonly string[], current: readonly string[]): string[] {
-  const releasedPermissions = new Set(released.flatMap((line) => / lets in (.+)$/.exec(line)?.[1]?.split(', ') ?? []));
+  const releasedPermissions = new Set(
+    released.flatMap((line) => / lets in (.+)$/.exec(line)?.[1]?.split(', ') ?? []),
+  );
   const facts = new Set(current.map((line) => restrictToKnown(line, releasedPermissions)));
   const fields = new Map<string, Field>();
   for (const line of current) {

@@ -8,15 +8,21 @@ import { parseConfigText, resolveConfig } from '../../src/aggregator/config.ts';
 import { deletionRequestSchema } from '../../src/contract/intent/deletionRequest.ts';
 import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import type { Simulator } from '../../src/simulator/simulator.ts';
-import { parseIntent } from '../../src/ui/documents/readIntent.ts';
+import { parseIntent } from '../../src/ui/documents/parseIntent.ts';
 import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
 import { waitUntil } from '../support/processes.ts';
 import { breakingChanges } from './brokenPromises.ts';
+import { currentPromises } from './currentPromises.ts';
 import { portableRollback } from './fillOperations.ts';
-import { currentPromises } from './presentPromises.ts';
 import type { Recording } from './recordStore.ts';
 import { registrations } from './registeredServers.ts';
-import { findLosses, type RunningStore, readStore, type StoreLocation, startWithStore } from './runningStore.ts';
+import {
+  findLosses,
+  type RunningStore,
+  readStore,
+  type StoreLocation,
+  startWithStore,
+} from './runningStore.ts';
 
 const here = import.meta.dirname;
 const versions = readdirSync(here).filter((name) => /^\d+\.\d+\.\d+$/.test(name));

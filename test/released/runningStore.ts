@@ -118,7 +118,8 @@ export async function readStore(running: RunningStore, keys: Record<string, stri
   const call = successfulCalls(running, keys);
   const get = (who: string, route: string) => call(who, 'GET', route);
   const keyStatuses: Record<string, number> = {};
-  for (const [name, key] of Object.entries(keys)) keyStatuses[name] = (await running.ask(key, 'GET', '/me')).status;
+  for (const [name, key] of Object.entries(keys))
+    keyStatuses[name] = (await running.ask(key, 'GET', '/me')).status;
   // A later version finishes work in progress, so only completed work must stay the same.
   const runs = (await get('asker', '/intent/runs')).runs.filter(({ state }: Row) => state === 'done');
   const journal = (await get('asker', '/audit?limit=500')).entries.filter(

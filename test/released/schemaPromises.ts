@@ -45,7 +45,8 @@ export function schemaPromises(
   const found = new Map<string, Found>();
   visit(schema, '', true, []);
   return [...found].flatMap(([path, { types, isRequired }]) => {
-    const verb: Obligation = direction === 'answer' ? (isRequired ? 'gives' : 'may give') : isRequired ? 'needs' : 'takes';
+    const verb: Obligation =
+      direction === 'answer' ? (isRequired ? 'gives' : 'may give') : isRequired ? 'needs' : 'takes';
     return types.size === 0
       ? []
       : [`${where} ${verb} ${path === '' ? 'value' : path}: ${[...types].sort().join(' ')}`];
@@ -64,7 +65,8 @@ export function schemaPromises(
   function visit(current: JsonSchema, path: string, isRequired: boolean, refs: readonly string[]): void {
     if (current.$ref !== undefined) {
       // A recursive schema is described once.
-      if (!refs.includes(current.$ref)) visit(resolve(current.$ref), path, isRequired, [...refs, current.$ref]);
+      if (!refs.includes(current.$ref))
+        visit(resolve(current.$ref), path, isRequired, [...refs, current.$ref]);
       return;
     }
     const variants = current.anyOf ?? current.oneOf;

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { productVersion } from '../../src/base/productVersion.ts';
 import { startPostgres } from '../support/postgresServer.ts';
-import { currentPromises } from './presentPromises.ts';
+import { currentPromises } from './currentPromises.ts';
 import { recordStore } from './recordStore.ts';
 import { startWithStore } from './runningStore.ts';
 

@@ -42,7 +42,8 @@ describe('safeguards of the acceptance suite', () => {
     assert.equal(readSettings({ ...env, PROXBOX_TEST_PVE_DISPOSABLE: 'lab' }).nodePower, 'none');
     assert.throws(
       () => readSettings({ ...env, PROXBOX_TEST_PVE_TOKEN: 'only-the-secret' }),
-      (error) => rejectionNaming('PROXBOX_TEST_PVE_TOKEN')(error) && !rejectionNaming('only-the-secret')(error),
+      (error) =>
+        rejectionNaming('PROXBOX_TEST_PVE_TOKEN')(error) && !rejectionNaming('only-the-secret')(error),
     );
   });
 

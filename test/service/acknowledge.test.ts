@@ -57,9 +57,7 @@ describe('an acknowledged alarm', function () {
     const mira = openConsole(service, 'mira');
     const tom = openConsole(service, 'tom');
     const power = (isOn: boolean): void =>
-      service.simulator.world.command('lab', (behavior, nowMs) =>
-        behavior.setNodePower('pve3', isOn, nowMs),
-      );
+      service.simulator.world.command('lab', (behavior, nowMs) => behavior.setNodePower('pve3', isOn, nowMs));
     try {
       await waitUntil(
         'both to see the cluster',
@@ -84,7 +82,11 @@ describe('an acknowledged alarm', function () {
         () => tom.lost() === undefined && mira.lost() === undefined,
         waitMs,
       );
-      await waitUntil('the acknowledgement to be removed', () => tom.acknowledgements()?.length === 0, waitMs);
+      await waitUntil(
+        'the acknowledgement to be removed',
+        () => tom.acknowledgements()?.length === 0,
+        waitMs,
+      );
     } finally {
       mira.close();
       tom.close();

@@ -157,9 +157,7 @@ describe('connections to Proxmox', () => {
       return states;
     };
     await reader.until(() => nodeStates().get('pve3') === true);
-    service.simulator.world.command('lab', (behavior, nowMs) =>
-      behavior.setNodePower('pve3', false, nowMs),
-    );
+    service.simulator.world.command('lab', (behavior, nowMs) => behavior.setNodePower('pve3', false, nowMs));
     await reader.until(() => nodeStates().get('pve3') === false);
     assert.equal(nodeStates().get('pve1'), true);
     service.simulator.world.command('lab', (behavior, nowMs) => behavior.setNodePower('pve3', true, nowMs));

@@ -11,11 +11,17 @@ import { createHttpTransport } from '../../src/client/httpTransport.ts';
 import { inputFrames } from '../../src/client/terminalFrames.ts';
 import { keyProtocolPrefix } from '../../src/contract/consoles.ts';
 import type { SimGuest } from '../../src/simulator/world/model.ts';
-import { RfbClient } from '../support/consoles/rfbVisitor.ts';
+import { RfbClient } from '../support/consoles/rfbClient.ts';
 import { SocketReader, statusOf, terminalInput } from '../support/consoles/socketReader.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { request, until } from './harness.ts';
-import { type Answer, type IntentService, people, startIntentService, enableWrites } from './intentHarness.ts';
+import {
+  type Answer,
+  enableWrites,
+  type IntentService,
+  people,
+  startIntentService,
+} from './intentHarness.ts';
 
 /** A container, a VM with a graphical console, a stopped VM, and a VM that gets a serial port. */
 const [container, machine, stopped, serial] = [201, 101, 150, 110];
@@ -272,7 +278,10 @@ describe('consoles of guests and nodes', () => {
   });
 
   it('requires the open_console permission', async () => {
-    const created = await service.request('mira', 'POST', '/auth/keys', { actor: 'bo', permissions: ['view'] });
+    const created = await service.request('mira', 'POST', '/auth/keys', {
+      actor: 'bo',
+      permissions: ['view'],
+    });
     const reply = await fetch(`${service.urls[0]}/consoles`, {
       method: 'POST',
       headers: { 'x-proxbox-api-key': String(created.body.raw_key) },

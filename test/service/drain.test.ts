@@ -3,8 +3,8 @@ import type { DrainPlan } from '../../src/contract/operate/drain.ts';
 import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually, until } from './harness.ts';
-import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
-import { runOf, worldOf } from './sentToProxmox.ts';
+import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
+import { runOf, worldOf } from './proxmoxCallCases.ts';
 
 const node = 'pve1';
 const guestsOnNode = 40;
@@ -38,7 +38,10 @@ describe('draining a node with 40 guests', () => {
     const requested = await service.request('mira', 'GET', `/operate/clusters/lab/nodes/${node}/drain`);
     const { steps } = requested.body as unknown as DrainPlan;
     assert.equal(steps.length, guestsOnNode);
-    assert.deepEqual(new Set(steps.filter(({ verb: operation }) => operation === 'shutdown').map(({ vmid }) => vmid)), bound);
+    assert.deepEqual(
+      new Set(steps.filter(({ verb: operation }) => operation === 'shutdown').map(({ vmid }) => vmid)),
+      bound,
+    );
 
     const pendingSteps = steps.flatMap(({ verb: operation, vmid, target }): OperateStep[] => {
       if (operation === 'migrate') return [{ verb: operation, vmid, options: { target } }];
@@ -54,7 +57,10 @@ describe('draining a node with 40 guests', () => {
       );
       maxConcurrent = Math.max(maxConcurrent, busy.length);
     };
-    assert.equal((await service.request('mira', 'POST', changeRequest.route, changeRequest.body)).status, 202);
+    assert.equal(
+      (await service.request('mira', 'POST', changeRequest.route, changeRequest.body)).status,
+      202,
+    );
     await service.opened[0]?.runsEnded();
     const results = await eventually(changeRequest.results, (found) => found !== null);
     assert.deepEqual(

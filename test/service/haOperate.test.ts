@@ -5,7 +5,7 @@ import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
 import type { FleetSnapshot } from '../../src/contract/model/fleet.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
 import { eventually, until } from './harness.ts';
-import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
+import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 
 const clusters = ['lab', 'prod'] as const;
 type ClusterName = (typeof clusters)[number];
@@ -78,7 +78,8 @@ describe('HA operations on simulated clusters', () => {
   });
 
   it('waits until HA and the guest reach the requested state', async () => {
-    const setHaState = (state: string) => operate('prod', { verb: 'set_ha_state', vmid: 1021, options: { state } });
+    const setHaState = (state: string) =>
+      operate('prod', { verb: 'set_ha_state', vmid: 1021, options: { state } });
     assert.deepEqual(await setHaState('started'), [
       'skipped',
       'already_so',
@@ -114,7 +115,11 @@ describe('HA operations on simulated clusters', () => {
       (await service.request('mira', 'GET', '/proxmox/cluster/ha/resources/by-vm/1021')).body.state;
     assert.equal(await state(), 'started');
     for (const requestedState of ['ignored', 'stopped', 'started']) {
-      const result = await operate('prod', { verb: 'set_ha_state', vmid: 1021, options: { state: requestedState } });
+      const result = await operate('prod', {
+        verb: 'set_ha_state',
+        vmid: 1021,
+        options: { state: requestedState },
+      });
       assert.equal(result[0], 'succeeded');
       assert.equal(await state(), requestedState);
     }

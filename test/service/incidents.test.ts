@@ -11,7 +11,7 @@ import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages
 import { recoveryMessages } from '../../src/domain/alarms/recoveryMessages.ts';
 import { upkeepAlarmMessages } from '../../src/domain/alarms/upkeepAlarmMessages.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
-import { PredictionMonitor } from '../../src/domain/prediction/survivalWatch.ts';
+import { PredictionMonitor } from '../../src/domain/prediction/predictionMonitor.ts';
 import { failureStateMessages } from '../../src/domain/states/failureStateMessages.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { predictionMessages } from '../../src/ha/prediction/predictionMessages.ts';

@@ -148,7 +148,10 @@ function clockAhead(byMs: number): Clock {
 }
 
 /** Enables write access globally and for the given clusters. */
-export async function enableWrites(service: IntentService, clusters: readonly string[] = ['lab']): Promise<void> {
+export async function enableWrites(
+  service: IntentService,
+  clusters: readonly string[] = ['lab'],
+): Promise<void> {
   const { status, text } = await service.request('mira', 'PATCH', '/intent/settings', {
     netbox_to_proxmox_enabled: true,
     netbox_to_proxmox_typed_confirmation: enableWritesPhrase,

@@ -9,7 +9,7 @@ import { messagePattern } from '../support/messagePattern.ts';
 import { patternSequence } from '../support/patternSequence.ts';
 import { publicKey } from '../support/publicKey.ts';
 import { eventually } from './harness.ts';
-import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
+import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 
 const retag = {
   op: 'update',
@@ -70,7 +70,8 @@ describe('plans, applies and approvals over real sockets', () => {
     return response.body as unknown as IntentRun;
   };
   const request = async (id: number): Promise<DeletionRequest> =>
-    (await service.request('tom', 'GET', `/intent/deletion-requests/${id}`)).body as unknown as DeletionRequest;
+    (await service.request('tom', 'GET', `/intent/deletion-requests/${id}`))
+      .body as unknown as DeletionRequest;
 
   it('creates and deletes a guest with two people and a complete audit log', async () => {
     const dryRun = await plan(retag, create, clone, remove);
@@ -110,7 +111,10 @@ describe('plans, applies and approvals over real sockets', () => {
     const log = await service.request('mira', 'GET', taskOf(run.results[2]?.proxmox_upid ?? ''));
     assert.deepEqual([log.status, log.body.state, log.body.exit_status], [200, 'stopped', 'OK'], log.text);
     assert.ok((log.body.lines as unknown as readonly string[]).length > 0);
-    assert.equal((await service.request('mira', 'GET', taskOf('UPID:pve1/../pve2:0:0:0:x:1:u:'))).status, 422);
+    assert.equal(
+      (await service.request('mira', 'GET', taskOf('UPID:pve1/../pve2:0:0:0:x:1:u:'))).status,
+      422,
+    );
     const none = 'UPID:pve1:00000001:00000001:69200000:qmstart:105:root@pam:';
     assert.deepEqual((await service.request('mira', 'GET', taskOf(none))).body.reason, 'task_log_unreadable');
 

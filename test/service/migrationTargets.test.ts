@@ -5,8 +5,8 @@ import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
 import type { SimCluster } from '../../src/simulator/world/model.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
-import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
-import { runOf, worldOf } from './sentToProxmox.ts';
+import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
+import { runOf, worldOf } from './proxmoxCallCases.ts';
 
 describe('migration targets', () => {
   let service: IntentService;

@@ -16,7 +16,7 @@ import { systemClock } from '../../src/base/clock.ts';
 import type { NetBoxReport } from '../../src/contract/netboxReport.ts';
 import { netboxChangeMessages } from '../../src/netbox/netboxChangeMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
-import { removeGuest } from '../../src/simulator/world/guestBirth.ts';
+import { removeGuest } from '../../src/simulator/world/guestLifecycle.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { registerClusters } from '../support/netbox/netboxEndpoint.ts';
 import { syncOnce } from '../support/netbox/netboxSetting.ts';
@@ -158,7 +158,10 @@ describe('the sync command', () => {
     const netboxConfig = { url: branching.url, token: branching.token };
     const sent = () => branching.standIn?.requests ?? [];
     try {
-      const dry = await syncOnce(simulator.clusters, netboxConfig, { branch: 'from-proxmox', isDryRun: true });
+      const dry = await syncOnce(simulator.clusters, netboxConfig, {
+        branch: 'from-proxmox',
+        isDryRun: true,
+      });
       assert.ok(dry.changes.length > 0);
       assert.deepEqual([...new Set(sent().map(({ method }) => method))], ['GET']);
       const { failed, branch } = await syncOnce(simulator.clusters, netboxConfig, { branch: 'from-proxmox' });

@@ -7,7 +7,7 @@ import { refreshDerivedFields } from '../../src/simulator/world/guestConfig.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { configFor, eventually, type Service, serviceKey, startService } from './harness.ts';
-import { startIntentService, enableWrites } from './intentHarness.ts';
+import { enableWrites, startIntentService } from './intentHarness.ts';
 
 const vms = '/virtualization/virtual-machines/';
 

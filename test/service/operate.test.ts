@@ -6,15 +6,15 @@ import { migrationCheckMessages } from '../../src/aggregator/changes/operations/
 import { operationStepMessages } from '../../src/aggregator/changes/operations/operationStepMessages.ts';
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
 import type { GuestDetail } from '../../src/contract/model/guestDetail.ts';
+import type { DispatchedOperation } from '../../src/contract/operate/compatOperationRoutes.ts';
 import type { DrainPlan } from '../../src/contract/operate/drain.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
 import type { OptionChoices } from '../../src/contract/operate/optionChoices.ts';
-import type { DispatchedOperation } from '../../src/contract/operate/publishedVerbs.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { patternSequence } from '../support/patternSequence.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
-import { type IntentService, people, startIntentService, enableWrites } from './intentHarness.ts';
+import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
 
 describe('guest and node operations on a simulated cluster', () => {
   let service: IntentService;
@@ -54,7 +54,11 @@ describe('guest and node operations on a simulated cluster', () => {
   };
   /** Lists the choices of an option such as "migrate/target" for a guest. */
   const choicesFor = async (vmid: number, option: string): Promise<OptionChoices['choices']> => {
-    const requested = await service.request('mira', 'GET', `/operate/clusters/lab/guests/${vmid}/choices/${option}`);
+    const requested = await service.request(
+      'mira',
+      'GET',
+      `/operate/clusters/lab/guests/${vmid}/choices/${option}`,
+    );
     assert.equal(requested.status, 200, requested.text);
     return (requested.body as unknown as OptionChoices).choices;
   };

@@ -4,7 +4,7 @@ import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
 import type { StepCheck } from '../../src/contract/operate/operateRoutes.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually, until } from './harness.ts';
-import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
+import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 
 /** Runs against `prod`, a Proxmox VE 9 cluster. */
 describe('the result of an operation', () => {

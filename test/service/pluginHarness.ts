@@ -48,7 +48,10 @@ export class PluginFixture {
    *
    * @param known the names of the configured clusters
    */
-  async open(configuredNames: readonly string[], change: Partial<AggregatorConfigInput> = {}): Promise<RunningBackend> {
+  async open(
+    configuredNames: readonly string[],
+    change: Partial<AggregatorConfigInput> = {},
+  ): Promise<RunningBackend> {
     const clusters = this.simulator.clusters.filter(({ name }) => configuredNames.includes(name));
     const config = configFor(clusters, {
       apiKeys: [

@@ -141,7 +141,9 @@ describe("a plugin job that appears in NetBox's job list", function () {
     );
     assert.ok(created(results.get('lab vm-disks')) > 0);
     assert.deepEqual(
-      [...results].filter(([, { warnings }]) => /is not allowed here/.test(warnings.join())).map(([key]) => key),
+      [...results]
+        .filter(([, { warnings }]) => /is not allowed here/.test(warnings.join()))
+        .map(([key]) => key),
       ['lab virtual-machines'],
     );
   });
@@ -181,7 +183,8 @@ describe("a plugin job that appears in NetBox's job list", function () {
         .filter(({ status }) => /decommissioning/.test(JSON.stringify(status)))
         .map(({ name }) => name)
         .sort();
-    const setDeleteOrphans = (isOn: boolean) => netbox.change('/plugins/proxbox/settings/', 1, { delete_orphans: isOn });
+    const setDeleteOrphans = (isOn: boolean) =>
+      netbox.change('/plugins/proxbox/settings/', 1, { delete_orphans: isOn });
 
     beforeEach(async () => {
       await start();

@@ -15,16 +15,16 @@ import { createRandom } from '../../src/simulator/world/random.ts';
 import { bundleAggregator, startKillable } from '../support/killableAggregator.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { configFor } from './harness.ts';
-import { type Answer, type IntentService, people, enableWrites } from './intentHarness.ts';
+import { type Answer, enableWrites, type IntentService, people } from './intentHarness.ts';
 import {
+  type ActualState,
+  type CallCase,
   type ChangeRequest,
+  guestCallCases,
   type Reported,
   runOf,
-  type CallCase,
-  guestCallCases,
-  type ActualState,
   worldOf,
-} from './sentToProxmox.ts';
+} from './proxmoxCallCases.ts';
 
 /** Number of kills. For more: `PROXBOX_RANDOM_KILLS=500 npm test -- service test/service/randomKills.test.ts`. */
 const kills = Number(process.env.PROXBOX_RANDOM_KILLS ?? 6);
@@ -195,7 +195,10 @@ describe('an aggregator that is killed at random moments and restarted', () => {
     const { world, workers } = simulator.world.cluster('lab');
     const mismatches: string[] = [];
     let vmid = 3_000;
-    const scenario = async (name: string, parts: readonly (readonly [string, CallCase])[]): Promise<Scenario> => {
+    const scenario = async (
+      name: string,
+      parts: readonly (readonly [string, CallCase])[],
+    ): Promise<Scenario> => {
       const own = parts.map(([, item]) => {
         vmid += 1;
         return { vmid, sent: item };
@@ -205,8 +208,13 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       assert.ok(first);
       const steps = own.flatMap((part) => part.sent.step?.(part.vmid) ?? []);
       const changeRequest =
-        own.length === 1 ? first.sent.changeRequest(first.vmid) : runOf({ simulator, request: send }, steps, { concurrency: 2 });
-      const checkedParts = own.map((part) => ({ vmid: part.vmid, truth: () => part.sent.actualState(part.vmid) }));
+        own.length === 1
+          ? first.sent.changeRequest(first.vmid)
+          : runOf({ simulator, request: send }, steps, { concurrency: 2 });
+      const checkedParts = own.map((part) => ({
+        vmid: part.vmid,
+        truth: () => part.sent.actualState(part.vmid),
+      }));
       return { name, changeRequest, parts: checkedParts, maxTasks: 1 };
     };
     /** Two steps whose tasks have the same type and guest, so that one can be mistaken for the other. */
@@ -225,9 +233,15 @@ describe('an aggregator that is killed at random moments and restarted', () => {
           );
       };
       const steps = names.map(
-        (name): OperateStep => ({ verb: operation, vmid, options: operation === 'backup' ? { storage: name } : { name } }),
+        (name): OperateStep => ({
+          verb: operation,
+          vmid,
+          options: operation === 'backup' ? { storage: name } : { name },
+        }),
       );
-      const parts = names.map((name): Part => ({ vmid, actualState: () => (exists(name) ? 'wanted' : 'before') }));
+      const parts = names.map(
+        (name): Part => ({ vmid, actualState: () => (exists(name) ? 'wanted' : 'before') }),
+      );
       return {
         name: `${operation} twice on one ${type} guest`,
         changeRequest: runOf({ simulator, request: send }, steps),
@@ -257,9 +271,17 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       // Tasks outlive the process that requested them.
       workers.faults.add({ kind: 'slow', factor: random.between(2, 20) });
       // A dead worker leaves its guest locked and partly changed, which would make the two steps unverifiable.
-      const injectedFault = random.pick([null, null, 'fail', 'stop', kind === 2 ? null : 'die', 'warn'] as const);
+      const injectedFault = random.pick([
+        null,
+        null,
+        'fail',
+        'stop',
+        kind === 2 ? null : 'die',
+        'warn',
+      ] as const);
       const victim = injectedFault === null ? null : random.pick(parts).vmid;
-      if (injectedFault !== null && victim !== null) workers.faults.add({ kind: injectedFault, vmid: victim, times: 1 });
+      if (injectedFault !== null && victim !== null)
+        workers.faults.add({ kind: injectedFault, vmid: victim, times: 1 });
       // Most mistakes are possible around the write itself.
       const what = random.pick(['requests', 'writes'] as const);
       const max = what === 'writes' ? 1 : maxRequests;
@@ -286,7 +308,8 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       expireLeases();
       await start();
       // Retry after a lost response, as the extension does.
-      if ((await response) === null) await send(changeRequest.person, 'POST', changeRequest.route, changeRequest.body);
+      if ((await response) === null)
+        await send(changeRequest.person, 'POST', changeRequest.route, changeRequest.body);
       let results: readonly Reported[] | null = null;
       for (let check = 0; results === null && check < 1_200; check += 1) {
         results = await changeRequest.results();

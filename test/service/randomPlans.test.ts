@@ -3,7 +3,7 @@ import { documentGuestSchema } from '../../src/contract/intent/intentDocument.ts
 import type { PlanReply } from '../../src/contract/intent/plan.ts';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
 import { type KnownCluster, RandomGuests, seeded } from '../support/randomGuests.ts';
-import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
+import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 
 /** Number of documents. For more: `PROXBOX_RANDOM_PLANS=500 npm test -- service test/service/randomPlans.test.ts`. */
 const documents = Number(process.env.PROXBOX_RANDOM_PLANS ?? 25);
@@ -87,7 +87,10 @@ describe('a change that a plan permits', () => {
       if (open.length === 0) continue;
       permitted += open.length;
       const run = (
-        await service.request('mira', 'POST', '/intent/apply?cluster=lab', { run_uuid: `r-${seed}`, diffs: open })
+        await service.request('mira', 'POST', '/intent/apply?cluster=lab', {
+          run_uuid: `r-${seed}`,
+          diffs: open,
+        })
       ).body as unknown as IntentRun;
       for (const [index, item] of run.results.entries())
         if (!['succeeded', 'skipped', 'delete-pending-approval'].includes(item.status))

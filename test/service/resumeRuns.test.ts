@@ -4,8 +4,8 @@ import { type IntentRun, runSchema } from '../../src/contract/intent/run.ts';
 import type { SimCluster } from '../../src/simulator/world/model.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
-import { type IntentService, people, startIntentService, enableWrites } from './intentHarness.ts';
-import { worldOf } from './sentToProxmox.ts';
+import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
+import { worldOf } from './proxmoxCallCases.ts';
 
 const vmids = [4_001, 4_002, 4_003];
 const migrations = (target = 'pve2') => vmids.map((vmid) => ({ verb: 'migrate', vmid, options: { target } }));
@@ -110,7 +110,13 @@ describe('drains on two aggregators that share a store', () => {
   it('waits while write access is disabled, and continues when it is enabled', async () => {
     const uuid = await interruptedDrain();
     const allow = (allow_writes: boolean) =>
-      service.request('mira', 'PATCH', '/intent/settings', { endpoints: [{ cluster: 'lab', allow_writes }] }, 1);
+      service.request(
+        'mira',
+        'PATCH',
+        '/intent/settings',
+        { endpoints: [{ cluster: 'lab', allow_writes }] },
+        1,
+      );
     await allow(false);
     await takeOver();
     await blocked(uuid);

@@ -9,7 +9,7 @@ import { createSnapshot } from '../../src/simulator/world/snapshots.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { patternSequence } from '../support/patternSequence.ts';
 import { eventually } from './harness.ts';
-import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
+import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 
 /** db-01 of the simulated cluster `lab`, which is running and has two snapshots. */
 const guest = { vmid: 103, node: 'pve1', kind: 'qemu' };

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
 import type { FleetSnapshot } from '../../src/contract/model/fleet.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
-import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
+import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 
 const secret = 'hunter2x';
 const notes = `Database, password=${secret}\nroot password: ${secret}\nOwner: ops`;

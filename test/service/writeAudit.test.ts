@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { sendChange } from '../../src/aggregator/changes/guest/sendChange.ts';
-import { sendDelete } from '../../src/aggregator/changes/operations/sendRemoval.ts';
-import { sendOperationCall } from '../../src/aggregator/changes/operations/sendVerb.ts';
+import { sendDelete } from '../../src/aggregator/changes/operations/sendDelete.ts';
+import { sendOperationCall } from '../../src/aggregator/changes/operations/sendOperationCall.ts';
 import { requestActions } from '../../src/contract/intent/deletionRequest.ts';
 import { type IntentDiff, intentOps } from '../../src/contract/intent/diff.ts';
 import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
-import { operationNames } from '../../src/contract/operate/verbs.ts';
+import { operationNames } from '../../src/contract/operate/operationNames.ts';
 import { ruleFor } from '../../src/simulator/parameters.ts';
 import { isManaged } from '../../src/simulator/world/ha/isManaged.ts';
 import type { ReceivedWrite } from '../../src/simulator/world/world.ts';
@@ -16,8 +16,8 @@ import { putGuest } from '../support/putGuest.ts';
 import { FakeCluster } from '../unit/aggregator/changes/fakeCluster.ts';
 import { type AuditedCall, auditedCalls, missingParameters } from './auditedCalls.ts';
 import { eventually, until } from './harness.ts';
-import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
-import { applied, type ChangeRequest, runOf, guestCallCases, worldOf } from './sentToProxmox.ts';
+import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
+import { applied, type ChangeRequest, guestCallCases, runOf, worldOf } from './proxmoxCallCases.ts';
 
 const keyOf = ({ method, template }: { method: string; template: string }): string => `${method} ${template}`;
 
@@ -87,7 +87,11 @@ class WriteExerciser {
     const beginSlowly = async (type: string, step: OperateStep & { vmid: number }): Promise<string> => {
       await this.#service.admin('/tasks/fault', { kind: 'slow', type, vmid: step.vmid, factor: 10_000 });
       const uuid = randomUUID();
-      await this.#service.request('mira', 'POST', '/operate', { run_uuid: uuid, cluster: 'lab', steps: [step] });
+      await this.#service.request('mira', 'POST', '/operate', {
+        run_uuid: uuid,
+        cluster: 'lab',
+        steps: [step],
+      });
       await until(() => hasTask(type, step.vmid));
       return uuid;
     };
@@ -156,11 +160,19 @@ class WriteExerciser {
   }
 
   #operate(cluster: string, steps: readonly OperateStep[]): Promise<void> {
-    return this.#complete(runOf(this.#service, steps, { cluster }), steps.map(({ verb: operation }) => operation).join());
+    return this.#complete(
+      runOf(this.#service, steps, { cluster }),
+      steps.map(({ verb: operation }) => operation).join(),
+    );
   }
 
   async #complete(changeRequest: ChangeRequest, name: string): Promise<void> {
-    const { status, text } = await this.#service.request(changeRequest.person, 'POST', changeRequest.route, changeRequest.body);
+    const { status, text } = await this.#service.request(
+      changeRequest.person,
+      'POST',
+      changeRequest.route,
+      changeRequest.body,
+    );
     assert.ok(status < 300, `${name}: ${text}`);
     const results = await eventually(changeRequest.results, (results) => results !== null);
     for (const result of results ?? [])
@@ -189,7 +201,10 @@ describe('the write calls that Proxmox receives', () => {
   after(() => service.stop());
 
   it('are observed for every operation, every kind of plan and every action that needs approval', () => {
-    assert.deepEqual([...exerciser.performed].sort(), [...operationNames, ...intentOps, ...requestActions].sort());
+    assert.deepEqual(
+      [...exerciser.performed].sort(),
+      [...operationNames, ...intentOps, ...requestActions].sort(),
+    );
   });
 
   it('are exactly the audited routes', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
 import { type SimulatedCluster, type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
-import { RfbClient } from '../support/consoles/rfbVisitor.ts';
+import { RfbClient } from '../support/consoles/rfbClient.ts';
 import { SocketReader, statusOf, terminalInput } from '../support/consoles/socketReader.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { type CallResult, call } from './support/call.ts';

@@ -23,7 +23,9 @@ describe('simulated calls for HA-managed guests', () => {
   afterEach(() => pve.close());
 
   it('refuses overrule-shutdown', async () => {
-    const [status, , errors] = await pve.rejection('POST', `${guest}/status/stop`, { 'overrule-shutdown': 1 });
+    const [status, , errors] = await pve.rejection('POST', `${guest}/status/stop`, {
+      'overrule-shutdown': 1,
+    });
     assert.deepEqual([status, errors], [400, { 'overrule-shutdown': 'Not applicable for HA resources.' }]);
   });
 

@@ -45,10 +45,10 @@ describe('simulated nodes go down and come back', () => {
     await pve.seconds(30);
     assert.equal(await armed(), 'disarmed');
     assert.match(String(await pve.accepted('POST', '/nodes/px-01/qemu/1001/status/stop')), /:qmstop:/);
-    assert.deepEqual(await pve.rejection('POST', '/cluster/ha/resources/vm:1001/migrate', { node: 'px-04' }), [
-      500,
-      "resource 'vm:1001' is not HA managed",
-    ]);
+    assert.deepEqual(
+      await pve.rejection('POST', '/cluster/ha/resources/vm:1001/migrate', { node: 'px-04' }),
+      [500, "resource 'vm:1001' is not HA managed"],
+    );
     await pve.accepted('POST', '/cluster/ha/status/arm-ha');
     await pve.seconds(30);
     assert.equal(await armed(), 'armed');

@@ -46,8 +46,9 @@ describe('scripted scenarios', () => {
     const messages = await play('node-failure', 900);
     assert.equal(messages.length, 5);
     const node =
-      [...cluster().nodes.keys()].find((name) => messages[0] === scenarioMessages.powerLost({ node: name })) ??
-      '';
+      [...cluster().nodes.keys()].find(
+        (name) => messages[0] === scenarioMessages.powerLost({ node: name }),
+      ) ?? '';
     const lost = [...seen].filter(([, states]) => states.includes(`fence@${node}`));
     assert.ok(lost.length > 1);
     for (const [sid, states] of lost) {
@@ -80,7 +81,10 @@ describe('scripted scenarios', () => {
     const sinceS = probe.clock.now() / 1000;
     const messages = await play('rolling-reboot', 3600);
     assert.equal(messages.filter((text) => messagePattern(scenarioMessages.rebooting).test(text)).length, 4);
-    assert.ok(messages.includes(scenarioMessages.nodeSkipped({ node: 'px-05', count: 1 })), messages.join('\n'));
+    assert.ok(
+      messages.includes(scenarioMessages.nodeSkipped({ node: 'px-05', count: 1 })),
+      messages.join('\n'),
+    );
     const restarts = [...cluster().nodes.keys()]
       .flatMap((node) => cluster().tasks.ofNode(node))
       .filter(({ type, starttime }) => starttime >= sinceS && /^qm(?:start|shutdown|stop)$/.test(type));

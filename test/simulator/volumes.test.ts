@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { SimStorage } from '../../src/simulator/world/storageWorld.ts';
+import type { SimStorage } from '../../src/simulator/world/storage.ts';
 import { StorageError, VolumeStore } from '../../src/simulator/world/volumes.ts';
 
 const gib = 1024 ** 3;

@@ -22,7 +22,11 @@ describe('simulated writes go wrong on demand', () => {
     assert.equal((await pve.taskLog(upid)).at(-1), 'TASK ERROR: clone failed: copy failed');
     assert.equal(await pve.guest(300), undefined);
     assert.equal((await pve.rows('/nodes/pve1/storage/nas/content?vmid=300')).length, 0);
-    assert.equal(await pve.runTask('POST', clone, { newid: 300, full: 1 }), 'OK', 'it hits as often as asked');
+    assert.equal(
+      await pve.runTask('POST', clone, { newid: 300, full: 1 }),
+      'OK',
+      'it hits as often as asked',
+    );
   });
 
   it('a destroy that fails halfway leaves a guest without disks that says so', async () => {
@@ -127,7 +131,11 @@ describe('simulated writes go wrong on demand', () => {
     );
     assert.equal(Number(row?.maxdisk) - Number(row?.disk), free);
     assert.equal(
-      await pve.runTask('POST', '/nodes/pve1/qemu', { vmid: 303, scsi0: 'local-zfs:4', scsi1: 'local-zfs:4' }),
+      await pve.runTask('POST', '/nodes/pve1/qemu', {
+        vmid: 303,
+        scsi0: 'local-zfs:4',
+        scsi1: 'local-zfs:4',
+      }),
       "unable to create VM 303 - zfs error: cannot create 'rpool/data/vm-303-disk-1': out of space",
     );
     assert.equal(await pve.guest(303), undefined);

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { sql } from 'kysely';
 import { auditJournalMessages } from '../../src/aggregator/audit/auditJournalMessages.ts';
-import { AuditUnavailableError } from '../../src/aggregator/audit/auditUnavailable.ts';
-import { ChangeRejectedError } from '../../src/aggregator/audit/refusedChange.ts';
+import { AuditUnavailableError } from '../../src/aggregator/audit/auditUnavailableError.ts';
+import { ChangeRejectedError } from '../../src/aggregator/audit/changeRejectedError.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { describeOnEngines } from './support/engines.ts';
-import { undoMigrations } from './support/undoSteps.ts';
+import { undoMigrations } from './support/undoMigrations.ts';
 
 describeOnEngines('audit journal', (stores) => {
   const action = {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { apiErrorMessages } from '../../src/aggregator/serve/apiErrorMessages.ts';
 import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
 import { type Logger, nullLogger } from '../../src/base/logger.ts';
-import { type IntentService, startIntentService, enableWrites } from '../service/intentHarness.ts';
+import { enableWrites, type IntentService, startIntentService } from '../service/intentHarness.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
 import { waitUntil } from '../support/processes.ts';

@@ -5,7 +5,7 @@ import { cliMessages } from '../../src/aggregator/cli/cliMessages.ts';
 import { UsageError } from '../../src/aggregator/cli/commandLine.ts';
 import { readKeysCommand } from '../../src/aggregator/cli/keysCommand.ts';
 import { apiKeyMessages } from '../../src/aggregator/identity/apiKeyMessages.ts';
-import { issuersOf } from '../../src/aggregator/identity/keyMakers.ts';
+import { issuersOf } from '../../src/aggregator/identity/keyIssuers.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { firstStep, request } from './support/deletionRecords.ts';

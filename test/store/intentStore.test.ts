@@ -6,7 +6,7 @@ import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
 import { firstStep, request } from './support/deletionRecords.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { notContinued } from './support/notContinued.ts';
-import { undoMigrations } from './support/undoSteps.ts';
+import { undoMigrations } from './support/undoMigrations.ts';
 
 const day = 24 * 3600_000;
 

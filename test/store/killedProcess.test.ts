@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import type { DeletionRequest } from '../../src/contract/intent/deletionRequest.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import { configFor, eventually } from '../service/harness.ts';
-import { type IntentService, people, startIntentService, enableWrites } from '../service/intentHarness.ts';
+import { enableWrites, type IntentService, people, startIntentService } from '../service/intentHarness.ts';
 import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
 
 const target = { vmid: 105, node: 'pve2', kind: 'qemu' };

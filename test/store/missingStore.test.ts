@@ -41,7 +41,8 @@ describeOnEngines('a missing store', (stores) => {
     const server = await startWriteServer(location, stores.clock, { apiKeys: [] });
     const file = server.opened.writeSide?.firstKey?.file ?? '';
     assert.ok(existsSync(file));
-    if (location.kind === 'sqlite') assert.equal(path.dirname(path.dirname(file)), path.dirname(location.file));
+    if (location.kind === 'sqlite')
+      assert.equal(path.dirname(path.dirname(file)), path.dirname(location.file));
     await server.opened.dispose();
     assert.ok(!existsSync(file));
     if (location.kind === 'sqlite') rmSync(path.dirname(location.file), { recursive: true });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { ResolvedStore } from '../../src/aggregator/store/store.ts';
 import type { DeletionRequest } from '../../src/contract/intent/deletionRequest.ts';
 import { eventually } from '../service/harness.ts';
-import { type IntentService, startIntentService, enableWrites } from '../service/intentHarness.ts';
+import { enableWrites, type IntentService, startIntentService } from '../service/intentHarness.ts';
 import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
 
 const target = { vmid: 105, node: 'pve2', kind: 'qemu' };
@@ -42,7 +42,8 @@ describe('several aggregators with one PostgreSQL database', () => {
     return id;
   };
   const read = async (id: number): Promise<DeletionRequest> =>
-    (await service.request('tom', 'GET', `/intent/deletion-requests/${id}`)).body as unknown as DeletionRequest;
+    (await service.request('tom', 'GET', `/intent/deletion-requests/${id}`))
+      .body as unknown as DeletionRequest;
 
   it('execute a request once under concurrent attempts', async () => {
     const id = await approved();

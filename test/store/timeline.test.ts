@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { StateChange, ClusterTask } from '../../src/aggregator/history/historyStore.ts';
-import { buildOfflineNode, buildNode } from '../support/fleetBuilders.ts';
+import type { ClusterTask, StateChange } from '../../src/aggregator/history/historyStore.ts';
+import { buildNode, buildOfflineNode } from '../support/fleetBuilders.ts';
 import { brief, fleetWith, RecordedFleet } from '../unit/aggregator/history/harness.ts';
 import { describeOnEngines } from './support/engines.ts';
 
@@ -174,7 +174,10 @@ describeOnEngines('timeline', (stores) => {
     await history.prune(baseMs + 5, 1_000);
     assert.equal((await history.page({}, null, 100)).events.length, 15);
     assert.deepEqual(await history.recorded(), [{ cluster: 'prod', sinceMs: baseMs + 5 }]);
-    assert.deepEqual((await history.lastStates('prod')).map(({ subject: lane }) => lane).sort(), ['began', 'node:pve1']);
+    assert.deepEqual((await history.lastStates('prod')).map(({ subject: lane }) => lane).sort(), [
+      'began',
+      'node:pve1',
+    ]);
     await history.prune(baseMs, 4);
     const { events } = await history.page({}, null, 100);
     assert.deepEqual(

@@ -1,5 +1,5 @@
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
-import { changeLabel } from '../../src/ui/changes/planWords.ts';
+import { changeLabel } from '../../src/ui/changes/planText.ts';
 import { patternSequence } from './patternSequence.ts';
 
 /** Builds the composite texts and patterns that the editor and browser tests look for. */

@@ -22,7 +22,7 @@ import type { FleetError } from '../../src/contract/model/fleetError.ts';
 import type { FleetEvent, FleetEvents } from '../../src/contract/model/fleetEvent.ts';
 import type { Guest } from '../../src/contract/model/guest.ts';
 import type { GuestDetail } from '../../src/contract/model/guestDetail.ts';
-import type { GuestLocalResources } from '../../src/contract/model/guestTies.ts';
+import type { GuestLocalResources } from '../../src/contract/model/guestLocalResources.ts';
 import type { ClusterNode, Lrm } from '../../src/contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule } from '../../src/contract/model/placement.ts';
 import { sectionNames } from '../../src/contract/model/sectionNames.ts';
@@ -414,7 +414,10 @@ export function buildEvent(overrides: Partial<FleetEvent> = {}): FleetEvent {
   };
 }
 
-export function buildEvents(events: readonly FleetEvent[], overrides: Partial<FleetEvents> = {}): FleetEvents {
+export function buildEvents(
+  events: readonly FleetEvent[],
+  overrides: Partial<FleetEvents> = {},
+): FleetEvents {
   return {
     serverTimeMs: builtAtMs,
     kept: 'store',
@@ -574,6 +577,10 @@ export class FakeConnection implements FleetConnection {
 }
 
 /** What one node says of quorum. */
-export function buildQuorumView(node: string, quorate: boolean, atMs: number): Cluster['quorum']['views'][number] {
+export function buildQuorumView(
+  node: string,
+  quorate: boolean,
+  atMs: number,
+): Cluster['quorum']['views'][number] {
   return { endpoint: node, node, quorate, atMs, error: null };
 }

@@ -1,5 +1,5 @@
 import { buildGuest, type GuestSpec } from '../../src/simulator/world/guestSpec.ts';
-import { type SimCluster, type SimGuest, moveGuest, sidOf } from '../../src/simulator/world/model.ts';
+import { moveGuest, type SimCluster, type SimGuest, sidOf } from '../../src/simulator/world/model.ts';
 import { createRandom } from '../../src/simulator/world/random.ts';
 
 /** Puts a small guest into a running simulation, as if it had been there for a while; its disk lies on `nas`. */
@@ -11,6 +11,7 @@ export function putGuest(
   const guest = buildGuest(complete, cluster, createRandom(spec.vmid), Date.now());
   cluster.guests.set(guest.vmid, guest);
   moveGuest(cluster, guest, complete.node);
-  if (complete.ha !== undefined) cluster.store.resources.set(sidOf(guest), { sid: sidOf(guest), ...complete.ha });
+  if (complete.ha !== undefined)
+    cluster.store.resources.set(sidOf(guest), { sid: sidOf(guest), ...complete.ha });
   return guest;
 }

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import type { ClusterApi } from '../../src/aggregator/changes/intentCluster.ts';
-import { formatProxmoxError } from '../../src/aggregator/changes/operations/proxmoxSays.ts';
+import { formatProxmoxError } from '../../src/aggregator/changes/operations/proxmoxErrorText.ts';
 import { linkedClones } from '../../src/aggregator/changes/probe/linkedClones.ts';
 import { followTask } from '../../src/aggregator/changes/tasks/followTask.ts';
 import { redactText } from '../../src/base/redact.ts';
 import { isPveTokenId, parsePveToken } from '../../src/contract/pveToken.ts';
-import { parseLocalResources } from '../../src/pve/guestTies.ts';
+import { parseLocalResources } from '../../src/pve/localResources.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 
 /** So long that a pattern which begins anew at each repetition takes minutes, and the test runs out of time. */

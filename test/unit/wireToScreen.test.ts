@@ -3,7 +3,7 @@ import { findDuplicates, fingerprintCluster } from '../../src/aggregator/model/d
 import type { FleetRecords } from '../../src/contract/model/fleet.ts';
 import { isSameCluster } from '../../src/domain/notifications/sameCluster.ts';
 import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
-import { HaStatusHarness } from '../support/shownHaStatus.ts';
+import { HaStatusHarness } from '../support/haStatusHarness.ts';
 import {
   CollectedCluster,
   FakeProxmox,

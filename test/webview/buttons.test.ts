@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { ActionButton } from '../../src/contract/panels.ts';
-import type { PageContent } from '../../src/ui/pages/consolePage.ts';
+import type { PageContent } from '../../src/ui/pages/pageController.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { startsWith } from '../support/expectedTexts.ts';
 import { openPage, type PageHarness } from './support/pageHarness.ts';

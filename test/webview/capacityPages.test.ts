@@ -5,7 +5,7 @@ import { openCapacityPage } from '../../src/ui/capacity/capacityPage.ts';
 import { openGuestPage } from '../../src/ui/guest/guestPage.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
 import { guestTaskMessages } from '../../src/ui/guest/guestTaskMessages.ts';
-import type { PageController, OpenPage } from '../../src/ui/pages/consolePage.ts';
+import type { OpenPage, PageController } from '../../src/ui/pages/pageController.ts';
 import { failedTasksPageKey, openTasksPage } from '../../src/ui/tasks/tasksPage.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { settle } from '../support/fakeClock.ts';
@@ -19,7 +19,7 @@ import {
 } from '../support/fleetBuilders.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { onlyConnection, openModel } from '../unit/ui/support.ts';
-import { assertLayoutAndAccessibility } from './support/looks.ts';
+import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const hostile = '<img src=x onerror="window.hacked=1">';

@@ -5,7 +5,7 @@ import { requestPageMessages } from '../../src/ui/approvals/requestPageMessages.
 import { destroyRequestMessages } from '../../src/ui/changes/destroyRequestMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { meWith, nowMs, ownRequest, requestWith } from '../unit/ui/changes/deletionSupport.ts';
-import { assertLayoutAndAccessibility } from './support/looks.ts';
+import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const hostile = '<img src=x onerror="window.hacked=1">';

@@ -11,15 +11,15 @@ import { FakeClock } from '../support/fakeClock.ts';
 import {
   buildCluster,
   buildGuest,
-  buildOfflineNode,
   buildNode,
+  buildOfflineNode,
   buildResource,
   builtAtMs,
   FakeConnection,
 } from '../support/fleetBuilders.ts';
+import { HaStatusHarness } from '../support/haStatusHarness.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { HaStatusHarness } from '../support/shownHaStatus.ts';
-import { assertLayoutAndAccessibility } from './support/looks.ts';
+import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const hostile = '<b>pve3</b>';
@@ -123,7 +123,8 @@ describe('countdowns on the HA status page', function () {
 
   it('fit on a narrow page and have no accessibility violations', async () => {
     await showAt(42);
-    for (const theme of Object.keys(themes) as ThemeName[]) await assertLayoutAndAccessibility(shown, 'countdowns', theme);
+    for (const theme of Object.keys(themes) as ThemeName[])
+      await assertLayoutAndAccessibility(shown, 'countdowns', theme);
     assert.deepEqual(shown.errors, []);
   });
 });

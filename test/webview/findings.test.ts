@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../src/contract/model/fleet.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
-import { FindingsMonitor } from '../../src/domain/prediction/findingsWatch.ts';
+import { FindingsMonitor } from '../../src/domain/prediction/findingsMonitor.ts';
 import { checkMessages } from '../../src/ha/checks/checkMessages.ts';
 import { haDocumentMessages } from '../../src/ui/checks/haDocumentMessages.ts';
 import { haTableMessages } from '../../src/ui/haStatus/haTableMessages.ts';
@@ -15,9 +15,9 @@ import {
   builtAtMs,
   FakeConnection,
 } from '../support/fleetBuilders.ts';
+import { HaStatusHarness } from '../support/haStatusHarness.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { HaStatusHarness } from '../support/shownHaStatus.ts';
-import { assertLayoutAndAccessibility } from './support/looks.ts';
+import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const hostile = '<img src=x onerror="window.hacked=1">';

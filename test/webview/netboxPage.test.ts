@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { netboxViewMessages } from '../../src/ui/netbox/netboxViewMessages.ts';
-import { differenceOfAllKinds, openFixture, type PageFixture } from '../unit/ui/netbox/pageBench.ts';
-import { assertLayoutAndAccessibility } from './support/looks.ts';
+import { differenceOfAllKinds, openFixture, type PageFixture } from '../unit/ui/netbox/pageFixture.ts';
+import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const hostile = '<img src=x onerror="window.hacked=1">';

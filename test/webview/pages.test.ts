@@ -28,9 +28,9 @@ import {
   builtAtMs,
   FakeConnection,
 } from '../support/fleetBuilders.ts';
+import { HaStatusHarness } from '../support/haStatusHarness.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { HaStatusHarness } from '../support/shownHaStatus.ts';
-import { assertLayoutAndAccessibility } from './support/looks.ts';
+import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const hostile = '<img src=x onerror="window.hacked=1"><b>bold</b>';
@@ -349,7 +349,11 @@ describe('HA status page', function () {
     assert.equal(await focused(), 'ha:c0.prod/vm:10099');
     await scrollTo(0.5);
     const isMiddle = (vmid: number): boolean => Math.abs(vmid - 5_100) < 50;
-    await waitUntil('the rows there', async () => (await visibleVmids()).filter(isMiddle).length >= 15, 5_000);
+    await waitUntil(
+      'the rows there',
+      async () => (await visibleVmids()).filter(isMiddle).length >= 15,
+      5_000,
+    );
     assert.equal(await focused(), null, 'no other row takes the focus');
     await scrollTo(0);
     await waitUntil('the first rows', async () => (await visibleVmids())[0] === 100, 5_000);
@@ -403,7 +407,8 @@ describe('HA status page', function () {
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])
-    it(`is accessible in ${theme} at every width`, () => assertLayoutAndAccessibility(shown, 'haStatus', theme));
+    it(`is accessible in ${theme} at every width`, () =>
+      assertLayoutAndAccessibility(shown, 'haStatus', theme));
 });
 
 describe('guest page', function () {
@@ -516,7 +521,8 @@ describe('guest page', function () {
       commonMessages.nodes(),
       placementViewMessages.unknowns(),
     ]);
-    for (const theme of Object.keys(themes) as ThemeName[]) await assertLayoutAndAccessibility(shown, 'placement', theme);
+    for (const theme of Object.keys(themes) as ThemeName[])
+      await assertLayoutAndAccessibility(shown, 'placement', theme);
     await shown.page.setViewportSize({ width: 1280, height: 800 });
     await button.click();
     assert.deepEqual((await shown.sent()).at(-1), input('placement', 'fold'));

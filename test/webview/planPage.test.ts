@@ -8,7 +8,7 @@ import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { inOrder, vmLabel } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { buildPlan, buildRun, openSession, wireVerdict } from '../unit/ui/changes/support.ts';
-import { assertLayoutAndAccessibility } from './support/looks.ts';
+import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const hostile = '<img src=x onerror="window.hacked=1"><b>bold</b>';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { waitUntil } from '../../scripts/lib/processes.ts';
-import type { ScreenToHostMessage, HostToScreenMessage } from '../../src/contract/screen.ts';
+import type { HostToScreenMessage, ScreenToHostMessage } from '../../src/contract/screen.ts';
 import { RfbServer } from '../../src/simulator/consoles/rfbServer.ts';
 import { SimulatedTerminal } from '../../src/simulator/consoles/terminal.ts';
-import { TextScreen } from '../../src/simulator/consoles/textPicture.ts';
+import { TextScreen } from '../../src/simulator/consoles/textScreen.ts';
 import { screenMessages } from '../../webview/screen/screenMessages.ts';
-import { assertLayoutAndAccessibility } from './support/looks.ts';
+import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const password = 'Pa55word';

@@ -3,15 +3,15 @@ import { freshnessStateMessages } from '../../src/domain/states/freshnessStateMe
 import { stateView } from '../../src/domain/states/states.ts';
 import { predictionMessages } from '../../src/ha/prediction/predictionMessages.ts';
 import { readinessMessages } from '../../src/ha/prediction/readinessMessages.ts';
-import { failureReport } from '../../src/ui/prediction/failureAnswer.ts';
-import { predictionContent } from '../../src/ui/prediction/foresightPage.ts';
-import { maintenanceReport } from '../../src/ui/prediction/maintenanceAnswer.ts';
+import { failureReport } from '../../src/ui/prediction/failureReport.ts';
+import { maintenanceReport } from '../../src/ui/prediction/maintenanceReport.ts';
+import { predictionContent } from '../../src/ui/prediction/predictionPage.ts';
 import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { guest, pictureWith, rule, service } from '../unit/ha/pictureBuilders.ts';
-import { assertLayoutAndAccessibility } from './support/looks.ts';
+import { guest, pictureWith, rule, service } from '../unit/ha/snapshotBuilders.ts';
+import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const gpuRuleReason = predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'pve3' });

@@ -1,5 +1,5 @@
 import RFB from '@novnc/novnc';
-import type { ScreenToHostMessage, HostToScreenMessage } from '../../src/contract/screen.ts';
+import type { HostToScreenMessage, ScreenToHostMessage } from '../../src/contract/screen.ts';
 import { HostChannel } from './hostChannel.ts';
 import { screenMessages } from './screenMessages.ts';
 import '../theme.css';
@@ -61,7 +61,11 @@ function setStatus(text: string, state: 'connecting' | 'connected' | 'closed'): 
   reopen.hidden = state !== 'closed';
 }
 
-function begin({ title: name, password, hasTerminal }: Extract<HostToScreenMessage, { type: 'opened' }>): void {
+function begin({
+  title: name,
+  password,
+  hasTerminal,
+}: Extract<HostToScreenMessage, { type: 'opened' }>): void {
   end();
   loginError = null;
   title.textContent = name;

@@ -2,16 +2,16 @@ import { html, render, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
 import type { PageAction, TableModel, TablePatch, TableRow } from '../../src/contract/panels.ts';
 import { ColumnWidths } from './columnWidths.ts';
-import { RowSlots } from './rowPlaces.ts';
-import { virtualizationThreshold, RowWindow } from './rowWindow.ts';
+import { RowSlots } from './rowSlots.ts';
+import { RowWindow, virtualizationThreshold } from './rowWindow.ts';
 import { type FrameActions, shortTableRows, tableFrame } from './tableFrame.ts';
 import {
+  defaultLayout,
+  hasTextChanged,
   type Item,
   itemId,
-  defaultLayout,
   type OrderedRows,
   orderedRows,
-  hasTextChanged,
   sortedIds,
   type TableLayout,
   visibleItems,

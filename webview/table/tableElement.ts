@@ -1,5 +1,5 @@
 import type { TableBlock, TableChange } from '../../src/contract/page.ts';
-import { sendAction, saveLayout, loadLayout } from '../host.ts';
+import { loadLayout, saveLayout, sendAction } from '../host.ts';
 import { DataTable } from './dataTable.ts';
 import { defaultLayout, type TableLayout } from './tableItems.ts';
 

@@ -3,7 +3,7 @@ import type { Cell, TableModel, TableRow } from '../../src/contract/panels.ts';
 import { defaultTimedText } from '../../src/contract/timedText.ts';
 import { deletedRowContext, rowContext } from '../rowContext.ts';
 import { toneIcon } from '../stateBadge.ts';
-import { age, deadlineTimer, withAge } from '../ticking.ts';
+import { age, deadlineTimer, withAge } from '../timers.ts';
 import { webviewMessages } from '../webviewMessages.ts';
 import { type GroupItem, itemId, type RowItem } from './tableItems.ts';
 

@@ -4,12 +4,12 @@ import { type Kysely, sql, type Transaction } from 'kysely';
 import type { Clock } from '../../base/clock.ts';
 import type { AuditEntry, AuditQuery, AuditVerification, auditResults } from '../../contract/intent/audit.ts';
 import type { Dialect } from '../database/dialect.ts';
-import { pick, seconds } from '../database/rowOnWire.ts';
+import { pick, seconds } from '../database/rowMapping.ts';
 import type { AuditPhase, AuditRow, StoreSchema } from '../database/schema.ts';
 import { auditJournalMessages } from './auditJournalMessages.ts';
-import { AuditUnavailableError } from './auditUnavailable.ts';
-import { chainStart, hashOf } from './chain.ts';
-import { ChangeRejectedError } from './refusedChange.ts';
+import { AuditUnavailableError } from './auditUnavailableError.ts';
+import { ChangeRejectedError } from './changeRejectedError.ts';
+import { chainStart, hashOf } from './hashChain.ts';
 import { scrub, scrubText } from './scrub.ts';
 
 export type AuditResult = Exclude<(typeof auditResults)[number], 'open'>;
@@ -167,7 +167,10 @@ export class AuditJournal {
         const isEvent = row.phase === 'event';
         const { details, outcome } = isEvent
           ? (stored as Pick<AuditEntry, 'details' | 'outcome'>)
-          : { details: stored, outcome: row.end_json === null ? null : (JSON.parse(row.end_json) as unknown) };
+          : {
+              details: stored,
+              outcome: row.end_json === null ? null : (JSON.parse(row.end_json) as unknown),
+            };
         return {
           ...pick(row, 'seq', 'entry_id', 'actor', 'key_id', 'action', 'target', 'cluster', 'hash'),
           ...{ details, outcome },

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
+import { MultiStringReplacer } from '../../base/multiStringReplacer.ts';
 import { redactText } from '../../base/redact.ts';
-import { truncateForSearch, isSecretName, minSecretLength } from '../../base/secretWords.ts';
-import { MultiStringReplacer } from '../../base/textHider.ts';
-import { scrubbed, maskSecretAssignments, maskSecretPatterns } from './secretText.ts';
+import { isSecretName, minSecretLength, truncateForSearch } from '../../base/secretNames.ts';
+import { maskSecretAssignments, maskSecretPatterns, scrubbed } from './secretText.ts';
 
 /** Removes secrets from data before it is stored. */
 
@@ -23,7 +23,10 @@ const nameFields = ['key', 'name', 'slot', 'field', 'property', 'option'];
 const minLiteralLength = 4;
 
 /** Caches the masker for each list of configured secrets. A list can grow, so its length is cached too. */
-const knownSecretMaskers = new WeakMap<readonly string[], { readonly count: number; readonly masker: MultiStringReplacer }>();
+const knownSecretMaskers = new WeakMap<
+  readonly string[],
+  { readonly count: number; readonly masker: MultiStringReplacer }
+>();
 
 /**
  * Removes secrets by field name and by format, and masks other occurrences of the values it finds. Everything written
@@ -110,7 +113,10 @@ function canHoldSecret(value: unknown): boolean {
 }
 
 function cleanText(text: string, maskers: readonly MultiStringReplacer[]): string {
-  const withoutLiterals = maskers.reduce((result, masker) => masker.replace(result, scrubbed), truncateForSearch(text));
+  const withoutLiterals = maskers.reduce(
+    (result, masker) => masker.replace(result, scrubbed),
+    truncateForSearch(text),
+  );
   return redactText(maskSecretAssignments(maskSecretPatterns(withoutLiterals)));
 }
 

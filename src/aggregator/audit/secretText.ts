@@ -1,4 +1,4 @@
-import { isSecretSetting, quotedValue, replaceValues } from '../../base/secretWords.ts';
+import { isSecretSetting, quotedValue, replaceValues } from '../../base/secretNames.ts';
 
 /** Finds and masks secrets in free text. */
 

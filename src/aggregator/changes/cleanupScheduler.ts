@@ -7,7 +7,7 @@ import type { IntentStore } from '../store/intentStore.ts';
 import { type RecoverRunOptions, recoverRun } from './apply/recoverRun.ts';
 import type { DeletionExecutor } from './approvals/deletionExecutor.ts';
 import type { DeletionService } from './approvals/deletionService.ts';
-import { orphanedEntryResult, orphanedAfterMs } from './forgottenEntries.ts';
+import { orphanedAfterMs, orphanedEntryResult } from './orphanedAuditEntries.ts';
 
 /** Schedules the background cleanup of approval requests, runs and audit log entries. */
 
@@ -94,7 +94,8 @@ export class CleanupScheduler implements Disposable {
   async #completeOrphaned(entry: AuditRow): Promise<void> {
     const { store, journal } = this.#options;
     const result = await orphanedEntryResult(entry, store);
-    if (result !== null) await journal.complete(entry.entry_id, { ...result, outcome: { message: result.message } });
+    if (result !== null)
+      await journal.complete(entry.entry_id, { ...result, outcome: { message: result.message } });
   }
 
   /** Resolves when all work in progress has finished. */

@@ -1,6 +1,6 @@
+import { ChangeRejectedError } from './changeRejectedError.ts';
 import { changeServiceMessages } from './changeServiceMessages.ts';
 import type { IntentCluster } from './intentCluster.ts';
-import { ChangeRejectedError } from './intentRefusal.ts';
 
 /** The settings that control write access and approvals. All writes are disabled by default. */
 export interface IntentSettings {

@@ -6,9 +6,9 @@ import type { TaskLog } from '../../contract/intent/taskLog.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { pveTaskLogLine, pveTaskStatus } from '../../pve/tasks.ts';
 import { parsePveRows } from '../../pve/values.ts';
+import { ChangeRejectedError } from './changeRejectedError.ts';
 import { changeServiceMessages } from './changeServiceMessages.ts';
 import type { IntentCluster } from './intentCluster.ts';
-import { ChangeRejectedError } from './intentRefusal.ts';
 import { clusterProbeMessages } from './probe/clusterProbeMessages.ts';
 import { taskPath } from './tasks/upid.ts';
 

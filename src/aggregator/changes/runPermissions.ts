@@ -1,8 +1,8 @@
-import { isOperationName } from '../../contract/operate/verbs.ts';
+import { isOperationName } from '../../contract/operate/operationNames.ts';
 import type { RunItemRecord, RunWithItems } from '../store/runRepository.ts';
 import { requirePermission } from './approvals/requestGuards.ts';
 import { type IntentActor, permissionFor } from './intentActor.ts';
-import { operationByName } from './operations/verbTable.ts';
+import { operationByName } from './operations/operationRegistry.ts';
 
 /** Throws a 403 unless the actor started the run, is an administrator, or has the permissions of all its steps. */
 export function requireRunPermissions(actor: IntentActor, { run, items }: RunWithItems): void {
@@ -12,5 +12,7 @@ export function requireRunPermissions(actor: IntentActor, { run, items }: RunWit
 }
 
 function permissionOf({ op, kind }: RunItemRecord): string {
-  return isOperationName(op) ? operationByName(op).subjectKind.permission : permissionFor(op, kind === 'lxc' ? 'lxc' : 'qemu');
+  return isOperationName(op)
+    ? operationByName(op).subjectKind.permission
+    : permissionFor(op, kind === 'lxc' ? 'lxc' : 'qemu');
 }

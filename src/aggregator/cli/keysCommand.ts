@@ -1,12 +1,12 @@
 import { userInfo } from 'node:os';
 import {
   actorSchema,
-  permissionWarning,
   permissionListSchema,
   permissions,
+  permissionWarning,
 } from '../../contract/intent/permissions.ts';
 import { serverActorSuffix } from '../changes/intentActor.ts';
-import { isUsable, type AuditActor, type StoredKey } from '../identity/keyRepository.ts';
+import { type AuditActor, isUsable, type StoredKey } from '../identity/keyRepository.ts';
 import type { Store } from '../store/store.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import { cliMessages } from './cliMessages.ts';

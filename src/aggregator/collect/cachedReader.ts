@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { PveListName } from '../../pve/clusterLists.ts';
-import type { ClusterList, ClusterReader, EndpointAddress, ListTiming, ListResult } from '../collector.ts';
+import type { ClusterList, ClusterReader, EndpointAddress, ListResult, ListTiming } from '../collector.ts';
 import type { ListReadEvent, PveClusterReader } from './clusterReader.ts';
 import { counterparts, extendedAbsenceTtlMs, VerifiedReader } from './verifiedReader.ts';
 
@@ -91,7 +91,8 @@ export class CachedReader implements ClusterReader, Disposable {
     const entry = this.#touch(list);
     const { cached } = entry;
     // The cast is safe because entries are keyed by list name.
-    if (!bypassCache && cached !== null && this.#isValid(entry, cached)) return cached.result as ListResult<List>;
+    if (!bypassCache && cached !== null && this.#isValid(entry, cached))
+      return cached.result as ListResult<List>;
     // A request that was sent before the last write may not reflect it.
     if (this.#predatesLastWrite(list)) await this.#reader.read(list);
     return this.#verified.read(list);

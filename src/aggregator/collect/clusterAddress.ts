@@ -4,12 +4,12 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { type PveList, readPveList } from '../../pve/clusterLists.ts';
 import type { PveClusterStatusRow } from '../../pve/clusterStatus.ts';
-import type { ResponseScanner, PveReader } from '../../pve/pveClient.ts';
+import type { PveReader, ResponseScanner } from '../../pve/pveClient.ts';
+import { type ClusterCaCheck, type ReportedAuthority, reportedAuthority } from './clusterCaCheck.ts';
 import type { ClusterIdentity } from './clusterIdentity.ts';
 import { collectMessages } from './collectMessages.ts';
-import { classifyFailure } from './failureMeaning.ts';
+import { classifyFailure } from './failureCategory.ts';
 import { toFleetError } from './toFleetError.ts';
-import { type ReportedAuthority, reportedAuthority, type ClusterCaCheck } from './twinCheck.ts';
 
 /** The configuration of one cluster address. */
 export interface AddressSlot<Reader extends PveReader> {
@@ -122,8 +122,10 @@ export class ClusterAddress<Reader extends PveReader> {
           reader.endpoint,
           collectMessages.malformedResponse({ path: statusPath }),
         );
-      const mismatch = this.#identity.verify(this, list.parsed) ?? (await this.#checkAuthority(list.parsed.rows));
-      this.#wrongCluster = mismatch === null ? null : new HttpFailure('unexpectedShape', reader.endpoint, mismatch);
+      const mismatch =
+        this.#identity.verify(this, list.parsed) ?? (await this.#checkAuthority(list.parsed.rows));
+      this.#wrongCluster =
+        mismatch === null ? null : new HttpFailure('unexpectedShape', reader.endpoint, mismatch);
       if (this.#wrongCluster !== null) throw this.#wrongCluster;
       return { data, list };
     };
@@ -208,7 +210,9 @@ export class ClusterAddress<Reader extends PveReader> {
 
   async #checkAuthority(rows: readonly PveClusterStatusRow[]): Promise<string | null> {
     this.#localNode = localName(rows);
-    return (await this.#caCheck?.hasDifferentCa(this.#authority)) === true ? collectMessages.differentCa() : null;
+    return (await this.#caCheck?.hasDifferentCa(this.#authority)) === true
+      ? collectMessages.differentCa()
+      : null;
   }
 
   async #probeOnce(): Promise<void> {

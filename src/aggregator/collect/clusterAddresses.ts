@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import { compareNatural } from '../../base/text.ts';
 import type { ClusterAddresses, NodeAddress } from '../../contract/model/clusterAddresses.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import { type ParsedCertificate, readCertificate } from '../../http/certificateFacts.ts';
+import { type ParsedCertificate, readCertificate } from '../../http/certificateDetails.ts';
 import { type PveClusterStatusRow, parseClusterStatus } from '../../pve/clusterStatus.ts';
 import { parseNodeCertificates, pveJoinNode } from '../../pve/nodeCertificates.ts';
 import { isRow, parsePveRows } from '../../pve/values.ts';
@@ -76,6 +76,7 @@ function describeNode(
     online: member.online,
     answered: member.local === true,
     fingerprint256: certificate?.details.fingerprint256 ?? joinInfo?.pve_fp ?? null,
-    signedByCluster: certificate === null || authority === null ? null : certificate.isSignedBy(authority.pem),
+    signedByCluster:
+      certificate === null || authority === null ? null : certificate.isSignedBy(authority.pem),
   };
 }

@@ -2,35 +2,35 @@ import type { Clock } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
 import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
+import { fleetError } from '../../contract/model/createFleetError.ts';
 import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
-import { fleetError } from '../../contract/model/plainFleetError.ts';
 import { buildRecords } from '../model/buildRecords.ts';
 import {
   applyRound,
   type ClusterParts,
-  emptyParts,
   clearManagerStatus,
+  emptyParts,
   type SectionResult,
 } from '../model/clusterParts.ts';
-import { shiftBy, shiftRecords, shiftSections } from '../model/movedMoments.ts';
-import { sharedStorages, withLocalResources } from '../model/tieRecords.ts';
-import { LoadBalancerDetector } from './balancedViews.ts';
+import { sharedStorages, withLocalResources } from '../model/localResourceRecords.ts';
+import { shiftBy, shiftRecords, shiftSections } from '../model/shiftTimestamps.ts';
 import { ClockJumpDetector } from './clockJumpDetector.ts';
 import type { RoundOutcome } from './clusterLoop.ts';
+import { ClusterMetadata } from './clusterMetadata.ts';
 import type { PveClusterReader } from './clusterReader.ts';
-import { ClusterMetadata } from './clusterTraits.ts';
 import { collectMessages } from './collectMessages.ts';
 import { dueSections } from './dueSections.ts';
 import { FreshnessTracker } from './freshnessTracker.ts';
 import { GuestConfigCache } from './guestConfigCache.ts';
-import { GuestReadThrottle } from './guestPace.ts';
+import { GuestReadThrottle } from './guestReadThrottle.ts';
+import { LoadBalancerDetector } from './loadBalancerDetector.ts';
 import { LocalResourceTracker } from './localResourceTracker.ts';
-import { MissedStartDetector } from './missedStarts.ts';
+import { MissedStartDetector } from './missedStartDetector.ts';
 import { reportedQuorum } from './reportedQuorum.ts';
 import { quorumSections, RoundReads } from './roundReads.ts';
 import { SerialQueue } from './serialQueue.ts';
 import { toFleetError } from './toFleetError.ts';
-import { waitWithTimeout } from './withLimit.ts';
+import { waitWithTimeout } from './waitWithTimeout.ts';
 
 /** Lists that rarely change are read once in this many rounds. */
 const fullRoundEvery = 6;

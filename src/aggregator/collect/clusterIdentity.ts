@@ -30,12 +30,21 @@ export class ClusterIdentity<Address> {
     if (reported === null) return null;
     const known = this.#known;
     const isTrusted = this.#trusted.has(address);
-    const isOther = known !== null && !(isTrusted ? isPlausibleSuccessor(known, reported) : isSame(known, reported));
-    const alternatingWith = isTrusted ? this.#trackMismatch(address, isOther ? describeIdentity(reported) : null) : null;
+    const isOther =
+      known !== null && !(isTrusted ? isPlausibleSuccessor(known, reported) : isSame(known, reported));
+    const alternatingWith = isTrusted
+      ? this.#trackMismatch(address, isOther ? describeIdentity(reported) : null)
+      : null;
     if (known !== null && alternatingWith !== null)
-      return collectMessages.alternatingClusters({ expected: describeIdentity(known), other: alternatingWith });
+      return collectMessages.alternatingClusters({
+        expected: describeIdentity(known),
+        other: alternatingWith,
+      });
     if (known !== null && isOther)
-      return collectMessages.wrongCluster({ actual: describeIdentity(reported), expected: describeIdentity(known) });
+      return collectMessages.wrongCluster({
+        actual: describeIdentity(reported),
+        expected: describeIdentity(known),
+      });
     this.#trusted.add(address);
     this.#known = reported;
     return null;

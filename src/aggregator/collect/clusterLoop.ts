@@ -56,7 +56,9 @@ export class ClusterLoop implements Disposable {
     const { clock, delayMs } = this.#options;
     if (!on) this.#poller.stop();
     else
-      this.#poller.start(this.#isUnauthorized && this.#isBackingOff() ? this.#notBeforeMs - clock.monotonicMs() : delayMs);
+      this.#poller.start(
+        this.#isUnauthorized && this.#isBackingOff() ? this.#notBeforeMs - clock.monotonicMs() : delayMs,
+      );
   }
 
   get isEnabled(): boolean {

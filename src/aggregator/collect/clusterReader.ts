@@ -12,10 +12,10 @@ import {
 } from '../../pve/clusterLists.ts';
 import { nameInStatus } from '../../pve/clusterStatus.ts';
 import { isMigratedToRules, isNotImplemented } from '../../pve/pveClient.ts';
-import type { ClusterReader, EndpointAddress, ListTiming, ListResult } from '../collector.ts';
+import type { ClusterReader, EndpointAddress, ListResult, ListTiming } from '../collector.ts';
 import { collectMessages } from './collectMessages.ts';
 import type { EndpointSet } from './endpointSet.ts';
-import { ListTimings } from './listTimes.ts';
+import { ListTimings } from './listTimings.ts';
 import { StandaloneNodeGuard } from './standaloneNodeGuard.ts';
 import { toFleetError } from './toFleetError.ts';
 
@@ -169,7 +169,11 @@ export class PveClusterReader implements ClusterReader {
    * @param othersGotReplies whether another list got a response in the meantime, in which case only this list is
    * failing.
    */
-  #toFailure(list: PveListName, error: unknown, othersGotReplies: boolean): Exclude<ListResult, { state: 'read' }> {
+  #toFailure(
+    list: PveListName,
+    error: unknown,
+    othersGotReplies: boolean,
+  ): Exclude<ListResult, { state: 'read' }> {
     if (error instanceof HttpFailure) {
       const other =
         list === 'haGroups' && isMigratedToRules(error)
@@ -199,7 +203,9 @@ export class PveClusterReader implements ClusterReader {
       ([name, { code }]) => code === 'unauthorized' && (name === 'status' || name === 'version'),
     );
     const affectsCluster =
-      isConnectionFailure(failure) || isUnauthorized || (failure.code !== 'unauthorized' && this.#failingLists.size > 1);
+      isConnectionFailure(failure) ||
+      isUnauthorized ||
+      (failure.code !== 'unauthorized' && this.#failingLists.size > 1);
     if (affectsCluster) this.#clusterFailure = failure;
     else if (list !== 'version') void this.read('version');
   }

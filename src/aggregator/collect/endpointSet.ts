@@ -3,26 +3,26 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { ClusterEndpoint, QuorumView } from '../../contract/model/cluster.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import type { PveList } from '../../pve/clusterLists.ts';
-import { mayHaveTakenEffect } from '../../pve/mayHaveHappened.ts';
 import {
-  type ResponseScanner,
   type PveDestroyer,
   type PveEndpoint,
   type PveParams,
+  type ResponseScanner,
   sendDestroy,
 } from '../../pve/pveClient.ts';
 import type { ConsoleOptions, PveConsole, PveConsoles } from '../../pve/pveConsole.ts';
-import { redactResponse } from '../../pve/redactAnswer.ts';
+import { redactResponse } from '../../pve/redactResponse.ts';
+import { mayHaveTakenEffect } from '../../pve/writeOutcome.ts';
 import {
   type AddressSlot,
-  ClusterAddress,
   backoffAfter,
+  ClusterAddress,
   type StatusResponse,
   statusPath,
 } from './clusterAddress.ts';
+import { ClusterCaCheck } from './clusterCaCheck.ts';
 import { ClusterIdentity } from './clusterIdentity.ts';
-import { classifyFailure } from './failureMeaning.ts';
-import { ClusterCaCheck } from './twinCheck.ts';
+import { classifyFailure } from './failureCategory.ts';
 
 /** Failover between the addresses of one cluster. */
 
@@ -115,7 +115,9 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
    */
   getWithoutFailover(path: string, deadlineMs?: number): Promise<unknown> {
     const { slot, wrongClusterError: foreign } = this.#preferred;
-    return foreign === null ? slot.reader.get(path, deadlineMs).then(redactResponse) : Promise.reject(foreign);
+    return foreign === null
+      ? slot.reader.get(path, deadlineMs).then(redactResponse)
+      : Promise.reject(foreign);
   }
 
   /** Sends a write to the preferred endpoint. It fails over only if the write certainly had no effect. */
@@ -204,7 +206,8 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   async #read<T>(path: string, send: (address: Address) => Promise<T>): Promise<T> {
     const original = this.#preferred;
     try {
-      const response = this.count === 1 ? { data: await send(original) } : await this.#awaitResponse(path, send(original));
+      const response =
+        this.count === 1 ? { data: await send(original) } : await this.#awaitResponse(path, send(original));
       if (response !== null && this.#preferred === original) {
         this.#failingPaths.delete(path);
         return response.data;
@@ -248,7 +251,8 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
       this.#pendingRequests.add(abandon);
       sent.then(
         (data) => {
-          if (failoverTimer !== null) this.#typicalMs = Math.min(failoverDelayMs, this.#clock.monotonicMs() - startedMs);
+          if (failoverTimer !== null)
+            this.#typicalMs = Math.min(failoverDelayMs, this.#clock.monotonicMs() - startedMs);
           cleanUp();
           resolve({ data });
         },
@@ -280,8 +284,10 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     const isUnauthorized = category === 'refused';
     // Each address can have its own token, and a reinstalled node has none, so a rejected token is worth trying
     // elsewhere.
-    if (isUnauthorized ? failed.slot.canLockAccount : category !== 'address' && category !== 'call') return null;
-    const isAddressFailure = category === 'address' || path === statusPath || failed.wrongClusterError !== null;
+    if (isUnauthorized ? failed.slot.canLockAccount : category !== 'address' && category !== 'call')
+      return null;
+    const isAddressFailure =
+      category === 'address' || path === statusPath || failed.wrongClusterError !== null;
     const running = this.#election;
     if (running !== null) {
       const elected = await running;
@@ -327,7 +333,9 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     path: string | null,
     { isStillNeeded = () => true, onlyDue = path !== null }: ElectionRules,
   ): Promise<Address | null> {
-    const others = this.#addresses.filter((address) => address !== failed && (!onlyDue || address.shouldMark));
+    const others = this.#addresses.filter(
+      (address) => address !== failed && (!onlyDue || address.shouldMark),
+    );
     const elected = await new Promise<Address | null>((resolve) => {
       const probes = others.map(async (address) => {
         await address.probe();
@@ -336,7 +344,8 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
         return isHealthy ? address : null;
       });
       void Promise.all(probes).then((healthy) => {
-        const lastResort = path === null ? others.find(({ isDegraded: isHalfAlive }) => isHalfAlive) : undefined;
+        const lastResort =
+          path === null ? others.find(({ isDegraded: isHalfAlive }) => isHalfAlive) : undefined;
         resolve(healthy.find((address) => address !== null) ?? lastResort ?? null);
       });
     });
@@ -360,7 +369,8 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     } catch (error) {
       if (this.count === 1 || !(error instanceof HttpFailure)) throw error;
       const isUnsent =
-        error === original.wrongClusterError || (classifyFailure(error, path) === 'address' && !mayHaveTakenEffect(error));
+        error === original.wrongClusterError ||
+        (classifyFailure(error, path) === 'address' && !mayHaveTakenEffect(error));
       const other = isUnsent ? await this.#findFailoverTarget(original, statusPath, error) : null;
       if (other === null) throw error;
       return await other.track(path, send(other.slot.reader));

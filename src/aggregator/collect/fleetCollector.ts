@@ -12,22 +12,22 @@ import {
 } from '../../contract/model/fleet.ts';
 import { fleetListNames } from '../../contract/model/fleetLists.ts';
 import { fleetSchemaVersion } from '../../contract/version.ts';
-import type { ClusterApiClient } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterApiClient.ts';
 import type { FleetCollector } from '../collector.ts';
 import { toClusterTasks } from '../history/taskEvents.ts';
 import { diffRecords } from '../model/diff.ts';
 import { comparisonKey, findDuplicates, fingerprintCluster } from '../model/duplicates.ts';
+import { AdaptivePollInterval, type AdaptivePollIntervalOptions } from './adaptivePollInterval.ts';
 import { CachedReader } from './cachedReader.ts';
 import { readClusterAddresses } from './clusterAddresses.ts';
 import { ClusterCollector } from './clusterCollector.ts';
 import { ClusterLoop } from './clusterLoop.ts';
 import type { PveClusterReader } from './clusterReader.ts';
-import { ConfigChangeDetector } from './configTasks.ts';
+import { ConfigChangeDetector } from './configChangeDetector.ts';
 import { DelayedRefCount } from './delayedRefCount.ts';
 import { readGuestDetail } from './guestDetail.ts';
-import { GuestReadThrottle } from './guestPace.ts';
-import { AdaptivePollInterval, type AdaptivePollIntervalOptions } from './pollPace.ts';
-import { waitWithTimeout } from './withLimit.ts';
+import { GuestReadThrottle } from './guestReadThrottle.ts';
+import { waitWithTimeout } from './waitWithTimeout.ts';
 
 export interface FleetCollectorOptions {
   readonly readers: readonly PveClusterReader[];
@@ -131,7 +131,8 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
   };
 
   /** The maximum age of a response while the cluster is polled on schedule. */
-  const expectedAgeMs = ({ durationMs }: Member['lastRound']): number => pollInterval.intervalMs + durationMs + slackMs;
+  const expectedAgeMs = ({ durationMs }: Member['lastRound']): number =>
+    pollInterval.intervalMs + durationMs + slackMs;
 
   const createMember = (reader: PveClusterReader, delayMs: number): Member => {
     const lastRound = { durationMs: 0 };
@@ -184,7 +185,8 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
   const members: Member[] = options.readers.map((reader, index) =>
     createMember(
       reader,
-      Math.max(0, index + 1 - initialBatchSize) * Math.min(staggerMs, options.pollIntervalMs / options.readers.length),
+      Math.max(0, index + 1 - initialBatchSize) *
+        Math.min(staggerMs, options.pollIntervalMs / options.readers.length),
     ),
   );
   const readers = members.map(({ lists }) => lists);
@@ -248,7 +250,10 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
     records: (clusterKey) => memberOf(clusterKey)?.collector.records ?? null,
     onDidChange: changed.event,
     watch(watchOptions) {
-      const handles = [loops.acquire(), ...(watchOptions?.guestConfigs === true ? [guestConfigs.acquire()] : [])];
+      const handles = [
+        loops.acquire(),
+        ...(watchOptions?.guestConfigs === true ? [guestConfigs.acquire()] : []),
+      ];
       return toDisposable(() => {
         for (const handle of handles) handle.dispose();
       });
@@ -362,7 +367,9 @@ function waitTogether(
         if (pending.size === 0) finish();
         else if (isFresh(wait.member)) {
           grace?.dispose();
-          const isFirst = [...pending].some(({ member }) => member.collector.freshness.lastSuccessMs === null);
+          const isFirst = [...pending].some(
+            ({ member }) => member.collector.freshness.lastSuccessMs === null,
+          );
           grace = clock.setTimeout(finish, isFirst ? firstGraceMs : graceMs);
         }
       });

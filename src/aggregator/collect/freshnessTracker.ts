@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import { shiftBy, shiftError } from '../model/movedMoments.ts';
+import { shiftBy, shiftError } from '../model/shiftTimestamps.ts';
 
 /** Tracks when a cluster was last read successfully, and its current failure. */
 export class FreshnessTracker {

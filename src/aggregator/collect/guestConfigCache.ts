@@ -2,9 +2,9 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { collectMessages } from './collectMessages.ts';
-import { GuestReadThrottle } from './guestPace.ts';
+import { createSharedReadSchedule, GuestConfigView, type SharedReadSchedule } from './guestConfigView.ts';
 import type { PlacedGuest } from './guestQueue.ts';
-import { createSharedReadSchedule, GuestConfigView, type SharedReadSchedule } from './guestReader.ts';
+import { GuestReadThrottle } from './guestReadThrottle.ts';
 
 export interface GuestConfigCacheOptions {
   /** Sends a GET request and returns `data`. A failure does not trigger endpoint failover. */
@@ -74,7 +74,11 @@ export class GuestConfigCache implements Disposable {
     for (const view of this.#backgroundViews) view.dispose();
   }
 
-  #createView<T>(definition: ViewDefinition<T>, throttle: GuestReadThrottle, schedule: SharedReadSchedule): GuestConfigView<T> {
+  #createView<T>(
+    definition: ViewDefinition<T>,
+    throttle: GuestReadThrottle,
+    schedule: SharedReadSchedule,
+  ): GuestConfigView<T> {
     const { derive, currentOnly = false, refreshAfterMs, changed = () => undefined } = definition;
     const view = new GuestConfigView<T>({
       clock: this.clock,

@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import { fleetError } from '../../contract/model/createFleetError.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type {
   GuestDetail,
@@ -7,7 +8,6 @@ import type {
   LoadPoint,
 } from '../../contract/model/guestDetail.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
-import { fleetError } from '../../contract/model/plainFleetError.ts';
 import { pveGuestStatus, pveRrdPoint, readableConfig } from '../../pve/guestDetail.ts';
 import { parsePending } from '../../pve/guestPending.ts';
 import { parseSnapshots } from '../../pve/guestSnapshots.ts';
@@ -135,7 +135,9 @@ function attributeToNode(node: string, error: FleetError): FleetError {
  */
 async function readTasks(nodes: NodeCalls, vmid: number, getGuestPart: string): Promise<Part> {
   const path = `/tasks?vmid=${vmid}&source=all&limit=${taskLimit}`;
-  const parts = await Promise.all([...new Set([getGuestPart, ...nodes.online])].map((node) => nodes.get(node, path)));
+  const parts = await Promise.all(
+    [...new Set([getGuestPart, ...nodes.online])].map((node) => nodes.get(node, path)),
+  );
   return {
     data: parts.flatMap(({ data }) => (Array.isArray(data) ? data : [])),
     error: parts.find(({ error }) => error !== null)?.error ?? null,

@@ -99,8 +99,10 @@ export class GuestQueue {
       }
     }
     if (this.#entries.size > guests.length)
-      for (const [vmid, { generation }] of this.#entries) if (generation !== this.#generation) removed.push(vmid);
-    for (const vmid of removed) if (this.#entries.get(vmid)?.generation !== this.#generation) this.#remove(vmid);
+      for (const [vmid, { generation }] of this.#entries)
+        if (generation !== this.#generation) removed.push(vmid);
+    for (const vmid of removed)
+      if (this.#entries.get(vmid)?.generation !== this.#generation) this.#remove(vmid);
     return removed;
   }
 

@@ -3,13 +3,13 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import { nodesAtRisk } from '../../contract/model/storageRisk.ts';
-import { type ConfiguredLocalResources, parseLocalResources } from '../../pve/guestTies.ts';
-import type { KnownLocalResources } from '../model/tieRecords.ts';
+import { type ConfiguredLocalResources, parseLocalResources } from '../../pve/localResources.ts';
+import type { KnownLocalResources } from '../model/localResourceRecords.ts';
 import type { GuestConfigCache } from './guestConfigCache.ts';
+import type { GuestConfigView } from './guestConfigView.ts';
 import type { PlacedGuest } from './guestQueue.ts';
-import type { GuestConfigView } from './guestReader.ts';
 import { ReplicationPoller } from './replicationPoller.ts';
-import { waitWithTimeout } from './withLimit.ts';
+import { waitWithTimeout } from './waitWithTimeout.ts';
 
 const refreshAfterMs = 30 * 60_000;
 

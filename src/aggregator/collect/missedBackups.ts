@@ -1,6 +1,6 @@
 import type { FailedBackup } from '../../contract/model/failedBackup.ts';
-import { type BackupSelection, selectionOfJob, isSelected } from '../../pve/backupChoice.ts';
 import type { BackupLog } from '../../pve/backupLog.ts';
+import { type BackupSelection, isSelected, selectionOfJob } from '../../pve/backupSelection.ts';
 import { readBackupJobs } from '../../pve/clusterRecords.ts';
 
 /** The guest fields by which backup jobs select guests. */

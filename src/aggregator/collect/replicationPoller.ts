@@ -1,5 +1,5 @@
-import { forEachBounded } from '../../base/boundedWork.ts';
 import type { Clock } from '../../base/clock.ts';
+import { forEachBounded } from '../../base/forEachBounded.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { Poller } from '../../base/poller.ts';
 import type { FailedReplication } from '../../contract/model/failedReplication.ts';

@@ -1,5 +1,5 @@
 import type { SectionName } from '../../contract/model/cluster.ts';
-import type { SectionResult, RoundResults } from '../model/clusterParts.ts';
+import type { RoundResults, SectionResult } from '../model/clusterParts.ts';
 
 /** The lists that report quorum. They are the only lists that a round always waits for. */
 export const quorumSections = ['status', 'haStatus'] as const satisfies SectionName[];

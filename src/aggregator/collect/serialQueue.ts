@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import { waitWithTimeout } from './withLimit.ts';
+import { waitWithTimeout } from './waitWithTimeout.ts';
 
 /** The next request waits for this multiple of the previous request's typical duration, up to a cap. */
 const waitFactor = 2;

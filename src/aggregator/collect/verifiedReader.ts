@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { ClusterList, ListResult } from '../collector.ts';
 import type { ListReadEvent, PveClusterReader } from './clusterReader.ts';
 import { type QuorumReport, reportedQuorum } from './reportedQuorum.ts';
-import { waitWithTimeout } from './withLimit.ts';
+import { waitWithTimeout } from './waitWithTimeout.ts';
 
 /** Uncached list reads that verify the responding node's cluster and quorum. */
 
@@ -81,7 +81,8 @@ export class VerifiedReader {
     if (this.#reader.clusterFailure !== null || this.#reader.endpoints.source !== source) return false;
     if (ageMs < absenceTtlMs) return true;
     const other = counterparts[list];
-    if (ageMs >= extendedAbsenceTtlMs || other === undefined || !(await this.#isBeingRead(other))) return false;
+    if (ageMs >= extendedAbsenceTtlMs || other === undefined || !(await this.#isBeingRead(other)))
+      return false;
     return (await this.#reader.read(other)).state === 'read';
   }
 

@@ -9,13 +9,13 @@ import { consoleCloseCodes, type consoleRequestSchema, type OpenedConsole } from
 import { HttpFailure } from '../../http/httpFailure.ts';
 import type { PveConsole, PveConsoles } from '../../pve/pveConsole.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
+import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
 import type { IntentActor } from '../changes/intentActor.ts';
 import type { IntentCluster } from '../changes/intentCluster.ts';
-import { ChangeRejectedError } from '../changes/intentRefusal.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import { requireWrites, writeBlocker } from '../changes/intentSettings.ts';
 import { consoleProxyMessages } from './consoleProxyMessages.ts';
-import { consoleRejection } from './consoleRefusal.ts';
+import { consoleRejection } from './consoleRejection.ts';
 import { relay } from './consoleRelay.ts';
 import { type ConsoleTarget, findTarget } from './consoleTarget.ts';
 
@@ -167,7 +167,9 @@ export class ConsoleService {
   }
 
   #requireCapacity(actor: ConsoleActor): void {
-    const ownCount = [...this.#sessions.values()].filter((session) => session.actor.keyId === actor.keyId).length;
+    const ownCount = [...this.#sessions.values()].filter(
+      (session) => session.actor.keyId === actor.keyId,
+    ).length;
     if (ownCount < maxConsolesPerKey && this.#sessions.size < maxConsoles) return;
     throw new ChangeRejectedError(
       503,
@@ -242,7 +244,9 @@ export class ConsoleService {
     session.activity?.dispose();
     console.socket.close();
     client?.close(code, reason);
-    const journaled = this.#journalClose(session, reason).finally(() => this.#pendingJournalWrites.delete(journaled));
+    const journaled = this.#journalClose(session, reason).finally(() =>
+      this.#pendingJournalWrites.delete(journaled),
+    );
     this.#pendingJournalWrites.add(journaled);
   }
 

@@ -4,8 +4,8 @@ import { HttpFailure } from '../../http/httpFailure.ts';
 import { type PveGuestRow, pveNodeRow } from '../../pve/clusterResources.ts';
 import type { ConsoleOptions } from '../../pve/pveConsole.ts';
 import { parsePveRows } from '../../pve/values.ts';
+import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
 import { guestPath, type IntentCluster } from '../changes/intentCluster.ts';
-import { ChangeRejectedError } from '../changes/intentRefusal.ts';
 import { findGuest as findRow, readGuestStatus } from '../changes/probe/guestState.ts';
 import { consoleProxyMessages } from './consoleProxyMessages.ts';
 
@@ -39,9 +39,17 @@ async function findNode({ key, api }: IntentCluster, node: string): Promise<Cons
   const { rows } = parsePveRows(pveNodeRow, Array.isArray(data) ? data : []);
   const found = rows.find((row) => row.node === node);
   if (found === undefined)
-    throw new ChangeRejectedError(404, 'node_unknown', consoleProxyMessages.nodeUnknown({ cluster: key, node }));
+    throw new ChangeRejectedError(
+      404,
+      'node_unknown',
+      consoleProxyMessages.nodeUnknown({ cluster: key, node }),
+    );
   if (found.status === 'offline')
-    throw new ChangeRejectedError(409, 'node_offline', consoleProxyMessages.nodeOffline({ cluster: key, node }));
+    throw new ChangeRejectedError(
+      409,
+      'node_offline',
+      consoleProxyMessages.nodeOffline({ cluster: key, node }),
+    );
   return {
     consoleRequest: { path: `/nodes/${encodeURIComponent(node)}`, proxy: 'termproxy' },
     display: 'terminal',
@@ -57,12 +65,24 @@ async function findGuest(
 ): Promise<ConsoleTarget> {
   const guest = await findRow(api, vmid);
   if (guest === null || guest.node === null)
-    throw new ChangeRejectedError(404, 'guest_unknown', consoleProxyMessages.guestUnknown({ cluster: key, vmid }));
+    throw new ChangeRejectedError(
+      404,
+      'guest_unknown',
+      consoleProxyMessages.guestUnknown({ cluster: key, vmid }),
+    );
   const label = guestLabel(key, guest);
   if (name != null && name !== guest.name)
-    throw new ChangeRejectedError(409, 'guest_replaced', consoleProxyMessages.guestReplaced({ guest: label, name }));
+    throw new ChangeRejectedError(
+      409,
+      'guest_replaced',
+      consoleProxyMessages.guestReplaced({ guest: label, name }),
+    );
   if (guest.template === true)
-    throw new ChangeRejectedError(409, 'guest_template', consoleProxyMessages.guestTemplate({ guest: label }));
+    throw new ChangeRejectedError(
+      409,
+      'guest_template',
+      consoleProxyMessages.guestTemplate({ guest: label }),
+    );
   const { node } = guest;
   const { status } = await withNodeErrors(node, label, readGuestStatus(api, node, guest.type, vmid));
   if (status !== 'running')
@@ -91,7 +111,11 @@ async function withNodeErrors<T>(node: string, label: string, read: Promise<T>):
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     if (/does not exist/i.test(error.message))
-      throw new ChangeRejectedError(409, 'guest_moved', consoleProxyMessages.guestMoved({ guest: label, node }));
+      throw new ChangeRejectedError(
+        409,
+        'guest_moved',
+        consoleProxyMessages.guestMoved({ guest: label, node }),
+      );
     throw new ChangeRejectedError(
       502,
       'node_unreachable',
@@ -122,7 +146,11 @@ async function displayOf(
   const display = requested ?? (hasScreen ? 'screen' : 'terminal');
   const label = guestLabel(key, guest);
   if (display === 'screen' && !hasScreen)
-    throw new ChangeRejectedError(409, 'no_screen', consoleProxyMessages.noScreen({ guest: label, display: vga }));
+    throw new ChangeRejectedError(
+      409,
+      'no_screen',
+      consoleProxyMessages.noScreen({ guest: label, display: vga }),
+    );
   if (display === 'terminal' && serial === undefined)
     throw new ChangeRejectedError(
       409,

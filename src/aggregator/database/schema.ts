@@ -5,7 +5,7 @@ import type { GuestKind } from '../../contract/intent/guestPayload.ts';
 import type { Outcome } from '../../contract/intent/outcome.ts';
 import type { ItemStatus, overallResults, runStates } from '../../contract/intent/run.ts';
 import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
-import type { OperationName } from '../../contract/operate/verbs.ts';
+import type { OperationName } from '../../contract/operate/operationNames.ts';
 
 /*
  * The tables of the aggregator's store, identical on SQLite and PostgreSQL. Columns that end in `_ms` hold epoch

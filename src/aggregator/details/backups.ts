@@ -1,4 +1,4 @@
-import { forEachBounded } from '../../base/boundedWork.ts';
+import { forEachBounded } from '../../base/forEachBounded.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { ClusterExtras, GuestBackup } from '../../netbox/source.ts';
 import { readBackups, type StorageRecord } from '../../pve/clusterRecords.ts';
@@ -25,10 +25,13 @@ export async function readBackupsOn(
   const locations = storages
     .filter(({ content, disable }) => disable !== true && content?.split(',').includes('backup') === true)
     .flatMap(({ name, shared, type, nodes: allowedNodes }) => {
-      const withStorage = nodes.filter((node) => allowedNodes === null || allowedNodes.split(',').includes(node.name));
+      const withStorage = nodes.filter(
+        (node) => allowedNodes === null || allowedNodes.split(',').includes(node.name),
+      );
       const reachable = withStorage.filter(({ online }) => online === true);
       const queried = shared === true || type === 'pbs' ? reachable.slice(0, 1) : reachable;
-      if (queried.length === 0 || (queried === reachable && reachable.length < withStorage.length)) hasAllBackups = false;
+      if (queried.length === 0 || (queried === reachable && reachable.length < withStorage.length))
+        hasAllBackups = false;
       return queried.map((node) => ({ name, node: node.name }));
     });
   const backups = new Map<string, GuestBackup>();
@@ -54,7 +57,8 @@ export async function readBackupsOn(
 
 /** Proxmox silently omits backups that the token is not allowed to restore. */
 function showsAllBackups(permissions: PvePermissions): boolean {
-  const hasPrivilege = (path: string, privilege: string): boolean => permissions.get(path)?.get(privilege) === true;
+  const hasPrivilege = (path: string, privilege: string): boolean =>
+    permissions.get(path)?.get(privilege) === true;
   return (
     hasPrivilege('/storage', 'Datastore.Allocate') ||
     (hasPrivilege('/storage', 'Datastore.AllocateSpace') && hasPrivilege('/vms', 'VM.Backup'))

@@ -1,14 +1,14 @@
-import { forEachBounded } from '../../base/boundedWork.ts';
 import type { Clock } from '../../base/clock.ts';
+import { forEachBounded } from '../../base/forEachBounded.ts';
+import { fleetError } from '../../contract/model/createFleetError.ts';
 import type { FailedTask, FailedTasks } from '../../contract/model/failedTasks.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { fleetError } from '../../contract/model/plainFleetError.ts';
-import type { ClusterApiClient } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { collectMessages } from '../collect/collectMessages.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
-import { waitWithTimeout } from '../collect/withLimit.ts';
+import { waitWithTimeout } from '../collect/waitWithTimeout.ts';
 import { toClusterTasks } from '../history/taskEvents.ts';
 import { detailReadMessages } from './detailReadMessages.ts';
 
@@ -61,7 +61,11 @@ export async function readFailedTasks(
   const timedOut: NodeResult = {
     error: fleetError('timeout', detailReadMessages.timedOut({ seconds: timeoutMs / 1000 })),
   };
-  const reported = queried.map(({ name }) => ({ cluster: key, node: name, result: results.get(name) ?? timedOut }));
+  const reported = queried.map(({ name }) => ({
+    cluster: key,
+    node: name,
+    result: results.get(name) ?? timedOut,
+  }));
   return {
     tasks: reported.flatMap(({ result }) => ('tasks' in result ? result.tasks : [])),
     unread: reported.flatMap(({ result, ...location }) =>

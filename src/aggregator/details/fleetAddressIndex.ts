@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { GuestSearch } from '../../contract/model/guestSearch.ts';
 import type { GuestConfigCache } from '../collect/guestConfigCache.ts';
-import { GuestReadThrottle } from '../collect/guestPace.ts';
+import { GuestReadThrottle } from '../collect/guestReadThrottle.ts';
 import type { FleetCollector } from '../collector.ts';
 import { GuestAddressIndex, normalizeAddress } from './guestAddressIndex.ts';
 
@@ -15,7 +15,10 @@ const hitLimit = 200;
 export class FleetAddressIndex implements Disposable {
   readonly #collector: Pick<FleetCollector, 'records' | 'guestConfigCache'>;
   readonly #throttle = new GuestReadThrottle(() => 0, clusterIntervalMs);
-  readonly #indexes = new Map<string, { readonly cache: GuestConfigCache; readonly index: GuestAddressIndex }>();
+  readonly #indexes = new Map<
+    string,
+    { readonly cache: GuestConfigCache; readonly index: GuestAddressIndex }
+  >();
 
   constructor(collector: Pick<FleetCollector, 'records' | 'guestConfigCache'>) {
     this.#collector = collector;
@@ -30,7 +33,8 @@ export class FleetAddressIndex implements Disposable {
     if (known !== undefined && known.cache !== cache) this.#remove(cluster);
     if (records === null || cache === null) return null;
     const index =
-      this.#indexes.get(cluster)?.index ?? new GuestAddressIndex(cache, this.#throttle, () => this.#remove(cluster));
+      this.#indexes.get(cluster)?.index ??
+      new GuestAddressIndex(cache, this.#throttle, () => this.#remove(cluster));
     this.#indexes.set(cluster, { cache, index });
     index.touch(records);
     return index;

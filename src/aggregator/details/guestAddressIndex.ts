@@ -2,12 +2,12 @@ import { isIP } from 'node:net';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import { parseGuestHardware, sizesByStorage } from '../../pve/guestParts.ts';
+import { parseGuestHardware, sizesByStorage } from '../../pve/guestHardware.ts';
 import type { GuestConfigCache } from '../collect/guestConfigCache.ts';
-import type { GuestReadThrottle } from '../collect/guestPace.ts';
+import type { GuestConfigView } from '../collect/guestConfigView.ts';
 import type { PlacedGuest } from '../collect/guestQueue.ts';
-import type { GuestConfigView } from '../collect/guestReader.ts';
-import { readGuestRuntimeInfo } from './guestInside.ts';
+import type { GuestReadThrottle } from '../collect/guestReadThrottle.ts';
+import { readGuestRuntimeInfo } from './guestRuntimeInfo.ts';
 
 /** The indexed data of one guest. */
 interface IndexEntry {

@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { GuestBackups } from '../../contract/model/guestFacts.ts';
 import { readStorages } from '../../pve/clusterRecords.ts';
-import type { ClusterApiClient } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { readBackupsOn } from './backups.ts';
 
 /** How many of a guest's newest backups are returned. */
@@ -27,7 +27,12 @@ export async function readGuestBackups(
   const found = storages === null ? null : await readBackupsOn(storages, nodes, read, vmid);
   const guestBackups = found?.backups
     .filter((backup) => backup.vmid === vmid)
-    .map(({ storage, timeSeconds: atS, sizeBytes, verification }) => ({ storage, takenS: atS, sizeBytes, verification }))
+    .map(({ storage, timeSeconds: atS, sizeBytes, verification }) => ({
+      storage,
+      takenS: atS,
+      sizeBytes,
+      verification,
+    }))
     .sort((a, b) => (b.takenS ?? 0) - (a.takenS ?? 0));
   return {
     serverTimeMs: clock.now(),

@@ -1,15 +1,15 @@
 import type { Clock } from '../../base/clock.ts';
+import { fleetError } from '../../contract/model/createFleetError.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { GuestFacts, GuestReplication } from '../../contract/model/guestFacts.ts';
-import { fleetError } from '../../contract/model/plainFleetError.ts';
 import { type ReplicationState, readReplicationStates } from '../../pve/clusterRecords.ts';
-import { agentOsName, parseGuestHardware } from '../../pve/guestParts.ts';
-import type { ClusterApiClient } from '../clusterPaths.ts';
+import { agentOsName, parseGuestHardware } from '../../pve/guestHardware.ts';
+import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { collectMessages } from '../collect/collectMessages.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
 import { detailReadMessages } from './detailReadMessages.ts';
-import { readGuestRuntimeInfo, readHostName } from './guestInside.ts';
+import { readGuestRuntimeInfo, readHostName } from './guestRuntimeInfo.ts';
 
 type RuntimeInfo = Pick<GuestFacts, 'nics' | 'agent' | 'hostName' | 'osName' | 'insideError'>;
 type Replications = Pick<GuestFacts, 'replications' | 'replicationError'>;
@@ -44,7 +44,13 @@ export async function readGuestFacts(
   return { serverTimeMs: clock.now(), cluster: key, vmid, ...runtime, ...replication };
 }
 
-const emptyRuntimeInfo: RuntimeInfo = { nics: [], agent: null, hostName: null, osName: null, insideError: null };
+const emptyRuntimeInfo: RuntimeInfo = {
+  nics: [],
+  agent: null,
+  hostName: null,
+  osName: null,
+  insideError: null,
+};
 
 async function readRuntime(
   kind: 'qemu' | 'lxc',

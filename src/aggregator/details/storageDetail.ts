@@ -1,12 +1,12 @@
 import type { Clock } from '../../base/clock.ts';
+import { fleetError } from '../../contract/model/createFleetError.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
-import { fleetError } from '../../contract/model/plainFleetError.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import type { StorageDetail, ThinPool } from '../../contract/model/storageDetail.ts';
 import { readStorageUsage, readThinPoolLocations, readThinPools } from '../../pve/clusterRecords.ts';
-import type { ClusterApiClient } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
 import { detailReadMessages } from './detailReadMessages.ts';
 import type { GuestAddressIndex } from './guestAddressIndex.ts';
@@ -31,7 +31,9 @@ export async function readStorageDetail(
   clock: Clock,
 ): Promise<StorageDetail> {
   const { storage, timeframe } = request;
-  const reachable = records.nodes.filter(({ name, online }) => storage.nodes.includes(name) && online === true);
+  const reachable = records.nodes.filter(
+    ({ name, online }) => storage.nodes.includes(name) && online === true,
+  );
   // Prefer a node that reports the storage, because other nodes would block on it.
   const node = reachable.find(({ name }) => !storage.silentNodes.includes(name)) ?? reachable[0];
   const read = async <T>(path: string, parse: (data: unknown) => T | null): Promise<Part<T>> => {

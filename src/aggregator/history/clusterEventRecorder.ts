@@ -2,11 +2,11 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
 import { type FleetListName, fleetListNames } from '../../contract/model/fleetLists.ts';
-import { TaskRecorder, type TaskRecorderOptions } from './clusterTasks.ts';
-import { compareCluster, type LastReported } from './compare.ts';
-import { pollingEvents } from './compareReading.ts';
+import { compareCluster, type LastReported } from './compareSnapshots.ts';
+import { completenessOf } from './completeness.ts';
 import { type HistoryStore, isSame, type LastState, type StateChange } from './historyStore.ts';
-import { completenessOf } from './sight.ts';
+import { pollingEvents } from './pollingEvents.ts';
+import { TaskRecorder, type TaskRecorderOptions } from './taskRecorder.ts';
 
 export interface ClusterEventRecorderOptions extends TaskRecorderOptions {
   readonly store: HistoryStore;
@@ -140,7 +140,8 @@ export class ClusterEventRecorder implements Disposable {
         afterMs: this.#lastGoodMs,
       }),
     ];
-    for (const change of changes) lastStates.set(change.subject, stateAfter(change, lastStates.get(change.subject)));
+    for (const change of changes)
+      lastStates.set(change.subject, stateAfter(change, lastStates.get(change.subject)));
     for (const change of changes) this.#pending.push(change);
     const isGood = freshness.error === null && freshness.lastSuccessMs !== null;
     if (isGood) this.#lastGoodMs = freshness.lastSuccessMs;

@@ -99,7 +99,11 @@ export type ChangeAction = 'event' | 'silent' | 'skip';
 export const clockSkewMs = 5 * 60_000;
 
 /** Decides how to store a change. Both store implementations use this rule. */
-export function classifyChange(change: StateChange, known: LastState | undefined, nowMs: number): ChangeAction {
+export function classifyChange(
+  change: StateChange,
+  known: LastState | undefined,
+  nowMs: number,
+): ChangeAction {
   if (known === undefined) return change.isSilent ? 'silent' : 'event';
   if (known.state === '') return 'silent';
   if (change.isSilent || isSame(change, known)) return 'skip';

@@ -1,16 +1,16 @@
 import { type Clock, systemClock } from '../../base/clock.ts';
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import {
+  type ClusterTask,
+  classifyChange,
   clockSkewMs,
   eventId,
   type HistoryFilter,
   type HistoryPage,
   type HistoryPosition,
   type HistoryStore,
-  classifyChange,
   type LastState,
   type StateChange,
-  type ClusterTask,
 } from './historyStore.ts';
 import { taskEvent } from './taskEvents.ts';
 
@@ -74,7 +74,14 @@ export function memoryHistory(maxRows: number, clock: Pick<Clock, 'now'> = syste
         const { subject, state, atMs } = change;
         const seq = (known?.seq ?? 0) + 1;
         const seenAtMs = subject === 'reading' && state === 'read' ? atMs : (known?.seenAtMs ?? null);
-        lastStates.set(subject, { subject, state, node: change.node ?? known?.node ?? null, atMs, seenAtMs, seq });
+        lastStates.set(subject, {
+          subject,
+          state,
+          node: change.node ?? known?.node ?? null,
+          atMs,
+          seenAtMs,
+          seq,
+        });
         if (action === 'event') insert(eventOf(cluster, change, known, seq));
       }
       return Promise.resolve(changes.flatMap(({ subject }) => lastStates.get(subject) ?? []));
@@ -127,7 +134,12 @@ function laterTimestamp(knownMs: number | null, atMs: number): number {
   return knownMs === null || knownMs > atMs + clockSkewMs ? atMs : Math.max(atMs, knownMs);
 }
 
-function eventOf(cluster: string, change: StateChange, known: LastState | undefined, seq: number): FleetEvent {
+function eventOf(
+  cluster: string,
+  change: StateChange,
+  known: LastState | undefined,
+  seq: number,
+): FleetEvent {
   return {
     id: eventId(cluster, change.subject, seq),
     cluster,
@@ -167,7 +179,9 @@ function pageOf(
 }
 
 function isBefore({ event, row }: Row, position: HistoryPosition | null): boolean {
-  return position === null || event.atMs < position.atMs || (event.atMs === position.atMs && row < position.row);
+  return (
+    position === null || event.atMs < position.atMs || (event.atMs === position.atMs && row < position.row)
+  );
 }
 
 function matchesFilter(event: FleetEvent, filter: HistoryFilter): boolean {

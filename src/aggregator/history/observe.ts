@@ -4,8 +4,8 @@ import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule, PrioritizedNode } from '../../contract/model/placement.ts';
+import type { Completeness } from './completeness.ts';
 import { historyEventMessages } from './historyEventMessages.ts';
-import type { Completeness } from './sight.ts';
 
 /** Extracts the state of each timeline subject from the fleet records. */
 
@@ -87,7 +87,13 @@ function nodeState(node: ClusterNode, completeness: Completeness): string {
 /** Observes the state of a node's LRM. It counts only if a quorate node reports it. */
 export function observeLrm({ name, lrm }: ClusterNode, completeness: Completeness): Observation {
   const isReported = completeness.services !== 'none' && lrm !== null && lrm.state !== 'unknown';
-  return { ...defaults, subject: `lrm:${name}`, kind: 'node', state: isReported ? lrm.state : '', node: name };
+  return {
+    ...defaults,
+    subject: `lrm:${name}`,
+    kind: 'node',
+    state: isReported ? lrm.state : '',
+    node: name,
+  };
 }
 
 /** Observes the requested state of an HA resource. The node is omitted, so a migration does not count as a change. */

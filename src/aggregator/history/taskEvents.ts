@@ -1,7 +1,7 @@
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import { pveTaskRow } from '../../pve/tasks.ts';
 import { parsePveRows } from '../../pve/values.ts';
-import { eventId, type ClusterTask } from './historyStore.ts';
+import { type ClusterTask, eventId } from './historyStore.ts';
 
 /** Parses rows of `/cluster/tasks`. Tasks without a start time are omitted. */
 export function toClusterTasks(rows: readonly unknown[]): ClusterTask[] {

@@ -4,7 +4,7 @@ import type { Clock } from '../../base/clock.ts';
 import { type Permission, permissionSchema } from '../../contract/intent/permissions.ts';
 import { parseRows } from '../../contract/lenient.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
-import { ChangeRejectedError } from '../audit/refusedChange.ts';
+import { ChangeRejectedError } from '../audit/changeRejectedError.ts';
 import type { Dialect } from '../database/dialect.ts';
 import type { KeyRow, StoreSchema } from '../database/schema.ts';
 import { apiKeyMessages } from './apiKeyMessages.ts';
@@ -91,10 +91,7 @@ export class KeyRepository {
   }
 
   /** Creates a key. The result holds the only copy of its secret. */
-  async create(
-    spec: NewKey,
-    by: AuditActor,
-  ): Promise<{ readonly key: string; readonly stored: StoredKey }> {
+  async create(spec: NewKey, by: AuditActor): Promise<{ readonly key: string; readonly stored: StoredKey }> {
     const { id, key } = mintKey();
     const action = { ...by, action: 'key_create', target: `key:${id}`, details: describe(spec) };
     return this.#options.audit.change(action, async (db) => ({
@@ -247,7 +244,12 @@ export function isUsable(key: StoredKey, nowMs: number): boolean {
 }
 
 /** Returns all rotations of a key, oldest first. */
-export function rotationsOf({ earlierRotations, rotatedAtMs, rotatedBy, createdBy }: StoredKey): KeyDisclosure[] {
+export function rotationsOf({
+  earlierRotations,
+  rotatedAtMs,
+  rotatedBy,
+  createdBy,
+}: StoredKey): KeyDisclosure[] {
   return rotatedAtMs === null ? [] : [...earlierRotations, { to: rotatedBy ?? createdBy, atMs: rotatedAtMs }];
 }
 
@@ -265,7 +267,8 @@ function find(db: Kysely<StoreSchema>, id: string): Promise<KeyRow | undefined> 
 
 function requireActive(row: KeyRow | undefined): KeyRow {
   if (row === undefined) throw new KeyChangeError('unknown_key', apiKeyMessages.unknownKey());
-  if (row.revoked_at_ms !== null) throw new KeyChangeError('already_revoked', apiKeyMessages.alreadyRevoked());
+  if (row.revoked_at_ms !== null)
+    throw new KeyChangeError('already_revoked', apiKeyMessages.alreadyRevoked());
   return row;
 }
 

@@ -5,7 +5,7 @@ import type { Logger } from '../../base/logger.ts';
 import { Poller } from '../../base/poller.ts';
 import type { ApiKeyVerifier, KeyIdentity } from './apiKeys.ts';
 import { keyIdOf, matchesDigest } from './keyFormat.ts';
-import { issuerOf, issuersOf } from './keyMakers.ts';
+import { issuerOf, issuersOf } from './keyIssuers.ts';
 import { isUsable, type KeyRepository, type StoredKey } from './keyRepository.ts';
 
 export interface KeyRingOptions {

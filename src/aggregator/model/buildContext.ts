@@ -1,9 +1,9 @@
 import type { ClusterEndpoint, QuorumView } from '../../contract/model/cluster.ts';
 import type { FailedBackup } from '../../contract/model/failedBackup.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import type { MissingPrivilege } from '../../contract/model/missingRight.ts';
-import type { UnexpectedStop } from '../../contract/model/unaskedStop.ts';
-import type { KnownLocalResources } from './tieRecords.ts';
+import type { MissingPrivilege } from '../../contract/model/missingPrivilege.ts';
+import type { UnexpectedStop } from '../../contract/model/unexpectedStop.ts';
+import type { KnownLocalResources } from './localResourceRecords.ts';
 
 /** Slowly changing cluster data that is read in the background. Fields are `null` until they have been read. */
 export interface KnownMetadata {

@@ -1,5 +1,5 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
-import { type MissingPrivilege, rightShownMissing } from '../../contract/model/missingRight.ts';
+import { type MissingPrivilege, rightShownMissing } from '../../contract/model/missingPrivilege.ts';
 import type { BuildContext } from './buildContext.ts';
 import type { ClusterParts } from './clusterParts.ts';
 import { buildCluster } from './clusterRecord.ts';

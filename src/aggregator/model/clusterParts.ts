@@ -1,6 +1,6 @@
 import type { Section, SectionName } from '../../contract/model/cluster.ts';
+import { fleetError } from '../../contract/model/createFleetError.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import { fleetError } from '../../contract/model/plainFleetError.ts';
 import type { ParsedLists } from '../../pve/clusterLists.ts';
 import type { PveGuestRow, PveNodeRow, PveStorageRow } from '../../pve/clusterResources.ts';
 import type { PveClusterStatusRow, PveConfigNode, PveQdevice } from '../../pve/clusterStatus.ts';

@@ -1,6 +1,6 @@
+import { lastArmedMs } from '../../contract/model/changeTime.ts';
 import type { Cluster, HaFencing, HaMaster } from '../../contract/model/cluster.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { lastArmedMs } from '../../contract/model/seenMoment.ts';
 import { clusterBadge, nameInStatus } from '../../pve/clusterStatus.ts';
 import { masterState, parseHaStatusText, schedulerOf } from '../../pve/haStatus.ts';
 import type { BuildContext } from './buildContext.ts';

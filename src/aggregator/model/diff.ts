@@ -56,7 +56,8 @@ export function haveSameNames(before: readonly Named[], current: readonly Named[
     before === current ||
     (before.length === current.length &&
       before.every(
-        (row, index) => row === current[index] || (row.vmid === current[index]?.vmid && row.name === current[index].name),
+        (row, index) =>
+          row === current[index] || (row.vmid === current[index]?.vmid && row.name === current[index].name),
       ))
   );
 }

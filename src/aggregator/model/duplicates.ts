@@ -1,10 +1,10 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
 import {
   type ClusterFingerprint,
+  clusterFingerprint,
   haveSameGuests,
   looksLikeOne,
-  clusterFingerprint,
-} from '../../contract/model/clusterMarks.ts';
+} from '../../contract/model/clusterFingerprint.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 
 /** Detects configured clusters that are the same Proxmox cluster. */
@@ -67,7 +67,9 @@ function evidenceOf({ urls, fingerprint: { authority, nodes } }: FingerprintedCl
   return [
     ...urls,
     ...(authority === null ? [] : [`authority ${authority}`]),
-    ...[...nodes].flatMap(([name, certificate]) => (certificate === null ? [] : [`node ${certificate} ${name}`])),
+    ...[...nodes].flatMap(([name, certificate]) =>
+      certificate === null ? [] : [`node ${certificate} ${name}`],
+    ),
   ];
 }
 

@@ -9,7 +9,13 @@ import type { PveHaStatusRow } from '../../pve/haStatus.ts';
 import type { BuildContext } from './buildContext.ts';
 import type { ClusterParts } from './clusterParts.ts';
 import { haveSameNames, reuseIfEqual } from './diff.ts';
-import { changedLocalResources, guestLocalResources, sharedStorages, type LocalResourceSources, localResourceSources } from './tieRecords.ts';
+import {
+  changedLocalResources,
+  guestLocalResources,
+  type LocalResourceSources,
+  localResourceSources,
+  sharedStorages,
+} from './localResourceRecords.ts';
 
 /** Builds the records of guests and HA resources, and reuses the objects that did not change. */
 
@@ -172,12 +178,19 @@ export function buildGuests(
   const before = guestSourcesOf.get(previous.guests);
   const rowsBefore = before?.rows ?? [];
   const changedVmids =
-    before?.managed === managed && before.configRead === configRead ? changedLocalResources(before, sources) : null;
+    before?.managed === managed && before.configRead === configRead
+      ? changedLocalResources(before, sources)
+      : null;
   let isSameList = rows.length === previous.guests.length;
   for (let index = 0; index < rows.length; index += 1) {
     const row = rows[index] as PveGuestRow;
     // The fast path: in a large fleet, comparing row identity is much cheaper than comparing fields.
-    if (changedVmids !== null && rowsBefore[index] === row && knownGuest.areInPlace && !changedVmids.has(row.vmid)) {
+    if (
+      changedVmids !== null &&
+      rowsBefore[index] === row &&
+      knownGuest.areInPlace &&
+      !changedVmids.has(row.vmid)
+    ) {
       guests.push(previous.guests[index] as Guest);
       continue;
     }

@@ -1,5 +1,5 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
-import { hiddenGuests, type MissingPrivilege } from '../../contract/model/missingRight.ts';
+import { hiddenGuests, type MissingPrivilege } from '../../contract/model/missingPrivilege.ts';
 
 /** Infers missing privileges from guests and node metrics that Proxmox hides. */
 
@@ -24,7 +24,9 @@ export function inferMissingPrivileges(current: FleetRecords, previous: FleetRec
   const before = hidden.length === 0 ? [] : hiddenIn(previous);
   const vmid = hidden.find((candidate) => before.includes(candidate));
   const online = current.nodes.filter(({ status }) => status === 'online');
-  const withoutMetrics = online.filter(({ maxCpu, maxMemoryBytes }) => maxCpu === null && maxMemoryBytes === null);
+  const withoutMetrics = online.filter(
+    ({ maxCpu, maxMemoryBytes }) => maxCpu === null && maxMemoryBytes === null,
+  );
   // If no node has metrics, another cause is more likely.
   const node = withoutMetrics.length < online.length ? withoutMetrics[0] : undefined;
   const some = { extent: 'some' } as const;

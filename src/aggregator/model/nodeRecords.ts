@@ -1,13 +1,13 @@
-import { roundWithHysteresis } from '../../base/steady.ts';
+import { roundWithHysteresis } from '../../base/hysteresis.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
-import type { NodeStorage } from '../../contract/model/guestTies.ts';
+import type { NodeStorage } from '../../contract/model/guestLocalResources.ts';
 import type { ClusterNode, Lrm } from '../../contract/model/node.ts';
 import type { PveNodeRow } from '../../pve/clusterResources.ts';
 import { lrmState, parseHaStatusText } from '../../pve/haStatus.ts';
 import type { BuildContext } from './buildContext.ts';
 import type { ClusterParts } from './clusterParts.ts';
+import { storagesByNode } from './localResourceRecords.ts';
 import { isConfigCurrent } from './quorumInput.ts';
-import { storagesByNode } from './tieRecords.ts';
 
 /** Builds the node records of a cluster. */
 export function buildNodes(

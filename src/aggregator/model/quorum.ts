@@ -57,7 +57,9 @@ export function computeQuorum(input: QuorumInput): Quorum {
 function stateOf(input: QuorumInput): Quorum['state'] {
   if (input.mode === null) return 'unknown';
   if (input.mode === 'standalone') return 'standalone';
-  const reportedFlags = new Set(input.views.map((view) => view.quorate).filter((quorate) => quorate !== null));
+  const reportedFlags = new Set(
+    input.views.map((view) => view.quorate).filter((quorate) => quorate !== null),
+  );
   if (reportedFlags.size > 1) return 'split';
   const flags = [input.haQuorate, input.statusQuorate];
   if (flags.includes(false)) return 'notQuorate';

@@ -1,4 +1,4 @@
-import { type AdoptionPredicate, nameOfKey, createNewMapping } from '../../netbox/match.ts';
+import { type AdoptionPredicate, createNewMapping, nameOfKey } from '../../netbox/match.ts';
 
 /** The user's decisions about objects that already exist in NetBox. */
 export interface Adoptions {

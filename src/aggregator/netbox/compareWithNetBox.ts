@@ -1,28 +1,28 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
+import { buildDesiredObjects, unreadReason } from '../../netbox/desiredObjects.ts';
 import type { AdoptionPredicate } from '../../netbox/match.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
 import { reconcile } from '../../netbox/reconcile.ts';
 import type { PluginEndpoint } from '../../netbox/settings.ts';
 import type { FleetSource } from '../../netbox/source.ts';
 import { withoutDisabledModes } from '../../netbox/syncModes.ts';
-import { buildDesiredObjects, unreadReason } from '../../netbox/wantedObjects.ts';
+import { allSettledOrThrow } from './allSettledOrThrow.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { readRelease } from './openNetBox.ts';
 import { endpointsOfClusters, readPluginEndpoints } from './pluginEndpoints.ts';
 import { applyPluginRules } from './pluginRules.ts';
 import {
   canFilterByGuest,
-  readMatchCandidates,
   readClusters,
   readDeletionCascade,
   readFilters,
   readGuests,
+  readMatchCandidates,
   readMembers,
 } from './readNetBox.ts';
 import { readTenants } from './readTenants.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
-import { allSettledOrThrow } from './settled.ts';
 import { recordsOf, subjectOfGuest } from './subjects.ts';
 
 /** The steps of a sync, in order. */
@@ -159,7 +159,11 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     : draft;
   const templates = new Set(records.guests.filter(({ template }) => template).map(subjectOfGuest));
   return {
-    plan: withoutDisabledModes(plan, (key) => settings.endpoints?.get(key)?.syncOptions?.disabledModes ?? [], templates),
+    plan: withoutDisabledModes(
+      plan,
+      (key) => settings.endpoints?.get(key)?.syncOptions?.disabledModes ?? [],
+      templates,
+    ),
     unread,
     endpoints: settings.endpoints ?? new Map(),
     templates,

@@ -1,4 +1,4 @@
-import type { ClusterApiClient } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterApiClient.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { SyncProgress } from './compareWithNetBox.ts';
 import type { RunFleet } from './netboxRun.ts';

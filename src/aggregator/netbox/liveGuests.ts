@@ -1,7 +1,7 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import { type PveGuestRow, pveGuestRow } from '../../pve/clusterResources.ts';
 import { isRow } from '../../pve/values.ts';
-import type { ClusterApiClient } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterApiClient.ts';
 
 /** A node's own view of its guests, by VMID. */
 export type LiveGuests = ReadonlyMap<number, PveGuestRow>;

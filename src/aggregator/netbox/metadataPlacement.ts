@@ -1,8 +1,14 @@
 import * as z from 'zod';
+import { type ActualObject, fieldOf, sourceInfoOf, textOf } from '../../netbox/actual.ts';
+import {
+  authoritative,
+  type DesiredObject,
+  type DesiredObjects,
+  isRef,
+  onCreate,
+} from '../../netbox/desired.ts';
 import { nameOfKey } from '../../netbox/match.ts';
-import { fieldOf, sourceInfoOf, type ActualObject, textOf } from '../../netbox/present.ts';
 import type { SubjectMatching } from '../../netbox/subjectMatching.ts';
-import { onCreate, authoritative, isRef, type DesiredObject, type DesiredObjects } from '../../netbox/wanted.ts';
 import { ifAvailable, listRowsByIds, relationId } from './listRows.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { pluginRuleMessages } from './pluginRuleMessages.ts';

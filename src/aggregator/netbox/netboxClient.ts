@@ -6,8 +6,8 @@ import { htmlTitle, looksLikeHtml } from '../../http/html.ts';
 import { HttpConnection, type RawReply, type RawRequest } from '../../http/httpConnection.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import type { TlsTrust } from '../../http/tlsConnect.ts';
+import { formatRejection } from './formatRejection.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
-import { formatRejection } from './refusalText.ts';
 
 export interface NetBoxClientOptions {
   /** NetBox's URL, including its base path, if any. */
@@ -128,7 +128,9 @@ export class NetBoxClient implements Disposable {
     const call = () => this.#call(method, `${path}?fields=${[...fields].join()}`, JSON.stringify(objects));
     const slot = this.#nextWriteSlot;
     const response = slot.then(call);
-    this.#nextWriteSlot = slot.then(() => Promise.race([response.catch(() => undefined), pause(writeSpacingMs)]));
+    this.#nextWriteSlot = slot.then(() =>
+      Promise.race([response.catch(() => undefined), pause(writeSpacingMs)]),
+    );
     return response;
   }
 

@@ -3,10 +3,10 @@ import type { Clock } from '../../base/clock.ts';
 import { redactText } from '../../base/redact.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { NetBoxReport } from '../../contract/netboxReport.ts';
-import { sweepPlan } from '../../netbox/gone.ts';
+import { sweepPlan } from '../../netbox/orphans.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
 import { selectChanges } from '../../netbox/selection.ts';
-import type { ClusterApiClient } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { parseAdoptions } from './adoptions.ts';
 import {
   type ComparisonOptions,
@@ -14,9 +14,9 @@ import {
   type FleetAccess,
   type SyncProgress,
 } from './compareWithNetBox.ts';
-import { confirmOrphans, sweepCodeOf } from './goneGuests.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
+import { confirmOrphans, sweepCodeOf } from './orphanConfirmation.ts';
 import { toReport } from './report.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
 import { useBranch } from './useBranch.ts';
@@ -108,7 +108,8 @@ export async function runNetBoxUpdate(options: RunOptions): Promise<NetBoxReport
 /** Returns the part of a plan that the request selects. */
 function planFor({ sweep, subjects }: RunRequest, plan: NetBoxPlan): NetBoxPlan {
   if (sweep === null) return subjects === null ? plan : selectChanges(plan, new Set(subjects));
-  if (sweepCodeOf(plan.orphans) !== sweep.code) throw new SweepRejectedError(netboxSyncMessages.sweepCodeOutdated());
+  if (sweepCodeOf(plan.orphans) !== sweep.code)
+    throw new SweepRejectedError(netboxSyncMessages.sweepCodeOutdated());
   return sweepPlan(plan.orphans, sweep.deletes, plan);
 }
 

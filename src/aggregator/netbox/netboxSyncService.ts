@@ -6,10 +6,16 @@ import type { NetBoxReport } from '../../contract/netboxReport.ts';
 import type { NetBoxState } from '../../contract/netboxRoutes.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import type { FleetCollector } from '../collector.ts';
-import { ChangeSyncTrigger, type TriggeredRequest } from './changeFollower.ts';
+import { ChangeSyncTrigger, type TriggeredRequest } from './changeSyncTrigger.ts';
 import type { SyncProgress } from './compareWithNetBox.ts';
 import type { NetBoxClient } from './netboxClient.ts';
-import { withNetBoxError, NetBoxRunError, type RunFleet, type RunRequest, runNetBoxUpdate } from './netboxRun.ts';
+import {
+  NetBoxRunError,
+  type RunFleet,
+  type RunRequest,
+  runNetBoxUpdate,
+  withNetBoxError,
+} from './netboxRun.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { readObjects } from './readObjects.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';

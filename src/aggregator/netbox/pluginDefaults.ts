@@ -1,4 +1,4 @@
-import { isRecord } from '../../netbox/present.ts';
+import { isRecord } from '../../netbox/actual.ts';
 import type { DefaultRoles } from '../../netbox/settings.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 

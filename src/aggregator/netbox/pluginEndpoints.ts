@@ -1,14 +1,14 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
+import { type ActualObjects, fieldOf, isRecord, textOf } from '../../netbox/actual.ts';
 import { endpointFeatureFields, featureFields, featuresOf } from '../../netbox/pluginFeatures.ts';
-import { fieldOf, isRecord, type ActualObjects, textOf } from '../../netbox/present.ts';
 import type { PluginEndpoint } from '../../netbox/settings.ts';
+import { allSettledOrThrow } from './allSettledOrThrow.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
-import { syncOptionFields, syncOptionsOf } from './pluginChoices.ts';
 import { defaultFields, deviceNameIn, readPluginSettings, rolesIn } from './pluginDefaults.ts';
+import { syncOptionFields, syncOptionsOf } from './pluginSyncOptions.ts';
 import { readRecords } from './readNetBox.ts';
-import { allSettledOrThrow } from './settled.ts';
 
 /** A Proxmox endpoint in the netbox-proxbox plugin, with its addresses (`host:port`). */
 export interface RegisteredEndpoint extends PluginEndpoint {
@@ -41,7 +41,9 @@ export async function readPluginEndpoints(
   ]);
   const isRejected = settings instanceof NetBoxRejectionError;
   if (isRejected && withSyncOptions)
-    throw new SyncOptionsUnreadableError(netboxSyncMessages.syncOptionsUnreadable({ reason: settings.message }));
+    throw new SyncOptionsUnreadableError(
+      netboxSyncMessages.syncOptionsUnreadable({ reason: settings.message }),
+    );
   const globalSettings = isRejected ? {} : settings;
   return rows.map((row) => ({
     ...toEndpoint(row),
@@ -114,7 +116,10 @@ export async function endpointsOfClusters(
       .filter((node) => node.cluster === key && !otherClusterIps.has(node.ip))
       .map(({ ip }) => `${ip}:8006`);
     const byConfiguredUrl = endpointsAt(urlsOf(cluster));
-    const candidates = byConfiguredUrl.length > 0 ? byConfiguredUrl : endpointsAt(nodeAddresses).filter((endpoint) => !byUrl.has(endpoint));
+    const candidates =
+      byConfiguredUrl.length > 0
+        ? byConfiguredUrl
+        : endpointsAt(nodeAddresses).filter((endpoint) => !byUrl.has(endpoint));
     const [first, other] = candidates.length > 0 ? candidates : await byName(name);
     if (first !== undefined && other === undefined) found.set(key, first);
   }

@@ -1,13 +1,13 @@
 import * as z from 'zod';
 import { plainText } from '../../base/text.ts';
 import type { OverwriteFlags } from '../../contract/netboxConfig.ts';
+import { type ActualObject, type ActualObjects, fieldOf, sourceInfoOf } from '../../netbox/actual.ts';
 import { parseDescriptionMetadata } from '../../netbox/descriptionMetadata.ts';
+import type { DesiredObjects } from '../../netbox/desired.ts';
 import type { MatchOptions } from '../../netbox/match.ts';
 import { pluginSettingMessages } from '../../netbox/pluginSettingMessages.ts';
-import { fieldOf, sourceInfoOf, type ActualObject, type ActualObjects } from '../../netbox/present.ts';
 import type { NetBoxSettings } from '../../netbox/settings.ts';
 import type { FleetSource } from '../../netbox/source.ts';
-import type { DesiredObjects } from '../../netbox/wanted.ts';
 import { ifAvailable, listRowsByIds } from './listRows.ts';
 import {
   applyPlacement,
@@ -143,8 +143,7 @@ async function readPlacementContext(
   const sites = await ifAvailable(
     listRowsByIds(client, '/dcim/sites/', z.object({ id: z.number() }), 'id', idsOf('site')),
   );
-  const byId = (kind: 'cluster' | 'device') =>
-    new Map(actual.all(kind).map((object) => [object.id, object]));
+  const byId = (kind: 'cluster' | 'device') => new Map(actual.all(kind).map((object) => [object.id, object]));
   return {
     desired,
     subjects: tentativeMatches(desired, actual, matchOptions),

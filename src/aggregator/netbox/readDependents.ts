@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
+import { type ActualObjects, isRecord } from '../../netbox/actual.ts';
 import { objectTypes } from '../../netbox/kinds.ts';
-import { isRecord, type ActualObjects } from '../../netbox/present.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { queryChunks } from './queryChunks.ts';
 

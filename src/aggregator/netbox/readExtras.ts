@@ -9,7 +9,7 @@ import {
   type StorageRecord,
 } from '../../pve/clusterRecords.ts';
 import { parseSnapshots } from '../../pve/guestSnapshots.ts';
-import type { ClusterApiClient } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { readBackupsOn } from '../details/backups.ts';
 
 /**
@@ -31,7 +31,9 @@ export async function readExtras(
   const clusterNodes = nodes.filter(({ cluster }) => cluster === key);
   return {
     storages: storages?.map(toStorage) ?? null,
-    ...(storages === null ? { backups: [], hasAllBackups: false } : await readBackupsOn(storages, clusterNodes, read)),
+    ...(storages === null
+      ? { backups: [], hasAllBackups: false }
+      : await readBackupsOn(storages, clusterNodes, read)),
     tasks:
       tasks?.flatMap(({ upid, node, type, id, user, starttime, endtime, status }) =>
         endtime === null || !/^\d+$/.test(id ?? '')
@@ -78,7 +80,14 @@ export async function readGuestSnapshots(
 }
 
 function toStorage(storage: StorageRecord) {
-  const { type, shared, disable, 'prune-backups': prune, 'max-protected-backups': maxProtected, ...rest } = storage;
+  const {
+    type,
+    shared,
+    disable,
+    'prune-backups': prune,
+    'max-protected-backups': maxProtected,
+    ...rest
+  } = storage;
   // Proxmox builds these lists from sets, so their order varies.
   const sorted = (list: string | null): string | null => list?.split(',').sort().join() ?? null;
   return {

@@ -1,15 +1,21 @@
-import { forEachBounded } from '../../base/boundedWork.ts';
+import { forEachBounded } from '../../base/forEachBounded.ts';
 import { redactText } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import type { ClusterExtras, FleetSource, GuestParts, NodeInterface, ReadFailure } from '../../netbox/source.ts';
-import { unreadReason } from '../../netbox/wantedObjects.ts';
-import { type GuestHardware, parseGuestHardware, nodeInterfaces } from '../../pve/guestParts.ts';
+import { unreadReason } from '../../netbox/desiredObjects.ts';
+import type {
+  ClusterExtras,
+  FleetSource,
+  GuestParts,
+  NodeInterface,
+  ReadFailure,
+} from '../../netbox/source.ts';
+import { type GuestHardware, nodeInterfaces, parseGuestHardware } from '../../pve/guestHardware.ts';
 import { parseTagColors } from '../../pve/tagStyle.ts';
-import type { ClusterApiClient } from '../clusterPaths.ts';
-import { readGuestRuntimeInfo, readHostName } from '../details/guestInside.ts';
-import { withLiveValues, type LiveGuests, readLiveGuests } from './liveGuests.ts';
+import type { ClusterApiClient } from '../clusterApiClient.ts';
+import { readGuestRuntimeInfo, readHostName } from '../details/guestRuntimeInfo.ts';
+import { type LiveGuests, readLiveGuests, withLiveValues } from './liveGuests.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { readExtras, readGuestSnapshots } from './readExtras.ts';
 
@@ -75,7 +81,10 @@ export async function readFleetSource(
   return { records: { ...records, guests: latest }, guests, nodes, extras, tagColors };
 }
 
-async function readNode(name: string, get: ClusterApiClient['get']): Promise<readonly NodeInterface[] | ReadFailure> {
+async function readNode(
+  name: string,
+  get: ClusterApiClient['get'],
+): Promise<readonly NodeInterface[] | ReadFailure> {
   try {
     const interfaces = nodeInterfaces(await get(`/nodes/${encodeURIComponent(name)}/network`));
     return interfaces ?? { readError: netboxSyncMessages.unexpectedResponse() };

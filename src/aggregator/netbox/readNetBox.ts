@@ -1,9 +1,10 @@
+import { type ActualObject, ActualObjects, fieldOf, sourceInfoOf, textOf } from '../../netbox/actual.ts';
 import { hostOf } from '../../netbox/addressObjects.ts';
+import type { DesiredObject, DesiredObjects } from '../../netbox/desired.ts';
 import { shortName } from '../../netbox/hostNames.ts';
 import { type TrackedKind, trackedKinds } from '../../netbox/identities.ts';
 import { vidsToQuery } from '../../netbox/interfaceVlans.ts';
 import { kindDefinitions, type NetBoxKind } from '../../netbox/kinds.ts';
-import { addressesByInterface } from '../../netbox/leftovers.ts';
 import { namesOf } from '../../netbox/likelyMatches.ts';
 import {
   addressesToQuery,
@@ -17,14 +18,13 @@ import {
   unidentified,
   untracked,
 } from '../../netbox/lookups.ts';
-import { type MatchOptions, createNewMapping } from '../../netbox/match.ts';
-import { isListNeeded, collectNestedObjects } from '../../netbox/nestedObjects.ts';
+import { createNewMapping, type MatchOptions } from '../../netbox/match.ts';
+import { collectNestedObjects, isListNeeded } from '../../netbox/nestedObjects.ts';
+import { addressesByInterface } from '../../netbox/obsoleteParts.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
-import { fieldOf, sourceInfoOf, type ActualObject, ActualObjects, textOf } from '../../netbox/present.ts';
 import { isRenumbering } from '../../netbox/renumbering.ts';
-import { syncTagSlug, sourceInfoField, vmidField } from '../../netbox/sharedObjects.ts';
+import { sourceInfoField, syncTagSlug, vmidField } from '../../netbox/sharedObjects.ts';
 import { SubjectMatching } from '../../netbox/subjectMatching.ts';
-import type { DesiredObject, DesiredObjects } from '../../netbox/wanted.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { queryChunks } from './queryChunks.ts';
@@ -313,13 +313,17 @@ export async function readMatchCandidates(
       isListNeeded('deviceType', desired, actual) ? slugsOf('deviceType', desired) : [],
     ),
     ...(['device', 'vm'] as const).flatMap((kind) => {
-      const targets = unknown(kind).flatMap(({ sourceInfo: memory }) => options.mappings.get(memory?.id ?? '') ?? []);
+      const targets = unknown(kind).flatMap(
+        ({ sourceInfo: memory }) => options.mappings.get(memory?.id ?? '') ?? [],
+      );
       const names = [
         ...unknown(kind).flatMap(namesOf),
         ...targets.filter((target) => typeof target === 'string' && target !== createNewMapping),
       ];
       return [
-        read.byValues(kind, 'name__isw', [...new Set(names.map((name) => shortName(String(name)).slice(0, 64)))]),
+        read.byValues(kind, 'name__isw', [
+          ...new Set(names.map((name) => shortName(String(name)).slice(0, 64))),
+        ]),
         read.byId(kind, [
           ...(kind === 'device' ? linkedIds(kind, desired, actual) : []),
           ...targets.filter((target) => typeof target === 'number'),
@@ -343,7 +347,9 @@ export async function readMatchCandidates(
   if (hasUnknown) {
     subjects = tentativeMatches(desired, actual, options);
     await Promise.all(
-      (['device', 'vm'] as const).map((kind) => read.byId(kind, inferredOwnerIds(kind, desired, actual, subjects))),
+      (['device', 'vm'] as const).map((kind) =>
+        read.byId(kind, inferredOwnerIds(kind, desired, actual, subjects)),
+      ),
     );
     subjects = tentativeMatches(desired, actual, options);
     const clusters = matchedIds('cluster', desired, subjects).filter((id) => !knownClusters.includes(id));
@@ -372,7 +378,10 @@ export async function readDeletionCascade(
   vms: readonly number[],
 ): Promise<boolean> {
   const read = new ObjectReader(client, actual);
-  await Promise.all([read.parts({ vm: vms, device: [] }), read.byValues('ipAddress', 'virtual_machine_id', vms)]);
+  await Promise.all([
+    read.parts({ vm: vms, device: [] }),
+    read.byValues('ipAddress', 'virtual_machine_id', vms),
+  ]);
   const changes = [...plan.changes, ...plan.questions.flatMap((question) => question.changes)];
   const removedIds = (kind: NetBoxKind): number[] =>
     changes

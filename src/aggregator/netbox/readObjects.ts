@@ -1,6 +1,6 @@
 import type { NetBoxObject } from '../../contract/netboxObjects.ts';
+import { type ActualObject, isRecord, sourceInfoOf } from '../../netbox/actual.ts';
 import { kindDefinitions } from '../../netbox/kinds.ts';
-import { isRecord, sourceInfoOf, type ActualObject } from '../../netbox/present.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { queryChunks } from './queryChunks.ts';
 import { objectUrl } from './report.ts';

@@ -1,4 +1,4 @@
-import { isRecord } from '../../netbox/present.ts';
+import { isRecord } from '../../netbox/actual.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 

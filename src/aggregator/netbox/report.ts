@@ -1,12 +1,12 @@
 import type { NetBoxChange, NetBoxReport } from '../../contract/netboxReport.ts';
+import { isRecord } from '../../netbox/actual.ts';
 import { kindDefinitions, type NetBoxKind } from '../../netbox/kinds.ts';
 import { netboxChangeMessages } from '../../netbox/netboxChangeMessages.ts';
 import type { Change } from '../../netbox/plan.ts';
-import { isRecord } from '../../netbox/present.ts';
-import { sourceInfoField, ownershipField } from '../../netbox/sharedObjects.ts';
+import { ownershipField, sourceInfoField } from '../../netbox/sharedObjects.ts';
 import type { Comparison } from './compareWithNetBox.ts';
-import { sweepCodeOf } from './goneGuests.ts';
 import { nameOfKey } from './nameOfKey.ts';
+import { sweepCodeOf } from './orphanConfirmation.ts';
 import { syncReportMessages } from './syncReportMessages.ts';
 import type { WriteOutcome } from './writePlan.ts';
 

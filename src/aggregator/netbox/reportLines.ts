@@ -1,5 +1,10 @@
 import { joinSentences, plainText } from '../../base/text.ts';
-import type { NetBoxChange, NetBoxOrphan, NetBoxQuestion, NetBoxReport } from '../../contract/netboxReport.ts';
+import type {
+  NetBoxChange,
+  NetBoxOrphan,
+  NetBoxQuestion,
+  NetBoxReport,
+} from '../../contract/netboxReport.ts';
 import { syncReportMessages } from './syncReportMessages.ts';
 
 const actionSymbols = { create: '+', update: '~', remove: '-', unknown: ' ' } as const;
@@ -21,7 +26,9 @@ export function reportLines(report: NetBoxReport): string[] {
     }),
     ...report.failed.map(({ object, why }) => `! ${object}: ${why}`),
     ...report.questions.flatMap((question) => questionLines(question, dryRun)),
-    ...report.gone.filter(({ netboxId }) => !swept.has(netboxId)).flatMap((gone) => orphanLines(gone, dryRun)),
+    ...report.gone
+      .filter(({ netboxId }) => !swept.has(netboxId))
+      .flatMap((gone) => orphanLines(gone, dryRun)),
     ...(report.sweepCode === null || !dryRun
       ? []
       : [

@@ -2,9 +2,15 @@ import * as z from 'zod';
 import type { Message } from '../../base/messageCatalog.ts';
 import { plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
+import {
+  type DesiredObject,
+  type DesiredObjects,
+  ifEmpty,
+  onCreate,
+  type Ref,
+} from '../../netbox/desired.ts';
 import type { PluginFeatures } from '../../netbox/pluginFeatures.ts';
 import { slugOf } from '../../netbox/slug.ts';
-import { onCreate, type Ref, type DesiredObject, type DesiredObjects, ifEmpty } from '../../netbox/wanted.ts';
 import { ifAvailable, listRows } from './listRows.ts';
 import { compilePythonPattern, testNames } from './namePatterns.ts';
 import type { NetBoxClient } from './netboxClient.ts';
@@ -62,7 +68,8 @@ export async function assignTenants(
     );
     for (const [index, { vm }] of unassigned.entries()) {
       if (results[index] === true) slugs.set(vm, tenantSlug);
-      if (results[index] === null) report(vm, pluginRuleMessages.patternTooSlow.message({ pattern: displayed }));
+      if (results[index] === null)
+        report(vm, pluginRuleMessages.patternTooSlow.message({ pattern: displayed }));
     }
     unassigned = unassigned.filter((_guest, index) => results[index] === false);
   }

@@ -1,13 +1,13 @@
 import type { Clock } from '../../base/clock.ts';
+import { isRecord } from '../../netbox/actual.ts';
+import { isRef } from '../../netbox/desired.ts';
 import { firstRemovedKinds, kindDefinitions, type NetBoxKind, netBoxKinds } from '../../netbox/kinds.ts';
 import type { Change, FieldChange, NetBoxPlan, WrittenValue } from '../../netbox/plan.ts';
-import { isRecord } from '../../netbox/present.ts';
 import { sourceInfoField } from '../../netbox/sharedObjects.ts';
-import { isRef } from '../../netbox/wanted.ts';
-import { type WriteFailure, BatchWriter } from './listWriter.ts';
+import { allSettledOrThrow } from './allSettledOrThrow.ts';
+import { BatchWriter, type WriteFailure } from './batchWriter.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
-import { allSettledOrThrow } from './settled.ts';
 import { inWritingOrder, isWrittenExclusively } from './writingOrder.ts';
 
 export interface WriteOptions {
@@ -82,7 +82,9 @@ class PlanWriter {
     await inWritingOrder(changes, async (kind) => {
       const ofThisKind = ofKind(kind);
       const created = ofThisKind.filter(({ action }) => action === 'create');
-      await this.#write(created.filter(({ rejectionRemark }) => rejectionRemark === undefined).map(immediatePart));
+      await this.#write(
+        created.filter(({ rejectionRemark }) => rejectionRemark === undefined).map(immediatePart),
+      );
       await this.#write(
         ofThisKind
           .filter(({ action }) => action === 'update')
@@ -90,10 +92,14 @@ class PlanWriter {
           .filter(hasFields),
       );
       // Possible duplicates go last, so that NetBox rejects the duplicate and not the change to the original.
-      await this.#write(created.filter(({ rejectionRemark }) => rejectionRemark !== undefined).map(immediatePart));
+      await this.#write(
+        created.filter(({ rejectionRemark }) => rejectionRemark !== undefined).map(immediatePart),
+      );
       this.#report();
     });
-    await allSettledOrThrow(netBoxKinds.map((kind) => this.#write(ofKind(kind).map(deferredPart).filter(hasFields), true)));
+    await allSettledOrThrow(
+      netBoxKinds.map((kind) => this.#write(ofKind(kind).map(deferredPart).filter(hasFields), true)),
+    );
     for (const kind of [...netBoxKinds].reverse()) if (!firstRemovedKinds.includes(kind)) await remove(kind);
     return {
       written: changes.filter((change) => this.#done.has(change) && !this.#failed.has(change)),
@@ -119,13 +125,21 @@ class PlanWriter {
     const bodies = sendable.map(({ body }) => body);
     const outcome = isCreation
       ? await this.#batches.send('POST', kindDefinitions[kind].path, bodies, isWrittenExclusively(kind))
-      : await this.#batches.send('PATCH', kindDefinitions[kind].path, bodies, !isDeferred && isWrittenExclusively(kind));
+      : await this.#batches.send(
+          'PATCH',
+          kindDefinitions[kind].path,
+          bodies,
+          !isDeferred && isWrittenExclusively(kind),
+        );
     for (const [index, { part }] of sendable.entries()) {
       const response = outcome[index];
       if (typeof response === 'number') {
         this.#ids.set(part.change.key, response);
         this.#done.add(part.change);
-      } else if (part.change.rejectionRemark !== undefined && response?.message.startsWith('address: ') === true)
+      } else if (
+        part.change.rejectionRemark !== undefined &&
+        response?.message.startsWith('address: ') === true
+      )
         this.#declined.add(part.change);
       else this.#recordFailure(part.change, response, isDeferred ? netboxSyncMessages.partlyWritten : null);
     }
@@ -199,7 +213,9 @@ class PlanWriter {
       else if ([...this.#declined].some(({ key }) => key === after.ref) && needed.has(field)) return null;
       else if (needed.has(field) && (isCreation || field === 'assigned_object_id')) {
         this.#failed.set(change, {
-          message: netboxSyncMessages.dependencyFailed({ field: field.replace(/_id$/, '').replaceAll('_', ' ') }),
+          message: netboxSyncMessages.dependencyFailed({
+            field: field.replace(/_id$/, '').replaceAll('_', ' '),
+          }),
         });
         return null;
       }

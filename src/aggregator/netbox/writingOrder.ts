@@ -1,7 +1,7 @@
+import { isRef } from '../../netbox/desired.ts';
 import { type NetBoxKind, netBoxKinds, writeRankOf } from '../../netbox/kinds.ts';
 import type { Change } from '../../netbox/plan.ts';
-import { isRef } from '../../netbox/wanted.ts';
-import { allSettledOrThrow } from './settled.ts';
+import { allSettledOrThrow } from './allSettledOrThrow.ts';
 
 /**
  * Groups of kinds that are written in sequence, because NetBox validates each against the earlier ones even without a

@@ -3,7 +3,7 @@ import type { ClusterSet } from '../clusterSet.ts';
 import type { ResolvedCluster } from '../config.ts';
 import type { PluginRecord } from '../store/pluginRecord.ts';
 import type { CredentialVault } from './credentialVault.ts';
-import { hostOf, originOf } from './pushedPlace.ts';
+import { hostOf, originOf } from './endpointAddress.ts';
 import { credentialOf, type EndpointSecrets } from './pveCredential.ts';
 
 export interface AddedClustersOptions {
@@ -62,7 +62,8 @@ export class AddedClusters {
 
 /** Returns a record's credentials, or `null` if it has none or they were encrypted with another key. */
 export function secretsOf(record: PluginRecord, vault: CredentialVault | null): EndpointSecrets | null {
-  const text = record.sealed === null ? null : (vault?.open(record.sealed, credentialScopeOf(record.fields)) ?? null);
+  const text =
+    record.sealed === null ? null : (vault?.open(record.sealed, credentialScopeOf(record.fields)) ?? null);
   return text === null ? null : (JSON.parse(text) as EndpointSecrets);
 }
 
@@ -89,7 +90,10 @@ export function isActiveAddedCluster({ isAdded, fields }: PluginRecord): boolean
 }
 
 /** Converts such a record to a cluster configuration. */
-export function toCluster({ cluster, fields }: PluginRecord, secrets: EndpointSecrets | null): ResolvedCluster {
+export function toCluster(
+  { cluster, fields }: PluginRecord,
+  secrets: EndpointSecrets | null,
+): ResolvedCluster {
   const endpoint = pluginProxmoxSchema.parse(fields);
   return {
     name: cluster ?? endpoint.name,

@@ -1,11 +1,11 @@
 import { joinSentences } from '../../base/text.ts';
 import type { DeletionExecution, DeletionTarget } from '../../contract/intent/deletionRequest.ts';
-import { decidePermission } from '../changes/approvals/allowances.ts';
+import { decidePermission } from '../changes/approvals/approvalRules.ts';
 import { isTrustedNetBox } from '../changes/approvals/keyTrust.ts';
 import { requireTarget } from '../changes/approvals/requestGuards.ts';
+import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
 import type { IntentActor } from '../changes/intentActor.ts';
 import type { IntentCluster } from '../changes/intentCluster.ts';
-import { ChangeRejectedError } from '../changes/intentRefusal.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 
@@ -102,7 +102,9 @@ export class NetBoxDeletions {
   /** Returns whether the approval request with this ID is approved and concerns this guest. */
   async #isApproved(id: number, { vmid, node, kind }: DeletionTarget): Promise<boolean> {
     const request = await this.#options.intent.store.deletions.find(id);
-    return request?.state === 'approved' && request.vmid === vmid && request.node === node && request.kind === kind;
+    return (
+      request?.state === 'approved' && request.vmid === vmid && request.node === node && request.kind === kind
+    );
   }
 
   /** Returns the ID of the approval request for a NetBox deletion, filing one unless an earlier call did. */

@@ -2,16 +2,16 @@ import type { Clock } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
 import { type PluginProxmox, pluginProxmoxSchema } from '../../contract/plugin/pluginEndpoints.ts';
 import type { ClusterSet } from '../clusterSet.ts';
-import { waitWithTimeout } from '../collect/withLimit.ts';
+import { waitWithTimeout } from '../collect/waitWithTimeout.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { PluginRecord, PluginRepository, Registrant } from '../store/pluginRecord.ts';
 import { type AddedClusters, clusterOf, credentialScopeOf, secretsOf } from './addedClusters.ts';
 import type { EndpointRegistration } from './changes/clusterLinks.ts';
 import type { CredentialVault } from './credentialVault.ts';
+import { hostOf } from './endpointAddress.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
-import { hostOf } from './pushedPlace.ts';
 import { credentialOf, type EndpointSecrets } from './pveCredential.ts';
-import { RegistrationError } from './registrationRefusal.ts';
+import { RegistrationError } from './registrationError.ts';
 
 export interface PluginEndpointsOptions {
   readonly store: PluginRepository;
@@ -151,7 +151,12 @@ export class PluginEndpoints {
       addresses.some((address) => address.host.toLowerCase() === host && address.port === fields.port),
     );
     if (named !== undefined) return toRecord(named.key);
-    if (ownKey !== null && existing !== null && credentialScopeOf(existing.fields) === credentialScopeOf(fields)) return null;
+    if (
+      ownKey !== null &&
+      existing !== null &&
+      credentialScopeOf(existing.fields) === credentialScopeOf(fields)
+    )
+      return null;
     await collector.ensureFresh(freshMs, waitMs);
     // Identically configured sites can use the same private addresses.
     const [member, duplicate] = others.filter(
@@ -170,7 +175,8 @@ export class PluginEndpoints {
     provided: EndpointSecrets,
   ): Promise<PluginRecord> {
     const { vault, added, collector, clock } = this.#options;
-    const isSameAddress = existing !== null && credentialScopeOf(existing.fields) === credentialScopeOf(fields);
+    const isSameAddress =
+      existing !== null && credentialScopeOf(existing.fields) === credentialScopeOf(fields);
     const before = isSameAddress ? secretsOf(existing, vault) : null;
     const isNew = credentialOf(fields.username, provided) !== null;
     const secrets = isNew ? provided : before;
@@ -184,14 +190,18 @@ export class PluginEndpoints {
     if (secrets === null)
       throw new RegistrationError(pluginBackendMessages.credentialsRequired({ name: fields.name }));
     const isUnchanged =
-      existing?.isAdded === true && before !== null && deepEqual(withoutEmptyValues(before), withoutEmptyValues(secrets));
+      existing?.isAdded === true &&
+      before !== null &&
+      deepEqual(withoutEmptyValues(before), withoutEmptyValues(secrets));
     const record: PluginRecord = {
       kind: 'proxmox',
       id: existing?.id ?? 0,
       cluster: this.#ownCluster(existing) ?? (await this.#freeKey(fields.name)),
       isAdded: true,
       fields,
-      sealed: isUnchanged ? existing.sealed : vault.seal(JSON.stringify(withoutEmptyValues(secrets)), credentialScopeOf(fields)),
+      sealed: isUnchanged
+        ? existing.sealed
+        : vault.seal(JSON.stringify(withoutEmptyValues(secrets)), credentialScopeOf(fields)),
     };
     if (isUnchanged || fields.enabled === false) return record;
     // A second address of a known cluster can be detected only after both have been polled.

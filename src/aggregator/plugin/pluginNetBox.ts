@@ -4,9 +4,9 @@ import { type PluginNetBox, pluginNetBoxSchema } from '../../contract/plugin/plu
 import { type ResolvedNetBox, resolveNetBox } from '../netbox/resolveNetBox.ts';
 import type { PluginRecord, PluginRepository, Registrant } from '../store/pluginRecord.ts';
 import type { CredentialVault } from './credentialVault.ts';
+import { hostOf, originOf } from './endpointAddress.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
-import { hostOf, originOf } from './pushedPlace.ts';
-import { RegistrationError } from './registrationRefusal.ts';
+import { RegistrationError } from './registrationError.ts';
 
 export interface PluginNetBoxOptions {
   readonly store: PluginRepository;
@@ -45,8 +45,7 @@ export class PluginNetBoxRegistration {
     const existing = await this.find();
     const { token, token_key: tokenKey, ...rest } = submitted;
     const fields = pluginNetBoxSchema.safeParse({ ...existing?.fields, ...rest }).data;
-    if (fields === undefined)
-      throw new RegistrationError(pluginBackendMessages.netboxNotFound(), 'unknown');
+    if (fields === undefined) throw new RegistrationError(pluginBackendMessages.netboxNotFound(), 'unknown');
     const url = urlOf(fields);
     const before = existing === null ? null : this.#tokenOf(existing);
     const isSameAddress = existing !== null && urlOf(pluginNetBoxSchema.parse(existing.fields)) === url;
@@ -116,8 +115,7 @@ export class PluginNetBoxRegistration {
 /** The plugin has no HTTPS setting for this endpoint. It derives the scheme from the port and from `verify_ssl`. */
 function urlOf(fields: PluginNetBox): string {
   const host = hostOf(fields);
-  if (host === null)
-    throw new RegistrationError(pluginBackendMessages.invalidAddress({ name: fields.name }));
+  if (host === null) throw new RegistrationError(pluginBackendMessages.invalidAddress({ name: fields.name }));
   const isSecure = fields.port === 443 || fields.verify_ssl !== false;
   return originOf(isSecure ? 'https' : 'http', host, fields.port);
 }

@@ -18,7 +18,7 @@ import type { PluginRecord } from '../store/pluginRecord.ts';
 import type { Plugin } from './plugin.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 import { registerProxmoxReads } from './registerProxmoxReads.ts';
-import { RegistrationError } from './registrationRefusal.ts';
+import { RegistrationError } from './registrationError.ts';
 import { registerFullUpdate } from './stages/registerFullUpdate.ts';
 import { registerObjectSync } from './stages/registerObjectSync.ts';
 import { registerStageRoutes } from './stages/registerStageRoutes.ts';

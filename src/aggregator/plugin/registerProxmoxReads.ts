@@ -25,7 +25,9 @@ export function registerProxmoxReads(registrar: RouteRegistrar, plugin: Plugin):
     const ids =
       endpointName === undefined
         ? (selector.proxmox_endpoint_ids ?? '').split(',').map(Number)
-        : (await plugin.endpoints.list()).filter(({ fields }) => fields.name === endpointName).map(({ id }) => id);
+        : (await plugin.endpoints.list())
+            .filter(({ fields }) => fields.name === endpointName)
+            .map(({ id }) => id);
     const keys = new Set(ids.map((id) => clusters.get(id)));
     const named = plugin.clusters.readers.filter(({ key }) => keys.has(key));
     const [reader, ...others] = named.length > 1 ? await plugin.withNode(named, node) : named;

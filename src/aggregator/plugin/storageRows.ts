@@ -1,4 +1,4 @@
-import { isRecord } from '../../netbox/present.ts';
+import { isRecord } from '../../netbox/actual.ts';
 
 type Row = Readonly<Record<string, unknown>>;
 

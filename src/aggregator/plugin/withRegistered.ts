@@ -26,7 +26,12 @@ export async function withRegistered(
       ({ name, endpoints }) => !names.has(name) && !endpoints.some(({ url }) => hosts.has(new URL(url).host)),
     );
   // The token is redacted later, with the configuration's other secrets.
-  const registered = new PluginNetBoxRegistration({ store, vault, configured: null, onSecret: () => undefined });
+  const registered = new PluginNetBoxRegistration({
+    store,
+    vault,
+    configured: null,
+    onSecret: () => undefined,
+  });
   return {
     ...config,
     clusters: [...config.clusters, ...added],

@@ -1,7 +1,6 @@
-import { fleetError } from '../../contract/model/plainFleetError.ts';
+import { fleetError } from '../../contract/model/createFleetError.ts';
 import { routes } from '../../contract/routes.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
-import { failureOf, malformedOf, malformedEntriesText, rowsOf } from './askClusters.ts';
 import {
   resourceTypesByFilter,
   toClusterResourceError,
@@ -11,9 +10,10 @@ import {
   toWireNodeError,
   toWireNodes,
 } from './clusterRows.ts';
-import { rejectIfAllFailed } from './outage.ts';
+import { flatMapYielding } from './flatMapYielding.ts';
+import { failureOf, malformedEntriesText, malformedOf, rowsOf } from './queryClusters.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
-import { flatMapYielding } from './rowsOfEach.ts';
+import { rejectIfAllFailed } from './unreachableClusters.ts';
 
 /** Never returned in practice, because all Proxmox versions have a cluster status. */
 const noStatus = fleetError('notOffered', apiErrorMessages.noClusterStatus());
@@ -39,7 +39,9 @@ export function registerClusterRoutes(registrar: RouteRegistrar): void {
       if (failure !== null) return [{ [clusterName]: [toClusterResourceError(failure.message)] }];
       const rows = toClusterResources(rowsOf(readings.resources));
       const filtered =
-        allowedTypes === null ? rows : rows.filter((row) => row.type !== null && allowedTypes.includes(row.type));
+        allowedTypes === null
+          ? rows
+          : rows.filter((row) => row.type !== null && allowedTypes.includes(row.type));
       const malformed = malformedOf(readings.resources);
       // Mark an incomplete list, so that a missing guest is not mistaken for a deleted one.
       const errorRows = malformed === 0 ? [] : [toClusterResourceError(malformedEntriesText(malformed))];

@@ -6,8 +6,8 @@ import type { PveList } from '../../pve/clusterLists.ts';
 import { isStandalone } from '../../pve/clusterStatus.ts';
 import type { RawRow } from '../../pve/values.ts';
 import type { ClusterReader } from '../collector.ts';
-import { malformedEntriesText } from './askClusters.ts';
 import { coerceBool, coerceInt, coerceNumber, coerceText, eitherCase } from './coercion.ts';
+import { malformedEntriesText } from './queryClusters.ts';
 
 /** Maps Proxmox cluster, resource and node rows to the response format of proxbox-api. */
 

@@ -1,5 +1,5 @@
 import { consoleRoutes } from '../../contract/consoles.ts';
-import { ChangeRejectedError } from '../changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
 import type { ConsoleService } from '../consoleProxy/consoleService.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import type { ConsoleSockets } from './consoleSockets.ts';

@@ -1,19 +1,19 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import { routes } from '../../contract/routes.ts';
 import { snapshotHeader, snapshotInParts } from '../../contract/stream.ts';
-import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { explainPlacement } from '../../ha/prediction/explainPlacement.ts';
 import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetCollector } from '../collector.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { identityOf } from './identityRoutes.ts';
-import { toClusterSnapshot } from './pictureOfCluster.ts';
 import { ReplyError, unknownCluster } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import { sendJsonChunks } from './sendJson.ts';
-import { serializeSnapshot } from './snapshotText.ts';
+import { serializeSnapshot } from './serializeSnapshot.ts';
 import type { StreamHub } from './stream/streamHub.ts';
+import { toClusterSnapshot } from './toClusterSnapshot.ts';
 
 export interface FleetRoutesOptions {
   readonly collector: FleetCollector;
@@ -80,7 +80,10 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
   });
 
   registrar.route(routes.whatIf, async ({ body }) =>
-    whatIf(await snapshotOf(body.cluster, ({ node }) => body.nodes.some((lost) => lost === node)), body.nodes),
+    whatIf(
+      await snapshotOf(body.cluster, ({ node }) => body.nodes.some((lost) => lost === node)),
+      body.nodes,
+    ),
   );
 
   registrar.route(routes.maintenanceReadiness, async ({ body }) =>

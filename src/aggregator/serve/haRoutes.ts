@@ -10,7 +10,7 @@ import type {
 import type { RawRow } from '../../pve/values.ts';
 import type { ClusterList, ListResult } from '../collector.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
-import { type ClusterResponse, failureOf, malformedOf, malformedEntriesText, rowsOf } from './askClusters.ts';
+import { flatMapYielding } from './flatMapYielding.ts';
 import {
   runtimeBySid,
   toHaStatusErrorItem,
@@ -19,9 +19,15 @@ import {
   toHaWireResource,
   toHaWireRule,
 } from './haRows.ts';
-import { unreachableError } from './outage.ts';
+import {
+  type ClusterResponse,
+  failureOf,
+  malformedEntriesText,
+  malformedOf,
+  rowsOf,
+} from './queryClusters.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
-import { flatMapYielding } from './rowsOfEach.ts';
+import { unreachableError } from './unreachableClusters.ts';
 
 type HaResponse<List extends ClusterList> = Pick<ClusterResponse<List>, 'clusterName' | 'results'>;
 
@@ -66,7 +72,10 @@ function statusItems({ clusterName, results: readings }: HaResponse<'haStatus'>)
 }
 
 /** If only the status failed, the rows are returned with `null` in their runtime fields. */
-function resources({ clusterName, results: readings }: HaResponse<'haStatus' | 'haResources'>): HaWireResource[] {
+function resources({
+  clusterName,
+  results: readings,
+}: HaResponse<'haStatus' | 'haResources'>): HaWireResource[] {
   const runtime = runtimeBySid(rowsOf(readings.haStatus));
   return rowsOf(readings.haResources).map((row) =>
     toHaWireResource(clusterName, row, runtimeOf(runtime, row)),
@@ -93,7 +102,10 @@ const sections = {
   haRules: { section: 'rules', idKey: 'rule' },
 } as const;
 
-function sectionErrors({ clusterName, results: readings }: HaResponse<keyof typeof sections>): HaSectionError[] {
+function sectionErrors({
+  clusterName,
+  results: readings,
+}: HaResponse<keyof typeof sections>): HaSectionError[] {
   return Object.entries(sections).flatMap(([list, { section, idKey }]) => {
     const message = incompleteReason(readings[list as keyof typeof sections], idKey);
     return message === null ? [] : [{ cluster_name: clusterName, section, message }];
@@ -101,7 +113,10 @@ function sectionErrors({ clusterName, results: readings }: HaResponse<keyof type
 }
 
 /** A VM takes precedence over a container with the same ID, as in proxbox-api. */
-function resourceOf(response: HaResponse<'haStatus' | 'haResources'>, vmid: number): HaWireResource | undefined {
+function resourceOf(
+  response: HaResponse<'haStatus' | 'haResources'>,
+  vmid: number,
+): HaWireResource | undefined {
   const rows = rowsOf(response.results.haResources);
   const row =
     rows.find((candidate) => candidate.sid === `vm:${vmid}`) ??

@@ -5,8 +5,8 @@ import { actorSchema, permissionWarning } from '../../contract/intent/permission
 import type { PluginKeyRow } from '../../contract/plugin/pluginKeys.ts';
 import { apiKeyMessages } from '../identity/apiKeyMessages.ts';
 import { type ApiKeyVerifier, isPluginKey, type KeyIdentity } from '../identity/apiKeys.ts';
-import type { BootstrapSecret } from '../identity/firstKeyOffer.ts';
-import { isUsable, type AuditActor, KeyChangeError, type StoredKey } from '../identity/keyRepository.ts';
+import type { BootstrapSecret } from '../identity/bootstrapSecret.ts';
+import { type AuditActor, isUsable, KeyChangeError, type StoredKey } from '../identity/keyRepository.ts';
 import type { KeyRing } from '../identity/keyRing.ts';
 import type { Store } from '../store/store.ts';
 import { permissionMissing, ReplyError } from './replyError.ts';

@@ -11,11 +11,11 @@ import type { ApplyRequest, IntentRun } from '../../contract/intent/run.ts';
 import { operateRoutes } from '../../contract/operate/operateRoutes.ts';
 import { pluginRoutes } from '../../contract/plugin/pluginRoutes.ts';
 import { toWireDeletion } from '../changes/approvals/deletionView.ts';
+import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
 import type { IntentActor } from '../changes/intentActor.ts';
 import type { IntentCluster } from '../changes/intentCluster.ts';
-import { ChangeRejectedError } from '../changes/intentRefusal.ts';
 import type { IntentService } from '../changes/intentService.ts';
-import { normalizeNetBoxDiff } from '../changes/netBoxWish.ts';
+import { normalizeNetBoxDiff } from '../changes/normalizeNetBoxDiff.ts';
 import { defaultConcurrency } from '../changes/operations/concurrency.ts';
 import { diffsHash } from '../changes/plan/planHash.ts';
 import { requireRunPermissions } from '../changes/runPermissions.ts';
@@ -23,8 +23,8 @@ import { toWireRun } from '../changes/runs/runView.ts';
 import { isPluginKey, type KeyIdentity } from '../identity/apiKeys.ts';
 import type { DeletionRecord } from '../store/deletionRepository.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
+import { registerCompatOperationRoutes } from './compatOperationRoutes.ts';
 import { identityOf } from './identityRoutes.ts';
-import { registerCompatOperationRoutes } from './publishedVerbs.ts';
 import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import type { RunEventStreams } from './stream/runEventStreams.ts';
@@ -176,7 +176,9 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   registrar.route(
     operateRoutes.drainPlan,
-    translateErrors(async ({ params }) => intent.operate.drainPlan(intent.chooseCluster(params), params.node)),
+    translateErrors(async ({ params }) =>
+      intent.operate.drainPlan(intent.chooseCluster(params), params.node),
+    ),
   );
 
   registrar.route(
@@ -345,7 +347,9 @@ function toActor(identity: KeyIdentity, renew: () => Promise<KeyIdentity | null>
     has: (permission) => permissions.some((granted) => granted === permission),
     refresh: async () => {
       const current = await renew();
-      return current === null || current.id !== id || current.actor !== actor ? null : toActor(current, renew);
+      return current === null || current.id !== id || current.actor !== actor
+        ? null
+        : toActor(current, renew);
     },
   };
 }

@@ -1,8 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { MultiStringReplacer } from '../../base/multiStringReplacer.ts';
 import { redactData, redactText } from '../../base/redact.ts';
-import { minSecretLength } from '../../base/secretWords.ts';
-import { MultiStringReplacer } from '../../base/textHider.ts';
+import { minSecretLength } from '../../base/secretNames.ts';
 
 export const logLevels = ['trace', 'debug', 'info', 'warn', 'error'] as const;
 export type LogLevel = (typeof logLevels)[number];

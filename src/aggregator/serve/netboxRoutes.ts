@@ -30,7 +30,9 @@ export function registerNetBoxRoutes(
 
   registrar.route(netboxRoutes.netboxState, async () => stateOf(await requireService()));
 
-  registrar.route(netboxRoutes.netboxDifference, async () => translateErrors((await requireService()).compare()));
+  registrar.route(netboxRoutes.netboxDifference, async () =>
+    translateErrors((await requireService()).compare()),
+  );
 
   registrar.route(netboxRoutes.netboxObjects, async () => ({
     objects: await translateErrors((await requireService()).objects()),

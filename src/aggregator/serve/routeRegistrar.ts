@@ -6,7 +6,7 @@ import type { Route, SelectorQuery } from '../../contract/routes.ts';
 import { sizeLimitsOf } from '../../contract/sizeLimits.ts';
 import type { ClusterList, ClusterReader } from '../collector.ts';
 import { isPluginKey } from '../identity/apiKeys.ts';
-import { queryClusters, type ClusterResponse, failureOf } from './askClusters.ts';
+import { type ClusterResponse, failureOf, queryClusters } from './queryClusters.ts';
 import { JsonError, readJson } from './readJson.ts';
 import { ReplyError } from './replyError.ts';
 import { knownKeysOf, lastOfRepeated, readInput } from './requestInput.ts';

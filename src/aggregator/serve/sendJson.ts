@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { createGzip, gzipSync } from 'node:zlib';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { jsonChunks } from './jsonPieces.ts';
+import { jsonChunks } from './jsonChunks.ts';
 
 /** Sends JSON responses, with gzip compression and chunking for large ones. */
 

@@ -11,7 +11,7 @@ import type {
   DeletionStepRow,
   StoreSchema,
 } from '../database/schema.ts';
-import { isLeaseExpired } from './leaseEnd.ts';
+import { isLeaseExpired } from './leaseExpiry.ts';
 import { parseStoredJson } from './storedJson.ts';
 import { storeMessages } from './storeMessages.ts';
 
@@ -30,7 +30,8 @@ interface JsonFields {
 export type DeletionRecord = Omit<DeletionRequestRow, 'snapshot_json' | 'target_json'> & JsonFields;
 
 /** A new request. Omitted fields are `null`. */
-export type NewDeletion = Omit<Insertable<DeletionRequestsTable>, 'snapshot_json' | 'target_json'> & JsonFields;
+export type NewDeletion = Omit<Insertable<DeletionRequestsTable>, 'snapshot_json' | 'target_json'> &
+  JsonFields;
 
 /** The fields that can be updated. */
 export type DeletionPatch = Updateable<DeletionRequestsTable>;

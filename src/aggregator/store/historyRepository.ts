@@ -9,14 +9,14 @@ import type {
   TimelineLaneRow,
 } from '../database/schema.ts';
 import {
+  type ClusterTask,
+  classifyChange,
   clockSkewMs,
   eventId,
   type HistoryFilter,
   type HistoryStore,
-  classifyChange,
   type LastState,
   type StateChange,
-  type ClusterTask,
 } from '../history/historyStore.ts';
 import { taskEvent } from '../history/taskEvents.ts';
 
@@ -46,7 +46,9 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
 
     async apply(cluster, changes) {
       // Every aggregator locks rows in the same order, which prevents deadlocks.
-      const ordered = [...changes].sort((a, b) => (a.subject < b.subject ? -1 : a.subject > b.subject ? 1 : 0));
+      const ordered = [...changes].sort((a, b) =>
+        a.subject < b.subject ? -1 : a.subject > b.subject ? 1 : 0,
+      );
       return db.transaction().execute(async (tx) => {
         const known = await readStates(tx, cluster, ordered);
         await insertNewStates(tx, cluster, ordered, known);
@@ -207,7 +209,8 @@ async function insertNewStates(
 ): Promise<void> {
   const first = new Map<string, StateChange>();
   for (const change of changes)
-    if (change.isSilent && !known.has(change.subject) && !first.has(change.subject)) first.set(change.subject, change);
+    if (change.isSilent && !known.has(change.subject) && !first.has(change.subject))
+      first.set(change.subject, change);
   for (const part of chunks([...first.values()], rowsPerStatement)) {
     await db
       .insertInto('timeline_lanes')

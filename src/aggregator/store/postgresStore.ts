@@ -3,11 +3,11 @@ import pg from 'pg';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { StoreSchema } from '../database/schema.ts';
-import { OutageLogger } from './outageWatch.ts';
-import { describePostgresUrl } from './postgresPlace.ts';
-import { StoreUnreachableError } from './storeAway.ts';
+import { describePostgresUrl } from './describePostgresUrl.ts';
+import { OutageLogger } from './outageLogger.ts';
 import { StoreError } from './storeError.ts';
 import { storeMessages } from './storeMessages.ts';
+import { StoreUnreachableError } from './storeUnreachableError.ts';
 
 /** The PostgreSQL connection pool of the store. */
 
@@ -47,9 +47,13 @@ export async function openPostgres(url: string, clock: Clock, logger: Logger): P
     client.release();
   } catch (error) {
     await pool.end();
-    throw new StoreError(storeMessages.postgresFailed({ location: describePostgresUrl(url), reason: codeOf(error) }));
+    throw new StoreError(
+      storeMessages.postgresFailed({ location: describePostgresUrl(url), reason: codeOf(error) }),
+    );
   }
-  return new Kysely<StoreSchema>({ dialect: new PostgresDialect({ pool: withOutageTracking(pool, outages, clock) }) });
+  return new Kysely<StoreSchema>({
+    dialect: new PostgresDialect({ pool: withOutageTracking(pool, outages, clock) }),
+  });
 }
 
 /** Wraps the pool so that connection failures are logged and reject with `StoreUnreachableError`. */

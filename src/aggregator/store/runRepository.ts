@@ -7,7 +7,7 @@ import type {
   RunEventRow,
   StoreSchema,
 } from '../database/schema.ts';
-import { isLeaseExpired } from './leaseEnd.ts';
+import { isLeaseExpired } from './leaseExpiry.ts';
 import { migrationClaims } from './migrationClaims.ts';
 
 /** Stores runs, their items and their events. */

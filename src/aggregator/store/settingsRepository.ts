@@ -1,9 +1,9 @@
 import type { Kysely, Transaction } from 'kysely';
 import * as z from 'zod';
 import type { Clock } from '../../base/clock.ts';
-import { type IntentSettingsPatch, enableWritesPhrase } from '../../contract/intent/settings.ts';
+import { enableWritesPhrase, type IntentSettingsPatch } from '../../contract/intent/settings.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
-import { ChangeRejectedError } from '../audit/refusedChange.ts';
+import { ChangeRejectedError } from '../audit/changeRejectedError.ts';
 import type { EndpointSettingRow, StoreSchema } from '../database/schema.ts';
 import { parseStoredJson } from './storedJson.ts';
 import { storeMessages } from './storeMessages.ts';

@@ -39,6 +39,7 @@ export class StoreClock implements Clock {
     const sentAtMs = this.#systemClock.monotonicMs();
     const timeMs = await this.#readDatabaseTime();
     const roundTripMs = this.#systemClock.monotonicMs() - sentAtMs;
-    if (this.#lastSync === null || roundTripMs <= maxRoundTripMs) this.#lastSync = { timeMs, atMs: sentAtMs + roundTripMs / 2 };
+    if (this.#lastSync === null || roundTripMs <= maxRoundTripMs)
+      this.#lastSync = { timeMs, atMs: sentAtMs + roundTripMs / 2 };
   }
 }

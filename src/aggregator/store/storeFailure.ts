@@ -1,4 +1,4 @@
-import { isStoreUnreachable } from './storeAway.ts';
+import { isStoreUnreachable } from './storeUnreachableError.ts';
 
 /**
  * PostgreSQL error classes: insufficient resources, operator intervention, system error, read-only, authorization and

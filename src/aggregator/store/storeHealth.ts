@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
 import type { StoreState } from '../../contract/routes.ts';
-import { waitWithTimeout } from '../collect/withLimit.ts';
+import { waitWithTimeout } from '../collect/waitWithTimeout.ts';
 import type { Store } from './store.ts';
-import { isStoreUnreachable } from './storeAway.ts';
+import { isStoreUnreachable } from './storeUnreachableError.ts';
 
 /** `/health` requires no key, so callers must not be able to cause more than one write in this time. */
 const maxAgeMs = 5_000;

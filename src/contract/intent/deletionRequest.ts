@@ -115,7 +115,11 @@ export const deletionRequestSchema = z.object({
   metadata_snapshot: guestSnapshotSchema.nullable().catch(null).default(null),
   history: lenientRows(deletionHistorySchema),
   may: z
-    .object({ approve: actionPermissionSchema, reject: actionPermissionSchema, execute: actionPermissionSchema })
+    .object({
+      approve: actionPermissionSchema,
+      reject: actionPermissionSchema,
+      execute: actionPermissionSchema,
+    })
     .nullable()
     .catch(null)
     .default(null),

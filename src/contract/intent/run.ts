@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
-import { operationNames } from '../operate/verbs.ts';
+import { operationNames } from '../operate/operationNames.ts';
 import { plainLine } from '../plainLine.ts';
 import { intentDiffSchema, intentOps, maxDiffs } from './diff.ts';
 import { outcomeSchema } from './outcome.ts';

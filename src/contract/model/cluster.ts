@@ -11,9 +11,9 @@ import { sharedAcknowledgementSchema } from './acknowledgement.ts';
 import { failedBackupSchema } from './failedBackup.ts';
 import { failedReplicationSchema } from './failedReplication.ts';
 import { fleetErrorSchema } from './fleetError.ts';
-import { missingPrivilegeSchema } from './missingRight.ts';
+import { missingPrivilegeSchema } from './missingPrivilege.ts';
 import { type SectionName, sectionNames } from './sectionNames.ts';
-import { unexpectedStopSchema } from './unaskedStop.ts';
+import { unexpectedStopSchema } from './unexpectedStop.ts';
 
 const nullableError = fleetErrorSchema.nullable().catch(null).default(null);
 

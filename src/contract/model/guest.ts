@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
-import { guestLocalResourcesSchema } from './guestTies.ts';
+import { guestLocalResourcesSchema } from './guestLocalResources.ts';
 
 /** A VM or a container. Load values are rounded, so that idle guests cause no deltas. */
 export const guestSchema = z.object({

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientText, openEnum } from '../lenient.ts';
-import { nodeStorageSchema } from './guestTies.ts';
+import { nodeStorageSchema } from './guestLocalResources.ts';
 
 /** The status of a node's local resource manager (LRM), parsed from its row in `/cluster/ha/status/current`. */
 export const lrmSchema = z.object({

@@ -4,9 +4,9 @@ import { lenientText, openEnum } from '../lenient.ts';
 import { plainLine } from '../plainLine.ts';
 import { noParams, noQuery, route, segment, vmid } from '../routes.ts';
 import { drainPlanSchema } from './drain.ts';
-import { declarationOf, guestOperationNames } from './guest/guestVerbs.ts';
+import { declarationOf, guestOperationNames } from './guest/guestOperations.ts';
+import { operationNames } from './operationNames.ts';
 import { optionChoicesSchema } from './optionChoices.ts';
-import { operationNames } from './verbs.ts';
 
 /** Route definitions for running and checking operations. */
 

@@ -1,11 +1,11 @@
 import * as z from 'zod';
 import {
-  type TextOption,
-  type TextListOption,
-  validateText,
   type OptionDeclaration,
   type OptionDeclarations,
-} from './verbOption.ts';
+  type TextListOption,
+  type TextOption,
+  validateText,
+} from './optionDeclarations.ts';
 
 /** Builds zod schemas from the option declarations of an operation. */
 

@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
-import { declarationOf, isGuestOperation } from './guest/guestVerbs.ts';
+import { declarationOf, isGuestOperation } from './guest/guestOperations.ts';
+import type { OperationName } from './operationNames.ts';
 import { preconditionMessages } from './preconditionMessages.ts';
-import type { OperationName } from './verbs.ts';
 
 /** Determines whether the state of a cluster or guest blocks an operation. */
 

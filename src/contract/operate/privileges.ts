@@ -1,5 +1,5 @@
-import { declarationOf, isGuestOperation } from './guest/guestVerbs.ts';
-import type { OperationName } from './verbs.ts';
+import { declarationOf, isGuestOperation } from './guest/guestOperations.ts';
+import type { OperationName } from './operationNames.ts';
 
 /** The token needs one of these Proxmox privileges on this path. */
 export interface RequiredPrivilege {

@@ -73,7 +73,8 @@ export class Acknowledgements {
   /** Restores saved acknowledgements, skipping invalid and expired entries. */
   restore(saved: unknown, nowMs: number): void {
     for (const entry of Array.isArray(saved) ? saved : [])
-      if (isStoredAcknowledgement(entry) && nowMs - entry.atMs < retentionMs) this.#local.set(entry.alarmId, entry);
+      if (isStoredAcknowledgement(entry) && nowMs - entry.atMs < retentionMs)
+        this.#local.set(entry.alarmId, entry);
     this.#changed.fire();
   }
 }
@@ -87,7 +88,9 @@ function covers(acknowledgement: StoredAcknowledgement, { guests, sinceMs }: Ala
 }
 
 function isStoredAcknowledgement(value: unknown): value is StoredAcknowledgement {
-  const { alarmId, by, atMs, guests } = (value ?? {}) as Partial<Record<keyof StoredAcknowledgement, unknown>>;
+  const { alarmId, by, atMs, guests } = (value ?? {}) as Partial<
+    Record<keyof StoredAcknowledgement, unknown>
+  >;
   return (
     typeof alarmId === 'string' && typeof by === 'string' && typeof atMs === 'number' && Array.isArray(guests)
   );

@@ -116,7 +116,10 @@ export function labelMessage({ code, params, label }: StateView): Message {
 }
 
 /** Creates an alarm of a cluster. Unless `about` is set, it is about the cluster as a whole. */
-export function clusterAlarm(entry: ClusterEntry, { condition, impact = null, ...details }: AlarmDetails): Alarm {
+export function clusterAlarm(
+  entry: ClusterEntry,
+  { condition, impact = null, ...details }: AlarmDetails,
+): Alarm {
   const recordId = details.recordId ?? entry.id;
   const isEscalated = details.tone === 'fail' && alarmKind(details.kind).escalates === true;
   return {

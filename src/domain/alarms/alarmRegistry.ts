@@ -10,7 +10,7 @@ import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { staticHeadline } from './alarmText.ts';
 import { clusterAlarms } from './clusterAlarms.ts';
-import { connectionAlarm } from './readingAlarms.ts';
+import { connectionAlarm } from './connectivityAlarms.ts';
 import { sharedAcknowledgements } from './sharedAcknowledgements.ts';
 
 /** High load must last at least this long to raise an alarm. */
@@ -183,7 +183,10 @@ export class AlarmRegistry {
 }
 
 /** Sorts alarms for display. Acknowledged alarms come after all others. */
-function sortForDisplay(alarms: readonly Alarm[], isSimulated: (alarm: Alarm) => boolean = () => false): Alarm[] {
+function sortForDisplay(
+  alarms: readonly Alarm[],
+  isSimulated: (alarm: Alarm) => boolean = () => false,
+): Alarm[] {
   const rank = ({ kind }: Alarm): number => alarmKinds.indexOf(kind);
   const acknowledgedRank = ({ acknowledged }: Alarm): number => (acknowledged === null ? 0 : 1);
   return [...alarms].sort(

@@ -1,9 +1,9 @@
 import type { Finding } from '../../ha/checks/finding.ts';
 import type { ClusterContext, LastKnownReason } from '../model/clusterContext.ts';
+import type { Health } from '../model/health.ts';
 import type { JoinedRecords } from '../model/joinedRecords.ts';
-import type { Health } from '../model/judgement.ts';
-import type { NodeOutage } from '../model/nodeLosses.ts';
-import type { FailureTolerance } from '../states/survival.ts';
+import type { NodeOutage } from '../model/nodeOutages.ts';
+import type { FailureTolerance } from '../states/failureTolerance.ts';
 
 /** The part of the fleet model that the alarm rules read. */
 export interface AlarmSource extends JoinedRecords {

@@ -1,4 +1,4 @@
-import { formatNameList, formatDuration, formatCoarseDuration } from '../../base/format.ts';
+import { formatCoarseDuration, formatDuration, formatNameList } from '../../base/format.ts';
 import { formatTimedText } from '../../contract/timedText.ts';
 import { type Alarm, alarmTextFields } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';

@@ -3,14 +3,14 @@ import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { isNearlyFull, nodesAtRisk } from '../../contract/model/storageRisk.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { inactiveStatusOf } from '../states/guestStates.ts';
-import { overloadRatio, isNodeOffline } from '../states/nodeStates.ts';
+import { isNodeOffline, overloadRatio } from '../states/nodeStates.ts';
 import type { StateLabel } from '../states/states.ts';
 import { nameText, storageLabel } from '../text/labels.ts';
-import { drainButton, operationButton } from '../text/verbButton.ts';
+import { drainButton, operationButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm, fieldsFromState } from './alarm.ts';
+import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { capacityAlarmMessages as messages } from './capacityAlarmMessages.ts';
-import type { AlarmContext } from './clusterScene.ts';
 import { byVmid, namesOf } from './guestNames.ts';
 import { diskStorages } from './guestStorages.ts';
 
@@ -129,7 +129,10 @@ export function loadAlarms({ source, entry }: AlarmContext): Alarm[] {
         explanation: isOutOfMemory ? messages.outOfMemoryExplanation() : messages.cpuOverloadedExplanation(),
         nextStep: messages.migrateGuests(),
         // Given a node, the command opens a picker with that node's guests.
-        actions: [{ ...operationButton('migrate', [id]), label: alarmMessages.migrateGuest() }, drainButton(id)],
+        actions: [
+          { ...operationButton('migrate', [id]), label: alarmMessages.migrateGuest() },
+          drainButton(id),
+        ],
       }),
     ];
   });

@@ -1,12 +1,12 @@
 import type { Alarm } from './alarm.ts';
+import type { AlarmContext } from './alarmContext.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { loadAlarms, storageAlarms } from './capacityAlarms.ts';
-import type { AlarmContext } from './clusterScene.ts';
+import { connectivityAlarms, incompleteDataAlarms } from './connectivityAlarms.ts';
 import { guestAlarms } from './guestAlarms.ts';
 import { nodeAlarms } from './nodeAlarms.ts';
 import { plannedOutageAlarms } from './plannedOutageAlarms.ts';
 import { quorumAlarms, voteAlarms } from './quorumAlarms.ts';
-import { incompleteDataAlarms, connectivityAlarms } from './readingAlarms.ts';
 import { riskAlarms } from './riskAlarms.ts';
 import { memberAlarms, stackAlarms } from './stackAlarms.ts';
 import { backupAlarms, certificateAlarms, replicationAlarms } from './upkeepAlarms.ts';

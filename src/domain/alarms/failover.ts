@@ -2,7 +2,7 @@ import { type CountdownMark, countdownText } from '../../contract/countdown.ts';
 import { fenceS, recoveryAfterTakeoverS, recoveryS } from '../../ha/prediction/timeline.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import { isRecoverable } from '../states/haResourceStates.ts';
-import { isMaintenanceRequested, isOutageStartKnown, isNodeOffline } from '../states/nodeStates.ts';
+import { isMaintenanceRequested, isNodeOffline, isOutageStartKnown } from '../states/nodeStates.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { recoveryMessages } from './recoveryMessages.ts';
 
@@ -60,7 +60,12 @@ export function failoverOf(model: AlarmSource, entry: ClusterEntry, nodeId: stri
     return {
       ...common,
       fence: null,
-      recovery: { event: recoveryMessages.haRestart(), atMs, certainty, dueText: recoveryMessages.haRestartDue() },
+      recovery: {
+        event: recoveryMessages.haRestart(),
+        atMs,
+        certainty,
+        dueText: recoveryMessages.haRestartDue(),
+      },
     };
   }
   const fenceAtMs = sinceMs + (outage.wasMaster ? recoveryAfterTakeoverS : fenceS) * 1000;

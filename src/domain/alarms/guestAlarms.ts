@@ -5,11 +5,11 @@ import type { StateView } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { unexpectedStopReason } from '../states/guestStates.ts';
 import { shouldBeRunning } from '../states/haResourceStates.ts';
-import { recoverButton, operationButton } from '../text/verbButton.ts';
+import { operationButton, recoverButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';
+import type { AlarmContext } from './alarmContext.ts';
 import type { AlarmKind } from './alarmKinds.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import type { AlarmContext } from './clusterScene.ts';
 import { guestAlarmMessages as messages } from './guestAlarmMessages.ts';
 import { byVmid, namesOf, resourceNames } from './guestNames.ts';
 import { describeGuestStorages } from './guestStorages.ts';
@@ -140,7 +140,11 @@ function problemOf({ source, entry }: AlarmContext, id: string): GuestProblem | 
   }
 }
 
-function toAffectedGuest({ source, entry }: AlarmContext, id: string, state: StateView): AffectedGuest | null {
+function toAffectedGuest(
+  { source, entry }: AlarmContext,
+  id: string,
+  state: StateView,
+): AffectedGuest | null {
   const resource = source.resource(id);
   if (resource !== undefined)
     return {
@@ -157,7 +161,11 @@ function toAffectedGuest({ source, entry }: AlarmContext, id: string, state: Sta
 }
 
 /** Returns the buttons that get the guests running again. */
-function remedyButtons(input: AlarmContext, problem: GuestProblem, affected: readonly AffectedGuest[]): ActionButton[] {
+function remedyButtons(
+  input: AlarmContext,
+  problem: GuestProblem,
+  affected: readonly AffectedGuest[],
+): ActionButton[] {
   const ids = affected.map(({ id }) => id);
   const { kind } = problem;
   if (kind === 'resourceStuck') return placementButtons(input, ids);
@@ -173,7 +181,9 @@ function placementButtons({ source, entry }: AlarmContext, guestIds: readonly st
   const resources = guestIds.flatMap((id) => source.resource(source.resourceIdOf(id) ?? '') ?? []);
   const [rule] = resources.flatMap(({ sid }) => [...source.index(entry.id).rulesReferencing(sid)]);
   if (rule !== undefined) return [operationButton('change_ha_rule', [rule])];
-  return resources.some(({ group }) => group !== null) ? [operationButton('change_ha_resource', guestIds)] : [];
+  return resources.some(({ group }) => group !== null)
+    ? [operationButton('change_ha_resource', guestIds)]
+    : [];
 }
 
 function storageErrorText(input: AlarmContext, affected: readonly AffectedGuest[]): string {
@@ -209,8 +219,11 @@ function groupAlarm(input: AlarmContext, problem: GuestProblem, affected: readon
     ...(withAge === undefined ? {} : { timedCondition: timedText((age) => withAge({ age })) }),
     sinceMs: since.length === 0 ? null : Math.min(...since),
     impact:
-      problem.impact === 'down' ? alarmMessages.guestsDown.message({ count: affected.length }) : problem.impact,
-    explanation: problem === storageError ? storageErrorText(input, affected) : (first?.state.explanation ?? ''),
+      problem.impact === 'down'
+        ? alarmMessages.guestsDown.message({ count: affected.length })
+        : problem.impact,
+    explanation:
+      problem === storageError ? storageErrorText(input, affected) : (first?.state.explanation ?? ''),
     nextStep: first?.state.nextStep ?? '',
     guests: affected.map(({ id, label, name }) => ({ id, label, name })),
     namesGuestInHeadline: true,

@@ -2,7 +2,7 @@ import { formatNameList } from '../../base/format.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import { type Tone, toneRank } from '../../contract/stateView.ts';
 import { storageLabel } from '../text/labels.ts';
-import type { AlarmContext } from './clusterScene.ts';
+import type { AlarmContext } from './alarmContext.ts';
 
 /** Returns the storages that hold a guest's disks. The list is empty until its configuration has been loaded. */
 export function diskStorages({ ties }: Guest): string[] {

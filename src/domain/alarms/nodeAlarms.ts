@@ -1,19 +1,19 @@
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { timedText } from '../../contract/timedText.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
-import type { NodeOutage } from '../model/nodeLosses.ts';
-import { isMaintenanceRequested, isOutageStartKnown, isNodeOffline } from '../states/nodeStates.ts';
+import type { NodeOutage } from '../model/nodeOutages.ts';
+import { isMaintenanceRequested, isNodeOffline, isOutageStartKnown } from '../states/nodeStates.ts';
 import { stateMessages } from '../states/stateMessages.ts';
 import type { StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
-import { operationButton } from '../text/verbButton.ts';
+import { operationButton } from '../text/operationButtons.ts';
 import { type Alarm, clusterAlarm } from './alarm.ts';
+import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
-import type { AlarmContext } from './clusterScene.ts';
-import { describeRecovery } from './lossWords.ts';
-import { offlineNodeGuests } from './lostGuests.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
+import { offlineNodeGuests } from './offlineNodeGuests.ts';
+import { describeRecovery } from './recoveryText.ts';
 
 /**
  * Returns an alarm for each node that is unexpectedly offline. It lasts until the node is back, even after HA has
@@ -62,7 +62,8 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
     explanation: describeRecovery(affected, nowMs),
     nextStep: stateMessages.checkPowerAndNetwork(),
     guests: down.map(({ id: guestId, label, name }) => ({ id: guestId, label, name })),
-    isRecoveryFinished: node.haState !== 'fence' && !affected.isWaiting && moved.all > 0 && moved.running === moved.all,
+    isRecoveryFinished:
+      node.haState !== 'fence' && !affected.isWaiting && moved.all > 0 && moved.running === moved.all,
     actions: [
       { label: alarmMessages.whatIf(), action: { kind: 'whatIf', id } },
       operationButton('wake_node', [id]),

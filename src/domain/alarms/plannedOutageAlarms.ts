@@ -4,14 +4,14 @@ import { timedText } from '../../contract/timedText.ts';
 import { shouldBeRunning } from '../states/haResourceStates.ts';
 import { plannedOfflineState, type ShutdownMode } from '../states/nodeStates.ts';
 import { nameText } from '../text/labels.ts';
-import { operationButton } from '../text/verbButton.ts';
+import { operationButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmDetails, clusterAlarm } from './alarm.ts';
+import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import type { AlarmContext } from './clusterScene.ts';
 import { byVmid, namesOf } from './guestNames.ts';
-import { describeRecovery } from './lossWords.ts';
-import { offlineNodeGuests } from './lostGuests.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
+import { offlineNodeGuests } from './offlineNodeGuests.ts';
+import { describeRecovery } from './recoveryText.ts';
 
 const maxNames = 3;
 
@@ -75,7 +75,8 @@ function whileShuttingDown(
 function whileOffline(input: AlarmContext, id: string, node: ClusterNode, mode: ShutdownMode): Phase {
   const affected = offlineNodeGuests(input, [node.name]);
   const { icon, nextStep } = plannedOfflineState(mode, null);
-  const hasUnrecoverableGuest = affected.outcomes?.some(({ fate }) => fate === 'stuck' || fate === 'fails') === true;
+  const hasUnrecoverableGuest =
+    affected.outcomes?.some(({ fate }) => fate === 'stuck' || fate === 'fails') === true;
   const names = formatNameList(
     affected.down.map(({ name }) => name),
     maxNames,
@@ -92,7 +93,8 @@ function whileOffline(input: AlarmContext, id: string, node: ClusterNode, mode: 
         : describeRecovery(affected, input.nowMs),
     nextStep: nextStep ?? '',
     guests: affected.down,
-    namesAllGuests: affected.down.length <= maxNames && affected.moved.starting === 0 && affected.outcomes !== null,
+    namesAllGuests:
+      affected.down.length <= maxNames && affected.moved.starting === 0 && affected.outcomes !== null,
     actions: [operationButton('wake_node', [id])],
   };
 }

@@ -7,14 +7,14 @@ import { isRecoverable } from '../states/haResourceStates.ts';
 import { marginMessage, votesText } from '../states/quorumStates.ts';
 import { isProblemTone } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
-import { operationButton } from '../text/verbButton.ts';
+import { operationButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm, fieldsFromState } from './alarm.ts';
+import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import type { AlarmContext } from './clusterScene.ts';
 import { byVmid, namesOf, resourceNames } from './guestNames.ts';
-import { describeRecovery } from './lossWords.ts';
-import { offlineNodeGuests } from './lostGuests.ts';
+import { offlineNodeGuests } from './offlineNodeGuests.ts';
 import { quorumAlarmMessages as messages } from './quorumAlarmMessages.ts';
+import { describeRecovery } from './recoveryText.ts';
 
 /** Returns the alarm for a loss of quorum or a network partition. It is raised even if the rest of the data is stale. */
 export function quorumAlarms(input: AlarmContext): Alarm[] {
@@ -34,9 +34,15 @@ function splitAlarm(input: AlarmContext): Alarm {
   const [minority, majority] = [partition(false), partition(true)];
   // Only nodes with a configured address are queried. The quorate partition reports which other nodes are missing.
   const missing =
-    context.lastKnown === null ? source.offlineNodes(entry.id).filter((node) => !minority.includes(node)) : [];
+    context.lastKnown === null
+      ? source.offlineNodes(entry.id).filter((node) => !minority.includes(node))
+      : [];
   const guests = guestsOn(input, [...minority, ...missing]);
-  const common = { ...fieldsFromState(context.quorum), kind: 'splitView', what: messages.partitioned } as const;
+  const common = {
+    ...fieldsFromState(context.quorum),
+    kind: 'splitView',
+    what: messages.partitioned,
+  } as const;
   if (minority.length === 0 || majority.length === 0) return clusterAlarm(entry, common);
   return clusterAlarm(entry, {
     ...common,
@@ -141,7 +147,11 @@ function selfFencingNodes({ source, entry }: AlarmContext, nodes: readonly strin
   return nodes.filter((node) => {
     const lrm = source.node(source.nodeId(entry.id, node))?.lrm;
     if (master.node === node && master.state === 'active') return true;
-    return lrm?.watchdog === 'active' || lrm?.state === 'active' || source.index(entry.id).pendingResourcesOn(node) !== 0;
+    return (
+      lrm?.watchdog === 'active' ||
+      lrm?.state === 'active' ||
+      source.index(entry.id).pendingResourcesOn(node) !== 0
+    );
   });
 }
 
@@ -162,7 +172,9 @@ const certificateErrorCodes: ReadonlySet<string> = new Set(['tlsUntrusted', 'tls
  * if there are none. They may hold the majority, in which case the cluster is still running without the connected
  * node.
  */
-function describeRejectedNodes({ views }: Quorum): { readonly caveat: string; readonly nextStep: string } | null {
+function describeRejectedNodes({
+  views,
+}: Quorum): { readonly caveat: string; readonly nextStep: string } | null {
   const nodesWhere = (matches: (code: string) => boolean): string[] =>
     views.flatMap(({ node, endpoint, quorate, error }) =>
       quorate === null && error !== null && matches(error.code) ? [nameText(node ?? endpoint)] : [],

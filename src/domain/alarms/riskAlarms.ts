@@ -1,13 +1,13 @@
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { Finding, FindingCode } from '../../ha/checks/finding.ts';
-import { isRejected } from '../../ha/prediction/clusterPicture.ts';
+import { isRejected } from '../../ha/prediction/clusterSnapshot.ts';
 import { isProblemTone, type StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
-import { operationButton } from '../text/verbButton.ts';
+import { operationButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm, fieldsFromState } from './alarm.ts';
+import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import type { AlarmContext } from './clusterScene.ts';
 import { resourceNames } from './guestNames.ts';
 import { haAlarmMessages } from './haAlarmMessages.ts';
 
@@ -63,7 +63,11 @@ function guestOf({ source, entry }: Pick<AlarmContext, 'source' | 'entry'>, sid:
 }
 
 /** Findings that other alarms already cover. */
-const coveredByOtherAlarms: ReadonlySet<FindingCode> = new Set(['disarmed-long', 'unknown-guest', 'not-checked']);
+const coveredByOtherAlarms: ReadonlySet<FindingCode> = new Set([
+  'disarmed-long',
+  'unknown-guest',
+  'not-checked',
+]);
 
 function findingAlarms({ source, entry }: AlarmContext): Alarm[] {
   const { problems } = source.index(entry.id);
@@ -109,13 +113,18 @@ function fixButtons(
         label: alarmMessages.migrateNamedGuest({ guest: guest.label }),
       },
     ];
-  if (code === 'unknown-group' && guest !== undefined) return [operationButton('change_ha_resource', [guest.id])];
+  if (code === 'unknown-group' && guest !== undefined)
+    return [operationButton('change_ha_resource', [guest.id])];
   if (rule !== null) return [operationButton('change_ha_rule', [rule])];
   return group === null ? [] : [operationButton('change_ha_group', [group])];
 }
 
 /** Findings that can be fixed by migrating one of their guests. */
-const placementFindings: ReadonlySet<FindingCode> = new Set(['apart-together', 'together-split', 'not-on-best-node']);
+const placementFindings: ReadonlySet<FindingCode> = new Set([
+  'apart-together',
+  'together-split',
+  'not-on-best-node',
+]);
 
 /** Returns the alarm for a cluster that cannot tolerate a node failure. It is suppressed while a node is offline. */
 function failureToleranceAlarms({ source, entry, hasOfflineNodes: hasLostNodes }: AlarmContext): Alarm[] {
@@ -128,7 +137,9 @@ function failureToleranceAlarms({ source, entry, hasOfflineNodes: hasLostNodes }
       tone: 'warn',
       icon: tolerance.icon,
       condition: { code: tolerance.code, params: tolerance.params, text: tolerance.badge },
-      explanation: [tolerance.explanation, ...tolerance.details].map((text) => plainText(text, 300)).join(' '),
+      explanation: [tolerance.explanation, ...tolerance.details]
+        .map((text) => plainText(text, 300))
+        .join(' '),
       nextStep: tolerance.nextStep ?? '',
       actions: [{ label: alarmMessages.whatIf(), action: { kind: 'whatIf', id: entry.id } }],
     }),

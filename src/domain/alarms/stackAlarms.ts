@@ -9,10 +9,10 @@ import { isNodeOffline } from '../states/nodeStates.ts';
 import { stateMessages } from '../states/stateMessages.ts';
 import { isProblemTone, type StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
-import { drainButton, operationButton } from '../text/verbButton.ts';
+import { drainButton, operationButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmDetails, clusterAlarm, fieldsFromState } from './alarm.ts';
+import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import type { AlarmContext } from './clusterScene.ts';
 import { haAlarmMessages } from './haAlarmMessages.ts';
 import { nodeAlarmMessages } from './nodeAlarmMessages.ts';
 
@@ -40,7 +40,8 @@ export function stackAlarms({ source, entry, context }: AlarmContext): Alarm[] {
       clusterAlarm(entry, {
         ...fieldsFromState(master),
         kind: master.tone === 'fail' ? 'managerSilent' : 'nodeTrouble',
-        condition: master.tone === 'fail' ? haAlarmMessages.masterUnresponsive : haAlarmMessages.masterClockDrift,
+        condition:
+          master.tone === 'fail' ? haAlarmMessages.masterUnresponsive : haAlarmMessages.masterClockDrift,
         sinceMs: master.sinceMs,
         impact: master.tone === 'fail' ? haAlarmMessages.masterUnresponsiveImpact : null,
       }),
@@ -48,7 +49,10 @@ export function stackAlarms({ source, entry, context }: AlarmContext): Alarm[] {
   return alarms;
 }
 
-function stackCondition({ state, resourceMode: mode }: HaFencing): Pick<AlarmDetails, 'condition' | 'timedCondition'> {
+function stackCondition({
+  state,
+  resourceMode: mode,
+}: HaFencing): Pick<AlarmDetails, 'condition' | 'timedCondition'> {
   if (state === 'disarmed') return { condition: haAlarmMessages.disarmed };
   if (state !== 'disarming') return { condition: haAlarmMessages.standby };
   if (mode === null) return { condition: haAlarmMessages.disarming };

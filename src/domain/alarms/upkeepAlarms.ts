@@ -1,14 +1,14 @@
-import { formatTime } from '../../base/clockText.ts';
 import { formatAge } from '../../base/format.ts';
+import { formatTime } from '../../base/formatTime.ts';
 import type { Message } from '../../base/messageCatalog.ts';
 import { plainText } from '../../base/text.ts';
 import type { FailedBackup } from '../../contract/model/failedBackup.ts';
 import type { FailedReplication } from '../../contract/model/failedReplication.ts';
 import { nameText } from '../text/labels.ts';
-import { operationButton } from '../text/verbButton.ts';
+import { operationButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';
+import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import type { AlarmContext } from './clusterScene.ts';
 import { namesOf } from './guestNames.ts';
 import { upkeepAlarmMessages as messages } from './upkeepAlarmMessages.ts';
 
@@ -64,7 +64,10 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
 }
 
 /** Returns the guests that were not backed up. A job that completed with warnings has backed up all of its guests. */
-function guestsWithoutBackup(input: AlarmContext, { node, vmid, hasFailed, guests }: FailedBackup): AlarmGuest[] {
+function guestsWithoutBackup(
+  input: AlarmContext,
+  { node, vmid, hasFailed, guests }: FailedBackup,
+): AlarmGuest[] {
   if (vmid === null && !hasFailed) return [];
   return (guests ?? [{ vmid }]).flatMap((failed) => guestsOf(input, { vmid: failed.vmid, node }));
 }
@@ -74,7 +77,10 @@ function backupImpact({ vmid, guests, mayBeFewer }: FailedBackup, count: number)
   return (guests === null || mayBeFewer ? messages.maxNotBackedUp : messages.notBackedUp).message({ count });
 }
 
-function describeMissingBackups({ vmid, hasFailed, guests, mayBeFewer }: FailedBackup, count: number): string {
+function describeMissingBackups(
+  { vmid, hasFailed, guests, mayBeFewer }: FailedBackup,
+  count: number,
+): string {
   if (!hasFailed) return messages.backupIncomplete();
   if (vmid === null && guests === null) return messages.anyGuestNotBackedUp();
   if (count === 0) return messages.unlistedGuest();
@@ -149,7 +155,9 @@ export function certificateAlarms({ source, entry, nowMs }: AlarmContext): Alarm
         ? messages.certificateExpired.message({ age: formatAge(-leftMs) })
         : messages.certificateExpires.message({ duration: formatAge(leftMs) }),
       impact: isExpired ? messages.certificateRejected : null,
-      explanation: isExpired ? messages.certificateExpiredExplanation() : messages.certificateExpiresExplanation(),
+      explanation: isExpired
+        ? messages.certificateExpiredExplanation()
+        : messages.certificateExpiresExplanation(),
       nextStep: messages.certificateNextStep(),
     }),
   ];

@@ -1,6 +1,6 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { missingPrivilegeFor } from '../../ha/checks/hiddenParts.ts';
+import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { isNodeOffline } from '../states/nodeStates.ts';
 import { storageStateMessages } from '../states/storageStateMessages.ts';
 import { labelMessages } from '../text/labelMessages.ts';
@@ -43,7 +43,9 @@ export function clusterCapacity(model: FleetModel, clusterId: string): ClusterCa
     memory: sumOverNodes(({ memoryBytes, maxMemoryBytes }) =>
       memoryBytes === null || maxMemoryBytes === null ? null : { used: memoryBytes, max: maxMemoryBytes },
     ),
-    storage: canSeeAllStorages ? sum(storages.map(({ usedRatio, maxBytes }) => usageOf(usedRatio, maxBytes))) : null,
+    storage: canSeeAllStorages
+      ? sum(storages.map(({ usedRatio, maxBytes }) => usageOf(usedRatio, maxBytes)))
+      : null,
   };
 }
 

@@ -9,8 +9,9 @@ import type { HaRule } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { Finding } from '../../ha/checks/finding.ts';
 import { AlarmRegistry } from '../alarms/alarmRegistry.ts';
-import { BackgroundResults } from '../model/backgroundNotes.ts';
-import { BackgroundQueue } from '../model/backgroundWork.ts';
+import { AffectedRecords } from '../model/affectedRecords.ts';
+import { BackgroundQueue } from '../model/backgroundQueue.ts';
+import { BackgroundResults } from '../model/backgroundResults.ts';
 import { ChangeEvents } from '../model/changeEvents.ts';
 import { type ClusterContext, clusterContext, type LastKnownReason } from '../model/clusterContext.ts';
 import type { ClusterIndex } from '../model/clusterIndex.ts';
@@ -22,18 +23,17 @@ import {
 } from '../model/connectedRecords.ts';
 import { parseFleetId, toFleetId } from '../model/fleetIds.ts';
 import { FleetIndexer } from '../model/fleetIndexer.ts';
+import type { Health, MemberKind } from '../model/health.ts';
 import type { JoinedRecords } from '../model/joinedRecords.ts';
-import type { Health, MemberKind } from '../model/judgement.ts';
-import type { RecoveryPrediction } from '../model/lossFates.ts';
+import { staleRecordsOf } from '../model/missingSections.ts';
 import { type ModelChange, type MutableChange, newChange } from '../model/modelChange.ts';
-import type { NetBoxStatus } from '../model/netboxNote.ts';
-import type { NodeOutage } from '../model/nodeLosses.ts';
-import type { WritePermissions } from '../model/rights.ts';
-import { AffectedRecords } from '../model/touchedRecords.ts';
-import { staleRecordsOf } from '../model/unreadParts.ts';
-import { type ShutdownMode, nodeStateWithoutQuorum } from '../states/nodeStates.ts';
+import type { NetBoxStatus } from '../model/netboxStatus.ts';
+import type { NodeOutage } from '../model/nodeOutages.ts';
+import type { RecoveryPrediction } from '../model/recoveryPrediction.ts';
+import type { WritePermissions } from '../model/writePermissions.ts';
+import type { FailureTolerance } from '../states/failureTolerance.ts';
+import { nodeStateWithoutQuorum, type ShutdownMode } from '../states/nodeStates.ts';
 import { isProblemTone, lastKnownState } from '../states/states.ts';
-import type { FailureTolerance } from '../states/survival.ts';
 import type { StoreChange } from '../store/fleetStore.ts';
 
 export type { ClusterEntry, ConnectionKind, ModelConnection } from '../model/connectedRecords.ts';
@@ -152,7 +152,9 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
   recoveryPrediction(clusterId: string): RecoveryPrediction | undefined {
     const offline = this.offlineNodes(clusterId);
     const reported = this.#results.recoveryPrediction(clusterId);
-    return reported !== undefined && reported.offlineNodes.join('\n') === offline.join('\n') ? reported : undefined;
+    return reported !== undefined && reported.offlineNodes.join('\n') === offline.join('\n')
+      ? reported
+      : undefined;
   }
 
   /** Stores the predicted outcomes for the offline nodes; `null` if no node is offline. */
@@ -236,7 +238,11 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
 
   /** Stores the user's permissions. All rows of the connection are redrawn, because their menus depend on them. */
   setPermissions(connectionId: string, permissions: WritePermissions): void {
-    if (this.connection(connectionId) === undefined || !this.#results.setPermissions(connectionId, permissions)) return;
+    if (
+      this.connection(connectionId) === undefined ||
+      !this.#results.setPermissions(connectionId, permissions)
+    )
+      return;
     const change = newChange();
     for (const id of this.clusterIdsOf(connectionId)) change.contexts.add(id);
     this.#events.publish(change);

@@ -39,7 +39,10 @@ export class ChangeEvents implements Disposable {
     const isLargeBatch = this.#pending.changed.size + this.#pending.removed.size >= largeBatchSize;
     if (isLargeBatch) this.#batchTimer?.dispose();
     if (isLargeBatch || this.#batchTimer === null)
-      this.#batchTimer = this.#clock.setTimeout(() => this.#flush(), isLargeBatch ? largeBatchDelayMs : batchMs);
+      this.#batchTimer = this.#clock.setTimeout(
+        () => this.#flush(),
+        isLargeBatch ? largeBatchDelayMs : batchMs,
+      );
   }
 
   dispose(): void {

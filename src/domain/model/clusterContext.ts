@@ -53,7 +53,9 @@ export function clusterContext(cluster: Cluster, inputs: ContextInputs): Cluster
     quorum: isQuorumStale ? lastQuorumState(cluster.quorum, cluster) : quorumState(cluster.quorum, cluster),
     master: markIfStale(masterState(cluster.master, connection.clockOffsetMs)),
     fencing: markIfStale(fencingState(cluster.fencing, stackContext)),
-    device: isQuorumStale ? lastKnownState(quorumDeviceState(cluster.quorum)) : quorumDeviceState(cluster.quorum),
+    device: isQuorumStale
+      ? lastKnownState(quorumDeviceState(cluster.quorum))
+      : quorumDeviceState(cluster.quorum),
     readAtMs: lastReadMs(cluster, connection),
     haUsed: cluster.master.state !== 'never',
   };

@@ -2,7 +2,7 @@ import { deepEqual } from '../../base/deepEqual.ts';
 import type { InactiveStatus } from '../states/guestStates.ts';
 import { isProblemTone } from '../states/states.ts';
 import { type GuestGroupKind, guestGroupKinds } from './guestGroupKinds.ts';
-import { type Health, type MemberKind, Tally } from './judgement.ts';
+import { type Health, type MemberKind, Tally } from './health.ts';
 
 /** The indexed fields of one record. */
 export interface IndexedFields {

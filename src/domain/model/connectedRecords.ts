@@ -9,7 +9,7 @@ import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import type { FleetSource } from '../store/fleetSource.ts';
 import { parseFleetId, type RecordKind, toFleetId } from './fleetIds.ts';
-import { listOfKind } from './recordLinks.ts';
+import { listOfKind } from './indexedFields.ts';
 
 /** The type of a connection. Every view marks the demo as such. */
 export type ConnectionKind = 'demo' | 'proxmox' | 'aggregator';
@@ -111,7 +111,10 @@ export class ConnectedRecords {
     const parsed = parseFleetId(id);
     const list = parsed === null ? undefined : listOfKind[parsed.kind];
     if (parsed === null || list === undefined) return undefined;
-    return this.openConnections.get(parsed.connectionId)?.entry.connection.store.list(list).get(parsed.recordId);
+    return this.openConnections
+      .get(parsed.connectionId)
+      ?.entry.connection.store.list(list)
+      .get(parsed.recordId);
   }
 
   /** Returns the fleet id for a node name. The node does not have to exist. */
@@ -145,7 +148,10 @@ export class ConnectedRecords {
     if (cached !== undefined) return id.startsWith(kind) ? (cached as FleetRecords[List][number]) : undefined;
     const parsed = parseFleetId(id);
     if (parsed === null || parsed.kind !== kind) return undefined;
-    return this.openConnections.get(parsed.connectionId)?.entry.connection.store.list(list).get(parsed.recordId);
+    return this.openConnections
+      .get(parsed.connectionId)
+      ?.entry.connection.store.list(list)
+      .get(parsed.recordId);
   }
 
   #listClusters(): ClusterEntry[] {

@@ -1,15 +1,15 @@
 import type { Clock } from '../../base/clock.ts';
-import type { BackgroundResults } from './backgroundNotes.ts';
+import { AffectedRecords } from './affectedRecords.ts';
+import type { BackgroundResults } from './backgroundResults.ts';
 import { type ClusterContext, contextSignature, type LastKnownReason } from './clusterContext.ts';
 import { ClusterIndex } from './clusterIndex.ts';
 import { parseFleetId, toFleetId } from './fleetIds.ts';
+import type { MemberKind } from './health.ts';
+import { indexedFieldsOf } from './indexedFields.ts';
 import type { JoinedRecords } from './joinedRecords.ts';
-import type { MemberKind } from './judgement.ts';
 import type { MutableChange } from './modelChange.ts';
-import { captureNodeState, NodeOutageTracker } from './nodeLosses.ts';
-import { indexedFieldsOf } from './recordLinks.ts';
-import { AffectedRecords } from './touchedRecords.ts';
-import { recordHealth, nodeHealth } from './verdicts.ts';
+import { captureNodeState, NodeOutageTracker } from './nodeOutages.ts';
+import { nodeHealth, recordHealth } from './recordHealth.ts';
 
 /** The part of the fleet model that the indexer reads. */
 interface IndexedModel extends JoinedRecords {
@@ -166,8 +166,7 @@ export class FleetIndexer {
     if (record === undefined || !('cluster' in record)) return;
     const parsed = parseFleetId(id);
     if (parsed === null) return;
-    const clusterId =
-      this.#clusterOf.get(id) ?? toFleetId(parsed.connectionId, `cluster:${record.cluster}`);
+    const clusterId = this.#clusterOf.get(id) ?? toFleetId(parsed.connectionId, `cluster:${record.cluster}`);
     const index = this.#indexes.get(clusterId) ?? new ClusterIndex();
     this.#indexes.set(clusterId, index);
     const before = index.fields(id);

@@ -3,7 +3,7 @@ import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { ShutdownMode } from '../states/nodeStates.ts';
 import type { ClusterIndex } from './clusterIndex.ts';
 import type { ConnectedRecords } from './connectedRecords.ts';
-import type { RecoveryPrediction } from './lossFates.ts';
+import type { RecoveryPrediction } from './recoveryPrediction.ts';
 
 /** The part of the fleet model that health evaluation reads: the records and their relationships. */
 export interface JoinedRecords extends ConnectedRecords {

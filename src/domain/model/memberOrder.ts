@@ -1,5 +1,5 @@
 import { compareNatural } from '../../base/text.ts';
-import type { MemberKind } from './judgement.ts';
+import type { MemberKind } from './health.ts';
 
 /** Sorts ids of one kind for display: HA resources and guests by VMID, and all others by name. */
 export function sortMemberIds(ids: Iterable<string>, kind: MemberKind): string[] {

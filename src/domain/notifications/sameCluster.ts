@@ -1,4 +1,4 @@
-import { looksLikeOne, clusterFingerprint } from '../../contract/model/clusterMarks.ts';
+import { clusterFingerprint, looksLikeOne } from '../../contract/model/clusterFingerprint.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 
 /**

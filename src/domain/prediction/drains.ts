@@ -1,5 +1,5 @@
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
-import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { drainProgress } from '../../ha/prediction/drainProgress.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 

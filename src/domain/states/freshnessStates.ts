@@ -1,5 +1,5 @@
-import { formatTime } from '../../base/clockText.ts';
 import { formatAge } from '../../base/format.ts';
+import { formatTime } from '../../base/formatTime.ts';
 import type { Cluster, ClusterEndpoint, Section } from '../../contract/model/cluster.ts';
 import type { FleetError, FleetErrorCode } from '../../contract/model/fleetError.ts';
 import type { StateView } from '../../contract/stateView.ts';

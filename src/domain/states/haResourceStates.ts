@@ -53,20 +53,27 @@ export function haResourceState(resource: HaResource, context: ResourceContext):
   // HA only checks the process, which keeps running while the guest is paused or its disk has failed.
   if (resource.state === 'started' && !context.isNodeOffline && context.inactiveStatus != null)
     return guestState({ status: context.inactiveStatus, template: false }, { isNodeOffline: false });
-  return context.isNodeOffline && reportedByNode.has(resource.state) ? lastSeenState(reported.label) : reported;
+  return context.isNodeOffline && reportedByNode.has(resource.state)
+    ? lastSeenState(reported.label)
+    : reported;
 }
 
 /**
  * Whether HA reports a resource as started although its guest is stopped. This happens when a node reboots faster
  * than it is fenced, or when the node's LRM is not working.
  */
-function isStartedButStopped({ state }: HaResource, { isNodeOffline, inactiveStatus }: ResourceContext): boolean {
+function isStartedButStopped(
+  { state }: HaResource,
+  { isNodeOffline, inactiveStatus }: ResourceContext,
+): boolean {
   return state === 'started' && !isNodeOffline && inactiveStatus === 'stopped';
 }
 
 /** Whether HA has started a resource and still wants it to run. A node's shutdown stops the guest without changing this. */
 export function shouldBeRunning(resource: HaResource): boolean {
-  return requestedStateOf(resource) === 'started' && (resource.state === 'started' || resource.state === 'freeze');
+  return (
+    requestedStateOf(resource) === 'started' && (resource.state === 'started' || resource.state === 'freeze')
+  );
 }
 
 function stoppedWithNodeState(mode: ShutdownMode): StateView {
@@ -251,7 +258,9 @@ function stateForName(stateName: string, context: StateNameContext): StateView {
 
 /** Whether the state can change with time alone: to "no eligible node", or from "just started" to "not running". */
 export function isTimeDependent(resource: HaResource, context: ResourceContext): boolean {
-  return resource.state === 'recovery' || resource.state === 'fence' || isStartedButStopped(resource, context);
+  return (
+    resource.state === 'recovery' || resource.state === 'fence' || isStartedButStopped(resource, context)
+  );
 }
 
 /** Returns the requested state of a resource, or `null` if it was not reported. `enabled` is an alias of `started`. */

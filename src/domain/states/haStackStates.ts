@@ -1,6 +1,6 @@
+import { isChangeTimeKnown } from '../../contract/model/changeTime.ts';
 import type { HaFencing, HaMaster } from '../../contract/model/cluster.ts';
 import type { Lrm } from '../../contract/model/node.ts';
-import { isChangeTimeKnown } from '../../contract/model/seenMoment.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { haStackStateMessages as messages } from './haStackStateMessages.ts';
@@ -190,7 +190,9 @@ export function lrmState(lrm: Lrm | null, context: LrmContext): StateView {
         messages.lrmLostLockNextStep(),
       );
     case 'maintenance':
-      return isReportOutdated(lrm, context) ? unresponsiveInMaintenance(lrm, context) : lrmInMaintenance(context.pendingResources);
+      return isReportOutdated(lrm, context)
+        ? unresponsiveInMaintenance(lrm, context)
+        : lrmInMaintenance(context.pendingResources);
     case 'restarting':
       return {
         ...stateView(messages.lrmRestarting, 'held', 'debug-restart', messages.lrmShutdownExplanation()),
@@ -236,7 +238,9 @@ export function lrmState(lrm: Lrm | null, context: LrmContext): StateView {
 
 function lrmInMaintenance(pendingResources: number | null): StateView {
   const label =
-    pendingResources === null || pendingResources === 0 ? messages.lrmMaintenance : messages.lrmDraining.message({ count: pendingResources });
+    pendingResources === null || pendingResources === 0
+      ? messages.lrmMaintenance
+      : messages.lrmDraining.message({ count: pendingResources });
   return {
     ...stateView(
       label,
@@ -250,7 +254,10 @@ function lrmInMaintenance(pendingResources: number | null): StateView {
 }
 
 /** An outdated report is expected only from a node that was drained and then powered off. */
-function unresponsiveInMaintenance(lrm: Lrm, { pendingResources, isOnline, clockOffsetMs }: LrmContext): StateView {
+function unresponsiveInMaintenance(
+  lrm: Lrm,
+  { pendingResources, isOnline, clockOffsetMs }: LrmContext,
+): StateView {
   const sinceMs = reportMs(lrm.timestampS, clockOffsetMs);
   if (isOnline === true)
     return stateView(

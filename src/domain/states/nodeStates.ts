@@ -1,6 +1,6 @@
+import { isChangeTimeKnown } from '../../contract/model/changeTime.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { isChangeTimeKnown } from '../../contract/model/seenMoment.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
@@ -100,7 +100,8 @@ export function nodeState(node: ClusterNode, context: NodeContext): StateView {
   const hasMaintenanceMode = isMaintenanceRequested(node);
   const pendingResources = context.pendingResources ?? null;
   if (isOffline === true) {
-    if (hasMaintenanceMode && pendingResources !== null && pendingResources > 0) return offlineWhileDrainingState(pendingResources, sinceMs);
+    if (hasMaintenanceMode && pendingResources !== null && pendingResources > 0)
+      return offlineWhileDrainingState(pendingResources, sinceMs);
     if (hasMaintenanceMode) return maintenancePoweredOff();
     if (context.shutdown != null) return plannedOfflineState(context.shutdown, sinceMs);
     return offlineState(context, sinceMs, isOutageStartKnown(node));
@@ -210,7 +211,8 @@ function describeOfflineGuests(
 function maintenanceState(pendingResources: number | null, drain: DrainProgress | null): StateView {
   if (pendingResources === null)
     return stateView(messages.maintenance, 'held', 'tools', messages.maintenanceExplanation());
-  const state = pendingResources === 0 ? drainedState(drain?.moved ?? 0) : drainingState(pendingResources, drain);
+  const state =
+    pendingResources === 0 ? drainedState(drain?.moved ?? 0) : drainingState(pendingResources, drain);
   return { ...state, shortLabel: messages.maintenance() };
 }
 

@@ -2,7 +2,7 @@ import { formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { HaGroup, HaRule, PrioritizedNode } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { isRejected } from '../../ha/prediction/clusterPicture.ts';
+import { isRejected } from '../../ha/prediction/clusterSnapshot.ts';
 import { placementStateMessages as messages } from './placementStateMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { stateView } from './states.ts';
@@ -184,7 +184,11 @@ export function ruleViolations(rule: HaRule, members: readonly PlacedMember[]): 
 }
 
 function describePlacement(sids: readonly string[], node: string): string {
-  return messages.resourceOnNode({ resources: formatSids(sids), count: sids.length, node: plainText(node, 60) });
+  return messages.resourceOnNode({
+    resources: formatSids(sids),
+    count: sids.length,
+    node: plainText(node, 60),
+  });
 }
 
 function formatSids(sids: readonly string[]): string {

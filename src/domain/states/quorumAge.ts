@@ -1,5 +1,5 @@
 import type { Cluster, Section } from '../../contract/model/cluster.ts';
-import { classifyAge, type ConnectionStatus, type DataAge, dataAge } from './freshnessStates.ts';
+import { type ConnectionStatus, classifyAge, type DataAge, dataAge } from './freshnessStates.ts';
 
 /**
  * Classifies the age of the quorum status, which can be newer than the rest of the data because other lists may fail
@@ -40,7 +40,11 @@ export function quorumAge(cluster: Cluster, connection: ConnectionStatus, nowMs:
  * Whether a loss of quorum or a split was reported recently. This takes precedence even if the rest of the data is
  * stale.
  */
-export function isQuorumFailureCurrent(cluster: Cluster, connection: ConnectionStatus, nowMs: number): boolean {
+export function isQuorumFailureCurrent(
+  cluster: Cluster,
+  connection: ConnectionStatus,
+  nowMs: number,
+): boolean {
   const { state } = cluster.quorum;
   if (state !== 'notQuorate' && state !== 'split') return false;
   const age = quorumAge(cluster, connection, nowMs);

@@ -18,7 +18,10 @@ export interface StorageContext {
 }
 
 /** Returns the state of a storage: its usage, and whether its nodes can reach it. */
-export function storageState(storage: ClusterStorage, { offlineNodes, startingNodes }: StorageContext): StateView {
+export function storageState(
+  storage: ClusterStorage,
+  { offlineNodes, startingNodes }: StorageContext,
+): StateView {
   const { nodes, silentNodes, usedRatio } = storage;
   if (nodes.length > 0 && nodes.every((node) => offlineNodes.has(node)))
     return notReportedState(messages.nodesOffline({ count: nodes.length }));

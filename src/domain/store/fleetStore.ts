@@ -11,7 +11,7 @@ import {
   type FleetSnapshot,
 } from '../../contract/model/fleet.ts';
 import { type FleetListName, fleetListNames, type MemberListName } from '../../contract/model/fleetLists.ts';
-import { withRetainedData, RetainedRecords, wasRead } from './clusterMemory.ts';
+import { RetainedRecords, wasRead, withRetainedData } from './retainedRecords.ts';
 
 /** The ids that were added or changed, and those that were removed, in one update of the store. */
 export interface StoreChange {
@@ -65,7 +65,8 @@ export class FleetStore {
 
   /** Whether the snapshot still has to deliver a cluster that the store has never held. */
   get isMissingClusters(): boolean {
-    for (const key of this.#pendingClusters.keys()) if (!this.#maps.clusters.has(`cluster:${key}`)) return true;
+    for (const key of this.#pendingClusters.keys())
+      if (!this.#maps.clusters.has(`cluster:${key}`)) return true;
     return false;
   }
 
@@ -114,7 +115,8 @@ export class FleetStore {
     const staleIds: string[] = [];
     for (const name of fleetListNames)
       for (const [id, record] of this.#maps[name])
-        if (!received.has(id) && !('cluster' in record && this.#retained.has(record.cluster))) staleIds.push(id);
+        if (!received.has(id) && !('cluster' in record && this.#retained.has(record.cluster)))
+          staleIds.push(id);
     this.#apply(snapshot, staleIds, unreadable);
   }
 

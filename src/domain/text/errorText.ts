@@ -1,5 +1,5 @@
-import { formatTime } from '../../base/clockText.ts';
 import { formatAge, formatDuration } from '../../base/format.ts';
+import { formatTime } from '../../base/formatTime.ts';
 import type { MessageFormat } from '../../base/messageCatalog.ts';
 import { redactText } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
@@ -54,7 +54,8 @@ interface ErrorTemplate {
 export function explainFleetError(error: FleetError, context: ErrorContext): ErrorText {
   const template = templateFor(error, context);
   const owner = plainText(context.clusterName ?? context.connectionName, 60);
-  const endpoint = template.includesEndpoint && error.endpoint !== null ? plainText(error.endpoint, 80) : null;
+  const endpoint =
+    template.includesEndpoint && error.endpoint !== null ? plainText(error.endpoint, 80) : null;
   // A connection that has no name yet is named after its host, which must not appear twice.
   const isOwnerTheHost = endpoint !== null && endpoint.replace(/:\d+$/, '') === owner;
   const source = endpoint === null ? owner : isOwnerTheHost ? endpoint : `${owner}/${endpoint}`;
@@ -96,7 +97,11 @@ function templateFor(error: FleetError, context: ErrorContext): ErrorTemplate {
   const isCluster = context.clusterName !== undefined;
   const template = templates[error.code](error, context, isCluster);
   if (!isCluster || context.isOnAggregator !== true) return template;
-  return { ...template, nextStep: aggregatorNextSteps[error.code] ?? template.nextStep, actions: [testAction] };
+  return {
+    ...template,
+    nextStep: aggregatorNextSteps[error.code] ?? template.nextStep,
+    actions: [testAction],
+  };
 }
 
 type TemplateFactory = (error: FleetError, context: ErrorContext, isCluster: boolean) => ErrorTemplate;
@@ -299,7 +304,12 @@ const templates: Readonly<Record<FleetErrorCode, TemplateFactory>> = {
     nextStep: messages.keyUnavailableNextStep(),
     actions: [updateKeyAction],
   }),
-  cancelled: () => ({ summary: messages.canceled(), cause: null, nextStep: messages.canceledNextStep(), actions: [] }),
+  cancelled: () => ({
+    summary: messages.canceled(),
+    cause: null,
+    nextStep: messages.canceledNextStep(),
+    actions: [],
+  }),
   internal: (error) => ({
     summary: messages.internal(),
     cause: quoted(error),

@@ -1,4 +1,4 @@
-import type { OperationCommand } from '../../ui/operations/whyOff.ts';
+import type { OperationCommand } from '../../ui/operations/availability.ts';
 import type { Services } from '../services.ts';
 import { knownRecordId } from './knownRecord.ts';
 

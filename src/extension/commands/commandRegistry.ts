@@ -2,9 +2,9 @@ import * as vscode from 'vscode';
 import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import { redactText } from '../../base/redact.ts';
-import { operationLabels } from '../../domain/text/verbWords.ts';
+import { operationLabels } from '../../domain/text/operationLabels.ts';
+import { showError } from '../dialogs.ts';
 import { extensionMessages } from '../extensionMessages.ts';
-import { showError } from '../messages.ts';
 
 /** The extension's command IDs, and helpers to register commands and read their arguments. */
 

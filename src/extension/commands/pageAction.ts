@@ -3,10 +3,10 @@ import { plainText } from '../../base/text.ts';
 import type { PageInput } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
 import { taskAddressOf } from '../../domain/model/taskAddress.ts';
-import { operationLabels } from '../../domain/text/verbWords.ts';
+import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { withoutHttps, withoutVerify } from '../connections/tlsChoices.ts';
 import { tlsPromptMessages } from '../connections/tlsPromptMessages.ts';
-import { showModal, showError } from '../messages.ts';
+import { showError, showModal } from '../dialogs.ts';
 import type { Services } from '../services.ts';
 
 /**

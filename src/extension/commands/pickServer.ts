@@ -1,8 +1,8 @@
 import { plainText } from '../../base/text.ts';
 import type { IntentClient } from '../../client/intentClient.ts';
 import { formatIntentError } from '../../ui/changes/intentErrors.ts';
-import type { ChangeViews } from '../deletion/writeViews.ts';
-import { showQuickPick } from '../pick.ts';
+import type { ChangeViews } from '../changes/changeViews.ts';
+import { showQuickPick } from '../quickPick.ts';
 import { UserFacingError } from './commandRegistry.ts';
 import { editorCommandMessages } from './editorCommandMessages.ts';
 

@@ -1,16 +1,16 @@
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
-import { operationLabels } from '../../domain/text/verbWords.ts';
+import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { type GuestGrouping, parseGuestGrouping } from '../../ui/tree/guestGrouping.ts';
 import { emptyFilter } from '../../ui/tree/treeFilter.ts';
-import type { ChangesFeature } from '../deletion/writeFeature.ts';
+import type { ChangesFeature } from '../changes/changesFeature.ts';
 import type { IntentFeature } from '../intent/intentFeature.ts';
-import type { NetBoxFeature } from '../inventory/netboxFeature.ts';
+import type { NetBoxFeature } from '../netbox/netboxFeature.ts';
 import type { Services } from '../services.ts';
 import type { FleetTreeView } from '../trees/fleetTreeView.ts';
-import type { PageManager } from '../webviews/consolePages.ts';
+import type { PageManager } from '../webviews/pageManager.ts';
 import { chooseGuests, guestIdFor, pickGuest } from './chooseGuests.ts';
-import { type CommandId, UserFacingError, registerCommand, rowIdOf } from './commandRegistry.ts';
+import { type CommandId, registerCommand, rowIdOf, UserFacingError } from './commandRegistry.ts';
 import { editorCommandMessages } from './editorCommandMessages.ts';
 import { knownRecordId } from './knownRecord.ts';
 import { groupGuests, pickGuestGrouping } from './view/groupGuests.ts';
@@ -31,7 +31,10 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   const { model } = services;
   const { pages, treeView, intent, write, netbox } = targets;
   const disposables = new DisposableStore();
-  const register = (id: CommandId, handler: (argument: unknown, all: unknown) => Promise<void> | void): void => {
+  const register = (
+    id: CommandId,
+    handler: (argument: unknown, all: unknown) => Promise<void> | void,
+  ): void => {
     disposables.add(
       registerCommand(id, services.logger, async (argument, all) => {
         await services.registry.ready;
@@ -65,9 +68,13 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   );
   register('proxbox.view.refresh', async () => (await import('./view/refreshAll.ts')).refreshAll(services));
   register('proxbox.view.filter', async () => (await import('./view/editFilter.ts')).editFilter(services));
-  register('proxbox.view.editFilter', async () => (await import('./view/editFilter.ts')).editFilter(services));
+  register('proxbox.view.editFilter', async () =>
+    (await import('./view/editFilter.ts')).editFilter(services),
+  );
   register('proxbox.view.clearFilter', () => setFilter(services, emptyFilter));
-  register('proxbox.view.showProblemsOnly', () => setFilter(services, { ...emptyFilter, problemsOnly: true }));
+  register('proxbox.view.showProblemsOnly', () =>
+    setFilter(services, { ...emptyFilter, problemsOnly: true }),
+  );
   register('proxbox.view.groupBy', () => pickGuestGrouping(services));
   for (const [grouping, ids] of Object.entries(groupingCommands))
     for (const id of ids) register(id, () => groupGuests(services, parseGuestGrouping(grouping)));
@@ -80,10 +87,10 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     (await import('./row/copyRow.ts')).copyClusterSummary(services, argument),
   );
   register('proxbox.cluster.whatIf', async (argument, all) =>
-    (await import('./foresight/askWhatIf.ts')).openWhatIf(services, pages, argument, all),
+    (await import('./prediction/openWhatIf.ts')).openWhatIf(services, pages, argument, all),
   );
   register('proxbox.node.maintenanceReadiness', async (argument) =>
-    (await import('./foresight/checkMaintenance.ts')).checkMaintenance(services, pages, argument),
+    (await import('./prediction/checkMaintenance.ts')).checkMaintenance(services, pages, argument),
   );
   register('proxbox.cluster.timeline', async (argument) =>
     (await import('./timeline/openTimeline.ts')).openTimeline(services, pages, argument),
@@ -120,7 +127,11 @@ export function registerCommands(services: Services, targets: CommandTargets): D
       });
   });
   register('proxbox.row.openConsole', async (argument) => {
-    const { requestedDisplay: displayIn, openConsole, pickConsole } = await import('../consoles/openConsole.ts');
+    const {
+      requestedDisplay: displayIn,
+      openConsole,
+      pickConsole,
+    } = await import('../consoles/openConsole.ts');
     const id = knownRecordId(model, argument) ?? (await pickConsole(services));
     if (id !== undefined) await openConsole(await write.load(), id, displayIn(argument));
   });
@@ -186,10 +197,10 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     (await import('./intent/openTaskLog.ts')).openTaskLog(write, argument),
   );
   register('proxbox.intent.turnOnWrites', async (argument) =>
-    (await import('./intent/switchWrites.ts')).turnOnWrites(services, intent, argument),
+    (await import('./intent/toggleWrites.ts')).turnOnWrites(services, intent, argument),
   );
   register('proxbox.intent.turnOffWrites', async (argument) =>
-    (await import('./intent/switchWrites.ts')).turnOffWrites(services, intent, argument),
+    (await import('./intent/toggleWrites.ts')).turnOffWrites(services, intent, argument),
   );
   register('proxbox.intent.changeRules', async () =>
     (await import('./intent/changeRules.ts')).changeRules(await write.load()),
@@ -198,26 +209,26 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     (await import('./intent/setProtection.ts')).chooseProtection(services, argument),
   );
   register('proxbox.deletion.open', async (argument) =>
-    (await import('./deletion/decide.ts')).openDeletion(await write.load(), pages, argument),
+    (await import('./approvals/reviewRequest.ts')).openDeletion(await write.load(), pages, argument),
   );
   register('proxbox.deletion.compare', async (argument) =>
-    (await import('./deletion/decide.ts')).compareDeletion(await write.load(), argument),
+    (await import('./approvals/reviewRequest.ts')).compareDeletion(await write.load(), argument),
   );
   register('proxbox.deletion.approve', async (argument, all) =>
-    (await import('./deletion/decide.ts')).approveDeletion(await write.load(), argument, all),
+    (await import('./approvals/reviewRequest.ts')).approveDeletion(await write.load(), argument, all),
   );
   register('proxbox.deletion.reject', async (argument, all) =>
-    (await import('./deletion/reject.ts')).rejectDeletion(await write.load(), argument, all),
+    (await import('./approvals/rejectRequest.ts')).rejectDeletion(await write.load(), argument, all),
   );
   register('proxbox.deletion.execute', async (argument, all) =>
-    (await import('./deletion/decide.ts')).executeDeletion(await write.load(), argument, all),
+    (await import('./approvals/reviewRequest.ts')).executeDeletion(await write.load(), argument, all),
   );
   register('proxbox.guest.rollBack', async (argument) => {
     const id =
       guestIdFor(services, argument) ??
       (await pickGuest(services, 'is:guest', editorCommandMessages.selectGuestToRollBack()));
     if (id !== undefined)
-      await (await import('./deletion/askForRollback.ts')).requestRollback(await write.load(), pages, id);
+      await (await import('./approvals/requestRollback.ts')).requestRollback(await write.load(), pages, id);
   });
   register('proxbox.guest.compareSnapshots', async (argument) => {
     const id =
@@ -228,7 +239,12 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   });
   for (const [operation, { command }] of Object.entries(operationLabels))
     register(command, async (argument, all) =>
-      (await import('./operate/operateVerb.ts')).runOperationCommand(await write.load(), operation, argument, all),
+      (await import('./operations/operationCommand.ts')).runOperationCommand(
+        await write.load(),
+        operation,
+        argument,
+        all,
+      ),
     );
   register('proxbox.ha.recover', async (argument, all) => {
     const ids = await chooseGuests(
@@ -239,11 +255,11 @@ export function registerCommands(services: Services, targets: CommandTargets): D
       'recover',
     );
     if (ids.length > 0)
-      await (await import('./operate/recoverResource.ts')).recoverResources(await write.load(), ids);
+      await (await import('./operations/recoverResource.ts')).recoverResources(await write.load(), ids);
   });
   for (const reason of ['noQuorum', 'nodeLost', 'notPermitted'] as const)
     register(`proxbox.off.${reason}`, async (argument) =>
-      (await import('./operate/explainOff.ts')).explainUnavailable(services, argument),
+      (await import('./operations/explainUnavailable.ts')).explainUnavailable(services, argument),
     );
   register('proxbox.guest.change', async (argument) => {
     const id =
@@ -256,43 +272,43 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     const id =
       guestIdFor(services, argument) ??
       (await pickGuest(services, 'is:guest', editorCommandMessages.selectGuestToUnlock()));
-    if (id !== undefined) await (await import('./operate/unlockGuest.ts')).unlockGuest(services, id);
+    if (id !== undefined) await (await import('./operations/unlockGuest.ts')).unlockGuest(services, id);
   });
   register('proxbox.node.drain', async (argument) =>
-    (await import('./operate/operateNode.ts')).drainNode(await write.load(), argument),
+    (await import('./operations/nodeOperations.ts')).drainNode(await write.load(), argument),
   );
   register('proxbox.node.enterMaintenance', async (argument) =>
-    (await import('./operate/operateNode.ts')).setNodeMaintenance(await write.load(), true, argument),
+    (await import('./operations/nodeOperations.ts')).setNodeMaintenance(await write.load(), true, argument),
   );
   register('proxbox.node.leaveMaintenance', async (argument) =>
-    (await import('./operate/operateNode.ts')).setNodeMaintenance(await write.load(), false, argument),
+    (await import('./operations/nodeOperations.ts')).setNodeMaintenance(await write.load(), false, argument),
   );
   register('proxbox.node.returnGuests', async (argument) =>
-    (await import('./operate/returnGuests.ts')).returnGuests(await write.load(), argument),
+    (await import('./operations/returnGuests.ts')).returnGuests(await write.load(), argument),
   );
   register('proxbox.deletion.refresh', async () => (await write.load()).poller.refresh());
   register('proxbox.netbox.connect', async () =>
-    (await import('./inventory/connectNetBox.ts')).connectNetBox(services),
+    (await import('./netbox/connectNetBox.ts')).connectNetBox(services),
   );
   register('proxbox.netbox.disconnect', async () =>
-    (await import('./inventory/connectNetBox.ts')).disconnectNetBox(services),
+    (await import('./netbox/connectNetBox.ts')).disconnectNetBox(services),
   );
   register('proxbox.netbox.open', async (argument) => {
-    const { chooseTarget } = await import('./inventory/netboxTarget.ts');
+    const { chooseTarget } = await import('./netbox/netboxTarget.ts');
     const target = await chooseTarget(await netbox.load(), argument);
     if (target !== undefined) await pages.open('proxbox.difference', target.connectionId);
   });
   register('proxbox.netbox.compare', async (argument) =>
-    (await import('./inventory/updateNetBox.ts')).compareNetBox(await netbox.load(), argument),
+    (await import('./netbox/updateNetBox.ts')).compareNetBox(await netbox.load(), argument),
   );
   register('proxbox.netbox.update', async (argument, all) =>
-    (await import('./inventory/updateNetBox.ts')).updateNetBox(await netbox.load(), argument, all),
+    (await import('./netbox/updateNetBox.ts')).updateNetBox(await netbox.load(), argument, all),
   );
   register('proxbox.netbox.adopt', async (argument, all) =>
-    (await import('./inventory/updateNetBox.ts')).adoptInNetBox(await netbox.load(), argument, all),
+    (await import('./netbox/updateNetBox.ts')).adoptInNetBox(await netbox.load(), argument, all),
   );
   register('proxbox.netbox.sweep', async (argument) =>
-    (await import('./inventory/updateNetBox.ts')).sweepNetBox(await netbox.load(), argument),
+    (await import('./netbox/updateNetBox.ts')).sweepNetBox(await netbox.load(), argument),
   );
   register('proxbox.audit.open', async () => (await import('./audit/openJournal.ts')).openJournal(write));
   register('proxbox.audit.verify', async () =>
@@ -315,7 +331,9 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   register('proxbox.demo.changeCluster', async () =>
     (await import('./demo/changeCluster.ts')).changeCluster(services),
   );
-  register('proxbox.demo.runScenario', async () => (await import('./demo/runScenario.ts')).runScenario(services));
+  register('proxbox.demo.runScenario', async () =>
+    (await import('./demo/runScenario.ts')).runScenario(services),
+  );
   register('proxbox.demo.switchIdentity', async () =>
     (await import('./demo/switchIdentity.ts')).switchIdentity(services, await write.load()),
   );

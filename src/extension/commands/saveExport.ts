@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
+import { showInfo, withProgressNotification } from '../dialogs.ts';
 import { extensionMessages } from '../extensionMessages.ts';
-import { showInfo, withProgressNotification } from '../messages.ts';
 import { editorCommandMessages } from './editorCommandMessages.ts';
 
 /** Saves exported data to a file that the user chooses. */
@@ -32,7 +32,8 @@ export async function saveExport({
   });
   if (target === undefined) return;
   const lowerCasePath = target.path.toLowerCase();
-  const format = lowerCasePath.endsWith('.csv') || (isCsvFirst && !lowerCasePath.endsWith('.json')) ? 'csv' : 'json';
+  const format =
+    lowerCasePath.endsWith('.csv') || (isCsvFirst && !lowerCasePath.endsWith('.json')) ? 'csv' : 'json';
   const text = await withProgressNotification(progressTitle, () => read(format));
   await vscode.workspace.fs.writeFile(target, new TextEncoder().encode(text));
   const open = extensionMessages.open();

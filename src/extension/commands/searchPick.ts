@@ -2,11 +2,11 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import type { OperationRejection } from '../../ui/operations/operateGate.ts';
-import { availabilityOf, type OperationCommand } from '../../ui/operations/whyOff.ts';
+import { availabilityOf, type OperationCommand } from '../../ui/operations/availability.ts';
+import type { OperationRejection } from '../../ui/operations/operationChecks.ts';
 import { AddressSearch } from '../../ui/search/addressSearch.ts';
-import { activeIdAfterRefresh, acceptedHit, sameHits } from '../../ui/search/renewedSearch.ts';
 import { type SearchHit, type SearchResult, searchFleet } from '../../ui/search/search.ts';
+import { acceptedHit, activeIdAfterRefresh, sameHits } from '../../ui/search/searchRefresh.ts';
 
 /** A quick pick that searches all clusters as the user types. */
 
@@ -44,7 +44,12 @@ class SearchPick implements Disposable {
   #shown: SearchResult = { hits: [], total: 0, hint: null };
   #refreshTimer: Disposable | null = null;
 
-  constructor(model: FleetModel, queryPrefix: string, placeholder: string, operation: OperationCommand | undefined) {
+  constructor(
+    model: FleetModel,
+    queryPrefix: string,
+    placeholder: string,
+    operation: OperationCommand | undefined,
+  ) {
     this.#model = model;
     this.#operation = operation;
     this.#queryPrefix = queryPrefix;
@@ -102,7 +107,9 @@ class SearchPick implements Disposable {
     this.#pick.keepScrollPosition = true;
     this.#show(after);
     const nextActiveId = activeIdAfterRefresh(before.hits, activeId, after.hits);
-    this.#pick.activeItems = this.#pick.items.filter(({ hit }) => hit !== undefined && hit.id === nextActiveId);
+    this.#pick.activeItems = this.#pick.items.filter(
+      ({ hit }) => hit !== undefined && hit.id === nextActiveId,
+    );
   }
 
   #show(result: SearchResult): void {

@@ -7,9 +7,15 @@ import {
   verifiesSsl,
 } from './connectionDraft.ts';
 import { connectionSetupMessages } from './connectionSetupMessages.ts';
-import { showPickStep, showInputStep, type PickItem, type StepAnswer, type WizardStep } from './quickSteps.ts';
 import { tlsPromptMessages } from './tlsPromptMessages.ts';
-import { promptForTokenId, promptForTokenSecret } from './tokenQuestions.ts';
+import { promptForTokenId, promptForTokenSecret } from './tokenPrompts.ts';
+import {
+  type PickItem,
+  type StepAnswer,
+  showInputStep,
+  showPickStep,
+  type WizardStep,
+} from './wizardSteps.ts';
 
 /** The input steps of the connection wizard: type, address, TLS settings and credentials. */
 
@@ -73,20 +79,24 @@ export const aggregatorAddressStep: Step = async (draft, position) =>
 
 export const useHttpsStep: Step = async (draft, position) =>
   applyAnswer(
-    await showPickStep(position, tlsPromptMessages.useHttpsQuestion({ address: `${draft.host}:${draft.port}` }), [
-      ...currentFirst(draft.useHttps, {
-        on: {
-          label: tlsPromptMessages.useHttps(),
-          description: `https://${draft.host}:${draft.port}`,
-          value: true,
-        },
-        off: {
-          label: tlsPromptMessages.useHttp(),
-          description: tlsPromptMessages.useHttpDescription({ address: `${draft.host}:${draft.port}` }),
-          value: false,
-        },
-      }),
-    ]),
+    await showPickStep(
+      position,
+      tlsPromptMessages.useHttpsQuestion({ address: `${draft.host}:${draft.port}` }),
+      [
+        ...currentFirst(draft.useHttps, {
+          on: {
+            label: tlsPromptMessages.useHttps(),
+            description: `https://${draft.host}:${draft.port}`,
+            value: true,
+          },
+          off: {
+            label: tlsPromptMessages.useHttp(),
+            description: tlsPromptMessages.useHttpDescription({ address: `${draft.host}:${draft.port}` }),
+            value: false,
+          },
+        }),
+      ],
+    ),
     (useHttps) => {
       draft.useHttps = useHttps;
     },

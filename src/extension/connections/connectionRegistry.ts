@@ -6,7 +6,7 @@ import type { ConsoleClient } from '../../client/consoleClient.ts';
 import type { IntentClient } from '../../client/intentClient.ts';
 import type { NetBoxClient } from '../../client/netboxClient.ts';
 import type { ConnectionSetting, ParsedConnections, SettingProblem } from '../settings/connectionSettings.ts';
-import { setUserSetting, getUserSetting } from '../settings/userValue.ts';
+import { getUserSetting, setUserSetting } from '../settings/userSettings.ts';
 import type { ConnectionSecrets } from '../storage/connectionSecrets.ts';
 import type { OpenedConnection } from './openConnection.ts';
 
@@ -68,7 +68,9 @@ export class ConnectionRegistry implements Disposable {
         this.#read();
       }),
     );
-    this.#disposables.add(secrets.onDidChange((connectionId) => this.#active.get(connectionId)?.opened.reloadCredentials()));
+    this.#disposables.add(
+      secrets.onDidChange((connectionId) => this.#active.get(connectionId)?.opened.reloadCredentials()),
+    );
     this.ready = load().then((backend) => {
       this.#backend = backend;
       if (!this.#isDisposed) this.#read();
@@ -120,7 +122,8 @@ export class ConnectionRegistry implements Disposable {
 
   /** Restarts the built-in aggregators with the current configuration. */
   restartEmbedded(): void {
-    for (const { setting, opened } of this.#active.values()) if (setting.kind === 'proxmox') opened.reloadCredentials();
+    for (const { setting, opened } of this.#active.values())
+      if (setting.kind === 'proxmox') opened.reloadCredentials();
   }
 
   /** Removes the entry and its secret. */

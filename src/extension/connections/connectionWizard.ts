@@ -2,15 +2,15 @@ import * as vscode from 'vscode';
 import { plainText } from '../../base/text.ts';
 import type { Certificate, FleetError } from '../../contract/model/fleetError.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
+import { showModal, withProgressNotification } from '../dialogs.ts';
 import { extensionMessages } from '../extensionMessages.ts';
-import { showModal, withProgressNotification } from '../messages.ts';
 import type { ConnectionSecret, SecretReadResult } from '../storage/connectionSecrets.ts';
 import {
   aggregatorAddressStep,
-  timeoutStep,
   keyStep,
   kindStep,
   nodesStep,
+  timeoutStep,
   tokenIdStep,
   tokenSecretStep,
   useHttpsStep,
@@ -29,17 +29,17 @@ import { isEndpoint } from './endpointAddress.ts';
 import { nodeTrustStep } from './nodeTrustStep.ts';
 import type { OpenConnectionOptions } from './openConnection.ts';
 import { type ProbedCluster, type ProbeResult, probeConnection } from './probeConnection.ts';
+import { tlsPromptMessages } from './tlsPromptMessages.ts';
+import { confirmCertificate } from './trustCertificate.ts';
 import {
-  showPickStep,
-  showInputStep,
   type PickItem,
   runWizard,
   type StepAnswer,
   type StepPosition,
+  showInputStep,
+  showPickStep,
   type WizardStep,
-} from './quickSteps.ts';
-import { tlsPromptMessages } from './tlsPromptMessages.ts';
-import { confirmCertificate } from './trustCertificate.ts';
+} from './wizardSteps.ts';
 
 /** The wizard that adds or edits a connection and tests it before saving. */
 
@@ -108,7 +108,10 @@ export async function runConnectionWizard(
   ]);
 }
 
-function addressSteps(draft: ConnectionDraft, { includeKindStep }: WizardScope): WizardStep<ConnectionDraft>[] {
+function addressSteps(
+  draft: ConnectionDraft,
+  { includeKindStep }: WizardScope,
+): WizardStep<ConnectionDraft>[] {
   switch (draft.kind) {
     case 'demo':
       return [];
@@ -287,7 +290,12 @@ function failureOf(draft: ConnectionDraft, probe: ProbeResult): Failure {
       error,
     };
   }
-  const { source: who, summary: what, cause: why, nextStep: next } = explainFleetError(error, { connectionName, clusterName: failed?.name });
+  const {
+    source: who,
+    summary: what,
+    cause: why,
+    nextStep: next,
+  } = explainFleetError(error, { connectionName, clusterName: failed?.name });
   return { what: `${who}: ${what}`, details: why === null ? next : `${why} ${next}`, error };
 }
 
@@ -368,6 +376,8 @@ function describeProbe(probe: ProbeResult | null): string[] {
     connectionSetupMessages.foundClusters({ clusters: clusters.join(', ') }),
     ...(unreachable.length === 0
       ? []
-      : [connectionSetupMessages.unreachableAddresses({ addresses: plainText(unreachable.join(', '), 120) })]),
+      : [
+          connectionSetupMessages.unreachableAddresses({ addresses: plainText(unreachable.join(', '), 120) }),
+        ]),
   ];
 }

@@ -11,9 +11,9 @@ import {
 import type { ConnectionDraft, DraftNode } from './connectionDraft.ts';
 import { isEndpoint } from './endpointAddress.ts';
 import type { ProbedCluster, ProbedEndpoint, ProbeResult } from './probeConnection.ts';
-import { showPickStep, type PickItem, type StepPosition } from './quickSteps.ts';
 import { tlsPromptMessages } from './tlsPromptMessages.ts';
 import { confirmAuthority, confirmFingerprints } from './trustCertificate.ts';
+import { type PickItem, type StepPosition, showPickStep } from './wizardSteps.ts';
 
 type Choice = 'authority' | 'each' | 'typed';
 

@@ -239,8 +239,11 @@ async function connectAggregator(
 
 async function aggregatorKey(setting: AggregatorSetting, secrets: SecretReader): Promise<string> {
   const secretResult = await secrets.read(setting.id);
-  if (secretResult.state === 'found' && secretResult.secret.kind === 'aggregator') return secretResult.secret.apiKey;
-  throw secretError(secretResult.state === 'unreadable' ? secretResult.reason : extensionMessages.keyNotStored());
+  if (secretResult.state === 'found' && secretResult.secret.kind === 'aggregator')
+    return secretResult.secret.apiKey;
+  throw secretError(
+    secretResult.state === 'unreadable' ? secretResult.reason : extensionMessages.keyNotStored(),
+  );
 }
 
 /**
@@ -253,7 +256,10 @@ export async function proxmoxConfig(
 ): Promise<AggregatorConfigInput> {
   const secretResult = await secrets.read(setting.id);
   if (secretResult.state === 'unreadable') throw secretError(secretResult.reason);
-  const tokens = secretResult.state === 'found' && secretResult.secret.kind === 'proxmox' ? secretResult.secret.tokens : {};
+  const tokens =
+    secretResult.state === 'found' && secretResult.secret.kind === 'proxmox'
+      ? secretResult.secret.tokens
+      : {};
   const withoutToken = setting.clusters.filter(({ name }) => !Object.hasOwn(tokens, name));
   if (withoutToken.length === setting.clusters.length)
     throw secretError(

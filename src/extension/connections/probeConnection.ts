@@ -98,7 +98,9 @@ export async function probeConnection(
       };
       disposables.add(connection.onDidChangeState(check));
       disposables.add(connection.store.onDidChange(check));
-      disposables.add(systemClock.setTimeout(() => resolve(reached ?? { state: 'timedOut' }), probeTimeoutFor(setting)));
+      disposables.add(
+        systemClock.setTimeout(() => resolve(reached ?? { state: 'timedOut' }), probeTimeoutFor(setting)),
+      );
       signal.addEventListener('abort', () => resolve({ state: 'stopped' }), { once: true });
       disposables.add(connection.watch());
       check();

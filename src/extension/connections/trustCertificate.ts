@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { plainText } from '../../base/text.ts';
 import type { ClusterCa } from '../../contract/model/clusterAddresses.ts';
 import type { Certificate } from '../../contract/model/fleetError.ts';
-import { showModal } from '../messages.ts';
+import { showModal } from '../dialogs.ts';
 import { tlsPromptMessages } from './tlsPromptMessages.ts';
 
 /** Dialogs that ask the user whether to trust a certificate or a certificate authority. */

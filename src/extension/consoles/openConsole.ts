@@ -2,14 +2,14 @@ import * as vscode from 'vscode';
 import { ServerRejectionError } from '../../client/contractCalls.ts';
 import { type ConsoleDisplay, consoleDisplays } from '../../contract/consoles.ts';
 import { formatIntentError } from '../../ui/changes/intentErrors.ts';
-import { type ConsoleTarget, consoleRejection, consoleTarget } from '../../ui/consoles/consoleSubject.ts';
+import { type ConsoleTarget, consoleRejection, consoleTarget } from '../../ui/consoles/consoleTarget.ts';
+import type { ChangeViews } from '../changes/changeViews.ts';
 import { UserFacingError } from '../commands/commandRegistry.ts';
 import { pickBySearch } from '../commands/searchPick.ts';
-import type { ChangeViews } from '../deletion/writeViews.ts';
+import { showWarning, withProgressNotification } from '../dialogs.ts';
 import { extensionMessages } from '../extensionMessages.ts';
-import { showWarning, withProgressNotification } from '../messages.ts';
 import type { Services } from '../services.ts';
-import type { ConsoleOpener } from './consoleHost.ts';
+import type { ConsoleOpener } from './consoleOpener.ts';
 import { consoleTabMessages } from './consoleTabMessages.ts';
 import { openScreen } from './screenPanel.ts';
 import { openTerminal } from './terminalConsole.ts';
@@ -45,8 +45,9 @@ export async function openConsole(
     );
   const host = createOpener(services, subject, display);
   try {
-    const console = await withProgressNotification(consoleTabMessages.openingNamed({ name: subject.title }), () =>
-      host.open(),
+    const console = await withProgressNotification(
+      consoleTabMessages.openingNamed({ name: subject.title }),
+      () => host.open(),
     );
     if (console.display === 'screen') openScreen(services, host, console);
     else openTerminal(host, console);

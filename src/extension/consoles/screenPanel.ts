@@ -1,12 +1,12 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../base/text.ts';
 import type { ConsoleSession } from '../../client/consoleClient.ts';
-import { screenToHostSchema, type HostToScreenMessage } from '../../contract/screen.ts';
-import { showError } from '../messages.ts';
+import { type HostToScreenMessage, screenToHostSchema } from '../../contract/screen.ts';
+import { showError } from '../dialogs.ts';
 import type { Services } from '../services.ts';
 import { pageHtml } from '../webviews/html.ts';
 import { tabIcon } from '../webviews/tabIcon.ts';
-import type { ConsoleOpener } from './consoleHost.ts';
+import type { ConsoleOpener } from './consoleOpener.ts';
 
 /** Shows a VM's screen in a webview panel. The panel is not restored after a reload. */
 export function openScreen(

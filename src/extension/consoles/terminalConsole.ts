@@ -3,8 +3,8 @@ import { systemClock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { plainText } from '../../base/text.ts';
 import type { ConsoleSession } from '../../client/consoleClient.ts';
-import { keepAliveFrame, resizeFrame, inputFrames } from '../../client/terminalFrames.ts';
-import type { ConsoleOpener } from './consoleHost.ts';
+import { inputFrames, keepAliveFrame, resizeFrame } from '../../client/terminalFrames.ts';
+import type { ConsoleOpener } from './consoleOpener.ts';
 import { consoleTabMessages } from './consoleTabMessages.ts';
 
 const keepAliveIntervalMs = 30_000;

@@ -3,8 +3,8 @@ import { createServer, type Server, type Socket } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { type Logger, nullLogger } from '../../base/logger.ts';
-import { createSocketFolder, tryConnect, removeSocketFolder } from './demoAddress.ts';
-import { onMessage, sendMessage, windowMessageSchema } from './demoMessages.ts';
+import { createSocketFolder, removeSocketFolder, tryConnect } from './demoAddress.ts';
+import { onMessage, sendMessage, windowMessageSchema } from './demoProtocol.ts';
 import type { DemoServices } from './demoServices.ts';
 
 /** The server that shares one demo among all of a user's windows. */

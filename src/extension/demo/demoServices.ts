@@ -5,7 +5,7 @@ import * as z from 'zod';
 import { type AggregatorHostOptions, readyTimeoutMs, startEmbeddedAggregator } from '../aggregatorHost.ts';
 import { startChildService } from '../childService.ts';
 import { childServiceMessages } from '../childServiceMessages.ts';
-import type { DemoAccess } from './demoMessages.ts';
+import type { DemoAccess } from './demoProtocol.ts';
 
 /** The running simulator and aggregator processes of a demo. */
 export interface DemoServices {

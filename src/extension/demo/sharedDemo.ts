@@ -3,7 +3,7 @@ import { type AggregatorHostOptions, type EmbeddedAggregator, readyTimeoutMs } f
 import { startChildService } from '../childService.ts';
 import { childServiceMessages } from '../childServiceMessages.ts';
 import { tryConnect } from './demoAddress.ts';
-import { onMessage, type HostMessage, hostMessageSchema, sendMessage } from './demoMessages.ts';
+import { type HostMessage, hostMessageSchema, onMessage, sendMessage } from './demoProtocol.ts';
 
 /** A window's client for the shared demo. It joins the demo host, and starts or stops it as needed. */
 
@@ -53,10 +53,7 @@ export function endDemo(address: string): Promise<void> {
   });
 }
 
-async function startHost(
-  address: string,
-  { programFolder, logger }: AggregatorHostOptions,
-): Promise<Socket> {
+async function startHost(address: string, { programFolder, logger }: AggregatorHostOptions): Promise<Socket> {
   await startChildService({
     script: `${programFolder}/demo.js`,
     args: [address],

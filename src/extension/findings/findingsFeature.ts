@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
-import { ToggledSubscription } from '../../base/dataNeed.ts';
 import { Emitter } from '../../base/event.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import { loadOnce } from '../../base/loadOnce.ts';
+import { ToggledSubscription } from '../../base/toggledSubscription.ts';
 import { haDocumentScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
 
@@ -16,7 +16,7 @@ export class FindingsFeature implements Disposable {
   readonly #changed = this.#disposables.add(new Emitter<vscode.Uri>());
   readonly #dataLease: ToggledSubscription;
   readonly load = loadOnce(async () => {
-    const { FindingDiagnostics } = await import('./findingProblems.ts');
+    const { FindingDiagnostics } = await import('./findingDiagnostics.ts');
     return this.#disposables.add(new FindingDiagnostics(this.#services, (uri) => this.#changed.fire(uri)));
   });
 

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { planDiff } from '../../ui/plans/planDiff.ts';
 import { planScheme } from '../documentSchemes.ts';
 import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
-import type { IntentDocument } from './openIntent.ts';
+import type { IntentDocument } from './intentDocument.ts';
 
 /** Editor actions for one change of a plan: show its diff, or go to its line in the document. */
 

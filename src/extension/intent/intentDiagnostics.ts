@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
 import { intentLanguageOf } from '../../ui/documents/intentFile.ts';
-import type { IntentDiagnostic } from '../../ui/documents/readIntent.ts';
-import type { IntentDocument } from './openIntent.ts';
-import type { IntentDocumentManager } from './openIntents.ts';
+import type { IntentDiagnostic } from '../../ui/documents/parseIntent.ts';
+import type { IntentDocument } from './intentDocument.ts';
+import type { IntentDocumentManager } from './intentDocumentManager.ts';
 
 const severities = {
   error: vscode.DiagnosticSeverity.Error,

@@ -3,7 +3,7 @@ import { type Disposable, DisposableStore, toDisposable } from '../../base/lifec
 import { loadOnce } from '../../base/loadOnce.ts';
 import { planScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
-import type { PageManager } from '../webviews/consolePages.ts';
+import type { PageManager } from '../webviews/pageManager.ts';
 
 const intentFile = /\.proxbox-intent\.(ya?ml|json)$/i;
 

@@ -1,12 +1,12 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { completionsAt, hoverAt, type CompletionSource } from '../../ui/documents/assist.ts';
+import { type CompletionSource, completionsAt, hoverAt } from '../../ui/documents/completions.ts';
 import type { SchemaNode } from '../../ui/documents/documentSchema.ts';
 import { intentFileGlob, intentLanguageOf } from '../../ui/documents/intentFile.ts';
 import { intentCommandMessages } from '../commands/intent/intentCommandMessages.ts';
-import type { IntentDocument } from './openIntent.ts';
-import type { IntentDocumentManager } from './openIntents.ts';
+import type { IntentDocument } from './intentDocument.ts';
+import type { IntentDocumentManager } from './intentDocumentManager.ts';
 
 /** Registers completion, hovers, quick fixes and CodeLenses for intent documents. */
 export function registerIntentLanguage(
@@ -28,23 +28,31 @@ export function registerIntentLanguage(
           if (language === null) return [];
           const offset = document.offsetAt(position);
           const facts = factsOf(model, documents.sessionOf(document)?.session.target()?.id);
-          return completionsAt(document.getText(), language, offset, schema, facts).map((completion, index) => {
-            // A VMID alone means little, so always show the description next to it.
-            const item = new vscode.CompletionItem(
-              completion.kind === 'fact' ? { label: completion.label, description: completion.detail } : completion.label,
-              completionKinds[completion.kind],
-            );
-            item.range = new vscode.Range(
-              document.positionAt(completion.range.start),
-              document.positionAt(completion.range.end),
-            );
-            item.insertText = completion.snippet ? new vscode.SnippetString(completion.insert) : completion.insert;
-            item.filterText = document.getText(item.range).startsWith('"') ? completion.insert : completion.label;
-            if (completion.kind !== 'fact') item.detail = completion.detail;
-            item.documentation = new vscode.MarkdownString(completion.documentation);
-            item.sortText = String(index).padStart(5, '0');
-            return item;
-          });
+          return completionsAt(document.getText(), language, offset, schema, facts).map(
+            (completion, index) => {
+              // A VMID alone means little, so always show the description next to it.
+              const item = new vscode.CompletionItem(
+                completion.kind === 'fact'
+                  ? { label: completion.label, description: completion.detail }
+                  : completion.label,
+                completionKinds[completion.kind],
+              );
+              item.range = new vscode.Range(
+                document.positionAt(completion.range.start),
+                document.positionAt(completion.range.end),
+              );
+              item.insertText = completion.snippet
+                ? new vscode.SnippetString(completion.insert)
+                : completion.insert;
+              item.filterText = document.getText(item.range).startsWith('"')
+                ? completion.insert
+                : completion.label;
+              if (completion.kind !== 'fact') item.detail = completion.detail;
+              item.documentation = new vscode.MarkdownString(completion.documentation);
+              item.sortText = String(index).padStart(5, '0');
+              return item;
+            },
+          );
         },
       },
       ' ',

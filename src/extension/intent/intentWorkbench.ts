@@ -2,11 +2,11 @@ import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { SchemaNode } from '../../ui/documents/documentSchema.ts';
 import type { Services } from '../services.ts';
-import type { PageManager } from '../webviews/consolePages.ts';
+import type { PageManager } from '../webviews/pageManager.ts';
 import { comparedText } from './comparison.ts';
 import { IntentDiagnostics } from './intentDiagnostics.ts';
+import { IntentDocumentManager } from './intentDocumentManager.ts';
 import { registerIntentLanguage } from './intentLanguage.ts';
-import { IntentDocumentManager } from './openIntents.ts';
 import { PlanPages } from './planPages.ts';
 
 /** Combines the editor features for intent documents: sessions, plan pages, diagnostics and language support. */
@@ -23,7 +23,9 @@ export class IntentWorkbench implements Disposable {
   }
 
   private constructor(services: Services, pages: PageManager, schema: SchemaNode) {
-    this.documents = this.#disposables.add(new IntentDocumentManager(services, (open) => this.pages.openPlan(open)));
+    this.documents = this.#disposables.add(
+      new IntentDocumentManager(services, (open) => this.pages.openPlan(open)),
+    );
     this.pages = new PlanPages(pages, this.documents);
     this.#disposables.add(new IntentDiagnostics(this.documents));
     this.#disposables.add(registerIntentLanguage(this.documents, schema, services.model));

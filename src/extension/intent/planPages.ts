@@ -1,8 +1,8 @@
 import type { IntentSession } from '../../ui/plans/intentSession.ts';
-import { runPageKey, type RunAddress } from '../../ui/plans/planPage.ts';
-import type { PageManager } from '../webviews/consolePages.ts';
-import type { IntentDocument } from './openIntent.ts';
-import type { IntentDocumentManager } from './openIntents.ts';
+import { type RunAddress, runPageKey } from '../../ui/plans/planPage.ts';
+import type { PageManager } from '../webviews/pageManager.ts';
+import type { IntentDocument } from './intentDocument.ts';
+import type { IntentDocumentManager } from './intentDocumentManager.ts';
 
 const type = 'proxbox.plan';
 

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { Confirmation } from '../../ui/changes/applyConfirmation.ts';
+import { setInputBoxText, showModal } from '../dialogs.ts';
 import { extensionMessages } from '../extensionMessages.ts';
-import { showModal, setInputBoxText } from '../messages.ts';
 
 /**
  * Asks for confirmation with a modal dialog or an input box. The input box stays open when it loses focus, is never

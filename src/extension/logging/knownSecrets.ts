@@ -1,4 +1,4 @@
-import { minSecretLength } from '../../base/secretWords.ts';
+import { minSecretLength } from '../../base/secretNames.ts';
 import { parsePveToken } from '../../contract/pveToken.ts';
 import type { ConnectionSecret } from '../storage/connectionSecret.ts';
 

@@ -137,7 +137,10 @@ export function parseConnectionSettings(value: unknown): ParsedConnections {
  * Removes the invalid clusters from an entry and reports them, so that the rest of the connection still works. If all
  * clusters are invalid, the entry is returned unchanged and fails validation as a whole.
  */
-function dropInvalidClusters(entry: unknown): { readonly entry: unknown; readonly problems: readonly string[] } {
+function dropInvalidClusters(entry: unknown): {
+  readonly entry: unknown;
+  readonly problems: readonly string[];
+} {
   const list = clustersOf(entry);
   if (list === null) return { entry, problems: [] };
   const errors = validateClusters(list);
@@ -145,7 +148,9 @@ function dropInvalidClusters(entry: unknown): { readonly entry: unknown; readonl
   if (usable.length === 0 || usable.length === list.length) return { entry, problems: [] };
   return {
     entry: { ...(entry as object), clusters: usable },
-    problems: errors.flatMap((validationError, position) => (validationError === null ? [] : [`clusters.${position}: ${validationError}`])),
+    problems: errors.flatMap((validationError, position) =>
+      validationError === null ? [] : [`clusters.${position}: ${validationError}`],
+    ),
   };
 }
 

@@ -1,4 +1,4 @@
-import { getUserSetting } from './userValue.ts';
+import { getUserSetting } from './userSettings.ts';
 
 export const disarmedSetting = 'proxbox.disarmedMinutes';
 

@@ -37,7 +37,9 @@ const netboxSettingSchema = z.strictObject({
 export type NetBoxSetting = z.infer<typeof netboxSettingSchema>;
 
 /** Returns the parsed setting, `null` if it is empty, or a validation error. */
-export function parseNetBoxSetting(value: unknown): NetBoxSetting | null | { readonly validationError: string } {
+export function parseNetBoxSetting(
+  value: unknown,
+): NetBoxSetting | null | { readonly validationError: string } {
   if (value === undefined || value === null || (typeof value === 'object' && Object.keys(value).length === 0))
     return null;
   const parsed = netboxSettingSchema.safeParse(value);

@@ -1,5 +1,5 @@
 import { type ProtectionLevel, protectionLevels } from '../../ui/changes/applyConfirmation.ts';
-import { setUserSetting, getUserSetting } from './userValue.ts';
+import { getUserSetting, setUserSetting } from './userSettings.ts';
 
 /**
  * Returns a cluster's protection level from the user settings, so that a workspace cannot lower it. An unlisted

@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import type { Logger } from '../../base/logger.ts';
 import { plainText } from '../../base/text.ts';
+import { showWarning } from '../dialogs.ts';
 import { extensionMessages } from '../extensionMessages.ts';
-import { showWarning } from '../messages.ts';
 import type { SettingProblem } from './connectionSettings.ts';
 import { settingMessages } from './settingMessages.ts';
 

@@ -2,7 +2,7 @@ import type * as vscode from 'vscode';
 import { extensionMessages } from '../extensionMessages.ts';
 import type { KnownSecrets } from '../logging/knownSecrets.ts';
 import type { ConnectionSecret } from './connectionSecret.ts';
-import type { SecretWriteGuard } from './secretTurns.ts';
+import type { SecretWriteGuard } from './secretWriteGuard.ts';
 
 /** Stores the secrets of connections in VS Code's SecretStorage. */
 
@@ -24,7 +24,11 @@ export class ConnectionSecrets {
    * @param known receives every secret that is read or stored, so that the log can redact it.
    * @param turns guards against windows overwriting each other's secrets. `null` if VS Code prevents that itself.
    */
-  constructor(storage: vscode.SecretStorage, known: KnownSecrets, writeGuard: SecretWriteGuard | null = null) {
+  constructor(
+    storage: vscode.SecretStorage,
+    known: KnownSecrets,
+    writeGuard: SecretWriteGuard | null = null,
+  ) {
     this.#storage = storage;
     this.#known = known;
     this.#writeGuard = writeGuard;

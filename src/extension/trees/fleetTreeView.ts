@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
-import { ToggledSubscription } from '../../base/dataNeed.ts';
 import type { Event } from '../../base/event.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
+import { ToggledSubscription } from '../../base/toggledSubscription.ts';
 import type { FleetTree } from '../../ui/tree/treeRow.ts';
 import { FleetTreeProvider, type RowElement } from './fleetTreeProvider.ts';
 

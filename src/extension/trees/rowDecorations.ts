@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { type Tone, tones } from '../../contract/stateView.ts';
-import type { BadgeLetter } from '../../ui/text/rowWords.ts';
+import type { BadgeLetter } from '../../ui/text/rowFormatting.ts';
 import { extensionMessages } from '../extensionMessages.ts';
 
 /** Severity badges at the right edge of tree rows, implemented as file decorations. */

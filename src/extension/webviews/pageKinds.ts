@@ -1,6 +1,6 @@
 import type { ChangesPoller } from '../../ui/changes/changesPoller.ts';
 import type { NetBoxPoller } from '../../ui/netbox/netboxPoller.ts';
-import type { OpenPage } from '../../ui/pages/consolePage.ts';
+import type { OpenPage } from '../../ui/pages/pageController.ts';
 import type { PlanSources } from '../../ui/plans/planPage.ts';
 
 /** The table of page types and the code that loads each of them. */
@@ -59,6 +59,6 @@ export const pageKinds = {
     (await import('../../ui/capacity/capacityPage.ts')).openCapacityPage,
   'proxbox.tasks': async (): Promise<OpenPage> => (await import('../../ui/tasks/tasksPage.ts')).openTasksPage,
   'proxbox.whatIf': async (): Promise<OpenPage> =>
-    (await import('../../ui/prediction/foresightPage.ts')).openPredictionPage,
+    (await import('../../ui/prediction/predictionPage.ts')).openPredictionPage,
 };
 export type PageType = keyof typeof pageKinds;

@@ -1,12 +1,12 @@
 import { joinSentences } from '../../base/text.ts';
 import { nodeChoice } from '../placement.ts';
-import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
-import type { ResourceActivity } from './atRest.ts';
+import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
+import { affinityBlockers, availableNodes, nodesBySid } from './affinityBlockers.ts';
 import { checkMessages } from './checkMessages.ts';
-import { subjectsOf, type Finding, titled } from './finding.ts';
-import { sanitizeName, formatNames } from './findingText.ts';
-import { affinityBlockers, nodesBySid, availableNodes } from './inTheWay.ts';
-import { type RuleAnalysis, ruleLabel } from './ruleBook.ts';
+import { type Finding, subjectsOf, titled } from './finding.ts';
+import { formatNames, sanitizeName } from './formatNames.ts';
+import type { ResourceActivity } from './resourceActivity.ts';
+import { type RuleAnalysis, ruleLabel } from './ruleAnalysis.ts';
 
 const maxListedNodes = 4;
 
@@ -38,8 +38,13 @@ export function affinityViolations(
             id: `apart-together/${rule.id}/${node}`,
             code: 'apart-together',
             severity: 'warning',
-            ...titled(checkMessages.apartTogetherTitle.message({ sids: formatNames(sids), node: sanitizeName(node) })),
-            explanation: joinSentences(checkMessages.apartTogether({ rule: label, node: sanitizeName(node) }), why),
+            ...titled(
+              checkMessages.apartTogetherTitle.message({ sids: formatNames(sids), node: sanitizeName(node) }),
+            ),
+            explanation: joinSentences(
+              checkMessages.apartTogether({ rule: label, node: sanitizeName(node) }),
+              why,
+            ),
             nextStep:
               why === null ? checkMessages.apartTogetherStep() : checkMessages.relaxConflictingRulesStep(),
             subjects: subjectsOf({ sids, nodes: [node], rules: [rule.id] }),

@@ -1,12 +1,12 @@
 import { nodeChoice } from '../placement.ts';
 import { reportedFailback } from '../prediction/reportedFailback.ts';
-import type { ResourceActivity } from './atRest.ts';
+import { affinityBlockers, nodesBySid } from './affinityBlockers.ts';
 import { checkMessages } from './checkMessages.ts';
-import { subjectsOf, type CheckResult, type Finding, type FindingsInput, titled } from './finding.ts';
-import { sanitizeName, formatNames } from './findingText.ts';
-import { affinityBlockers, nodesBySid } from './inTheWay.ts';
+import { type CheckResult, type Finding, type FindingsInput, subjectsOf, titled } from './finding.ts';
+import { formatNames, sanitizeName } from './formatNames.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
-import { type RuleAnalysis, ruleLabel, ruleSubject } from './ruleBook.ts';
+import type { ResourceActivity } from './resourceActivity.ts';
+import { type RuleAnalysis, ruleLabel, ruleSubject } from './ruleAnalysis.ts';
 
 /**
  * How long the cluster must be stable before a resource on a less preferred node is reported, in milliseconds. The HA
@@ -26,10 +26,7 @@ export function notOnBestNode(
   const { nodes, groups, cluster } = snapshot;
   const { compiled, activeRules, unpredictable } = analysis;
   const isStable =
-    stableSinceMs !== null &&
-    nowMs - stableSinceMs >= minStableMs &&
-    moving.size === 0 &&
-    settled.length > 0;
+    stableSinceMs !== null && nowMs - stableSinceMs >= minStableMs && moving.size === 0 && settled.length > 0;
   const isDisarmed = cluster.fencing.state === 'disarmed' || cluster.fencing.state === 'disarming';
   if (!isStable || isDisarmed || compiled.nodes.size === 0) return { findings: [], unknowns: [] };
   if (nodes.some(({ online, haState }) => online === true && haState === null))

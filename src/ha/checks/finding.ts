@@ -1,5 +1,5 @@
 import type { Message, MessageParams } from '../../base/messageCatalog.ts';
-import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 
 /** The kinds of problem that the HA configuration checks report. */
 export const findingCodes = [

@@ -1,11 +1,11 @@
 import type { Message } from '../../base/messageCatalog.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import { type ClusterSnapshot, isRejected } from '../prediction/clusterPicture.ts';
+import { type ClusterSnapshot, isRejected } from '../prediction/clusterSnapshot.ts';
 import type { RuleCheck } from '../rules/checkRules.ts';
 import { checkMessages } from './checkMessages.ts';
-import { subjectsOf, type Finding, titled } from './finding.ts';
-import { sanitizeName, formatNames } from './findingText.ts';
-import { type RuleAnalysis, ruleSubject } from './ruleBook.ts';
+import { type Finding, subjectsOf, titled } from './finding.ts';
+import { formatNames, sanitizeName } from './formatNames.ts';
+import { type RuleAnalysis, ruleSubject } from './ruleAnalysis.ts';
 
 interface ConflictTexts {
   readonly title: { message(params: { rules: string; sids: string; count: number }): Message };
@@ -25,7 +25,9 @@ const conflictTexts = (check: RuleCheck): ConflictTexts => ({
  */
 export function infeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAnalysis): Finding[] {
   const proxmoxErrors = new Map(
-    snapshot.rules.filter(isRejected).map(({ name, errors }) => [name, Object.values(errors).flat().join(' ')]),
+    snapshot.rules
+      .filter(isRejected)
+      .map(({ name, errors }) => [name, Object.values(errors).flat().join(' ')]),
   );
   const explained = new Set<string>();
   const found = conflicts.map((conflict): Finding => {

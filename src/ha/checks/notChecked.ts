@@ -1,7 +1,7 @@
 import { joinSentences } from '../../base/text.ts';
 import type { Section, SectionName } from '../../contract/model/cluster.ts';
 import { checkMessages } from './checkMessages.ts';
-import { subjectsOf, type Finding, type StaleReason, titled } from './finding.ts';
+import { type Finding, type StaleReason, subjectsOf, titled } from './finding.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 
 /** Further reasons are only counted. */

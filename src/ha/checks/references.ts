@@ -1,9 +1,9 @@
 import type { HaRule } from '../../contract/model/placement.ts';
-import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 import { listOf } from '../rules/sections.ts';
 import { checkMessages } from './checkMessages.ts';
-import { subjectsOf, type Finding, titled } from './finding.ts';
-import { sanitizeName, formatNames } from './findingText.ts';
+import { type Finding, subjectsOf, titled } from './finding.ts';
+import { formatNames, sanitizeName } from './formatNames.ts';
 
 /** Finds rules and groups that list nodes that are not in the cluster. */
 export function unknownNodes({ rules, groups, nodes }: ClusterSnapshot): Finding[] {
@@ -126,7 +126,9 @@ export function unknownGroups({ resources, groups, cluster }: ClusterSnapshot): 
             id: `unknown-group/${sid}`,
             code: 'unknown-group',
             severity: 'warning',
-            ...titled(checkMessages.unknownGroupTitle.message({ sid: sanitizeName(sid), group: sanitizeName(group) })),
+            ...titled(
+              checkMessages.unknownGroupTitle.message({ sid: sanitizeName(sid), group: sanitizeName(group) }),
+            ),
             explanation: checkMessages.unknownGroup(),
             nextStep: checkMessages.unknownGroupStep(),
             subjects: subjectsOf({ sids: [sid], groups: [group] }),

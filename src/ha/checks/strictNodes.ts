@@ -1,11 +1,11 @@
-import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 import type { NodeAffinityRule } from '../rules/affinityRules.ts';
-import type { ResourceActivity } from './atRest.ts';
+import { affinityBlockers, availableNodes, nodesBySid } from './affinityBlockers.ts';
 import { checkMessages } from './checkMessages.ts';
-import { subjectsOf, type Finding, titled } from './finding.ts';
-import { sanitizeName, formatNames } from './findingText.ts';
-import { affinityBlockers, nodesBySid, availableNodes } from './inTheWay.ts';
-import { type RuleAnalysis, ruleLabel, ruleSubject } from './ruleBook.ts';
+import { type Finding, subjectsOf, titled } from './finding.ts';
+import { formatNames, sanitizeName } from './formatNames.ts';
+import type { ResourceActivity } from './resourceActivity.ts';
+import { type RuleAnalysis, ruleLabel, ruleSubject } from './ruleAnalysis.ts';
 
 /** Finds running resources on nodes that their strict rule or restricted group does not allow. */
 export function outsideStrictNodes(
@@ -20,13 +20,25 @@ export function outsideStrictNodes(
       const node = nodeBySid.get(sid);
       if (node === undefined || rule.nodes.has(node)) return [];
       const allowed = [...rule.nodes.keys()];
-      const advice = adviceForOutsideNode(sid, ruleLabel(rule.id, snapshot), allowed, usable, analysis, nodeBySid);
+      const advice = adviceForOutsideNode(
+        sid,
+        ruleLabel(rule.id, snapshot),
+        allowed,
+        usable,
+        analysis,
+        nodeBySid,
+      );
       return [
         {
           id: `outside-strict-nodes/${rule.id}/${sid}`,
           code: 'outside-strict-nodes',
           severity: 'warning',
-          ...titled(checkMessages.outsideStrictNodesTitle.message({ sid: sanitizeName(sid), node: sanitizeName(node) })),
+          ...titled(
+            checkMessages.outsideStrictNodesTitle.message({
+              sid: sanitizeName(sid),
+              node: sanitizeName(node),
+            }),
+          ),
           ...advice,
           subjects: subjectsOf({ sids: [sid], nodes: [node], ...ruleSubject(rule.id, snapshot) }),
         },
@@ -72,7 +84,10 @@ export function singleNodeStrict(snapshot: ClusterSnapshot, { activeRules }: Rul
         code: 'single-node-strict',
         severity: 'information',
         ...titled(
-          checkMessages.singleNodeTitle.message({ rule: ruleLabel(rule.id, snapshot), node: sanitizeName(node) }),
+          checkMessages.singleNodeTitle.message({
+            rule: ruleLabel(rule.id, snapshot),
+            node: sanitizeName(node),
+          }),
         ),
         explanation: checkMessages.singleNode({ node: sanitizeName(node), sids: formatNames(sids) }),
         nextStep: checkMessages.singleNodeStep(),

@@ -1,8 +1,8 @@
-import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 import { sidOf } from '../prediction/guestIds.ts';
 import { checkMessages } from './checkMessages.ts';
-import { subjectsOf, type CheckResult, titled } from './finding.ts';
-import { formatNames } from './findingText.ts';
+import { type CheckResult, subjectsOf, titled } from './finding.ts';
+import { formatNames } from './formatNames.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 
 /** Finds running guests that are not managed by HA, on clusters that use HA for other guests. */

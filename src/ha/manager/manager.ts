@@ -1,4 +1,4 @@
-import { deepCopy } from '../../base/plainCopy.ts';
+import { deepCopy } from '../../base/deepCopy.ts';
 import type { HaEnvironment } from '../haEnvironment.ts';
 import {
   byCodeUnit,

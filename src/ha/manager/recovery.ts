@@ -1,4 +1,4 @@
-import type { ServiceContext } from './subject.ts';
+import type { ServiceContext } from './serviceContext.ts';
 
 /** Guest locks that a fenced node can no longer hold. */
 const staleLocks = new Set([

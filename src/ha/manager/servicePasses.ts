@@ -3,8 +3,8 @@ import type { ServiceConfig } from '../haRecords.ts';
 import { fenceNodes } from './fencing.ts';
 import type { Round } from './managerState.ts';
 import { recoverService } from './recovery.ts';
+import type { ServiceContext } from './serviceContext.ts';
 import { processStarted } from './startedService.ts';
-import type { ServiceContext } from './subject.ts';
 
 /** The defaults for a service without a configuration. */
 const unconfigured: ServiceConfig = {

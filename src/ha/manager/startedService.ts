@@ -1,5 +1,5 @@
 import type { PlacementPreference } from '../placement.ts';
-import type { ServiceContext } from './subject.ts';
+import type { ServiceContext } from './serviceContext.ts';
 
 /**
  * Processes a service in the `started` state: runs its pending command, relocates it after failed starts, and applies
@@ -75,12 +75,16 @@ function evaluateResult({ round, sid, record, config, result }: ServiceContext):
   return null;
 }
 
-function place({ round, sid, record, config, result }: ServiceContext, preference: PlacementPreference): void {
+function place(
+  { round, sid, record, config, result }: ServiceContext,
+  preference: PlacementPreference,
+): void {
   const { env } = round;
   const node = round.select(sid, record, preference);
   if (node !== null && node !== record.node) {
     const maintenanceNode = record.maintenance_node;
-    if (maintenanceNode !== undefined && (maintenanceNode === node || maintenanceNode !== record.node)) delete record.maintenance_node;
+    if (maintenanceNode !== undefined && (maintenanceNode === node || maintenanceNode !== record.node))
+      delete record.maintenance_node;
     const isVm = config.type === 'vm';
     if (isVm) env.emit('service-migrate', { sid, target: node, mode: 'running' });
     else env.emit('service-relocate', { sid, target: node });

@@ -4,9 +4,9 @@ import type { ConsideredRule } from '../../contract/model/placementExplanation.t
 import { checkMessages } from '../checks/checkMessages.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { ruleIdOfGroup } from '../rules/affinityRules.ts';
-import { type ClusterSnapshot, isRejected } from './clusterPicture.ts';
+import { type ClusterSnapshot, isRejected } from './clusterSnapshot.ts';
 import { explanationMessages } from './explanationMessages.ts';
-import type { SimulatedRound } from './foreseenRound.ts';
+import type { SimulatedRound } from './simulatedRound.ts';
 
 /** A rule or group that affects a resource, with its entry in the explanation. */
 export interface ConsideredSource {

@@ -1,9 +1,9 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
-import { LocalResourceChecker } from '../ties/tiedGuests.ts';
-import type { ClusterSnapshot } from './clusterPicture.ts';
-import { isInMaintenance, isMigrating, isActive } from './maintenanceState.ts';
+import { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
+import type { ClusterSnapshot } from './clusterSnapshot.ts';
+import { isActive, isInMaintenance, isMigrating } from './maintenanceState.ts';
 import { drain } from './settle.ts';
 
 /**

@@ -1,22 +1,22 @@
 import { compareNatural } from '../../base/text.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { PlacementExplanation } from '../../contract/model/placementExplanation.ts';
-import { LocalResourceChecker } from '../ties/tiedGuests.ts';
-import { nodeChoiceCaveats } from './choiceDoubts.ts';
-import { type ClusterSnapshot, isIgnored } from './clusterPicture.ts';
+import { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
+import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
 import { type ConsideredSource, consideredRules } from './consideredRules.ts';
+import { evaluateNodes, findCandidates, labelOf, type NodeCandidates, nodeSource } from './evaluateNodes.ts';
 import { explanationMessages } from './explanationMessages.ts';
-import { SimulatedRound, availableNodes } from './foreseenRound.ts';
-import { evaluateNodes, type NodeCandidates, findCandidates, nodeSource, labelOf } from './judgedNodes.ts';
 import { isInMaintenance, isMigrating } from './maintenanceState.ts';
 import { isPlacementUnread, unreadInputs } from './missingInputs.ts';
+import { nodeChoiceCaveats } from './nodeChoiceCaveats.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import { readinessMessages } from './readinessMessages.ts';
 import { reportedFailback } from './reportedFailback.ts';
 import { loadCaveats } from './reportedLoad.ts';
 import { reportedServices } from './reportedServices.ts';
-import { explainNoEligibleNode } from './ruleWords.ts';
+import { explainNoEligibleNode } from './ruleViolations.ts';
 import { settle } from './settle.ts';
+import { availableNodes, SimulatedRound } from './simulatedRound.ts';
 
 /**
  * Explains why an HA resource is on its node: the rules and groups that apply, the eligibility of each node, the HA
@@ -167,8 +167,7 @@ function movementOf(facts: PlacementFacts): Movement {
       : stays(explanationMessages.notRequestedToRun({ sid, state: resource.requestState }));
   const reason = explainCurrentNode(facts);
   const blocked = movementBlocker(snapshot);
-  if (blocked !== null)
-    return { answer: reason, movement: blocked.movement, outlook: [blocked.text] };
+  if (blocked !== null) return { answer: reason, movement: blocked.movement, outlook: [blocked.text] };
   const { round: settled } = settle(snapshot);
   const target = settled.records[sid]?.node ?? null;
   const outlook = target === node ? futureMoves(facts) : [];
@@ -225,7 +224,10 @@ function loadDependentTargets({ snapshot, resource }: PlacementFacts, round: Sim
 function recovering({ snapshot, round, resource: { sid, node }, filtered }: PlacementFacts): Movement {
   return filtered.candidates.length === 0
     ? {
-        answer: explanationMessages.noEligibleNode({ sid, reason: explainNoEligibleNode(snapshot, sid, round) }),
+        answer: explanationMessages.noEligibleNode({
+          sid,
+          reason: explainNoEligibleNode(snapshot, sid, round),
+        }),
         movement: 'later',
         outlook: [explanationMessages.retryOutlook()],
       }
@@ -264,7 +266,10 @@ function explainCurrentNode({ snapshot, round, resource, filtered, sources }: Pl
   if (node === undefined || !round.usable.includes(here)) {
     if (node !== undefined && isInMaintenance(node) === true && node.online === true)
       return candidates.length === 0
-        ? explanationMessages.inMaintenanceStuck({ ...at, reason: explainNoEligibleNode(snapshot, sid, round) })
+        ? explanationMessages.inMaintenanceStuck({
+            ...at,
+            reason: explainNoEligibleNode(snapshot, sid, round),
+          })
         : explanationMessages.inMaintenance(at);
     return explanationMessages.nodeUnavailable(at);
   }
@@ -282,7 +287,10 @@ function explainCurrentNode({ snapshot, round, resource, filtered, sources }: Pl
     return explanationMessages.keptApart(at);
   }
   if (candidates.length === 0)
-    return explanationMessages.violatesRulesStuck({ ...at, reason: explainNoEligibleNode(snapshot, sid, round) });
+    return explanationMessages.violatesRulesStuck({
+      ...at,
+      reason: explainNoEligibleNode(snapshot, sid, round),
+    });
   if (!choice.allowed.includes(here)) return explanationMessages.nodeNotAllowed({ ...at, rule });
   if (affinity.separate.has(here)) return explanationMessages.violatesSeparation(at);
   return reportedFailback(resource, snapshot.groups) === false

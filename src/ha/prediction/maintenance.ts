@@ -4,23 +4,23 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { byCodeUnit } from '../haRecords.ts';
+import { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
 import { quorumMargin } from '../quorumMargin.ts';
-import { LocalResourceChecker } from '../ties/tiedGuests.ts';
-import { nodeChoiceCaveats } from './choiceDoubts.ts';
-import { type ClusterSnapshot, isIgnored } from './clusterPicture.ts';
+import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
 import { drainProgress } from './drainProgress.ts';
+import { evaluateReadiness } from './evaluateReadiness.ts';
 import { sidOf } from './guestIds.ts';
 import { targetsAfter } from './loadAfter.ts';
-import { evaluateReadiness } from './maintenanceAnswer.ts';
-import { isMigrating, isActive } from './maintenanceState.ts';
+import { isActive, isMigrating } from './maintenanceState.ts';
 import { guestCaveats, isPlacementUnread, unreadInputs } from './missingInputs.ts';
-import { predictMigration } from './moveThere.ts';
+import { nodeChoiceCaveats } from './nodeChoiceCaveats.ts';
 import { predictionMessages } from './predictionMessages.ts';
+import { predictMigration } from './predictMigration.ts';
+import { startCaveats } from './predictStarts.ts';
 import { quorumAfter } from './quorumAfter.ts';
 import { readinessMessages } from './readinessMessages.ts';
-import { violatedRules, explainNoEligibleNode } from './ruleWords.ts';
+import { explainNoEligibleNode, violatedRules } from './ruleViolations.ts';
 import { drain } from './settle.ts';
-import { startCaveats } from './startThere.ts';
 
 /**
  * Predicts the effect of putting a node in maintenance and powering it off: which HA resources move and where, which
@@ -116,7 +116,9 @@ function outcomesOf(
         return { ...head, fate: 'unknown', why: predictionMessages.failbackMissing() };
       const why = isHere ? describeMigration(resource) : readinessMessages.movesForRules();
       const moving: ResourceOutcome = { ...head, fate: 'moves', to, why };
-      return isMigrating(resource) ? moving : predictMigration(moving, to, localResources, isHere ? 'stuck' : 'stays');
+      return isMigrating(resource)
+        ? moving
+        : predictMigration(moving, to, localResources, isHere ? 'stuck' : 'stays');
     }),
   };
 }

@@ -1,6 +1,6 @@
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
-import { isIgnored } from './clusterPicture.ts';
+import { isIgnored } from './clusterSnapshot.ts';
 
 /** States in which a resource is not active. The local resource manager releases its lock once only these remain. */
 const idleStates: ReadonlySet<string | null> = new Set(['stopped', 'freeze', 'error', 'request_start']);

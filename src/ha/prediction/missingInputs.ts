@@ -2,14 +2,14 @@ import type { Section } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
 import { checkMessages } from '../checks/checkMessages.ts';
-import { sanitizeName } from '../checks/findingText.ts';
+import { sanitizeName } from '../checks/formatNames.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { explainUnreadSection } from '../checks/notChecked.ts';
-import { nodeChoiceCaveats } from './choiceDoubts.ts';
-import { type ClusterSnapshot, isIgnored, recordOf } from './clusterPicture.ts';
+import { type ClusterSnapshot, isIgnored, recordOf } from './clusterSnapshot.ts';
 import { sidOf } from './guestIds.ts';
-import { unknownNodeCaveats } from './strayResources.ts';
+import { nodeChoiceCaveats } from './nodeChoiceCaveats.ts';
 import { unclearRules } from './unclearRules.ts';
+import { unknownNodeCaveats } from './unknownNodeCaveats.ts';
 
 /** Returns one sentence for each input that a prediction is missing. The prediction is exact if there are none. */
 export function missingInputs(snapshot: ClusterSnapshot): string[] {
@@ -44,7 +44,9 @@ export function unreportedInputs(snapshot: ClusterSnapshot): string[] {
     nodes.some(({ online }) => online === null),
     missingDataMessages.onlineStateMissing(),
   );
-  const withoutState = resources.filter((resource) => !isIgnored(resource) && recordOf(resource) === null).length;
+  const withoutState = resources.filter(
+    (resource) => !isIgnored(resource) && recordOf(resource) === null,
+  ).length;
   add(withoutState > 0, missingDataMessages.resourceStateMissing({ count: withoutState }));
   const withoutRequestState = resources.filter((resource) => !hasValidRequestState(resource)).length;
   add(withoutRequestState > 0, missingDataMessages.requestStateMissing({ count: withoutRequestState }));
@@ -69,7 +71,9 @@ export function unreportedInputs(snapshot: ClusterSnapshot): string[] {
   const unrecognized = nodes.filter(({ haState }) => haState !== null && !nodeStates.has(haState));
   add(
     resources.length > 0 && unrecognized.length > 0,
-    missingDataMessages.nodeHaStateUnrecognized({ nodes: unrecognized.map(({ name }) => sanitizeName(name)).join(', ') }),
+    missingDataMessages.nodeHaStateUnrecognized({
+      nodes: unrecognized.map(({ name }) => sanitizeName(name)).join(', '),
+    }),
   );
   unknowns.push(...unknownNodeCaveats(snapshot));
   add(
@@ -113,7 +117,9 @@ function ruleCaveats(snapshot: ClusterSnapshot): string[] {
           .map((node) => missingDataMessages.ruleListsUnknownNode({ rule: label({ name }), node: node.name }))
       : [];
   return [
-    ...rules.filter(({ disabled }) => !disabled).flatMap((rule) => unknownNodeCaveats(checkMessages.ruleLabel, rule)),
+    ...rules
+      .filter(({ disabled }) => !disabled)
+      .flatMap((rule) => unknownNodeCaveats(checkMessages.ruleLabel, rule)),
     ...groups.flatMap((group) => unknownNodeCaveats(checkMessages.groupLabel, group)),
     ...missingGuests(snapshot),
     ...unclearRules(snapshot).flatMap(({ why }) => why),

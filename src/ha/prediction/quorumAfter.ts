@@ -1,5 +1,5 @@
 import type { WhatIf } from '../../contract/model/whatIf.ts';
-import type { ClusterSnapshot } from './clusterPicture.ts';
+import type { ClusterSnapshot } from './clusterSnapshot.ts';
 
 /**
  * Calculates the votes that remain after nodes fail. The required votes do not change, because corosync does not

@@ -1,6 +1,6 @@
 import type { HaGroup, HaResource } from '../../contract/model/placement.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
-import type { ClusterSnapshot } from './clusterPicture.ts';
+import type { ClusterSnapshot } from './clusterSnapshot.ts';
 
 /**
  * Returns whether a resource fails back to a preferred node, or `null` if that was not reported. For a group member,

@@ -2,7 +2,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import type { LoadMetrics } from '../haEnvironment.ts';
 import { byCodeUnit } from '../haRecords.ts';
-import { type ClusterSnapshot, isIgnored } from './clusterPicture.ts';
+import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
 import { guestsBySid } from './guestIds.ts';
 
 /**
@@ -45,7 +45,11 @@ export function loadCaveats(snapshot: ClusterSnapshot): string[] {
     case 'static':
       return [...nodeCaveats(snapshot), ...guestCaveats(snapshot)];
     case 'dynamic':
-      return [missingDataMessages.dynamicLoadApproximated(), ...nodeCaveats(snapshot), ...guestCaveats(snapshot)];
+      return [
+        missingDataMessages.dynamicLoadApproximated(),
+        ...nodeCaveats(snapshot),
+        ...guestCaveats(snapshot),
+      ];
   }
 }
 

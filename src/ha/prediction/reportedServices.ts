@@ -3,7 +3,7 @@ import { byCodeUnit, type ServiceConfig, type ServiceRecord } from '../haRecords
 import { readRules, rulesOfGroups } from '../rules/affinityRules.ts';
 import { findInfeasibleRules } from '../rules/checkRules.ts';
 import { type CompiledRules, compileFeasible } from '../rules/compileRules.ts';
-import { type ClusterSnapshot, configOf, isRejected, recordOf, sectionsOf } from './clusterPicture.ts';
+import { type ClusterSnapshot, configOf, isRejected, recordOf, sectionsOf } from './clusterSnapshot.ts';
 import { reportedFailback } from './reportedFailback.ts';
 import { loadMetrics } from './reportedLoad.ts';
 import { connectedResources, unclearRules } from './unclearRules.ts';

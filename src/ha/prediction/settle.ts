@@ -1,7 +1,7 @@
 import type { ServiceRecord } from '../haRecords.ts';
-import type { ClusterSnapshot } from './clusterPicture.ts';
-import { SimulatedRound, availableNodes } from './foreseenRound.ts';
+import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import { reportedServices } from './reportedServices.ts';
+import { availableNodes, SimulatedRound } from './simulatedRound.ts';
 
 /** The simulation stops after this many rounds if resources keep moving. A drain takes two to four. */
 const maxRounds = 20;

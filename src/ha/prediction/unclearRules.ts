@@ -1,9 +1,9 @@
 import type { HaGroup, HaRule } from '../../contract/model/placement.ts';
 import { checkMessages } from '../checks/checkMessages.ts';
-import { sanitizeName } from '../checks/findingText.ts';
+import { sanitizeName } from '../checks/formatNames.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { type AffinityRule, ruleIdOfGroup } from '../rules/affinityRules.ts';
-import type { ClusterSnapshot } from './clusterPicture.ts';
+import type { ClusterSnapshot } from './clusterSnapshot.ts';
 
 /** A rule or group whose effect cannot be determined. */
 export interface UnclearRule {
@@ -40,7 +40,10 @@ export function unclearRules({
  * Returns these resources and all that are connected to them through rules, because an ignored rule can invalidate
  * others.
  */
-export function connectedResources(sids: Iterable<string>, rules: readonly AffinityRule[]): ReadonlySet<string> {
+export function connectedResources(
+  sids: Iterable<string>,
+  rules: readonly AffinityRule[],
+): ReadonlySet<string> {
   const connected = new Set(sids);
   for (let before = 0; before !== connected.size; ) {
     before = connected.size;
@@ -52,7 +55,8 @@ export function connectedResources(sids: Iterable<string>, rules: readonly Affin
 
 function groupProblems(group: HaGroup): string[] {
   const why = priorityProblems(checkMessages.groupLabel, group);
-  if (group.nodes.length === 0) why.push(missingDataMessages.groupNodesMissing({ group: sanitizeName(group.name) }));
+  if (group.nodes.length === 0)
+    why.push(missingDataMessages.groupNodesMissing({ group: sanitizeName(group.name) }));
   if (group.restricted === null)
     why.push(missingDataMessages.groupRestrictedMissing({ group: sanitizeName(group.name) }));
   return why;
@@ -74,11 +78,17 @@ function ruleProblems(rule: HaRule): string[] {
   return why;
 }
 
-function priorityProblems(label: typeof checkMessages.ruleLabel, { name, nodes }: HaRule | HaGroup): string[] {
+function priorityProblems(
+  label: typeof checkMessages.ruleLabel,
+  { name, nodes }: HaRule | HaGroup,
+): string[] {
   return nodes
     .filter(({ priority }) => !isReadable(priority))
     .map((node) =>
-      missingDataMessages.invalidPriority({ rule: label({ name: sanitizeName(name) }), node: sanitizeName(node.name) }),
+      missingDataMessages.invalidPriority({
+        rule: label({ name: sanitizeName(name) }),
+        node: sanitizeName(node.name),
+      }),
     );
 }
 

@@ -2,20 +2,20 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
-import { LocalResourceChecker } from '../ties/tiedGuests.ts';
-import { type ClusterSnapshot, isIgnored } from './clusterPicture.ts';
+import { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
+import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
 import { sidOf } from './guestIds.ts';
-import { unrecoverable } from './leftAlone.ts';
 import { targetsAfter } from './loadAfter.ts';
 import { isSupposedToRun } from './maintenanceState.ts';
-import { isPlacementUnread, hasValidRequestState, missingInputs } from './missingInputs.ts';
-import { simulateRecovery } from './placedAnew.ts';
+import { hasValidRequestState, isPlacementUnread, missingInputs } from './missingInputs.ts';
 import { predictionMessages } from './predictionMessages.ts';
+import { predictStarts, startCaveats } from './predictStarts.ts';
 import { isQuorateSide, quorumAfter } from './quorumAfter.ts';
 import { type ReportedServices, reportedServices } from './reportedServices.ts';
-import { violatedRules } from './ruleWords.ts';
-import { predictStarts, startCaveats } from './startThere.ts';
+import { violatedRules } from './ruleViolations.ts';
+import { simulateRecovery } from './simulateRecovery.ts';
 import { fenceS, timelineOf } from './timeline.ts';
+import { unrecoverable } from './unrecoverable.ts';
 import { quorumLoss, withoutQuorum } from './withoutQuorum.ts';
 
 /**
@@ -79,9 +79,13 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
   const offline = new Set(nodeNames);
   const lost = [...offline];
   const unknownNodes = lost.filter((name) => snapshot.nodes.every((node) => node.name !== name));
-  const unknowns = [...unknownNodes.map((name) => missingDataMessages.nodeNotFound({ node: name })), ...missing];
+  const unknowns = [
+    ...unknownNodes.map((name) => missingDataMessages.nodeNotFound({ node: name })),
+    ...missing,
+  ];
   const quorum = quorumAfter(snapshot, offline);
-  if (quorum.holds === null && unknownNodes.length === 0) unknowns.push(missingDataMessages.votesIncomplete());
+  if (quorum.holds === null && unknownNodes.length === 0)
+    unknowns.push(missingDataMessages.votesIncomplete());
   const { state: fencing } = snapshot.cluster.fencing;
   const isDisarmed = fencing === 'disarmed' || fencing === 'disarming';
   const loss = quorum.holds === false ? quorumLoss(snapshot, offline) : null;
@@ -91,7 +95,10 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
   const down = new Set([...offline, ...(loss?.resets ?? [])]);
   const outcomes = (
     placed !== null
-      ? predictStarts({ ...placed, outcomes: placed.outcomes.map((outcome) => markUnpredictable(outcome, prepared)) }, localResources)
+      ? predictStarts(
+          { ...placed, outcomes: placed.outcomes.map((outcome) => markUnpredictable(outcome, prepared)) },
+          localResources,
+        )
       : snapshot.resources.map((resource) =>
           loss !== null
             ? withoutQuorum(resource, offline, loss)
@@ -119,7 +126,9 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
     brokenRules: quorum.holds === true ? violatedRules(snapshot, outcomes, services.ignoredRules) : [],
     timeline: timelineOf({
       lost,
-      off: snapshot.nodes.flatMap(({ name, online }) => (offline.has(name) && online === false ? [name] : [])),
+      off: snapshot.nodes.flatMap(({ name, online }) =>
+        offline.has(name) && online === false ? [name] : [],
+      ),
       quorum,
       isMasterLost: offline.has(snapshot.cluster.master.node ?? ''),
       resets: [...(loss?.resets ?? [])],
@@ -129,9 +138,14 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
   };
 }
 
-function whyUnclear(snapshot: ClusterSnapshot, { unpredictable }: ReportedServices): (sid: string) => string | null {
+function whyUnclear(
+  snapshot: ClusterSnapshot,
+  { unpredictable }: ReportedServices,
+): (sid: string) => string | null {
   const isUnread = isPlacementUnread(snapshot);
-  const unreported = new Set(snapshot.resources.filter((one) => !hasValidRequestState(one)).map(({ sid }) => sid));
+  const unreported = new Set(
+    snapshot.resources.filter((one) => !hasValidRequestState(one)).map(({ sid }) => sid),
+  );
   return (sid) => {
     if (isUnread) return predictionMessages.rulesNotLoaded();
     if (unpredictable.has(sid)) return predictionMessages.ruleNotUnderstood();
@@ -150,9 +164,15 @@ function markUnpredictable(outcome: ResourceOutcome, prepared: PreparedSnapshot)
 }
 
 /** Marks a running resource that HA will not recover as down if its node is down. */
-function stopsWithNode(outcome: ResourceOutcome, down: ReadonlySet<string>, prepared: PreparedSnapshot): ResourceOutcome {
+function stopsWithNode(
+  outcome: ResourceOutcome,
+  down: ReadonlySet<string>,
+  prepared: PreparedSnapshot,
+): ResourceOutcome {
   const why =
-    outcome.fate === 'stays' && down.has(outcome.from ?? '') ? prepared.unrecoverable.get(outcome.sid) : undefined;
+    outcome.fate === 'stays' && down.has(outcome.from ?? '')
+      ? prepared.unrecoverable.get(outcome.sid)
+      : undefined;
   return why === undefined ? outcome : { ...outcome, fate: 'down', why };
 }
 

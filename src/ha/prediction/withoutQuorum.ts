@@ -1,8 +1,8 @@
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
-import type { ClusterSnapshot } from './clusterPicture.ts';
-import { isSupposedToRun, isActive } from './maintenanceState.ts';
+import type { ClusterSnapshot } from './clusterSnapshot.ts';
+import { isActive, isSupposedToRun } from './maintenanceState.ts';
 import { predictionMessages } from './predictionMessages.ts';
 
 /** The effect of quorum loss on the remaining nodes. */

@@ -4,7 +4,7 @@ import type { FaultRegistry } from '../faults/fault.ts';
 import type { RequestLog } from '../requestLog.ts';
 import type { ScenarioRunner } from '../scenario/scenarioRunner.ts';
 import type { NodeListener } from '../server.ts';
-import { type WorldBehavior, WorldCommandError } from '../world/behaviour.ts';
+import { type WorldBehavior, WorldCommandError } from '../world/behavior.ts';
 import type { World } from '../world/world.ts';
 
 /** The parts of one cluster that admin routes can access. */

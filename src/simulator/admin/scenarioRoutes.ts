@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { scenarioIds } from '../scenario/scenario.ts';
 import { scenarios } from '../scenario/scenarios.ts';
-import { WorldCommandError } from '../world/behaviour.ts';
+import { WorldCommandError } from '../world/behavior.ts';
 import { AdminError, type AdminRoute, emptyBody, post, route } from './adminRoute.ts';
 
 /** Admin routes that list, start and stop scenarios. */

@@ -3,15 +3,15 @@ import { taskFaultSchema } from '../faults/taskFault.ts';
 import { storeBackup } from '../world/backups.ts';
 import { guestLocks } from '../world/guestLocks.ts';
 import type { SimCluster, SimGuest } from '../world/model.ts';
-import type { SimStorage } from '../world/storageWorld.ts';
+import type { SimStorage } from '../world/storage.ts';
 import type { LiveCluster } from '../world/world.ts';
 import {
   AdminError,
   type AdminRoute,
   type AdminServices,
-  requireCluster,
   emptyBody,
   post,
+  requireCluster,
   type Segments,
 } from './adminRoute.ts';
 

@@ -1,4 +1,4 @@
-import { flag, integer, type Rules, text, allowedValues } from '../parameters.ts';
+import { allowedValues, flag, integer, type Rules, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { pathGuest, pathNode } from '../routes/route.ts';
 import { forBothTypes, type WriteContext, type WriteRoute } from '../writes/writeContext.ts';

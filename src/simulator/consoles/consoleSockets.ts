@@ -11,7 +11,7 @@ import type { ConsoleTicket } from './consoleTickets.ts';
 import { RfbServer } from './rfbServer.ts';
 import { SimulatedTerminal } from './terminal.ts';
 import { TermproxyReader } from './termproxy.ts';
-import { TextScreen } from './textPicture.ts';
+import { TextScreen } from './textScreen.ts';
 
 export interface ConsoleSocketsOptions {
   /** The node that receives the connection. */

@@ -95,7 +95,8 @@ export class ConsoleTickets {
   step(nowMs: number): void {
     for (const ticket of this.#tickets) {
       const ageMs = nowMs - ticket.issuedAtMs;
-      if (ticket.state === 'waiting' && ageMs > connectTimeoutMs) this.end(ticket, nowMs, 'connection timed out');
+      if (ticket.state === 'waiting' && ageMs > connectTimeoutMs)
+        this.end(ticket, nowMs, 'connection timed out');
       if (ticket.state === 'over' && ageMs > ticketLifetimeMs) this.#tickets.delete(ticket);
     }
   }

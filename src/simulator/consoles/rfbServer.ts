@@ -1,6 +1,6 @@
 import { createCipheriv, randomBytes } from 'node:crypto';
 import type { TerminalInput } from './termproxy.ts';
-import type { Area, TextScreen } from './textPicture.ts';
+import type { Area, TextScreen } from './textScreen.ts';
 
 export interface RfbServerOptions {
   readonly name: string;

@@ -1,7 +1,7 @@
 import { parameterError } from '../pveError.ts';
 import type { ClusterView } from '../world/clusterView.ts';
 import { type SimGuest, sidOf } from '../world/model.ts';
-import { isOnNode, type SimStorage } from '../world/storageWorld.ts';
+import { isOnNode, type SimStorage } from '../world/storage.ts';
 import { enumParameter, get, integerParameter, type Route, type RouteContext, reply } from './route.ts';
 import { hasGuestStats, nodeStats } from './stats.ts';
 

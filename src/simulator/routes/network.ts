@@ -11,7 +11,8 @@ export const networkRoutes: readonly Route[] = [
     if (requested === 'vlan') return reply(vlansOf(context));
     if (requested === 'eth') return reply([nic]);
     if (requested === 'bridge') return reply(bridgesOf(context));
-    const isAnyBridge = requested === 'any_bridge' || requested === 'any_local_bridge' || requested === 'include_sdn';
+    const isAnyBridge =
+      requested === 'any_bridge' || requested === 'any_local_bridge' || requested === 'include_sdn';
     // Only bridges that the caller may use or audit.
     const usable = bridgesOf(context).filter(({ iface }) =>
       ['SDN.Audit', 'SDN.Use'].some((privilege) =>

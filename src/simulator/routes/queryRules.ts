@@ -1,4 +1,4 @@
-import { flag, integer, type Rules, text, allowedValues } from '../parameters.ts';
+import { allowedValues, flag, integer, type Rules, text } from '../parameters.ts';
 
 const none: Rules = {};
 const series: Rules = {

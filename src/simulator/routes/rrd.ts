@@ -27,11 +27,7 @@ export function guestSeries(
 }
 
 /** Returns a node's RRD series around its current values. Points from before its boot have only a time. */
-export function nodeSeries(
-  node: SimNode,
-  timeframe: Timeframe,
-  view: ClusterView,
-): Record<string, number>[] {
+export function nodeSeries(node: SimNode, timeframe: Timeframe, view: ClusterView): Record<string, number>[] {
   return timesOf(timeframe, view).map((time) => {
     if (time * 1000 < node.bootedAtMs) return { time };
     const share = 0.8 + 0.4 * smoothNoise(node.loadKey, time * 1000, 1_800_000);

@@ -1,5 +1,5 @@
 import { PveError, parameterError } from '../pveError.ts';
-import { isOnNode, type SimStorage } from '../world/storageWorld.ts';
+import { isOnNode, type SimStorage } from '../world/storage.ts';
 import type { Volume } from '../world/volumes.ts';
 import { usedBytes } from './clusterResources.ts';
 import { enumParameter, get, pathNode, type Route, type RouteContext, reply } from './route.ts';

@@ -24,7 +24,9 @@ export const taskRoutes: readonly Route[] = [
         view.cluster.tasks
           .ofNode(node.name)
           // Proxmox compares without the token's name here, so a token does not see even its own tasks.
-          .filter((task) => task.user.split('!')[0] === context.user || context.hasPrivilege('/', 'Sys.Audit'))
+          .filter(
+            (task) => task.user.split('!')[0] === context.user || context.hasPrivilege('/', 'Sys.Audit'),
+          )
           .slice(0, tasksPerNode)
           .map((task) => {
             const { pid, pstart: _pstart, ...row } = taskRow(task);

@@ -10,7 +10,8 @@ export const groupMigration: Scenario = {
   id: 'group-migration',
   title: scenarioMessages.groupMigrationTitle(),
   description: scenarioMessages.groupMigrationDescription(),
-  isApplicable: (cluster) => cluster.release.haRules && cluster.nodes.size >= 3 && free(cluster.store).length > 0,
+  isApplicable: (cluster) =>
+    cluster.release.haRules && cluster.nodes.size >= 3 && free(cluster.store).length > 0,
   *play({ cluster, report }) {
     const { store } = cluster;
     const members = free(store).slice(0, 2);
@@ -18,7 +19,9 @@ export const groupMigration: Scenario = {
       [...cluster.nodes.keys()].map((node, index) => (index === 0 ? `${node}:2` : node)).join(','),
     );
     try {
-      report(scenarioMessages.groupCreated({ resources: members.map(({ sid }) => sid).join(' and '), group }));
+      report(
+        scenarioMessages.groupCreated({ resources: members.map(({ sid }) => sid).join(' and '), group }),
+      );
       store.groups.set(group, { group, nodes, comment: 'left by an upgrade' });
       for (const resource of members) resource.group = group;
       yield until(() => store.groups.size === 0, 180);

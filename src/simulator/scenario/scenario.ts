@@ -1,4 +1,4 @@
-import type { WorldBehavior } from '../world/behaviour.ts';
+import type { WorldBehavior } from '../world/behavior.ts';
 import type { SimCluster } from '../world/model.ts';
 
 /** A condition that a scenario waits for. Times are in simulated seconds. */

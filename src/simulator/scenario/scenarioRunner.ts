@@ -1,4 +1,4 @@
-import { WorldCommandError } from '../world/behaviour.ts';
+import { WorldCommandError } from '../world/behavior.ts';
 import type { SimCluster } from '../world/model.ts';
 import type { World } from '../world/world.ts';
 import type { ScenarioId, Wait } from './scenario.ts';
@@ -109,7 +109,9 @@ export class ScenarioRunner {
   #isDone({ wait, waitSinceMs }: ActiveScenario): boolean {
     if (wait === null) return true;
     const elapsedSeconds = ((this.#world.nowMs - waitSinceMs) / 1000) * this.#world.speed;
-    return wait.kind === 'time' ? elapsedSeconds >= wait.seconds : wait.condition() || elapsedSeconds >= wait.timeoutSeconds;
+    return wait.kind === 'time'
+      ? elapsedSeconds >= wait.seconds
+      : wait.condition() || elapsedSeconds >= wait.timeoutSeconds;
   }
 
   /** Larger clusters come first, because they show more. */

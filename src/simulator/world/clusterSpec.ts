@@ -3,18 +3,18 @@ import { buildGuest, type GuestSpec } from './guestSpec.ts';
 import { newUid } from './ha/uid.ts';
 import { refreshNode } from './load.ts';
 import {
-  type SimCluster,
   guestOfSid,
   type HaGroup,
   type HaRule,
   moveGuest,
+  type SimCluster,
   type SimNode,
   sidOf,
   timingsFor,
 } from './model.ts';
 import { hashText, type Random } from './random.ts';
 import { type ReleaseName, releaseOf } from './release.ts';
-import { addFiles, buildStorage, type StorageSpec, initializeUsage } from './storageSpec.ts';
+import { addFiles, buildStorage, initializeUsage, type StorageSpec } from './storageSpec.ts';
 import { TaskStore } from './tasks.ts';
 import { VolumeStore } from './volumes.ts';
 

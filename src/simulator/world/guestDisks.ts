@@ -66,7 +66,9 @@ export function mainDisk(type: GuestType, config: ReadonlyMap<string, string>): 
   const disks = disksOf(type, config);
   if (type === 'lxc') return disks.find(({ key }) => key === 'rootfs');
   const command = /order=([^,]+)/.exec(config.get('boot') ?? '')?.[1]?.split(';') ?? [];
-  const first = command.map((key) => disks.find((disk) => disk.key === key)).find((disk) => disk !== undefined);
+  const first = command
+    .map((key) => disks.find((disk) => disk.key === key))
+    .find((disk) => disk !== undefined);
   return first ?? disks.find(({ key }) => /^(?:scsi|virtio|sata|ide)/.test(key));
 }
 

@@ -1,8 +1,8 @@
-import { failureStatus, failureProgress, type TaskFaults } from '../faults/taskFault.ts';
+import { failureProgress, failureStatus, type TaskFaults } from '../faults/taskFault.ts';
 import { applyPending } from './guestConfig.ts';
 import { clearGuestLoad, refreshGuest } from './load.ts';
 import { missingBridge } from './migration.ts';
-import { type SimCluster, type SimGuest, moveGuest } from './model.ts';
+import { moveGuest, type SimCluster, type SimGuest } from './model.ts';
 import type { Random } from './random.ts';
 import { logStamp, runTime, type Task } from './tasks.ts';
 

@@ -1,9 +1,9 @@
 import { broadcastOf } from './broadcast.ts';
-import { uuidOf } from './guestBirth.ts';
 import { refreshDerivedFields } from './guestConfig.ts';
+import { uuidOf } from './guestLifecycle.ts';
 import type { GuestType } from './guestType.ts';
 import { refreshGuest } from './load.ts';
-import type { SimCluster, SimGuest, HaResource } from './model.ts';
+import type { HaResource, SimCluster, SimGuest } from './model.ts';
 import { printSize } from './propertyString.ts';
 import type { Random } from './random.ts';
 import { createSnapshot } from './snapshots.ts';
@@ -55,12 +55,7 @@ export interface GuestSpec {
 }
 
 /** Builds a guest that has existed for a while, with its configuration and volumes. */
-export function buildGuest(
-  spec: GuestSpec,
-  cluster: SimCluster,
-  random: Random,
-  nowMs: number,
-): SimGuest {
+export function buildGuest(spec: GuestSpec, cluster: SimCluster, random: Random, nowMs: number): SimGuest {
   const type = spec.type ?? 'qemu';
   const status = spec.template === true ? 'stopped' : (spec.status ?? 'running');
   const runs = status !== 'stopped';
@@ -155,11 +150,7 @@ function addVolume(
 }
 
 /** Returns the configuration that Proxmox's creation wizard would write. */
-function defaultConfig(
-  cluster: SimCluster,
-  guest: SimGuest,
-  volid: string,
-): [key: string, value: string][] {
+function defaultConfig(cluster: SimCluster, guest: SimGuest, volid: string): [key: string, value: string][] {
   const { qemu } = cluster.release;
   const megabytes = String(Math.round(guest.memoryBytes / 1024 ** 2));
   const size = printSize(guest.diskBytes);

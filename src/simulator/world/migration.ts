@@ -1,7 +1,7 @@
 import { isCdrom, isCloudInit, isDiskKey, parseDisk, unusedOf, volumeOf } from './guestDisks.ts';
 import type { SimCluster, SimGuest } from './model.ts';
 import { parseOptions } from './propertyString.ts';
-import { isOnNode } from './storageWorld.ts';
+import { isOnNode } from './storage.ts';
 import { storageOf } from './volumes.ts';
 
 /** A guest's volume on a storage that only its own node can access. */

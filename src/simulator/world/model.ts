@@ -1,7 +1,7 @@
 import type { LrmRecord, ManagerRecord } from '../../ha/haRecords.ts';
 import type { GuestType } from './guestType.ts';
 import type { Release } from './release.ts';
-import type { SimStorage } from './storageWorld.ts';
+import type { SimStorage } from './storage.ts';
 import type { TaskStore } from './tasks.ts';
 import type { VolumeStore } from './volumes.ts';
 

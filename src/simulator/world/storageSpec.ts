@@ -1,6 +1,6 @@
 import type { SimCluster } from './model.ts';
 import type { Random } from './random.ts';
-import type { SimStorage } from './storageWorld.ts';
+import type { SimStorage } from './storage.ts';
 
 const gib = 1024 ** 3;
 const dayS = 86_400;

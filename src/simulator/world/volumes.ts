@@ -1,5 +1,5 @@
 import type { GuestType } from './guestType.ts';
-import type { SimStorage } from './storageWorld.ts';
+import type { SimStorage } from './storage.ts';
 
 /** Volume content types, as named in the storage configuration. */
 export type VolumeContent = 'images' | 'rootdir' | 'iso' | 'vztmpl' | 'import' | 'backup';

@@ -1,4 +1,10 @@
-import { failureStatus, failureProgress, taskListLockError, type TaskFault, type TaskFaults } from '../faults/taskFault.ts';
+import {
+  failureProgress,
+  failureStatus,
+  type TaskFault,
+  type TaskFaults,
+  taskListLockError,
+} from '../faults/taskFault.ts';
 import { PveError } from '../pveError.ts';
 import type { GuestType } from './guestType.ts';
 import type { SimCluster } from './model.ts';

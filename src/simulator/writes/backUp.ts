@@ -1,4 +1,4 @@
-import { flag, integer, type Rules, text, allowedValues } from '../parameters.ts';
+import { allowedValues, flag, integer, type Rules, text } from '../parameters.ts';
 import { parameterError } from '../pveError.ts';
 import { requestStateOf } from '../routes/haTexts.ts';
 import { storeBackup } from '../world/backups.ts';
@@ -11,7 +11,7 @@ import { logStamp, runTime, type Task } from '../world/tasks.ts';
 import type { Volume } from '../world/volumes.ts';
 import type { Stage } from '../world/workers.ts';
 import { storageId } from './formats.ts';
-import { requirePrivileges, type WriteContext, type WriteRoute, guestTypeLabel } from './writeContext.ts';
+import { guestTypeLabel, requirePrivileges, type WriteContext, type WriteRoute } from './writeContext.ts';
 
 const gib = 1024 ** 3;
 const progressLines = 9;
@@ -63,7 +63,8 @@ function backUp(context: WriteContext): string {
   requirePrivileges(context, { path: `/storage/${storage}`, privileges: ['Datastore.AllocateSpace'] });
   if (params['prune-backups'] !== undefined)
     requirePrivileges(context, { path: `/storage/${storage}`, privileges: ['Datastore.Allocate'] });
-  for (const vmid of requested) requirePrivileges(context, { path: `/vms/${vmid}`, privileges: ['VM.Backup'] });
+  for (const vmid of requested)
+    requirePrivileges(context, { path: `/vms/${vmid}`, privileges: ['VM.Backup'] });
   // Guests on other nodes are silently skipped.
   const here = requested.filter((vmid) => [node, undefined].includes(cluster.store.guestNodes.get(vmid)));
   if (here.length === 0) return 'OK';

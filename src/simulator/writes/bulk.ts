@@ -7,7 +7,7 @@ import { nodeName } from './formats.ts';
 import { migrateGuest } from './migrateGuest.ts';
 import { pause } from './pauseGuest.ts';
 import { power } from './power.ts';
-import { requirePrivileges, type WriteContext, type WriteRoute, guestTypeLabel } from './writeContext.ts';
+import { guestTypeLabel, requirePrivileges, type WriteContext, type WriteRoute } from './writeContext.ts';
 
 type BulkAction = 'start' | 'shutdown' | 'suspend' | 'migrate';
 

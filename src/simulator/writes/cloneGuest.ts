@@ -1,10 +1,10 @@
-import { flag, integer, number, type Rules, required, text, vmidRule, allowedValues } from '../parameters.ts';
+import { allowedValues, flag, integer, number, type Rules, required, text, vmidRule } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { pathGuest } from '../routes/route.ts';
-import { addGuest, newMac, newUuid, removeGuest, setConfig } from '../world/guestBirth.ts';
 import { diskDefaultKey, disksOf, type GuestDisk, isCloudInit } from '../world/guestDisks.ts';
+import { addGuest, newMac, newUuid, removeGuest, setConfig } from '../world/guestLifecycle.ts';
 import type { GuestType } from '../world/guestType.ts';
-import { type SimGuest, moveGuest } from '../world/model.ts';
+import { moveGuest, type SimGuest } from '../world/model.ts';
 import { parseOptions, printOptions, printSize } from '../world/propertyString.ts';
 import type { Task } from '../world/tasks.ts';
 import { storageOf, type Volume } from '../world/volumes.ts';
@@ -14,6 +14,7 @@ import { freeVolumes, requireDiskStorage, requireStorage } from './diskWrites.ts
 import { name, nodeName, poolId, storageId } from './formats.ts';
 import {
   forBothTypes,
+  guestTypeLabel,
   requireAllocate,
   requireFreeVmid,
   requireIdle,
@@ -21,7 +22,6 @@ import {
   requireQuorum,
   requireUnlocked,
   type WriteContext,
-  guestTypeLabel,
 } from './writeContext.ts';
 
 const gib = 1024 ** 3;

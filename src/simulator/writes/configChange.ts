@@ -1,7 +1,7 @@
 import { PveError, parameterError } from '../pveError.ts';
-import { flagKeys, setFlagKey } from '../world/guestBirth.ts';
 import { applyPending, refreshDerivedFields } from '../world/guestConfig.ts';
 import { diskDefaultKey, isCdrom, isDiskKey, markUnused, parseDisk, volumeOf } from '../world/guestDisks.ts';
+import { flagKeys, setFlagKey } from '../world/guestLifecycle.ts';
 import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest } from '../world/model.ts';
 import { createDisks } from './diskWrites.ts';
@@ -62,13 +62,7 @@ function waits(guest: SimGuest, key: string, value: string): boolean {
   );
 }
 
-function deleteKey(
-  { view }: WriteContext,
-  guest: SimGuest,
-  node: string,
-  key: string,
-  log: string[],
-): void {
+function deleteKey({ view }: WriteContext, guest: SimGuest, node: string, key: string, log: string[]): void {
   if (setFlagKey(guest, key, null)) return;
   if (guest.type === 'lxc') {
     if (neededByContainers.has(key)) throw new PveError(500, `unable to delete required option '${key}'\n`);
@@ -161,7 +155,9 @@ function rejectedSetting(
   const reason = fault.error ?? 'device is busy';
   const said = {
     qemu:
-      startedAtMs === null ? `unable to apply pending change ${key} : ${reason}` : `hotplug problem - ${reason}`,
+      startedAtMs === null
+        ? `unable to apply pending change ${key} : ${reason}`
+        : `hotplug problem - ${reason}`,
     lxc: `unable to hotplug ${key}: ${reason}`,
   }[type];
   return { key, error: parameterError({ [key]: `${said}\n` }) };

@@ -1,4 +1,4 @@
-import { flag, integer, number, type Rules, text, allowedValues } from '../parameters.ts';
+import { allowedValues, flag, integer, number, type Rules, text } from '../parameters.ts';
 import type { GuestType } from '../world/guestType.ts';
 import {
   efidisk,

@@ -1,5 +1,5 @@
-import { newUuid } from '../world/guestBirth.ts';
 import { disksOf } from '../world/guestDisks.ts';
+import { newUuid } from '../world/guestLifecycle.ts';
 import { qemuConfigRules } from './configRules.ts';
 import { checkCreation, checkSettings, creationRules, startCreation } from './guestCreation.ts';
 import { uniqueTags, withMac } from './storedValues.ts';

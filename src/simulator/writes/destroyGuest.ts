@@ -1,14 +1,14 @@
 import { flag, type Rules } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { pathGuest } from '../routes/route.ts';
-import { removeGuest } from '../world/guestBirth.ts';
 import { disksOf, unusedOf } from '../world/guestDisks.ts';
 import { stopGuest } from '../world/guestJobs.ts';
+import { removeGuest } from '../world/guestLifecycle.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { type SimGuest, sidOf } from '../world/model.ts';
 import type { Task } from '../world/tasks.ts';
 import { removeFromHa } from './haSections.ts';
-import { forBothTypes, requireUnlocked, type WriteContext, guestTypeLabel } from './writeContext.ts';
+import { forBothTypes, guestTypeLabel, requireUnlocked, type WriteContext } from './writeContext.ts';
 
 const rules: Readonly<Record<GuestType, Rules>> = {
   qemu: { purge: flag, 'destroy-unreferenced-disks': flag, skiplock: flag },

@@ -1,14 +1,14 @@
 import { isIPv4, isIPv6 } from 'node:net';
 import {
+  allowedValues,
   flag,
   integer,
-  validationError,
   number,
   type Rule,
   type Rules,
   required,
   text,
-  allowedValues,
+  validationError,
 } from '../parameters.ts';
 
 /*

@@ -1,8 +1,8 @@
 import { PveError, parameterError } from '../pveError.ts';
-import { diskDefaultKey, isCdrom, isDiskKey, parseDisk, parseAllocation } from '../world/guestDisks.ts';
+import { diskDefaultKey, isCdrom, isDiskKey, parseAllocation, parseDisk } from '../world/guestDisks.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { type Options, printOptions, printSize } from '../world/propertyString.ts';
-import type { SimStorage } from '../world/storageWorld.ts';
+import type { SimStorage } from '../world/storage.ts';
 import { StorageError, storageOf, type Volume } from '../world/volumes.ts';
 import { requirePrivileges, type WriteContext } from './writeContext.ts';
 

@@ -1,16 +1,22 @@
 import { flag, integer, type Rules, required, vmidRule } from '../parameters.ts';
-import { addGuest, removeGuest, setConfig } from '../world/guestBirth.ts';
 import { startGuest } from '../world/guestJobs.ts';
+import { addGuest, removeGuest, setConfig } from '../world/guestLifecycle.ts';
 import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest } from '../world/model.ts';
 import type { Task } from '../world/tasks.ts';
 import type { Volume } from '../world/volumes.ts';
 import { requireBridges, requireMtu } from './bridgePrivileges.ts';
 import { requireConfigPrivileges } from './configPrivileges.ts';
-import { checkDisks, freeVolumes, type CreatedDisks, createDisks } from './diskWrites.ts';
+import { type CreatedDisks, checkDisks, createDisks, freeVolumes } from './diskWrites.ts';
 import { poolId, storageId } from './formats.ts';
 import { addToHa } from './haSections.ts';
-import { requireAllocate, requirePool, requirePrivileges, type WriteContext, guestTypeLabel } from './writeContext.ts';
+import {
+  guestTypeLabel,
+  requireAllocate,
+  requirePool,
+  requirePrivileges,
+  type WriteContext,
+} from './writeContext.ts';
 
 /** Creation parameters for both guest types that are not stored in the configuration. */
 export const creationRules: Rules = {

@@ -1,4 +1,4 @@
-import { required, allowedValues } from '../parameters.ts';
+import { allowedValues, required } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { requireHaLock } from './haSections.ts';
 import type { WriteContext, WriteRoute } from './writeContext.ts';

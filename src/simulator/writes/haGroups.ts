@@ -1,5 +1,5 @@
 import { nodesWithPriority } from '../../ha/rules/sections.ts';
-import { flag, type Params, type Rules, required, text, allowedValues } from '../parameters.ts';
+import { allowedValues, flag, type Params, type Rules, required, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { digestOfSections } from '../routes/haConfig.ts';
 import type { HaGroup } from '../world/model.ts';

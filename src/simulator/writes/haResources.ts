@@ -1,4 +1,4 @@
-import { flag, integer, type Params, type Rules, required, text, allowedValues } from '../parameters.ts';
+import { allowedValues, flag, integer, type Params, type Rules, required, text } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { digestOfSections } from '../routes/haConfig.ts';
 import { isManagedSid } from '../world/ha/isManaged.ts';
@@ -14,7 +14,9 @@ const settings: Rules = {
   group: text(),
   max_relocate: integer(0),
   max_restart: integer(0),
-  state: allowedValues(...(['started', 'stopped', 'enabled', 'disabled', 'ignored'] satisfies RequestState[])),
+  state: allowedValues(
+    ...(['started', 'stopped', 'enabled', 'disabled', 'ignored'] satisfies RequestState[]),
+  ),
 };
 const privileges = [{ path: '/', privileges: ['Sys.Console'] }];
 const groupsMigratedMessage = "invalid parameter 'group': ha groups have been migrated to rules\n";

@@ -1,4 +1,4 @@
-import { flag, type Params, type Rules, required, text, allowedValues } from '../parameters.ts';
+import { allowedValues, flag, type Params, type Rules, required, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { digestOfSections } from '../routes/haConfig.ts';
 import { ruleOfSection, sectionOfRule } from '../world/ha/configSections.ts';
@@ -39,7 +39,8 @@ export const haRuleRoutes: readonly WriteRoute[] = [
     template: '/cluster/ha/rules/{rule}',
     rules: { ...settings, ...controlRules },
     // The allowed parameters depend on the rule's type.
-    rulesFor: (given) => (given.type === undefined ? { type, ...controlRules } : { ...settings, ...controlRules }),
+    rulesFor: (given) =>
+      given.type === undefined ? { type, ...controlRules } : { ...settings, ...controlRules },
     privileges,
     handle: updateRule,
   },

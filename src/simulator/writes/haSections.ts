@@ -1,5 +1,5 @@
 import { PveError } from '../pveError.ts';
-import { type SimCluster, type SimGuest, type RequestState, sidOf } from '../world/model.ts';
+import { type RequestState, type SimCluster, type SimGuest, sidOf } from '../world/model.ts';
 import type { WriteContext } from './writeContext.ts';
 
 /** Throws 500 if the HA configuration cannot be locked. */

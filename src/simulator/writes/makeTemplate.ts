@@ -5,10 +5,10 @@ import { disksOf } from '../world/guestDisks.ts';
 import type { SimGuest } from '../world/model.ts';
 import {
   forBothTypes,
+  guestTypeLabel,
   requireUnlocked,
   requireWritableConfig,
   type WriteContext,
-  guestTypeLabel,
 } from './writeContext.ts';
 
 const rules: Rules = { disk: text() };
@@ -36,7 +36,10 @@ function makeTemplate(context: WriteContext): string | null {
       `you can't convert a ${guestTypeLabel(guest.type)} to template if ${isVm ? 'VM' : 'the CT'} is running\n`,
     );
   if (guest.snapshots.size > 0)
-    throw new PveError(500, `unable to create template, because ${guestTypeLabel(guest.type)} contains snapshots\n`);
+    throw new PveError(
+      500,
+      `unable to create template, because ${guestTypeLabel(guest.type)} contains snapshots\n`,
+    );
   requireWritableConfig(context, guest);
   const node = view.nodeOf(guest);
   if (!isVm) {

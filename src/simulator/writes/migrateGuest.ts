@@ -1,4 +1,4 @@
-import { flag, integer, number, type Rules, required, text, allowedValues } from '../parameters.ts';
+import { allowedValues, flag, integer, number, type Rules, required, text } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { pathGuest } from '../routes/route.ts';
 import { isCloudInit } from '../world/guestDisks.ts';
@@ -13,14 +13,20 @@ import {
   missingBridge,
   missingStorages,
 } from '../world/migration.ts';
-import { type SimCluster, type SimGuest, moveGuest } from '../world/model.ts';
+import { moveGuest, type SimCluster, type SimGuest } from '../world/model.ts';
 import { logStamp, runTime, type Task } from '../world/tasks.ts';
 import { storageOf } from '../world/volumes.ts';
 import type { Stage } from '../world/workers.ts';
-import { requestHaMove } from './askHa.ts';
 import { requireDiskStorage } from './diskWrites.ts';
 import { nodeName } from './formats.ts';
-import { forBothTypes, requireQuorum, requireUnlocked, type WriteContext, guestTypeLabel } from './writeContext.ts';
+import { requestHaMove } from './haRequests.ts';
+import {
+  forBothTypes,
+  guestTypeLabel,
+  requireQuorum,
+  requireUnlocked,
+  type WriteContext,
+} from './writeContext.ts';
 
 const gib = 1024 ** 3;
 const progressLines = 5;

@@ -1,4 +1,4 @@
-import { flag, integer, number, type Rules, required, text, vmidRule, allowedValues } from '../parameters.ts';
+import { allowedValues, flag, integer, number, type Rules, required, text, vmidRule } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { pathGuest } from '../routes/route.ts';
 import { digestOfGuest } from '../world/guestConfig.ts';

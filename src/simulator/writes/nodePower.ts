@@ -1,4 +1,4 @@
-import { required, allowedValues } from '../parameters.ts';
+import { allowedValues, required } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { pathNode } from '../routes/route.ts';
 import type { WriteRoute } from './writeContext.ts';

@@ -4,7 +4,7 @@ import { pathGuest } from '../routes/route.ts';
 import { startGuest, stopGuest } from '../world/guestJobs.ts';
 import type { SimGuest } from '../world/model.ts';
 import type { Stage } from '../world/workers.ts';
-import { forBothTypes, requireUnlocked, type WriteContext, guestTypeLabel } from './writeContext.ts';
+import { forBothTypes, guestTypeLabel, requireUnlocked, type WriteContext } from './writeContext.ts';
 
 type Action = 'suspend' | 'resume';
 

@@ -8,8 +8,14 @@ import { missingBridge } from '../world/migration.ts';
 import type { SimGuest } from '../world/model.ts';
 import { parseOptions } from '../world/propertyString.ts';
 import type { Task } from '../world/tasks.ts';
-import { requestHaStart, requestHaStop } from './askHa.ts';
-import { forBothTypes, requireQuorum, requireUnlocked, type WriteContext, guestTypeLabel } from './writeContext.ts';
+import { requestHaStart, requestHaStop } from './haRequests.ts';
+import {
+  forBothTypes,
+  guestTypeLabel,
+  requireQuorum,
+  requireUnlocked,
+  type WriteContext,
+} from './writeContext.ts';
 
 type Action = 'start' | 'stop' | 'shutdown' | 'reboot' | 'reset';
 
@@ -70,7 +76,11 @@ export function power(context: WriteContext, action: Action): string {
   }
 }
 
-function requestHaAction(context: WriteContext, guest: SimGuest, action: 'start' | 'stop' | 'shutdown'): string {
+function requestHaAction(
+  context: WriteContext,
+  guest: SimGuest,
+  action: 'start' | 'stop' | 'shutdown',
+): string {
   const { params } = context;
   if (action === 'start') return requestHaStart(context, guest);
   if (params['overrule-shutdown'] === '1')

@@ -39,7 +39,8 @@ export function runWrite({ match, view, live, identity, given }: WriteCall): unk
     params: given,
   };
   const rejection = live.workers.faults.take('refuse', '', ...guestsOf(parameters, given));
-  if (rejection !== null) throw new PveError(rejection.status ?? 500, `${rejection.error ?? 'got timeout'}\n`);
+  if (rejection !== null)
+    throw new PveError(rejection.status ?? 500, `${rejection.error ?? 'got timeout'}\n`);
   for (const check of route.privileges ?? []) requirePrivileges(context, check);
   const params = checkCall(parameters.vmid, given, route.rulesFor?.(given) ?? route.rules);
   if (params.skiplock === '1' && identity.user !== 'root@pam')

@@ -1,4 +1,4 @@
-import { newMac } from '../world/guestBirth.ts';
+import { newMac } from '../world/guestLifecycle.ts';
 import { parseOptions, printOptions } from '../world/propertyString.ts';
 import type { Random } from '../world/random.ts';
 

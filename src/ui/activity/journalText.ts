@@ -28,9 +28,13 @@ export function journalText({ connectionName, entries, isTruncated }: JournalInp
 
 function entryLines(entry: AuditEntry): string[] {
   const at = entry.at === null ? activityMessages.timeNotReported() : utcText(entry.at);
-  const line = [at, `#${entry.seq}`, journalState(entry).label, actorName(entry.actor), journalActionLabel(entry)].join(
-    '  ',
-  );
+  const line = [
+    at,
+    `#${entry.seq}`,
+    journalState(entry).label,
+    actorName(entry.actor),
+    journalActionLabel(entry),
+  ].join('  ');
   const message = plainText(entry.message ?? '', 300);
   return message === '' ? [line] : [line, `    ${message}`];
 }

@@ -4,7 +4,7 @@ import type { Block, PageBlock } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { requestGuestLabel } from '../changes/guestLabel.ts';
+import { requestGuestLabel } from '../changes/requestGuestLabel.ts';
 import { explainedState, section, text } from '../pages/blocks.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 import { requestPageMessages } from './requestPageMessages.ts';

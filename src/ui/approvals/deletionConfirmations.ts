@@ -3,8 +3,8 @@ import { plainText } from '../../base/text.ts';
 import type { DeletionComparison, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
-import { requestGuestLabel } from '../changes/guestLabel.ts';
-import { dataLossWarning, withSnapshot, actionMessagesOf } from '../changes/requestWords.ts';
+import { actionMessagesOf, dataLossWarning, withSnapshot } from '../changes/requestActions.ts';
+import { requestGuestLabel } from '../changes/requestGuestLabel.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 

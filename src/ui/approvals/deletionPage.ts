@@ -8,22 +8,22 @@ import type { StateView } from '../../contract/stateView.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
-import { operationButton } from '../../domain/text/verbButton.ts';
+import { operationButton } from '../../domain/text/operationButtons.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { allowanceOf, deletionState } from '../changes/deletionStates.ts';
-import { withClusterDisplayName, requestGuestLabel } from '../changes/guestLabel.ts';
 import { formatIntentError } from '../changes/intentErrors.ts';
-import { actionMessagesOf } from '../changes/requestWords.ts';
+import { actionMessagesOf } from '../changes/requestActions.ts';
+import { requestGuestLabel, withClusterDisplayName } from '../changes/requestGuestLabel.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { buttons, explainedState, lines, pageButton, section, text } from '../pages/blocks.ts';
-import type { PageController, PageContent, PageServices } from '../pages/consolePage.ts';
+import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 import { deletionBanners } from './deletionBanners.ts';
 import { type ComparisonResult, comparisonSection } from './deletionComparison.ts';
 import { requestedByText } from './deletionConfirmations.ts';
-import { sideEffectLines, haImpactLines, dataLossLines } from './deletionLoss.ts';
+import { dataLossLines, haImpactLines, sideEffectLines } from './deletionImpact.ts';
 import type { DeletionAddress } from './deletionRows.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 
@@ -139,7 +139,8 @@ class DeletionPage extends BasePage implements PageController {
     const connection = this.#poller.connection(connectionId);
     try {
       const request =
-        this.#poller.request(connectionId, requestId) ?? (await connection?.intent.deletionRequest(requestId));
+        this.#poller.request(connectionId, requestId) ??
+        (await connection?.intent.deletionRequest(requestId));
       this.#failure = null;
       if (request !== undefined) this.#setRequest(request);
     } catch (error) {
@@ -153,7 +154,8 @@ class DeletionPage extends BasePage implements PageController {
     const version = `${request.state}/${request.updated_at}`;
     const isOpen = request.state === 'pending' || request.state === 'approved';
     const nowMs = this.#services.clock.now();
-    if (version === this.#comparedVersion && !(isOpen && nowMs - this.#comparedAtMs >= comparisonTtlMs)) return;
+    if (version === this.#comparedVersion && !(isOpen && nowMs - this.#comparedAtMs >= comparisonTtlMs))
+      return;
     this.#comparedVersion = version;
     this.#comparedAtMs = nowMs;
     void this.#compare(version);
@@ -210,7 +212,9 @@ export function deletionContent(input: DeletionPageInput): PageContent {
   return {
     ...header,
     subtitle:
-      request.node === null ? requestGuestLabel(request) : `${requestGuestLabel(request)}/${plainText(request.node, 60)}`,
+      request.node === null
+        ? requestGuestLabel(request)
+        : `${requestGuestLabel(request)}/${plainText(request.node, 60)}`,
     state: [{ state }],
     banners: deletionBanners(request, comparison, failure),
     summary: state.label,
@@ -280,7 +284,10 @@ function decisionButtons(request: DeletionRequest): (ActionButton | null)[] {
     pageButton('compare', requestPageMessages.compare()),
     isOpen
       ? {
-          ...button('execute', `${actionMessagesOf(request).command({ guest: requestGuestLabel(request) })}…`),
+          ...button(
+            'execute',
+            `${actionMessagesOf(request).command({ guest: requestGuestLabel(request) })}…`,
+          ),
           isDanger: true,
         }
       : null,

@@ -6,8 +6,8 @@ import { actorName } from '../../domain/text/actorName.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { allowanceOf, deletionState, needsMyDecision } from '../changes/deletionStates.ts';
 import { type ListRow, messageRow } from '../changes/listRow.ts';
-import { changeLabel } from '../changes/planWords.ts';
-import { withSnapshot, actionMessagesOf } from '../changes/requestWords.ts';
+import { changeLabel } from '../changes/planText.ts';
+import { actionMessagesOf, withSnapshot } from '../changes/requestActions.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 
@@ -112,7 +112,9 @@ function identityRows(snapshot: ChangesSnapshot): ListRow[] {
   if (me !== null) {
     const isApprover = me.permissions.includes('authorize_deletion_request');
     const user = actorName(me.actor);
-    const label = isApprover ? approvalViewMessages.approver({ user }) : approvalViewMessages.nonApprover({ user });
+    const label = isApprover
+      ? approvalViewMessages.approver({ user })
+      : approvalViewMessages.nonApprover({ user });
     const state = me.four_eyes
       ? stateView(
           approvalViewMessages.fourEyesEnforced,

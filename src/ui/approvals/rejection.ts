@@ -1,8 +1,8 @@
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { requestGuestLabel } from '../changes/guestLabel.ts';
-import { actionMessagesOf } from '../changes/requestWords.ts';
+import { actionMessagesOf } from '../changes/requestActions.ts';
+import { requestGuestLabel } from '../changes/requestGuestLabel.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 
 /** The prompt and the result message for rejecting approval requests. */
@@ -22,7 +22,9 @@ export function rejectionPrompt(requests: readonly DeletionRequest[]): {
   if (requests.length === 1 && first !== undefined)
     return { title: actionMessagesOf(first).rejectTitle({ guest: requestGuestLabel(first) }), prompt };
   const others =
-    guests.length > maxNamedGuests ? ` ${changeTextMessages.andMore({ count: guests.length - maxNamedGuests })}` : '';
+    guests.length > maxNamedGuests
+      ? ` ${changeTextMessages.andMore({ count: guests.length - maxNamedGuests })}`
+      : '';
   return {
     title: approvalViewMessages.rejectManyTitle({ count: guests.length }),
     prompt: `${guests.slice(0, maxNamedGuests).join(', ')}${others}. ${prompt}`,

@@ -24,9 +24,15 @@ export function addressBanners(model: FleetModel, entry: ClusterEntry, nowMs: nu
   const serverMs = nowMs - model.clockOffsetMs(entry.connection.id);
   return endpoints.flatMap((endpoint) => {
     const { error, endpointId, url } = endpoint;
-    if (error === null || transportErrorCodes.has(error.code) || belongsToOfflineNode(model, entry, endpoint)) return [];
+    if (error === null || transportErrorCodes.has(error.code) || belongsToOfflineNode(model, entry, endpoint))
+      return [];
     if (error.sinceMs !== null && serverMs - error.sinceMs < gracePeriodMs) return [];
-    const { summary: what, cause: why, nextStep: next, buttons } = explainFleetError(error, {
+    const {
+      summary: what,
+      cause: why,
+      nextStep: next,
+      buttons,
+    } = explainFleetError(error, {
       connectionName: entry.connection.name,
       clusterName: name,
       connectionId: entry.connection.id,
@@ -46,7 +52,11 @@ export function addressBanners(model: FleetModel, entry: ClusterEntry, nowMs: nu
   });
 }
 
-function belongsToOfflineNode(model: FleetModel, entry: ClusterEntry, { node, url }: ClusterEndpoint): boolean {
+function belongsToOfflineNode(
+  model: FleetModel,
+  entry: ClusterEntry,
+  { node, url }: ClusterEndpoint,
+): boolean {
   const host = url.replace(/^https?:\/\/\[?|\]?(?::\d+)?$/gi, '');
   return [...model.index(entry.id).ids.node].some((id) => {
     const member = model.node(id);

@@ -1,13 +1,13 @@
-import { formatTime } from '../../base/clockText.ts';
+import { formatTime } from '../../base/formatTime.ts';
 import type { ActionButton, Banner, PageAction } from '../../contract/panels.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { type Alarm, isPersistent } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { headlineWithAge, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { describeMissingSections } from '../../domain/model/unreadParts.ts';
-import { headlineWithCluster } from '../../domain/notifications/placedNews.ts';
-import { checkAvailability } from '../operations/whyOff.ts';
+import { describeMissingSections } from '../../domain/model/missingSections.ts';
+import { headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
+import { checkAvailability } from '../operations/availability.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { bannerMessages } from './bannerMessages.ts';
 
@@ -32,20 +32,28 @@ export function alarmBanners(
       alarms
         .filter(
           ({ kind, recordId: about, guests }) =>
-            alarmKind(kind).scope === 'cluster' || about === recordId || guests.some(({ id }) => id === recordId),
+            alarmKind(kind).scope === 'cluster' ||
+            about === recordId ||
+            guests.some(({ id }) => id === recordId),
         )
         .map((alarm) => alarmBanner(model, withoutLinkTo(alarm, recordId))),
     );
   const active = alarms.filter((alarm) => !isPersistent(alarm));
   const persistent = persistentAlarmsBanner(model, alarms.filter(isPersistent), clusters.length > 1);
   if (active.length > 0)
-    return [...dedupeDisabledReasons(active.map((alarm) => alarmBanner(model, alarm, clusters.length > 1))), ...persistent];
+    return [
+      ...dedupeDisabledReasons(active.map((alarm) => alarmBanner(model, alarm, clusters.length > 1))),
+      ...persistent,
+    ];
   const isFullyRead = ({ id, record, connection }: ClusterEntry): boolean =>
     model.lastKnown(id) === null &&
     connection.connection.state.kind === 'live' &&
     describeMissingSections(record).length === 0;
-  const allServersReachable = !isFleetPage || model.connections.every(({ connection }) => connection.state.kind === 'live');
-  return allServersReachable && clusters.length > 0 && clusters.every(isFullyRead) ? [allClearBanner(persistent[0])] : persistent;
+  const allServersReachable =
+    !isFleetPage || model.connections.every(({ connection }) => connection.state.kind === 'live');
+  return allServersReachable && clusters.length > 0 && clusters.every(isFullyRead)
+    ? [allClearBanner(persistent[0])]
+    : persistent;
 }
 
 /** Summarizes the most severe alarms for screen readers, without elapsed times. */
@@ -65,7 +73,8 @@ function visibleAlarms(model: FleetModel, clusters: readonly ClusterEntry[]): Al
   const split = new Set(
     alarms
       .filter(
-        ({ kind, impact: cost, acknowledged }) => kind === 'splitView' && cost !== null && acknowledged === null,
+        ({ kind, impact: cost, acknowledged }) =>
+          kind === 'splitView' && cost !== null && acknowledged === null,
       )
       .map(({ clusterId }) => clusterId),
   );
@@ -117,7 +126,9 @@ export function alarmBanner(model: FleetModel, alarm: Alarm, includeCluster = tr
     tone: acknowledged === null ? tone : 'calm',
     icon,
     what: withCluster(staticHeadline(alarm)),
-    ...(sinceMs === null ? {} : { timedCondition: timedText((age) => withCluster(headlineWithAge(alarm, age))) }),
+    ...(sinceMs === null
+      ? {}
+      : { timedCondition: timedText((age) => withCluster(headlineWithAge(alarm, age))) }),
     why: `${meaning}${by}`,
     guests: {
       named: named.map(({ id: guest, label }) => ({ label, action: { kind: 'open', id: guest } })),
@@ -146,12 +157,18 @@ function allClearBanner(persistent: Banner | undefined): Banner {
 }
 
 /** Combines persistent alarms (configuration risks) into one low-key banner, with one button for each. */
-function persistentAlarmsBanner(model: FleetModel, persistent: readonly Alarm[], includeCluster: boolean): Banner[] {
+function persistentAlarmsBanner(
+  model: FleetModel,
+  persistent: readonly Alarm[],
+  includeCluster: boolean,
+): Banner[] {
   if (persistent.length === 0) return [];
   const named = persistent.slice(0, 3);
   const more = persistent.length - named.length;
   const warnings = named
-    .map((alarm) => (includeCluster ? headlineWithCluster(model, alarm, staticHeadline(alarm)) : staticHeadline(alarm)))
+    .map((alarm) =>
+      includeCluster ? headlineWithCluster(model, alarm, staticHeadline(alarm)) : staticHeadline(alarm),
+    )
     .join('; ');
   const buttons = named.flatMap(({ actions }) => actions.slice(0, 1));
   return [
@@ -189,7 +206,10 @@ function withAvailability(model: FleetModel, button: ActionButton): ActionButton
 const remedyKinds: ReadonlySet<PageAction['kind']> = new Set(['operate', 'recover', 'drain']);
 
 /** Selects at most two buttons in addition to Acknowledge. Remedies take precedence over other actions. */
-function selectButtons(actions: readonly ActionButton[], acknowledge: readonly ActionButton[]): ActionButton[] {
+function selectButtons(
+  actions: readonly ActionButton[],
+  acknowledge: readonly ActionButton[],
+): ActionButton[] {
   const remedies = actions.filter(({ action: { kind } }) => remedyKinds.has(kind));
   const others = actions.filter((button) => !remedies.includes(button));
   return remedies.length === 0

@@ -1,14 +1,14 @@
 import { joinSentences } from '../../base/text.ts';
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import type { MissingPrivilege } from '../../contract/model/missingRight.ts';
+import type { MissingPrivilege } from '../../contract/model/missingPrivilege.ts';
 import { sectionNames } from '../../contract/model/sectionNames.ts';
 import type { Banner } from '../../contract/panels.ts';
 import { banner, connectionButton, refreshButton } from '../../domain/alarms/bannerParts.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { isOnObject, describeMissingPrivilege } from '../../ha/checks/hiddenParts.ts';
+import { describeMissingPrivilege, isOnObject } from '../../ha/checks/missingPrivileges.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { bannerMessages } from './bannerMessages.ts';
 
@@ -157,13 +157,23 @@ export function missingPrivilegeBanners(entry: ClusterEntry): Banner[] {
     ...new Set(missing.map(({ privilege, path }) => bannerMessages.privilegeOnPath({ privilege, path }))),
   ].join(', ');
   return [
-    banner(entry, 'rights', 'unknown', 'key', `${nameText(entry.record.name)}: ${describeMissingPrivilege(first)}`, {
-      why: more.length === 0 ? bannerMessages.hiddenByPrivileges() : more.map(describeMissingPrivilege).join(' '),
-      next: missing.some(isOnObject)
-        ? bannerMessages.grantOnObject({ privileges })
-        : bannerMessages.grantAuditor({ privileges }),
-      buttons: [refreshButton],
-    }),
+    banner(
+      entry,
+      'rights',
+      'unknown',
+      'key',
+      `${nameText(entry.record.name)}: ${describeMissingPrivilege(first)}`,
+      {
+        why:
+          more.length === 0
+            ? bannerMessages.hiddenByPrivileges()
+            : more.map(describeMissingPrivilege).join(' '),
+        next: missing.some(isOnObject)
+          ? bannerMessages.grantOnObject({ privileges })
+          : bannerMessages.grantAuditor({ privileges }),
+        buttons: [refreshButton],
+      },
+    ),
   ];
 }
 

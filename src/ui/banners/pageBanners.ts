@@ -4,8 +4,13 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { addressBanners } from './addressBanners.ts';
 import { alarmBanner, alarmBanners } from './alarmBanners.ts';
 import { connectionBanners } from './connectionBanners.ts';
-import { duplicateBanners, missingPrivilegeBanners, sectionBanners, transportBanners } from './dataBanners.ts';
-import { groupMigrationBanners } from './haBanners.ts';
+import {
+  duplicateBanners,
+  missingPrivilegeBanners,
+  sectionBanners,
+  transportBanners,
+} from './dataBanners.ts';
+import { groupMigrationBanners } from './groupMigrationBanners.ts';
 
 /**
  * Returns all banners for the top of a page: alarms first, then notices about connections and incomplete data.

@@ -1,11 +1,11 @@
 import type { PageInput } from '../../contract/page.ts';
 import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
-import { headerBanners } from '../banners/leadingBanners.ts';
+import { headerBanners } from '../banners/headerBanners.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { liveTable } from '../pages/blocks.ts';
-import { clusterDropdown } from '../pages/clusterChoice.ts';
-import type { PageController, PageContent, PageServices } from '../pages/consolePage.ts';
-import { DiffedTable } from '../table/listedTable.ts';
+import { clusterDropdown } from '../pages/clusterDropdown.ts';
+import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
+import { DiffedTable } from '../table/diffedTable.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { capacityMessages } from './capacityMessages.ts';
 import { clusterTable, storageTable } from './capacityTables.ts';

@@ -4,8 +4,8 @@ import type { StateView } from '../../contract/stateView.ts';
 import {
   clusterCapacity,
   cpuText,
-  ratioOf,
   freeCapacityText,
+  ratioOf,
   type Usage,
 } from '../../domain/fleet/clusterCapacity.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
@@ -14,7 +14,11 @@ import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { storageStateMessages } from '../../domain/states/storageStateMessages.ts';
 import { formatFreeSpace } from '../../domain/states/storageStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { missingPrivilegeFor, describeMissingPrivilege, explainHiddenData } from '../../ha/checks/hiddenParts.ts';
+import {
+  describeMissingPrivilege,
+  explainHiddenData,
+  missingPrivilegeFor,
+} from '../../ha/checks/missingPrivileges.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { ratioCell, stateCell, unknownCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';

@@ -12,15 +12,15 @@ import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { guestLabel, nameText, storageLabel } from '../../domain/text/labels.ts';
 import { alarmBanners } from '../banners/alarmBanners.ts';
+import { fleetConnectionOf } from '../fleetConnectionOf.ts';
 import { proxmoxErrorContext } from '../guest/guestDetailParts.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { pageButton, section, text, timeframeDropdown } from '../pages/blocks.ts';
-import type { PageController, PageContent, PageServices } from '../pages/consolePage.ts';
+import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
-import { fleetConnectionOf } from '../serverOf.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { capacityMessages } from './capacityMessages.ts';
-import { growthText } from './growth.ts';
+import { growthText } from './storageGrowth.ts';
 
 /** The polling interval while the page is visible. The shorter one applies while guests are still being scanned. */
 const pollIntervalMs = 60_000;
@@ -48,7 +48,8 @@ class StoragePage extends BasePage implements PageController {
     this.#poller = this.disposables.add(
       new PagePoller({
         clock,
-        intervalMs: (detail) => (detail !== null && detail.guestsRead < detail.guestsAsked ? scanningIntervalMs : pollIntervalMs),
+        intervalMs: (detail) =>
+          detail !== null && detail.guestsRead < detail.guestsAsked ? scanningIntervalMs : pollIntervalMs,
         onChange: () => this.changed.fire(),
         read: () => this.#read(),
       }),

@@ -2,7 +2,15 @@ import { formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
-import { changeLabel, countChanges, countVerdicts, countsSummary, haChanges, haText, shortId } from './planWords.ts';
+import {
+  changeLabel,
+  countChanges,
+  countsSummary,
+  countVerdicts,
+  haChanges,
+  haText,
+  shortId,
+} from './planText.ts';
 
 /** Confirmation prompts for applying a plan and for enabling writes. */
 
@@ -93,7 +101,8 @@ function changeLines(plan: PlanReply): string[] {
         (consequence) => `    ${changeTextMessages.haConsequence({ consequence: haText(consequence) })}`,
       ),
     ]);
-  if (verdicts.length > maxListedChanges) lines.push(changeTextMessages.andMore({ count: verdicts.length - maxListedChanges }));
+  if (verdicts.length > maxListedChanges)
+    lines.push(changeTextMessages.andMore({ count: verdicts.length - maxListedChanges }));
   lines.push('', changeTextMessages.guestsKeepRunning());
   if (verdicts.some(({ op }) => op === 'delete')) lines.push(changeTextMessages.deletionsNeedApproval());
   return lines;

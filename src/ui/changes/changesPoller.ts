@@ -71,13 +71,24 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
     );
   }
 
-  protected override async read({ id, name, intent, clusterNameOf: nameCluster }: ChangesConnection): Promise<void> {
+  protected override async read({
+    id,
+    name,
+    intent,
+    clusterNameOf: nameCluster,
+  }: ChangesConnection): Promise<void> {
     const previous = this.cached.get(id);
     const identity = { connectionId: id, connectionName: name, clusterNameOf: nameCluster };
     try {
       const me = await intent.me();
       if (!me.intent_available) {
-        this.cached.set(id, { ...identity, ...emptySnapshot, me, isOffered: false, readAtMs: this.clock.now() });
+        this.cached.set(id, {
+          ...identity,
+          ...emptySnapshot,
+          me,
+          isOffered: false,
+          readAtMs: this.clock.now(),
+        });
         return;
       }
       // Each list can fail independently. A failed list keeps its previous rows.

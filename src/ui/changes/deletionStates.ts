@@ -3,9 +3,9 @@ import type { ActionPermission, DeletionRequest } from '../../contract/intent/de
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
-import { requestGuestLabel } from './guestLabel.ts';
+import { actionMessagesOf } from './requestActions.ts';
+import { requestGuestLabel } from './requestGuestLabel.ts';
 import { requestStateMessages } from './requestStateMessages.ts';
-import { actionMessagesOf } from './requestWords.ts';
 import { runStateMessages } from './runStateMessages.ts';
 
 /** Returns the state of an approval request from the current user's point of view. */

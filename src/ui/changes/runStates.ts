@@ -3,7 +3,7 @@ import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
-import { changeLabel } from './planWords.ts';
+import { changeLabel } from './planText.ts';
 import { runStateMessages } from './runStateMessages.ts';
 
 /** Maps runs and their items to display states. */

@@ -3,10 +3,10 @@ import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import type { TaskLog } from '../../contract/intent/taskLog.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
-import { requestGuestLabel } from './guestLabel.ts';
-import { operationName } from './operateWords.ts';
-import { changeLabel } from './planWords.ts';
-import { actionMessagesOf } from './requestWords.ts';
+import { operationName } from './operationText.ts';
+import { changeLabel } from './planText.ts';
+import { actionMessagesOf } from './requestActions.ts';
+import { requestGuestLabel } from './requestGuestLabel.ts';
 import { isItemSuccessful } from './runStates.ts';
 import { taskLogTextMessages } from './taskLogTextMessages.ts';
 

@@ -3,7 +3,7 @@ import type { SectionName } from '../../contract/model/cluster.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
 import { explainUnreadSection } from '../../ha/checks/notChecked.ts';
 import { byCodeUnit } from '../../ha/haRecords.ts';
-import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { reportedFailback } from '../../ha/prediction/reportedFailback.ts';
 import { haDocumentMessages } from './haDocumentMessages.ts';

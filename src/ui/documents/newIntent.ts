@@ -46,13 +46,21 @@ export function newIntentDefaults(cluster: string, entry: ClusterEntry | undefin
   const examples = [changed, removed]
     .filter((guest) => guest !== undefined)
     .map(({ kind, vmid: number, name }) => ({ kind, vmid: number, name }));
-  return { cluster, node: node?.name ?? 'pve1', vmid, storage: defaultStorage(node, storagesWithDisks), examples };
+  return {
+    cluster,
+    node: node?.name ?? 'pve1',
+    vmid,
+    storage: defaultStorage(node, storagesWithDisks),
+    examples,
+  };
 }
 
 /** Prefers a storage that already holds guest disks, then any except `local`, which by default cannot hold disks. */
 function defaultStorage(node: ClusterNode | undefined, storagesWithDisks: ReadonlySet<string>): string {
   const names = (node?.storages ?? []).filter(({ available }) => available === true).map(({ name }) => name);
-  return names.find((name) => storagesWithDisks.has(name)) ?? names.find((name) => name !== 'local') ?? 'local-lvm';
+  return (
+    names.find((name) => storagesWithDisks.has(name)) ?? names.find((name) => name !== 'local') ?? 'local-lvm'
+  );
 }
 
 /** Used in the examples when the cluster has no known guests. */

@@ -5,7 +5,7 @@ import type { Block, Line, PageBlock } from '../../contract/page.ts';
 import type { ActionButton, Card } from '../../contract/panels.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { buttons, pageButton, section, text, timeframeDropdown } from '../pages/blocks.ts';
-import type { PageContent } from '../pages/consolePage.ts';
+import type { PageContent } from '../pages/pageController.ts';
 import { placementBlock } from '../prediction/placementBlock.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { GuestPageModel } from './guestModel.ts';
@@ -158,7 +158,9 @@ function loadTable(
           { title: commonMessages.memory(), isTitleRequired: true },
         ],
         rows: points.flatMap(({ timeS }, index) =>
-          index % step === 0 ? [{ cells: [[{ atMs: timeS * 1000 }], formatValue(cpu[index]), formatValue(memory[index])] }] : [],
+          index % step === 0
+            ? [{ cells: [[{ atMs: timeS * 1000 }], formatValue(cpu[index]), formatValue(memory[index])] }]
+            : [],
         ),
       },
     ],

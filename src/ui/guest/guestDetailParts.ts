@@ -1,14 +1,14 @@
-import { formatTime } from '../../base/clockText.ts';
+import { formatTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
-import { explainHiddenData } from '../../ha/checks/hiddenParts.ts';
+import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { configSections } from './guestConfig.ts';
 import type { GuestPageModel } from './guestModel.ts';
-import type { GuestPageInput, GuestPart, GuestDetailResult } from './guestPageFacts.ts';
+import type { GuestDetailResult, GuestPageInput, GuestPart } from './guestPageInput.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
 import { taskRow } from './guestTasks.ts';
 
@@ -29,7 +29,8 @@ export function guestLoadPart(input: GuestPageInput, timeframe: LoadTimeframe): 
     return { timeframe, points: [], notice: guestPageMessages.loadingTimeframe({ timeframe }) };
   const offsetS = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id) / 1000;
   const points = detail.load.map((point) => ({ ...point, timeS: point.timeS + offsetS }));
-  if (detail.loadError !== null) return { timeframe, points, notice: errorNotice(detail.loadError, cachedAtMs) };
+  if (detail.loadError !== null)
+    return { timeframe, points, notice: errorNotice(detail.loadError, cachedAtMs) };
   if (detail.guest === null) return { timeframe, points, notice: notListedText(entry) };
   return {
     timeframe,
@@ -67,7 +68,8 @@ export function guestTasksPart(input: GuestPageInput): GuestPageModel['tasks'] {
   // Without this privilege, Proxmox lists only the token's own tasks.
   const hiddenReason = entry === undefined ? null : explainHiddenData(entry.record, 'load');
   const age = ageNotice(cachedAtMs);
-  if (hiddenReason !== null) return { rows, notice: [hiddenReason, age].filter((text) => text !== null).join(' ') };
+  if (hiddenReason !== null)
+    return { rows, notice: [hiddenReason, age].filter((text) => text !== null).join(' ') };
   return { rows, notice: rows.length === 0 ? guestPageMessages.noTasks() : age };
 }
 
@@ -107,7 +109,12 @@ function loadingNotice(result: GuestDetailResult): string {
 
 function errorNotice(error: FleetError, cachedAtMs: number | null): string {
   const { summary: what, cause: why, nextStep: next } = explainFleetError(error, proxmoxErrorContext);
-  return joinSentences(guestPageMessages.sectionUnavailable({ reason: what }), why, next, ageNotice(cachedAtMs));
+  return joinSentences(
+    guestPageMessages.sectionUnavailable({ reason: what }),
+    why,
+    next,
+    ageNotice(cachedAtMs),
+  );
 }
 
 function ageNotice(cachedAtMs: number | null): string | null {

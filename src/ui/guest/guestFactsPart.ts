@@ -37,7 +37,8 @@ export const emptyFactsResult: FactsResult = {
 export function networkFacts({ facts: { value, error } }: FactsResult): Fact[] {
   if (value === null) return [{ label: guestPageMessages.addresses(), value: unavailableText(error) }];
   const { nics, agent, hostName, osName, insideError } = value;
-  if (insideError !== null) return [{ label: guestPageMessages.addresses(), value: unavailableText(insideError) }];
+  if (insideError !== null)
+    return [{ label: guestPageMessages.addresses(), value: unavailableText(insideError) }];
   const state = agent === null ? null : agentStates[agent];
   return [
     ...nics.map(({ name, mac, addresses }) => ({
@@ -92,7 +93,11 @@ const agentStates: Readonly<Record<NonNullable<GuestFacts['agent']>, StateView>>
 };
 
 /** Returns a guest's last backup and the status of its replication jobs. */
-export function dataProtectionFacts({ facts, backups }: FactsResult, nowMs: number, clockOffsetMs: number): Fact[] {
+export function dataProtectionFacts(
+  { facts, backups }: FactsResult,
+  nowMs: number,
+  clockOffsetMs: number,
+): Fact[] {
   const agoText = (seconds: number): string =>
     commonMessages.ago({ age: formatAge(nowMs - seconds * 1000 - clockOffsetMs) });
   return [
@@ -148,7 +153,10 @@ function replicationFacts(
   const label = guestPageMessages.replication();
   if (replications === null)
     return [
-      { label, value: replicationError === null ? commonMessages.notReported() : unavailableText(replicationError) },
+      {
+        label,
+        value: replicationError === null ? commonMessages.notReported() : unavailableText(replicationError),
+      },
     ];
   if (replications.length === 0) return [{ label, value: commonMessages.none() }];
   return replications.map((job) => {

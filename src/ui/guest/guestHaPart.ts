@@ -1,4 +1,4 @@
-import { formatTime } from '../../base/clockText.ts';
+import { formatTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { Cell, Fact, PageAction } from '../../contract/panels.ts';
@@ -6,19 +6,19 @@ import type { StateView } from '../../contract/stateView.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
-import { staleRecordsOf, describeMissingSections } from '../../domain/model/unreadParts.ts';
+import { describeMissingSections, staleRecordsOf } from '../../domain/model/missingSections.ts';
 import { inactiveStatusOf } from '../../domain/states/guestStates.ts';
 import { crmState, haResourceState, requestedStateOf } from '../../domain/states/haResourceStates.ts';
-import { ruleState, describeRule } from '../../domain/states/placementStates.ts';
+import { describeRule, ruleState } from '../../domain/states/placementStates.ts';
 import { lastKnownState, notReportedState } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { resourceConfigCells } from '../haStatus/resourceWords.ts';
-import { failoverOutlook } from '../prediction/fateSentence.ts';
+import { resourceConfigCells } from '../haStatus/resourceConfigCells.ts';
+import { failoverOutlook } from '../prediction/failoverOutlook.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { proxmoxErrorContext, notListedText } from './guestDetailParts.ts';
+import { notListedText, proxmoxErrorContext } from './guestDetailParts.ts';
 import type { GuestPageModel } from './guestModel.ts';
-import type { GuestPageInput } from './guestPageFacts.ts';
+import type { GuestPageInput } from './guestPageInput.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
 
 /** Builds the HA card of the guest page. */
@@ -136,7 +136,8 @@ function unknownReason({ context, detail, result, guest, entry }: GuestPageInput
   if (detail?.haError) return explainFleetError(detail.haError, proxmoxErrorContext).summary;
   if (isOutdated(context)) return guestPageMessages.clusterUnreachable();
   return (
-    incompleteReason(context) ?? (guest === null ? notListedText(entry) : guestPageMessages.managementNotReported())
+    incompleteReason(context) ??
+    (guest === null ? notListedText(entry) : guestPageMessages.managementNotReported())
   );
 }
 
@@ -148,7 +149,13 @@ function resourceFacts(facts: GuestPageInput, resource: HaResource, isStale: boo
   const nodeShutdown = entry === undefined ? null : model.shutdownOf(entry.id, resource.node);
   const standstill = inactiveStatusOf(facts.guest);
   const state = markStale(
-    haResourceState(resource, { nowMs, clockOffsetMs, isNodeOffline: nodeLost, nodeShutdown, inactiveStatus: standstill }),
+    haResourceState(resource, {
+      nowMs,
+      clockOffsetMs,
+      isNodeOffline: nodeLost,
+      nodeShutdown,
+      inactiveStatus: standstill,
+    }),
   );
   const crm = markStale(crmState(resource, { nowMs }));
   const { requestState, restarts, moves, failback } = resourceConfigCells(model, entry?.id ?? null, resource);

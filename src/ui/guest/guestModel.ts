@@ -2,8 +2,8 @@ import type { GuestSnapshotRow, LoadPoint } from '../../contract/model/guestDeta
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { Fact, PageAction } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import type { PageStatus } from '../pages/consolePage.ts';
-import type { PlacementView } from '../prediction/placementWords.ts';
+import type { PageStatus } from '../pages/pageController.ts';
+import type { PlacementView } from '../prediction/placementViewTypes.ts';
 
 /** The view model of the guest page. */
 

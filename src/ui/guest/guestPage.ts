@@ -7,18 +7,18 @@ import type { ActionButton } from '../../contract/panels.ts';
 import { type Route, routes } from '../../contract/routes.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
-import { consoleRejection, consoleTarget } from '../consoles/consoleSubject.ts';
-import { menuTags } from '../operations/unfitVerbs.ts';
-import { guestButton, guestButtons, guestHaButtons } from '../operations/verbButtons.ts';
+import { consoleRejection, consoleTarget } from '../consoles/consoleTarget.ts';
+import { fleetConnectionOf } from '../fleetConnectionOf.ts';
+import { menuTags } from '../operations/hiddenOperations.ts';
+import { guestButton, guestButtons, guestHaButtons } from '../operations/operationButtons.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { text } from '../pages/blocks.ts';
-import type { PageController, PageContent, PageServices } from '../pages/consolePage.ts';
+import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
-import { fleetConnectionOf } from '../serverOf.ts';
 import { guestContent } from './guestContent.ts';
-import type { GuestDetailResult } from './guestPageFacts.ts';
+import { GuestDetailCache } from './guestDetailCache.ts';
+import type { GuestDetailResult } from './guestPageInput.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
-import { GuestDetailCache } from './guestReadings.ts';
 import { GuestView } from './guestView.ts';
 
 /** The guest page: polls a guest's details and handles the user's input. */
@@ -95,7 +95,13 @@ class GuestPage extends BasePage implements PageController {
   build(nowMs: number): PageContent {
     const extras = { isExplained: this.#isExplained, more: { facts: this.#facts, backups: this.#backups } };
     const view = this.#view.build(this.#detail.value ?? { state: 'reading' }, this.#timeframe, nowMs, extras);
-    const content = guestContent(view, this.#consoleDisabledReason(), this.#operationButtons(), this.#haButtons(), this.#revertButton());
+    const content = guestContent(
+      view,
+      this.#consoleDisabledReason(),
+      this.#operationButtons(),
+      this.#haButtons(),
+      this.#revertButton(),
+    );
     const connectionRemoved = { id: 'gone', ...text([guestPageMessages.connectionRemoved()]) };
     return {
       ...content,
@@ -169,14 +175,19 @@ class GuestPage extends BasePage implements PageController {
 
   #operationButtons(): ActionButton[] {
     const { guest, location, serverSnapshot } = this.#operationTarget();
-    return guest === undefined || location === undefined ? [] : guestButtons(this.about, guest, location, serverSnapshot);
+    return guest === undefined || location === undefined
+      ? []
+      : guestButtons(this.about, guest, location, serverSnapshot);
   }
 
   #revertButton(): ActionButton | null {
     const { guest, location, serverSnapshot } = this.#operationTarget();
     return guest === undefined || location === undefined
       ? null
-      : { ...guestButton('revert', this.about, guest, location, serverSnapshot), label: guestPageMessages.revert() };
+      : {
+          ...guestButton('revert', this.about, guest, location, serverSnapshot),
+          label: guestPageMessages.revert(),
+        };
   }
 
   #haButtons(): ActionButton[] {

@@ -1,4 +1,4 @@
-import { formatTime } from '../../base/clockText.ts';
+import { formatTime } from '../../base/formatTime.ts';
 import { capitalized } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { GuestDetail } from '../../contract/model/guestDetail.ts';
@@ -11,19 +11,19 @@ import { parseFleetId, toFleetId } from '../../domain/model/fleetIds.ts';
 import { failureState } from '../../domain/states/failureStates.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
-import { sortBanners, pageBanners } from '../banners/pageBanners.ts';
+import { pageBanners, sortBanners } from '../banners/pageBanners.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { PlacementCache } from '../prediction/placementMemory.ts';
+import { PlacementCache } from '../prediction/placementCache.ts';
 import { hasWebInterface } from '../proxmoxUrl.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { guestKindLabel } from '../text/rowWords.ts';
+import { guestKindLabel } from '../text/rowFormatting.ts';
 import { guestConfigPart, guestLoadPart, guestSnapshotsPart, guestTasksPart } from './guestDetailParts.ts';
-import { type FactsResult, networkFacts, emptyFactsResult, dataProtectionFacts } from './guestFactsPart.ts';
+import { dataProtectionFacts, emptyFactsResult, type FactsResult, networkFacts } from './guestFactsPart.ts';
 import { guestHaPart } from './guestHaPart.ts';
 import type { GuestPageModel } from './guestModel.ts';
-import type { GuestPageInput, GuestDetailResult } from './guestPageFacts.ts';
+import type { GuestDetailResult, GuestPageInput } from './guestPageInput.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
-import { guestStatusPart } from './guestRunPart.ts';
+import { guestStatusPart } from './guestStatusPart.ts';
 
 /** Assembles the view model of the guest page. */
 
@@ -132,7 +132,9 @@ export class GuestView {
       config: guestConfigPart(input),
       timeline: guest === null ? null : { kind: 'timeline', id: this.id },
       openInProxmox:
-        guest !== null && hasWebInterface(this.#model, this.id) ? { kind: 'openInProxmox', id: this.id } : null,
+        guest !== null && hasWebInterface(this.#model, this.id)
+          ? { kind: 'openInProxmox', id: this.id }
+          : null,
     };
   }
 

@@ -5,8 +5,8 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import type { Finding } from '../../ha/checks/finding.ts';
-import { formatNames } from '../../ha/checks/findingText.ts';
-import { findingState } from '../checks/findingWords.ts';
+import { formatNames } from '../../ha/checks/formatNames.ts';
+import { findingState } from '../checks/findingState.ts';
 import { stateCell } from '../table/tableCells.ts';
 import { compareTableRows, sameTableRow } from '../table/tableRowOrder.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -63,7 +63,12 @@ export class FindingsTable {
     for (const id of new Set([...this.#renderedFindings.keys(), ...entriesById.keys()])) {
       const entry = entriesById.get(id);
       const findings = this.#model.findings(id);
-      if (entry !== undefined && this.#renderedFindings.has(id) && this.#renderedFindings.get(id) === findings) continue;
+      if (
+        entry !== undefined &&
+        this.#renderedFindings.has(id) &&
+        this.#renderedFindings.get(id) === findings
+      )
+        continue;
       if (entry === undefined) this.#renderedFindings.delete(id);
       else this.#renderedFindings.set(id, findings);
       this.#replace(id, entry === undefined ? [] : this.#rowsOf(entry), upserted, removed);

@@ -1,6 +1,6 @@
 import type { Cell } from '../../contract/panels.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { explainHiddenData } from '../../ha/checks/hiddenParts.ts';
+import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { haTableMessages } from './haTableMessages.ts';
 

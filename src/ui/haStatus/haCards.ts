@@ -5,18 +5,18 @@ import { clusterCapacity, cpuText, freeCapacityText } from '../../domain/fleet/c
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
-import type { MemberKind, Tally } from '../../domain/model/judgement.ts';
+import type { MemberKind, Tally } from '../../domain/model/health.ts';
+import type { FailureTolerance } from '../../domain/states/failureTolerance.ts';
 import { tlsState } from '../../domain/states/freshnessStates.ts';
 import { modeBadge, voteFigures } from '../../domain/states/quorumStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
-import type { FailureTolerance } from '../../domain/states/survival.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { toneIcons } from '../text/rowWords.ts';
+import { toneIcons } from '../text/rowFormatting.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
 
 /** A summary card on the HA status page, with a state as its headline. */
@@ -47,7 +47,9 @@ export function cardGroup(
     cards: [
       quorumCard(context),
       attentionCard(model, entry, context, nowMs),
-      ...(entry.record.mode === 'cluster' ? [failureToleranceCard(context, entry.id, model.failureTolerance(entry.id))] : []),
+      ...(entry.record.mode === 'cluster'
+        ? [failureToleranceCard(context, entry.id, model.failureTolerance(entry.id))]
+        : []),
       stackCard(model, entry, context),
       managerCard(context),
       clusterCard(model, entry, context),
@@ -103,7 +105,9 @@ function clusterCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
         ? fact(haStatusMessages.tls(), null)
         : { label: haStatusMessages.tls(), value: tlsState(transport).label, state: tlsState(transport) },
       // The node that reports quorum is already named on the quorum card.
-      ...(source === null || source === record.quorum.answeringNode ? [] : [fact(haStatusMessages.dataSource(), source)]),
+      ...(source === null || source === record.quorum.answeringNode
+        ? []
+        : [fact(haStatusMessages.dataSource(), source)]),
       ...netboxFacts(model, entry.id),
     ],
   };
@@ -159,7 +163,11 @@ function quorumCard(context: ClusterContext): ClusterCard {
 }
 
 /** Shows whether the cluster tolerates a node failure, and which guests would stay down in the worst case. */
-function failureToleranceCard({ lastKnown }: ClusterContext, clusterId: string, tolerance?: FailureTolerance): ClusterCard {
+function failureToleranceCard(
+  { lastKnown }: ClusterContext,
+  clusterId: string,
+  tolerance?: FailureTolerance,
+): ClusterCard {
   const pending =
     lastKnown === null
       ? stateView(haStatusMessages.calculating, 'busy', 'sync', haStatusMessages.calculatingExplanation())
@@ -246,7 +254,13 @@ function attentionCard(
   if (worst === undefined) {
     const state =
       overall.tone === 'unknown'
-        ? stateView(haStatusMessages.alarmsUnknown, 'unknown', 'question', overall.explanation, overall.nextStep)
+        ? stateView(
+            haStatusMessages.alarmsUnknown,
+            'unknown',
+            'question',
+            overall.explanation,
+            overall.nextStep,
+          )
         : stateView(haStatusMessages.noAlarms, 'ok', 'pass', haStatusMessages.noAlarmsExplanation());
     return { id: 'attention', title, state, facts: [] };
   }

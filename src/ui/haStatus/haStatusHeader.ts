@@ -1,9 +1,9 @@
 import type { Banner } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { clusterDisplayName, allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
+import { allClusters, clusterDisplayName, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { alarmAnnouncement } from '../banners/alarmBanners.ts';
-import { pageBanners, emptyConnectionBanners } from '../banners/pageBanners.ts';
+import { emptyConnectionBanners, pageBanners } from '../banners/pageBanners.ts';
 import { type CardGroup, cardGroup, compactCardGroup, worstFreshness } from './haCards.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
 
@@ -22,8 +22,7 @@ export interface HaStatusHeader {
 export function haStatusHeader(model: FleetModel, selected: string, nowMs: number): HaStatusHeader {
   const clusters = selectedClusters(model, selected);
   const [first] = clusters;
-  const name =
-    selected === allClusters || first === undefined ? undefined : clusterDisplayName(model, first);
+  const name = selected === allClusters || first === undefined ? undefined : clusterDisplayName(model, first);
   const contexts = clusters.flatMap((entry) => {
     const context = model.context(entry.id, nowMs);
     return context === undefined ? [] : [{ entry, context }];
@@ -47,7 +46,10 @@ export function haStatusHeader(model: FleetModel, selected: string, nowMs: numbe
       ),
     ),
     banners: bannersOf(model, selected, clusters, nowMs),
-    cardGroups: groups.length > 1 ? groups.map(compactCardGroup) : groups.map((group) => withoutRedundantCards(model, group)),
+    cardGroups:
+      groups.length > 1
+        ? groups.map(compactCardGroup)
+        : groups.map((group) => withoutRedundantCards(model, group)),
     announcement: alarmAnnouncement(model, clusters),
   };
 }

@@ -2,12 +2,12 @@ import type { PageBlock, PageInput, SectionBlock } from '../../contract/page.ts'
 import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
-import { menuTags } from '../operations/unfitVerbs.ts';
-import { haStackButtons } from '../operations/verbButtons.ts';
+import { menuTags } from '../operations/hiddenOperations.ts';
+import { haStackButtons } from '../operations/operationButtons.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { liveTable } from '../pages/blocks.ts';
-import { clusterDropdown } from '../pages/clusterChoice.ts';
-import type { PageController, LiveTable, PageContent, PageServices } from '../pages/consolePage.ts';
+import { clusterDropdown } from '../pages/clusterDropdown.ts';
+import type { LiveTable, PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { FindingsTable } from './findingsTable.ts';
 import type { CardGroup } from './haCards.ts';
@@ -161,7 +161,10 @@ class HaStatusPage extends BasePage implements PageController {
 }
 
 /** Returns the block with a cluster's cards. If the page shows several clusters, its title links to the cluster. */
-function cardsBlock({ clusterId, name, mode, cards }: CardGroup, isSingleCluster: boolean): PageBlock & SectionBlock {
+function cardsBlock(
+  { clusterId, name, mode, cards }: CardGroup,
+  isSingleCluster: boolean,
+): PageBlock & SectionBlock {
   return {
     id: `cards ${clusterId}`,
     kind: 'section',

@@ -4,10 +4,10 @@ import type { Cell } from '../../contract/panels.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { failoverMarks, failoverOf } from '../../domain/alarms/failover.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { latestReportS } from '../../domain/model/verdicts.ts';
+import { latestReportS } from '../../domain/model/recordHealth.ts';
 import { lrmState, watchdogState } from '../../domain/states/haStackStates.ts';
-import { nodeRowLabel, isNodeOffline } from '../../domain/states/nodeStates.ts';
-import { formatNodePriorities, describeRule } from '../../domain/states/placementStates.ts';
+import { isNodeOffline, nodeRowLabel } from '../../domain/states/nodeStates.ts';
+import { describeRule, formatNodePriorities } from '../../domain/states/placementStates.ts';
 import { lastKnownState, withLabel } from '../../domain/states/states.ts';
 import { nameText, resourceLabel } from '../../domain/text/labels.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
@@ -16,7 +16,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { guestCountCell } from './guestCountCell.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
 import { haTableMessages } from './haTableMessages.ts';
-import { resourceConfigCells } from './resourceWords.ts';
+import { resourceConfigCells } from './resourceConfigCells.ts';
 
 /** The cells of a row in an HA status table, by column id. */
 export type Cells = Record<string, Cell>;

@@ -1,9 +1,9 @@
 import type { Column, TableRow } from '../../contract/panels.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import type { MemberKind } from '../../domain/model/judgement.ts';
+import type { MemberKind } from '../../domain/model/health.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { menuTags } from '../operations/unfitVerbs.ts';
+import { menuTags } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
 import { cellsOf } from './haTableCells.ts';
@@ -78,7 +78,10 @@ export function tableColumns(table: HaRecordTableId, isAllClusters: boolean): re
 }
 
 /** Returns the groupings that the user can choose from. */
-export function tableGroupings(table: HaRecordTableId, isAllClusters: boolean): { key: string; label: string }[] {
+export function tableGroupings(
+  table: HaRecordTableId,
+  isAllClusters: boolean,
+): { key: string; label: string }[] {
   return [
     ...(isAllClusters ? [{ key: 'cluster', label: commonMessages.cluster() }] : []),
     ...(table === 'resources' ? [{ key: 'node', label: commonMessages.node() }] : []),

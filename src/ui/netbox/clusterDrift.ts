@@ -1,5 +1,5 @@
 import type { NetBoxOrphan, NetBoxQuestion, NetBoxReport } from '../../contract/netboxReport.ts';
-import { changesBySubject, describeDrift, topLevelKinds } from './driftWords.ts';
+import { changesBySubject, describeDrift, topLevelKinds } from './driftText.ts';
 import { netboxViewMessages } from './netboxViewMessages.ts';
 
 /** Groups the differences between Proxmox and NetBox by cluster. */

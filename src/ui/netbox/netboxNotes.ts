@@ -1,6 +1,6 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import type { NetBoxStatus } from '../../domain/model/netboxNote.ts';
-import { changesBySubject, describeDrift } from './driftWords.ts';
+import type { NetBoxStatus } from '../../domain/model/netboxStatus.ts';
+import { changesBySubject, describeDrift } from './driftText.ts';
 import type { NetBoxSnapshot } from './netboxPoller.ts';
 import { recordOfSubject } from './netboxSubjects.ts';
 

@@ -6,7 +6,7 @@ import type { PageAction } from '../../contract/panels.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { lines, pageButton, section, text } from '../pages/blocks.ts';
-import type { PageController, PageContent, PageServices } from '../pages/consolePage.ts';
+import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { hasWebInterface } from '../proxmoxUrl.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { type ClusterDrift, type DriftEntry, driftByCluster, driftCount } from './clusterDrift.ts';
@@ -149,7 +149,9 @@ class NetBoxPage extends BasePage implements PageController {
     return section(
       `cluster ${cluster}`,
       title,
-      skipReason === null ? null : text(netboxViewMessages.clusterSkipped({ reason: plainText(skipReason, 400) })),
+      skipReason === null
+        ? null
+        : text(netboxViewMessages.clusterSkipped({ reason: plainText(skipReason, 400) })),
       entries.length === 0
         ? null
         : {

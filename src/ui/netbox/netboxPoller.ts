@@ -112,7 +112,8 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot>
     try {
       state = await netbox.state();
     } catch (error) {
-      if (previous !== undefined) this.cached.set(id, { ...previous, failure: formatIntentError(error, name) });
+      if (previous !== undefined)
+        this.cached.set(id, { ...previous, failure: formatIntentError(error, name) });
       return;
     }
     if (state === null || (previous !== undefined && previous.state.url !== state.url)) {
@@ -135,7 +136,9 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot>
       isUpdated ||
       nowMs - history.objectsAtMs > objectsTtlMs;
     if (isDue) history.objectsAtMs = nowMs;
-    const result = isDue ? await this.#attempt(connection, async () => ({ objects: await netbox.objects() })) : {};
+    const result = isDue
+      ? await this.#attempt(connection, async () => ({ objects: await netbox.objects() }))
+      : {};
     const { failure = null } = result;
     this.cached.set(id, {
       ...emptySnapshot,
@@ -148,7 +151,8 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot>
       state,
     });
     const isExpired =
-      nowMs - history.comparedAtMs > (history.comparisonFailure === null ? comparisonTtlMs : comparisonRetryMs);
+      nowMs - history.comparedAtMs >
+      (history.comparisonFailure === null ? comparisonTtlMs : comparisonRetryMs);
     const shouldCompare = this.isPageVisible && state.running === null && failure === null;
     if (shouldCompare && (isUpdated || isExpired)) void this.compare(id);
   }

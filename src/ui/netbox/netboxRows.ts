@@ -1,4 +1,4 @@
-import { formatTime } from '../../base/clockText.ts';
+import { formatTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateView } from '../../domain/states/states.ts';

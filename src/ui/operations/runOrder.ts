@@ -1,5 +1,5 @@
-import { declarationOf } from '../../contract/operate/guest/guestVerbs.ts';
-import { type GuestRowOperation, isHaOperation } from './operateGate.ts';
+import { declarationOf } from '../../contract/operate/guest/guestOperations.ts';
+import { type GuestRowOperation, isHaOperation } from './operationChecks.ts';
 
 /**
  * Sorts guests in the order of Proxmox's bulk actions: by ascending VMID, or descending when stopping them, because

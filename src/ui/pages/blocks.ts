@@ -12,7 +12,7 @@ import type {
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import type { LiveTable, TableSource } from './consolePage.ts';
+import type { LiveTable, TableSource } from './pageController.ts';
 
 /** Factory functions for common page blocks. */
 

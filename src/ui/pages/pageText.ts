@@ -2,7 +2,7 @@ import { formatPercent } from '../../base/format.ts';
 import type { Block, Line, Span } from '../../contract/page.ts';
 import type { Fact } from '../../contract/panels.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import type { ContentBlock, PageContent } from './consolePage.ts';
+import type { ContentBlock, PageContent } from './pageController.ts';
 
 /** Renders a page as plain text, for pasting into a ticket or a chat. */
 export function pageText({ title, subtitle, state, banners, blocks }: PageContent): string {

@@ -6,19 +6,19 @@ import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import { clusterDisplayName, clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import type { IntentPort } from '../changes/intentPort.ts';
-import type { KnownRequests } from '../changes/itemStanding.ts';
+import type { KnownRequests } from '../changes/itemStatus.ts';
 import type { IntentLanguage } from '../documents/intentFile.ts';
-import { type IntentDiagnostic, type ParsedIntent, parseIntent } from '../documents/readIntent.ts';
+import { type IntentDiagnostic, type ParsedIntent, parseIntent } from '../documents/parseIntent.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
+import { type ApplyBlocker, applyBlockers } from './applyBlockers.ts';
 import { IntentTarget, type IntentTargetOptions } from './intentTarget.ts';
-import { messageOf, PlanError } from './notDone.ts';
-import { locateGuests, planDiagnostics } from './planFindings.ts';
-import { type ApplyBlocker, applyBlockers } from './planGate.ts';
-import { detectStateChange, type StoredPlan, planStatus, storePlan } from './plannedState.ts';
+import { locateGuests, planDiagnostics } from './planDiagnostics.ts';
+import { messageOf, PlanError } from './planError.ts';
 import type { PlanStatus } from './planStates.ts';
 import type { PlanView } from './planView.ts';
 import { RunFollower } from './runFollower.ts';
-import { submitApply } from './sendOrder.ts';
+import { detectStateChange, planStatus, type StoredPlan, storePlan } from './storedPlan.ts';
+import { submitApply } from './submitApply.ts';
 import { toPlanView } from './toPlanView.ts';
 
 /** Tracks one open intent document through editing, planning and applying. */
@@ -51,7 +51,11 @@ export class IntentSession implements Disposable {
   #follower: RunFollower | null = null;
   #runLocation: RunLocation | null = null;
   #expiry: Disposable | null = null;
-  #locations: { planned: StoredPlan; parsed: ParsedIntent; locations: ReturnType<typeof locateGuests> } | null = null;
+  #locations: {
+    planned: StoredPlan;
+    parsed: ParsedIntent;
+    locations: ReturnType<typeof locateGuests>;
+  } | null = null;
   /** Fingerprint of the fleet state that affects this plan, so that only actual changes fire an event. */
   #fleetFingerprint = '';
   /** Incremented for each plan request, so that a late response to an older request is ignored. */
@@ -150,7 +154,9 @@ export class IntentSession implements Disposable {
   /** Returns the text offset of the change at an index of the plan; `null` if its guest was removed from the document. */
   offsetOf(index: number): number | null {
     const location = this.#currentLocations().get(index);
-    return location === undefined ? null : this.#parsed.source.valueRange(['guests', location.index, 'vmid']).start;
+    return location === undefined
+      ? null
+      : this.#parsed.source.valueRange(['guests', location.index, 'vmid']).start;
   }
 
   /** Checks the changes against the live cluster. Errors are stored in the session instead of being thrown. */
@@ -248,7 +254,12 @@ export class IntentSession implements Disposable {
       throw result.error;
     }
     this.#planned = { ...planned, usage: 'applied' };
-    return this.#startFollowing(location, clusterDisplayName(this.#options.model, entry), port, result.initialRun);
+    return this.#startFollowing(
+      location,
+      clusterDisplayName(this.#options.model, entry),
+      port,
+      result.initialRun,
+    );
   }
 
   /**
@@ -286,7 +297,10 @@ export class IntentSession implements Disposable {
       status: this.status(),
       failure: this.#failure,
       blockers: this.blockers(),
-      documentError: documentError === undefined ? null : { line: this.lineAt(documentError.range.start), message: documentError.message },
+      documentError:
+        documentError === undefined
+          ? null
+          : { line: this.lineAt(documentError.range.start), message: documentError.message },
       expiresAtMs: planned?.expiresAtMs ?? null,
       lineOf: (index) => {
         const offset = this.offsetOf(index);
@@ -361,9 +375,10 @@ export class IntentSession implements Disposable {
 
   #onFleetChange(): void {
     if (this.#planned !== null) this.#planned = detectStateChange(this.#planned, this.#options.model);
-    const fingerprint = [this.candidates().map(({ id }) => id), this.blockers().map(({ short }) => short)].join(
-      '\n',
-    );
+    const fingerprint = [
+      this.candidates().map(({ id }) => id),
+      this.blockers().map(({ short }) => short),
+    ].join('\n');
     if (fingerprint === this.#fleetFingerprint) return;
     this.#fleetFingerprint = fingerprint;
     this.#changed.fire();

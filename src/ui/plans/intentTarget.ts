@@ -1,8 +1,8 @@
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { IntentPort } from '../changes/intentPort.ts';
-import type { IntentDiagnostic, ParsedIntent } from '../documents/readIntent.ts';
+import type { IntentDiagnostic, ParsedIntent } from '../documents/parseIntent.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
-import { PlanError } from './notDone.ts';
+import { PlanError } from './planError.ts';
 
 export interface IntentTargetOptions {
   readonly model: FleetModel;
@@ -38,7 +38,10 @@ export class IntentTarget {
   }
 
   /** Returns the given cluster, or else the document's, with its server API. Throws if it is not connected. */
-  server(parsed: ParsedIntent, clusterId?: string): { readonly entry: ClusterEntry; readonly port: IntentPort } {
+  server(
+    parsed: ParsedIntent,
+    clusterId?: string,
+  ): { readonly entry: ClusterEntry; readonly port: IntentPort } {
     const entry = clusterId === undefined ? this.entry(parsed) : this.#options.model.clusterEntry(clusterId);
     const port = entry == null ? null : this.#options.portOf(entry.connection.id);
     if (entry == null || port === null) throw new PlanError(this.unknownCluster(parsed).message);

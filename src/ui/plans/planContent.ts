@@ -1,7 +1,7 @@
 import type { Line, ListRow, PageBlock } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { buttons, pageButton, text } from '../pages/blocks.ts';
-import type { PageContent } from '../pages/consolePage.ts';
+import type { PageContent } from '../pages/pageController.ts';
 import { planPageMessages } from './planPageMessages.ts';
 import type { PlanButton, PlanGroup, PlanRow, PlanView, RunSection } from './planView.ts';
 

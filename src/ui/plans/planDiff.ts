@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { PlanVerdict } from '../../contract/intent/plan.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { changeLabel, haChanges, haText } from '../changes/planWords.ts';
+import { changeLabel, haChanges, haText } from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { planPageMessages } from './planPageMessages.ts';
 

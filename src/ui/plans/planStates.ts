@@ -1,9 +1,9 @@
 import type { IntentOp } from '../../contract/intent/diff.ts';
 import type { PlanVerdict } from '../../contract/intent/plan.ts';
-import { isOperationName, type OperationName } from '../../contract/operate/verbs.ts';
+import { isOperationName, type OperationName } from '../../contract/operate/operationNames.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
-import { operationLabels } from '../../domain/text/verbWords.ts';
+import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { planPageMessages } from './planPageMessages.ts';
 

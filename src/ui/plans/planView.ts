@@ -1,5 +1,5 @@
 import type { StateView } from '../../contract/stateView.ts';
-import type { PageStatus } from '../pages/consolePage.ts';
+import type { PageStatus } from '../pages/pageController.ts';
 
 /** The view model of a plan and its run, used by the plan page and by the document's CodeLens. */
 

@@ -1,11 +1,11 @@
-import { formatTimeWithSeconds } from '../../base/clockText.ts';
 import { formatDuration } from '../../base/format.ts';
+import { formatTimeWithSeconds } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { lastKnownState, notReportedState, stateText, withLabel } from '../../domain/states/states.ts';
-import { itemStatus, type KnownRequests } from '../changes/itemStanding.ts';
-import { changeLabel, shortId } from '../changes/planWords.ts';
+import { itemStatus, type KnownRequests } from '../changes/itemStatus.ts';
+import { changeLabel, shortId } from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { isItemEnded, isItemSuccessful, runItemState, runState } from '../changes/runStates.ts';
 import { planPageMessages } from './planPageMessages.ts';
@@ -115,7 +115,8 @@ function overallResultText({ overall, results }: IntentRun): string {
 export function itemResult(item: RunItem, snapshot: RunSnapshot, known: KnownRequests | null): PlanRowRun {
   const { state, message, upid } = itemStatus(item, known, toLocalMs(snapshot, item.started_at));
   return {
-    state: snapshot.failure !== null && !isItemEnded(item) ? lastKnownState(state) : withDuration(state, item),
+    state:
+      snapshot.failure !== null && !isItemEnded(item) ? lastKnownState(state) : withDuration(state, item),
     message: message === null ? '' : plainText(message),
     ratio: item.status === 'running' ? item.progress : null,
     upid,
@@ -184,7 +185,12 @@ function runReport(snapshot: RunSnapshot, known: KnownRequests | null): string {
     planPageMessages.taskColumn(),
   ];
   const lines = [
-    planPageMessages.reportHeader({ id: snapshot.uuid, cluster: plainText(snapshot.cluster, 60), user, time }),
+    planPageMessages.reportHeader({
+      id: snapshot.uuid,
+      cluster: plainText(snapshot.cluster, 60),
+      user,
+      time,
+    }),
     '',
     run.state === 'done' ? runResultText(run) : stateText(runState(run), 0),
     '',
@@ -192,7 +198,13 @@ function runReport(snapshot: RunSnapshot, known: KnownRequests | null): string {
     '| --- | --- | --- | --- | --- |',
     ...run.results.map((item) => {
       const { state, message, upid } = itemStatus(item, known);
-      const cells = [changeLabel(item), operationState(item.op).label, state.label, message ?? '', upid ?? ''];
+      const cells = [
+        changeLabel(item),
+        operationState(item.op).label,
+        state.label,
+        message ?? '',
+        upid ?? '',
+      ];
       return `| ${cells.map(cell).join(' | ')} |`;
     }),
   ];

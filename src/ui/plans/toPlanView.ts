@@ -3,24 +3,24 @@ import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import type { ActionButton, Banner } from '../../contract/panels.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import type { KnownRequests } from '../changes/itemStanding.ts';
+import type { KnownRequests } from '../changes/itemStatus.ts';
 import {
   changeLabel,
-  countChanges,
   changeText,
-  countVerdicts,
+  countChanges,
   countsText,
+  countVerdicts,
   haChanges,
   haText,
   shortId,
-} from '../changes/planWords.ts';
+} from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
-import type { ApplyBlockerCode, ApplyBlocker } from './planGate.ts';
+import type { ApplyBlocker, ApplyBlockerCode } from './applyBlockers.ts';
 import { planPageMessages } from './planPageMessages.ts';
 import { operationState, type PlanStatus, planState, verdictState } from './planStates.ts';
 import type { PlanButton, PlanGroup, PlanRow, PlanView } from './planView.ts';
-import { type RunSnapshot, itemRow, itemResult, runSection } from './runSection.ts';
+import { itemResult, itemRow, type RunSnapshot, runSection } from './runSection.ts';
 
 /** Builds the view model of a plan and its run. */
 

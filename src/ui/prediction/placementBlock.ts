@@ -2,7 +2,7 @@ import type { PageBlock } from '../../contract/page.ts';
 import { lines, section, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { placementViewMessages } from './placementViewMessages.ts';
-import type { PlacementView } from './placementWords.ts';
+import type { PlacementView } from './placementViewTypes.ts';
 
 /**
  * Lays out the placement section of a guest page: the summary, expected moves, rules, and the eligibility of each
@@ -27,7 +27,9 @@ export function placementBlock(view: PlacementView): PageBlock {
             { title: placementViewMessages.effect() },
             { title: placementViewMessages.constraint() },
           ],
-          rows: rules.map(({ name, state, text: constraint }) => ({ cells: [name, [{ state }], constraint] })),
+          rows: rules.map(({ name, state, text: constraint }) => ({
+            cells: [name, [{ state }], constraint],
+          })),
         }),
     nodes.length === 0
       ? null

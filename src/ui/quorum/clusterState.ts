@@ -3,9 +3,9 @@ import { toneRank } from '../../contract/stateView.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
-import { describeMissingSections } from '../../domain/model/unreadParts.ts';
+import { describeMissingSections } from '../../domain/model/missingSections.ts';
 import { isProblemTone, worstState } from '../../domain/states/states.ts';
-import { rollUpIcon } from '../text/rowWords.ts';
+import { rollUpIcon } from '../text/rowFormatting.ts';
 import { statusBarMessages } from './statusBarMessages.ts';
 
 /**

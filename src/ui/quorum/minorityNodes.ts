@@ -1,5 +1,5 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { Tally } from '../../domain/model/judgement.ts';
+import { Tally } from '../../domain/model/health.ts';
 import { rollUpCategory } from '../../domain/states/rollUpCategory.ts';
 import { rollUpMessages } from '../../domain/states/rollUpMessages.ts';
 

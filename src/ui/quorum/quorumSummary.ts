@@ -3,11 +3,16 @@ import { joinSentences } from '../../base/text.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import { type Alarm, isPersistent } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { mergeLeadingAlarms, alarmHeadline, staticHeadline, nextUpdateMs } from '../../domain/alarms/alarmText.ts';
+import {
+  alarmHeadline,
+  mergeLeadingAlarms,
+  nextUpdateMs,
+  staticHeadline,
+} from '../../domain/alarms/alarmText.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
-import { headlineWithCluster } from '../../domain/notifications/placedNews.ts';
+import { headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
 import { quorumStateMessages } from '../../domain/states/quorumStateMessages.ts';
 import { marginText, voteFigures } from '../../domain/states/quorumStates.ts';
 import { stateText } from '../../domain/states/states.ts';
@@ -75,7 +80,9 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], mostSevere: Ala
   const place = isSingleCluster && first.subject !== null ? news : headlineWithCluster(model, first, news);
   const isAcknowledged = first.acknowledged !== null;
   // Count acknowledged alarms, so that an acknowledged node failure is not hidden by a minor alarm.
-  const acknowledgedCount = isAcknowledged ? 0 : alarms.filter(({ acknowledged }) => acknowledged !== null).length;
+  const acknowledgedCount = isAcknowledged
+    ? 0
+    : alarms.filter(({ acknowledged }) => acknowledged !== null).length;
   const text = [
     `${place}${isSingleCluster ? firstGuests(first) : ''}`,
     ...(rest > 0 ? [statusBarMessages.moreAlarms({ count: rest })] : []),
@@ -92,7 +99,9 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], mostSevere: Ala
         : statusBarMessages.accessibleAlarm({ headline }),
       first.explanation,
       rest > 0 ? statusBarMessages.accessibleMoreAlarms({ count: rest }) : null,
-      acknowledgedCount > 0 ? statusBarMessages.accessibleAcknowledgedCount({ count: acknowledgedCount }) : null,
+      acknowledgedCount > 0
+        ? statusBarMessages.accessibleAcknowledgedCount({ count: acknowledgedCount })
+        : null,
     ),
     target:
       first.clusterId === null
@@ -209,7 +218,9 @@ function tooltip(model: FleetModel, alarms: readonly Alarm[], nowMs: number, lin
   if (entries.length === 0 && alarms.length === 0) return statusBarMessages.tooltipNoClusters();
   const [first] = alarms;
   const rest = entries.slice(maxTooltipRows);
-  const allHealthy = rest.every(({ id }) => model.lastKnown(id) === null && model.alarms.forCluster(id).length === 0);
+  const allHealthy = rest.every(
+    ({ id }) => model.lastKnown(id) === null && model.alarms.forCluster(id).length === 0,
+  );
   const moreClusters = allHealthy ? statusBarMessages.moreHealthyClusters : statusBarMessages.moreClusters;
   const shownId = first === undefined ? entries[0]?.id : first.clusterId;
   const links = [

@@ -3,7 +3,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { GuestSearch } from '../../contract/model/guestSearch.ts';
 import { routes } from '../../contract/routes.ts';
 import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
-import { fleetConnectionOf } from '../serverOf.ts';
+import { fleetConnectionOf } from '../fleetConnectionOf.ts';
 import { parseQuery } from './search.ts';
 import { searchMessages } from './searchMessages.ts';
 
@@ -28,7 +28,9 @@ interface AddressQuery {
 /** Extracts the address from a search query. Returns `null` if there is none. */
 export function parseAddressQuery(query: string): AddressQuery | null {
   const terms = parseQuery(query).filter(({ negated }) => !negated);
-  const address = terms.find(({ key, value }) => key === null && value.length > 2 && addressPattern.test(value));
+  const address = terms.find(
+    ({ key, value }) => key === null && value.length > 2 && addressPattern.test(value),
+  );
   if (address === undefined) return null;
   return { address: address.value, cluster: terms.find(({ key }) => key === 'cluster')?.value ?? null };
 }

@@ -2,10 +2,10 @@ import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { type MemberKind, memberKinds } from '../../domain/model/judgement.ts';
+import { type MemberKind, memberKinds } from '../../domain/model/health.ts';
 import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
-import type { OperationRejection } from '../operations/operateGate.ts';
+import type { OperationRejection } from '../operations/operationChecks.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { escapeIcons } from '../text/markdown.ts';
@@ -118,7 +118,10 @@ export function searchFleet(
     }
   }
   const isEmptyQuery = terms.length === 0;
-  const results = withoutDuplicates(model, isEmptyQuery ? found.filter(({ rank }) => rank <= problemRank) : found);
+  const results = withoutDuplicates(
+    model,
+    isEmptyQuery ? found.filter(({ rank }) => rank <= problemRank) : found,
+  );
   results.sort((a, b) => sortRank(a) - sortRank(b) || b.severity - a.severity || (a.id < b.id ? -1 : 1));
   return {
     hits: results
@@ -160,7 +163,9 @@ function severityOf({ tone }: StateView): number {
 
 /** Returns the ids of a cluster's guests that should be running but are not. */
 function downGuestIds(model: FleetModel, clusterId: string): ReadonlySet<string> {
-  const alarms = model.alarms.forCluster(clusterId).filter(({ kind }) => alarmKind(kind).hasGuestsDown === true);
+  const alarms = model.alarms
+    .forCluster(clusterId)
+    .filter(({ kind }) => alarmKind(kind).hasGuestsDown === true);
   return new Set(alarms.flatMap(({ guests }) => guests.map(({ id }) => id)));
 }
 
@@ -289,7 +294,12 @@ const disabledRank = 10;
 function withRejection(found: SearchHit, rejection: OperationRejection | null): SearchHit {
   if (rejection === null) return found;
   const isDisabled = rejection.remedy === null;
-  return { ...found, isDisabled, icon: isDisabled ? 'circle-slash' : found.icon, detail: escapeIcons(rejection.text) };
+  return {
+    ...found,
+    isDisabled,
+    icon: isDisabled ? 'circle-slash' : found.icon,
+    detail: escapeIcons(rejection.text),
+  };
 }
 
 /** Returns 0 for an exact match, 1 for a prefix match, 2 for a problem and 3 otherwise. */

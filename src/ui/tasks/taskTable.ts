@@ -3,13 +3,13 @@ import { plainText } from '../../base/text.ts';
 import type { FailedTask, FailedTasks } from '../../contract/model/failedTasks.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { TableModel, TableRow } from '../../contract/panels.ts';
-import { clusterDisplayName, allClusters } from '../../domain/fleet/clusterNames.ts';
+import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { toFleetId } from '../../domain/model/fleetIds.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
-import { explainHiddenData } from '../../ha/checks/hiddenParts.ts';
-import { taskState, taskName } from '../guest/guestTasks.ts';
+import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
+import { taskName, taskState } from '../guest/guestTasks.ts';
 import { stateCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { formatTimestamp } from '../timeline/timeText.ts';
@@ -100,7 +100,11 @@ function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs
 }
 
 /** Returns the reasons why the list may be incomplete, one sentence each. */
-function incompleteWarnings(model: FleetModel, scope: string, { connection, response }: ServerTasks): string[] {
+function incompleteWarnings(
+  model: FleetModel,
+  scope: string,
+  { connection, response }: ServerTasks,
+): string[] {
   const nameOf = (key: string): string => {
     const entry = model.clusterEntry(toFleetId(connection.id, `cluster:${key}`));
     return entry === undefined ? nameText(key) : clusterDisplayName(model, entry);
@@ -108,7 +112,9 @@ function incompleteWarnings(model: FleetModel, scope: string, { connection, resp
   const describeError = (error: FleetError): string =>
     explainFleetError(error, { connectionName: connection.name, clusterName: '' }).summary;
   if (!('tasks' in response))
-    return [failedTaskMessages.loadFailed({ source: nameText(connection.name), error: describeError(response) })];
+    return [
+      failedTaskMessages.loadFailed({ source: nameText(connection.name), error: describeError(response) }),
+    ];
   const hidden = model
     .clustersOf(connection.id)
     .filter(({ id }) => scope === allClusters || id === model.clusterIdOf(scope))

@@ -3,18 +3,18 @@ import { toFleetError } from '../../client/clientError.ts';
 import type { PageInput } from '../../contract/page.ts';
 import type { Banner } from '../../contract/panels.ts';
 import { routes } from '../../contract/routes.ts';
-import { clusterDisplayName, allClusters } from '../../domain/fleet/clusterNames.ts';
+import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { headerBanners, watchBanners } from '../banners/leadingBanners.ts';
+import { headerBanners, watchBanners } from '../banners/headerBanners.ts';
+import { fleetConnectionOf } from '../fleetConnectionOf.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { dropdown, liveTable, pageButton } from '../pages/blocks.ts';
-import { clusterDropdown } from '../pages/clusterChoice.ts';
-import type { PageController, PageContent, PageServices } from '../pages/consolePage.ts';
+import { clusterDropdown } from '../pages/clusterDropdown.ts';
+import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
+import { parsePageParams } from '../pages/pageParams.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
-import { parsePageParams } from '../pages/question.ts';
-import { fleetConnectionOf } from '../serverOf.ts';
-import { DiffedTable } from '../table/listedTable.ts';
+import { DiffedTable } from '../table/diffedTable.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { failedTaskMessages } from './failedTaskMessages.ts';
 import { rangeStartMs, type TaskRange, taskRanges } from './taskRange.ts';
@@ -88,9 +88,7 @@ class TasksPage extends BasePage implements PageController {
         () => this.changed.fire(),
       ),
     );
-    this.#table = new DiffedTable(() =>
-      failedTaskTable(model, this.#scope, this.#poller.value, clock.now()),
-    );
+    this.#table = new DiffedTable(() => failedTaskTable(model, this.#scope, this.#poller.value, clock.now()));
   }
 
   get about(): string {

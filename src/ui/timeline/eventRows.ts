@@ -1,14 +1,14 @@
-import { formatDay } from '../../base/clockText.ts';
+import { formatDay } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type { PageAction, TableRow } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { isProblemTone, notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { taskState, taskName } from '../guest/guestTasks.ts';
+import { taskName, taskState } from '../guest/guestTasks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { formatRecordedState } from './laneStates.ts';
 import { recordedStateMessages } from './recordedStateMessages.ts';
+import { formatRecordedState } from './recordedStates.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
 import { formatTimestamp } from './timeText.ts';
 

@@ -1,17 +1,17 @@
 import { fleetEventKinds } from '../../contract/model/fleetEvent.ts';
 import type { Column, PageAction, TableModel } from '../../contract/panels.ts';
-import { clusterDisplayName, allClusters } from '../../domain/fleet/clusterNames.ts';
+import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { missingPrivilegeFor } from '../../ha/checks/hiddenParts.ts';
-import { menuTags } from '../operations/unfitVerbs.ts';
+import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
+import { menuTags } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { requestedStops } from './askedStops.ts';
+import { groupEvents } from './eventGroups.ts';
 import { recordOfEvent } from './eventRecord.ts';
 import type { RowContext } from './eventRows.ts';
-import { groupEvents } from './stories.ts';
-import { groupRows } from './storyRows.ts';
-import { selectedClusters, type TimelineFilter } from './timelineChoice.ts';
+import { groupRows } from './groupRows.ts';
+import { requestedStops } from './requestedStops.ts';
 import type { FeedEvent, FeedSnapshot } from './timelineFeed.ts';
+import { selectedClusters, type TimelineFilter } from './timelineFilter.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
 
 /** Builds the event table of the timeline page. */

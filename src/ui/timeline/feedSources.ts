@@ -1,9 +1,9 @@
 import type { EventsFilter } from '../../client/timelineClient.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
-import { fleetConnectionOf } from '../serverOf.ts';
-import { selectedClusters, type TimelineFilter } from './timelineChoice.ts';
+import { fleetConnectionOf } from '../fleetConnectionOf.ts';
 import type { FeedSource } from './timelineFeed.ts';
+import { selectedClusters, type TimelineFilter } from './timelineFilter.ts';
 
 /** Returns the servers and queries that provide the events for a timeline filter. */
 export function feedSources(model: FleetModel, filter: TimelineFilter): FeedSource[] {

@@ -4,10 +4,18 @@ import type { Strip } from '../../contract/page.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { currentState } from './currentLanes.ts';
+import { currentState } from './currentStates.ts';
 import { subjectText } from './eventRows.ts';
-import { mergeGuestIntervals } from './guestPieces.ts';
-import { gapSpans, subjectIntervals, type Interval, type Span, spansIn, stripText, toSegments } from './strips.ts';
+import { mergeGuestIntervals } from './guestIntervals.ts';
+import {
+  gapSpans,
+  type Interval,
+  type Span,
+  spansIn,
+  stripText,
+  subjectIntervals,
+  toSegments,
+} from './strips.ts';
 import type { FeedSnapshot } from './timelineFeed.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
 
@@ -53,8 +61,7 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
   }
   const eventsOf = (subject: string): readonly FleetEvent[] => bySubject.get(subject) ?? [];
   const context = model.context(entry.id);
-  const isStale =
-    context === undefined || context.lastKnown === 'stale' || context.lastKnown === 'neverRead';
+  const isStale = context === undefined || context.lastKnown === 'stale' || context.lastKnown === 'neverRead';
   const gaps = [
     ...gapSpans(eventsOf('reading'), window),
     // The server cannot record the time since the extension itself stopped receiving updates.
@@ -74,7 +81,10 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
   const offlineSpans = new Map(
     [...bySubject.keys()]
       .filter((subject) => subject.startsWith('node:'))
-      .map((subject) => [subject.slice('node:'.length), spansWhere(subject, (state) => offlineStates.has(state))]),
+      .map((subject) => [
+        subject.slice('node:'.length),
+        spansWhere(subject, (state) => offlineStates.has(state)),
+      ]),
   );
   const intervalsOf = (subject: string): Interval[] =>
     subjectIntervals({
@@ -83,9 +93,18 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
       current: currentState(model, entry, subject),
       ...(/^(?:vm|ct|guest):/.test(subject) ? { gapsByNode: offlineSpans } : {}),
     });
-  const toStrip = (id: string, label: string, intervals: readonly Interval[], action: Strip['action']): Strip => {
+  const toStrip = (
+    id: string,
+    label: string,
+    intervals: readonly Interval[],
+    action: Strip['action'],
+  ): Strip => {
     const needsQuorum = /^(?:master$|arming$|guest:)/.test(id);
-    const segments = toSegments(intervals, { window, completeFromMs, gaps: needsQuorum ? gapsWithoutQuorum : gaps });
+    const segments = toSegments(intervals, {
+      window,
+      completeFromMs,
+      gaps: needsQuorum ? gapsWithoutQuorum : gaps,
+    });
     const title = input.entries.length === 1 ? label : `${input.nameOf(entry)}: ${label}`;
     return {
       id: `${entry.id} ${id}`,

@@ -2,8 +2,8 @@ import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import type { StripSegment } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
-import { type RecordedState, formatRecordedState } from './laneStates.ts';
 import { recordedStateMessages } from './recordedStateMessages.ts';
+import { formatRecordedState, type RecordedState } from './recordedStates.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
 import { formatTimestamp } from './timeText.ts';
 
@@ -65,11 +65,18 @@ export interface Interval extends Span {
 const outageStates: ReadonlySet<string> = new Set(['nodeLost', 'fence', 'recovery']);
 
 /** Returns a subject's state intervals. The state is unknown while the subject's node was offline. */
-export function subjectIntervals(input: Pick<StripInput, 'window' | 'events' | 'current' | 'gapsByNode'>): Interval[] {
+export function subjectIntervals(
+  input: Pick<StripInput, 'window' | 'events' | 'current' | 'gapsByNode'>,
+): Interval[] {
   let intervals = intervalsOf(input);
   for (const [node, spans] of input.gapsByNode ?? [])
     for (const span of spans)
-      intervals = overlay(intervals, span, notWatched, (interval) => interval.node === node && !outageStates.has(interval.rawState));
+      intervals = overlay(
+        intervals,
+        span,
+        notWatched,
+        (interval) => interval.node === node && !outageStates.has(interval.rawState),
+      );
   return intervals;
 }
 
@@ -96,7 +103,11 @@ export function toSegments(
   }));
 }
 
-function intervalsOf({ window, events, current }: Pick<StripInput, 'window' | 'events' | 'current'>): Interval[] {
+function intervalsOf({
+  window,
+  events,
+  current,
+}: Pick<StripInput, 'window' | 'events' | 'current'>): Interval[] {
   const [first] = events;
   if (first === undefined) return [{ ...window, ...intervalOf(current) }];
   const intervals: Interval[] = [];
@@ -105,10 +116,18 @@ function intervalsOf({ window, events, current }: Pick<StripInput, 'window' | 'e
   for (const event of events) {
     // Between the last poll of the old state and the first poll of the new one, either may have applied.
     const sinceMs =
-      event.afterMs !== null && event.atMs - event.afterMs > maxTimeUncertaintyMs ? event.afterMs : event.atMs;
+      event.afterMs !== null && event.atMs - event.afterMs > maxTimeUncertaintyMs
+        ? event.afterMs
+        : event.atMs;
     intervals.push({ ...before, fromMs: atMs, toMs: sinceMs });
     if (sinceMs < event.atMs)
-      intervals.push({ fromMs: sinceMs, toMs: event.atMs, state: changedAtUnknownTime, rawState: '', node: null });
+      intervals.push({
+        fromMs: sinceMs,
+        toMs: event.atMs,
+        state: changedAtUnknownTime,
+        rawState: '',
+        node: null,
+      });
     atMs = event.atMs;
     before = intervalOf(event.to === null ? null : { ...event, state: event.to });
   }

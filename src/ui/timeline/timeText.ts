@@ -1,4 +1,4 @@
-import { formatTime, formatTimeWithSeconds, formatDay } from '../../base/clockText.ts';
+import { formatDay, formatTime, formatTimeWithSeconds } from '../../base/formatTime.ts';
 
 /** Formats timestamps and axis labels for the timeline. */
 

@@ -3,27 +3,27 @@ import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type { ChoicesBlock } from '../../contract/page.ts';
 import type { Banner } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { clusterDisplayName, allClusters } from '../../domain/fleet/clusterNames.ts';
+import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { headerBanners } from '../banners/leadingBanners.ts';
+import { headerBanners } from '../banners/headerBanners.ts';
 import { buttons, dropdown, liveTable, pageButton, section, text } from '../pages/blocks.ts';
-import { clusterDropdown } from '../pages/clusterChoice.ts';
-import type { PageContent, TableSource } from '../pages/consolePage.ts';
+import { clusterDropdown } from '../pages/clusterDropdown.ts';
+import type { PageContent, TableSource } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { kindLabels } from './eventRows.ts';
 import type { TimelineInput } from './eventTable.ts';
 import { stripRows } from './stripRows.ts';
 import type { Span } from './strips.ts';
 import {
-  selectedClusters,
   rangeMs,
+  selectedClusters,
   type TimelineFilter,
   type TimelineRange,
   timelineRanges,
-} from './timelineChoice.ts';
+} from './timelineFilter.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
 import { axisMarks, formatTimestamp } from './timeText.ts';
 
@@ -90,7 +90,11 @@ export function timelineContent(input: TimelineInput, events: TableSource): Page
         recordedFromMs === null
           ? null
           : text([
-              { quiet: timelinePageMessages.recordingStartedAt({ time: formatTimestamp(recordedFromMs, nowMs) }) },
+              {
+                quiet: timelinePageMessages.recordingStartedAt({
+                  time: formatTimestamp(recordedFromMs, nowMs),
+                }),
+              },
             ]),
         notice === null ? null : text([{ quiet: notice }]),
       ),
@@ -212,7 +216,12 @@ function bannersOf({ model, snapshot }: TimelineInput, entries: readonly Cluster
         buttons: [],
         sinceMs: null,
       };
-    const { summary: what, cause: why, nextStep: next, buttons } = explainFleetError(error, { connectionName: name, connectionId });
+    const {
+      summary: what,
+      cause: why,
+      nextStep: next,
+      buttons,
+    } = explainFleetError(error, { connectionName: name, connectionId });
     return {
       id,
       tone: 'unknown',

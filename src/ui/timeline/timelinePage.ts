@@ -2,16 +2,16 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { type FleetEventKind, fleetEventKinds } from '../../contract/model/fleetEvent.ts';
 import type { PageInput } from '../../contract/page.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
-import { watchBanners } from '../banners/leadingBanners.ts';
+import { watchBanners } from '../banners/headerBanners.ts';
 import { BasePage } from '../pages/basePage.ts';
-import type { PageController, PageContent, PageServices } from '../pages/consolePage.ts';
-import { parsePageParams } from '../pages/question.ts';
-import { DiffedTable } from '../table/listedTable.ts';
+import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
+import { parsePageParams } from '../pages/pageParams.ts';
+import { DiffedTable } from '../table/diffedTable.ts';
 import { eventTable, type TimelineInput } from './eventTable.ts';
 import { feedSources } from './feedSources.ts';
-import { rangeMs, type TimelineFilter, timelineFilterSchema, timelineRanges } from './timelineChoice.ts';
 import { timelineAlarms, timelineContent } from './timelineContent.ts';
 import { TimelineFeed } from './timelineFeed.ts';
+import { rangeMs, type TimelineFilter, timelineFilterSchema, timelineRanges } from './timelineFilter.ts';
 
 /** The timeline page: polls for events and handles changes to the filter. */
 

@@ -2,7 +2,7 @@ import { type Alarm, isPersistent } from '../../domain/alarms/alarm.ts';
 import { leadingAlarms, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { failoverCountdowns, failoverOf } from '../../domain/alarms/failover.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { badgeLetter, accessibleText, rowDescription, toneLabels } from '../text/rowWords.ts';
+import { accessibleText, badgeLetter, rowDescription, toneLabels } from '../text/rowFormatting.ts';
 import { recordsInRow, rowOf } from './guestPairs.ts';
 import { type MemberLocation, memberRow } from './memberRows.ts';
 import type { RenderedRow } from './treeRowParts.ts';
@@ -36,7 +36,10 @@ export function attentionRow(
  */
 function withAlarm({ row }: RenderedRow, alarm: Alarm): RenderedRow {
   // Omit the subject if it is the record itself, whose name is already the label.
-  const description = staticHeadline({ ...alarm, subject: alarm.subject === row.label ? null : alarm.subject });
+  const description = staticHeadline({
+    ...alarm,
+    subject: alarm.subject === row.label ? null : alarm.subject,
+  });
   return {
     isTimed: false,
     row: {

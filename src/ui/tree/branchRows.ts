@@ -2,14 +2,14 @@ import { toneRank } from '../../contract/stateView.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterIndex, IndexedFields } from '../../domain/model/clusterIndex.ts';
-import { type MemberKind, Tally } from '../../domain/model/judgement.ts';
-import { missingPrivilegeFor } from '../../ha/checks/hiddenParts.ts';
+import { type MemberKind, Tally } from '../../domain/model/health.ts';
+import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { rollUpIcon } from '../text/rowWords.ts';
+import { rollUpIcon } from '../text/rowFormatting.ts';
 import { guestGroupLabel } from './guestGrouping.ts';
 import { primaryRecord } from './guestPairs.ts';
-import { categoryRow } from './plainRows.ts';
+import { categoryRow } from './noteAndCategoryRows.ts';
 import { type CategoryName, categories, missingPrivilegeIn } from './treeCategories.ts';
 import type { Branch } from './treeIds.ts';
 import type { ListedRow, TreeMembers } from './treeMembers.ts';
@@ -60,7 +60,16 @@ export function branchRow(
   const { facts, tone, icon } = rollUp(entry, name, tally, templates, isStale);
   const templateCount = templates === 0 ? null : treeMessages.templateCount({ count: templates });
   const collapsible = name === 'nodes' ? 'expanded' : 'collapsed';
-  return categoryRow(id, label, [...facts, ...extra, templateCount], tone, icon, collapsible, isStale, clusterName);
+  return categoryRow(
+    id,
+    label,
+    [...facts, ...extra, templateCount],
+    tone,
+    icon,
+    collapsible,
+    isStale,
+    clusterName,
+  );
 }
 
 /** Counts rows by the state that they display. */
@@ -123,9 +132,12 @@ function rollUp(
   const staleFacts = unsupportedFacts.length === 0 ? [treeMessages.lastKnown()] : [];
   const stateCounts = isOutdated
     ? staleFacts
-    : tally.categories.filter(({ tone }) => toneRank[tone] >= 2).map(({ category: word, count }) => `${count} ${word}`);
+    : tally.categories
+        .filter(({ tone }) => toneRank[tone] >= 2)
+        .map(({ category: word, count }) => `${count} ${word}`);
   const worstTone = isOutdated && tally.total > 0 ? 'unknown' : tally.worst;
-  const tone = (droppedRows > 0 || hidden !== null) && toneRank[worstTone] < toneRank.unknown ? 'unknown' : worstTone;
+  const tone =
+    (droppedRows > 0 || hidden !== null) && toneRank[worstTone] < toneRank.unknown ? 'unknown' : worstTone;
   return {
     facts: [...total, ...hiddenFacts, ...unsupportedFacts, ...stateCounts],
     tone,

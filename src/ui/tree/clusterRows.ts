@@ -1,17 +1,17 @@
-import { formatTime } from '../../base/clockText.ts';
 import { formatCoarseDuration } from '../../base/format.ts';
+import { formatTime } from '../../base/formatTime.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { formatTimedText } from '../../contract/timedText.ts';
 import { isPersistent } from '../../domain/alarms/alarm.ts';
 import { mergeLeadingAlarms, rowHeadline, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
+import type { FailureTolerance } from '../../domain/states/failureTolerance.ts';
 import { clusterRejection, connectionStateView } from '../../domain/states/freshnessStates.ts';
 import { timedLabelOf } from '../../domain/states/states.ts';
-import type { FailureTolerance } from '../../domain/states/survival.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { disabledTags } from '../operations/offWords.ts';
-import { hiddenClusterOperations, hiddenTreeTags } from '../operations/unfitVerbs.ts';
+import { disabledTags } from '../operations/disabledOperations.ts';
+import { hiddenClusterOperations, hiddenTreeTags } from '../operations/hiddenOperations.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { treeMessages } from './treeMessages.ts';
@@ -77,7 +77,9 @@ function clusterFacts(
   const { alarm, count } = mergeLeadingAlarms(active) ?? {};
   const { label, sinceMs } = freshness;
   const freshnessFact =
-    sinceMs === null ? label : formatTimedText(timedLabelOf(freshness), formatCoarseDuration(nowMs - sinceMs));
+    sinceMs === null
+      ? label
+      : formatTimedText(timedLabelOf(freshness), formatCoarseDuration(nowMs - sinceMs));
   if (alarm !== undefined && alarm.acknowledged === null)
     return [
       {
@@ -103,7 +105,13 @@ function clusterFacts(
       : treeMessages.possibleDuplicate({ cluster: nameText(cluster.duplicateOf) });
   const tolerance = lastKnown === null ? (model.failureTolerance(clusterId)?.badge ?? null) : null;
   const [persistent] = alarms;
-  return [quorum.label, duplicate, size, late, persistent === undefined ? tolerance : rowHeadline(persistent, nowMs)];
+  return [
+    quorum.label,
+    duplicate,
+    size,
+    late,
+    persistent === undefined ? tolerance : rowHeadline(persistent, nowMs),
+  ];
 }
 
 /** Returns the failure tolerance for screen readers. */

@@ -1,4 +1,4 @@
-import { formatTimeWithSeconds } from '../../base/clockText.ts';
+import { formatTimeWithSeconds } from '../../base/formatTime.ts';
 import { redactData } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
 import { alarmHeadline } from '../../domain/alarms/alarmText.ts';
@@ -62,7 +62,9 @@ export function copyMarkdown(model: FleetModel, rowId: string, nowMs: number): s
     `**${escapeCopiedMarkdown(label)}** (${escapeCopiedMarkdown(clusterDisplayName(model, entry))}${node === null ? '' : `/${escapeCopiedMarkdown(nameText(node))}`}): ${escapeCopiedMarkdown(stateText(state, nowMs))}`,
     '',
     escapeCopiedMarkdown(state.explanation, 600),
-    ...(state.nextStep === null ? [] : [commonMessages.nextStep({ step: escapeCopiedMarkdown(state.nextStep) })]),
+    ...(state.nextStep === null
+      ? []
+      : [commonMessages.nextStep({ step: escapeCopiedMarkdown(state.nextStep) })]),
     '',
     lastReadLine(context.readAtMs, context.cluster.quorum.answeringNode),
   ].join('\n');
@@ -92,17 +94,23 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
     lines.push(
       '',
       `${haStatusMessages.alarms()}:`,
-      ...alarms.map((alarm) => `- ${escapeCopiedMarkdown(alarmHeadline(alarm, nowMs))}: ${escapeCopiedMarkdown(alarm.explanation, 600)}`),
+      ...alarms.map(
+        (alarm) =>
+          `- ${escapeCopiedMarkdown(alarmHeadline(alarm, nowMs))}: ${escapeCopiedMarkdown(alarm.explanation, 600)}`,
+      ),
     );
   const listed = [...problems].slice(0, 20).flatMap((id) => {
     const shown = model.state(id);
     return shown === undefined
       ? []
-      : [`- ${escapeCopiedMarkdown(copyId(model, id) ?? id)}: ${escapeCopiedMarkdown(stateText(shown, nowMs))}`];
+      : [
+          `- ${escapeCopiedMarkdown(copyId(model, id) ?? id)}: ${escapeCopiedMarkdown(stateText(shown, nowMs))}`,
+        ];
   });
   if (listed.length > 0) lines.push('', `${treeTooltipMessages.affectedObjects()}:`, ...listed);
   if (problems.size > 20) lines.push(`- ${commonMessages.andMore({ count: problems.size - 20 })}`);
-  if (state.nextStep !== null) lines.push('', commonMessages.nextStep({ step: escapeCopiedMarkdown(state.nextStep) }));
+  if (state.nextStep !== null)
+    lines.push('', commonMessages.nextStep({ step: escapeCopiedMarkdown(state.nextStep) }));
   lines.push('', lastReadLine(context.readAtMs, context.cluster.quorum.answeringNode));
   return lines.join('\n');
 }

@@ -12,16 +12,20 @@ import { haManagedState } from '../../domain/states/guestStates.ts';
 import { differsFromRequested, requestedStateOf } from '../../domain/states/haResourceStates.ts';
 import { lrmState } from '../../domain/states/haStackStates.ts';
 import { nodeStateMessages } from '../../domain/states/nodeStateMessages.ts';
-import { nodeRowLabel, isNodeOffline } from '../../domain/states/nodeStates.ts';
+import { isNodeOffline, nodeRowLabel } from '../../domain/states/nodeStates.ts';
 import { describeGroup, describeRule } from '../../domain/states/placementStates.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { formatFreeSpace } from '../../domain/states/storageStates.ts';
 import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
-import { disabledTags } from '../operations/offWords.ts';
-import { hiddenGuestOperations, hiddenResourceOperations, hiddenTreeTags } from '../operations/unfitVerbs.ts';
+import { disabledTags } from '../operations/disabledOperations.ts';
+import {
+  hiddenGuestOperations,
+  hiddenResourceOperations,
+  hiddenTreeTags,
+} from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { guestKindLabel } from '../text/rowWords.ts';
+import { guestKindLabel } from '../text/rowFormatting.ts';
 import { additionalGuestState, guestInRow, primaryRecord } from './guestPairs.ts';
 import { treeMessages } from './treeMessages.ts';
 import { type RenderedRow, type RowFact, toRow } from './treeRowParts.ts';
@@ -38,7 +42,11 @@ export interface MemberLocation {
 }
 
 /** Renders the row of a record. Returns `undefined` if the record no longer exists. */
-export function memberRow(model: FleetModel, recordId: string, location: MemberLocation): RenderedRow | undefined {
+export function memberRow(
+  model: FleetModel,
+  recordId: string,
+  location: MemberLocation,
+): RenderedRow | undefined {
   switch (recordId.slice(0, recordId.indexOf(':'))) {
     case 'node':
       return nodeRow(model, recordId, location);
@@ -90,11 +98,15 @@ function nodeRow(model: FleetModel, id: string, location: MemberLocation): Rende
   const steps = failover === null ? [] : countdownFacts(failover, location.nowMs);
   const status = isListed
     ? nodeRowLabel(node, state)
-    : { text: stateText(state, location.nowMs, isOffline ? 'stopwatch' : 'age'), accessibleText: state.label };
+    : {
+        text: stateText(state, location.nowMs, isOffline ? 'stopwatch' : 'age'),
+        accessibleText: state.label,
+      };
   const lrm =
     node.lrm === null
       ? null
-      : lrmState(node.lrm, { latestReportS: null, clockOffsetMs: 0, pendingResources: null, haUsed: true }).label;
+      : lrmState(node.lrm, { latestReportS: null, clockOffsetMs: 0, pendingResources: null, haUsed: true })
+          .label;
   const hasHa =
     resources > 0 && !(isOffline && isListed) ? treeMessages.haResourceCount({ count: resources }) : null;
   const load =
@@ -192,7 +204,11 @@ function storageRow(model: FleetModel, id: string, location: MemberLocation): Re
     row: toRow({
       ...base.parts,
       label: storageLabel(storage),
-      facts: [base.state.label, formatFreeSpace(storage), storage.node === null ? treeMessages.shared() : null],
+      facts: [
+        base.state.label,
+        formatFreeSpace(storage),
+        storage.node === null ? treeMessages.shared() : null,
+      ],
       contextValue: `storage${base.demo}`,
       kindLabel: commonMessages.storage(),
       open: { kind: 'command', command: 'proxbox.cluster.capacity', argument: id },

@@ -1,11 +1,11 @@
-import { formatTime } from '../../base/clockText.ts';
+import { formatTime } from '../../base/formatTime.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
-import type { MissingPrivilege } from '../../contract/model/missingRight.ts';
+import type { MissingPrivilege } from '../../contract/model/missingPrivilege.ts';
 import type { ClusterIndex } from '../../domain/model/clusterIndex.ts';
-import type { MemberKind } from '../../domain/model/judgement.ts';
-import { missingPrivilegeFor, describeMissingPrivilege } from '../../ha/checks/hiddenParts.ts';
-import { noteRow } from './plainRows.ts';
+import type { MemberKind } from '../../domain/model/health.ts';
+import { describeMissingPrivilege, missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
+import { noteRow } from './noteAndCategoryRows.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { TreeRow } from './treeRow.ts';
 

@@ -1,7 +1,7 @@
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { alarmSummary } from '../../domain/notifications/alarmBrief.ts';
-import { headlineWithCluster } from '../../domain/notifications/placedNews.ts';
+import { alarmSummary } from '../../domain/notifications/alarmSummary.ts';
+import { headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { categoryNames } from './treeCategories.ts';
 import { filterMessage } from './treeFilter.ts';
@@ -43,7 +43,9 @@ export function treeBadge(model: FleetModel): { readonly count: number; readonly
   const critical = model.alarms
     .prominent()
     .filter(({ tone, acknowledged }) => tone === 'fail' && acknowledged === null);
-  const named = critical.slice(0, maxNamedAlarms).map((alarm) => headlineWithCluster(model, alarm, staticHeadline(alarm)));
+  const named = critical
+    .slice(0, maxNamedAlarms)
+    .map((alarm) => headlineWithCluster(model, alarm, staticHeadline(alarm)));
   const more = critical.length - named.length;
   const list = named.join('; ');
   return {

@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import { compareNatural } from '../../base/text.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
-import { memberKinds } from '../../domain/model/judgement.ts';
+import { memberKinds } from '../../domain/model/health.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { guestInRow } from './guestPairs.ts';
 import {
@@ -146,7 +146,8 @@ export class TreeLists {
     if (branch === undefined) return [];
     const { clusterId, name, group } = branch;
     if (name === 'attention') return this.#truncate(this.#members.attention(clusterId).map(attentionId), id);
-    if (group !== null) return this.#truncate(this.#members.groups.guests(clusterId, group.kind, group.key), id);
+    if (group !== null)
+      return this.#truncate(this.#members.groups.guests(clusterId, group.kind, group.key), id);
     const members = this.#members.members(clusterId, name);
     const note = this.#note(clusterId, name);
     const notes = note === null ? [] : [noteId(clusterId, name, note)];

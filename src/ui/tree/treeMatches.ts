@@ -1,5 +1,5 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { memberKinds } from '../../domain/model/judgement.ts';
+import { memberKinds } from '../../domain/model/health.ts';
 import { pairedIds, rowOf } from './guestPairs.ts';
 import { emptyFilter, filterTerms, isFiltering, matchesFilter } from './treeFilter.ts';
 import type { TreeFilter } from './treeRow.ts';

@@ -1,7 +1,7 @@
-import { isRisk, isPersistent } from '../../domain/alarms/alarm.ts';
+import { isPersistent, isRisk } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { type MemberKind, memberKinds } from '../../domain/model/judgement.ts';
+import { type MemberKind, memberKinds } from '../../domain/model/health.ts';
 import { sortMemberIds } from '../../domain/model/memberOrder.ts';
 import type { GuestGrouping } from './guestGrouping.ts';
 import { GuestGroups } from './guestGroups.ts';

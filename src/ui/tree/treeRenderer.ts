@@ -5,7 +5,7 @@ import { attentionRow } from './attentionRows.ts';
 import { branchRow } from './branchRows.ts';
 import { clusterRow, connectionRow } from './clusterRows.ts';
 import { memberRow } from './memberRows.ts';
-import { noteRow } from './plainRows.ts';
+import { noteRow } from './noteAndCategoryRows.ts';
 import { categoryNames, type NoteKind, renderNote } from './treeCategories.ts';
 import { attentionTarget, branchOfMore, clusterKeyOf } from './treeIds.ts';
 import { branchLimit, noMatchId, type TreeLists } from './treeLists.ts';

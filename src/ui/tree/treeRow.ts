@@ -1,7 +1,7 @@
 import type { Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Tone } from '../../contract/stateView.ts';
-import type { BadgeLetter } from '../text/rowWords.ts';
+import type { BadgeLetter } from '../text/rowFormatting.ts';
 import type { GuestGrouping } from './guestGrouping.ts';
 
 /** The public types of the Clusters tree. */

@@ -1,5 +1,5 @@
 import type { Tone } from '../../contract/stateView.ts';
-import { badgeLetter, accessibleText, rowDescription, toneLabels } from '../text/rowWords.ts';
+import { accessibleText, badgeLetter, rowDescription, toneLabels } from '../text/rowFormatting.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { RowTarget, TreeRow } from './treeRow.ts';
 

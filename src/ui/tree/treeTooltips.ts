@@ -1,5 +1,5 @@
-import { formatTimeWithSeconds } from '../../base/clockText.ts';
 import { formatBytes, formatPercent } from '../../base/format.ts';
+import { formatTimeWithSeconds } from '../../base/formatTime.ts';
 import { capitalized, joinSentences } from '../../base/text.ts';
 import type { CountdownMark } from '../../contract/countdown.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
@@ -23,20 +23,20 @@ import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { formatFreeSpace } from '../../domain/states/storageStates.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
-import { describeMissingPrivilege } from '../../ha/checks/hiddenParts.ts';
+import { describeMissingPrivilege } from '../../ha/checks/missingPrivileges.ts';
 import { guestCountCell } from '../haStatus/guestCountCell.ts';
 import { haStatusMessages } from '../haStatus/haStatusMessages.ts';
 import { haTableMessages } from '../haStatus/haTableMessages.ts';
-import { resourceConfigCells } from '../haStatus/resourceWords.ts';
+import { resourceConfigCells } from '../haStatus/resourceConfigCells.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
+import { disabledReasons } from '../operations/disabledOperations.ts';
 import { lockReason } from '../operations/lockReason.ts';
-import { disabledReasons } from '../operations/offWords.ts';
-import { drainStatusText } from '../prediction/drainWords.ts';
+import { drainStatusText } from '../prediction/drainStatus.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { flagCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { escapeMarkdown } from '../text/markdown.ts';
-import { guestKindLabel } from '../text/rowWords.ts';
+import { guestKindLabel } from '../text/rowFormatting.ts';
 import { guestInRow, primaryRecord } from './guestPairs.ts';
 import { categories, categoryNames } from './treeCategories.ts';
 import { treeMessages } from './treeMessages.ts';
@@ -329,7 +329,10 @@ function connectionTooltip(model: FleetModel, row: TreeRow, nowMs: number): stri
   const lines = [heading(connection.name, connectionStateView(state, nowMs).label)];
   if (state.kind === 'waiting' || state.kind === 'halted') {
     const text = explainFleetError(state.error, { connectionName: connection.name, nowMs });
-    lines.push(escapeMarkdown(capitalized(joinSentences(text.summary, text.cause)), 600), nextStepLine(text.nextStep));
+    lines.push(
+      escapeMarkdown(capitalized(joinSentences(text.summary, text.cause)), 600),
+      nextStepLine(text.nextStep),
+    );
   } else if (state.kind === 'live') lines.push(treeTooltipMessages.serverHasNoClusters());
   else lines.push(escapeMarkdown(connectionStateView(state, nowMs).explanation));
   if (connection.tls !== null) lines.push(facts([[haStatusMessages.tls(), tlsState(connection.tls).label]]));

@@ -24,7 +24,10 @@ export async function connectNodes(
   };
   await workbench.runCommand('Proxbox: Add Connection…');
   await workbench.choose(messagePattern(connectionSetupMessages.kindProxmox));
-  await workbench.fillInputBox(messagePattern(connectionSetupMessages.nodesPrompt), new URL(cluster.url).host);
+  await workbench.fillInputBox(
+    messagePattern(connectionSetupMessages.nodesPrompt),
+    new URL(cluster.url).host,
+  );
   // A full token is accepted without Enter.
   const token = workbench.quickInput().filter({ hasText: connectionSetupMessages.tokenIdPrompt() });
   await token.locator('input').first().fill(cluster.token, { timeout: waitMs });

@@ -8,9 +8,9 @@ import type { Frame, Locator, Page } from 'playwright-core';
 import { resultsDir, rootDir } from '../../../scripts/lib/base.mjs';
 import { launchBrowser } from '../../../scripts/lib/browser.ts';
 import {
-  quietSettings,
   type EditorServer,
   installVsix,
+  quietSettings,
   startEditorServer,
   writeSettings,
 } from '../../../scripts/lib/editorServer.ts';

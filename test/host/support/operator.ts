@@ -46,7 +46,10 @@ export async function runCommand(
     const [row, all] = Array.isArray(argument) ? [argument[0], argument] : [argument, undefined];
     await vscode.commands.executeCommand(name, row, all);
   };
-  const wrap = (promptFunction: Parameters<typeof withStubbedPrompt>[0], answer: Parameters<typeof withStubbedPrompt>[1]): void => {
+  const wrap = (
+    promptFunction: Parameters<typeof withStubbedPrompt>[0],
+    answer: Parameters<typeof withStubbedPrompt>[1],
+  ): void => {
     const inner = run;
     run = () => withStubbedPrompt(promptFunction, answer, inner);
   };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { runListSchema } from '../../../src/contract/intent/run.ts';
 import { drainPlanSchema } from '../../../src/contract/operate/drain.ts';
-import { drainSteps } from '../../../src/ui/operations/drainWords.ts';
+import { drainSteps } from '../../../src/ui/operations/drainText.ts';
 import { returnSteps } from '../../../src/ui/operations/returnSteps.ts';
 import { runningGuests } from '../support/clusterState.ts';
 import type { Guest } from '../support/guest.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import type { OperationName } from '../../../src/contract/operate/verbs.ts';
+import type { OperationName } from '../../../src/contract/operate/operationNames.ts';
 import { type AggregatorAccess, AggregatorApi } from './aggregatorApi.ts';
 import { type CleanupTarget, destroyGuest, findTagged, runTagPrefix } from './cleanup.ts';
 import { runningGuests } from './clusterState.ts';
@@ -117,7 +117,10 @@ export class Lab implements CleanupTarget {
   }
 
   /** Skips the current test if the drain node is running a guest that this run did not create. */
-  async requireFreeDrainNode(context: Mocha.Context, operations: readonly OperationName[] = []): Promise<void> {
+  async requireFreeDrainNode(
+    context: Mocha.Context,
+    operations: readonly OperationName[] = [],
+  ): Promise<void> {
     const { drainNode } = this.layout;
     const foreign = (await runningGuests(this.pve, drainNode)).filter((vmid) => !this.owns(vmid));
     if (foreign.length > 0)

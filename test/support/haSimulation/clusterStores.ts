@@ -1,4 +1,4 @@
-import { deepCopy } from '../../../src/base/plainCopy.ts';
+import { deepCopy } from '../../../src/base/deepCopy.ts';
 import { ClusterLocks } from '../../../src/ha/clusterLocks.ts';
 import {
   RoundFailure,

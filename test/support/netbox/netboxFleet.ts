@@ -7,7 +7,7 @@ import type { Guest } from '../../../src/contract/model/guest.ts';
 import type { ClusterNode } from '../../../src/contract/model/node.ts';
 import type { NetBoxConfig, OverwriteFlags } from '../../../src/contract/netboxConfig.ts';
 import { netboxConfigSchema } from '../../../src/contract/netboxConfig.ts';
-import { sweepPlan } from '../../../src/netbox/gone.ts';
+import { sweepPlan } from '../../../src/netbox/orphans.ts';
 import type { NetBoxPlan } from '../../../src/netbox/plan.ts';
 import type { FleetSource, GuestParts } from '../../../src/netbox/source.ts';
 import { buildCluster, buildGuest, buildNode, type ClusterOverrides } from '../fleetBuilders.ts';

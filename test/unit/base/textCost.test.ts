@@ -3,7 +3,7 @@ import { inspectUserData } from '../../../src/aggregator/changes/guest/cloudInit
 import { redactText } from '../../../src/base/redact.ts';
 import { htmlTitle } from '../../../src/http/html.ts';
 import { readableConfig } from '../../../src/pve/guestDetail.ts';
-import { assertLinearTime } from '../../support/growth.ts';
+import { assertLinearTime } from '../../support/linearTime.ts';
 
 /** Pattern prefixes that are repeated to provoke backtracking, and long runs without whitespace. */
 const pieces = [
@@ -49,9 +49,7 @@ describe('the time to process untrusted text', () => {
   for (const [where, read] of Object.entries(readers))
     it(`is linear in its length for ${where}`, () => {
       for (const piece of pieces)
-        assertLinearTime(JSON.stringify(piece), (size) =>
-          read(piece.repeat(Math.ceil(size / piece.length))),
-        );
+        assertLinearTime(JSON.stringify(piece), (size) => read(piece.repeat(Math.ceil(size / piece.length))));
     }).timeout(60_000);
 
   it('is linear in the number of secrets in an audit entry', () => {

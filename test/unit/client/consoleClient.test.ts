@@ -3,7 +3,7 @@ import { ClientError, fleetError } from '../../../src/client/clientError.ts';
 import { clientMessages } from '../../../src/client/clientMessages.ts';
 import { createConsoleClient } from '../../../src/client/consoleClient.ts';
 import type { HttpClient, SocketHandlers } from '../../../src/client/httpClient.ts';
-import { resizeFrame, inputFrames } from '../../../src/client/terminalFrames.ts';
+import { inputFrames, resizeFrame } from '../../../src/client/terminalFrames.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 
 function harness(failure: ClientError | null = null) {

@@ -32,7 +32,12 @@ describe('cluster node discovery', () => {
 
   it('finds all nodes from a single address', () => {
     assert.deepEqual(
-      found.map(({ node: { name }, address, isUserEntered: isTyped }) => [name, address.host, address.port, isTyped]),
+      found.map(({ node: { name }, address, isUserEntered: isTyped }) => [
+        name,
+        address.host,
+        address.port,
+        isTyped,
+      ]),
       [
         ['pve1', 'pve1.example.net', 8006, true],
         ['pve2', '10.0.0.2', 8006, false],

@@ -6,7 +6,7 @@ import type * as vscode from 'vscode';
 import { extensionMessages } from '../../../src/extension/extensionMessages.ts';
 import type { KnownSecrets } from '../../../src/extension/logging/knownSecrets.ts';
 import { ConnectionSecrets } from '../../../src/extension/storage/connectionSecrets.ts';
-import { SecretWriteGuard } from '../../../src/extension/storage/secretTurns.ts';
+import { SecretWriteGuard } from '../../../src/extension/storage/secretWriteGuard.ts';
 
 describe('connection secrets in several browser tabs', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-secrets-'));

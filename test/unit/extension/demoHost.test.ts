@@ -6,7 +6,7 @@ import path from 'node:path';
 import { waitUntil } from '../../../scripts/lib/processes.ts';
 import { nullLogger } from '../../../src/base/logger.ts';
 import { childServiceMessages } from '../../../src/extension/childServiceMessages.ts';
-import { demoAddress, createSocketFolder } from '../../../src/extension/demo/demoAddress.ts';
+import { createSocketFolder, demoAddress } from '../../../src/extension/demo/demoAddress.ts';
 import { DemoHost, lingerMs } from '../../../src/extension/demo/demoHost.ts';
 import type { DemoServices } from '../../../src/extension/demo/demoServices.ts';
 import { endDemo, joinDemo } from '../../../src/extension/demo/sharedDemo.ts';

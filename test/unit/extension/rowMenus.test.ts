@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { withOperationMenus } from '../../../scripts/lib/verbMenus.ts';
+import { withOperationMenus } from '../../../scripts/lib/operationMenus.ts';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
-import { guestOperationNames } from '../../../src/contract/operate/guest/guestVerbs.ts';
-import { operationLabels } from '../../../src/domain/text/verbWords.ts';
-import { menuTags, hiddenOnGuestPage } from '../../../src/ui/operations/unfitVerbs.ts';
+import { guestOperationNames } from '../../../src/contract/operate/guest/guestOperations.ts';
+import { operationLabels } from '../../../src/domain/text/operationLabels.ts';
+import { hiddenOnGuestPage, menuTags } from '../../../src/ui/operations/hiddenOperations.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import { buildCluster, buildFleet, buildGuest, buildResource } from '../../support/fleetBuilders.ts';
 import { openModel } from '../ui/support.ts';
@@ -21,7 +21,9 @@ const manifest = JSON.parse(readFileSync('package.json', 'utf8')) as {
   };
 };
 
-const operations = new Set<string>(guestOperationNames.map((operation) => operationLabels[operation].command));
+const operations = new Set<string>(
+  guestOperationNames.map((operation) => operationLabels[operation].command),
+);
 
 /** Returns the guest operations that a row's menu offers, by evaluating the conditions in package.json. */
 function offered(records: Partial<FleetRecords>, rowId: string): string {
@@ -65,7 +67,10 @@ describe('a row menu omits operations that do not apply', () => {
   it('for HA resource rows too', () => {
     const guests = [buildGuest(150, { kind: 'lxc', status: 'running' })];
     const resources = [buildResource(150, { id: 'ha:prod/ct:150', sid: 'ct:150', kind: 'ct' })];
-    assert.equal(offered({ guests, resources }, 'ha:demo.prod/ct:150'), `shutdown stop reboot ${alwaysOffered}`);
+    assert.equal(
+      offered({ guests, resources }, 'ha:demo.prod/ct:150'),
+      `shutdown stop reboot ${alwaysOffered}`,
+    );
   });
   it('offers Unlock on both rows of a locked guest, and only the HA commands that the cluster supports', () => {
     const { model, clock } = openModel({
@@ -102,7 +107,10 @@ describe('a row menu omits operations that do not apply', () => {
     for (const command of [...operations, ...own])
       assert.equal(onPages.has(command), command !== operationLabels.revert.command, command);
     const unfit = (over: object, resource?: object) =>
-      hiddenOnGuestPage(buildGuest(150, over), resource === undefined ? undefined : buildResource(150, resource));
+      hiddenOnGuestPage(
+        buildGuest(150, over),
+        resource === undefined ? undefined : buildResource(150, resource),
+      );
     assert.match(unfit({ haManaged: 'notManaged' }), /remove_from_ha.* unlock recover$/);
     assert.doesNotMatch(unfit({ haManaged: 'notManaged' }), /add_to_ha/);
     assert.match(unfit({ lock: 'backup', haManaged: 'managed' }, { state: 'error' }), /add_to_ha$/);
@@ -116,7 +124,11 @@ describe('a row menu disables operations that are currently unavailable', () => 
     writable_clusters: ['prod'],
   };
   /** Returns the disabled operations and the menu's reasons, and checks that the tree and the pages agree. */
-  const disabledItems = (records: Partial<FleetRecords>, id: string, permissionOverrides: object = {}): string => {
+  const disabledItems = (
+    records: Partial<FleetRecords>,
+    id: string,
+    permissionOverrides: object = {},
+  ): string => {
     const { model, clock } = openModel({ demo: { ...buildFleet('prod'), ...records } });
     const person = { ...me, permissions: [...me.permissions], ...permissionOverrides };
     model.setPermissions('demo', {
@@ -171,7 +183,11 @@ describe('a row menu disables operations that are currently unavailable', () => 
     assert.match(guest({}, {}, { writes_enabled: false }), /^start .*: intent\.turnOnWrites$/);
     assert.match(guest({}, {}, { permissions: ['manage_ha'] }), /^start .* move_disk: off\.notPermitted$/);
     for (const id of ['node:demo.prod/pve1', 'cluster:demo.prod'])
-      assert.match(disabledItems({}, id, { writable_clusters: [] }), /_(node|ha).*: intent\.turnOnWrites$/, id);
+      assert.match(
+        disabledItems({}, id, { writable_clusters: [] }),
+        /_(node|ha).*: intent\.turnOnWrites$/,
+        id,
+      );
   });
 
   it('while HA is frozen, if they depend on HA', () => {
@@ -192,6 +208,9 @@ describe('a row menu disables operations that are currently unavailable', () => 
   it('while the HA resource is in the error state', () => {
     const guests = [buildGuest(150, { status: 'stopped', haManaged: 'managed', haState: 'error' })];
     const resources = [buildResource(150, { state: 'error' })];
-    assert.match(disabledItems({ guests, resources }, 'ha:demo.prod/vm:150'), /^start migrate .*: ha\.recover$/);
+    assert.match(
+      disabledItems({ guests, resources }, 'ha:demo.prod/vm:150'),
+      /^start migrate .*: ha\.recover$/,
+    );
   });
 });

@@ -4,7 +4,7 @@ import { productVersion } from '../../../src/base/productVersion.ts';
 import { connectionUrl } from '../../../src/client/connectionUrl.ts';
 import { aggregatorConfigSchema } from '../../../src/contract/aggregatorConfig.ts';
 import { notificationKinds } from '../../../src/domain/alarms/alarmKinds.ts';
-import { operationLabels } from '../../../src/domain/text/verbWords.ts';
+import { operationLabels } from '../../../src/domain/text/operationLabels.ts';
 import {
   chooseTls,
   draftNode,
@@ -21,10 +21,10 @@ import { tlsPromptMessages } from '../../../src/extension/connections/tlsPromptM
 import { extensionMessages } from '../../../src/extension/extensionMessages.ts';
 import {
   type ConnectionSetting,
-  unusedConnectionId,
-  preserveInvalidClusters,
   type ProxmoxSetting,
   parseConnectionSettings,
+  preserveInvalidClusters,
+  unusedConnectionId,
 } from '../../../src/extension/settings/connectionSettings.ts';
 import { parseNetBoxSetting, toNetBoxInput } from '../../../src/extension/settings/netboxSetting.ts';
 import { settingMessages } from '../../../src/extension/settings/settingMessages.ts';
@@ -229,7 +229,9 @@ describe('connection settings', () => {
       problems.map(({ message }) => message.split(':')[0]),
       ['clusters.0', 'clusters.2', 'clusters.3'],
     );
-    const saved = preserveInvalidClusters(proxmox(...list), { ...setting, name: 'renamed' }) as { clusters: unknown[] };
+    const saved = preserveInvalidClusters(proxmox(...list), { ...setting, name: 'renamed' }) as {
+      clusters: unknown[];
+    };
     assert.deepEqual(saved.clusters.slice(1), [list[0], list[2], list[3]]);
   });
   it('report the cluster error if no cluster of a connection is valid', () => {

@@ -1,16 +1,22 @@
 import assert from 'node:assert/strict';
-import type { GuestLocalResources } from '../../../src/contract/model/guestTies.ts';
+import type { GuestLocalResources } from '../../../src/contract/model/guestLocalResources.ts';
 import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
 import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
-import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
+import { localResourceMessages } from '../../../src/ha/localResources/localResourceMessages.ts';
+import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterSnapshot.ts';
 import { maintenanceReadiness } from '../../../src/ha/prediction/maintenance.ts';
 import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
 import { readinessMessages } from '../../../src/ha/prediction/readinessMessages.ts';
-import { localResourceMessages } from '../../../src/ha/ties/localResourceMessages.ts';
-import { buildCluster, buildFencing, buildLrm, buildNode, buildLocalResources } from '../../support/fleetBuilders.ts';
+import {
+  buildCluster,
+  buildFencing,
+  buildLocalResources,
+  buildLrm,
+  buildNode,
+} from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
-import { gib, guest, pictureWith, rule, service } from './pictureBuilders.ts';
 import { randomCluster } from './randomClusters.ts';
+import { gib, guest, pictureWith, rule, service } from './snapshotBuilders.ts';
 
 const five = (fields: Partial<ClusterSnapshot> = {}): ClusterSnapshot =>
   pictureWith({

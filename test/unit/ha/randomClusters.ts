@@ -1,10 +1,10 @@
 import type { HaRule } from '../../../src/contract/model/placement.ts';
 import { byCodeUnit } from '../../../src/ha/haRecords.ts';
-import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterSnapshot.ts';
 import { buildCluster, buildMaster, buildNode } from '../../support/fleetBuilders.ts';
 import { runScenario } from '../../support/haSimulation/clusterSim.ts';
 import { readScenario } from '../../support/haSimulation/scenario.ts';
-import { gib, guest, pictureWith, rule, service } from './pictureBuilders.ts';
+import { gib, guest, pictureWith, rule, service } from './snapshotBuilders.ts';
 
 /** A small, seeded cluster with rules, available as an engine scenario and as a snapshot. */
 export interface RandomCluster {

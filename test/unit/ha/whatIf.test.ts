@@ -1,23 +1,23 @@
 import assert from 'node:assert/strict';
-import type { GuestLocalResources } from '../../../src/contract/model/guestTies.ts';
+import type { GuestLocalResources } from '../../../src/contract/model/guestLocalResources.ts';
 import type { HaRule } from '../../../src/contract/model/placement.ts';
 import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
-import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
+import { localResourceMessages } from '../../../src/ha/localResources/localResourceMessages.ts';
+import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterSnapshot.ts';
 import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
 import { whatIf } from '../../../src/ha/prediction/whatIf.ts';
-import { localResourceMessages } from '../../../src/ha/ties/localResourceMessages.ts';
 import {
   buildCluster,
   buildFencing,
   buildGroup,
+  buildLocalResources,
   buildLrm,
   buildMaster,
   buildNode,
-  buildLocalResources,
 } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
-import { gib, guest, pictureWith, rule, service } from './pictureBuilders.ts';
 import { randomCluster } from './randomClusters.ts';
+import { gib, guest, pictureWith, rule, service } from './snapshotBuilders.ts';
 
 describe('the node failure prediction', () => {
   it("predicts each resource's target in the manager's order", () => {

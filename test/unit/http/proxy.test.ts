@@ -7,7 +7,7 @@ import { WebSocketServer } from 'ws';
 import { HttpConnection } from '../../../src/http/httpConnection.ts';
 import type { HttpFailure } from '../../../src/http/httpFailure.ts';
 import { httpMessages } from '../../../src/http/httpMessages.ts';
-import { isReachedDirectly, type ProxyVariables } from '../../../src/http/proxyChoice.ts';
+import { isReachedDirectly, type ProxyVariables } from '../../../src/http/proxySettings.ts';
 import type { TlsTrust } from '../../../src/http/tlsConnect.ts';
 import { openWebSocket } from '../../../src/http/webSocket.ts';
 import { createAuthority, createNodeCertificate } from '../../../src/simulator/certificate.ts';

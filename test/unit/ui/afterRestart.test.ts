@@ -5,13 +5,13 @@ import { nodeState } from '../../../src/domain/states/nodeStates.ts';
 import { stateText } from '../../../src/domain/states/states.ts';
 import {
   buildFleet,
-  buildOfflineNode,
   buildLrm,
   buildMaster,
   buildNode,
+  buildOfflineNode,
   builtAtMs,
 } from '../../support/fleetBuilders.ts';
-import { HaStatusHarness } from '../../support/shownHaStatus.ts';
+import { HaStatusHarness } from '../../support/haStatusHarness.ts';
 import { openModel } from './support.ts';
 
 describe('a node that went offline before monitoring started', () => {

@@ -6,8 +6,8 @@ import { labelMessages } from '../../../src/domain/text/labelMessages.ts';
 import {
   buildCluster,
   buildFleet,
-  buildOfflineNode,
   buildNode,
+  buildOfflineNode,
   buildStorage,
   builtAtMs,
 } from '../../support/fleetBuilders.ts';
@@ -27,7 +27,13 @@ const freeSpace = (free: string, total: string): string => storageStateMessages.
 
 describe('the capacity of a cluster', () => {
   const node = (name: string, overrides = {}) =>
-    buildNode(name, { cpuRatio: 0.5, maxCpu: 8, memoryBytes: 24 * gib, maxMemoryBytes: 32 * gib, ...overrides });
+    buildNode(name, {
+      cpuRatio: 0.5,
+      maxCpu: 8,
+      memoryBytes: 24 * gib,
+      maxMemoryBytes: 32 * gib,
+      ...overrides,
+    });
   const storages = [
     buildStorage('ceph', { node: null, usedRatio: 0.5, maxBytes: 100 * gib }),
     buildStorage('local-lvm', { usedRatio: 0.25, maxBytes: 100 * gib }),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { describe, it } from 'mocha';
-import { toneIcons } from '../../../src/ui/text/rowWords.ts';
+import { toneIcons } from '../../../src/ui/text/rowFormatting.ts';
 
 const sources = new URL('../../../src/', import.meta.url);
 const mapping = createRequire(import.meta.url)('@vscode/codicons/src/template/mapping.json') as Record<

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { TableModel } from '../../../src/contract/panels.ts';
-import { taskState, taskName } from '../../../src/ui/guest/guestTasks.ts';
-import type { PageController } from '../../../src/ui/pages/consolePage.ts';
+import { taskName, taskState } from '../../../src/ui/guest/guestTasks.ts';
+import type { PageController } from '../../../src/ui/pages/pageController.ts';
 import { failedTaskMessages } from '../../../src/ui/tasks/failedTaskMessages.ts';
 import { rangeStartMs } from '../../../src/ui/tasks/taskRange.ts';
 import { failedTasksPageKey, openTasksPage } from '../../../src/ui/tasks/tasksPage.ts';
@@ -109,7 +109,11 @@ describe('failed tasks', () => {
   it('are reported as incomplete if a node or server did not respond', async () => {
     const error = { ...buildError({ code: 'nodeUnreachable' }), message: 'pve3 is offline.' };
     const unread = [{ cluster: 'prod', node: 'pve3', error }];
-    const { page, bench: fixture } = await open(null, { tasks: [], unread, cut: [{ cluster: 'prod', node: 'pve1' }] });
+    const { page, bench: fixture } = await open(null, {
+      tasks: [],
+      unread,
+      cut: [{ cluster: 'prod', node: 'pve1' }],
+    });
     assert.equal(table(page).empty, failedTaskMessages.emptyIncomplete());
     assert.equal(
       table(page).notice,

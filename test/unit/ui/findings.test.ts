@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import type { TableRow } from '../../../src/contract/panels.ts';
 import { allClusters } from '../../../src/domain/fleet/clusterNames.ts';
-import { FindingsMonitor } from '../../../src/domain/prediction/findingsWatch.ts';
+import { FindingsMonitor } from '../../../src/domain/prediction/findingsMonitor.ts';
 import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
-import { formatNames } from '../../../src/ha/checks/findingText.ts';
+import { formatNames } from '../../../src/ha/checks/formatNames.ts';
 import { haDocumentMessages } from '../../../src/ui/checks/haDocumentMessages.ts';
 import { haTableMessages } from '../../../src/ui/haStatus/haTableMessages.ts';
 import {
@@ -18,7 +18,7 @@ import {
   builtAtMs,
   joinFleets,
 } from '../../support/fleetBuilders.ts';
-import { HaStatusHarness } from '../../support/shownHaStatus.ts';
+import { HaStatusHarness } from '../../support/haStatusHarness.ts';
 import { onlyConnection, openModel } from './support.ts';
 
 const prod = 'cluster:demo.prod';
@@ -69,7 +69,12 @@ async function startWatch(records: Partial<FleetRecords>, limitMs = 1_800_000) {
 
 describe('watching for findings', () => {
   it('checks a cluster after it settles, and again only after a relevant change', async () => {
-    const { looks: checks, codes, end: close, ...fixture } = await startWatch(joinFleets(healthyFleet('prod'), healthyFleet('lab')));
+    const {
+      looks: checks,
+      codes,
+      end: close,
+      ...fixture
+    } = await startWatch(joinFleets(healthyFleet('prod'), healthyFleet('lab')));
     assert.deepEqual(codes(), []);
     assert.deepEqual([...checks].sort(), ['cluster:demo.lab', prod]);
     checks.length = 0;
@@ -100,7 +105,11 @@ describe('watching for findings', () => {
     const disarmed = buildCluster('prod', {
       fencing: buildFencing({ state: 'disarmed', sinceMs: builtAtMs }),
     });
-    const { codes, pass: advance, end: close } = await startWatch({ ...healthyFleet(), clusters: [disarmed] }, 60_000);
+    const {
+      codes,
+      pass: advance,
+      end: close,
+    } = await startWatch({ ...healthyFleet(), clusters: [disarmed] }, 60_000);
     assert.deepEqual(codes(), []);
     await advance(50_000, { clusters: [disarmed] });
     assert.deepEqual(codes(), []);
@@ -126,7 +135,12 @@ describe('watching for findings', () => {
   });
 
   it('drops the findings of a removed cluster', async () => {
-    const { codes, end: close, model, ...fixture } = await startWatch({ ...healthyFleet(), rules: [outside] });
+    const {
+      codes,
+      end: close,
+      model,
+      ...fixture
+    } = await startWatch({ ...healthyFleet(), rules: [outside] });
     model.setConnections([]);
     await fixture.clock.advance(3_000);
     assert.equal(codes(), undefined);

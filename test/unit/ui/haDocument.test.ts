@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
-import { runChecks } from '../../../src/ha/checks/findFindings.ts';
 import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
-import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
+import { runChecks } from '../../../src/ha/checks/runChecks.ts';
+import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterSnapshot.ts';
 import { haDocument } from '../../../src/ui/checks/haDocument.ts';
 import { haDocumentMessages } from '../../../src/ui/checks/haDocumentMessages.ts';
 import { findingProblems } from '../../../src/ui/checks/problems.ts';
 import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { buildCluster, buildFencing, buildGroup, builtAtMs } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
-import { guest, pictureWith, rule, service } from '../ha/pictureBuilders.ts';
+import { guest, pictureWith, rule, service } from '../ha/snapshotBuilders.ts';
 import { assertIncludes, assertStartsWith } from './expectedTexts.ts';
 
 const strict = rule('db', {

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { summarizeQuorum } from '../../../src/ui/quorum/quorumSummary.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
-import { buildError, buildOfflineNode, builtAtMs, type ClusterOverrides } from '../../support/fleetBuilders.ts';
+import {
+  buildError,
+  buildOfflineNode,
+  builtAtMs,
+  type ClusterOverrides,
+} from '../../support/fleetBuilders.ts';
 import { openNotificationFixture } from '../domain/notifications/support.ts';
 import { assertIncludes, offlineHeadline } from './expectedTexts.ts';
 
@@ -11,7 +16,10 @@ async function watchLoss(sections: NonNullable<ClusterOverrides['sections']>) {
   const tree = createFleetTree(fixture.model, fixture.clock);
   await fixture.advance(60_000);
   fixture.texts();
-  fixture.change({ quorum: { votes: 4, margin: 1 } }, { nodes: [buildOfflineNode('pve4', fixture.clock.now())] });
+  fixture.change(
+    { quorum: { votes: 4, margin: 1 } },
+    { nodes: [buildOfflineNode('pve4', fixture.clock.now())] },
+  );
   await fixture.advance(10_000);
   const reported = {
     notices: fixture.texts(),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { formatDay } from '../../../src/base/clockText.ts';
+import { formatDay } from '../../../src/base/formatTime.ts';
 import { ClientError, fleetError } from '../../../src/client/clientError.ts';
 import type { EventsQuery } from '../../../src/client/timelineClient.ts';
 import { type FleetEvent, fleetEventKinds } from '../../../src/contract/model/fleetEvent.ts';
@@ -13,21 +13,21 @@ import { haStackStateMessages } from '../../../src/domain/states/haStackStateMes
 import { stateMessages } from '../../../src/domain/states/stateMessages.ts';
 import { runStateMessages } from '../../../src/ui/changes/runStateMessages.ts';
 import { guestTaskMessages } from '../../../src/ui/guest/guestTaskMessages.ts';
-import { DiffedTable } from '../../../src/ui/table/listedTable.ts';
+import { DiffedTable } from '../../../src/ui/table/diffedTable.ts';
 import { changeText, eventRow, subjectText } from '../../../src/ui/timeline/eventRows.ts';
 import { eventTable, type TimelineInput } from '../../../src/ui/timeline/eventTable.ts';
 import { feedSources } from '../../../src/ui/timeline/feedSources.ts';
 import { recordedStateMessages } from '../../../src/ui/timeline/recordedStateMessages.ts';
 import {
   gapSpans,
-  subjectIntervals,
   type StripInput,
   stripText,
+  subjectIntervals,
   toSegments,
 } from '../../../src/ui/timeline/strips.ts';
-import { rangeMs, type TimelineFilter } from '../../../src/ui/timeline/timelineChoice.ts';
 import { timelineContent } from '../../../src/ui/timeline/timelineContent.ts';
 import { TimelineFeed } from '../../../src/ui/timeline/timelineFeed.ts';
+import { rangeMs, type TimelineFilter } from '../../../src/ui/timeline/timelineFilter.ts';
 import { timelinePageMessages } from '../../../src/ui/timeline/timelinePageMessages.ts';
 import { axisMarks, formatTimestamp } from '../../../src/ui/timeline/timeText.ts';
 import {
@@ -79,7 +79,10 @@ async function pageOf(fixture: ModelFixture, chosen: TimelineFilter = choice): P
   return shownOf({ model, filter: chosen, snapshot: feed.snapshot(), nowMs: builtAtMs });
 }
 
-function fixtureWith(events: readonly FleetEvent[], overrides: Parameters<typeof buildEvents>[1] = {}): ModelFixture {
+function fixtureWith(
+  events: readonly FleetEvent[],
+  overrides: Parameters<typeof buildEvents>[1] = {},
+): ModelFixture {
   const fixture = openModel({ demo: buildFleet('prod') });
   onlyConnection(fixture).timeline = async () => buildEvents(events, overrides);
   return fixture;
@@ -492,7 +495,8 @@ describe('timeline page', () => {
     });
     const tags = await menu();
     // A stopped guest cannot be shut down, and a locked one cannot be started.
-    for (const changeOf of ['shutdown', 'off_guests', 'why_locked']) assert.ok(tags.includes(changeOf), changeOf);
+    for (const changeOf of ['shutdown', 'off_guests', 'why_locked'])
+      assert.ok(tags.includes(changeOf), changeOf);
     assert.ok(!tags.includes('unlock') && !tags.includes('start'));
   });
 
@@ -565,7 +569,8 @@ describe('timeline page', () => {
     const fixture = fixtureWith([buildEvent({ atMs: ago(30) })]);
     const feed = new TimelineFeed(feedSources(fixture.model, choice), () => ago(60));
     await feed.refresh();
-    onlyConnection(fixture).timeline = () => Promise.reject(new ClientError(fleetError('timeout', 'no answer')));
+    onlyConnection(fixture).timeline = () =>
+      Promise.reject(new ClientError(fleetError('timeout', 'no answer')));
     await feed.refresh();
     const page = shownOf({
       model: fixture.model,
@@ -582,7 +587,8 @@ describe('timeline page', () => {
 
   it('reports a server without a timeline and shows all states as unknown', async () => {
     const fixture = openModel({ demo: buildFleet('prod') });
-    onlyConnection(fixture).timeline = () => Promise.reject(new ClientError(fleetError('notOffered', 'Not Found')));
+    onlyConnection(fixture).timeline = () =>
+      Promise.reject(new ClientError(fleetError('notOffered', 'Not Found')));
     const page = await pageOf(fixture);
     assert.match(
       page.banners.at(-1)?.what ?? '',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { PageController } from '../../../src/ui/pages/consolePage.ts';
-import { timelinePageKey, openTimelinePage } from '../../../src/ui/timeline/timelinePage.ts';
+import type { PageController } from '../../../src/ui/pages/pageController.ts';
+import { openTimelinePage, timelinePageKey } from '../../../src/ui/timeline/timelinePage.ts';
 import { timelinePageMessages } from '../../../src/ui/timeline/timelinePageMessages.ts';
 import { settle } from '../../support/fakeClock.ts';
 import { buildEvent, buildEvents, buildFleet, builtAtMs } from '../../support/fleetBuilders.ts';

@@ -6,8 +6,8 @@ import { build } from 'esbuild';
 import type { Browser, Page } from 'playwright-core';
 import { launchBrowser } from '../../../scripts/lib/browser.ts';
 import { waitUntil } from '../../../scripts/lib/processes.ts';
-import type { PageContent } from '../../../src/ui/pages/consolePage.ts';
-import { PageDiffer } from '../../../src/ui/pages/pageChanges.ts';
+import type { PageContent } from '../../../src/ui/pages/pageController.ts';
+import { PageDiffer } from '../../../src/ui/pages/pageDiffer.ts';
 
 /** Loads the webview bundles in a real browser, with a stub for VS Code. */
 

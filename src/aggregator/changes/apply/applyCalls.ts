@@ -1,7 +1,7 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
+import { type ChangeResult, changeResult } from '../changeResult.ts';
 import { type PreparedCall, settingsOf } from '../guest/preparedChange.ts';
 import { ForbiddenChangeError, sendChange } from '../guest/sendChange.ts';
-import { type ChangeResult, changeResult } from '../judgeOutcome.ts';
 import type { TaskContext, TaskJob } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { applyResultMessages } from './applyResultMessages.ts';

@@ -3,19 +3,19 @@ import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunItemRecord } from '../../store/runRepository.ts';
 import type { DeletionService } from '../approvals/deletionService.ts';
+import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { ChangeRejectedError } from '../intentRefusal.ts';
 import type { ReadIntentSettings } from '../intentSettings.ts';
-import { makePlan, type PlannedChange, fingerprintOf } from '../plan/makePlan.ts';
-import { runAudited, finishItem } from '../runs/journaledItem.ts';
+import { fingerprintOf, makePlan, type PlannedChange } from '../plan/makePlan.ts';
+import { finishItem, runAudited } from '../runs/auditedItem.ts';
 import type { RunControl } from '../runs/runEngine.ts';
 import { deletionRequestedText } from '../runs/runView.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
-import { serializeChange } from './announcedChange.ts';
 import { sendCalls } from './applyCalls.ts';
 import { applyResultMessages } from './applyResultMessages.ts';
+import { serializeChange } from './recordedChange.ts';
 
 /** Executes one change of an apply run. */
 
@@ -62,11 +62,17 @@ export async function applyItem(
     return finish('failed', 'plan_state_moved', applyResultMessages.guestChangedSincePlan());
   if (current.prepared.isNoChange && diff.op === 'delete') {
     const { vmid } = diff.payload;
-    const open = await options.withStoreRetry(() => options.store.deletions.findOpen(options.cluster.key, vmid));
+    const open = await options.withStoreRetry(() =>
+      options.store.deletions.findOpen(options.cluster.key, vmid),
+    );
     item = { ...item, deletion_request_id: open?.id ?? null };
   }
   if (current.prepared.isNoChange)
-    return finish('skipped', current.verdict.reason, current.verdict.message ?? changeServiceMessages.nothingToDo());
+    return finish(
+      'skipped',
+      current.verdict.reason,
+      current.verdict.message ?? changeServiceMessages.nothingToDo(),
+    );
 
   // Planning may have taken longer than the lease.
   await options.assertOwnership();
@@ -83,7 +89,11 @@ export async function applyItem(
         options.deletions.request(options.cluster, options.actor, deletion),
       );
       item = { ...item, deletion_request_id: request.id };
-      return finish('delete-pending-approval', 'delete_routed_to_deletion_request', deletionRequestedText(request.id));
+      return finish(
+        'delete-pending-approval',
+        'delete_routed_to_deletion_request',
+        deletionRequestedText(request.id),
+      );
     } catch (error) {
       if (error instanceof ChangeRejectedError) return finish('failed', error.reason, error.detail);
       throw error;

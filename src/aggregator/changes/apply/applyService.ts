@@ -8,13 +8,13 @@ import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunWithItems } from '../../store/runRepository.ts';
 import type { DeletionService } from '../approvals/deletionService.ts';
 import { requireOneOf } from '../approvals/requestGuards.ts';
+import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { readClusterTime } from '../clusterTime.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { ChangeRejectedError } from '../intentRefusal.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
-import { makePlan, type Plan, fingerprintOf } from '../plan/makePlan.ts';
+import { fingerprintOf, makePlan, type Plan } from '../plan/makePlan.ts';
 import { diffsHash } from '../plan/planHash.ts';
 import { queuedItem } from '../runs/queuedItem.ts';
 import type { RunEngine } from '../runs/runEngine.ts';
@@ -147,7 +147,11 @@ export class ApplyService {
         }),
       );
     if (plan.cluster !== cluster.key || plan.diffs_hash !== diffsHash(cluster.key, command.diffs))
-      throw new ChangeRejectedError(409, 'plan_mismatch', applyResultMessages.planMismatch({ plan: shortHash }));
+      throw new ChangeRejectedError(
+        409,
+        'plan_mismatch',
+        applyResultMessages.planMismatch({ plan: shortHash }),
+      );
     return plan;
   }
 }

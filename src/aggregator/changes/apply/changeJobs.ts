@@ -1,15 +1,20 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
-import { mayHaveStartedTask } from '../../../pve/mayHaveHappened.ts';
+import { mayHaveStartedTask } from '../../../pve/writeOutcome.ts';
+import { type ChangeResult, changeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { desiredName } from '../guest/guestParams.ts';
 import { type PreparedCall, settingsOf } from '../guest/preparedChange.ts';
 import type { ClusterApi } from '../intentCluster.ts';
-import { type ChangeResult, changeResult } from '../judgeOutcome.ts';
 import { readGuestState } from '../probe/guestState.ts';
 import type { TaskJob } from '../tasks/taskJob.ts';
 import { applyResultMessages } from './applyResultMessages.ts';
-import { type ChangedPart, settingsResult, type SettingsState, classifySettings } from './changeOutcome.ts';
-import { creationTask, checkOwnership, identifyCreationTask, failedCreationResult } from './lostCreation.ts';
+import { type ChangedPart, classifySettings, type SettingsState, settingsResult } from './changeOutcome.ts';
+import {
+  checkOwnership,
+  creationTask,
+  failedCreationResult,
+  identifyCreationTask,
+} from './unconfirmedCreation.ts';
 
 /** Task jobs that verify the calls of an intent change. */
 
@@ -35,7 +40,11 @@ export function creationJob(api: ClusterApi, diff: ParsedDiff, path: string): Ta
 }
 
 /** Verifies a change of a guest's settings. */
-export function settingsJob(api: ClusterApi, diff: ParsedDiff, keys: readonly string[]): TaskJob<ChangeResult> {
+export function settingsJob(
+  api: ClusterApi,
+  diff: ParsedDiff,
+  keys: readonly string[],
+): TaskJob<ChangeResult> {
   return {
     task: null,
     async verify(call, waiting) {
@@ -57,7 +66,9 @@ export function settingsJob(api: ClusterApi, diff: ParsedDiff, keys: readonly st
       );
     },
     unverified: (call) =>
-      unknown(call.state === 'ok' ? applyResultMessages.acceptedButUnreadable() : causeSentence(call.message)),
+      unknown(
+        call.state === 'ok' ? applyResultMessages.acceptedButUnreadable() : causeSentence(call.message),
+      ),
   };
 }
 

@@ -1,7 +1,7 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
+import { type ChangeResult, changeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { type GuestChanges, guestChanges } from '../guest/guestChanges.ts';
-import { type ChangeResult, changeResult } from '../judgeOutcome.ts';
 import type { GuestState } from '../probe/guestState.ts';
 import { applyResultMessages } from './applyResultMessages.ts';
 
@@ -39,7 +39,10 @@ export function classifySettings(
   };
 }
 
-function keysOf({ params, cleared, resized: grown }: GuestChanges, part: ChangedPart | null): ReadonlySet<string> {
+function keysOf(
+  { params, cleared, resized: grown }: GuestChanges,
+  part: ChangedPart | null,
+): ReadonlySet<string> {
   return new Set([
     ...(part === 'sizes' ? [] : [...Object.keys(params), ...cleared]),
     ...(part === 'settings' ? [] : grown.keys()),
@@ -51,7 +54,10 @@ function keysOf({ params, cleared, resized: grown }: GuestChanges, part: Changed
  *
  * @param refusal Proxmox's error; `null` when it accepted the change
  */
-export function settingsResult({ applied, pending, missing }: SettingsState, rejection: string | null): ChangeResult {
+export function settingsResult(
+  { applied, pending, missing }: SettingsState,
+  rejection: string | null,
+): ChangeResult {
   const error = rejection === null ? '' : ` ${changeServiceMessages.proxmoxError({ error: rejection })}`;
   const parts = [
     applied.length === 0 ? '' : applyResultMessages.changed({ keys: applied.join(', ') }),
@@ -60,7 +66,9 @@ export function settingsResult({ applied, pending, missing }: SettingsState, rej
   const reported = rejection === null ? 'well' : 'error';
   if (missing.length === 0) {
     const message = parts.filter((part) => part !== '').join(' ') + error;
-    return pending.length === 0 ? changeResult('all', reported, message, null) : changeResult('waiting', reported, message);
+    return pending.length === 0
+      ? changeResult('all', reported, message, null)
+      : changeResult('waiting', reported, message);
   }
   if (applied.length + pending.length === 0)
     return changeResult(

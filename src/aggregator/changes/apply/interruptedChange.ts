@@ -1,15 +1,15 @@
 import type { RunItemRecord } from '../../store/runRepository.ts';
+import { type ChangeResult, changeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import { type ChangeResult, changeResult } from '../judgeOutcome.ts';
-import { isVmidFree } from '../probe/guestNumber.ts';
+import { isVmidFree } from '../probe/vmidAvailability.ts';
 import type { TaskContext, TaskJob } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
-import type { RecordedChange } from './announcedChange.ts';
 import { mergeCreationResult } from './applyCalls.ts';
 import { applyResultMessages } from './applyResultMessages.ts';
 import { creationJob, readSettings } from './changeJobs.ts';
 import { settingsResult } from './changeOutcome.ts';
+import type { RecordedChange } from './recordedChange.ts';
 
 /**
  * Determines the result of a change whose process died after recording it, from its task and the guest's current
@@ -45,7 +45,8 @@ export async function interruptedChangeResult(
             )
           : settingsResult(result, null);
       },
-      unverified: () => interruptedUnknownResult(applyResultMessages.guestUnreadable({ vmid: diff.payload.vmid })),
+      unverified: () =>
+        interruptedUnknownResult(applyResultMessages.guestUnreadable({ vmid: diff.payload.vmid })),
     };
     // The settings may have been sent long after the step began, so the search starts now.
     const sent = { sentMs: Number.POSITIVE_INFINITY, earlierTasks: null };

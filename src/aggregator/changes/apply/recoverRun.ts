@@ -1,13 +1,13 @@
 import type { Clock } from '../../../base/clock.ts';
-import { isOperationName } from '../../../contract/operate/verbs.ts';
+import { isOperationName } from '../../../contract/operate/operationNames.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunItemRecord, RunRecord } from '../../store/runRepository.ts';
+import type { ChangeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import type { ChangeResult } from '../judgeOutcome.ts';
-import { completionOf, finishItem } from '../runs/journaledItem.ts';
+import { completionOf, finishItem } from '../runs/auditedItem.ts';
 import { maxInterruptionMs } from '../runs/keepLease.ts';
 import { queuedItem } from '../runs/queuedItem.ts';
 import type { RunEngine } from '../runs/runEngine.ts';
@@ -15,9 +15,9 @@ import { deletionRequestedText } from '../runs/runView.ts';
 import type { ItemExecutor, RunControl, RunWork } from '../runs/runWorker.ts';
 import type { TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
-import { parseRecordedChange } from './announcedChange.ts';
 import { applyResultMessages } from './applyResultMessages.ts';
 import { interruptedChangeResult, interruptedUnknownResult } from './interruptedChange.ts';
+import { parseRecordedChange } from './recordedChange.ts';
 
 /** Recovers runs whose aggregator process stopped. */
 
@@ -47,7 +47,8 @@ export async function recoverRun(uuid: string, options: RecoverRunOptions): Prom
   if (run === undefined) return;
   const cluster = options.clusterOf(run.cluster);
   const work = cluster === null ? null : options.continuationOf(run, cluster);
-  if (work !== null) return options.runs.activate(uuid, { ...work, recoverItem: finishOrRequeue(run, options) });
+  if (work !== null)
+    return options.runs.activate(uuid, { ...work, recoverItem: finishOrRequeue(run, options) });
   // Another aggregator may have the cluster, or this one may get it once it has started completely.
   if (run.key_id !== null && options.clock.now() - (run.active_at_ms ?? 0) < maxInterruptionMs) return;
   const finishedItem: ItemExecutor = (item, control) => finishInterrupted(item, run, control, options);
@@ -77,7 +78,8 @@ async function finishInterrupted(
 ): Promise<RunItemRecord> {
   const finishedItem = await interruptedItemResult(item, run, control, options);
   const { audit_entry_id: entry } = finishedItem;
-  if (entry !== null) await control.withStoreRetry(() => options.journal.complete(entry, completionOf(finishedItem)));
+  if (entry !== null)
+    await control.withStoreRetry(() => options.journal.complete(entry, completionOf(finishedItem)));
   return finishedItem;
 }
 
@@ -94,7 +96,9 @@ async function interruptedItemResult(
       clock,
       'cancelled',
       'interrupted',
-      isOperationName(item.op) ? applyResultMessages.stepNotStarted() : applyResultMessages.changeNotStarted(),
+      isOperationName(item.op)
+        ? applyResultMessages.stepNotStarted()
+        : applyResultMessages.changeNotStarted(),
     );
   if (item.status === 'queued') return canceledItem();
   if (item.op === 'delete') {

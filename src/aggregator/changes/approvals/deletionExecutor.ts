@@ -4,23 +4,23 @@ import type { Logger } from '../../../base/logger.ts';
 import type { DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { DeletionRecord, DeletionStep, DeletionStore } from '../../store/deletionRepository.ts';
+import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentActor, PermissionCheck } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { ChangeRejectedError } from '../intentRefusal.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import type { Dispatch } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
 import { actionOf } from './actions/guardedActions.ts';
-import { decidePermission, hasApproval, canExecute } from './allowances.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
+import { canExecute, decidePermission, hasApproval } from './approvalRules.ts';
 import type { DeletionService, JournalActor } from './deletionService.ts';
+import { checkBeforeExecution, isTemporary } from './finalCheck.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
-import { checkBeforeExecution, isTemporary } from './lastLook.ts';
-import { resetToApproved } from './orderTakenBack.ts';
+import { actorEntry, systemEntry } from './historyEntries.ts';
 import { requireTarget } from './requestGuards.ts';
 import { RequestTakenOverError, RequestTask } from './requestTask.ts';
-import { systemEntry, actorEntry } from './stepTaker.ts';
+import { resetToApproved } from './resetToApproved.ts';
 
 /** Executes approved deletions and rollbacks, and recovers them after a crash. */
 
@@ -84,7 +84,11 @@ export class DeletionExecutor {
     await requests.requireWrites(record, cluster, settings, actor, 'deletion_request_execute');
     const actorCheck = canExecute({ ...record, state: 'approved' }, actor, settings);
     if (!actorCheck.allowed && actorCheck.code === 'permission_missing')
-      throw new ChangeRejectedError(403, actorCheck.code, actorCheck.message ?? approvalRequestMessages.notAllowed());
+      throw new ChangeRejectedError(
+        403,
+        actorCheck.code,
+        actorCheck.message ?? approvalRequestMessages.notAllowed(),
+      );
     requireTarget(record, target);
     const check = canExecute(record, actor, settings);
     if (!check.allowed) {
@@ -118,7 +122,11 @@ export class DeletionExecutor {
     const nowMs = clock.now();
     if (nowMs - requestedAtMs >= resumeWindowMs) {
       const expiredText = `${reason === null ? '' : `${reason} `}${approvalRequestMessages.executionExpired({ minutes: resumeWindowMs / 60_000 })}`;
-      await store.change(waiting, { ...resetToApproved, error: expiredText, updated_at_ms: nowMs }, systemEntry(expiredText));
+      await store.change(
+        waiting,
+        { ...resetToApproved, error: expiredText, updated_at_ms: nowMs },
+        systemEntry(expiredText),
+      );
       return;
     }
     let cluster: IntentCluster;
@@ -194,7 +202,8 @@ export class DeletionExecutor {
     this.#sending.add(id);
     try {
       const prepared = await this.#prepare(claimed, execution, cluster).catch(async (error: unknown) => {
-        if (error instanceof ChangeRejectedError) await this.#leaveApproved(claimed, error, execution.mayWait);
+        if (error instanceof ChangeRejectedError)
+          await this.#leaveApproved(claimed, error, execution.mayWait);
         throw error;
       });
       return await this.#send(prepared, cluster);
@@ -254,7 +263,11 @@ export class DeletionExecutor {
   }
 
   /** Returns a request whose call was not sent to `approved`, and stores the reason. */
-  async #leaveApproved(known: DeletionRecord, rejection: ChangeRejectedError, mayWait: boolean): Promise<void> {
+  async #leaveApproved(
+    known: DeletionRecord,
+    rejection: ChangeRejectedError,
+    mayWait: boolean,
+  ): Promise<void> {
     const { store, clock, journal, requests } = this.#options;
     // Reload it, because the final check updates the node of a guest that has moved.
     const record = await requests.find(known.id);
@@ -281,7 +294,11 @@ export class DeletionExecutor {
    * Performs the steps between the claim and the call: the audit log entry, the final check, and recording the time
    * of sending.
    */
-  async #prepare(claimed: DeletionRecord, actor: JournalActor, cluster: IntentCluster): Promise<PreparedExecution> {
+  async #prepare(
+    claimed: DeletionRecord,
+    actor: JournalActor,
+    cluster: IntentCluster,
+  ): Promise<PreparedExecution> {
     const { clock, journal, requests } = this.#options;
     const { id, audit_entry_id: auditEntry } = claimed;
     try {

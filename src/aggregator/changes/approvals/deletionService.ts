@@ -9,25 +9,25 @@ import type {
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { AuditAction, AuditJournal } from '../../audit/auditJournal.ts';
 import type { DeletionRecord, DeletionStore } from '../../store/deletionRepository.ts';
+import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { readClusterTime } from '../clusterTime.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { ChangeRejectedError } from '../intentRefusal.ts';
 import { type IntentSettings, type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
-import { missingPrivilegeFindings } from '../preflight/rightsFindings.ts';
+import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { ActionRequest, ApprovalBlocker } from './actions/guardedAction.ts';
 import { actionOf, guardedActions, requiredPrivilegeOf } from './actions/guardedActions.ts';
-import { canApprove, canReject } from './allowances.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
+import { canApprove, canReject } from './approvalRules.ts';
 import { materialOf } from './guestSnapshot.ts';
+import { actorEntry, systemEntry } from './historyEntries.ts';
 import { sharedKeyRejection } from './keyTrust.ts';
 import { guestUnreadable, LiveGuests } from './liveGuests.ts';
-import { PendingTagManager } from './pendingMarks.ts';
+import { PendingTagManager } from './pendingTagManager.ts';
 import { requirePermission, requireTarget } from './requestGuards.ts';
 import { type GuardedStep, neededSnapshotBlocker } from './snapshotGuard.ts';
-import { systemEntry, actorEntry } from './stepTaker.ts';
 
 /** Creates, approves, rejects and expires approval requests. */
 
@@ -72,7 +72,11 @@ export class DeletionService {
   }
 
   /** Creates a request that records the guest's current state, and tries to tag the guest in Proxmox. */
-  async request(cluster: IntentCluster, actor: IntentActor, request: NewApprovalRequest): Promise<DeletionRecord> {
+  async request(
+    cluster: IntentCluster,
+    actor: IntentActor,
+    request: NewApprovalRequest,
+  ): Promise<DeletionRecord> {
     const { store, clock, journal, logger } = this.#options;
     const settings = await this.#options.settings();
     requireWrites(settings, cluster);
@@ -113,7 +117,10 @@ export class DeletionService {
         live,
         cluster,
       );
-      const [missingPrivilege] = await missingPrivilegeFindings([requiredPrivilegeOf(action, vmid)], new ClusterProbe(cluster.api));
+      const [missingPrivilege] = await missingPrivilegeFindings(
+        [requiredPrivilegeOf(action, vmid)],
+        new ClusterProbe(cluster.api),
+      );
       blocker ??= missingPrivilege ?? null;
     } catch (error) {
       throw error instanceof HttpFailure ? guestUnreadable(cluster, request.vmid, error) : error;

@@ -1,13 +1,13 @@
 import type { DeletionRequest } from '../../../contract/intent/deletionRequest.ts';
-import { redactResponse } from '../../../pve/redactAnswer.ts';
-import { pick, seconds } from '../../database/rowOnWire.ts';
+import { redactResponse } from '../../../pve/redactResponse.ts';
+import { pick, seconds } from '../../database/rowMapping.ts';
 import type { DeletionStepRow } from '../../database/schema.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { type IntentSettings, writeBlocker } from '../intentSettings.ts';
-import { canApprove, canExecute, canReject } from './allowances.ts';
+import { canApprove, canExecute, canReject } from './approvalRules.ts';
 
 /** Converts an approval request to its API representation, including what the viewer may do with it now. */
 export function toWireDeletion(

@@ -8,7 +8,7 @@ import { haConsequencesOfDeletion, haMessageFields } from '../preflight/haConseq
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';
-import { isVmidFree } from '../probe/guestNumber.ts';
+import { isVmidFree } from '../probe/vmidAvailability.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 
 /** Records the state of a guest for an approval request, and compares recorded states. */
@@ -104,7 +104,16 @@ export function identityOf(kind: 'qemu' | 'lxc', config: Readonly<Record<string,
 }
 
 /** Keys that change automatically or through the request itself, and do not affect what would be lost. */
-const ignoredKeys = new Set(['tags', 'digest', 'lock', 'vmgenid', 'meta', 'smbios1', 'parent', 'description']);
+const ignoredKeys = new Set([
+  'tags',
+  'digest',
+  'lock',
+  'vmgenid',
+  'meta',
+  'smbios1',
+  'parent',
+  'description',
+]);
 
 /** Returns the properties that must not change between request, approval and execution, as comparable strings. */
 export function materialParts(snapshot: GuestSnapshot): ReadonlyMap<string, string> {

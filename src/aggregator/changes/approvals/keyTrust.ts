@@ -1,7 +1,7 @@
 import type { Permission } from '../../../contract/intent/permissions.ts';
 import { isSameActor, normalizeActorName } from '../../actorNames.ts';
+import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { type IntentActor, serverActorSuffix } from '../intentActor.ts';
-import { ChangeRejectedError } from '../intentRefusal.ts';
 import type { IntentSettings } from '../intentSettings.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 
@@ -18,7 +18,10 @@ export function isTrustedNetBox(actor: IntentActor, { trustedNetBoxActors }: Int
   if (!actor.has('netbox_plugin')) return false;
   if (trustedNetBoxActors !== undefined)
     return trustedNetBoxActors.some((name) => isSameActor(name, actor.actor));
-  return normalizeActorName(actor.actor).includes('netbox') && !personalPermissions.some((candidate) => actor.has(candidate));
+  return (
+    normalizeActorName(actor.actor).includes('netbox') &&
+    !personalPermissions.some((candidate) => actor.has(candidate))
+  );
 }
 
 /**

@@ -2,20 +2,24 @@ import type { Clock } from '../../../base/clock.ts';
 import type { DeletionComparison } from '../../../contract/intent/deletionRequest.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { DeletionRecord, DeletionStore } from '../../store/deletionRepository.ts';
+import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { ChangeRejectedError } from '../intentRefusal.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
+import { readLastBackup } from './deletionSideEffects.ts';
+import { replacementReason } from './guestReplacement.ts';
 import { type LiveGuest, materialParts, readLiveGuest, snapshotChanges } from './guestSnapshot.ts';
-import { replacementReason } from './replacement.ts';
-import { systemEntry } from './stepTaker.ts';
-import { readLastBackup } from './takenAlong.ts';
+import { systemEntry } from './historyEntries.ts';
 
 /** Reads the guests of approval requests from the live cluster. */
 
 /** Returns the 502 error for a guest that cannot be read. */
-export function guestUnreadable(cluster: IntentCluster, vmid: number, error: HttpFailure): ChangeRejectedError {
+export function guestUnreadable(
+  cluster: IntentCluster,
+  vmid: number,
+  error: HttpFailure,
+): ChangeRejectedError {
   return new ChangeRejectedError(
     502,
     'cluster_unreachable',
@@ -78,7 +82,11 @@ export class LiveGuests {
     };
     const replaced = replacementReason(record, live);
     if (replaced !== null)
-      return { live: 'replaced', message: `${replaced} ${approvalRequestMessages.rejectRequest()}`, ...details };
+      return {
+        live: 'replaced',
+        message: `${replaced} ${approvalRequestMessages.rejectRequest()}`,
+        ...details,
+      };
     return changes.length === 0
       ? { live: 'same', message: null, ...details }
       : {

@@ -1,5 +1,5 @@
 import { sendChange } from '../guest/sendChange.ts';
-import { pendingTag, parseTags } from '../guest/tags.ts';
+import { parseTags, pendingTag } from '../guest/tags.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { guestPath } from '../intentCluster.ts';
 import { readGuestConfig } from '../probe/clusterProbe.ts';

@@ -1,8 +1,8 @@
 import type { DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
+import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
-import { ChangeRejectedError } from '../intentRefusal.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 
 /** Checks of an actor's permissions and of a request's target. */
@@ -28,8 +28,14 @@ export function requireOneOf(actor: IntentActor, permissions: readonly string[])
 
 /** Throws a 409 when the target that the caller repeats differs from the target of the request. */
 export function requireTarget(record: DeletionRecord, target: DeletionTarget): void {
-  const isSameAction = (target.action ?? 'destroy') === record.action && target.snapshot === record.target?.name;
-  if (isSameAction && target.vmid === record.vmid && target.node === record.node && target.kind === record.kind)
+  const isSameAction =
+    (target.action ?? 'destroy') === record.action && target.snapshot === record.target?.name;
+  if (
+    isSameAction &&
+    target.vmid === record.vmid &&
+    target.node === record.node &&
+    target.kind === record.kind
+  )
     return;
   throw new ChangeRejectedError(
     409,

@@ -1,12 +1,12 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { redactText } from '../../../base/redact.ts';
-import { mayHaveStartedTask } from '../../../pve/mayHaveHappened.ts';
+import { mayHaveStartedTask } from '../../../pve/writeOutcome.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { DeletionPatch, DeletionRecord, DeletionStore } from '../../store/deletionRepository.ts';
+import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { ChangeRejectedError } from '../intentRefusal.ts';
-import { isVmidFree } from '../probe/guestNumber.ts';
+import { isVmidFree } from '../probe/vmidAvailability.ts';
 import { RunInterruptedError } from '../runErrors.ts';
 import {
   type CallResult,
@@ -23,8 +23,8 @@ import { type ActionResult, type FailureEvidence, unknownResult } from './action
 import { actionOf } from './actions/guardedActions.ts';
 import type { DeletionService } from './deletionService.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
-import { resetToApproved } from './orderTakenBack.ts';
-import { systemEntry } from './stepTaker.ts';
+import { systemEntry } from './historyEntries.ts';
+import { resetToApproved } from './resetToApproved.ts';
 
 /** Follows the Proxmox task of an approved request. */
 
@@ -111,7 +111,9 @@ export class RequestTask {
       await this.#options.store.change(this.#record, { lease_expires_at_ms: 0 });
       return;
     }
-    await (actionResult.outcome === 'refused' ? this.leaveApproved(actionResult.message) : this.#storeResult(actionResult));
+    await (actionResult.outcome === 'refused'
+      ? this.leaveApproved(actionResult.message)
+      : this.#storeResult(actionResult));
   }
 
   /** Returns the request to `approved` after a call that changed nothing. A user has to execute it again. */

@@ -1,6 +1,6 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
-import { mbToGib } from '../netBoxWish.ts';
+import { mbToGib } from '../normalizeNetBoxDiff.ts';
 import { isDiskKey } from './deviceRules.ts';
 import { parseGib } from './devices.ts';
 
@@ -35,7 +35,8 @@ export function withBootDisk(diff: ParsedDiff, live: Readonly<Record<string, str
   }
   // In an update, `disk_gb` may be the total in MB from NetBox. For a clone, 2048 means 2 TiB, not the template's 2
   // GiB.
-  if (desired === undefined || (diff.op === 'update' && matchesTotal(desired, 1))) return { ...diff, payload };
+  if (desired === undefined || (diff.op === 'update' && matchesTotal(desired, 1)))
+    return { ...diff, payload };
   if (diff.kind === 'lxc') return withDiskSize(diff, payload, 'rootfs', desired);
   const order = parsePropertyString(live.boot ?? '')
     .pairs.get('order')
@@ -44,7 +45,12 @@ export function withBootDisk(diff: ParsedDiff, live: Readonly<Record<string, str
   return key === undefined ? null : withDiskSize(diff, payload, key, desired);
 }
 
-function withDiskSize(diff: ParsedDiff, payload: ParsedDiff['payload'], key: string, sizeGib: number): ParsedDiff {
+function withDiskSize(
+  diff: ParsedDiff,
+  payload: ParsedDiff['payload'],
+  key: string,
+  sizeGib: number,
+): ParsedDiff {
   return { ...diff, payload: { ...payload, disks: [{ key, size_gib: sizeGib }] } };
 }
 

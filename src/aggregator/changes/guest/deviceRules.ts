@@ -57,7 +57,11 @@ export function deviceFindings({ kind, payload }: Pick<ParsedDiff, 'kind' | 'pay
     seen.add(key);
     const formats = optionFormats(kind, key);
     for (const name of ignored)
-      blocked('field_not_applied', guestSettingMessages.optionIgnored({ key, option: truncated(name) }), field);
+      blocked(
+        'field_not_applied',
+        guestSettingMessages.optionIgnored({ key, option: truncated(name) }),
+        field,
+      );
     const given = new Set<string>();
     for (const [index, part] of value.split(',').entries()) {
       const equals = part.indexOf('=');
@@ -98,11 +102,7 @@ export function deviceFindings({ kind, payload }: Pick<ParsedDiff, 'kind' | 'pay
         );
       for (const option of optionsSetBy(name, equals > 0, field)) {
         if (given.has(option))
-          blocked(
-            'device_option_unknown',
-            guestSettingMessages.duplicateOption({ key, option }),
-            field,
-          );
+          blocked('device_option_unknown', guestSettingMessages.duplicateOption({ key, option }), field);
         given.add(option);
       }
     }

@@ -76,7 +76,10 @@ export function desiredDevices(
         ignored: [
           ...identifyingFields.slice(1),
           ...names.filter(
-            (name) => !identifyingFields.includes(name) && name !== used && (explicitValue !== null || !isOption(name)),
+            (name) =>
+              !identifyingFields.includes(name) &&
+              name !== used &&
+              (explicitValue !== null || !isOption(name)),
           ),
         ],
       };

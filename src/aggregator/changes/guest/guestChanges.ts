@@ -1,13 +1,13 @@
-import { redactedTextRejection, redactFreeText, restoreRedacted } from '../../../base/freeText.ts';
 import { redactText } from '../../../base/redact.ts';
+import { redactedTextRejection, redactFreeText, restoreRedacted } from '../../../base/redactFreeText.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
-import { settingParams, desiredDisks, desiredName, desiredNics } from './guestParams.ts';
+import { duplicateDeviceFindings } from './duplicateDevices.ts';
+import { changeableOptions, planDiskChange } from './existingDisk.ts';
+import { desiredDisks, desiredName, desiredNics, settingParams } from './guestParams.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
-import { changeableOptions, planDiskChange } from './liveDisk.ts';
 import { mergeDisk, mergeNic } from './mergeDevice.ts';
-import { duplicateDeviceFindings } from './onlyOnce.ts';
 import { parseTags, withPendingTagOf } from './tags.ts';
 
 /** Computes the difference between the desired and the actual configuration of a guest. */

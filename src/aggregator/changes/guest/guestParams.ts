@@ -2,7 +2,7 @@ import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { GuestPayload } from '../../../contract/intent/guestPayload.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { cloudInitParams } from './cloudInit.ts';
-import { sourceOf, type DesiredDevice, desiredDevices } from './devices.ts';
+import { type DesiredDevice, desiredDevices, sourceOf } from './devices.ts';
 import { nicModels } from './mergeDevice.ts';
 
 /** Converts a payload to the parameters of Proxmox's create, clone and configuration calls. */

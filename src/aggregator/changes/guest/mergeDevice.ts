@@ -63,7 +63,10 @@ export function mergeDisk(live: string, desired: string): string {
   const desiredOptions = parsePropertyString(desired);
   const actual = parsePropertyString(live);
   if (!differs(actual, desiredOptions)) return live;
-  return formatPropertyString({ head: actual.head, pairs: new Map([...actual.pairs, ...desiredOptions.pairs]) });
+  return formatPropertyString({
+    head: actual.head,
+    pairs: new Map([...actual.pairs, ...desiredOptions.pairs]),
+  });
 }
 
 function differs(actual: PropertyString, desiredOptions: PropertyString): boolean {

@@ -1,9 +1,9 @@
-import { redactFreeText } from '../../../base/freeText.ts';
+import { redactFreeText } from '../../../base/redactFreeText.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { guestNameSchema } from '../../../contract/intent/guestPayload.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import { isNameOfGuest, defaultGuestName } from '../../../netbox/naming.ts';
-import { notesOf, isPlaceholderDescription } from '../../../netbox/notes.ts';
+import { defaultGuestName, isNameOfGuest } from '../../../netbox/nameResolver.ts';
+import { isPlaceholderDescription, notesOf } from '../../../netbox/notes.ts';
 import { isSyncTag } from '../../../netbox/sharedObjects.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 import { parseTags } from './tags.ts';

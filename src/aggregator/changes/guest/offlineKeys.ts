@@ -21,7 +21,9 @@ export function requiresStop(
   config: Readonly<Record<string, string>>,
 ): boolean {
   if (!offline[kind].test(key)) return false;
-  return config[key] !== undefined || !hotpluggable[kind].test(key) || (kind === 'qemu' && !hasDiskHotplug(config));
+  return (
+    config[key] !== undefined || !hotpluggable[kind].test(key) || (kind === 'qemu' && !hasDiskHotplug(config))
+  );
 }
 
 /** Returns whether a VM has disk hotplug, which is enabled when `hotplug` is unset or `1`. */

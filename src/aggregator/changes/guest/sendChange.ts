@@ -65,13 +65,17 @@ function allowedParams({ method, path, params, cleared = [] }: PreparedCall): Pv
     resize: ['disk', 'size', 'digest'],
   }[callType as 'create' | 'clone' | 'config' | 'resize'];
   for (const [name, value] of Object.entries(params)) {
-    const isDevice = (callType === 'create' || callType === 'config') && (isDiskKey(kind, name) || isNicKey(name));
+    const isDevice =
+      (callType === 'create' || callType === 'config') && (isDiskKey(kind, name) || isNicKey(name));
     if (!names.includes(name) && !isDevice) throw new ForbiddenChangeError(`${method} ${path} (${name})`);
     if (!multiline.has(name) && /\p{Cc}/u.test(String(value)))
       throw new ForbiddenChangeError(`${method} ${path} (control characters in ${name})`);
   }
   // Only absolute sizes are allowed; Proxmox would also accept one relative to the current size.
-  if (callType === 'resize' && !(isDiskKey(kind, String(params.disk)) && /^\d+[GM]$/.test(String(params.size))))
+  if (
+    callType === 'resize' &&
+    !(isDiskKey(kind, String(params.disk)) && /^\d+[GM]$/.test(String(params.size)))
+  )
     throw new ForbiddenChangeError(`${method} ${path} (disk=${params.disk}, size=${params.size})`);
   if (cleared.length === 0) return params;
   for (const name of cleared)

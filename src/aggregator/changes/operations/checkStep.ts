@@ -1,9 +1,9 @@
-import { forEachBounded } from '../../../base/boundedWork.ts';
+import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { redactText } from '../../../base/redact.ts';
 import type { StepCheck } from '../../../contract/operate/operateRoutes.ts';
+import type { OperationName } from '../../../contract/operate/operationNames.ts';
 import { blockerMessage, operationBlocker } from '../../../contract/operate/preconditions.ts';
 import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
-import type { OperationName } from '../../../contract/operate/verbs.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { GuardedStep } from '../approvals/snapshotGuard.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
@@ -11,15 +11,15 @@ import type { IntentActor } from '../intentActor.ts';
 import type { ClusterApi, IntentCluster } from '../intentCluster.ts';
 import { type ReadIntentSettings, writeBlocker } from '../intentSettings.ts';
 import { preflightMessages } from '../preflight/preflightMessages.ts';
-import { missingPrivilegeFindings } from '../preflight/rightsFindings.ts';
+import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { type Membership, readMembership } from '../probe/membership.ts';
-import type { RetryOnStoreOutage } from '../runs/patience.ts';
-import { NodeOfflineError } from './operatedGuest.ts';
-import { noOpResult } from './operationEnd.ts';
+import type { RetryOnStoreOutage } from '../runs/storeRetry.ts';
+import { NodeOfflineError } from './guestSubject.ts';
+import type { Operation, StepBlocker } from './operation.ts';
+import { noOpResult } from './operationResults.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import type { Subject, SubjectName } from './subject.ts';
-import type { Operation, StepBlocker } from './verb.ts';
 
 /** Checks the preconditions of operations against the live cluster. */
 
@@ -57,12 +57,18 @@ export async function checkStep(
 ): Promise<{ readonly subject: Subject } | StepRejection> {
   const { operation, options, expectedName } = step;
   const { api } = cluster;
-  const [currentActor, currentSettings] = await withStoreRetry(() => Promise.all([actor.refresh(), settings()]));
-  if (currentActor === null) return rejectStep('key_revoked', operationStepMessages.keyRevoked({ actor: actor.actor }));
+  const [currentActor, currentSettings] = await withStoreRetry(() =>
+    Promise.all([actor.refresh(), settings()]),
+  );
+  if (currentActor === null)
+    return rejectStep('key_revoked', operationStepMessages.keyRevoked({ actor: actor.actor }));
   if (!currentActor.has(operation.subjectKind.permission))
     return rejectStep(
       'permission_missing',
-      operationStepMessages.permissionMissing({ actor: actor.actor, permission: operation.subjectKind.permission }),
+      operationStepMessages.permissionMissing({
+        actor: actor.actor,
+        permission: operation.subjectKind.permission,
+      }),
     );
   const readOnly = writeBlocker(currentSettings, cluster);
   if (readOnly !== null) return rejectStep(readOnly.code, readOnly.message);
@@ -73,7 +79,8 @@ export async function checkStep(
   try {
     const probe = new ClusterProbe(api);
     const membershipPromise = readMembership(api);
-    const isOffline = async (node: string): Promise<boolean> => (await membershipPromise).offlineNodes.has(node);
+    const isOffline = async (node: string): Promise<boolean> =>
+      (await membershipPromise).offlineNodes.has(node);
     const [membership, subject] = await Promise.all([
       membershipPromise,
       operation.subjectKind.read(api, step.subject, isOffline),
@@ -141,7 +148,10 @@ async function sharedBlocker(
   api: ClusterApi,
   probe: ClusterProbe,
 ): Promise<StepBlocker | null> {
-  const blocker = operationBlocker(name, { isQuorate, ...(await operation.subjectKind.conditions?.(subject, api)) });
+  const blocker = operationBlocker(name, {
+    isQuorate,
+    ...(await operation.subjectKind.conditions?.(subject, api)),
+  });
   if (blocker !== null) return { code: blocker.code, message: blockerMessage(blocker, subject.vmid) };
   const needs = requiredPrivileges(name, subject, options).map(({ privileges, path }) => ({
     privileges,

@@ -1,10 +1,10 @@
-import { forEachBounded } from '../../../base/boundedWork.ts';
 import { type Clock, delay } from '../../../base/clock.ts';
+import { forEachBounded } from '../../../base/forEachBounded.ts';
 import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { splitList } from '../../../pve/haConfig.ts';
+import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { ClusterApi } from '../intentCluster.ts';
-import { ChangeRejectedError } from '../intentRefusal.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import type { ClusterFacts, GuestFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -120,7 +120,8 @@ async function readAll(
       found.set(guest.vmid, await readOne(api, { ...guest, node }, probe));
     });
     pending = pending.filter(({ vmid }) => typeof found.get(vmid) === 'string');
-    if (pending.length === 0 || attempt === maxAttempts || clock.monotonicMs() - startedMs > retryWindowMs) return found;
+    if (pending.length === 0 || attempt === maxAttempts || clock.monotonicMs() - startedMs > retryWindowMs)
+      return found;
     await delay(clock, retryDelayMs);
   }
 }

@@ -28,7 +28,10 @@ export function haPreference({ resources, groups, rules }: HaFacts, sid: string)
       hasFailback: group.nofailback !== true,
     };
   const rule = rules?.find(
-    (candidate) => candidate.type === 'node-affinity' && candidate.disable !== true && splitList(candidate.resources).includes(sid),
+    (candidate) =>
+      candidate.type === 'node-affinity' &&
+      candidate.disable !== true &&
+      splitList(candidate.resources).includes(sid),
   );
   return rule === undefined
     ? null
@@ -46,7 +49,9 @@ export function haFailbackBlocker(preference: HaPreference | null, from: string,
   const { source, priorities, isStrict, hasFailback } = preference;
   const [sourcePriority, targetPriority] = [priorities.get(from), priorities.get(to)];
   if (isStrict && targetPriority === undefined) return migrationCheckMessages.targetNotAllowed({ source });
-  return hasFailback && sourcePriority !== undefined && (targetPriority === undefined || targetPriority < sourcePriority)
+  return hasFailback &&
+    sourcePriority !== undefined &&
+    (targetPriority === undefined || targetPriority < sourcePriority)
     ? migrationCheckMessages.targetHasLowerPriority({ node: from, source })
     : null;
 }

@@ -1,10 +1,10 @@
 import type { ClusterApi } from '../intentCluster.ts';
 import type { OperationFailure } from '../tasks/haTasks.ts';
 import { failedHaTask, haWorkerTasks } from '../tasks/haTasks.ts';
+import type { GuestSubject } from './guestSubject.ts';
 import { readHaStatusSnapshot } from './haStatusSnapshot.ts';
 import { haStepMessages } from './haStepMessages.ts';
-import type { GuestSubject } from './operatedGuest.ts';
-import type { Progress, SentOperation } from './verb.ts';
+import type { Progress, SentOperation } from './operation.ts';
 
 /** Follows HA while it carries out an operation. */
 

@@ -39,5 +39,7 @@ export function disarmedOf({
   armedState,
   disarmMode,
 }: HaStatusSnapshot): NonNullable<OperationConditions['disarmed']> | null {
-  return armedState === 'disarmed' || armedState === 'disarming' ? { state: armedState, mode: disarmMode } : null;
+  return armedState === 'disarmed' || armedState === 'disarming'
+    ? { state: armedState, mode: disarmMode }
+    : null;
 }

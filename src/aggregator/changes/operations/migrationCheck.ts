@@ -3,7 +3,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { isNotImplemented } from '../../../pve/pveClient.ts';
 import { parsePveRows, pveFlag, pveText } from '../../../pve/values.ts';
 import { type ClusterApi, guestPath } from '../intentCluster.ts';
-import type { GuestSubject } from './operatedGuest.ts';
+import type { GuestSubject } from './guestSubject.ts';
 
 /** Reads Proxmox's migration precondition check. */
 

@@ -5,12 +5,12 @@ import { haSid } from '../preflight/haConsequences.ts';
 import type { ClusterFacts, NodeFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readGuestState } from '../probe/guestState.ts';
-import { type GuestRequirements, guestRequirements } from './guestNeeds.ts';
+import { type GuestRequirements, guestRequirements } from './guestRequirements.ts';
+import type { GuestSubject } from './guestSubject.ts';
 import { haFailbackBlocker, haPreference } from './haPreference.ts';
 import { type MigrationCheck, type NodeRejection, readMigrationCheck } from './migrationCheck.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
-import type { GuestSubject } from './operatedGuest.ts';
-import type { StepBlocker } from './verb.ts';
+import type { StepBlocker } from './operation.ts';
 
 /** Evaluates the nodes that a guest could migrate to. */
 
@@ -84,12 +84,18 @@ export async function readMigration(
           ...(rejection?.unavailable_storages ?? []),
           ...missingStorages(needs, facts, node, name),
         ]) ??
-        formatMissing(migrationCheckMessages.targetLacksMappedDevice, rejection?.['unavailable-resources'] ?? []) ??
+        formatMissing(
+          migrationCheckMessages.targetLacksMappedDevice,
+          rejection?.['unavailable-resources'] ?? [],
+        ) ??
         network.missing);
     return {
       node: name,
       blocker:
-        nodeStateBlocker(target) ?? missing ?? haRuleBlocker(rejection) ?? haFailbackBlocker(preference, node, name),
+        nodeStateBlocker(target) ??
+        missing ??
+        haRuleBlocker(rejection) ??
+        haFailbackBlocker(preference, node, name),
       missing,
       warning: network.warning,
       memoryFreeAfterBytes: total === null || used === null ? null : total - used - neededBytes,
@@ -155,7 +161,12 @@ function formatMissing(format: MessageFormat<'names'>, names: readonly string[])
 }
 
 /** A storage that the token cannot see is listed on no node, so only those listed on the source are checked. */
-function missingStorages(needs: GuestRequirements, { storages }: ClusterFacts, from: string, to: string): string[] {
+function missingStorages(
+  needs: GuestRequirements,
+  { storages }: ClusterFacts,
+  from: string,
+  to: string,
+): string[] {
   const isOn = (node: string, name: string): boolean =>
     storages.some((candidate) => candidate.node === node && candidate.storage === name);
   return needs.storages.filter((name) => isOn(from, name) && !isOn(to, name));
@@ -205,7 +216,9 @@ async function checkBridges(
     if (bridges.length === 0) continue;
     const [sourceBridges, targetBridges] = await Promise.all([probe.bridges(node), probe.bridges(target)]);
     const unlisted = bridges.filter((bridge) => targetBridges?.includes(bridge) !== true);
-    const names = unlisted.filter((bridge) => targetBridges !== null && sourceBridges?.includes(bridge)).join(', ');
+    const names = unlisted
+      .filter((bridge) => targetBridges !== null && sourceBridges?.includes(bridge))
+      .join(', ');
     if (names !== '')
       return {
         missing:

@@ -1,9 +1,9 @@
 import type { ClusterApi } from '../intentCluster.ts';
 import type { OperationFailure } from '../tasks/haTasks.ts';
 import { failedHaTask, migrationTasks, startTasks } from '../tasks/haTasks.ts';
-import { isHaWorking, findHaFailure } from './haProgress.ts';
+import { findHaFailure, isHaWorking } from './haProgress.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
-import type { SentOperation } from './verb.ts';
+import type { SentOperation } from './operation.ts';
 
 /** Detects and explains failed migrations and relocations. */
 

@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
 import { plainText } from '../../../base/text.ts';
 import type { DrainPlan } from '../../../contract/operate/drain.ts';
-import type { GuestOperation } from '../../../contract/operate/guest/guestVerbs.ts';
+import type { GuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
 import type { OperateStep, StepCheck } from '../../../contract/operate/operateRoutes.ts';
+import { isOperationName, operationOptionsSchema } from '../../../contract/operate/operationNames.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
-import { isOperationName, operationOptionsSchema } from '../../../contract/operate/verbs.ts';
 import { parseWithinLimits } from '../../../contract/sizeLimits.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
@@ -15,13 +15,13 @@ import type { DeletionService } from '../approvals/deletionService.ts';
 import { guestUnreadable } from '../approvals/liveGuests.ts';
 import { requireOneOf } from '../approvals/requestGuards.ts';
 import { withApprovalBlockers } from '../approvals/snapshotGuard.ts';
+import { ChangeRejectedError } from '../changeRejectedError.ts';
+import type { ChangeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ActorLookup, IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { ChangeRejectedError } from '../intentRefusal.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
-import type { ChangeResult } from '../judgeOutcome.ts';
-import { finishItem } from '../runs/journaledItem.ts';
+import { finishItem } from '../runs/auditedItem.ts';
 import { queuedItem } from '../runs/queuedItem.ts';
 import type { RunEngine } from '../runs/runEngine.ts';
 import type { ItemExecutor, RunControl, RunWork } from '../runs/runWorker.ts';
@@ -29,11 +29,11 @@ import type { TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { checkSteps, type ParsedStep } from './checkStep.ts';
 import { planDrain } from './drainPlan.ts';
-import { readGuestSubject } from './operatedGuest.ts';
+import { readGuestSubject } from './guestSubject.ts';
 import { operateStep, recoverStep } from './operateStep.ts';
 import { type OperateWorkOptions, operateWork } from './operateWork.ts';
+import { operationByName } from './operationRegistry.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
-import { operationByName } from './verbTable.ts';
 import { VmidAllocator } from './vmidAllocator.ts';
 
 /** The service behind the `/operate` routes. */
@@ -146,7 +146,10 @@ export class OperateService {
     );
   }
 
-  #work(run: Omit<OperateWorkOptions, 'claims' | 'clock' | 'executeStep'>, executeStep: ItemExecutor): RunWork {
+  #work(
+    run: Omit<OperateWorkOptions, 'claims' | 'clock' | 'executeStep'>,
+    executeStep: ItemExecutor,
+  ): RunWork {
     const { store, clock } = this.#options;
     return operateWork({ ...run, claims: store.runs, clock, executeStep });
   }
@@ -193,7 +196,11 @@ export class OperateService {
         );
       const choices = await list(guest, { api: cluster.api, chosen, nowMs: this.#options.clock.now() });
       return await withApprovalBlockers(choices, (value) =>
-        this.#options.approvalBlocker(cluster.key, { verb: operation, vmid, options: { ...chosen, [option]: value } }),
+        this.#options.approvalBlocker(cluster.key, {
+          verb: operation,
+          vmid,
+          options: { ...chosen, [option]: value },
+        }),
       );
     } catch (error) {
       throw error instanceof HttpFailure ? guestUnreadable(cluster, vmid, error) : error;

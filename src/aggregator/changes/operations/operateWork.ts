@@ -5,7 +5,7 @@ import type { RunItemRecord, RunStore } from '../../store/runRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { findGuest } from '../probe/guestState.ts';
-import { finishItem } from '../runs/journaledItem.ts';
+import { finishItem } from '../runs/auditedItem.ts';
 import { migrationTargetOf } from '../runs/runView.ts';
 import type { ItemExecutor, RunWork } from '../runs/runWorker.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';

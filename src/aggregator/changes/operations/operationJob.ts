@@ -1,18 +1,25 @@
 import type { Clock } from '../../../base/clock.ts';
-import { mayHaveStartedTask } from '../../../pve/mayHaveHappened.ts';
+import { mayHaveStartedTask } from '../../../pve/writeOutcome.ts';
+import type { ChangeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import type { ChangeResult } from '../judgeOutcome.ts';
 import { listRunningTasks, type TaskQuery } from '../tasks/listTasks.ts';
 import type { CallResult, TaskContext, TaskJob, Undecided, WaitState } from '../tasks/taskJob.ts';
 import { taskProgress } from '../tasks/taskLog.ts';
 import { taskPath } from '../tasks/upid.ts';
-import { noOpResult, failedResult, unsuccessfulResult, successResult, rejectedResult, unknownResult } from './operationEnd.ts';
+import type { Operation, Progress, SentOperation } from './operation.ts';
+import {
+  failedResult,
+  noOpResult,
+  rejectedResult,
+  successResult,
+  unknownResult,
+  unsuccessfulResult,
+} from './operationResults.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
-import { formatProxmoxError } from './proxmoxSays.ts';
-import { sendDelete } from './sendRemoval.ts';
+import { formatProxmoxError } from './proxmoxErrorText.ts';
+import { sendDelete } from './sendDelete.ts';
 import type { SentRecord } from './sentRecord.ts';
 import type { Subject, SubjectName } from './subject.ts';
-import type { Progress, SentOperation, Operation } from './verb.ts';
 
 /** The task job that verifies an operation. */
 
@@ -56,14 +63,17 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
     this.task = types.length === 0 || node === null || vmid === null ? null : { node, vmid, types };
     this.timeoutMs = operation.timeoutMs;
     this.searchMs = jobOptions.isRecovery && operation.isIdempotent === true ? idempotentSearchMs : undefined;
-    if (operation.isCancellable === true) this.stopTask = (upid) => sendDelete(context.cluster, taskPath(upid));
+    if (operation.isCancellable === true)
+      this.stopTask = (upid) => sendDelete(context.cluster, taskPath(upid));
   }
 
   async identify(upids: readonly string[]): Promise<string | null> {
     const { operation, options, context } = this.#options;
     if (operation.identify === undefined) return upids.length === 1 ? (upids[0] ?? null) : null;
     const current = await this.#read();
-    return current === null ? null : operation.identify(upids, current, options, context.cluster.api, this.#sent(null));
+    return current === null
+      ? null
+      : operation.identify(upids, current, options, context.cluster.api, this.#sent(null));
   }
 
   async isEffectVisible(): Promise<boolean> {
@@ -71,19 +81,25 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
     const current = await this.#read();
     if (current === null) return operation.succeedsWhenGone === true;
     const sent = this.#sent(null);
-    return operation.isRecorded?.(current, options, sent) === true || operation.isInDesiredState(current, options, context.cluster.api, sent);
+    return (
+      operation.isRecorded?.(current, options, sent) === true ||
+      operation.isInDesiredState(current, options, context.cluster.api, sent)
+    );
   }
 
   async verify(call: CallResult, waiting: WaitState): Promise<ChangeResult | Undecided> {
     const { operation, options, context } = this.#options;
     const { api } = context.cluster;
     if (call.state === 'refused') {
-      const result = rejectedResult(`${formatProxmoxError(call.message)} ${changeServiceMessages.nothingChanged()}`);
+      const result = rejectedResult(
+        `${formatProxmoxError(call.message)} ${changeServiceMessages.nothingChanged()}`,
+      );
       if (!mayHaveStartedTask(call.failure)) return result;
       // Another user may have done the same a moment earlier. If that cannot be checked, report the rejection.
       return (await this.#resultIfAlreadyDone().catch(() => null)) ?? result;
     }
-    if (operation.isVerifiedByTask === true && call.state === 'ok') return successResult(operation.successMessage(options), call);
+    if (operation.isVerifiedByTask === true && call.state === 'ok')
+      return successResult(operation.successMessage(options), call);
     if (call.state === 'failed' && lostRacePattern.test(call.message)) {
       const skipped = await this.#resultIfAlreadyDone();
       if (skipped !== null) return skipped;
@@ -97,7 +113,9 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
     if (await operation.isInDesiredState(current, options, api, sent)) {
       this.#firstReached ??= current;
       const isSettled = operation.isSettled?.(current, this.#firstReached, options) ?? true;
-      return isSettled || waiting.hasTimedOut ? successResult(operation.successMessage(options), call, this.#wasOverruled) : 'pending';
+      return isSettled || waiting.hasTimedOut
+        ? successResult(operation.successMessage(options), call, this.#wasOverruled)
+        : 'pending';
     }
     const recoveryHint = operation.recoveryHint?.(current, options, sent) ?? null;
     const isRecorded = operation.isRecorded?.(current, options, sent) ?? null;
@@ -111,7 +129,11 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
       if (progress !== null && (await this.#isProgressing(current, progress))) return 'progressing';
       if (!waiting.hasTimedOut) return 'pending';
     }
-    if (call.state === 'failed' && !waiting.hasTimedOut && (await operation.isOverruled?.(current, api)) === true) {
+    if (
+      call.state === 'failed' &&
+      !waiting.hasTimedOut &&
+      (await operation.isOverruled?.(current, api)) === true
+    ) {
       this.#wasOverruled = true;
       return 'pending';
     }
@@ -127,7 +149,10 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
 
   unverified(call: CallResult, reason: string): ChangeResult {
     const cause = 'message' in call ? [operationStepMessages.cause({ reason: call.message })] : [];
-    return unknownResult(...cause, operationStepMessages.resultUnreadable({ subject: this.#label, error: reason }));
+    return unknownResult(
+      ...cause,
+      operationStepMessages.resultUnreadable({ subject: this.#label, error: reason }),
+    );
   }
 
   #mayStillHappen(call: CallResult, isRecorded: boolean | null): boolean {
@@ -141,7 +166,10 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
   }
 
   get #label(): string {
-    return this.#options.operation.subjectKind.label(this.#options.subject) ?? operationStepMessages.unnamedSubject();
+    return (
+      this.#options.operation.subjectKind.label(this.#options.subject) ??
+      operationStepMessages.unnamedSubject()
+    );
   }
 
   #read(): Promise<Of | null> {
@@ -165,7 +193,8 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
   async #resultIfAlreadyDone(): Promise<ChangeResult | null> {
     const { operation, options, context } = this.#options;
     const current = await this.#read();
-    const isInDesiredState = current !== null && (await operation.isInDesiredState(current, options, context.cluster.api, null));
+    const isInDesiredState =
+      current !== null && (await operation.isInDesiredState(current, options, context.cluster.api, null));
     return isInDesiredState ? noOpResult(operation, current, options) : null;
   }
 

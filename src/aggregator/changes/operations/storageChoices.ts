@@ -23,7 +23,9 @@ export async function listStorages(
 ): Promise<OptionChoices> {
   const { storages } = await new ClusterProbe(api).facts();
   const eligible = storages
-    .filter((candidate) => candidate.node === node && candidate.available && candidate.content.includes(content))
+    .filter(
+      (candidate) => candidate.node === node && candidate.available && candidate.content.includes(content),
+    )
     .sort((a, b) => (b.freeBytes ?? -1) - (a.freeBytes ?? -1));
   return {
     obstacle: eligible.length === 0 ? noStorageFormats[content]({ node }) : null,

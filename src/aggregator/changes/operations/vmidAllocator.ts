@@ -2,7 +2,7 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';
-import { isVmidFree } from '../probe/guestNumber.ts';
+import { isVmidFree } from '../probe/vmidAvailability.ts';
 
 /** Allocates VMIDs for clones. */
 

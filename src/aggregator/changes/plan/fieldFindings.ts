@@ -19,18 +19,19 @@ const commonFields: readonly Field[] = [
 const netBoxFields: readonly Field[] = ['cpu_total', 'notes_title', 'netbox_name', 'netbox_tags'];
 
 /** Further fields that take effect, by guest type and kind of change. */
-const effectiveFields: Readonly<Record<ParsedDiff['kind'], Readonly<Record<ChangeMode, readonly Field[]>>>> = {
-  qemu: {
-    make: ['storage', 'disk_gb', 'iso', 'cloud_init'],
-    clone: ['template_vmid', 'full_clone', 'storage', 'disk_gb', 'disk_total_mb', 'cloud_init'],
-    update: ['storage', 'disk_gb', 'disk_total_mb', ...netBoxFields, 'cloud_init'],
-  },
-  lxc: {
-    make: ['swap', 'storage', 'disk_gb', 'ostemplate', 'rootfs', 'unprivileged', 'password', 'cloud_init'],
-    clone: ['swap', 'template_vmid', 'full_clone', 'storage', 'disk_gb', 'disk_total_mb'],
-    update: ['swap', 'storage', 'disk_gb', 'disk_total_mb', ...netBoxFields],
-  },
-};
+const effectiveFields: Readonly<Record<ParsedDiff['kind'], Readonly<Record<ChangeMode, readonly Field[]>>>> =
+  {
+    qemu: {
+      make: ['storage', 'disk_gb', 'iso', 'cloud_init'],
+      clone: ['template_vmid', 'full_clone', 'storage', 'disk_gb', 'disk_total_mb', 'cloud_init'],
+      update: ['storage', 'disk_gb', 'disk_total_mb', ...netBoxFields, 'cloud_init'],
+    },
+    lxc: {
+      make: ['swap', 'storage', 'disk_gb', 'ostemplate', 'rootfs', 'unprivileged', 'password', 'cloud_init'],
+      clone: ['swap', 'template_vmid', 'full_clone', 'storage', 'disk_gb', 'disk_total_mb'],
+      update: ['swap', 'storage', 'disk_gb', 'disk_total_mb', ...netBoxFields],
+    },
+  };
 
 const noEffectFormats = {
   qemu: {
@@ -55,7 +56,8 @@ export function fieldFindings({
   payload,
 }: Pick<ParsedDiff, 'op' | 'kind' | 'payload'>): PlanFinding[] {
   if (op === 'delete') return [];
-  const mode: ChangeMode = op === 'update' ? 'update' : payload.template_vmid === undefined ? 'make' : 'clone';
+  const mode: ChangeMode =
+    op === 'update' ? 'update' : payload.template_vmid === undefined ? 'make' : 'clone';
   const has = (field: Field): boolean => payload[field] !== undefined;
   const findings: PlanFinding[] = [];
   const ignored = (field: string, message: string): void => {

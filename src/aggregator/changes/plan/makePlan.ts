@@ -1,8 +1,8 @@
 import {
   type IntentDiff,
+  type InvalidDiff,
   type ParsedDiff,
   parseDiff,
-  type InvalidDiff,
 } from '../../../contract/intent/diff.ts';
 import type { PlanBlocker, PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
@@ -10,17 +10,17 @@ import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
 import { desiredName } from '../guest/guestParams.ts';
-import { networkFindings } from '../guest/networkForms.ts';
-import { type PreparedChange, blockedChange } from '../guest/preparedChange.ts';
+import { networkFindings } from '../guest/networkValidation.ts';
+import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { type IntentSettings, writeBlocker } from '../intentSettings.ts';
 import { blocked, mostSevere } from '../preflight/findings.ts';
-import { privilegeFindings } from '../preflight/rightsFindings.ts';
+import { privilegeFindings } from '../preflight/privilegeFindings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
+import type { PlanBudgets } from './budgets.ts';
 import { fieldFindings } from './fieldFindings.ts';
-import type { PlanBudgets } from './ledgers.ts';
 import { mtuFindings } from './mtuFindings.ts';
 import { MemoryBudget } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
@@ -123,7 +123,10 @@ export function fingerprintOf({ prepared, verdict }: PlannedChange): string {
 }
 
 /** Fills in the node of an existing guest. It can be omitted, because a VMID is unique within its cluster. */
-function withResolvedNode(diff: ParsedDiff | InvalidDiff, { guests }: ClusterFacts): ParsedDiff | InvalidDiff {
+function withResolvedNode(
+  diff: ParsedDiff | InvalidDiff,
+  { guests }: ClusterFacts,
+): ParsedDiff | InvalidDiff {
   if ('problem' in diff || diff.payload.node !== '') return diff;
   return { ...diff, payload: { ...diff.payload, node: guests.get(diff.payload.vmid)?.node ?? '' } };
 }
@@ -171,7 +174,9 @@ async function prepare(
   const earlyFindings: PlanFinding[] = [];
   const permission = permissionFor(diff.op, diff.kind);
   if (!context.actor.has(permission))
-    earlyFindings.push(blocked('permission_missing', changeServiceMessages.permissionMissing({ permission })));
+    earlyFindings.push(
+      blocked('permission_missing', changeServiceMessages.permissionMissing({ permission })),
+    );
   const first = claimed.get(vmid);
   if (first === undefined) claimed.set(vmid, diff.index);
   else
@@ -194,7 +199,8 @@ async function prepare(
   if (diff.op !== 'delete') {
     const devices = deviceFindings(diff);
     // No call can be prepared for an invalid device.
-    if (devices.length > 0) return blockedChange([...earlyFindings, ...devices], 'devices', desiredName(diff), node);
+    if (devices.length > 0)
+      return blockedChange([...earlyFindings, ...devices], 'devices', desiredName(diff), node);
     earlyFindings.push(...fieldFindings(diff), ...networkFindings(diff));
   }
   const prepared = await prepareValid(diff, probe, budgets, context);

@@ -33,11 +33,7 @@ export async function mtuFindings(
       );
     else if (mtu > max)
       findings.push(
-        blocked(
-          'mtu_too_large',
-          planFindingMessages.mtuTooLarge({ key, mtu, bridge, node, max }),
-          'nics',
-        ),
+        blocked('mtu_too_large', planFindingMessages.mtuTooLarge({ key, mtu, bridge, node, max }), 'nics'),
       );
   }
   return findings;

@@ -38,7 +38,13 @@ export function processorFindings(facts: ClusterFacts, node: string, config: Pve
   const desired = Number(config.sockets ?? 1) * Number(config.cores ?? 1);
   return cpus === null || desired <= cpus
     ? []
-    : [warning('cores_exceed_node', planFindingMessages.tooManyCpus({ node, vcpus: desired, cpus }), 'cores')];
+    : [
+        warning(
+          'cores_exceed_node',
+          planFindingMessages.tooManyCpus({ node, vcpus: desired, cpus }),
+          'cores',
+        ),
+      ];
 }
 
 /**
@@ -57,10 +63,20 @@ export class MemoryBudget {
     const freeBytes = found.memoryBytes - found.memoryUsedBytes - planned;
     if (freeBytes < 0)
       return [
-        warning('memory_short', planFindingMessages.memoryShort({ node, gib: formatGib(-freeBytes) }), 'memory_mib'),
+        warning(
+          'memory_short',
+          planFindingMessages.memoryShort({ node, gib: formatGib(-freeBytes) }),
+          'memory_mib',
+        ),
       ];
     return freeBytes < found.memoryBytes * 0.1
-      ? [warning('memory_tight', planFindingMessages.memoryTight({ node, gib: formatGib(freeBytes) }), 'memory_mib')]
+      ? [
+          warning(
+            'memory_tight',
+            planFindingMessages.memoryTight({ node, gib: formatGib(freeBytes) }),
+            'memory_mib',
+          ),
+        ]
       : [];
   }
 }

@@ -7,23 +7,23 @@ import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
 import { isDiskKey } from '../guest/deviceRules.ts';
 import { parseGib } from '../guest/devices.ts';
-import { resizeCalls } from '../guest/growDisks.ts';
+import { duplicateDeviceFindings } from '../guest/duplicateDevices.ts';
+import { planDiskChange } from '../guest/existingDisk.ts';
 import { memoryOf } from '../guest/guestChanges.ts';
-import { cloneParams, settingParams, desiredDisks } from '../guest/guestParams.ts';
-import { planDiskChange } from '../guest/liveDisk.ts';
-import { duplicateDeviceFindings } from '../guest/onlyOnce.ts';
+import { cloneParams, desiredDisks, settingParams } from '../guest/guestParams.ts';
 import type { PreparedCall } from '../guest/preparedChange.ts';
+import { resizeCalls } from '../guest/resizeCalls.ts';
 import { guestPath } from '../intentCluster.ts';
 import { blocked } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { inheritedBridgeFindings } from './bridgeFindings.ts';
+import type { PlanBudgets } from './budgets.ts';
 import { driveFindings } from './cloudInitFindings.ts';
 import { newDiskFindings } from './diskFindings.ts';
-import type { PlanBudgets } from './ledgers.ts';
+import { existingSettingFindings } from './existingSettingFindings.ts';
 import { processorFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
-import { existingSettingFindings } from './standingSettings.ts';
 import { tagFindings } from './tagFindings.ts';
 
 /** Plans the cloning of a guest from a template. */
@@ -71,7 +71,10 @@ export async function prepareClone(
       }),
     );
   if (template.node === null)
-    return blockedClone('template_node_unknown', planFindingMessages.templateNodeUnknown({ vmid: templateVmid }));
+    return blockedClone(
+      'template_node_unknown',
+      planFindingMessages.templateNodeUnknown({ vmid: templateVmid }),
+    );
   let config: Awaited<ReturnType<ClusterProbe['guestConfig']>>;
   try {
     config = await probe.guestConfig(template.node, kind, templateVmid);
@@ -108,7 +111,9 @@ export async function prepareClone(
     findings.push(...budgets.memory.add(facts, payload.node, inherited));
   const isOtherNode = template.node !== payload.node;
   const isShared = (storage: string, node: string): boolean =>
-    facts.storages.some((candidate) => candidate.storage === storage && candidate.node === node && candidate.shared);
+    facts.storages.some(
+      (candidate) => candidate.storage === storage && candidate.node === node && candidate.shared,
+    );
   // For a VM, Proxmox checks every drive, including ISO images and cloud-init. For a container, it checks only the
   // target storage.
   const checksSourceStorage = isOtherNode && (kind === 'qemu' || payload.storage === undefined);
@@ -215,7 +220,12 @@ export async function prepareClone(
     ...driveFindings(diff, mergedConfig),
     ...(kind === 'qemu' ? processorFindings(facts, payload.node, mergedConfig) : []),
     ...(await inheritedBridgeFindings(config.values, after, payload.node, probe)),
-    ...existingSettingFindings(kind, planFindingMessages.template({ vmid: templateVmid }), config.values, after),
+    ...existingSettingFindings(
+      kind,
+      planFindingMessages.template({ vmid: templateVmid }),
+      config.values,
+      after,
+    ),
     ...(await tagFindings(config.values.tags, after.tags, probe)),
   );
   const calls: PreparedCall[] = [

@@ -1,6 +1,7 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
+import { duplicateDeviceFindings } from '../guest/duplicateDevices.ts';
 import { displayValue } from '../guest/guestChanges.ts';
 import {
   createLxcParams,
@@ -9,14 +10,13 @@ import {
   desiredName,
   desiredRoot,
 } from '../guest/guestParams.ts';
-import { duplicateDeviceFindings } from '../guest/onlyOnce.ts';
-import { type PreparedChange, blockedChange } from '../guest/preparedChange.ts';
+import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { bridgeFindings } from './bridgeFindings.ts';
+import type { PlanBudgets } from './budgets.ts';
 import { cloudInitFindings, driveFindings, snippetFindings } from './cloudInitFindings.ts';
 import { newDiskFindings } from './diskFindings.ts';
-import type { PlanBudgets } from './ledgers.ts';
 import { nodeFindings, processorFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { prepareClone } from './prepareClone.ts';

@@ -4,10 +4,10 @@ import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import { actionOf, guardedActions, requiredPrivilegeOf } from '../approvals/actions/guardedActions.ts';
 import { identityOf } from '../approvals/guestSnapshot.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import { type PreparedChange, blockedChange } from '../guest/preparedChange.ts';
+import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { haConsequencesOfDeletion } from '../preflight/haConsequences.ts';
-import { missingPrivilegeFindings } from '../preflight/rightsFindings.ts';
+import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { linkedClonesText } from '../probe/linkedClones.ts';
 import { nodeFindings } from './nodeFindings.ts';
@@ -60,7 +60,9 @@ export async function prepareDelete(
             planFindingMessages.otherRequestOpen({ vmid, action: actionOf(open).label, id: open.id }),
           ),
   ];
-  findings.push(...(await missingPrivilegeFindings([requiredPrivilegeOf(guardedActions.destroy, vmid)], probe)));
+  findings.push(
+    ...(await missingPrivilegeFindings([requiredPrivilegeOf(guardedActions.destroy, vmid)], probe)),
+  );
   if (config.values.protection === '1')
     findings.push(blocked('guest_protected', planFindingMessages.guestProtected({ vmid })));
   if (guest.template || config.values.template === '1') {

@@ -8,12 +8,12 @@ import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
 import { isNicKey } from '../guest/deviceRules.ts';
 import { parseGib } from '../guest/devices.ts';
-import { resizeCalls } from '../guest/growDisks.ts';
-import { guestChanges, displayValue } from '../guest/guestChanges.ts';
+import { displayValue, guestChanges } from '../guest/guestChanges.ts';
 import { desiredDisks } from '../guest/guestParams.ts';
 import { resolveNetBoxFields } from '../guest/netBoxFields.ts';
 import { requiresStop } from '../guest/offlineKeys.ts';
-import { type PreparedChange, blockedChange } from '../guest/preparedChange.ts';
+import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
+import { resizeCalls } from '../guest/resizeCalls.ts';
 import { guestPath } from '../intentCluster.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { haConsequencesOfUpdate } from '../preflight/haConsequences.ts';
@@ -21,14 +21,14 @@ import type { ClusterFacts, GuestFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { GuestState } from '../probe/guestState.ts';
 import { bridgeFindings } from './bridgeFindings.ts';
+import type { PlanBudgets } from './budgets.ts';
 import { cloudInitFindings, driveFindings, snippetFindings } from './cloudInitFindings.ts';
 import { newDiskFindings } from './diskFindings.ts';
-import type { PlanBudgets } from './ledgers.ts';
+import { existingSettingFindings } from './existingSettingFindings.ts';
 import { nodeFindings, processorFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { replicationFindings } from './replicationFindings.ts';
 import { sideEffectFindings } from './sideEffectFindings.ts';
-import { existingSettingFindings } from './standingSettings.ts';
 import { tagFindings } from './tagFindings.ts';
 
 /** Plans the update of an existing guest. */
@@ -82,7 +82,10 @@ export async function prepareUpdate(
     return blockedChange(
       [
         ...findings,
-        blocked('guest_unreadable', planFindingMessages.configUnreadable({ vmid: payload.vmid, error: reason })),
+        blocked(
+          'guest_unreadable',
+          planFindingMessages.configUnreadable({ vmid: payload.vmid, error: reason }),
+        ),
       ],
       'unreadable',
       guest.name,
@@ -96,7 +99,10 @@ export async function prepareUpdate(
     findings.push(
       blocked('disk_unclear', planFindingMessages.diskAmbiguous({ vmid: payload.vmid }), 'disk_gb'),
     );
-  const resolved = diff ?? { ...netBoxResolved.diff, payload: { ...netBoxResolved.diff.payload, disk_gb: undefined } };
+  const resolved = diff ?? {
+    ...netBoxResolved.diff,
+    payload: { ...netBoxResolved.diff.payload, disk_gb: undefined },
+  };
   findings.push(
     ...(await bridgeFindings(resolved, node, probe)),
     ...(await snippetFindings(resolved, node, probe)),
@@ -121,7 +127,9 @@ export async function prepareUpdate(
     const { head, pairs } = parsePropertyString(state.next[key] ?? '');
     const addedGib = sizeGib - (parseGib(pairs.get('size')) ?? 0);
     const content = kind === 'lxc' ? 'rootdir' : 'images';
-    findings.push(...budgets.storage.add(facts, node, head?.split(':', 1)[0] ?? '', content, addedGib, 'disks'));
+    findings.push(
+      ...budgets.storage.add(facts, node, head?.split(':', 1)[0] ?? '', content, addedGib, 'disks'),
+    );
   }
   if (resized.size > 0 && guest.template)
     findings.push(blocked('template_disk_fixed', planFindingMessages.templateDiskFixed(), 'disks'));

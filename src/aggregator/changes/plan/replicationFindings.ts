@@ -17,7 +17,9 @@ export async function replicationFindings(
   const unreplicable = added.flatMap(({ key, source, options }) => {
     if (source?.kind !== 'new' || isExcluded(options)) return [];
     const { storage } = source;
-    const found = facts.storages.find((candidate) => candidate.storage === storage && candidate.node === node);
+    const found = facts.storages.find(
+      (candidate) => candidate.storage === storage && candidate.node === node,
+    );
     return found === undefined || found.shared || found.type === 'zfspool' ? [] : [{ key, storage }];
   });
   if (unreplicable.length === 0 || !(await probe.replicatedVmids()).has(vmid)) return [];

@@ -27,7 +27,11 @@ export function bridgeMtu(bridge: string, network: unknown): number | null {
   return mtuOf(bridge, new Map(rows.map((iface) => [iface.iface, iface])), 0);
 }
 
-function mtuOf(name: string, interfaces: ReadonlyMap<string, NetworkInterface>, depth: number): number | null {
+function mtuOf(
+  name: string,
+  interfaces: ReadonlyMap<string, NetworkInterface>,
+  depth: number,
+): number | null {
   const iface = interfaces.get(name);
   if (iface === undefined || depth > maxDepth) return null;
   if (iface.mtu !== null) return iface.mtu;

@@ -9,10 +9,10 @@ import { type ClusterApi, guestPath } from '../intentCluster.ts';
 import { bridgeMtu } from './bridgeMtu.ts';
 import { type ClusterFacts, isOnZfs, toClusterFacts } from './clusterFacts.ts';
 import { clusterProbeMessages } from './clusterProbeMessages.ts';
-import { isVmidFree } from './guestNumber.ts';
-import { supportsFeature, type GuestState, readGuestState, readGuestStatus } from './guestState.ts';
+import { type GuestState, readGuestState, readGuestStatus, supportsFeature } from './guestState.ts';
 import { linkedClones, type TemplateDisks } from './linkedClones.ts';
 import { readTagRules, type TagRules } from './tagRules.ts';
+import { isVmidFree } from './vmidAvailability.ts';
 
 /** Cached reads of the live cluster for one plan or check. */
 
@@ -110,7 +110,9 @@ export class ClusterProbe {
 
   /** Returns whether a guest supports linked clones; `null` when Proxmox does not report it. */
   canClone(node: string, kind: 'qemu' | 'lxc', vmid: number): Promise<boolean | null> {
-    return this.#once(`clone ${node} ${kind} ${vmid}`, () => supportsFeature(this.#api, 'clone', { node, kind, vmid }));
+    return this.#once(`clone ${node} ${kind} ${vmid}`, () =>
+      supportsFeature(this.#api, 'clone', { node, kind, vmid }),
+    );
   }
 
   /** See {@link linkedClones}. */
@@ -189,8 +191,7 @@ export class ClusterProbe {
     try {
       return await this.#api.get(path);
     } catch (error) {
-      if (error instanceof HttpFailure && (isMigratedToRules(error) || isNotImplemented(error)))
-        return [];
+      if (error instanceof HttpFailure && (isMigratedToRules(error) || isNotImplemented(error))) return [];
       return undefined;
     }
   }

@@ -6,7 +6,7 @@ import { type PendingConfig, parsePending } from '../../../pve/guestPending.ts';
 import { pveFlag } from '../../../pve/values.ts';
 import { type ClusterApi, guestPath } from '../intentCluster.ts';
 import { clusterProbeMessages } from './clusterProbeMessages.ts';
-import { isVmidFree } from './guestNumber.ts';
+import { isVmidFree } from './vmidAvailability.ts';
 
 /** Reads the location, status and configuration of a single guest. */
 

@@ -38,5 +38,7 @@ export async function readTagRules(api: Pick<ClusterApi, 'get'>): Promise<TagRul
 
 /** Parses tags given as an array or as a configuration string. */
 function parseTagSet(value: unknown): ReadonlySet<string> {
-  return new Set(Array.isArray(value) ? value.map(String) : typeof value === 'string' ? parseTags(value) : []);
+  return new Set(
+    Array.isArray(value) ? value.map(String) : typeof value === 'string' ? parseTags(value) : [],
+  );
 }

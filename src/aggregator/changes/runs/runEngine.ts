@@ -5,15 +5,15 @@ import type { Logger } from '../../../base/logger.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/runRepository.ts';
+import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { ChangeRejectedError } from '../intentRefusal.ts';
 import { RunInterruptedError, RunOwnershipLostError, RunStoreError } from '../runErrors.ts';
 import { leaseMs, renewLease } from './keepLease.ts';
-import { createStoreRetry } from './patience.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 import { planEvent } from './runView.ts';
 import { type RunWork, RunWorker } from './runWorker.ts';
+import { createStoreRetry } from './storeRetry.ts';
 
 /** Manages the lifecycle of runs. */
 
@@ -170,7 +170,9 @@ export class RunEngine {
 
   /** Starts no further items until {@link resume}. Items in progress run to completion. */
   pause(uuid: string, actor: IntentActor): Promise<RunWithItems> {
-    return this.#change(uuid, actor, 'pause', () => this.#options.store.runs.setControlFlags(uuid, { is_paused: 1 }));
+    return this.#change(uuid, actor, 'pause', () =>
+      this.#options.store.runs.setControlFlags(uuid, { is_paused: 1 }),
+    );
   }
 
   /** Continues a run that a user or the aggregator paused. */
@@ -189,7 +191,8 @@ export class RunEngine {
   ): Promise<RunWithItems> {
     const { journal, store } = this.#options;
     const found = await store.runs.find(uuid);
-    if (found === null) throw new ChangeRejectedError(404, 'run_unknown', runEngineMessages.runUnknown({ uuid }));
+    if (found === null)
+      throw new ChangeRejectedError(404, 'run_unknown', runEngineMessages.runUnknown({ uuid }));
     if (found.run.state === 'done')
       throw new ChangeRejectedError(409, 'run_ended', finishedRunFormats[action]({ uuid }));
     const entry = await journal.begin({

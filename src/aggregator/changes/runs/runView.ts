@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { Outcome } from '../../../contract/intent/outcome.ts';
 import { type IntentRun, type RunItem, remainingGuestsSchema } from '../../../contract/intent/run.ts';
 import type { AuditCompletion } from '../../audit/auditJournal.ts';
-import { pick, seconds } from '../../database/rowOnWire.ts';
+import { pick, seconds } from '../../database/rowMapping.ts';
 import type { Overall, RunEvent, RunItemRecord, RunWithItems } from '../../store/runRepository.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 

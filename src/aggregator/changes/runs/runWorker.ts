@@ -4,12 +4,12 @@ import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/runRepository.ts';
 import { isStoreFailure } from '../../store/storeFailure.ts';
-import { changeResult } from '../judgeOutcome.ts';
+import { changeResult } from '../changeResult.ts';
 import { RunInterruptedError, RunOwnershipLostError, RunStoreError } from '../runErrors.ts';
 import { keepLease, maxInterruptionMs, renewLease } from './keepLease.ts';
-import type { RetryOnStoreOutage } from './patience.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 import { doneEvent, overallOf, progressEvent, runCompletion } from './runView.ts';
+import type { RetryOnStoreOutage } from './storeRetry.ts';
 
 /** Executes the items of a run. */
 
@@ -129,7 +129,9 @@ export class RunWorker {
     if (entry !== null)
       await this.#withStore(() => journal.complete(entry, { ...runCompletion(items, overall), ...note }));
     const result = { state: 'done', overall, remaining_json, ended_at_ms: clock.now() } as const;
-    await this.#withStore(() => store.runs.change(run, result, doneEvent({ run: { ...run, ...result }, items })));
+    await this.#withStore(() =>
+      store.runs.change(run, result, doneEvent({ run: { ...run, ...result }, items })),
+    );
     onDidChangeRun(run.run_uuid);
   }
 

@@ -1,7 +1,7 @@
 import { type Clock, delay } from '../../../base/clock.ts';
 import { KeyedQueue } from '../../../base/keyedQueue.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { mayHaveTakenEffect, mayHaveStartedTask, isTaskNotRecorded } from '../../../pve/mayHaveHappened.ts';
+import { isTaskNotRecorded, mayHaveStartedTask, mayHaveTakenEffect } from '../../../pve/writeOutcome.ts';
 import { RunInterruptedError } from '../runErrors.ts';
 import { findTaskCandidates, type SentCall } from './findTask.ts';
 import { followTask } from './followTask.ts';

@@ -53,7 +53,9 @@ export class BranchChanges {
       .map(ownerOf)
       .filter((id) => id !== null)
       .filter((id) => !matching.some((row) => row.object_id === id));
-    return [...new Set([...matching.filter((row) => row.action === op).map((row) => row.object_id), ...byIntent])];
+    return [
+      ...new Set([...matching.filter((row) => row.action === op).map((row) => row.object_id), ...byIntent]),
+    ];
   }
 
   /** Returns the name that a VM had before the branch. */

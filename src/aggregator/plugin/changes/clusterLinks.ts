@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import { ifAvailable, listRows, optionalText, relationId, statusOf } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
@@ -38,7 +38,10 @@ export class ClusterLinks {
   }
 
   /** @param client must not read a branch, so that a branch cannot enable writes for itself */
-  static async read(client: NetBoxClient, registrations: readonly EndpointRegistration[]): Promise<ClusterLinks> {
+  static async read(
+    client: NetBoxClient,
+    registrations: readonly EndpointRegistration[],
+  ): Promise<ClusterLinks> {
     const [endpoints, links] = await Promise.all([
       listRows(client, '/plugins/proxbox/endpoints/proxmox/', endpointSchema).catch((error: unknown) => {
         if (statusOf(error) === 404) return [];
@@ -75,16 +78,26 @@ export class ClusterLinks {
   clusterOf(vm: NetBoxVm, isNew = false): string {
     const keys = this.candidates(vm, isNew);
     if (keys === null)
-      throw new ChangeRejectedError(409, 'cluster_unknown', branchChangeMessages.clusterUnknown({ vm: vm.name }));
+      throw new ChangeRejectedError(
+        409,
+        'cluster_unknown',
+        branchChangeMessages.clusterUnknown({ vm: vm.name }),
+      );
     const [key, other] = keys;
     if (key === undefined || other !== undefined)
-      throw new ChangeRejectedError(409, 'guest_ambiguous', branchChangeMessages.clusterConflict({ vm: vm.name }));
+      throw new ChangeRejectedError(
+        409,
+        'guest_ambiguous',
+        branchChangeMessages.clusterConflict({ vm: vm.name }),
+      );
     return key;
   }
 
   /** @throws IntentRefusal unless NetBox has an enabled endpoint of this cluster that allows writes */
   requireWrites(cluster: string): void {
-    const matching = this.#registrations.filter((candidate) => candidate.cluster === cluster && candidate.isEnabled);
+    const matching = this.#registrations.filter(
+      (candidate) => candidate.cluster === cluster && candidate.isEnabled,
+    );
     if (matching.length === 0)
       throw new ChangeRejectedError(
         403,

@@ -2,7 +2,7 @@ import { joinSentences, plainText } from '../../../base/text.ts';
 import { type IntentDiff, parseDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding, PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { IntentRun, RunItem } from '../../../contract/intent/run.ts';
-import type { ChangeRejectedError } from '../../changes/intentRefusal.ts';
+import type { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import { mostSevere, warning } from '../../changes/preflight/findings.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { nameIn, vmidIn } from './matchVm.ts';
@@ -110,7 +110,11 @@ export function combinePlans(
 }
 
 /** Returns a finished run in which every change failed for the same reason. */
-export function rejectedRun(uuid: string, diffs: readonly IntentDiff[], rejection: ChangeRejectedError): IntentRun {
+export function rejectedRun(
+  uuid: string,
+  diffs: readonly IntentDiff[],
+  rejection: ChangeRejectedError,
+): IntentRun {
   const results = diffs.map(
     (diff, index): RunItem => ({
       ...commonFields(diff, index),

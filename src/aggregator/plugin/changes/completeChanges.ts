@@ -1,6 +1,6 @@
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
-import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
-import { normalizeNetBoxDiff } from '../../changes/netBoxWish.ts';
+import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
+import { normalizeNetBoxDiff } from '../../changes/normalizeNetBoxDiff.ts';
 import { isNetBoxFailure } from '../../netbox/listRows.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { completeCreation } from './completeCreation.ts';
@@ -81,7 +81,8 @@ async function complete(
   const { payload, notes, warnings } = completeUpdate(provided, { vm, kind, parts, changes, live });
   const normalized = normalizeNetBoxDiff({ ...head, payload: withoutUnset({ ...payload, vmid }) });
   return {
-    diff: notes === null ? normalized : { ...normalized, payload: { ...normalized.payload, description: notes } },
+    diff:
+      notes === null ? normalized : { ...normalized, payload: { ...normalized.payload, description: notes } },
     warnings,
   };
 }

@@ -1,7 +1,7 @@
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import { isDiskKey, isNicKey } from '../../changes/guest/deviceRules.ts';
-import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
-import { mbToGib } from '../../changes/netBoxWish.ts';
+import { mbToGib } from '../../changes/normalizeNetBoxDiff.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { NetBoxVm } from './netboxVms.ts';
 import type { Payload } from './pluginPayload.ts';
@@ -30,7 +30,8 @@ export function completeCreation(
   const warnings: string[] = [];
   const isClone = provided.template_vmid !== undefined;
   const payload: Payload = { ...provided, node: provided.node ?? nodeOf(vm, nodes) };
-  if (provided.disk_gb === undefined) Object.assign(payload, disksOf(provided, vm, kind, parts.disks, warnings));
+  if (provided.disk_gb === undefined)
+    Object.assign(payload, disksOf(provided, vm, kind, parts.disks, warnings));
   if (
     isClone &&
     parts.interfaces.some((nic) => (nic.untagged_vlan ?? nic.primary_mac_address ?? nic.bridge) !== null)

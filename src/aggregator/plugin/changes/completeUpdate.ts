@@ -1,10 +1,10 @@
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
-import { notesOf, isPlaceholderDescription, splitNotes } from '../../../netbox/notes.ts';
+import { isPlaceholderDescription, notesOf, splitNotes } from '../../../netbox/notes.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
+import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import { isDiskKey } from '../../changes/guest/deviceRules.ts';
 import { parseGib } from '../../changes/guest/devices.ts';
-import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
-import { mbToGib } from '../../changes/netBoxWish.ts';
+import { mbToGib } from '../../changes/normalizeNetBoxDiff.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { BranchChanges } from './branchChanges.ts';
 import type { CompletedPayload } from './completeCreation.ts';

@@ -2,15 +2,15 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import type { DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { isNameOfGuest, defaultGuestName } from '../../../netbox/naming.ts';
+import { defaultGuestName, isNameOfGuest } from '../../../netbox/nameResolver.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
+import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import type { IntentCluster } from '../../changes/intentCluster.ts';
-import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
 import type { ClusterFacts } from '../../changes/probe/clusterFacts.ts';
 import { ClusterProbe } from '../../changes/probe/clusterProbe.ts';
 import { isNetBoxFailure } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
-import { RegistrationError } from '../registrationRefusal.ts';
+import { RegistrationError } from '../registrationError.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { type BranchChanges, readApplyJobs, readBranchChanges, readBranchSchema } from './branchChanges.ts';
 import { ClusterLinks, type EndpointRegistration } from './clusterLinks.ts';
@@ -183,7 +183,11 @@ export class GuestResolver implements Disposable {
   async resolveWithoutNetBox(hint: GuestHint, readError: string): Promise<IntentCluster> {
     const { registrations, clusterOf } = this.#options;
     const reject = (why: string, reason = 'guest_ambiguous'): ChangeRejectedError =>
-      new ChangeRejectedError(409, reason, branchChangeMessages.unresolved({ cause: readError, detail: why }));
+      new ChangeRejectedError(
+        409,
+        reason,
+        branchChangeMessages.unresolved({ cause: readError, detail: why }),
+      );
     if (hint.vmid === null) throw reject(branchChangeMessages.noVmidGiven());
     const keys = [...new Set(registrations.map(({ cluster }) => cluster))];
     const facts = await Promise.all(keys.map((key) => this.#facts(clusterOf(key))));
@@ -253,7 +257,9 @@ export class GuestResolver implements Disposable {
     };
     const sources: (ChangeSource | ChangeRejectedError | null)[] = [];
     for (const diff of diffs)
-      sources.push(await orRejection(find(diff).then((vm) => (vm === null ? null : { vm, client, changes }))));
+      sources.push(
+        await orRejection(find(diff).then((vm) => (vm === null ? null : { vm, client, changes }))),
+      );
     return { links, sources };
   }
 
@@ -273,7 +279,11 @@ export class GuestResolver implements Disposable {
     return { changes, client };
   }
 
-  async #resolveViaNetBox(diff: IntentDiff, source: ChangeSource, links: ClusterLinks): Promise<ResolvedChange> {
+  async #resolveViaNetBox(
+    diff: IntentDiff,
+    source: ChangeSource,
+    links: ClusterLinks,
+  ): Promise<ResolvedChange> {
     const { vm, changes } = source;
     const key = links.clusterOf(vm, diff.op === 'create');
     links.requireWrites(key);
@@ -281,9 +291,17 @@ export class GuestResolver implements Disposable {
     if (diff.op !== 'create') {
       const vmid = vmidOf(vm);
       if (vmid === null)
-        throw new ChangeRejectedError(409, 'guest_missing', branchChangeMessages.vmidNotRecorded({ vm: vm.name }));
+        throw new ChangeRejectedError(
+          409,
+          'guest_missing',
+          branchChangeMessages.vmidNotRecorded({ vm: vm.name }),
+        );
       if ([vm.synced?.vmid, vmidIn(diff)].some((other) => other != null && other !== vmid))
-        throw new ChangeRejectedError(409, 'guest_ambiguous', branchChangeMessages.vmidConflict({ vm: vm.name }));
+        throw new ChangeRejectedError(
+          409,
+          'guest_ambiguous',
+          branchChangeMessages.vmidConflict({ vm: vm.name }),
+        );
       await this.#requireSameGuest(cluster, vm, changes?.previousName(vm.id) ?? null);
     }
     return { diff, cluster, source };
@@ -305,7 +323,8 @@ export class GuestResolver implements Disposable {
     const uuid = parsePropertyString(live.values.smbios1 ?? '').pairs.get('uuid');
     const hasOtherUuid = synced?.uuid !== undefined && synced.uuid.toLowerCase() !== uuid?.toLowerCase();
     const names = [name, synced?.name, ...otherNames];
-    if (!hasOtherUuid && names.some((candidate) => candidate != null && isNameOfGuest(candidate, live.name))) return;
+    if (!hasOtherUuid && names.some((candidate) => candidate != null && isNameOfGuest(candidate, live.name)))
+      return;
     throw new ChangeRejectedError(
       409,
       'guest_replaced',
@@ -350,7 +369,9 @@ export class GuestResolver implements Disposable {
 
   #cluster(key: string): IntentCluster {
     const { registrations, clusterOf } = this.#options;
-    const cluster = registrations.some((candidate) => candidate.cluster === key && candidate.isEnabled) ? clusterOf(key) : null;
+    const cluster = registrations.some((candidate) => candidate.cluster === key && candidate.isEnabled)
+      ? clusterOf(key)
+      : null;
     if (cluster !== null) return cluster;
     throw new ChangeRejectedError(
       403,

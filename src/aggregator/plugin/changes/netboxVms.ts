@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import { sourceInfoOf } from '../../../netbox/actual.ts';
 import { recordedOwnership } from '../../../netbox/ownership.ts';
-import { sourceInfoOf } from '../../../netbox/present.ts';
 import {
   ifAvailable,
   listRows,
@@ -103,7 +103,9 @@ export async function readDeletedVm(
   const rows = await ifAvailable(
     listRows(client, '/plugins/proxbox/deletion-requests/', deletionRequestSchema, [filter]),
   );
-  const row = rows?.findLast((candidate) => candidate[filter[0]] === filter[1] && candidate.vmid === vmid && candidate.node === node);
+  const row = rows?.findLast(
+    (candidate) => candidate[filter[0]] === filter[1] && candidate.vmid === vmid && candidate.node === node,
+  );
   return row === undefined
     ? null
     : { name: row.name, synced: syncedGuestOf(row.metadata_snapshot?.custom_field_data) };

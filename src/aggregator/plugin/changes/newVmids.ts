@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import type { IntentCluster } from '../../changes/intentCluster.ts';
-import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
-import { isVmidFree } from '../../changes/probe/guestNumber.ts';
+import { isVmidFree } from '../../changes/probe/vmidAvailability.ts';
 import { ifAvailable, listRows, relationId } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';

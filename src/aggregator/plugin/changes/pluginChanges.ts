@@ -6,9 +6,9 @@ import type { DeletionTarget } from '../../../contract/intent/deletionRequest.ts
 import { type IntentDiff, parseDiff } from '../../../contract/intent/diff.ts';
 import type { PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { ApplyRequest, IntentRun, RunItem } from '../../../contract/intent/run.ts';
+import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import type { IntentActor } from '../../changes/intentActor.ts';
 import type { IntentCluster } from '../../changes/intentCluster.ts';
-import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
 import type { IntentService } from '../../changes/intentService.ts';
 import { diffsHash } from '../../changes/plan/planHash.ts';
 import { blocked } from '../../changes/preflight/findings.ts';
@@ -69,7 +69,9 @@ export class PluginChanges implements Disposable {
         const ready = changes.flatMap((change, position) => {
           const result = results[position];
           if (result instanceof ChangeRejectedError) reject(change, result);
-          return result === undefined || result instanceof ChangeRejectedError ? [] : { ...change, ...result };
+          return result === undefined || result instanceof ChangeRejectedError
+            ? []
+            : { ...change, ...result };
         });
         const plan = await this.#options.intent.plan(
           cluster,

@@ -1,5 +1,5 @@
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
-import { isRecord } from '../../../netbox/present.ts';
+import { isRecord } from '../../../netbox/actual.ts';
 import type { NetBoxVm } from './netboxVms.ts';
 import type { VmIntent } from './vmParts.ts';
 

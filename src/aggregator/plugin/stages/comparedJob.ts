@@ -1,11 +1,11 @@
 import type { NetBoxPlan } from '../../../netbox/plan.ts';
 import type { PluginEndpoint } from '../../../netbox/settings.ts';
 import { compareWithNetBox, type SyncProgress } from '../../netbox/compareWithNetBox.ts';
-import { confirmOrphans } from '../../netbox/goneGuests.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import type { RunFleet } from '../../netbox/netboxRun.ts';
+import { confirmOrphans } from '../../netbox/orphanConfirmation.ts';
 import { SyncOptionsUnreadableError } from '../../netbox/pluginEndpoints.ts';
-import type { ClusterOrphans } from './goneNotices.ts';
+import type { ClusterOrphans } from './orphanTracker.ts';
 import { StagedPlan } from './stagedPlan.ts';
 import type { JobScope, StageRequest } from './stageRequest.ts';
 import { stageOf } from './stageScope.ts';

@@ -9,7 +9,7 @@ import { identityOf } from '../../serve/identityRoutes.ts';
 import type { RouteRegistrar } from '../../serve/routeRegistrar.ts';
 import { type StageResult, StageStream } from '../../serve/stream/stageStream.ts';
 import type { Plugin } from '../plugin.ts';
-import { ClusterUnavailableError, type StageSelection, type StageRequest } from './stageRequest.ts';
+import { ClusterUnavailableError, type StageRequest, type StageSelection } from './stageRequest.ts';
 import { sumOf } from './stageResult.ts';
 import type { StageRunner } from './stageRunner.ts';
 import { stageOf, stageOrder } from './stageScope.ts';
@@ -53,9 +53,7 @@ function selectVms(vmIds: ReadonlySet<number>, isPart: (change: Change) => boole
     name: `machines ${[...vmIds].join()}`,
     object: null,
     isSelected: (change, ids) =>
-      change.subject?.startsWith('vm:') === true &&
-      vmIds.has(ids.get(change.subject) ?? 0) &&
-      isPart(change),
+      change.subject?.startsWith('vm:') === true && vmIds.has(ids.get(change.subject) ?? 0) && isPart(change),
   };
 }
 
@@ -88,7 +86,9 @@ async function streamStage(
     const skipped: string[] = [];
     for (const target of targets)
       try {
-        results.push(await runner.run({ ...stageSelection, ...target, startedBy }, onProgress, abortController.signal));
+        results.push(
+          await runner.run({ ...stageSelection, ...target, startedBy }, onProgress, abortController.signal),
+        );
       } catch (error) {
         if (!(error instanceof ClusterUnavailableError)) throw error;
         skipped.push(error.message);

@@ -13,7 +13,9 @@ export function resultOf(outcome: WriteOutcome, warnings: readonly string[]): St
     created: count('create'),
     updated: count('update'),
     deleted: count('remove'),
-    failed: outcome.failed.map(({ change, message: why }) => `${kindDefinitions[change.kind].noun} ${change.label}: ${why}`),
+    failed: outcome.failed.map(
+      ({ change, message: why }) => `${kindDefinitions[change.kind].noun} ${change.label}: ${why}`,
+    ),
     hasFailed: hasFailed(outcome),
     warnings,
   };

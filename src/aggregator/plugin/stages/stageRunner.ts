@@ -3,25 +3,25 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
-import { sweepPlan } from '../../../netbox/gone.ts';
-import type { OrphanedVm, NetBoxPlan } from '../../../netbox/plan.ts';
+import { sweepPlan } from '../../../netbox/orphans.ts';
+import type { NetBoxPlan, OrphanedVm } from '../../../netbox/plan.ts';
 import type { PluginEndpoint } from '../../../netbox/settings.ts';
 import { withoutDisabledModes } from '../../../netbox/syncModes.ts';
 import { compareWithNetBox, type SyncProgress } from '../../netbox/compareWithNetBox.ts';
-import { confirmOrphans } from '../../netbox/goneGuests.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import type { RunFleet } from '../../netbox/netboxRun.ts';
+import { confirmOrphans } from '../../netbox/orphanConfirmation.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
 import { type WriteOutcome, writePlan } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
 import { discoverHardware } from '../hardware/discoverHardware.ts';
 import { type ComparedJob, compareJob } from './comparedJob.ts';
-import { OrphanTracker, type ClusterOrphans, markedText, unmarkedOf } from './goneNotices.ts';
-import { type JobSession, JobLock } from './jobHold.ts';
+import { JobLock, type JobSession } from './jobLock.ts';
+import { type ClusterOrphans, markedText, OrphanTracker, unmarkedOf } from './orphanTracker.ts';
 import { fullUpdateOf, readRunningJob } from './runningJob.ts';
 import { StagedPlan } from './stagedPlan.ts';
 import { ClusterUnavailableError, type JobScope, type StageRequest } from './stageRequest.ts';
-import { resultOf, sumOf, warningsOf, missingReason } from './stageResult.ts';
+import { missingReason, resultOf, sumOf, warningsOf } from './stageResult.ts';
 import { stageOf, stageOrder } from './stageScope.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 import { WrittenJob } from './writtenJob.ts';
@@ -134,13 +134,15 @@ export class StageRunner implements Disposable {
       const context = { ...session, request, onProgress };
       const result =
         (selection === null ? await this.#resultFromJob(context) : null) ?? (await this.#writeStage(context));
-      const orphanResults = stage === 'virtual-machines' && selection === null ? [await this.#handleOrphans(context)] : [];
+      const orphanResults =
+        stage === 'virtual-machines' && selection === null ? [await this.#handleOrphans(context)] : [];
       const hardwareResults =
         stage === 'network-interfaces' && selection === null ? await this.#discover(context, signal) : [];
       const { scope, ended } = session.state;
       if (stage === (scope?.stages ?? stageOrder).at(-1)) ended.add(cluster);
       const isFinished = (scope?.clusters ?? [...registered.keys()]).every((key) => ended.has(key));
-      if (isFinished) this.#fullUpdateFirstCluster = session.state.fullUpdateFirstCluster ?? this.#fullUpdateFirstCluster;
+      if (isFinished)
+        this.#fullUpdateFirstCluster = session.state.fullUpdateFirstCluster ?? this.#fullUpdateFirstCluster;
       keepLock = !isFinished && (selection?.object ?? null) === null;
       return sumOf([result, ...orphanResults, ...hardwareResults]);
     } catch (error) {
@@ -240,8 +242,8 @@ export class StageRunner implements Disposable {
   /** Runs hardware discovery where the plugin's settings turn it on. It follows the stage that writes the nodes' interfaces. */
   async #discover({ client, state, request }: StageContext, signal: AbortSignal): Promise<StageResult[]> {
     const endpoint = state.endpoints.get(request.cluster);
-    const isDisabled = [...request.disabledModes, ...(endpoint?.syncOptions?.disabledModes ?? [])].some((mode) =>
-      /_(node|cluster)$/.test(mode),
+    const isDisabled = [...request.disabledModes, ...(endpoint?.syncOptions?.disabledModes ?? [])].some(
+      (mode) => /_(node|cluster)$/.test(mode),
     );
     if (endpoint?.features?.discoversHardware !== true || isDisabled) return [];
     const message = `Proxbox hardware discovery, started in NetBox by ${request.startedBy}`;
@@ -259,7 +261,8 @@ export class StageRunner implements Disposable {
     const shouldMark = (): boolean => this.#orphanTracker.shouldMark(request, found());
     // The job's comparison may be outdated by now.
     const fresh = shouldMark() ? await this.#compare(context) : null;
-    if (fresh === null || !shouldMark()) return { ...sumOf([]), warnings: this.#orphanTracker.report(request, found()) };
+    if (fresh === null || !shouldMark())
+      return { ...sumOf([]), warnings: this.#orphanTracker.report(request, found()) };
     const pending = unmarkedOf(found().orphans);
     const outcome = await this.#write(context, sweepPlan(pending, false, fresh.plan), fresh.run);
     const marked = pending.filter(({ id }) =>

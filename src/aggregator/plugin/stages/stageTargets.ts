@@ -4,7 +4,7 @@ import { disabledSyncModes } from '../../../netbox/syncModes.ts';
 import { ReplyError } from '../../serve/replyError.ts';
 import type { Plugin } from '../plugin.ts';
 import { netboxIdOf } from '../pluginEndpoints.ts';
-import { RegistrationError } from '../registrationRefusal.ts';
+import { RegistrationError } from '../registrationError.ts';
 import type { StageRequest } from './stageRequest.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 

@@ -1,6 +1,6 @@
+import { isRef } from '../../../netbox/desired.ts';
 import type { Change, FieldChange, NetBoxPlan } from '../../../netbox/plan.ts';
 import { withDependencies } from '../../../netbox/selection.ts';
-import { isRef } from '../../../netbox/wanted.ts';
 
 /**
  * A plan that is written in parts. Each part uses the IDs that earlier parts created. A field that refers to an

@@ -40,11 +40,17 @@ export class WrittenJob {
     const belongsToStage = (change: Change): boolean => {
       if (change.cluster !== cluster) return concerns(change.cluster);
       const changeStage = stageOf(change);
-      return changeStage !== null && this.#stages.includes(changeStage) ? pending.includes(changeStage) : isFirstOfCluster;
+      return changeStage !== null && this.#stages.includes(changeStage)
+        ? pending.includes(changeStage)
+        : isFirstOfCluster;
     };
     const { written, failed, ids } = this.#outcome;
     return resultOf(
-      { written: written.filter(belongsToStage), failed: failed.filter(({ change }) => belongsToStage(change)), ids },
+      {
+        written: written.filter(belongsToStage),
+        failed: failed.filter(({ change }) => belongsToStage(change)),
+        ids,
+      },
       isFirstOfCluster ? warningsOf(this.#plan, concerns) : [],
     );
   }

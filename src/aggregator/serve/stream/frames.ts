@@ -4,7 +4,7 @@ import {
   type FleetStreamEvents,
   formatEventId,
 } from '../../../contract/stream.ts';
-import { serializeSnapshot } from '../snapshotText.ts';
+import { serializeSnapshot } from '../serializeSnapshot.ts';
 
 /** Encodes the server-sent events of the fleet stream. */
 

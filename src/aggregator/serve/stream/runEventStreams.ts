@@ -128,7 +128,8 @@ class RunStream {
   async #poll(): Promise<void> {
     const events = await this.#options.intent.store.runs.events(this.uuid, this.#seq);
     this.#pollCount += 1;
-    if (events.length === 0 && this.#pollCount % pollsPerHeartbeat === 0) this.#reply.write(': keepalive\n\n');
+    if (events.length === 0 && this.#pollCount % pollsPerHeartbeat === 0)
+      this.#reply.write(': keepalive\n\n');
     for (const event of events) {
       if (this.#isEnded) return;
       this.#seq = event.seq;

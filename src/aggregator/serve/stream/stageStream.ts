@@ -86,7 +86,9 @@ export class StageStream implements Disposable {
     const message = [
       stageStreamMessages.counts({ created, updated, deleted }),
       ...(failed.length > 0 ? [stageStreamMessages.rejected({ count: failed.length })] : []),
-      ...(skippedClusters.length > 0 ? [stageStreamMessages.skippedClusters({ count: skippedClusters.length })] : []),
+      ...(skippedClusters.length > 0
+        ? [stageStreamMessages.skippedClusters({ count: skippedClusters.length })]
+        : []),
     ].join(', ');
     this.#send('phase_summary', {
       event: 'phase_summary',

@@ -1,5 +1,5 @@
+import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
-import { declareGuestOperation } from './guestVerb.ts';
 
 /** Backs up a guest with vzdump. */
 export const backup = declareGuestOperation({

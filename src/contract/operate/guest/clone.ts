@@ -1,5 +1,5 @@
+import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
-import { declareGuestOperation } from './guestVerb.ts';
 
 /** Clones a guest or template to the next free VMID. */
 export const clone = declareGuestOperation({

@@ -1,6 +1,6 @@
-import type { TextOption } from '../verbOption.ts';
+import type { TextOption } from '../optionDeclarations.ts';
+import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
-import { declareGuestOperation } from './guestVerb.ts';
 
 /** The option that names the target node of a migration. */
 export const targetNode = {

@@ -1,5 +1,5 @@
+import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
-import { declareGuestOperation } from './guestVerb.ts';
 
 /** Moves a disk to another storage on the same node. VMs keep running during the move. */
 export const moveDisk = declareGuestOperation({

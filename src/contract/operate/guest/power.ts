@@ -1,5 +1,5 @@
+import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
-import { declareGuestOperation } from './guestVerb.ts';
 
 /** Declarations of the operations that change the power state of a guest. */
 

@@ -1,5 +1,5 @@
+import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
-import { declareGuestOperation } from './guestVerb.ts';
 
 /** Discards pending changes, which Proxmox could not apply to a running guest and would apply at its next start. */
 export const revert = declareGuestOperation({

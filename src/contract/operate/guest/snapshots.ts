@@ -1,6 +1,6 @@
-import type { TextOption } from '../verbOption.ts';
+import type { TextOption } from '../optionDeclarations.ts';
+import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
-import { declareGuestOperation } from './guestVerb.ts';
 
 /** Declarations of the operations that create and delete snapshots. */
 

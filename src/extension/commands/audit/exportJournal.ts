@@ -1,5 +1,5 @@
 import { plainText } from '../../../base/text.ts';
-import type { ChangeViews } from '../../deletion/writeViews.ts';
+import type { ChangeViews } from '../../changes/changeViews.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { callServer, pickServer } from '../pickServer.ts';
 import { saveExport } from '../saveExport.ts';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { journalUri } from '../../deletion/journalDocument.ts';
-import type { ChangesFeature } from '../../deletion/writeFeature.ts';
+import type { ChangesFeature } from '../../changes/changesFeature.ts';
+import { journalUri } from '../../changes/journalDocument.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { pickServer } from '../pickServer.ts';
 

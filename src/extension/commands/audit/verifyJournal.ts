@@ -1,7 +1,7 @@
 import { plainText } from '../../../base/text.ts';
 import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
-import type { ChangeViews } from '../../deletion/writeViews.ts';
-import { showError, showInfo } from '../../messages.ts';
+import type { ChangeViews } from '../../changes/changeViews.ts';
+import { showError, showInfo } from '../../dialogs.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 

@@ -12,7 +12,11 @@ export async function editConnection(services: Services, argument: unknown): Pro
   const draft = settingToDraft(setting);
   const finished = await runConnectionWizard(
     draft,
-    { title: connectionSetupMessages.editTitle({ name: setting.name }), includeKindStep: false, includeSecretSteps: false },
+    {
+      title: connectionSetupMessages.editTitle({ name: setting.name }),
+      includeKindStep: false,
+      includeSecretSteps: false,
+    },
     {
       open: services.openOptions,
       storedSecret: () => services.secrets.read(setting.id),

@@ -1,9 +1,9 @@
 import { parseFleetId } from '../../../domain/fleet/fleetModel.ts';
 import type { ConnectionRegistry } from '../../connections/connectionRegistry.ts';
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
-import { showQuickPick } from '../../pick.ts';
+import { showQuickPick } from '../../quickPick.ts';
 import type { ConnectionSetting } from '../../settings/connectionSettings.ts';
-import { UserFacingError, rowIdOf } from '../commandRegistry.ts';
+import { rowIdOf, UserFacingError } from '../commandRegistry.ts';
 
 /** Determines which connection a command applies to. */
 

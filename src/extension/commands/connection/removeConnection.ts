@@ -1,5 +1,5 @@
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
-import { showModal } from '../../messages.ts';
+import { showModal } from '../../dialogs.ts';
 import type { Services } from '../../services.ts';
 import { pickConnection } from './pickConnection.ts';
 

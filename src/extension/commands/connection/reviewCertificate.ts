@@ -9,15 +9,15 @@ import {
 } from '../../connections/clusterNodes.ts';
 import { isEndpoint } from '../../connections/endpointAddress.ts';
 import { type ProbedCluster, type ProbeResult, probeConnection } from '../../connections/probeConnection.ts';
-import { showPickStep } from '../../connections/quickSteps.ts';
-import { withFullVerification, isAllVerified } from '../../connections/tlsChoices.ts';
+import { isAllVerified, withFullVerification } from '../../connections/tlsChoices.ts';
 import { tlsPromptMessages } from '../../connections/tlsPromptMessages.ts';
 import {
   confirmAuthority,
   confirmCertificate,
   confirmFingerprints,
 } from '../../connections/trustCertificate.ts';
-import { showModal, showInfo, withProgressNotification } from '../../messages.ts';
+import { showPickStep } from '../../connections/wizardSteps.ts';
+import { showInfo, showModal, withProgressNotification } from '../../dialogs.ts';
 import type { Services } from '../../services.ts';
 import type { ConnectionSetting, ProxmoxSetting } from '../../settings/connectionSettings.ts';
 import { UserFacingError } from '../commandRegistry.ts';
@@ -36,13 +36,15 @@ export async function reviewCertificate(services: Services, argument: unknown): 
   );
   if (setting === undefined) return;
   const verified = withFullVerification(setting);
-  const result = await withProgressNotification(tlsPromptMessages.readingCertificates({ name: setting.name }), () =>
-    probeConnection(
-      verified,
-      { ...services.openOptions, secrets: services.secrets },
-      new AbortController().signal,
-      { withAddresses: setting.kind === 'proxmox' },
-    ),
+  const result = await withProgressNotification(
+    tlsPromptMessages.readingCertificates({ name: setting.name }),
+    () =>
+      probeConnection(
+        verified,
+        { ...services.openOptions, secrets: services.secrets },
+        new AbortController().signal,
+        { withAddresses: setting.kind === 'proxmox' },
+      ),
   );
   const all = rejectedCertificates(result);
   const named = all.filter(({ endpoint }) => endpoint !== null && endpoint === endpointOf(argument));
@@ -116,7 +118,8 @@ async function offerAuthority(
   { key, name, endpoints, addresses }: ProbedCluster,
 ): Promise<ConnectionSetting | null | 'certificate'> {
   const target = setting.clusters.find((cluster) => cluster.name === key);
-  if (target === undefined || addresses?.authority == null || !hasCaSignedNodes(addresses)) return 'certificate';
+  if (target === undefined || addresses?.authority == null || !hasCaSignedNodes(addresses))
+    return 'certificate';
   const isSigned = addresses.nodes.some(
     (node) => node.signedByCluster === true && node.fingerprint256 === certificate.fingerprint256,
   );
@@ -141,7 +144,9 @@ async function offerAuthority(
   if (answer.value === 'certificate') return 'certificate';
   if (!(await confirmAuthority(addresses.authority, name))) return null;
   const trusted: TrustedNodes = { nodes: target.endpoints, ca: target.ca };
-  const known = nodesOfCluster(target.endpoints, endpoints, addresses).filter(({ isUserEntered: isTyped }) => isTyped);
+  const known = nodesOfCluster(target.endpoints, endpoints, addresses).filter(
+    ({ isUserEntered: isTyped }) => isTyped,
+  );
   trustAuthority(trusted, known, addresses.authority.pem);
   return {
     ...setting,

@@ -1,5 +1,5 @@
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
-import { showMultiQuickPick } from '../../pick.ts';
+import { showMultiQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
 
 /** Lets the user enable and disable connections. A disabled connection is hidden and not polled, but keeps its key. */

@@ -3,8 +3,8 @@ import { plainText } from '../../../base/text.ts';
 import { explainFleetError } from '../../../domain/text/errorText.ts';
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { type ProbeResult, probeConnection } from '../../connections/probeConnection.ts';
+import { showError, showInfo, withProgressNotification } from '../../dialogs.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
-import { showError, showInfo, withProgressNotification } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import type { ConnectionSetting } from '../../settings/connectionSettings.ts';
 import { pickConnection } from './pickConnection.ts';
@@ -45,7 +45,12 @@ function resultLines(setting: ConnectionSetting, result: Outcome): string[] {
       connectionSetupMessages.testTimedOutNextStep(),
     ];
   const explain = (error: Parameters<typeof explainFleetError>[0], clusterName?: string): string => {
-    const { source: who, summary: what, cause: why, nextStep: next } = explainFleetError(error, { connectionName: setting.name, clusterName });
+    const {
+      source: who,
+      summary: what,
+      cause: why,
+      nextStep: next,
+    } = explainFleetError(error, { connectionName: setting.name, clusterName });
     return [`${who}: ${what}`, why, next].filter((part) => part !== null && part !== '').join(' ');
   };
   if (result.state === 'failed') return [explain(result.error)];

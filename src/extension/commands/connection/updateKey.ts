@@ -1,7 +1,7 @@
 import { type PveToken, parsePveToken, pveTokenText } from '../../../contract/pveToken.ts';
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
-import { showInputStep, type StepPosition } from '../../connections/quickSteps.ts';
-import { promptForTokenId, promptForTokenSecret } from '../../connections/tokenQuestions.ts';
+import { promptForTokenId, promptForTokenSecret } from '../../connections/tokenPrompts.ts';
+import { type StepPosition, showInputStep } from '../../connections/wizardSteps.ts';
 import type { Services } from '../../services.ts';
 import type { AggregatorSetting, ProxmoxSetting } from '../../settings/connectionSettings.ts';
 import { pickConnection } from './pickConnection.ts';
@@ -21,18 +21,24 @@ export async function updateKey(services: Services, argument: unknown): Promise<
 }
 
 async function updateAggregatorKey(services: Services, setting: AggregatorSetting): Promise<void> {
-  const answer = await showInputStep(singleStep(connectionSetupMessages.newKeyTitle({ name: setting.name })), {
-    prompt: connectionSetupMessages.keyPrompt(),
-    password: true,
-    check: (text) => (text === '' ? connectionSetupMessages.keyRequired() : null),
-  });
+  const answer = await showInputStep(
+    singleStep(connectionSetupMessages.newKeyTitle({ name: setting.name })),
+    {
+      prompt: connectionSetupMessages.keyPrompt(),
+      password: true,
+      check: (text) => (text === '' ? connectionSetupMessages.keyRequired() : null),
+    },
+  );
   if (typeof answer === 'object')
     await services.secrets.store(setting.id, { kind: 'aggregator', apiKey: answer.value });
 }
 
 async function updateTokens(services: Services, setting: ProxmoxSetting): Promise<void> {
   const secretResult = await services.secrets.read(setting.id);
-  const known = secretResult.state === 'found' && secretResult.secret.kind === 'proxmox' ? secretResult.secret.tokens : {};
+  const known =
+    secretResult.state === 'found' && secretResult.secret.kind === 'proxmox'
+      ? secretResult.secret.tokens
+      : {};
   const tokens: Record<string, string> = { ...known };
   for (const { name } of setting.clusters) {
     const before = Object.hasOwn(known, name) ? parsePveToken(known[name] ?? '') : null;

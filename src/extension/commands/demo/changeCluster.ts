@@ -1,9 +1,9 @@
-import { showQuickPick } from '../../pick.ts';
+import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { demoClusterName, pickDemoCluster } from './demoClusters.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';
-import { postToSimulator, demoConnectionId } from './simulatorAdmin.ts';
+import { demoConnectionId, postToSimulator } from './simulatorAdmin.ts';
 
 /** The Change Simulated Cluster command. */
 

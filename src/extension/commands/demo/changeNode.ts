@@ -1,4 +1,4 @@
-import { showQuickPick } from '../../pick.ts';
+import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';
 import { nodePath, pickDemoNode } from './pickDemoNode.ts';

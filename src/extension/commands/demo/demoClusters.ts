@@ -1,5 +1,5 @@
 import { clusterNameByKey } from '../../../domain/fleet/clusterNames.ts';
-import { showQuickPick } from '../../pick.ts';
+import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
 
 /** Helpers to name and select the demo's simulated clusters. */

@@ -1,7 +1,7 @@
 import { compareNatural } from '../../../base/text.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
 import { parseFleetId } from '../../../domain/fleet/fleetModel.ts';
-import { showQuickPick } from '../../pick.ts';
+import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
 import { rowIdOf } from '../commandRegistry.ts';
 import { demoClusterName } from './demoClusters.ts';

@@ -1,4 +1,4 @@
-import { showInfo } from '../../messages.ts';
+import { showInfo } from '../../dialogs.ts';
 import type { Services } from '../../services.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';
 

@@ -1,13 +1,13 @@
 import type * as vscode from 'vscode';
 import * as z from 'zod';
 import { plainText } from '../../../base/text.ts';
-import { withProgressNotification } from '../../messages.ts';
-import { showQuickPick } from '../../pick.ts';
+import { withProgressNotification } from '../../dialogs.ts';
+import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { demoClusterName, pickDemoCluster } from './demoClusters.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';
-import { querySimulator, postToSimulator, demoConnectionId } from './simulatorAdmin.ts';
+import { demoConnectionId, postToSimulator, querySimulator } from './simulatorAdmin.ts';
 
 /** The Run Scenario command of the demo. */
 

@@ -1,8 +1,8 @@
 import { plainText } from '../../../base/text.ts';
-import type { ChangeViews } from '../../deletion/writeViews.ts';
+import type { ChangeViews } from '../../changes/changeViews.ts';
+import { showInfo } from '../../dialogs.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
-import { showInfo } from '../../messages.ts';
-import { showQuickPick } from '../../pick.ts';
+import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';

@@ -1,19 +1,19 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
 import { applyConfirmation } from '../../../ui/changes/applyConfirmation.ts';
-import { changeLabel } from '../../../ui/changes/planWords.ts';
+import { changeLabel } from '../../../ui/changes/planText.ts';
 import { isItemEnded, isRunSuccessful } from '../../../ui/changes/runStates.ts';
 import { taskOfRun } from '../../../ui/changes/taskLogText.ts';
-import { PlanError } from '../../../ui/plans/notDone.ts';
-import type { ApplyBlocker } from '../../../ui/plans/planGate.ts';
+import type { ApplyBlocker } from '../../../ui/plans/applyBlockers.ts';
+import { PlanError } from '../../../ui/plans/planError.ts';
 import type { RunFollower } from '../../../ui/plans/runFollower.ts';
 import { runResultText } from '../../../ui/plans/runSection.ts';
+import { showError, showInfo, showWarning } from '../../dialogs.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
+import type { IntentDocument } from '../../intent/intentDocument.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
-import type { IntentDocument } from '../../intent/openIntent.ts';
 import { requestConfirmation } from '../../intent/typedConfirmation.ts';
-import { watchWithProgress } from '../../intent/watchInNotice.ts';
-import { showError, showInfo, showWarning } from '../../messages.ts';
+import { watchWithProgress } from '../../intent/watchWithProgress.ts';
 import { getProtection } from '../../settings/protectionSetting.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 import { pickDocument } from './pickDocument.ts';
@@ -54,7 +54,9 @@ export async function applyPlan(workbench: IntentWorkbench, argument: unknown): 
 
 /** Cancels the steps of a document's run that have not started yet. */
 export async function cancelRest(workbench: IntentWorkbench, argument: unknown): Promise<void> {
-  const running = workbench.documents.sessions.filter(({ session }) => session.follower?.isFinished === false);
+  const running = workbench.documents.sessions.filter(
+    ({ session }) => session.follower?.isFinished === false,
+  );
   const [only] = running;
   const open =
     argument === undefined && running.length === 1
@@ -118,7 +120,11 @@ function progressOf(follower: RunFollower): { readonly words: string; readonly s
 }
 
 /** Shows the result in a notification, unless the run succeeded and its page is visible. */
-async function showRunResult(workbench: IntentWorkbench, open: IntentDocument, follower: RunFollower): Promise<void> {
+async function showRunResult(
+  workbench: IntentWorkbench,
+  open: IntentDocument,
+  follower: RunFollower,
+): Promise<void> {
   const { run } = follower;
   if (run === null) return;
   const text = `${documentLabel(open)}: ${runResultText(run)}`;

@@ -2,15 +2,15 @@ import { plainText } from '../../../base/text.ts';
 import type { IntentSettings, IntentSettingsPatch } from '../../../contract/intent/settings.ts';
 import { actorName } from '../../../domain/text/actorName.ts';
 import {
-  approvalRuleRows,
   type ApprovalRuleRow,
+  approvalRuleRows,
   selfApprovalConfirmation,
   validateTtl,
 } from '../../../ui/approvals/approvalRules.ts';
-import type { ChangeViews } from '../../deletion/writeViews.ts';
+import type { ChangeViews } from '../../changes/changeViews.ts';
+import { promptForText, showInfo } from '../../dialogs.ts';
 import { requestConfirmation } from '../../intent/typedConfirmation.ts';
-import { promptForText, showInfo } from '../../messages.ts';
-import { showQuickPick } from '../../pick.ts';
+import { showQuickPick } from '../../quickPick.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { callServer, pickServer } from '../pickServer.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';

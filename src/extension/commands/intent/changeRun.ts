@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
-import type { ChangeViews } from '../../deletion/writeViews.ts';
+import type { ChangeViews } from '../../changes/changeViews.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 

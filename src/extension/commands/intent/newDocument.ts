@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { changeGuestText, newIntentDefaults, newIntentText } from '../../../ui/documents/newIntent.ts';
-import { fleetConnectionOf } from '../../../ui/serverOf.ts';
+import { fleetConnectionOf } from '../../../ui/fleetConnectionOf.ts';
+import type { IntentDocumentManager } from '../../intent/intentDocumentManager.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
-import type { IntentDocumentManager } from '../../intent/openIntents.ts';
 import type { Services } from '../../services.ts';
-import { pickClusterId } from '../pickRow.ts';
+import { pickClusterId } from '../pickCluster.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
 /** Opens an untitled intent document with an example of each kind of change. */

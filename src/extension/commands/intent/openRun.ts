@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import type { ChangesFeature } from '../../deletion/writeFeature.ts';
+import type { ChangesFeature } from '../../changes/changesFeature.ts';
 import type { IntentFeature } from '../../intent/intentFeature.ts';
-import { showQuickPick } from '../../pick.ts';
+import { showQuickPick } from '../../quickPick.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
@@ -11,7 +11,11 @@ import { intentCommandMessages } from './intentCommandMessages.ts';
 const runArgument = z.object({ connectionId: z.string().min(1), runUuid: z.string().min(1).max(255) });
 
 /** Opens the page of a run. Prompts for a run if none is given. */
-export async function openRun(intent: IntentFeature, write: ChangesFeature, argument: unknown): Promise<void> {
+export async function openRun(
+  intent: IntentFeature,
+  write: ChangesFeature,
+  argument: unknown,
+): Promise<void> {
   const address = runArgument.safeParse(argument ?? (await pickRun(write)));
   if (address.success) await (await intent.load()).pages.openRun(address.data);
 }

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import type { TaskAddress } from '../../../domain/model/taskAddress.ts';
 import { knownTasks } from '../../../ui/changes/taskLogText.ts';
-import { taskAddressSchema, taskLogUri } from '../../deletion/taskLogDocument.ts';
-import type { ChangesFeature } from '../../deletion/writeFeature.ts';
-import { showQuickPick } from '../../pick.ts';
+import type { ChangesFeature } from '../../changes/changesFeature.ts';
+import { taskAddressSchema, taskLogUri } from '../../changes/taskLogDocument.ts';
+import { showQuickPick } from '../../quickPick.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 

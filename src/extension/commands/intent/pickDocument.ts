@@ -1,9 +1,9 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { intentFileGlob, intentLanguageOf } from '../../../ui/documents/intentFile.ts';
+import type { IntentDocument } from '../../intent/intentDocument.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
-import type { IntentDocument } from '../../intent/openIntent.ts';
-import { showQuickPick } from '../../pick.ts';
+import { showQuickPick } from '../../quickPick.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 

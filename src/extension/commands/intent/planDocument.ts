@@ -1,8 +1,8 @@
 import { plainText } from '../../../base/text.ts';
+import { withProgressNotification } from '../../dialogs.ts';
+import type { IntentDocument } from '../../intent/intentDocument.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
-import type { IntentDocument } from '../../intent/openIntent.ts';
-import { withProgressNotification } from '../../messages.ts';
-import { showQuickPick } from '../../pick.ts';
+import { showQuickPick } from '../../quickPick.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 import { pickDocument } from './pickDocument.ts';
 

@@ -1,10 +1,10 @@
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { type ProtectionLevel, protectionLevels } from '../../../ui/changes/applyConfirmation.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
-import { showQuickPick } from '../../pick.ts';
+import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
 import { getProtection, setProtection } from '../../settings/protectionSetting.ts';
-import { pickClusterId } from '../pickRow.ts';
+import { pickClusterId } from '../pickCluster.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
 /** The Set Protection command. */

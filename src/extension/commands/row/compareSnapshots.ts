@@ -3,12 +3,12 @@ import * as z from 'zod';
 import type { Guest } from '../../../contract/model/guest.ts';
 import { parseFleetId } from '../../../domain/model/fleetIds.ts';
 import { snapshotChoices } from '../../../ui/approvals/snapshotChoices.ts';
-import { changeLabel } from '../../../ui/changes/planWords.ts';
+import { changeLabel } from '../../../ui/changes/planText.ts';
 import { sideName } from '../../../ui/guest/snapshotComparison.ts';
+import type { ChangesFeature } from '../../changes/changesFeature.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
-import type { ChangesFeature } from '../../deletion/writeFeature.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
-import { showQuickPick } from '../../pick.ts';
+import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
 import { snapshotUri } from '../../snapshots/snapshotDocument.ts';
 import { UserFacingError } from '../commandRegistry.ts';
@@ -39,7 +39,8 @@ export async function compareSnapshots(
     throw new UserFacingError(extensionMessages.guestConnectionDisabled());
   const { cluster, vmid } = guest;
   const guestName = changeLabel(guest);
-  const sides = snapshotName === undefined ? await pickSides(active.connection, guest, guestName) : [snapshotName, null];
+  const sides =
+    snapshotName === undefined ? await pickSides(active.connection, guest, guestName) : [snapshotName, null];
   if (sides === undefined) return;
   const [left, right] = sides.map((snapshot) => ({
     connectionId: active.setting.id,
@@ -66,10 +67,12 @@ async function pickSides(
   guestName: string,
 ): Promise<readonly (string | null)[] | undefined> {
   const { snapshots, serverTimeMs } = await connection.guestDetail(cluster, vmid, 'hour');
-  if (snapshots === null) throw new UserFacingError(editorCommandMessages.snapshotsNotReported({ guest: guestName }));
+  if (snapshots === null)
+    throw new UserFacingError(editorCommandMessages.snapshotsNotReported({ guest: guestName }));
   const choices = snapshotChoices(snapshots, serverTimeMs).map(({ detail: _loss, ...choice }) => choice);
   const [only] = choices;
-  if (only === undefined) throw new UserFacingError(editorCommandMessages.noSnapshotsToCompare({ guest: guestName }));
+  if (only === undefined)
+    throw new UserFacingError(editorCommandMessages.noSnapshotsToCompare({ guest: guestName }));
   if (choices.length === 1) return [only.name, null];
   const pick = (placeHolder: string, items: readonly Side[]) => showQuickPick(items, { placeHolder });
   const first = await pick(editorCommandMessages.selectFirstSnapshot({ guest: guestName }), choices);

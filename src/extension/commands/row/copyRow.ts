@@ -4,7 +4,7 @@ import { clusterSummary, copyId, copyJson, copyMarkdown, copyName } from '../../
 import type { Services } from '../../services.ts';
 import { rowIdsOf } from '../commandRegistry.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
-import { pickClusterId } from '../pickRow.ts';
+import { pickClusterId } from '../pickCluster.ts';
 
 export type CopyFormat = 'id' | 'name' | 'markdown' | 'json';
 

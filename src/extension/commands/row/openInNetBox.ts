@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { NetBoxViews } from '../../inventory/netboxViews.ts';
+import type { NetBoxViews } from '../../netbox/netboxViews.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { knownRecordId } from '../knownRecord.ts';

@@ -4,14 +4,14 @@ import { toFleetError } from '../../../client/clientError.ts';
 import type { EventsFilter } from '../../../client/timelineClient.ts';
 import { fleetEventKinds } from '../../../contract/model/fleetEvent.ts';
 import { formatFleetError } from '../../../domain/text/errorText.ts';
-import { fleetConnectionOf } from '../../../ui/serverOf.ts';
+import { fleetConnectionOf } from '../../../ui/fleetConnectionOf.ts';
 import { selectedConnections } from '../../../ui/timeline/feedSources.ts';
-import { rangeMs, type TimelineFilter, timelineFilterSchema } from '../../../ui/timeline/timelineChoice.ts';
-import { showQuickPick } from '../../pick.ts';
+import { rangeMs, type TimelineFilter, timelineFilterSchema } from '../../../ui/timeline/timelineFilter.ts';
+import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
-import { pickClusterId } from '../pickRow.ts';
+import { pickClusterId } from '../pickCluster.ts';
 import { saveExport } from '../saveExport.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { timelinePageKey } from '../../../ui/timeline/timelinePage.ts';
 import type { Services } from '../../services.ts';
-import type { PageManager } from '../../webviews/consolePages.ts';
+import type { PageManager } from '../../webviews/pageManager.ts';
 import { knownRecordId } from '../knownRecord.ts';
 
 /** Opens the timeline of the cluster or guest that the command was invoked on, or otherwise of all clusters. */

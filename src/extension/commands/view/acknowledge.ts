@@ -3,8 +3,8 @@ import { isUnsupportedRoute } from '../../../client/contractCalls.ts';
 import type { Alarm } from '../../../domain/alarms/alarm.ts';
 import { toSharedAlarm } from '../../../domain/alarms/sharedAcknowledgements.ts';
 import { actorName } from '../../../domain/text/actorName.ts';
-import type { ChangesFeature } from '../../deletion/writeFeature.ts';
-import { showInfo } from '../../messages.ts';
+import type { ChangesFeature } from '../../changes/changesFeature.ts';
+import { showInfo } from '../../dialogs.ts';
 import type { Services } from '../../services.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 
@@ -32,7 +32,10 @@ export async function acknowledgeAlarm(
 }
 
 /** Stores the acknowledgment on the aggregator. Returns `false` if that is unsupported or fails. */
-async function tryShareAcknowledgement({ model, registry, logger }: Services, alarm: Alarm): Promise<boolean> {
+async function tryShareAcknowledgement(
+  { model, registry, logger }: Services,
+  alarm: Alarm,
+): Promise<boolean> {
   const cluster = alarm.clusterId === null ? undefined : model.cluster(alarm.clusterId);
   const server = registry.active.get(alarm.connectionId);
   if (cluster === undefined || server?.connection.state.kind !== 'live') return false;

@@ -6,7 +6,7 @@ import {
   parseGuestGrouping,
 } from '../../../ui/tree/guestGrouping.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
-import { showQuickPick } from '../../pick.ts';
+import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { toFleetError } from '../../../client/clientError.ts';
 import { explainFleetError } from '../../../domain/text/errorText.ts';
-import { fleetConnectionOf } from '../../../ui/serverOf.ts';
+import { fleetConnectionOf } from '../../../ui/fleetConnectionOf.ts';
 import type { Services } from '../../services.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';

@@ -11,7 +11,15 @@ export function edgeSpec(): ClusterSpec {
     storages: [local, { ...localZfs, totalGib: 460 }],
     guests: [
       { vmid: 100, name: 'router', node: 'edge-01', memoryGib: 2, tags: ['infra'] },
-      { vmid: 101, name: 'camera-nvr', node: 'edge-01', cores: 4, memoryGib: 8, diskGib: 200, averageCpu: 0.5 },
+      {
+        vmid: 101,
+        name: 'camera-nvr',
+        node: 'edge-01',
+        cores: 4,
+        memoryGib: 8,
+        diskGib: 200,
+        averageCpu: 0.5,
+      },
       { vmid: 102, type: 'lxc', name: 'mqtt', node: 'edge-01', memoryGib: 0.5 },
       { vmid: 103, type: 'lxc', name: 'home-dns', node: 'edge-01', memoryGib: 0.5, status: 'stopped' },
     ],

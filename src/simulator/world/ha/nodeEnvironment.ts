@@ -1,4 +1,4 @@
-import { deepCopy } from '../../../base/plainCopy.ts';
+import { deepCopy } from '../../../base/deepCopy.ts';
 import type { ClusterLocks } from '../../../ha/clusterLocks.ts';
 import {
   type Datacenter,
@@ -22,13 +22,13 @@ import type { GuestJobs } from '../guestJobs.ts';
 import { stopGuest } from '../guestJobs.ts';
 import {
   type ClusterStore,
-  type SimCluster,
   guestOfSid,
   type HaResource,
   type HaRule,
   moveGuest,
-  type SimNode,
   requestStates,
+  type SimCluster,
+  type SimNode,
 } from '../model.ts';
 import { ruleOfSection, sectionOfGroup, sectionOfRule } from './configSections.ts';
 

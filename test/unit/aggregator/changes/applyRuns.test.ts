@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { AuditUnavailableError } from '../../../../src/aggregator/audit/auditUnavailable.ts';
+import { AuditUnavailableError } from '../../../../src/aggregator/audit/auditUnavailableError.ts';
 import { applyResultMessages } from '../../../../src/aggregator/changes/apply/applyResultMessages.ts';
+import { ChangeRejectedError } from '../../../../src/aggregator/changes/changeRejectedError.ts';
 import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
-import { ChangeRejectedError } from '../../../../src/aggregator/changes/intentRefusal.ts';
 import { IntentService, planTtlMs } from '../../../../src/aggregator/changes/intentService.ts';
 import type { IntentSettings } from '../../../../src/aggregator/changes/intentSettings.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
@@ -84,7 +84,11 @@ describe('an apply run', () => {
     assert.ok(found);
     return found;
   };
-  const rejected = async (work: Promise<unknown>, status: number, reason: string): Promise<ChangeRejectedError> => {
+  const rejected = async (
+    work: Promise<unknown>,
+    status: number,
+    reason: string,
+  ): Promise<ChangeRejectedError> => {
     try {
       await work;
     } catch (error) {
@@ -266,7 +270,9 @@ describe('an apply run', () => {
   });
 
   it('skips a guest that is already in the desired state', async () => {
-    const { items, run: finished } = await run([{ ...retag, payload: { vmid: 106, node: 'pve1', cores: 2 } }]);
+    const { items, run: finished } = await run([
+      { ...retag, payload: { vmid: 106, node: 'pve1', cores: 2 } },
+    ]);
     assert.deepEqual(
       [items[0]?.status, items[0]?.reason, finished.overall],
       ['skipped', 'no_change', 'succeeded'],

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { actorNamed, FakeCluster } from './fakeCluster.ts';
+import { KillSwitch, startProcess } from './killableProcess.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
-import { KillSwitch, startProcess } from './mortalProcess.ts';
 
 const upid = 'UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:';
 const target = { vmid: 105, node: 'pve1', kind: 'qemu' } as const;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { ChangeRejectedError } from '../../../../src/aggregator/changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../../../../src/aggregator/changes/changeRejectedError.ts';
 import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
 import type { IntentSettings } from '../../../../src/aggregator/changes/intentSettings.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
-import { ChangeRejectedError } from '../../../../src/aggregator/changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../../../../src/aggregator/changes/changeRejectedError.ts';
 import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
 import type { IntentSettings } from '../../../../src/aggregator/changes/intentSettings.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
@@ -59,7 +59,11 @@ describe('deletion requests', () => {
     service = startProcess('one');
   });
 
-  const rejected = async (work: Promise<unknown>, status: number, reason: string): Promise<ChangeRejectedError> => {
+  const rejected = async (
+    work: Promise<unknown>,
+    status: number,
+    reason: string,
+  ): Promise<ChangeRejectedError> => {
     try {
       await work;
     } catch (error) {
@@ -325,7 +329,11 @@ describe('deletion requests', () => {
 
   it('are limited to one open request per guest', async () => {
     await service.deletions.request(cluster, mira, wish);
-    const rejection = await rejected(service.deletions.request(cluster, mira, wish), 409, 'already_requested');
+    const rejection = await rejected(
+      service.deletions.request(cluster, mira, wish),
+      409,
+      'already_requested',
+    );
     assert.equal(rejection.extra.deletion_request_id, 1);
   });
 

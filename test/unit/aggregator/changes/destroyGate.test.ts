@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { sendDelete } from '../../../../src/aggregator/changes/operations/sendRemoval.ts';
-import { sendOperationCall } from '../../../../src/aggregator/changes/operations/sendVerb.ts';
+import { sendDelete } from '../../../../src/aggregator/changes/operations/sendDelete.ts';
+import { sendOperationCall } from '../../../../src/aggregator/changes/operations/sendOperationCall.ts';
 import { EndpointSet } from '../../../../src/aggregator/collect/endpointSet.ts';
-import type { GuestOperationDeclaration } from '../../../../src/contract/operate/guest/guestVerb.ts';
-import { guestOperations } from '../../../../src/contract/operate/guest/guestVerbs.ts';
+import type { GuestOperationDeclaration } from '../../../../src/contract/operate/guest/guestOperationDeclaration.ts';
+import { guestOperations } from '../../../../src/contract/operate/guest/guestOperations.ts';
 import { PveClient, type PveEndpoint, sendDestroy } from '../../../../src/pve/pveClient.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeCluster } from './fakeCluster.ts';
@@ -30,7 +30,11 @@ function filesWith(pattern: RegExp, among = (file: string): boolean => file !== 
 const destroySymbol = /\bsendDestroy\b/;
 /** Matches ways to obtain a symbol without naming it. */
 const symbolReflection = /\b(getOwnPropertySymbols|getOwnPropertyDescriptors|ownKeys)\b/;
-const forwardingFiles = ['aggregator/createReaders.ts', 'aggregator/collect/endpointSet.ts', 'pve/pveClient.ts'];
+const forwardingFiles = [
+  'aggregator/createReaders.ts',
+  'aggregator/collect/endpointSet.ts',
+  'pve/pveClient.ts',
+];
 
 describe('the ability to destroy a guest', () => {
   it('is limited to two modules, plus one that deletes snapshots and stops tasks', () => {
@@ -59,7 +63,9 @@ describe('the ability to destroy a guest', () => {
       // Deletes the source disk after copying it.
       '{guest}/move_disk {guest}/move_volume disk volume storage delete',
       '{guest}/snapshot snapname description vmstate',
-      ...['reboot', 'reset', 'resume', 'shutdown timeout', 'start'].map((operation) => `{guest}/status/${operation}`),
+      ...['reboot', 'reset', 'resume', 'shutdown timeout', 'start'].map(
+        (operation) => `{guest}/status/${operation}`,
+      ),
       '{guest}/status/stop overrule-shutdown',
       '{guest}/status/suspend',
       '{node}/vzdump vmid storage mode remove protected',

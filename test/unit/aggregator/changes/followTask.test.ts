@@ -24,7 +24,10 @@ describe('the result of a task', () => {
 
   it('is abandoned when Proxmox reports no status or an unexpected one', async () => {
     for (const none of [undefined, null, 'unexpected status'])
-      assert.deepEqual(await resultOf(none), { state: 'abandoned', message: taskRunnerMessages.workerDied() });
+      assert.deepEqual(await resultOf(none), {
+        state: 'abandoned',
+        message: taskRunnerMessages.workerDied(),
+      });
   });
 
   it('is a failure for any other status', async () => {

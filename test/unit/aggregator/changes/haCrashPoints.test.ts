@@ -5,8 +5,8 @@ import { operationStepMessages } from '../../../../src/aggregator/changes/operat
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { actorNamed, FakeCluster, lostResponse } from './fakeCluster.ts';
+import { runKilledScenario, startProcess, type World } from './killableProcess.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
-import { runKilledScenario, startProcess, type World } from './mortalProcess.ts';
 
 const pinned = { type: 'node-affinity', nodes: [{ name: 'pve1' }], resources: ['vm:105'] };
 const steps = [

@@ -4,8 +4,8 @@ import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { actorNamed, FakeCluster, lostResponse } from './fakeCluster.ts';
+import { KillSwitch, startProcess, type World } from './killableProcess.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
-import { KillSwitch, startProcess, type World } from './mortalProcess.ts';
 
 const upid = 'UPID:pve1:0001:0002:69200000:qmclone:9000:root@pam:';
 const task = `/nodes/pve1/tasks/${encodeURIComponent(upid)}`;

@@ -6,8 +6,8 @@ import { guestOperationMessages } from '../../../../src/contract/operate/guest/g
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { actorNamed, FakeCluster } from './fakeCluster.ts';
+import { KillSwitch, runKilledScenario, startProcess, type World } from './killableProcess.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
-import { runKilledScenario, KillSwitch, startProcess, type World } from './mortalProcess.ts';
 
 const steps = [
   { operation: 'start', vmid: 105 },
@@ -87,7 +87,10 @@ describe('a process that is killed during guest operations', () => {
         }
       }
       assert.ok(ioCalls > 30, `only ${ioCalls} crash points were tested`);
-      assert.ok(results.has('start succeeded') && !results.has('shutdown cancelled'), [...results].join(', '));
+      assert.ok(
+        results.has('start succeeded') && !results.has('shutdown cancelled'),
+        [...results].join(', '),
+      );
     });
   }
 });

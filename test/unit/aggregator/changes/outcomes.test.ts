@@ -14,7 +14,7 @@ import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { patternSequence } from '../../../support/patternSequence.ts';
-import { DeletionHarness, destroyUpid, mira, target, tom, request } from './deletionHarness.ts';
+import { DeletionHarness, destroyUpid, mira, request, target, tom } from './deletionHarness.ts';
 import { actorNamed, FakeCluster, lostResponse, settingsWith } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
@@ -260,7 +260,10 @@ describe('the outcome of a change', () => {
 });
 
 describe('the outcome of an operation without a response', () => {
-  const interruptExecution = async (waitMs: number, then: (cluster: FakeCluster) => void = () => undefined) => {
+  const interruptExecution = async (
+    waitMs: number,
+    then: (cluster: FakeCluster) => void = () => undefined,
+  ) => {
     const { cluster, clock, service, store } = new DeletionHarness();
     cluster.onWrite = () => Promise.reject(lostResponse());
     const steps = [{ verb: 'start', vmid: 105 }] as const;
@@ -345,7 +348,10 @@ describe('the outcome of a destroy', () => {
       harness.cluster.setConfig('pve1', 'qemu', 105, { name: 'db-01', vmgenid: 'a-105', lock: 'destroyed' }),
     );
     assert.deepEqual([result.state, result.outcome], ['failed', 'partly_done']);
-    assert.match(result.text, messagePattern(approvedActionMessages.configRemains, { vmid: 105, node: 'pve1' }));
+    assert.match(
+      result.text,
+      messagePattern(approvedActionMessages.configRemains, { vmid: 105, node: 'pve1' }),
+    );
     const [entry] = (await harness.journal.list({ action: 'deletion_request_execute' })).entries;
     assert.ok(entry);
     assert.deepEqual(
@@ -382,17 +388,22 @@ describe('the outcome of a destroy', () => {
     });
     /** Fails the destroy with these volumes remaining; `null` if the token cannot see disks. */
     const failWithVolumes = (listed: readonly string[] | null) =>
-      finished("unable to open file '/etc/pve/nodes/pve1/qemu-server/105.conf.tmp' - Permission denied", () => {
-        for (const storage of ['local-lvm', 'ceph']) {
-          const path = `/storage/${storage}`;
-          const privileges = { [listed === null ? 'Datastore.Audit' : 'Datastore.Allocate']: 1 };
-          harness.cluster.set(`/access/permissions?path=${encodeURIComponent(path)}`, { [path]: privileges });
-          harness.cluster.set(
-            `/nodes/pve1${path}/content?vmid=105`,
-            (listed ?? []).filter((volid) => volid.startsWith(storage)).map((volid) => ({ volid })),
-          );
-        }
-      });
+      finished(
+        "unable to open file '/etc/pve/nodes/pve1/qemu-server/105.conf.tmp' - Permission denied",
+        () => {
+          for (const storage of ['local-lvm', 'ceph']) {
+            const path = `/storage/${storage}`;
+            const privileges = { [listed === null ? 'Datastore.Audit' : 'Datastore.Allocate']: 1 };
+            harness.cluster.set(`/access/permissions?path=${encodeURIComponent(path)}`, {
+              [path]: privileges,
+            });
+            harness.cluster.set(
+              `/nodes/pve1${path}/content?vmid=105`,
+              (listed ?? []).filter((volid) => volid.startsWith(storage)).map((volid) => ({ volid })),
+            );
+          }
+        },
+      );
 
     it('lists the deleted and the remaining disks', async () => {
       const part = await failWithVolumes(disks.slice(1));

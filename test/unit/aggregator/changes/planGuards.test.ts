@@ -10,7 +10,11 @@ describe('the plan check', () => {
   beforeEach(() => {
     cluster = new FakeCluster();
   });
-  const evaluate = async (op: IntentDiff['op'], kind: IntentDiff['kind'], payload: Record<string, unknown>) => {
+  const evaluate = async (
+    op: IntentDiff['op'],
+    kind: IntentDiff['kind'],
+    payload: Record<string, unknown>,
+  ) => {
     const [change] = (
       await makePlan([{ op, kind, payload }], {
         cluster,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { normalizeNetBoxDiff } from '../../../../src/aggregator/changes/netBoxWish.ts';
+import { normalizeNetBoxDiff } from '../../../../src/aggregator/changes/normalizeNetBoxDiff.ts';
 import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
 import { planFindingMessages } from '../../../../src/aggregator/changes/plan/planFindingMessages.ts';
 import { preflightMessages } from '../../../../src/aggregator/changes/preflight/preflightMessages.ts';
@@ -576,9 +576,18 @@ describe('a plan', () => {
       const [renamed] = await plan(netBoxDiff('update', { name: 'db-new' }));
       assert.deepEqual(renamed?.calls[0]?.params, { name: 'db-new', digest: 'd' });
       cluster.setConfig('pve1', 'qemu', 105, { digest: 'd' });
-      assert.equal((await plan(netBoxDiff('update', { name: 'vm-105' })))[0]?.no_change, true, 'without a name');
+      assert.equal(
+        (await plan(netBoxDiff('update', { name: 'vm-105' })))[0]?.no_change,
+        true,
+        'without a name',
+      );
       const [deleted] = await plan(
-        normalizeNetBoxDiff({ op: 'delete', kind: 'qemu', name: 'db (2)', payload: { vmid: 105, name: 'db (2)' } }),
+        normalizeNetBoxDiff({
+          op: 'delete',
+          kind: 'qemu',
+          name: 'db (2)',
+          payload: { vmid: 105, name: 'db (2)' },
+        }),
       );
       assert.equal(deleted?.reason, 'delete_routed_to_deletion_request');
       const [created] = await plan(netBoxDiff('create', { name: 'db (2)' }));
@@ -607,7 +616,9 @@ describe('a plan', () => {
       assert.equal(change?.verdict, 'permitted', change?.message ?? '');
       assert.equal(change?.calls[0]?.params.tags, 'web-server;Buro');
       cluster.setConfig('pve1', 'qemu', 105, { name: 'db-01', tags: 'proxbox;web', digest: 'd' });
-      const [same] = await plan(netBoxDiff('update', { tags: ['Proxbox', 'proxbox-discovered-qemu', 'web'] }));
+      const [same] = await plan(
+        netBoxDiff('update', { tags: ['Proxbox', 'proxbox-discovered-qemu', 'web'] }),
+      );
       assert.equal(same?.no_change, true, 'and keeps the tag where the guest has it');
       const [created] = await plan(netBoxDiff('create', { name: 'web-4', tags: ['Proxbox', 'web'] }));
       assert.equal(created?.calls[0]?.params.tags, 'web');

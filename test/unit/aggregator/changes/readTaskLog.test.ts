@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { ChangeRejectedError } from '../../../../src/aggregator/changes/changeRejectedError.ts';
 import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
-import { ChangeRejectedError } from '../../../../src/aggregator/changes/intentRefusal.ts';
 import { readTaskLog } from '../../../../src/aggregator/changes/readTaskLog.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { actorNamed, FakeCluster } from './fakeCluster.ts';
+import { runKilledScenario, type World } from './killableProcess.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
-import { runKilledScenario, type World } from './mortalProcess.ts';
 
 const upid = 'UPID:pve1:0001:0002:69200000:qmcreate:140:root@pam:';
 const diffs: readonly IntentDiff[] = [
@@ -39,8 +39,10 @@ describe('a process that is killed during an apply', () => {
 
   const command = { runUuid: 'run-1', planHash: null, diffs };
   const scenario = (ioCalls: number, isKilledAfter: boolean) =>
-    runKilledScenario(createWorld(new FakeClock()), { ioCalls, isKilledAfter, rounds: 4, taskPauseMs: 5_000 }, (service) =>
-      service.apply.start(service.chooseCluster({ cluster: 'lab' }), mira, command),
+    runKilledScenario(
+      createWorld(new FakeClock()),
+      { ioCalls, isKilledAfter, rounds: 4, taskPauseMs: 5_000 },
+      (service) => service.apply.start(service.chooseCluster({ cluster: 'lab' }), mira, command),
     );
 
   for (const isKilledAfter of [false, true]) {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
+import { ChangeRejectedError } from '../../../../src/aggregator/changes/changeRejectedError.ts';
 import type { IntentActor } from '../../../../src/aggregator/changes/intentActor.ts';
-import { ChangeRejectedError } from '../../../../src/aggregator/changes/intentRefusal.ts';
 import { NetBoxDeletions } from '../../../../src/aggregator/plugin/netboxDeletions.ts';
 import { permissions } from '../../../../src/contract/intent/permissions.ts';
-import { DeletionHarness, target, request } from './deletionHarness.ts';
+import { DeletionHarness, request, target } from './deletionHarness.ts';
 import { actorNamed } from './fakeCluster.ts';
 
 /** Tries every way to an approval with one key, and returns whether one of them worked. */

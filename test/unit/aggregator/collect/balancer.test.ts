@@ -54,7 +54,10 @@ describe('a load balancer in front of a cluster', () => {
   });
 
   it('reports a persistent failure that names both clusters behind it', async () => {
-    const { cluster, said: states } = await alternate([healthyLists(), healthyLists('OTHER', ['o1', 'o2'])], 10);
+    const { cluster, said: states } = await alternate(
+      [healthyLists(), healthyLists('OTHER', ['o1', 'o2'])],
+      10,
+    );
     assert.deepEqual(new Set(states.slice(3)), new Set(['quorate failing']));
     assert.match(
       cluster.cluster.freshness.error?.message ?? '',

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { CachedReader } from '../../../../src/aggregator/collect/cachedReader.ts';
 import type { ClusterList, ListResult } from '../../../../src/aggregator/collector.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
-import { FakeProxmox, failure, type ListPath, never, createReader, rowsOf } from './harness.ts';
+import { createReader, FakeProxmox, failure, type ListPath, never, rowsOf } from './harness.ts';
 
 const summary = ['haStatus', 'haResources', 'haGroups', 'haRules'] as const;
 const resourcesPath = '/cluster/ha/resources';

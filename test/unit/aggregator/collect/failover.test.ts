@@ -4,12 +4,12 @@ import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import {
   CollectedCluster,
+  createReader,
   FakeProxmox,
   failure,
   healthyLists,
   type ListPath,
   never,
-  createReader,
   rowsOf,
 } from './harness.ts';
 
@@ -53,14 +53,20 @@ describe('failure of the preferred address', () => {
         first.dead = failure('connectionRefused');
       },
     ],
-    ['its cluster file system is down and every request returns 500', (first) => answer(first, serverError(500))],
+    [
+      'its cluster file system is down and every request returns 500',
+      (first) => answer(first, serverError(500)),
+    ],
     [
       'it was reinstalled and rejects the token',
       (first) => {
         first.dead = failure('unauthorized', 'no such token', 401);
       },
     ],
-    ['every request returns 500 after 3s', (first, clock) => answer(first, late(clock, 3_000, serverError(500)))],
+    [
+      'every request returns 500 after 3s',
+      (first, clock) => answer(first, late(clock, 3_000, serverError(500))),
+    ],
     [
       'its API daemon is down and local requests return 595',
       (first) => answer(first, serverError(595), ['/cluster/status', '/cluster/config/nodes']),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createFleetCollector } from '../../../../src/aggregator/collect/fleetCollector.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
-import { FakeProxmox, failure, never, createReader } from './harness.ts';
+import { createReader, FakeProxmox, failure, never } from './harness.ts';
 
 /** Creates a healthy cluster and one that stops responding when `hang` is called. */
 function fleet() {
@@ -216,6 +216,9 @@ describe('list timing', () => {
     await Promise.all(readings);
     assert.equal(reader.timing('haRules').slowFailure?.code, 'timeout');
     await reader.read('haStatus');
-    assert.deepEqual([reader.timing('haRules').slowFailure, reader.timing('nodes').slowFailure], [null, null]);
+    assert.deepEqual(
+      [reader.timing('haRules').slowFailure, reader.timing('nodes').slowFailure],
+      [null, null],
+    );
   });
 });

@@ -3,7 +3,7 @@ import { collectMessages } from '../../../../src/aggregator/collect/collectMessa
 import { createFleetCollector } from '../../../../src/aggregator/collect/fleetCollector.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
-import { FakeProxmox, failure, never, createReader, rowsOf } from './harness.ts';
+import { createReader, FakeProxmox, failure, never, rowsOf } from './harness.ts';
 
 /** Creates a collector for one cluster with a two-second poll interval. */
 function watched() {

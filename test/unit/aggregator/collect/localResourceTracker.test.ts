@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { GuestConfigCache } from '../../../../src/aggregator/collect/guestConfigCache.ts';
-import { GuestReadThrottle } from '../../../../src/aggregator/collect/guestPace.ts';
+import { GuestReadThrottle } from '../../../../src/aggregator/collect/guestReadThrottle.ts';
 import { LocalResourceTracker } from '../../../../src/aggregator/collect/localResourceTracker.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
@@ -117,7 +117,10 @@ describe('local resource tracking', () => {
     );
     assert.deepEqual(await fixture.readIn(minute), []);
     fixture.enable();
-    assert.deepEqual(await fixture.readIn(minute), ['/nodes/pve1/qemu/101/config', '/nodes/pve2/lxc/102/config']);
+    assert.deepEqual(await fixture.readIn(minute), [
+      '/nodes/pve1/qemu/101/config',
+      '/nodes/pve2/lxc/102/config',
+    ]);
     assert.deepEqual(fixture.known, [101, 102]);
   });
 
@@ -130,7 +133,9 @@ describe('local resource tracking', () => {
     ];
     const backups = buildStorage('pbs', { node: null, content: ['backup'], usedRatio: 1 });
     fixture.enable();
-    fixture.tracker.update(snapshot(guests, { storages: [backups, buildStorage('local-lvm', { usedRatio: 0.9 })] }));
+    fixture.tracker.update(
+      snapshot(guests, { storages: [backups, buildStorage('local-lvm', { usedRatio: 0.9 })] }),
+    );
     await fixture.readIn(minute);
     assert.deepEqual(fixture.known, [101, 104]);
     fixture.tracker.update(snapshot(guests, { storages: [backups, buildStorage('local-lvm')] }));
@@ -196,7 +201,9 @@ describe('local resource tracking', () => {
     await fixture.clock.advance(minute);
     assert.deepEqual(fixture.known, [101, 102, 103]);
     fixture.answer = () => never;
-    fixture.tracker.update(snapshot([buildGuest(102, { haManaged: 'notManaged' }), buildGuest(103, { kind: 'lxc' })]));
+    fixture.tracker.update(
+      snapshot([buildGuest(102, { haManaged: 'notManaged' }), buildGuest(103, { kind: 'lxc' })]),
+    );
     assert.deepEqual(fixture.known, []);
   });
 
@@ -221,7 +228,11 @@ describe('local resource tracking', () => {
     fixture.answer = () => failure('httpError', 'no', 500);
     fixture.enable();
     fixture.tracker.update(snapshot([buildGuest(101)]));
-    const tries = [await fixture.readIn(5 * minute), await fixture.readIn(60 * minute), await fixture.readIn(60 * minute)];
+    const tries = [
+      await fixture.readIn(5 * minute),
+      await fixture.readIn(60 * minute),
+      await fixture.readIn(60 * minute),
+    ];
     assert.ok((tries[0]?.length ?? 0) >= 3);
     assert.ok((tries[2]?.length ?? 0) <= 3, String(tries[2]?.length));
     assert.deepEqual(fixture.known, []);

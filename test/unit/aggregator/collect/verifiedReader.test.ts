@@ -4,7 +4,7 @@ import { VerifiedReader } from '../../../../src/aggregator/collect/verifiedReade
 import type { ListResult } from '../../../../src/aggregator/collector.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { FakeProxmox, failure, healthyLists, never, createReader, rowsOf } from './harness.ts';
+import { createReader, FakeProxmox, failure, healthyLists, never, rowsOf } from './harness.ts';
 
 /** Creates a reader over a cluster with one endpoint per node and no polling. */
 function cluster() {
@@ -96,7 +96,8 @@ describe('VerifiedReader', () => {
 
   it('rechecks migrated groups only occasionally, or after a failure', async () => {
     const { clock, nodes, reader } = cluster();
-    const requested = (): number => nodes[0]?.calls.filter((path) => path === '/cluster/ha/groups').length ?? 0;
+    const requested = (): number =>
+      nodes[0]?.calls.filter((path) => path === '/cluster/ha/groups').length ?? 0;
     for (const _ of [1, 2]) assert.equal((await reader.read('haGroups')).state, 'movedToRules');
     assert.equal(requested(), 1);
     await clock.advance(10_000);

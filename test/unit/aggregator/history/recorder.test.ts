@@ -10,10 +10,10 @@ import {
   buildFleet,
   buildGroup,
   buildGuest,
-  buildOfflineNode,
   buildLrm,
   buildMaster,
   buildNode,
+  buildOfflineNode,
   buildResource,
   buildRule,
 } from '../../../support/fleetBuilders.ts';
@@ -456,7 +456,11 @@ describe("a cluster's timeline", () => {
             master: buildMaster({ state: 'silent' }),
           }),
         ],
-        nodes: [buildNode('pve1'), buildOfflineNode('pve2', 0), buildOfflineNode('pve3', 0, { haState: 'fence' })],
+        nodes: [
+          buildNode('pve1'),
+          buildOfflineNode('pve2', 0),
+          buildOfflineNode('pve3', 0, { haState: 'fence' }),
+        ],
         resources: [buildResource(101, { state: 'stopped' })],
       });
       const reported = await eventsAfter(minority);
@@ -465,7 +469,9 @@ describe("a cluster's timeline", () => {
         'node node:pve3 online@pve3>unseen@pve3',
         'quorum quorum quorate>notQuorate',
       ]);
-      await fleet.see(fleetWith({ nodes: [buildNode('pve1'), buildNode('pve2'), buildOfflineNode('pve3', 0)] }));
+      await fleet.see(
+        fleetWith({ nodes: [buildNode('pve1'), buildNode('pve2'), buildOfflineNode('pve3', 0)] }),
+      );
       assert.deepEqual((await fleet.reported()).slice(-3).sort(), [
         'node node:pve2 unseen@pve2>online@pve2',
         'node node:pve3 unseen@pve3>offline@pve3',

@@ -3,7 +3,7 @@ import type { BuildContext } from '../../../../src/aggregator/model/buildContext
 import { emptyMetadata } from '../../../../src/aggregator/model/buildContext.ts';
 import { buildRecords } from '../../../../src/aggregator/model/buildRecords.ts';
 import { applyRound, emptyParts } from '../../../../src/aggregator/model/clusterParts.ts';
-import { noLocalResources } from '../../../../src/aggregator/model/tieRecords.ts';
+import { noLocalResources } from '../../../../src/aggregator/model/localResourceRecords.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import { readingOf } from '../../../support/readings.ts';
 

@@ -4,8 +4,8 @@ import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
 import { writePlan } from '../../../../src/aggregator/netbox/writePlan.ts';
 import { systemClock } from '../../../../src/base/clock.ts';
 import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
-import { sweepPlan } from '../../../../src/netbox/gone.ts';
 import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
+import { sweepPlan } from '../../../../src/netbox/orphans.ts';
 import type { FleetSource, GuestNic, GuestParts } from '../../../../src/netbox/source.ts';
 import { registerEndpoint, registeredFleet } from '../../../support/netbox/netboxEndpoint.ts';
 import { macOf, type UpdateOptions, update } from '../../../support/netbox/netboxFleet.ts';
@@ -170,7 +170,10 @@ for (const [target, start] of placesWithPlugin())
       const silent = web({ nics: nics.map((nic) => ({ ...nic, addresses: null })) });
       assert.deepEqual((await update(netbox, silent)).plan.changes, []);
       await settle(web(reporting({ eth1: buildNic(0, '10.1.0.5/24'), eth0: buildNic(1, '10.3.0.6/24') })));
-      assert.deepEqual(await agentInterfaces(), { eth1: ['net0', '10.1.0.5/24'], eth0: ['net1', '10.3.0.6/24'] });
+      assert.deepEqual(await agentInterfaces(), {
+        eth1: ['net0', '10.1.0.5/24'],
+        eth0: ['net1', '10.3.0.6/24'],
+      });
     });
 
     it('cost one write when the guest gets another address', async () => {
@@ -238,7 +241,10 @@ for (const [target, start] of placesWithPlugin())
         });
       await settle(both('10.1.0.5/24', '10.1.0.6/24'));
       await settle(both('10.1.0.7/24', '10.1.0.5/24'));
-      assert.deepEqual(await agentInterfaces(), { eth0: ['net0', '10.1.0.7/24'], eth1: ['net1', '10.1.0.5/24'] });
+      assert.deepEqual(await agentInterfaces(), {
+        eth0: ['net0', '10.1.0.7/24'],
+        eth1: ['net1', '10.1.0.5/24'],
+      });
       assert.deepEqual(await addresses(), ['10.1.0.5/24', '10.1.0.7/24']);
     });
 

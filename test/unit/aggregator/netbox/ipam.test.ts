@@ -161,7 +161,9 @@ describeOnNetBox('IP addresses', (use, isReal) => {
     await netbox.put(addresses, { address: '10.1.0.5/24' });
     Object.assign(netbox.standIn ?? {}, {
       interfere: ({ method, path }: { method: string; path: string }) =>
-        method === 'POST' && path === interfaces ? { status: 400, body: '{"name":["Not\\nthis one."]}' } : null,
+        method === 'POST' && path === interfaces
+          ? { status: 400, body: '{"name":["Not\\nthis one."]}' }
+          : null,
     });
     const { outcome } = await update(netbox, reporting('10.1.0.5/24'), { adopt: ['all'] });
     assert.equal(

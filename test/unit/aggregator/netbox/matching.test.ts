@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { confirmOrphans } from '../../../../src/aggregator/netbox/goneGuests.ts';
+import { confirmOrphans } from '../../../../src/aggregator/netbox/orphanConfirmation.ts';
 import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import {
@@ -144,7 +144,10 @@ describeOnNetBox('matching', (use, isReal) => {
     await update(netbox, fleet('a'));
     const { id } = await netbox.named(vms, 'web');
     const open = await update(netbox, fleet('b'));
-    assert.deepEqual([questionsOf(open), open.plan.orphans, open.sent.writes], [[['vm:prod/101', id]], [], 0]);
+    assert.deepEqual(
+      [questionsOf(open), open.plan.orphans, open.sent.writes],
+      [[['vm:prod/101', id]], [], 0],
+    );
     await settle(netbox, fleet('b'), { adopt: ['vm:prod/101'] });
     assert.deepEqual(questionsOf(await update(netbox, fleet('b'))), []);
     await settle(netbox, fleet('c'), { answers: { 'prod/101': 'new' } });

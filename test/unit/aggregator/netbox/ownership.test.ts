@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { sweepCodeOf } from '../../../../src/aggregator/netbox/goneGuests.ts';
+import { sweepCodeOf } from '../../../../src/aggregator/netbox/orphanConfirmation.ts';
 import { netboxChangeMessages } from '../../../../src/netbox/netboxChangeMessages.ts';
 import {
   nicWith,

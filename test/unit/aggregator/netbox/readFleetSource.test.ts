@@ -3,8 +3,8 @@ import { netboxSyncMessages } from '../../../../src/aggregator/netbox/netboxSync
 import { readFleetSource } from '../../../../src/aggregator/netbox/readFleetSource.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
+import { buildDesiredObjects } from '../../../../src/netbox/desiredObjects.ts';
 import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
-import { buildDesiredObjects } from '../../../../src/netbox/wantedObjects.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 
 describe('guests whose configuration cannot be read', () => {

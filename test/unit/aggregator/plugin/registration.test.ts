@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { CredentialVault } from '../../../../src/aggregator/plugin/credentialVault.ts';
-import { hostOf, originOf } from '../../../../src/aggregator/plugin/pushedPlace.ts';
+import { hostOf, originOf } from '../../../../src/aggregator/plugin/endpointAddress.ts';
 import { credentialOf } from '../../../../src/aggregator/plugin/pveCredential.ts';
 
 describe('credentials that NetBox sends', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
 import { takeUpdateLock } from '../../../../src/aggregator/netbox/updateLock.ts';
-import { nextStageMs } from '../../../../src/aggregator/plugin/stages/jobHold.ts';
+import { nextStageMs } from '../../../../src/aggregator/plugin/stages/jobLock.ts';
 import type { StageSelection } from '../../../../src/aggregator/plugin/stages/stageRequest.ts';
 import { StageRunner } from '../../../../src/aggregator/plugin/stages/stageRunner.ts';
 import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';

@@ -3,8 +3,8 @@ import type {
   ClusterReader,
   EndpointAddress,
   FleetCollector,
-  ListTiming,
   ListResult,
+  ListTiming,
 } from '../../../../src/aggregator/collector.ts';
 import { Emitter } from '../../../../src/base/event.ts';
 import { type Disposable, toDisposable } from '../../../../src/base/lifecycle.ts';

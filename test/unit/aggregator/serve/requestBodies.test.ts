@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { apiErrorMessages } from '../../../../src/aggregator/serve/apiErrorMessages.ts';
 import { JsonError, readJson } from '../../../../src/aggregator/serve/readJson.ts';
-import { assertLinearTime } from '../../../support/growth.ts';
+import { assertLinearTime } from '../../../support/linearTime.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { startTestServer } from './harness.ts';
 

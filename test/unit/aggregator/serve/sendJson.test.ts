@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { gunzipSync } from 'node:zlib';
-import { jsonChunks } from '../../../../src/aggregator/serve/jsonPieces.ts';
+import { jsonChunks } from '../../../../src/aggregator/serve/jsonChunks.ts';
 import { acceptsGzip } from '../../../../src/aggregator/serve/sendJson.ts';
-import { serializeSnapshot } from '../../../../src/aggregator/serve/snapshotText.ts';
+import { serializeSnapshot } from '../../../../src/aggregator/serve/serializeSnapshot.ts';
 import { buildGuest, buildSnapshot } from '../../../support/fleetBuilders.ts';
 import { FakeReader, read } from './fakeCollector.ts';
 import { startTestServer, testKey } from './harness.ts';

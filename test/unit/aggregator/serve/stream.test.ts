@@ -78,7 +78,11 @@ describe('GET /fleet/stream', () => {
     const { server, open } = await listen({}, {}, ['a', 'b']);
     const guests = Array.from({ length: 450 }, (_, at) => buildGuest(100 + at));
     for (const key of ['a', 'b'])
-      server.collector.recordsByCluster.set(key, { ...emptyRecords(), clusters: [buildCluster(key)], guests });
+      server.collector.recordsByCluster.set(key, {
+        ...emptyRecords(),
+        clusters: [buildCluster(key)],
+        guests,
+      });
     const reader = await open({ 'x-proxbox-snapshot': 'parts' });
     await reader.received(7);
     server.collector.change('guest:a/1');

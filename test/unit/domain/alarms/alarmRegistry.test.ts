@@ -4,8 +4,8 @@ import { toSharedAlarm } from '../../../../src/domain/alarms/sharedAcknowledgeme
 import {
   buildFencing,
   buildGuest,
-  buildOfflineNode,
   buildNode,
+  buildOfflineNode,
   buildResource,
   buildRule,
   buildStorage,
@@ -165,7 +165,9 @@ describe('an acknowledgement', () => {
     assert.deepEqual(ended, []);
     await fixture.change({ acknowledgements: [shared] }, { nodes: [buildNode('pve3')] });
     assert.deepEqual(fixture.headlines(), []);
-    assert.deepEqual(ended, [{ connectionId: 'c0', cluster: 'prod', alarm: shared.alarm, atMs: shared.atMs }]);
+    assert.deepEqual(ended, [
+      { connectionId: 'c0', cluster: 'prod', alarm: shared.alarm, atMs: shared.atMs },
+    ]);
     fixture.close();
   });
 });

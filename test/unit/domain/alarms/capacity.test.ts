@@ -5,7 +5,7 @@ import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMess
 import { storageStateMessages } from '../../../../src/domain/states/storageStateMessages.ts';
 import { labelMessages } from '../../../../src/domain/text/labelMessages.ts';
 import { inOrder } from '../../../support/expectedTexts.ts';
-import { buildGuest, buildNode, buildStorage, buildLocalResources } from '../../../support/fleetBuilders.ts';
+import { buildGuest, buildLocalResources, buildNode, buildStorage } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { headline } from '../expectedText.ts';
 import { openAlarmFixture } from './support.ts';
@@ -47,7 +47,8 @@ describe('capacity alarms', () => {
 
   it('count running guests whose disks are not known yet as possibly affected', async () => {
     const fixture = await openAlarmFixture();
-    const guest = (vmid: number, overrides: object) => buildGuest(vmid, { node: 'pve3', ties: onLocal, ...overrides });
+    const guest = (vmid: number, overrides: object) =>
+      buildGuest(vmid, { node: 'pve3', ties: onLocal, ...overrides });
     await fixture.change(
       {},
       {
@@ -67,15 +68,23 @@ describe('capacity alarms', () => {
       ),
     );
     await fixture.change({}, { guests: [guest(105, {})] });
-    assert.equal(fixture.headlines()[0], fullStorage(localZfs, '91%', alarmMessages.guestsAtRisk({ count: 2 })));
+    assert.equal(
+      fixture.headlines()[0],
+      fullStorage(localZfs, '91%', alarmMessages.guestsAtRisk({ count: 2 })),
+    );
     await fixture.change({}, { guests: [guest(105, { status: 'stopped', haManaged: 'notManaged' })] });
-    assert.equal(fixture.headlines()[0], fullStorage(localZfs, '91%', alarmMessages.guestsAtRisk({ count: 1 })));
+    assert.equal(
+      fixture.headlines()[0],
+      fullStorage(localZfs, '91%', alarmMessages.guestsAtRisk({ count: 1 })),
+    );
     fixture.close();
   });
 
   it('list the storages of a guest with an I/O error, most severe first', async () => {
     const fixture = await openAlarmFixture();
-    const ties = buildLocalResources({ storages: [{ name: 'ceph', shared: true, use: 'disk' }, ...onLocal.storages] });
+    const ties = buildLocalResources({
+      storages: [{ name: 'ceph', shared: true, use: 'disk' }, ...onLocal.storages],
+    });
     await fixture.change(
       {},
       {

@@ -5,10 +5,10 @@ import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages
 import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
 import {
   buildGuest,
-  buildOfflineNode,
   buildLrm,
   buildNode,
   buildNodeRule,
+  buildOfflineNode,
   buildResource,
 } from '../../../support/fleetBuilders.ts';
 import { fleet, guestNames, openAlarmFixture } from './support.ts';
@@ -57,7 +57,10 @@ describe('a clean node shutdown', () => {
     const fixture = await openStopped();
     await fixture.setLrm('shuttingDown');
     assert.deepEqual(fixture.shown(), warning);
-    assert.equal(fixture.model.state('ha:c0.prod/vm:102')?.code, haResourceStateMessages.stoppedWithNode.code);
+    assert.equal(
+      fixture.model.state('ha:c0.prod/vm:102')?.code,
+      haResourceStateMessages.stoppedWithNode.code,
+    );
     await fixture.goOffline('silent');
     assert.deepEqual(fixture.shown(), warning);
     assert.deepEqual(fixture.marks(), [[recoveryMessages.haRestart(), 70]]);
@@ -109,7 +112,9 @@ describe('a clean node shutdown', () => {
   it('becomes a node loss when HA has to fence the node', async () => {
     const fixture = await openStopped();
     await fixture.goOffline('shuttingDown');
-    await fixture.change(twoVotes, { nodes: [buildOfflineNode('pve3', fixture.clock.now(), { haState: 'fence' })] });
+    await fixture.change(twoVotes, {
+      nodes: [buildOfflineNode('pve3', fixture.clock.now(), { haState: 'fence' })],
+    });
     assert.deepEqual(
       [fixture.shown(), fixture.marks()],
       [[['nodeLost', 'fail', haLabels]], [[recoveryMessages.earliestRecovery(), 120]]],

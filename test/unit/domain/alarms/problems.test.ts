@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { clusterSnapshotOf } from '../../../../src/domain/prediction/pictureOf.ts';
+import { clusterSnapshotOf } from '../../../../src/domain/prediction/modelSnapshot.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { haDocument } from '../../../../src/ui/checks/haDocument.ts';
 import { alarmProblems } from '../../../../src/ui/checks/problems.ts';
@@ -15,7 +15,10 @@ describe('alarms in the Problems panel', () => {
     const fixture = await openAlarmFixture();
     await fixture.change(
       { quorum: { votes: 2, margin: 0 } },
-      { nodes: [buildOfflineNode('pve3', fixture.clock.now())], guests: [buildGuest(104, { status: 'paused' })] },
+      {
+        nodes: [buildOfflineNode('pve3', fixture.clock.now())],
+        guests: [buildGuest(104, { status: 'paused' })],
+      },
     );
     const records = clusterSnapshotOf(fixture.model, fixture.clusterId);
     assert.ok(records !== null);

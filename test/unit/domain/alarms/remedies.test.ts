@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { guestOperationNames } from '../../../../src/contract/operate/guest/guestVerbs.ts';
+import { guestOperationNames } from '../../../../src/contract/operate/guest/guestOperations.ts';
 import type { Alarm } from '../../../../src/domain/alarms/alarm.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { operationLabelMessages } from '../../../../src/domain/text/operationLabelMessages.ts';
 import type { Finding, FindingCode } from '../../../../src/ha/checks/finding.ts';
 import { alarmBanners } from '../../../../src/ui/banners/alarmBanners.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
-import { inapplicableReason } from '../../../../src/ui/operations/operateGate.ts';
+import { inapplicableReason } from '../../../../src/ui/operations/operationChecks.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { buildGuest, buildNode, buildNodeRule, buildResource } from '../../../support/fleetBuilders.ts';
 import { fleet, openAlarmFixture } from './support.ts';
@@ -21,7 +21,10 @@ describe('actions of a guest alarm', () => {
     it(`offer an operation that is allowed for a guest with status ${status}`, async () => {
       const fixture = await openAlarmFixture({ ...fleet(), resources: [] });
       const guest = buildGuest(105, { status, name: 'ci-runner', haManaged: 'notManaged', haState: null });
-      await fixture.change({ unaskedStops: [{ vmid: 105, sinceMs: fixture.clock.now() }] }, { guests: [guest] });
+      await fixture.change(
+        { unaskedStops: [{ vmid: 105, sinceMs: fixture.clock.now() }] },
+        { guests: [guest] },
+      );
       const actionsOf = fixture
         .alarms()
         .filter(({ guests }) => guests.some(({ label }) => label === '105 ci-runner'))

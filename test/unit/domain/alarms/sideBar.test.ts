@@ -6,7 +6,7 @@ import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connect
 import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
-import { alarmSummary } from '../../../../src/domain/notifications/alarmBrief.ts';
+import { alarmSummary } from '../../../../src/domain/notifications/alarmSummary.ts';
 import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
 import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
@@ -18,12 +18,12 @@ import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { inOrder } from '../../../support/expectedTexts.ts';
 import {
   buildGuest,
-  buildOfflineNode,
+  buildLocalResources,
   buildNode,
+  buildOfflineNode,
+  buildQuorumView,
   buildResource,
   buildStorage,
-  buildLocalResources,
-  buildQuorumView,
 } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { headline, offlineHeadline } from '../expectedText.ts';
@@ -168,7 +168,10 @@ describe('alarms in the side bar', () => {
       alarmSummary(fixture.model),
       messagePattern(quorumAlarmMessages.alsoUnreachable, { nodes: 'pve3' }),
     );
-    assert.match(alarmSummary(fixture.model), inOrder(resetsOneGuest('pve2'), restarts(3), unmanagedStaysDown));
+    assert.match(
+      alarmSummary(fixture.model),
+      inOrder(resetsOneGuest('pve2'), restarts(3), unmanagedStaysDown),
+    );
   });
 
   it('show no banner for a node behind a partition until the partition is acknowledged', async () => {

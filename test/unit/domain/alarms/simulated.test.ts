@@ -11,8 +11,8 @@ import { FakeClock } from '../../../support/fakeClock.ts';
 import {
   buildCluster,
   buildFleet,
-  buildOfflineNode,
   buildNode,
+  buildOfflineNode,
   buildQuorum,
   buildResource,
   builtAtMs,

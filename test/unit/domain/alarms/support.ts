@@ -1,6 +1,6 @@
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { alarmHeadline } from '../../../../src/domain/alarms/alarmText.ts';
-import { PredictionMonitor } from '../../../../src/domain/prediction/survivalWatch.ts';
+import { PredictionMonitor } from '../../../../src/domain/prediction/predictionMonitor.ts';
 import {
   buildCluster,
   buildGuest,

@@ -83,7 +83,10 @@ describe('upkeep alarms', () => {
       ),
     ]);
     const [alarm] = fixture.alarms();
-    assert.match(alarm?.explanation ?? '', inOrder(messages.oldestReplica({ age: '2h' }), 'No route to host'));
+    assert.match(
+      alarm?.explanation ?? '',
+      inOrder(messages.oldestReplica({ age: '2h' }), 'No route to host'),
+    );
     assert.deepEqual(
       alarm?.guests.map(({ label }) => label),
       ['102 cad-licence', '105 ci-runner'],
@@ -98,12 +101,18 @@ describe('upkeep alarms', () => {
     const sinceMs = fixture.clock.now();
     const off = { status: 'stopped', node: 'pve1', haManaged: 'notManaged' } as const;
     const guests = [101, 105, 106].map((vmid) => buildGuest(vmid, { ...off, name: `g${vmid}` }));
-    await fixture.change({ missedStarts: [105, 106, 999], unaskedStops: [{ vmid: 105, sinceMs }] }, { guests });
+    await fixture.change(
+      { missedStarts: [105, 106, 999], unaskedStops: [{ vmid: 105, sinceMs }] },
+      { guests },
+    );
     assert.deepEqual(fixture.headlines().sort(), [
       stoppedUnexpectedly('g105'),
       headline('g106', guestAlarmMessages.notStartedAtBootWithAge({ age: '0s' }), oneGuestDown),
     ]);
-    await fixture.change({ missedStarts: [106] }, { guests: [buildGuest(106, { ...off, status: 'running' })] });
+    await fixture.change(
+      { missedStarts: [106] },
+      { guests: [buildGuest(106, { ...off, status: 'running' })] },
+    );
     assert.doesNotMatch(fixture.headlines().join(), /g106/);
     fixture.close();
   });

@@ -9,6 +9,7 @@ import {
   recordIdOfRow,
   toFleetId,
 } from '../../../../src/domain/fleet/fleetModel.ts';
+import { type FailureTolerance, withUnknownBadge } from '../../../../src/domain/states/failureTolerance.ts';
 import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
 import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
@@ -16,14 +17,13 @@ import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessag
 import { placementStateMessages } from '../../../../src/domain/states/placementStateMessages.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { stateView } from '../../../../src/domain/states/states.ts';
-import { type FailureTolerance, withUnknownBadge } from '../../../../src/domain/states/survival.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import {
   buildCluster,
   buildFleet,
   buildGuest,
-  buildOfflineNode,
   buildNode,
+  buildOfflineNode,
   buildResource,
   buildRule,
   builtAtMs,
@@ -251,7 +251,10 @@ describe('fleet model', () => {
     });
     assert.equal(fixture.model.state('ha:demo.prod/vm:101')?.tone, 'busy');
     await fixture.clock.advance(186_000);
-    assert.equal(fixture.model.state('ha:demo.prod/vm:101')?.code, haResourceStateMessages.noEligibleNode.code);
+    assert.equal(
+      fixture.model.state('ha:demo.prod/vm:101')?.code,
+      haResourceStateMessages.noEligibleNode.code,
+    );
     assert.ok(fixture.model.index('cluster:demo.prod').problems.has('ha:demo.prod/vm:101'));
   });
 

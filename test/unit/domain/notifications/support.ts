@@ -1,9 +1,9 @@
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { NotificationKind } from '../../../../src/domain/alarms/alarmKinds.ts';
-import type { Notification } from '../../../../src/domain/notifications/noticeKinds.ts';
-import { NotificationMonitor } from '../../../../src/domain/notifications/noticeWatch.ts';
 import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
-import { PredictionMonitor } from '../../../../src/domain/prediction/survivalWatch.ts';
+import { NotificationMonitor } from '../../../../src/domain/notifications/notificationMonitor.ts';
+import type { Notification } from '../../../../src/domain/notifications/notificationTypes.ts';
+import { PredictionMonitor } from '../../../../src/domain/prediction/predictionMonitor.ts';
 import { inOrder } from '../../../support/expectedTexts.ts';
 import {
   buildCluster,
@@ -42,7 +42,9 @@ export async function openNotificationFixture({
   const five = { votes: 5, expectedVotes: 5, neededVotes: 3, margin: 2 };
   let overrides: ClusterOverrides = { ...first, quorum: { ...five, ...first.quorum } };
   const fixture = openModel(
-    Object.fromEntries(connections.map((id) => [id, { clusters: [buildCluster('prod', overrides)], ...records }])),
+    Object.fromEntries(
+      connections.map((id) => [id, { clusters: [buildCluster('prod', overrides)], ...records }]),
+    ),
   );
   const { clock, model } = fixture;
   const pausedConnections = new Set<string>();
@@ -53,13 +55,20 @@ export async function openNotificationFixture({
   const monitor = new NotificationMonitor({
     model,
     clock,
-    settings: { isEnabled: (kind) => !mutedKinds.has(kind), stuckAfterMs: 180_000, disarmReminderMs: 1_800_000 },
+    settings: {
+      isEnabled: (kind) => !mutedKinds.has(kind),
+      stuckAfterMs: 180_000,
+      disarmReminderMs: 1_800_000,
+    },
     isPageVisible: (id) => visibleClusters.has(id),
     notify: (notification) => notifications.push(notification),
   });
   const send = (upserted: Partial<FleetRecords>, removed: string[] = []): void => {
     const nowMs = clock.now();
-    const read = { ...overrides, freshness: { lastSuccessMs: nowMs, lastAttemptMs: nowMs, ...overrides.freshness } };
+    const read = {
+      ...overrides,
+      freshness: { lastSuccessMs: nowMs, lastAttemptMs: nowMs, ...overrides.freshness },
+    };
     for (const id of connections)
       if (!pausedConnections.has(id))
         fixture.connections[id]?.change(

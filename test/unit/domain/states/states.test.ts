@@ -30,10 +30,10 @@ import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessag
 import { isNodeOffline, nodeState } from '../../../../src/domain/states/nodeStates.ts';
 import { placementStateMessages } from '../../../../src/domain/states/placementStateMessages.ts';
 import {
+  describeRule,
   groupState,
   ruleState,
   ruleViolations,
-  describeRule,
 } from '../../../../src/domain/states/placementStates.ts';
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
 import { modeBadge, quorumDeviceState, quorumState } from '../../../../src/domain/states/quorumStates.ts';
@@ -46,10 +46,10 @@ import {
   buildFencing,
   buildGroup,
   buildGuest,
-  buildOfflineNode,
   buildLrm,
   buildMaster,
   buildNode,
+  buildOfflineNode,
   buildQuorum,
   buildResource,
   buildRule,
@@ -552,7 +552,8 @@ describe('state of a draining node', () => {
 
 describe('HA resource state', () => {
   const messages = haResourceStateMessages;
-  const word = (state: string, overrides = {}) => haResourceState(buildResource(101, { state, ...overrides }), context);
+  const word = (state: string, overrides = {}) =>
+    haResourceState(buildResource(101, { state, ...overrides }), context);
 
   it('is "last seen" on an offline node, except for states that the HA manager sets', () => {
     const lost = (state: string) =>
@@ -625,7 +626,8 @@ describe('guest state', () => {
     assert.equal(icon('lxc', 'io-error'), icon('qemu', 'io-error'));
   });
 
-  const word = (status: string, nodeLost = false) => guestState({ status, template: false }, { isNodeOffline: nodeLost });
+  const word = (status: string, nodeLost = false) =>
+    guestState({ status, template: false }, { isNodeOffline: nodeLost });
 
   it('is "last seen" on an offline node', () => {
     assert.deepEqual(

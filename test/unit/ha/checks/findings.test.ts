@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import type { HaRule } from '../../../../src/contract/model/placement.ts';
 import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
-import { runChecks } from '../../../../src/ha/checks/findFindings.ts';
 import type { Finding, FindingCode, FindingsInput } from '../../../../src/ha/checks/finding.ts';
 import { missingDataMessages } from '../../../../src/ha/checks/missingDataMessages.ts';
-import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterPicture.ts';
+import { runChecks } from '../../../../src/ha/checks/runChecks.ts';
+import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
 import { buildCluster, buildFencing, buildGroup, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { guest, pictureWith, rule, service } from '../pictureBuilders.ts';
+import { guest, pictureWith, rule, service } from '../snapshotBuilders.ts';
 
 const minuteMs = 60_000;
 const ruleLabel = (name: string): string => checkMessages.ruleLabel({ name });

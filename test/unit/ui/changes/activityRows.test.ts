@@ -4,13 +4,13 @@ import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { activityMessages } from '../../../../src/ui/activity/activityMessages.ts';
 import { activityRows } from '../../../../src/ui/activity/activityRows.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
-import { operationName } from '../../../../src/ui/changes/operateWords.ts';
-import { changeLabel } from '../../../../src/ui/changes/planWords.ts';
+import { operationName } from '../../../../src/ui/changes/operationText.ts';
+import { changeLabel } from '../../../../src/ui/changes/planText.ts';
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { nowMs, snapshotWith, requestWith } from './deletionSupport.ts';
+import { nowMs, requestWith, snapshotWith } from './deletionSupport.ts';
 
 const run = (fields: object = {}) =>
   runSchema.parse({
@@ -74,7 +74,10 @@ describe('rows of the Activity view', () => {
 
   it('use the display names of clusters in runs and in the journal', () => {
     const snapshot = snapshotWith({ runs: [run()], entries: [{ ...entry(1, 1), cluster: 'prod' }] });
-    const [row, journal] = activityRows([{ ...snapshot, clusterNameOf: (key) => `${key} (demo)` }], () => nowMs);
+    const [row, journal] = activityRows(
+      [{ ...snapshot, clusterNameOf: (key) => `${key} (demo)` }],
+      () => nowMs,
+    );
     assert.equal(row?.label, activityMessages.applyRun({ count: 0, cluster: 'lab (demo)' }));
     assert.match(journal?.children[0]?.label ?? '', /prod \(demo\)$/);
   });

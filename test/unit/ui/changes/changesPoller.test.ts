@@ -72,7 +72,10 @@ describe('ChangesPoller', () => {
     await poller.refresh();
     assert.equal(server.requestCount, 1);
     assert.equal(poller.request('api', 42)?.vmid, 105);
-    assert.equal(poller.snapshot('api')?.failure, pollingMessages.serverUnreachable({ connection: 'prod-api' }));
+    assert.equal(
+      poller.snapshot('api')?.failure,
+      pollingMessages.serverUnreachable({ connection: 'prod-api' }),
+    );
   });
 
   it('polls a server as soon as it becomes reachable', async () => {

@@ -5,12 +5,12 @@ import {
 } from '../../../../src/contract/intent/deletionRequest.ts';
 import type { Me } from '../../../../src/contract/intent/identity.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
-import { operationButton } from '../../../../src/domain/text/verbButton.ts';
+import { operationButton } from '../../../../src/domain/text/operationButtons.ts';
 import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewMessages.ts';
 import { comparisonTexts } from '../../../../src/ui/approvals/deletionComparison.ts';
 import {
-  approveConfirmation,
   approvalBlocker,
+  approveConfirmation,
   executeConfirmation,
 } from '../../../../src/ui/approvals/deletionConfirmations.ts';
 import { type DeletionPageInput, deletionContent } from '../../../../src/ui/approvals/deletionPage.ts';
@@ -22,7 +22,7 @@ import { disksText } from '../../../../src/ui/changes/disksText.ts';
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
 import { rollbackRequestMessages } from '../../../../src/ui/changes/rollbackRequestMessages.ts';
 import { unknownRequestMessages } from '../../../../src/ui/changes/unknownRequestMessages.ts';
-import type { PageContent } from '../../../../src/ui/pages/consolePage.ts';
+import type { PageContent } from '../../../../src/ui/pages/pageController.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { vmOnCluster } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -246,10 +246,7 @@ describe('the page of an approval request', () => {
     );
     assert.equal(blocker({ live: 'gone' }), approvalViewMessages.guestDeleted({ guest }));
     for (const live of ['unknown', 'word of tomorrow'])
-      assert.match(
-        blocker({ live }) ?? '',
-        messagePattern(approvalViewMessages.comparisonFailed, { guest }),
-      );
+      assert.match(blocker({ live }) ?? '', messagePattern(approvalViewMessages.comparisonFailed, { guest }));
   });
 
   it('never shows a failed or unrecognized comparison as unchanged', () => {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewMessages.ts';
-import { badgeText, pendingDecisionCount, deletionRows } from '../../../../src/ui/approvals/deletionRows.ts';
+import { badgeText, deletionRows, pendingDecisionCount } from '../../../../src/ui/approvals/deletionRows.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import type { ListRow } from '../../../../src/ui/changes/listRow.ts';
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
 import { vmLabel } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { meWith, nowMs, ownRequest, snapshotWith, requestWith } from './deletionSupport.ts';
+import { meWith, nowMs, ownRequest, requestWith, snapshotWith } from './deletionSupport.ts';
 
 const outline = (rows: readonly ListRow[]): unknown[] =>
   rows.map(({ label, description, children }) =>

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { planReplySchema } from '../../../../src/contract/intent/plan.ts';
-import { completionsAt, type CompletionSource } from '../../../../src/ui/documents/assist.ts';
+import { type CompletionSource, completionsAt } from '../../../../src/ui/documents/completions.ts';
 import { intentJsonSchema } from '../../../../src/ui/documents/documentSchema.ts';
 import { intentEditorMessages } from '../../../../src/ui/documents/intentEditorMessages.ts';
 import { newIntentText } from '../../../../src/ui/documents/newIntent.ts';
-import { parseIntent } from '../../../../src/ui/documents/readIntent.ts';
-import { planDiagnostics } from '../../../../src/ui/plans/planFindings.ts';
+import { parseIntent } from '../../../../src/ui/documents/parseIntent.ts';
+import { planDiagnostics } from '../../../../src/ui/plans/planDiagnostics.ts';
 import { planPageMessages } from '../../../../src/ui/plans/planPageMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 

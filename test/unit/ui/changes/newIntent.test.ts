@@ -3,7 +3,7 @@ import { parse } from 'yaml';
 import { intentDocumentSchema } from '../../../../src/contract/intent/intentDocument.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { changeGuestText, newIntentDefaults, newIntentText } from '../../../../src/ui/documents/newIntent.ts';
-import { parseIntent } from '../../../../src/ui/documents/readIntent.ts';
+import { parseIntent } from '../../../../src/ui/documents/parseIntent.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
 

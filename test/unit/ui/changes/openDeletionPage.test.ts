@@ -8,7 +8,7 @@ import { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
 import { deletionPageKey, openDeletionPage } from '../../../../src/ui/approvals/deletionPage.ts';
 import { ChangesPoller } from '../../../../src/ui/changes/changesPoller.ts';
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
-import type { PageController } from '../../../../src/ui/pages/consolePage.ts';
+import type { PageController } from '../../../../src/ui/pages/pageController.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';

@@ -8,12 +8,12 @@ import { destroyRequestMessages } from '../../../../src/ui/changes/destroyReques
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
 import { rollbackRequestMessages } from '../../../../src/ui/changes/rollbackRequestMessages.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
-import type { PageController } from '../../../../src/ui/pages/consolePage.ts';
+import type { PageController } from '../../../../src/ui/pages/pageController.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
-import { runPageKey, openPlanPage } from '../../../../src/ui/plans/planPage.ts';
+import { openPlanPage, runPageKey } from '../../../../src/ui/plans/planPage.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { snapshotWith, requestWith } from './deletionSupport.ts';
+import { requestWith, snapshotWith } from './deletionSupport.ts';
 import { buildRun, FakePort } from './support.ts';
 
 describe('the page of a run that created an approval request', () => {
@@ -131,7 +131,9 @@ describe('the page of a run that created an approval request', () => {
       messagePattern(stateMessages.lastKnown, { state: destroyRequestMessages.executing() }),
     );
     await page.handle({ kind: 'input', name: 'openTaskLog', value: '0' });
-    assert.deepEqual(commands, [['proxbox.intent.openTaskLog', { connectionId: 'api', cluster: 'prod', upid }]]);
+    assert.deepEqual(commands, [
+      ['proxbox.intent.openTaskLog', { connectionId: 'api', cluster: 'prod', upid }],
+    ]);
   });
 
   it('polls requests faster only while it is visible and has any', () => {

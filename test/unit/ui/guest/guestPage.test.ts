@@ -13,7 +13,7 @@ import { predictionMessages } from '../../../../src/ha/prediction/predictionMess
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import type { GuestPageModel } from '../../../../src/ui/guest/guestModel.ts';
-import type { GuestDetailResult } from '../../../../src/ui/guest/guestPageFacts.ts';
+import type { GuestDetailResult } from '../../../../src/ui/guest/guestPageInput.ts';
 import { guestPageMessages } from '../../../../src/ui/guest/guestPageMessages.ts';
 import { guestTaskMessages } from '../../../../src/ui/guest/guestTaskMessages.ts';
 import { taskState } from '../../../../src/ui/guest/guestTasks.ts';
@@ -28,8 +28,8 @@ import {
   buildFleet,
   buildGroup,
   buildGuest,
-  buildOfflineNode,
   buildNode,
+  buildOfflineNode,
   buildResource,
   buildRule,
   builtAtMs,
@@ -499,7 +499,10 @@ describe('guest page', () => {
     fixture.model.onDidChangeNow((change) => touched.push(view.isAffectedBy(change)));
     onlyConnection(fixture).change({ resources: [buildResource(101, { state: 'error' })] });
     onlyConnection(fixture).change({ guests: [buildGuest(101, { lock: 'backup' })] });
-    onlyConnection(fixture).change({ clusters: [buildCluster('lab')], nodes: [buildNode('x', { cluster: 'lab' })] });
+    onlyConnection(fixture).change({
+      clusters: [buildCluster('lab')],
+      nodes: [buildNode('x', { cluster: 'lab' })],
+    });
     assert.deepEqual(touched, [true, true, false]);
   });
 

@@ -11,6 +11,7 @@ import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMe
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
 import { allClusters } from '../../../../src/domain/fleet/clusterNames.ts';
 import type { ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
+import { withUnknownBadge } from '../../../../src/domain/states/failureTolerance.ts';
 import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';
 import { isRejection } from '../../../../src/domain/states/freshnessStates.ts';
 import { haStackStateMessages } from '../../../../src/domain/states/haStackStateMessages.ts';
@@ -19,7 +20,6 @@ import { placementStateMessages } from '../../../../src/domain/states/placementS
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { notReportedState, stateView } from '../../../../src/domain/states/states.ts';
-import { withUnknownBadge } from '../../../../src/domain/states/survival.ts';
 import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
 import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
 import { bannerMessages } from '../../../../src/ui/banners/bannerMessages.ts';
@@ -33,17 +33,17 @@ import {
   buildFleet,
   buildGroup,
   buildGuest,
-  buildOfflineNode,
   buildLrm,
   buildNode,
+  buildOfflineNode,
   buildResource,
   buildRule,
   builtAtMs,
   type ClusterOverrides,
   joinFleets,
 } from '../../../support/fleetBuilders.ts';
+import { type FullHaStatus, type HaStatusChange, HaStatusHarness } from '../../../support/haStatusHarness.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { type HaStatusChange, HaStatusHarness, type FullHaStatus } from '../../../support/shownHaStatus.ts';
 import {
   assertIncludes,
   assertStartsWith,
@@ -342,7 +342,8 @@ describe('HA status page', () => {
   });
 
   it('explains why a table is empty', () => {
-    const empty = (overrides: ClusterOverrides) => page({ clusters: [buildCluster('prod', overrides)] }).tables;
+    const empty = (overrides: ClusterOverrides) =>
+      page({ clusters: [buildCluster('prod', overrides)] }).tables;
     const tables = empty({});
     assert.equal(tables.resources.empty, haTableMessages.noResourcesOn({ cluster: 'prod' }));
     assert.equal(tables.rules.empty, haTableMessages.noRules());
@@ -570,7 +571,9 @@ describe('banners of the HA status page', () => {
       messagePattern(bannerMessages.duplicateCluster, { other: 'lab' }),
     );
     assert.match(
-      bannerText(banner(page(buildFleet('prod', { sections: { haRules: { droppedRows: 2 } } })), '/droppedRows')),
+      bannerText(
+        banner(page(buildFleet('prod', { sections: { haRules: { droppedRows: 2 } } })), '/droppedRows'),
+      ),
       messagePattern(bannerMessages.droppedRows, { count: 2 }),
     );
     const error = buildError({ code: 'forbidden' });
@@ -646,7 +649,9 @@ describe('patches of the HA status page', () => {
 
   it('include every row when quorum is lost', async () => {
     const fixture = await openView(buildFleet());
-    onlyConnection(fixture).change({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', margin: -1 } })] });
+    onlyConnection(fixture).change({
+      clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', margin: -1 } })],
+    });
     const patch = await fixture.next();
     assert.equal(patch?.tables.nodes?.upserted.length, 3);
     assert.equal(patch?.tables.resources?.upserted.length, 2);
@@ -709,7 +714,9 @@ describe('a long table of the HA status page', () => {
     view.rest(builtAtMs);
     const patches: (HaStatusChange | null)[] = [];
     fixture.model.onDidChange(() => patches.push(view.next(fixture.clock.now())));
-    onlyConnection(fixture).change({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', margin: -1 } })] });
+    onlyConnection(fixture).change({
+      clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', margin: -1 } })],
+    });
     await fixture.clock.advance(250);
     const [patch] = patches;
     assertIncludes(patch?.tables.resources?.notice, staleNoQuorum);

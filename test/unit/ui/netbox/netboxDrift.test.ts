@@ -6,7 +6,7 @@ import type { NetBoxSnapshot } from '../../../../src/ui/netbox/netboxPoller.ts';
 import { netboxViewMessages } from '../../../../src/ui/netbox/netboxViewMessages.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
-import { differenceOfAllKinds, objectUrl } from './pageBench.ts';
+import { differenceOfAllKinds, objectUrl } from './pageFixture.ts';
 import { changeOf, reportOf, stateOf } from './support.ts';
 
 describe('the NetBox drift report', () => {

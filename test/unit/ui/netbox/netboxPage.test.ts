@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { NetBoxReport } from '../../../../src/contract/netboxReport.ts';
 import { netboxViewMessages } from '../../../../src/ui/netbox/netboxViewMessages.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
-import { differenceOfAllKinds, objectUrl, openFixture, type PageFixture } from './pageBench.ts';
+import { differenceOfAllKinds, objectUrl, openFixture, type PageFixture } from './pageFixture.ts';
 import { reportOf } from './support.ts';
 
 describe('the NetBox page', () => {

@@ -105,7 +105,10 @@ describe('NetBoxPoller', () => {
     assert.equal(server.times('difference'), 1);
     server.comparisonFailure = null;
     await clock.advance(20_000);
-    assert.deepEqual([poller.snapshot('api')?.failure, poller.snapshot('api')?.difference?.unchanged], [null, 10]);
+    assert.deepEqual(
+      [poller.snapshot('api')?.failure, poller.snapshot('api')?.difference?.unchanged],
+      [null, 10],
+    );
     watch.dispose();
   });
 
@@ -113,7 +116,10 @@ describe('NetBoxPoller', () => {
     await poller.refresh();
     server.isLive = false;
     await poller.refresh();
-    assert.equal(poller.snapshot('api')?.failure, pollingMessages.serverUnreachable({ connection: 'prod-api' }));
+    assert.equal(
+      poller.snapshot('api')?.failure,
+      pollingMessages.serverUnreachable({ connection: 'prod-api' }),
+    );
     server.isLive = true;
     server.state = null;
     await poller.refresh();

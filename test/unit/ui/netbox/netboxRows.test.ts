@@ -4,7 +4,7 @@ import { netboxRows, targetOfRow } from '../../../../src/ui/netbox/netboxRows.ts
 import { netboxViewMessages } from '../../../../src/ui/netbox/netboxViewMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { differenceOfAllKinds } from './pageBench.ts';
+import { differenceOfAllKinds } from './pageFixture.ts';
 import { changeOf, reportOf, stateOf } from './support.ts';
 
 const snapshot = (overrides: Partial<NetBoxSnapshot> = {}): NetBoxSnapshot => ({

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type IntentRun, runSchema } from '../../../../src/contract/intent/run.ts';
 import { returnSteps } from '../../../../src/ui/operations/returnSteps.ts';
-import { haFollowers, isInMaintenance, returnLines } from '../../../../src/ui/operations/returnWords.ts';
+import { haFollowers, isInMaintenance, returnLines } from '../../../../src/ui/operations/returnText.ts';
 import {
   buildCluster,
   buildGuest,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { formatTimeWithSeconds } from '../../../../src/base/clockText.ts';
+import { formatTimeWithSeconds } from '../../../../src/base/formatTime.ts';
 import { countdownText, nextMark } from '../../../../src/contract/countdown.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import {
@@ -19,15 +19,15 @@ import { treeTooltipMessages } from '../../../../src/ui/tree/treeTooltipMessages
 import {
   buildCluster,
   buildFencing,
-  buildOfflineNode,
   buildMaster,
   buildNode,
+  buildOfflineNode,
   buildResource,
   buildSnapshot,
   builtAtMs,
   type ClusterOverrides,
 } from '../../../support/fleetBuilders.ts';
-import { HaStatusHarness } from '../../../support/shownHaStatus.ts';
+import { HaStatusHarness } from '../../../support/haStatusHarness.ts';
 import { assertIncludes, assertStartsWith, fencingIn, recoveryIn } from '../expectedTexts.ts';
 import { onlyConnection, openModel } from '../support.ts';
 

@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
 import { storageStateMessages } from '../../../../src/domain/states/storageStateMessages.ts';
 import { storageLabel } from '../../../../src/domain/text/labels.ts';
-import { rejection } from '../../../../src/ui/operations/operateGate.ts';
+import { rejection } from '../../../../src/ui/operations/operationChecks.ts';
 import { parseQuery, searchFleet } from '../../../../src/ui/search/search.ts';
 import { searchMessages } from '../../../../src/ui/search/searchMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';

@@ -18,8 +18,8 @@ import {
 import { treeTooltipMessages } from '../../../../src/ui/tree/treeTooltipMessages.ts';
 import {
   buildFleet,
-  buildOfflineNode,
   buildNode,
+  buildOfflineNode,
   buildResource,
   builtAtMs,
 } from '../../../support/fleetBuilders.ts';

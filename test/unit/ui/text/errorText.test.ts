@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
 import { type FleetErrorCode, fleetErrorCodeSchema } from '../../../../src/contract/model/fleetError.ts';
 import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
-import { formatFleetError, explainFleetError } from '../../../../src/domain/text/errorText.ts';
+import { explainFleetError, formatFleetError } from '../../../../src/domain/text/errorText.ts';
 import { buildError, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 
@@ -150,7 +150,9 @@ describe('error text', () => {
 
   it('redacts, sanitizes and truncates the original message', () => {
     const message = `Bearer abc.def\u202e ${'x'.repeat(1_000)}`;
-    const { cause: why } = explainFleetError(buildError({ code: 'httpError', message }), { connectionName: 'a' });
+    const { cause: why } = explainFleetError(buildError({ code: 'httpError', message }), {
+      connectionName: 'a',
+    });
     assert.ok(why !== null && !why.includes('abc.def') && !why.includes('\u202e'));
     assert.ok(why.length < 340);
   });

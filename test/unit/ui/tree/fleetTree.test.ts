@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
-import { formatTimeWithSeconds } from '../../../../src/base/clockText.ts';
+import { formatTimeWithSeconds } from '../../../../src/base/formatTime.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { StateView } from '../../../../src/contract/stateView.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
@@ -40,9 +40,9 @@ import {
   buildFleet,
   buildGroup,
   buildGuest,
-  buildOfflineNode,
   buildLrm,
   buildNode,
+  buildOfflineNode,
   buildResource,
   buildRule,
   buildStorage,
@@ -128,7 +128,10 @@ describe('clusters tree', () => {
     onlyConnection(fixture).change({ clusters: [buildCluster('prod', { missedStarts: [202] })] });
     await fixture.clock.advance(300);
     assert.equal(listed().length, 1);
-    assertStartsWith(fixture.tree.row('guest:demo.prod/201')?.description, `${guestStateMessages.stopped()} ·`);
+    assertStartsWith(
+      fixture.tree.row('guest:demo.prod/201')?.description,
+      `${guestStateMessages.stopped()} ·`,
+    );
   });
 
   it('lists an otherwise healthy node under Needs Attention with its alarm', async () => {
@@ -854,7 +857,9 @@ describe('tree updates', () => {
   it('include every visible row of a cluster that lost quorum, and move it to the top', async () => {
     const fixture = await openTree({ demo: joinFleets(buildFleet('prod'), buildFleet('lab')) });
     const shown = expandAll(fixture.tree).map(({ id }) => id);
-    onlyConnection(fixture).change({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', margin: -1 } })] });
+    onlyConnection(fixture).change({
+      clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', margin: -1 } })],
+    });
     await fixture.clock.advance(300);
     assert.deepEqual(
       fixture.changedIds().filter((id) => id !== null),

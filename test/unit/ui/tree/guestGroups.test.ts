@@ -15,8 +15,8 @@ import {
   buildCluster,
   buildFleet,
   buildGuest,
-  buildOfflineNode,
   buildNode,
+  buildOfflineNode,
   builtAtMs,
 } from '../../../support/fleetBuilders.ts';
 import { onlyConnection, openModel } from '../support.ts';
@@ -188,7 +188,10 @@ describe('guest groups in the tree', () => {
     fixture.groups();
     onlyConnection(fixture).change({}, ['cluster:prod', ...guests().map(({ id }) => id)]);
     await fixture.clock.advance(300);
-    onlyConnection(fixture).change({ clusters: [buildCluster('prod')], guests: [buildGuest(102, { node: 'pve1' })] });
+    onlyConnection(fixture).change({
+      clusters: [buildCluster('prod')],
+      guests: [buildGuest(102, { node: 'pve1' })],
+    });
     await fixture.clock.advance(300);
     assert.deepEqual(fixture.groups(), { pve1: ['102'] });
   });

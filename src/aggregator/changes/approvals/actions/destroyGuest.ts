@@ -1,15 +1,15 @@
+import { deriveOutcome } from '../../changeResult.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import { permissionFor } from '../../intentActor.ts';
 import { destroyLxc } from '../../irreversible/destroyLxc.ts';
 import { destroyQemu } from '../../irreversible/destroyQemu.ts';
-import { deriveOutcome } from '../../judgeOutcome.ts';
 import { linkedClones, linkedClonesText } from '../../probe/linkedClones.ts';
-import { replacementReason } from '../replacement.ts';
-import { readDeletionSideEffects } from '../takenAlong.ts';
+import { readDeletionSideEffects } from '../deletionSideEffects.ts';
+import { replacementReason } from '../guestReplacement.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { type ActionResult, type GuardedAction, unknownResult } from './guardedAction.ts';
-import { checkRemainingVolumes } from './leftVolumes.ts';
-import { readUnremovedDisks } from './notRemoved.ts';
+import { checkRemainingVolumes } from './remainingVolumes.ts';
+import { readUnremovedDisks } from './unremovedDisks.ts';
 
 /** The guarded action that deletes a guest. */
 
@@ -63,7 +63,8 @@ export const destroyGuest: GuardedAction = {
 
   async successResult({ upid, node }, { warnings }, { api }) {
     const remaining = upid === null ? [] : await readUnremovedDisks(api, upid);
-    if (warnings === 0 && remaining?.length === 0) return { outcome: deriveOutcome('all', 'well'), message: null };
+    if (warnings === 0 && remaining?.length === 0)
+      return { outcome: deriveOutcome('all', 'well'), message: null };
     const summary =
       warnings === 0
         ? approvedActionMessages.deleted()

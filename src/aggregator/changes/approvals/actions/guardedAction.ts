@@ -5,8 +5,8 @@ import type {
 } from '../../../../contract/intent/deletionRequest.ts';
 import type { Outcome } from '../../../../contract/intent/outcome.ts';
 import type { DeletionRecord } from '../../../store/deletionRepository.ts';
+import { deriveOutcome } from '../../changeResult.ts';
 import type { IntentCluster } from '../../intentCluster.ts';
-import { deriveOutcome } from '../../judgeOutcome.ts';
 import type { LiveGuest } from '../guestSnapshot.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 
@@ -64,7 +64,11 @@ export interface GuardedAction {
   /** Reads the snapshot that the action targets, if it has one. Rejects with `HttpFailure`. */
   findTarget(cluster: IntentCluster, request: ActionRequest): Promise<RequestTarget | null>;
   /** Returns what prevents requesting the action. */
-  requestBlocker(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<ApprovalBlocker | null>;
+  requestBlocker(
+    record: ActionSubject,
+    live: LiveGuest,
+    cluster: IntentCluster,
+  ): Promise<ApprovalBlocker | null>;
   /** Returns what prevents executing the action now. */
   blocker(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<ApprovalBlocker | null>;
   /** Lists the side effects for the approver; `null` when they cannot be read. */
@@ -72,7 +76,11 @@ export interface GuardedAction {
   /** Sends the call and returns the task's UPID. Rejects with `HttpFailure`. */
   send(record: DeletionRecord, live: LiveGuest, cluster: IntentCluster): Promise<unknown>;
   /** Returns the result after a successful task; `null` while it is not yet known. */
-  successResult(record: DeletionRecord, result: TaskSuccess, cluster: IntentCluster): Promise<ActionResult | null>;
+  successResult(
+    record: DeletionRecord,
+    result: TaskSuccess,
+    cluster: IntentCluster,
+  ): Promise<ActionResult | null>;
   /**
    * Derives the result of an unsuccessful call from the guest's current state. `live` is `null` if the guest no
    * longer exists.

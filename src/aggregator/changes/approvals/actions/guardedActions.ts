@@ -1,5 +1,5 @@
 import type { RequestAction } from '../../../../contract/intent/deletionRequest.ts';
-import type { PrivilegeRequirement } from '../../preflight/rightsFindings.ts';
+import type { PrivilegeRequirement } from '../../preflight/privilegeFindings.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { destroyGuest } from './destroyGuest.ts';
 import type { GuardedAction } from './guardedAction.ts';
@@ -12,7 +12,10 @@ export const guardedActions: Readonly<Record<RequestAction, GuardedAction>> = {
 };
 
 /** Returns the privileges that the cluster's API token needs for an action. */
-export function requiredPrivilegeOf({ privileges, label }: GuardedAction, vmid: number): PrivilegeRequirement {
+export function requiredPrivilegeOf(
+  { privileges, label }: GuardedAction,
+  vmid: number,
+): PrivilegeRequirement {
   return {
     privileges,
     paths: [`/vms/${vmid}`],

@@ -1,18 +1,18 @@
 import type { SideEffect } from '../../../../contract/intent/deletionRequest.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { readableConfig } from '../../../../pve/guestDetail.ts';
+import { deriveOutcome } from '../../changeResult.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import { storageOf } from '../../guest/volumes.ts';
 import { permissionFor } from '../../intentActor.ts';
 import { guestPath } from '../../intentCluster.ts';
 import { sendRollback } from '../../irreversible/sendRollback.ts';
-import { deriveOutcome } from '../../judgeOutcome.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
-import { hasGeneration, replacementReason } from '../replacement.ts';
+import { hasGeneration, replacementReason } from '../guestReplacement.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { type ActionResult, type GuardedAction, unknownResult } from './guardedAction.ts';
-import { findLatestOnlyDisk } from './newestOnly.ts';
-import { restartWarnings, notRunningText, startFailurePattern } from './startAfterRollback.ts';
+import { findLatestOnlyDisk } from './latestOnlyDisks.ts';
+import { notRunningText, restartWarnings, startFailurePattern } from './startAfterRollback.ts';
 
 /** The guarded action that rolls a guest back to a snapshot. */
 
@@ -148,7 +148,9 @@ export const rollBackGuest: GuardedAction = {
     const remaining = record.was_running === 1 ? await restartWarnings(record, result, api) : [];
     if (remaining === null) return null;
     const warnings =
-      result.warnings === 0 ? remaining : [...remaining, changeServiceMessages.taskWarnings({ count: result.warnings })];
+      result.warnings === 0
+        ? remaining
+        : [...remaining, changeServiceMessages.taskWarnings({ count: result.warnings })];
     return warnings.length === 0
       ? { outcome: deriveOutcome('all', 'well'), message: null }
       : {
@@ -180,12 +182,17 @@ export const rollBackGuest: GuardedAction = {
             }),
           };
     // Proxmox assigns a new VM generation ID at the end of a rollback, and only then starts the VM.
-    if (replacementReason(record, live) !== null || (evidence.kind === 'task_failed' && startFailurePattern.test(reason)))
+    if (
+      replacementReason(record, live) !== null ||
+      (evidence.kind === 'task_failed' && startFailurePattern.test(reason))
+    )
       return {
         outcome: deriveOutcome('all', 'warnings'),
         message: [
           approvedActionMessages.failedAfterRollback({ error: reason }),
-          live.status === 'running' ? approvedActionMessages.guestRunning() : notRunningText(record, live.status),
+          live.status === 'running'
+            ? approvedActionMessages.guestRunning()
+            : notRunningText(record, live.status),
         ].join(' '),
       };
     // A VM without a generation ID may have been rolled back and then failed to resume from the saved RAM.

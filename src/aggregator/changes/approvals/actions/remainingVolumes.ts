@@ -1,0 +1,46 @@
+import * as z from 'zod';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { parsePermissions } from '../../../../pve/permissions.ts';
+import { parsePveRows } from '../../../../pve/values.ts';
+import { storageOf, volumesOf } from '../../guest/volumes.ts';
+import type { ClusterApi } from '../../intentCluster.ts';
+import type { LiveGuest } from '../guestSnapshot.ts';
+
+const contentRow = z.object({ volid: z.string().min(1) });
+
+/** The configured disks of a guest after a failed destroy, split by whether they still exist. */
+export interface RemainingVolumes {
+  readonly gone: readonly string[];
+  readonly remaining: readonly string[];
+}
+
+/**
+ * Checks which of a guest's configured disks still exist on their storages. Proxmox removes the disks before the
+ * configuration, so an interrupted destroy can leave a guest that looks intact. Returns `null` when this cannot be
+ * checked: Proxmox lists the disks only for a token with Datastore.Allocate on the storage.
+ */
+export async function checkRemainingVolumes(
+  api: ClusterApi,
+  live: LiveGuest,
+): Promise<RemainingVolumes | null> {
+  const { vmid, kind, config } = live.snapshot;
+  const disks = kind === 'unknown' ? [] : volumesOf(kind, config);
+  const found = new Set<string>();
+  try {
+    for (const storage of new Set(disks.map(storageOf))) {
+      const path = `/storage/${storage}`;
+      const granted = parsePermissions(await api.get(`/access/permissions?path=${encodeURIComponent(path)}`));
+      if (granted?.get(path)?.has('Datastore.Allocate') !== true) return null;
+      const storagePath = `/nodes/${encodeURIComponent(live.node)}/storage/${encodeURIComponent(storage)}`;
+      const data = await api.get(`${storagePath}/content?vmid=${vmid}`);
+      if (!Array.isArray(data)) return null;
+      for (const { volid } of parsePveRows(contentRow, data).rows) found.add(volid);
+    }
+  } catch (error) {
+    if (error instanceof HttpFailure) return null;
+    throw error;
+  }
+  const keys = (exists: boolean): string[] =>
+    disks.filter(({ volid }) => found.has(volid) === exists).map(({ key }) => key);
+  return { gone: keys(false), remaining: keys(true) };
+}

@@ -1,0 +1,93 @@
+import type { ActionPermission } from '../../../contract/intent/deletionRequest.ts';
+import { isSameActor } from '../../actorNames.ts';
+import type { DeletionRecord } from '../../store/deletionRepository.ts';
+import type { IntentActor } from '../intentActor.ts';
+import type { IntentSettings } from '../intentSettings.ts';
+import { actionOf } from './actions/guardedActions.ts';
+import { approvalRequestMessages } from './approvalRequestMessages.ts';
+import { sharedKeyRejection } from './keyTrust.ts';
+
+/** The rules for who may approve, reject and execute a request. */
+
+const allowed: ActionPermission = { allowed: true, code: null, message: null };
+const deny = (code: string, message: string): ActionPermission => ({ allowed: false, code, message });
+
+/** The permission to approve and reject. It is separate from the permissions to request (safety model, invariant 4). */
+export const decidePermission = 'authorize_deletion_request';
+
+/**
+ * Returns whether an actor may decide a request, regardless of its state. The requester may not, unless self-approval
+ * is enabled. The actor's identity comes from their key.
+ */
+export function canDecide(
+  record: DeletionRecord,
+  actor: IntentActor,
+  settings: IntentSettings,
+): ActionPermission {
+  if (!actor.has(decidePermission))
+    return deny('permission_missing', approvalRequestMessages.cannotDecide({ permission: decidePermission }));
+  if (!settings.selfApprovalAllowed && isSameActor(actor.actor, record.requested_by))
+    return deny('self_approval_not_allowed', approvalRequestMessages.ownRequest());
+  // The issuer of a key has seen its secret and could act as both people, even through a chain of keys.
+  if (
+    !settings.selfApprovalAllowed &&
+    actor.keyIssuers.some((issuerName) => isSameActor(issuerName, record.requested_by))
+  )
+    return deny(
+      'key_made_by_requester',
+      actor.keyIssuer !== null && isSameActor(actor.keyIssuer, record.requested_by)
+        ? approvalRequestMessages.keyIssuedByRequester()
+        : approvalRequestMessages.keyIndirectlyIssuedByRequester({ issuer: String(actor.keyIssuer) }),
+    );
+  const shared = sharedKeyRejection(actor, settings);
+  return shared === null ? allowed : deny(shared.reason, shared.detail);
+}
+
+/** Returns whether an actor may approve a request in its current state. */
+export function canApprove(
+  record: DeletionRecord,
+  actor: IntentActor,
+  settings: IntentSettings,
+): ActionPermission {
+  const decide = canDecide(record, actor, settings);
+  if (!decide.allowed) return decide;
+  if (record.state === 'pending' || record.state === 'approved') return allowed;
+  return deny('wrong_state', approvalRequestMessages.notPending({ state: record.state }));
+}
+
+/** Returns whether an actor may reject a request. Approvers can reject any request, and requesters their own. */
+export function canReject(record: DeletionRecord, actor: IntentActor): ActionPermission {
+  if (!actor.has(decidePermission) && !isSameActor(actor.actor, record.requested_by))
+    return deny('permission_missing', approvalRequestMessages.cannotDecide({ permission: decidePermission }));
+  if (record.state === 'executing' || record.state === 'succeeded')
+    return deny('wrong_state', approvalRequestMessages.notRejectable({ state: record.state }));
+  return allowed;
+}
+
+/** Returns whether an actor may execute a request. It checks again that the approver is not the requester. */
+export function canExecute(
+  record: DeletionRecord,
+  actor: IntentActor,
+  settings: IntentSettings,
+): ActionPermission {
+  const permission = actionOf(record).permission(record.kind);
+  if (!actor.has(permission) && !actor.has(decidePermission))
+    return deny(
+      'permission_missing',
+      approvalRequestMessages.cannotExecute({ permission, decidePermission }),
+    );
+  if (record.state !== 'approved')
+    return deny('wrong_state', approvalRequestMessages.notExecutable({ state: record.state }));
+  return hasApproval(record, settings);
+}
+
+/** Returns whether an approval is still valid under the current settings. */
+export function hasApproval(
+  record: Pick<DeletionRecord, 'authorizer' | 'requested_by'>,
+  settings: IntentSettings,
+): ActionPermission {
+  if (record.authorizer === null) return deny('not_authorized', approvalRequestMessages.approverMissing());
+  if (!settings.selfApprovalAllowed && isSameActor(record.authorizer, record.requested_by))
+    return deny('self_approval_not_allowed', approvalRequestMessages.selfApprovalRevoked());
+  return allowed;
+}

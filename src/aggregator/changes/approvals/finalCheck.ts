@@ -1,0 +1,74 @@
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import type { DeletionRecord } from '../../store/deletionRepository.ts';
+import { ChangeRejectedError } from '../changeRejectedError.ts';
+import type { IntentCluster } from '../intentCluster.ts';
+import type { ApprovalBlocker } from './actions/guardedAction.ts';
+import { actionOf } from './actions/guardedActions.ts';
+import { approvalRequestMessages } from './approvalRequestMessages.ts';
+import { type LiveGuest, materialOf } from './guestSnapshot.ts';
+import { guestUnreadable, type LiveGuests } from './liveGuests.ts';
+
+/** The final check of a guest before an approved request is sent to Proxmox. */
+
+/** Rejection reasons that resolve without any change to the guest. */
+const temporaryReasons: ReadonlySet<string> = new Set([
+  'cluster_unreachable',
+  'not_quorate',
+  'guest_locked',
+  'journal_unavailable',
+]);
+
+/** Returns whether an execution may wait for this blocker. It must not wait if a user started or changed the guest. */
+export function isTemporary({ reason }: ChangeRejectedError): boolean {
+  return temporaryReasons.has(reason);
+}
+
+/**
+ * Reads the guest right before execution. Throws a 409 when it differs from what was approved, or its state blocks
+ * the action.
+ */
+export async function checkBeforeExecution(
+  record: DeletionRecord,
+  cluster: IntentCluster,
+  guests: LiveGuests,
+): Promise<LiveGuest> {
+  const live = await guests.requireSame(record, cluster);
+  const action = actionOf(record);
+  const notPerformed = action.notPerformedText;
+  const guest = { vmid: record.vmid, cluster: record.cluster };
+  if (live.quorate !== true)
+    throw new ChangeRejectedError(
+      409,
+      'not_quorate',
+      `${approvalRequestMessages.quorumUnconfirmed({ cluster: record.cluster })} ${notPerformed}`,
+    );
+  if (record.approved_material !== materialOf(live.snapshot))
+    throw new ChangeRejectedError(
+      409,
+      'guest_changed',
+      [
+        approvalRequestMessages.changedSinceApproval(guest),
+        notPerformed,
+        approvalRequestMessages.reviewAndRecreate(),
+      ].join(' '),
+    );
+  if (live.lock !== null)
+    throw new ChangeRejectedError(
+      409,
+      'guest_locked',
+      [
+        approvalRequestMessages.guestLocked({ ...guest, lock: live.lock }),
+        notPerformed,
+        approvalRequestMessages.waitForLock(),
+      ].join(' '),
+    );
+  let blocker: ApprovalBlocker | null;
+  try {
+    blocker = await action.blocker(record, live, cluster);
+  } catch (error) {
+    throw error instanceof HttpFailure ? guestUnreadable(cluster, record.vmid, error) : error;
+  }
+  if (blocker !== null)
+    throw new ChangeRejectedError(409, blocker.code, `${blocker.message} ${notPerformed}`);
+  return live;
+}

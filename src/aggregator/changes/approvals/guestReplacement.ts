@@ -1,0 +1,45 @@
+import type { GuestSnapshot } from '../../../contract/intent/deletionRequest.ts';
+import type { DeletionRecord } from '../../store/deletionRepository.ts';
+import { parseTags, pendingTag } from '../guest/tags.ts';
+import { approvalRequestMessages } from './approvalRequestMessages.ts';
+import type { LiveGuest } from './guestSnapshot.ts';
+
+/** Detects that the guest of an approval request was replaced by another with the same VMID. */
+
+/**
+ * Returns why the guest that now has the VMID is not the requested one, or `null` if it is. A recreated or restored
+ * container can be identical down to its MAC address, so containers are identified by the pending-deletion tag.
+ *
+ * @param mayBeRolledBack whether a VM that has since been rolled back counts as the same guest
+ */
+export function replacementReason(
+  record: Pick<DeletionRecord, 'cluster' | 'vmid' | 'kind' | 'snapshot' | 'tagged' | 'action'>,
+  live: LiveGuest,
+  { mayBeRolledBack = false } = {},
+): string | null {
+  const reusedText = approvalRequestMessages.vmidReused({ vmid: record.vmid, cluster: record.cluster });
+  if (live.snapshot.kind !== record.kind) return reusedText;
+  const [recordedIdentity, currentIdentity] = [record.snapshot.identity, live.snapshot.identity];
+  if (recordedIdentity !== null && currentIdentity !== null && recordedIdentity !== currentIdentity) {
+    const isSameMachine =
+      withoutGeneration(recordedIdentity) !== '' &&
+      withoutGeneration(recordedIdentity) === withoutGeneration(currentIdentity);
+    if (!isSameMachine) return reusedText;
+    return mayBeRolledBack
+      ? null
+      : approvalRequestMessages.guestRestored({ vmid: record.vmid, cluster: record.cluster });
+  }
+  return record.kind === 'lxc' && record.tagged === 1 && !parseTags(live.tags).includes(pendingTag)
+    ? approvalRequestMessages.tagLost({ vmid: record.vmid, cluster: record.cluster })
+    : null;
+}
+
+/** Returns whether a VM has a generation ID, by which a rollback can be detected. */
+export function hasGeneration({ identity }: Pick<GuestSnapshot, 'identity'>): boolean {
+  return identity?.startsWith('vmgenid=') === true;
+}
+
+/** Removes the generation ID, which Proxmox changes on every rollback or restore. */
+function withoutGeneration(identity: string): string {
+  return identity.replace(/^vmgenid=\S+\s*/, '');
+}

@@ -1,0 +1,99 @@
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { parsePropertyString } from '../../../pve/propertyString.ts';
+import { type DesiredDevice, parseGib, sourceOf } from './devices.ts';
+import { guestSettingMessages } from './guestSettingMessages.ts';
+
+/** Checks requested changes to an existing disk. */
+
+/** The planned change to an existing disk. */
+export interface DiskChangePlan {
+  readonly findings: readonly PlanFinding[];
+  /** The new size in GiB; `null` when the size is unchanged. */
+  readonly newSizeGib: number | null;
+}
+
+/**
+ * Plans the change to an existing disk. It can be enlarged, even while the guest runs, but not moved, replaced or
+ * shrunk.
+ */
+export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePlan {
+  const { head, pairs } = parsePropertyString(live);
+  const finding = (code: string, message: string): DiskChangePlan => ({
+    findings: [{ code, verdict: 'blocked', message, field: 'disks' }],
+    newSizeGib: null,
+  });
+  const unchanged: DiskChangePlan = { findings: [], newSizeGib: null };
+  const notReplaced = (target: string): DiskChangePlan =>
+    finding(
+      'disk_move_not_offered',
+      guestSettingMessages.replaceUnsupported({
+        disk: disk.key,
+        volume: head ?? guestSettingMessages.noVolume(),
+        target,
+      }),
+    );
+  const sizeOption = parsePropertyString(disk.options).pairs.get('size');
+  if (sizeOption !== undefined && sizeOption !== pairs.get('size'))
+    return finding(
+      'disk_size_misplaced',
+      guestSettingMessages.sizeAmongOptions({ disk: disk.key, size: sizeOption }),
+    );
+  const format = parsePropertyString(disk.options).pairs.get('format');
+  const currentFormat = /\.(qcow2|vmdk)$/.exec(head ?? '')?.[1] ?? 'raw';
+  if (format !== undefined && format !== currentFormat)
+    return finding(
+      'disk_format_fixed',
+      guestSettingMessages.formatFixed({ disk: disk.key, format: currentFormat }),
+    );
+  const { source } = disk;
+  if (source === null) return unchanged;
+  const storage = head?.split(':', 1)[0] ?? null;
+  switch (source.kind) {
+    case 'new': {
+      if (source.storage !== null && !source.isDefault && source.storage !== storage)
+        return finding(
+          'disk_move_not_offered',
+          guestSettingMessages.moveUnsupported({
+            disk: disk.key,
+            storage: storage ?? guestSettingMessages.noStorage(),
+            target: source.storage,
+          }),
+        );
+      const size = parseGib(pairs.get('size'));
+      if (source.sizeGib === null || source.sizeGib === size) return unchanged;
+      if (size === null)
+        return finding('disk_size_unknown', guestSettingMessages.sizeUnknown({ disk: disk.key }));
+      if (isFixed(disk.key, live))
+        return finding('disk_size_fixed', guestSettingMessages.sizeFixed({ disk: disk.key }));
+      if (currentFormat === 'vmdk')
+        return finding('disk_format_fixed', guestSettingMessages.vmdkNotResizable({ disk: disk.key }));
+      return source.sizeGib > size
+        ? { findings: [], newSizeGib: source.sizeGib }
+        : finding('disk_cannot_shrink', guestSettingMessages.cannotShrink({ disk: disk.key, size }));
+    }
+    case 'cloudinit':
+      return head !== null && storage === source.storage && /cloudinit/.test(head)
+        ? unchanged
+        : notReplaced(guestSettingMessages.cloudInitDrive());
+    case 'empty':
+      return sourceOf(live)?.kind === 'empty' ? unchanged : notReplaced(guestSettingMessages.emptyDrive());
+    case 'image':
+    case 'existing':
+      return source.volid === head ? unchanged : notReplaced(source.volid);
+  }
+}
+
+/**
+ * Returns the options that can change an existing disk. The volume cannot change, and the format is implied by the
+ * volume's name.
+ */
+export function changeableOptions(options: string): string {
+  return options
+    .split(',')
+    .filter((part) => !/^(?:format|file|volume)=/.test(part))
+    .join(',');
+}
+
+function isFixed(key: string, live: string): boolean {
+  return /^(?:efidisk|tpmstate)/.test(key) || /media=cdrom|cloudinit/.test(live);
+}

@@ -1,0 +1,36 @@
+import { backup as declared } from '../../../../contract/operate/guest/backup.ts';
+import { readLogLines } from '../../tasks/taskLog.ts';
+import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
+import { guestStepMessages } from '../guestStepMessages.ts';
+import { listStorages } from '../storageChoices.ts';
+
+/** The live checks of the backup operation. */
+
+/** The log of a backup begins with its command line. */
+const commandLines = 5;
+
+export const backup = guestOperation(declared, {
+  cancelHint: guestStepMessages.backupCanceled(),
+
+  async identify(upids, _guest, { storage }, api) {
+    const matching: string[] = [];
+    for (const upid of upids) {
+      const named = /--storage '?([\w.-]+)/.exec(
+        (await readLogLines(api, upid, commandLines)).join(' '),
+      )?.[1];
+      if (named === undefined || named === storage) matching.push(upid);
+    }
+    return matching.length === 1 ? (matching[0] ?? null) : null;
+  },
+
+  blocker: (guest, { mode }) =>
+    applicabilityBlocker(declared, guest) ??
+    (mode === 'stop' && guest.isManaged === true && guest.status !== 'stopped'
+      ? {
+          code: 'ha_managed',
+          message: guestStepMessages.stopBackupUnderHa({ vmid: guest.vmid }),
+        }
+      : null),
+
+  choices: { storage: ({ node }, { api }) => listStorages(api, node, 'backup') },
+});

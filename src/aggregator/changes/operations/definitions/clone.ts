@@ -1,0 +1,64 @@
+import { clone as declared } from '../../../../contract/operate/guest/clone.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { guestPath } from '../../intentCluster.ts';
+import { privilegeFindings } from '../../preflight/privilegeFindings.ts';
+import { ClusterProbe, readGuestConfig } from '../../probe/clusterProbe.ts';
+import { isVmidFree } from '../../probe/vmidAvailability.ts';
+import { identifyCloneTask } from '../../tasks/cloneTask.ts';
+import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
+import { guestStepMessages } from '../guestStepMessages.ts';
+
+/** The clone operation, with its live checks and its verification. */
+export const clone = guestOperation(declared, {
+  cancelHint: guestStepMessages.cloneCanceled(),
+
+  async isInDesiredState({ node, kind }, { name }, api, sent) {
+    if (sent === null) return false;
+    // Steps of release 0.2.0 did not store the new VMID.
+    if (sent.newVmid === null) return sent.isConfirmed;
+    if (await isVmidFree(api, sent.newVmid)) return false;
+    try {
+      const { values } = await readGuestConfig(api, node, kind, sent.newVmid);
+      return sent.isConfirmed || (values.lock === undefined && (values.name ?? values.hostname) === name);
+    } catch (error) {
+      // The token may be allowed to create a guest that it cannot read, or the VMID belongs to a guest on another node.
+      if (error instanceof HttpFailure && (error.code === 'forbidden' || error.code === 'httpError'))
+        return sent.isConfirmed;
+      throw error;
+    }
+  },
+
+  identify: async (upids, { node, kind }, _options, api, { newVmid }) =>
+    newVmid === null ? null : identifyCloneTask(api, { node, kind, vmid: newVmid }, upids),
+
+  async blocker(guest, { linked }, api) {
+    const { node, kind, vmid } = guest;
+    const inapplicable = applicabilityBlocker(declared, guest);
+    if (inapplicable !== null) return inapplicable;
+    if (linked === true && !guest.isTemplate)
+      return {
+        code: 'guest_is_no_template',
+        message: guestStepMessages.linkedCloneNeedsTemplate({ vmid }),
+      };
+    if (kind === 'lxc' && guest.status === 'running')
+      return {
+        code: 'guest_running',
+        message: guestStepMessages.cloneOfRunningContainer({ vmid }),
+      };
+    const [{ values: existingConfig }, newid] = await Promise.all([
+      readGuestConfig(api, node, kind, vmid),
+      api.get('/cluster/nextid'),
+    ]);
+    const path = `${guestPath(node, kind, vmid)}/clone`;
+    const call = {
+      method: 'POST',
+      path,
+      params: { newid: String(newid) },
+      standing: existingConfig,
+    } as const;
+    const [missingPrivilege = null] = await privilegeFindings(kind, [call], new ClusterProbe(api));
+    return missingPrivilege;
+  },
+
+  extraParams: async (_guest, _options, { reserveVmid }) => ({ newid: await reserveVmid() }),
+});

@@ -1,0 +1,218 @@
+import { guestOperationMessages } from '../../../../contract/operate/guest/guestOperationMessages.ts';
+import type { HaResourceOperationOptions } from '../../../../contract/operate/haOperations.ts';
+import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
+import type { PveParams } from '../../../../pve/pveClient.ts';
+import type { ClusterApi } from '../../intentCluster.ts';
+import { readGuestSubject } from '../guestSubject.ts';
+import { findHaFailure, haProgress, isHaWorking } from '../haProgress.ts';
+import { type HaResourceSubject, haResources, requestedStateOf } from '../haResourceSubject.ts';
+import { disarmedOf } from '../haStatusSnapshot.ts';
+import { haStepMessages } from '../haStepMessages.ts';
+import { findMoveFailure } from '../moveResult.ts';
+import type { Operation, SentOperation, StepBlocker } from '../operation.ts';
+import { hasComment } from './haComment.ts';
+import { migrate } from './migrate.ts';
+import { preservingSecrets } from './preserveSecrets.ts';
+
+/** The operations that add, remove, configure and move HA resources. */
+
+/** The HA states that satisfy each requested state. */
+const satisfyingStates: Readonly<Record<string, readonly string[]>> = {
+  started: ['started'],
+  stopped: ['stopped'],
+  disabled: ['disabled', 'stopped'],
+  ignored: ['ignored', 'ignore'],
+};
+
+/** What all operations on an HA resource have in common: the call only edits HA's configuration or queue. */
+const resourceOperation = {
+  on: haResources,
+  taskTypes: [],
+  isIdempotent: true,
+  progress: ({ haState }: HaResourceSubject) => haProgress(haState),
+} as const;
+
+/** After the manager has dropped a resource, its node may still carry out the last command for one more round. */
+function hasLrmReleased({ ha, node, isNodeDown }: HaResourceSubject, first: HaResourceSubject): boolean {
+  const roundAt = ha.lrmTimes.get(node) ?? null;
+  return isNodeDown || disarmedOf(ha) !== null || roundAt === null || roundAt !== first.ha.lrmTimes.get(node);
+}
+
+/** Returns whether both the HA state and the guest match the requested state. */
+async function isInRequestedState(resource: HaResourceSubject, api: ClusterApi): Promise<boolean> {
+  const { entry, haState, vmid, isNodeDown } = resource;
+  const requested = entry === null ? null : requestedStateOf(entry);
+  if (requested === null || haState === null || satisfyingStates[requested]?.includes(haState) !== true)
+    return false;
+  // The status shows `ignored` as soon as the configuration does.
+  if (requested === 'ignored') return !resource.isInManager || disarmedOf(resource.ha) !== null;
+  if (isNodeDown) return true;
+  const guest = await readGuestSubject(api, vmid);
+  return requested === 'started' ? guest?.status === 'running' : guest === null || guest.status === 'stopped';
+}
+
+function notManaged({ entry, vmid }: HaResourceSubject): StepBlocker | null {
+  return entry === null
+    ? { code: 'not_ha_managed', message: haStepMessages.guestNotManaged({ vmid }) }
+    : null;
+}
+
+type Settings = HaResourceOperationOptions<'change_ha_resource'>;
+
+/** Converts settings to Proxmox parameters. An empty group or comment is removed separately, with `delete`. */
+function settingsParams({ max_restart, max_relocate, group, failback, comment }: Settings): PveParams {
+  return {
+    ...(max_restart === undefined ? {} : { max_restart }),
+    ...(max_relocate === undefined ? {} : { max_relocate }),
+    ...(group === undefined || group === '' ? {} : { group }),
+    ...(failback === undefined ? {} : { failback: failback ? 1 : 0 }),
+    ...(comment === undefined || comment.trim() === '' ? {} : { comment: comment.trim() }),
+  };
+}
+
+export const addToHa: Operation<HaResourceSubject, HaResourceOperationOptions<'add_to_ha'>> = {
+  ...resourceOperation,
+  successMessage: () => haStepMessages.added(),
+  noOpMessage: () => haStepMessages.alreadyManaged(),
+  isRecorded: ({ entry }) => entry !== null,
+  findFailure: (resource, _options, api, sent) => findHaFailure(resource, resource.haState, api, sent),
+  isInDesiredState: (resource, _options, api, sent) =>
+    sent === null ? resource.entry !== null : isInRequestedState(resource, api),
+  blocker: ({ isTemplate, vmid }) =>
+    isTemplate ? { code: 'guest_is_template', message: haStepMessages.templateNotAllowed({ vmid }) } : null,
+  async call({ sid, vmid }, { state, ...settings }, { api }) {
+    // Default to the current power state, because HA would otherwise start or stop the guest.
+    const isRunning = state === undefined && (await readGuestSubject(api, vmid))?.status !== 'stopped';
+    return {
+      path: '/cluster/ha/resources',
+      params: { sid, state: state ?? (isRunning ? 'started' : 'stopped'), ...settingsParams(settings) },
+    };
+  },
+};
+
+export const removeFromHa: Operation<HaResourceSubject, HaResourceOperationOptions<'remove_from_ha'>> = {
+  ...resourceOperation,
+  successMessage: () => haStepMessages.removed(),
+  noOpMessage: () => haStepMessages.notManaged(),
+  isRecorded: ({ entry }) => entry === null,
+  succeedsWhenGone: true,
+  // While HA is disarmed, the resource's status row is not removed.
+  isInDesiredState: ({ entry, haState, ha }) =>
+    entry === null && (haState === null || disarmedOf(ha) !== null),
+  isSettled: hasLrmReleased,
+  blocker: () => null,
+  call: ({ sid }) => ({ deletePath: `/cluster/ha/resources/${sid}` }),
+};
+
+export const setHaState: Operation<HaResourceSubject, HaResourceOperationOptions<'set_ha_state'>> = {
+  ...resourceOperation,
+  successMessage: ({ state }) => haStepMessages.stateSet({ state }),
+  noOpMessage: ({ state }) => haStepMessages.stateAlreadySet({ state }),
+  isRecorded: ({ entry }, { state }) => entry !== null && requestedStateOf(entry) === state,
+  findFailure: (resource, { state }, api, sent) =>
+    // The error state that disabling clears persists until the manager's next round.
+    state === 'disabled' ? null : findHaFailure(resource, resource.haState, api, sent),
+  isSettled: (resource, first, { state }) => state !== 'ignored' || hasLrmReleased(resource, first),
+  isInDesiredState: (resource, { state }, api) =>
+    resource.entry !== null &&
+    requestedStateOf(resource.entry) === state &&
+    isInRequestedState(resource, api),
+  blocker: (resource, { state }) =>
+    notManaged(resource) ??
+    (state === 'disabled' || resource.haState !== 'error'
+      ? null
+      : { code: 'ha_error', message: blockerMessage({ code: 'ha_error' }, resource.vmid) }),
+  call: ({ sid }, { state }) => ({
+    method: 'PUT',
+    path: `/cluster/ha/resources/${sid}`,
+    params: { state },
+  }),
+};
+
+/** Returns a setting, or its default when unset. An unreadable setting is `null` and matches nothing. */
+function withDefault<T>(value: T | null | undefined, defaultValue: T): T | null {
+  return value === undefined ? defaultValue : value;
+}
+
+function hasSettings(
+  { entry }: HaResourceSubject,
+  { max_restart, max_relocate, group, failback, comment }: Settings,
+  sent: SentOperation | null,
+): boolean {
+  return (
+    entry !== null &&
+    (max_restart === undefined || withDefault(entry.max_restart, 1) === max_restart) &&
+    (max_relocate === undefined || withDefault(entry.max_relocate, 1) === max_relocate) &&
+    (group === undefined || (entry.group ?? '') === group) &&
+    (failback === undefined || withDefault(entry.failback, true) === failback) &&
+    (comment === undefined || hasComment(entry.comment, comment, sent))
+  );
+}
+
+export const changeHaResource: Operation<HaResourceSubject, Settings> = preservingSecrets({
+  ...resourceOperation,
+  successMessage: () => haStepMessages.settingsChanged(),
+  noOpMessage: () => haStepMessages.settingsUnchanged(),
+  isRecorded: hasSettings,
+  isInDesiredState: (resource, options, _api, sent) => hasSettings(resource, options, sent),
+  blocker: notManaged,
+  call({ sid, entry }, options) {
+    const emptied = (['group', 'comment'] as const).filter(
+      (key) => options[key]?.trim() === '' && entry?.[key] != null,
+    );
+    return {
+      method: 'PUT',
+      path: `/cluster/ha/resources/${sid}`,
+      params: {
+        ...settingsParams(options),
+        ...(emptied.length === 0 ? {} : { delete: emptied.join(',') }),
+      },
+    };
+  },
+});
+
+function moveByHa(
+  command: 'migrate' | 'relocate',
+): Operation<HaResourceSubject, HaResourceOperationOptions<'migrate_with_ha'>> {
+  return {
+    ...resourceOperation,
+    successMessage: ({ target }) => guestOperationMessages.migrated({ target }),
+    noOpMessage: ({ target }) => guestOperationMessages.alreadyOnNode({ target }),
+    // A second relocation would restart the guest again.
+    isIdempotent: command === 'migrate',
+    findFailure: (resource, { target }, api, sent) =>
+      findMoveFailure(resource, resource.haState, target, api, sent),
+    recoveryHint: ({ haState }) => (haState === 'error' ? haStepMessages.notRunning() : null),
+    async isInDesiredState({ node, haState, vmid }, { target }, api, sent) {
+      if (node !== target || isHaWorking(haState)) return false;
+      if (sent === null) return true;
+      const guest = await readGuestSubject(api, vmid);
+      return (
+        guest?.node === target && haState !== 'error' && (haState !== 'started' || guest.status !== 'stopped')
+      );
+    },
+    async blocker(resource, options, api) {
+      const { vmid, haState, entry } = resource;
+      const first = notManaged(resource);
+      if (first !== null) return first;
+      if (entry !== null && requestedStateOf(entry) === 'ignored')
+        return { code: 'ha_ignored', message: haStepMessages.ignored({ vmid }) };
+      if (isHaWorking(haState))
+        return {
+          code: 'ha_busy',
+          message: haStepMessages.busy({ vmid, state: String(haState) }),
+        };
+      const guest = await readGuestSubject(api, vmid);
+      return guest === null
+        ? { code: 'guest_gone', message: haStepMessages.guestGone({ vmid }) }
+        : migrate.blocker(guest, options, api);
+    },
+    call: ({ sid }, { target }) => ({
+      path: `/cluster/ha/resources/${sid}/${command}`,
+      params: { node: target },
+    }),
+  };
+}
+
+export const migrateWithHa = moveByHa('migrate');
+export const relocateWithHa = moveByHa('relocate');

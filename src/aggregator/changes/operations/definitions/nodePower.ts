@@ -1,0 +1,53 @@
+import type { PveParams } from '../../../../pve/pveClient.ts';
+import { type NodeSubject, nodes } from '../nodeSubject.ts';
+import type { Operation, StepBlocker } from '../operation.ts';
+import { operationStepMessages } from '../operationStepMessages.ts';
+import type { OperationCall } from '../sendOperationCall.ts';
+
+/** The operations that reboot, shut down and wake a node. */
+
+type NodePowerOperation = Operation<NodeSubject, Readonly<Record<string, never>>>;
+
+/** Generous, because a node shuts its guests down first and may test its memory when it boots. */
+const timeoutMs = 15 * 60_000;
+
+function call({ node }: NodeSubject, path: string, params: PveParams = {}): OperationCall {
+  return { path: `/nodes/${encodeURIComponent(node)}/${path}`, params };
+}
+
+function offline({ node, isOnline }: NodeSubject): StepBlocker | null {
+  return isOnline === true
+    ? null
+    : { code: 'node_offline', message: operationStepMessages.nodeNotOnline({ node }) };
+}
+
+export const rebootNode: NodePowerOperation = {
+  subjectKind: nodes,
+  successMessage: () => operationStepMessages.nodeRebooted(),
+  taskTypes: [],
+  timeoutMs,
+  isInDesiredState: ({ isOnline, uptimeS }, _options, _api, sent) =>
+    sent !== null && isOnline === true && uptimeS !== null && uptimeS <= sent.sinceS,
+  blocker: offline,
+  call: (node) => call(node, 'status', { command: 'reboot' }),
+};
+
+export const shutDownNode: NodePowerOperation = {
+  subjectKind: nodes,
+  successMessage: () => operationStepMessages.nodeShutDown(),
+  taskTypes: [],
+  timeoutMs,
+  isInDesiredState: ({ isOnline }) => isOnline === false,
+  blocker: offline,
+  call: (node) => call(node, 'status', { command: 'shutdown' }),
+};
+
+export const wakeNode: NodePowerOperation = {
+  subjectKind: nodes,
+  successMessage: () => operationStepMessages.nodeWoken(),
+  taskTypes: [],
+  timeoutMs,
+  isInDesiredState: ({ isOnline }) => isOnline === true,
+  blocker: () => null,
+  call: (node) => call(node, 'wakeonlan'),
+};

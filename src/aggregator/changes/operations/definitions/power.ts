@@ -1,0 +1,155 @@
+import * as declared from '../../../../contract/operate/guest/power.ts';
+import { pveHaResource } from '../../../../pve/haConfig.ts';
+import { parsePropertyString } from '../../../../pve/propertyString.ts';
+import { parsePveRows } from '../../../../pve/values.ts';
+import { nodeTimeBefore } from '../../clusterTime.ts';
+import type { ClusterApi } from '../../intentCluster.ts';
+import { haSid } from '../../preflight/haConsequences.ts';
+import { readGuestConfig } from '../../probe/clusterProbe.ts';
+import { failedHaTask, startTasks } from '../../tasks/haTasks.ts';
+import { listRecentTasks, listRunningTasks } from '../../tasks/listTasks.ts';
+import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
+import { guestStepMessages } from '../guestStepMessages.ts';
+import type { GuestSubject } from '../guestSubject.ts';
+import { findHaFailure, haProgress, isHaWorking, readHaState } from '../haProgress.ts';
+import { requestedStateOf } from '../haResourceSubject.ts';
+import type { Operation, SentOperation } from '../operation.ts';
+
+/** The operations that change the power state of a guest, including guests managed by HA. */
+
+const isRunning = ({ status }: GuestSubject): boolean => status === 'running';
+const isStopped = ({ status }: GuestSubject): boolean => status === 'stopped';
+
+/** HA reads a stop request in its next round; two rounds are allowed for. */
+const haCommandDelayS = 20;
+
+/** The shutdown timeout that a node uses for its guests. The API's default for HA guests is only 60s. */
+const haShutdownTimeoutS = 180;
+
+async function hasRunningTask(guest: GuestSubject, api: ClusterApi, ...types: string[]): Promise<boolean> {
+  return (await listRunningTasks(api, { ...guest, types })).length > 0;
+}
+
+function isShuttingDown(guest: GuestSubject, api: ClusterApi): Promise<boolean> {
+  return hasRunningTask(guest, api, 'qmshutdown', 'vzshutdown');
+}
+
+/** Whether HA is going to stop the guest: by its requested state, or by a request that the manager has not read yet. */
+async function isStopRequested(guest: GuestSubject, api: ClusterApi): Promise<boolean> {
+  if (guest.isManaged !== true) return false;
+  const path = `/cluster/ha/resources/${haSid(guest.kind, guest.vmid)}`;
+  const { rows } = parsePveRows(pveHaResource, [await api.get(path)]);
+  return rows.some((resource) => /^(?:stopped|disabled)$/.test(requestedStateOf(resource) ?? ''));
+}
+
+/** Whether a stop request for the running guest is so recent that HA may not have read it. */
+async function hasQueuedStop(guest: GuestSubject, api: ClusterApi): Promise<boolean> {
+  if (guest.isManaged !== true) return false;
+  const [request] = await listRecentTasks(api, { ...guest, types: ['hastop'] });
+  if (request?.startS == null) return false;
+  const ageS = Math.min(haCommandDelayS, guest.uptimeS ?? haCommandDelayS);
+  return request.startS >= ((await nodeTimeBefore(api, guest.node, ageS)) ?? Number.POSITIVE_INFINITY);
+}
+
+/** For an HA guest, the call only queues a request. It is complete when HA has finished with it. */
+const throughHa = {
+  isIdempotent: true,
+  progress: async (guest, api) => haProgress(await readHaState(guest, api)),
+  findFailure: async (guest, _options, api, sent) =>
+    findHaFailure(guest, await readHaState(guest, api), api, sent),
+} as const satisfies Partial<Operation<GuestSubject, unknown>>;
+
+async function hasHaFinished(
+  guest: GuestSubject,
+  api: ClusterApi,
+  sent: SentOperation | null,
+): Promise<boolean> {
+  if (sent === null) return true;
+  const state = await readHaState(guest, api);
+  return !isHaWorking(state) && state !== 'error' && state !== (isRunning(guest) ? 'stopped' : 'started');
+}
+
+/** An HA guest that is off while HA is starting it would be running again in a moment. */
+async function staysStopped(
+  guest: GuestSubject,
+  api: ClusterApi,
+  sent: SentOperation | null,
+): Promise<boolean> {
+  if (!isStopped(guest)) return false;
+  if (sent !== null) return hasHaFinished(guest, api, sent);
+  return !/^(?:request_start|starting|started)/.test((await readHaState(guest, api)) ?? '');
+}
+
+export const start = guestOperation(declared.start, {
+  ...throughHa,
+  isInDesiredState: async (guest, _options, api, sent) =>
+    isRunning(guest) &&
+    !(await isShuttingDown(guest, api)) &&
+    !(await isStopRequested(guest, api)) &&
+    !(sent === null && (await hasQueuedStop(guest, api))) &&
+    hasHaFinished(guest, api, sent),
+  async blocker(guest, _options, api) {
+    // HA starts it again on request, but a stop that it has not read yet would override that request.
+    if (isRunning(guest))
+      return (await isStopRequested(guest, api))
+        ? null
+        : {
+            code: 'guest_stopping',
+            message: guestStepMessages.shuttingDown({ vmid: guest.vmid }),
+          };
+    return guest.status === 'paused'
+      ? { code: 'guest_paused', message: guestStepMessages.pausedCannotStart({ vmid: guest.vmid }) }
+      : applicabilityBlocker(declared.start, guest);
+  },
+});
+
+export const shutdown = guestOperation(declared.shutdown, {
+  ...throughHa,
+  isInDesiredState: (guest, _options, api, sent) => staysStopped(guest, api, sent),
+  isOverruled: (guest, api) => hasRunningTask(guest, api, 'qmstop', 'vzstop'),
+  blocker(guest) {
+    if (guest.status === 'paused')
+      return {
+        code: 'guest_paused',
+        message: guestStepMessages.pausedCannotShutDown({ vmid: guest.vmid }),
+      };
+    return isStopped(guest) ? null : applicabilityBlocker(declared.shutdown, guest);
+  },
+  // HA powers the guest off when the timeout expires, and ignores the guest's own shutdown delay.
+  async extraParams({ isManaged, node, kind, vmid }, _options, { api }) {
+    if (isManaged !== true) return {};
+    const { startup = '' } = (await readGuestConfig(api, node, kind, vmid)).values;
+    return {
+      timeout: Math.max(haShutdownTimeoutS, Number(parsePropertyString(startup).pairs.get('down')) || 0),
+    };
+  },
+});
+
+export const stop = guestOperation(declared.stop, {
+  ...throughHa,
+  isInDesiredState: (guest, _options, api, sent) => staysStopped(guest, api, sent),
+  blocker: (guest) => (isStopped(guest) ? null : applicabilityBlocker(declared.stop, guest)),
+  // Versions before 8.2 do not know the parameter, and Proxmox refuses it for HA guests.
+  extraParams: async (guest, _options, { api }) =>
+    guest.isManaged !== true && (await isShuttingDown(guest, api)) ? { 'overrule-shutdown': 1 } : {},
+});
+
+export const reboot = guestOperation(declared.reboot, {
+  recoveryHint: (guest) => (isStopped(guest) ? guestStepMessages.startAfterFailedReboot() : null),
+  isInDesiredState: (guest, _options, _api, sent) =>
+    sent !== null && isRunning(guest) && guest.uptimeS !== null && guest.uptimeS <= sent.sinceS + 1,
+  progress: throughHa.progress,
+  // The reboot task of a VM ends when it is off. Another task starts it, and HA retries if that fails.
+  async findFailure(guest, _options, api, sent) {
+    const haState = await readHaState(guest, api);
+    if (haState !== null) return findHaFailure(guest, haState, api, sent);
+    return isStopped(guest) ? failedHaTask(api, guest, startTasks, sent) : null;
+  },
+});
+
+export const suspend = guestOperation(declared.suspend, {
+  isIdempotent: true,
+  isInDesiredState: ({ status }) => status === 'paused',
+});
+
+export const resume = guestOperation(declared.resume, { isIdempotent: true, isInDesiredState: isRunning });

@@ -1,0 +1,74 @@
+import { formatAge } from '../../../../base/format.ts';
+import * as declared from '../../../../contract/operate/guest/snapshots.ts';
+import { readSnapshots } from '../../probe/guestSnapshots.ts';
+import { supportsFeature } from '../../probe/guestState.ts';
+import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
+import { guestStepMessages } from '../guestStepMessages.ts';
+
+/** The operations that create and delete snapshots. */
+
+const reservedNames = { qemu: /^(?:current|pending)$/i, lxc: /^(?:current|vzdump)$/ } as const;
+
+export const snapshot = guestOperation(declared.snapshot, {
+  // Before the call, a snapshot with this name is a conflict, not the result.
+  isInDesiredState: async (guest, { name }, api, sent) =>
+    sent !== null &&
+    (await readSnapshots(api, guest)).some(
+      (candidate) => candidate.name === name && candidate.snapstate === null,
+    ),
+
+  async blocker(guest, { name, with_memory: withMemory }, api) {
+    const { vmid, kind } = guest;
+    const inapplicable = applicabilityBlocker(declared.snapshot, guest);
+    if (inapplicable !== null) return inapplicable;
+    if (reservedNames[kind].test(name))
+      return {
+        code: 'name_reserved',
+        message: guestStepMessages.snapshotNameReserved({ name }),
+      };
+    if (withMemory === true && kind === 'lxc')
+      return { code: 'not_for_containers', message: guestStepMessages.containerSnapshotMemory() };
+    const [existing, isSupported] = await Promise.all([
+      readSnapshots(api, guest),
+      supportsFeature(api, 'snapshot', guest),
+    ]);
+    if (existing.some((candidate) => candidate.name === name))
+      return {
+        code: 'snapshot_exists',
+        message: guestStepMessages.snapshotExists({ vmid, name }),
+      };
+    return isSupported === false
+      ? {
+          code: 'snapshot_not_supported',
+          message: guestStepMessages.snapshotsUnsupported({ vmid }),
+        }
+      : null;
+  },
+});
+
+export const deleteSnapshot = guestOperation(declared.deleteSnapshot, {
+  isInDesiredState: async (guest, { name }, api) =>
+    !(await readSnapshots(api, guest)).some((candidate) => candidate.name === name),
+  choices: {
+    async name(guest, { api, nowMs }) {
+      const snapshots = [...(await readSnapshots(api, guest))].sort(
+        (a, b) => (b.snaptime ?? 0) - (a.snaptime ?? 0),
+      );
+      return {
+        obstacle: snapshots.length === 0 ? guestStepMessages.noSnapshots() : null,
+        choices: snapshots.map(({ name, snaptime, description, vmstate }) => ({
+          value: name,
+          detail: [
+            snaptime === null
+              ? guestStepMessages.snapshotTimeUnknown()
+              : guestStepMessages.snapshotAge({ age: formatAge(nowMs - snaptime * 1000) }),
+            ...(vmstate === true ? [guestStepMessages.snapshotWithMemory()] : []),
+            ...(description?.trim() ? [description.trim()] : []),
+          ].join(' · '),
+          is_doubtful: false,
+          obstacle: null,
+        })),
+      };
+    },
+  },
+});

@@ -1,0 +1,99 @@
+import type {
+  GuestCall,
+  GuestOperationDeclaration,
+} from '../../../contract/operate/guest/guestOperationDeclaration.ts';
+import type { OptionDeclarations, OptionsOf } from '../../../contract/operate/optionDeclarations.ts';
+import { guestPath } from '../intentCluster.ts';
+import { guestStepMessages } from './guestStepMessages.ts';
+import { type GuestSubject, guests } from './guestSubject.ts';
+import type { CallContext, Operation, StepBlocker } from './operation.ts';
+import type { OperationCall } from './sendOperationCall.ts';
+
+/** Builds an executable guest operation from its declaration. */
+
+/** The parameters of a call. */
+type CallParams<Parameter extends string> = Readonly<Partial<Record<Parameter, string | number>>>;
+
+/** The parts of a guest operation that its declaration cannot provide, because they depend on the live cluster. */
+export interface GuestOperationHooks<Options, Parameter extends string>
+  extends Partial<
+    Omit<
+      Operation<GuestSubject, Options>,
+      'subjectKind' | 'successMessage' | 'noOpMessage' | 'taskTypes' | 'call'
+    >
+  > {
+  /** Returns additional parameters for the call. Rejects with `HttpFailure` when a required read fails. */
+  extraParams?(guest: GuestSubject, options: Options, context: CallContext): Promise<CallParams<Parameter>>;
+}
+
+/**
+ * Combines a declaration with its live checks. By default, the task's result decides success, and {@link applicabilityBlocker}
+ * finds the blockers.
+ */
+export function guestOperation<Declared extends OptionDeclarations, Parameter extends string>(
+  declared: GuestOperationDeclaration<Declared, Parameter>,
+  { extraParams, ...hooks }: GuestOperationHooks<OptionsOf<Declared>, Parameter> = {},
+): Operation<GuestSubject, OptionsOf<Declared>> {
+  const { call, isCancellable = false } = declared;
+  return {
+    subjectKind: guests,
+    successMessage: (options) => declared.successMessage(options),
+    ...(declared.noOpMessage === undefined ? {} : { noOpMessage: declared.noOpMessage }),
+    taskTypes: call.taskTypes,
+    isCancellable,
+    recoveryHint: (guest) => lockRecoveryHint(declared, guest),
+    isVerifiedByTask: hooks.isInDesiredState === undefined,
+    isInDesiredState: () => false,
+    blocker: (guest) => applicabilityBlocker(declared, guest),
+    call: async (guest, options, context) =>
+      callFor(call, guest, options, await extraParams?.(guest, options, context)),
+    ...hooks,
+  };
+}
+
+/** Returns recovery advice for a guest that a failed operation left locked, or `null`. */
+export function lockRecoveryHint({ lock }: GuestOperationDeclaration, guest: GuestSubject): string | null {
+  return lock !== undefined && guest.lock === lock ? guestStepMessages.leftLocked() : null;
+}
+
+/** Returns why an operation does not apply to a guest's type or state, or `null` when it does. */
+export function applicabilityBlocker(
+  {
+    containerRejection: notForContainers,
+    supportsTemplates: isForTemplates,
+    allowedStates: from,
+    excludedStates: notFrom,
+  }: GuestOperationDeclaration,
+  guest: GuestSubject,
+): StepBlocker | null {
+  const { kind, vmid, isTemplate, status } = guest;
+  if (kind === 'lxc' && notForContainers !== undefined)
+    return { code: 'not_for_containers', message: notForContainers };
+  if (isTemplate && isForTemplates !== true)
+    return { code: 'guest_is_template', message: guestStepMessages.isTemplate({ vmid }) };
+  const isAllowed =
+    status === null || ((from?.includes(status) ?? true) && !(notFrom?.includes(status) ?? false));
+  return isAllowed
+    ? null
+    : { code: 'guest_state', message: guestStepMessages.wrongState({ vmid, status: String(status) }) };
+}
+
+function callFor<Declared, Parameter extends string>(
+  { method, isDelete: isRemoval, path, buildParams: own }: GuestCall<Declared, Parameter>,
+  guest: GuestSubject,
+  options: OptionsOf<Declared>,
+  extraParams: CallParams<Parameter> | undefined,
+): OperationCall {
+  const { node, kind, vmid } = guest;
+  const given: Readonly<Record<string, unknown>> = { ...options };
+  const filled = (typeof path === 'string' ? path : path[kind])
+    .replace('{guest}', guestPath(node, kind, vmid))
+    .replace('{node}', `/nodes/${encodeURIComponent(node)}`)
+    .replace(/\{(\w+)\}/g, (_part, name: string) => encodeURIComponent(String(given[name])));
+  if (isRemoval === true) return { deletePath: filled };
+  return {
+    path: filled,
+    params: { ...own?.(options, guest), ...extraParams },
+    ...(method === undefined ? {} : { method }),
+  };
+}

@@ -1,0 +1,116 @@
+import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
+import type { ClusterApi } from '../intentCluster.ts';
+import type { OperationFailure } from '../tasks/haTasks.ts';
+import type { OperationCall } from './sendOperationCall.ts';
+import type { Subject, SubjectKind } from './subject.ts';
+
+/** The interface that every executable operation implements. */
+
+/** Why an operation is not possible now, as a code and a sentence. */
+export interface StepBlocker {
+  readonly code: string;
+  readonly message: string;
+}
+
+/** What the choices for an option depend on besides the subject. */
+export interface ChoiceContext {
+  readonly api: ClusterApi;
+  /** Options that were chosen before this one. */
+  readonly chosen: Readonly<Record<string, string>>;
+  readonly nowMs: number;
+}
+
+/** The details of an operation after its call was sent. */
+export interface SentOperation {
+  /** Seconds since the call, at the moment it is read. */
+  readonly sinceS: number;
+  /** The run state of the guest before the call; `null` if it is not known. */
+  readonly statusBefore: string | null;
+  /** The VMID that was reserved for the call, if any. */
+  readonly newVmid: number | null;
+  /** Whether Proxmox reported success for this very call. */
+  readonly isConfirmed: boolean;
+}
+
+/** The services available for building a call. */
+export interface CallContext {
+  readonly api: ClusterApi;
+  /** Reserves a free VMID until the step ends. */
+  reserveVmid(): Promise<number>;
+}
+
+/** The source of an accepted operation's progress. */
+export interface Progress {
+  /** Types of the tasks that do the work, whether the call or HA starts them. */
+  readonly taskTypes: readonly string[];
+}
+
+/** An operation. The task runner sends and follows all of them alike; this is what differs. Methods reject with `HttpFailure`. */
+export interface Operation<Target extends Subject, Options> {
+  readonly subjectKind: SubjectKind<Target>;
+  /** The message for success: "Started." */
+  successMessage(options: Options): string;
+  /** The message when there was nothing to do. Default: the subject's state. */
+  noOpMessage?(options: Options): string;
+  /** Types of the tasks that the call starts; none if Proxmox does the work before it replies. */
+  readonly taskTypes: readonly string[];
+  /** Whether the subject is in the intended state. `sent` is `null` before the call. */
+  isInDesiredState(
+    subject: Target,
+    options: Options,
+    api: ClusterApi,
+    sent: SentOperation | null,
+  ): boolean | Promise<boolean>;
+  /** Returns what prevents the operation, apart from the shared preconditions; `null` if nothing does. */
+  blocker(
+    subject: Target,
+    options: Options,
+    api: ClusterApi,
+  ): StepBlocker | null | Promise<StepBlocker | null>;
+  /** Builds the call. */
+  call(subject: Target, options: Options, context: CallContext): OperationCall | Promise<OperationCall>;
+  /** Picks its own task among candidates after a lost reply. Default: the only candidate. */
+  identify?(
+    upids: readonly string[],
+    subject: Target,
+    options: Options,
+    api: ClusterApi,
+    sent: SentOperation,
+  ): Promise<string | null>;
+  /**
+   * Whether Proxmox has stored the request, for calls that store it before they reply. `false` proves that a call with a lost
+   * reply was not accepted. `null`: this can no longer be determined.
+   */
+  isRecorded?(subject: Target, options: Options, sent: SentOperation): boolean | null;
+  /** Whether HA, or another task, is still working toward the intended state; `null` if not. */
+  progress?(subject: Target, api: ClusterApi): Progress | null | Promise<Progress | null>;
+  /** Whether another operation has interrupted its task and is about to reach the same state. */
+  isOverruled?(subject: Target, api: ClusterApi): Promise<boolean>;
+  /** Whether the intended state is safe to rely on yet. `first` is the subject when that state was first seen. */
+  isSettled?(subject: Target, first: Target, options: Options): boolean;
+  /** Why the intended state will not be reached any more; `null` while it may be. */
+  findFailure?(
+    subject: Target,
+    options: Options,
+    api: ClusterApi,
+    sent: SentOperation,
+  ): OperationFailure | null | Promise<OperationFailure | null>;
+  /** Returns recovery advice for a subject that a failure left partly changed; `null` if it is unchanged. */
+  recoveryHint?(subject: Target, options: Options, sent: SentOperation): string | null;
+  /** Whether the intended state is that the subject no longer exists. */
+  readonly succeedsWhenGone?: boolean;
+  /** Whether it leaves no state to check, so that its task alone decides. */
+  readonly isVerifiedByTask?: boolean;
+  /** Whether a second, identical call has no further effect. Such a step is sent again if a restart left no trace of it. */
+  readonly isIdempotent?: boolean;
+  /** Whether its task can be stopped without harm. */
+  readonly isCancellable?: boolean;
+  /** What a stopped task may leave behind, as a whole sentence. */
+  readonly cancelHint?: string;
+  /** Lists the possible values of options that are chosen from a list. */
+  readonly choices?: Readonly<
+    Record<string, (subject: Target, context: ChoiceContext) => Promise<OptionChoices>>
+  >;
+  /** How long it may take after Proxmox accepted it. Default: the task runner's timeout. */
+  readonly timeoutMs?: number;
+}

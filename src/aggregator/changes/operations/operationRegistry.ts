@@ -1,0 +1,127 @@
+import {
+  declarationOf,
+  type GuestOperation,
+  type GuestOperationOptions,
+  isGuestOperation,
+} from '../../../contract/operate/guest/guestOperations.ts';
+import type {
+  HaGroupOperation,
+  HaGroupOperationOptions,
+  HaRuleOperation,
+  HaRuleOperationOptions,
+} from '../../../contract/operate/haConfigOperations.ts';
+import type { HaResourceOperation } from '../../../contract/operate/haOperationNames.ts';
+import type {
+  HaResourceOperationOptions,
+  HaStackOperation,
+  HaStackOperationOptions,
+} from '../../../contract/operate/haOperations.ts';
+import type { NodeOperation, NodeOperationOptions } from '../../../contract/operate/nodeOperations.ts';
+import type { OperationName } from '../../../contract/operate/operationNames.ts';
+import type { PveHaGroup, PveHaRule } from '../../../pve/haConfig.ts';
+import { backup } from './definitions/backup.ts';
+import { clone } from './definitions/clone.ts';
+import {
+  addToHa,
+  changeHaResource,
+  migrateWithHa,
+  relocateWithHa,
+  removeFromHa,
+  setHaState,
+} from './definitions/haResource.ts';
+import { groupOperations, ruleOperations } from './definitions/haSections.ts';
+import { armHa, disarmHa } from './definitions/haStack.ts';
+import { migrate } from './definitions/migrate.ts';
+import { moveDisk } from './definitions/moveDisk.ts';
+import { rebootNode, shutDownNode, wakeNode } from './definitions/nodePower.ts';
+import { reboot, resume, shutdown, start, stop, suspend } from './definitions/power.ts';
+import { revert } from './definitions/revert.ts';
+import { deleteSnapshot, snapshot } from './definitions/snapshots.ts';
+import { guestOperation } from './guestOperation.ts';
+import type { GuestSubject } from './guestSubject.ts';
+import type { HaResourceSubject } from './haResourceSubject.ts';
+import type { HaSectionSubject } from './haSectionSubject.ts';
+import type { HaStackSubject } from './haStackSubject.ts';
+import type { NodeSubject } from './nodeSubject.ts';
+import type { Operation } from './operation.ts';
+import type { Subject } from './subject.ts';
+
+/** Maps operation names to their implementations. */
+
+/** Guest operations with live checks. The others run exactly as declared. */
+const guestTable: {
+  readonly [Name in GuestOperation]?: Operation<GuestSubject, GuestOperationOptions<Name>>;
+} = {
+  start,
+  resume,
+  shutdown,
+  reboot,
+  stop,
+  suspend,
+  migrate,
+  snapshot,
+  delete_snapshot: deleteSnapshot,
+  revert,
+  backup,
+  clone,
+  move_disk: moveDisk,
+};
+
+const nodeTable: { readonly [Name in NodeOperation]: Operation<NodeSubject, NodeOperationOptions<Name>> } = {
+  reboot_node: rebootNode,
+  shut_down_node: shutDownNode,
+  wake_node: wakeNode,
+};
+
+const haResourceTable: {
+  readonly [Name in HaResourceOperation]: Operation<HaResourceSubject, HaResourceOperationOptions<Name>>;
+} = {
+  add_to_ha: addToHa,
+  remove_from_ha: removeFromHa,
+  set_ha_state: setHaState,
+  change_ha_resource: changeHaResource,
+  migrate_with_ha: migrateWithHa,
+  relocate_with_ha: relocateWithHa,
+};
+
+const haStackTable: {
+  readonly [Name in HaStackOperation]: Operation<HaStackSubject, HaStackOperationOptions<Name>>;
+} = {
+  arm_ha: armHa,
+  disarm_ha: disarmHa,
+};
+
+const haGroupTable: {
+  readonly [Name in HaGroupOperation]: Operation<HaSectionSubject<PveHaGroup>, HaGroupOperationOptions<Name>>;
+} = {
+  create_ha_group: groupOperations.create,
+  change_ha_group: groupOperations.change,
+  delete_ha_group: groupOperations.remove,
+};
+
+const haRuleTable: {
+  readonly [Name in HaRuleOperation]: Operation<HaSectionSubject<PveHaRule>, HaRuleOperationOptions<Name>>;
+} = {
+  create_ha_rule: ruleOperations.create,
+  change_ha_rule: ruleOperations.change,
+  delete_ha_rule: ruleOperations.remove,
+};
+
+const nodeAndHaOperations = {
+  ...nodeTable,
+  ...haResourceTable,
+  ...haStackTable,
+  ...haGroupTable,
+  ...haRuleTable,
+};
+
+/**
+ * Returns the operation with this name. The cast is safe, because an operation reads its own subject and its options
+ * were parsed with its own schema.
+ */
+export function operationByName(name: OperationName): Operation<Subject, unknown> {
+  const operation = isGuestOperation(name)
+    ? (guestTable[name] ?? guestOperation(declarationOf(name)))
+    : nodeAndHaOperations[name];
+  return operation as unknown as Operation<Subject, unknown>;
+}

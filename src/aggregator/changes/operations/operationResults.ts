@@ -1,0 +1,116 @@
+import { type ChangeResult, changeResult } from '../changeResult.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
+import type { CallResult } from '../tasks/taskJob.ts';
+import type { Operation } from './operation.ts';
+import { operationStepMessages } from './operationStepMessages.ts';
+import { backupLimit, formatProxmoxError } from './proxmoxErrorText.ts';
+import type { Subject } from './subject.ts';
+
+/** Builds the results of operations. */
+
+/** The result of an operation whose subject is in the intended state. */
+export function successResult(message: string, call: CallResult, wasOverruled = false): ChangeResult {
+  if (call.state === 'ok' && call.warnings > 0)
+    return changeResult(
+      'all',
+      'warnings',
+      `${message} ${changeServiceMessages.taskWarnings({ count: call.warnings })}`,
+    );
+  if (call.state !== 'failed' && call.state !== 'abandoned') return changeResult('all', 'well', message);
+  const text = wasOverruled
+    ? operationStepMessages.shutdownOverruled()
+    : [message, operationStepMessages.taskReportedError(), formatProxmoxError(call.message)].join(' ');
+  return changeResult('all', 'error', text, 'task_failed');
+}
+
+/** The result of an operation that had nothing to do. */
+export function noOpResult<Target extends Subject, Options>(
+  operation: Operation<Target, Options>,
+  subject: Target,
+  options: Options,
+): ChangeResult {
+  const message =
+    operation.noOpMessage?.(options) ?? operationStepMessages.alreadyInState({ state: subject.state });
+  return { outcome: null, status: 'skipped', reason: 'already_so', message };
+}
+
+/** The result of an operation that failed for a known reason. Recovery advice means that it was partly done. */
+export function failedResult(message: string, recoveryHint: string | null): ChangeResult {
+  return recoveryHint === null
+    ? rejectedResult(message)
+    : changeResult('part', 'error', `${message} ${recoveryHint}`);
+}
+
+/** The details of an operation that did not reach its intended state. */
+export interface UnsuccessfulDetails {
+  readonly waitedMs: number;
+  readonly isRecovery: boolean;
+  readonly isRecorded: boolean | null;
+  /** Whether its effect would show in the subject. */
+  readonly isVisible: boolean;
+  readonly recoveryHint: string | null;
+  readonly cancelHint: string | null;
+}
+
+/** The result of an operation whose subject is not in the intended state. */
+export function unsuccessfulResult(
+  { statusText: state }: Subject,
+  call: Exclude<CallResult, { state: 'refused' }>,
+  { waitedMs, isRecovery, isRecorded, isVisible, recoveryHint, cancelHint }: UnsuccessfulDetails,
+): ChangeResult {
+  switch (call.state) {
+    case 'failed':
+    case 'abandoned':
+      // If another task's lock was the reason, that lock is not ours to remove.
+      if (recoveryHint !== null && !/\bis locked \(/.test(call.message))
+        return failedResult(
+          `${operationStepMessages.failedPartway({ error: call.message })} ${state}`,
+          recoveryHint,
+        );
+      if (call.isCancelled === true) {
+        const message = [
+          operationStepMessages.canceled(),
+          state,
+          ...(cancelHint === null ? [] : [cancelHint]),
+        ].join(' ');
+        return { outcome: 'refused', status: 'cancelled', reason: 'cancelled', message };
+      }
+      if (backupLimit.test(call.message))
+        return changeResult('none', 'error', formatProxmoxError(call.message), 'backup_limit');
+      return call.state === 'abandoned' && !isVisible
+        ? unknownResult(operationStepMessages.cause({ reason: call.message }), state)
+        : rejectedResult(`${formatProxmoxError(call.message)} ${state}`);
+    case 'no_task':
+      return notSentResult();
+    case 'ok':
+      return recoveryHint === null
+        ? unknownResult(operationStepMessages.noEffectYet({ seconds: Math.round(waitedMs / 1000) }), state)
+        : failedResult(`${operationStepMessages.incomplete()} ${state}`, recoveryHint);
+    case 'unknown':
+      if (isRecorded !== false)
+        return unknownResult(operationStepMessages.cause({ reason: call.message }), state);
+      return isRecovery
+        ? notSentResult()
+        : rejectedResult(`${operationStepMessages.responseLost({ error: call.message })} ${state}`);
+  }
+}
+
+/** The result of a step that was interrupted before Proxmox received it. It is safe to run the step again. */
+export function notSentResult(): ChangeResult {
+  const message = operationStepMessages.notSent();
+  return changeResult('none', 'nothing', message, 'not_sent');
+}
+
+/** The result of an operation that changed nothing. */
+export function rejectedResult(message: string): ChangeResult {
+  return changeResult('none', 'error', message);
+}
+
+/** The result of an operation whose effect could not be determined. The arguments are whole sentences. */
+export function unknownResult(...details: string[]): ChangeResult {
+  return changeResult(
+    'unclear',
+    'nothing',
+    [operationStepMessages.resultUnknown(), ...details, operationStepMessages.checkBeforeRetry()].join(' '),
+  );
+}

@@ -1,0 +1,64 @@
+import type { GuestOperationDeclaration } from '../../../contract/operate/guest/guestOperationDeclaration.ts';
+import { guestOperationNames, guestOperations } from '../../../contract/operate/guest/guestOperations.ts';
+import type { PveParams } from '../../../pve/pveClient.ts';
+import type { IntentCluster } from '../intentCluster.ts';
+import { sendDelete } from './sendDelete.ts';
+
+/** Sends the calls of operations to Proxmox, restricted to an allowlist. */
+
+/** The Proxmox API call that performs an operation. */
+export type OperationCall =
+  | { readonly path: string; readonly params: PveParams; readonly method?: 'PUT' }
+  /** Path of the DELETE request. */
+  | { readonly deletePath: string };
+
+type AllowedCall = readonly [path: RegExp, parameters: readonly string[]];
+
+/** Returns the calls that a guest operation declares. DELETE requests are checked by {@link sendDelete}. */
+function guestCalls({
+  isDelete: isRemoval,
+  path,
+  parameters = [],
+}: GuestOperationDeclaration['call']): AllowedCall[] {
+  if (isRemoval === true) return [];
+  return (typeof path === 'string' ? [path] : Object.values(path)).map((candidate) => [
+    new RegExp(
+      `^${candidate.replace('{guest}', '/nodes/[^/]+/(?:qemu|lxc)/\\d+').replace('{node}', '/nodes/[^/]+')}$`,
+    ),
+    parameters,
+  ]);
+}
+
+const haSettings = ['max_restart', 'max_relocate', 'group', 'failback', 'comment'];
+
+const groupSettings = ['nodes', 'restricted', 'nofailback', 'comment'];
+const ruleSettings = ['type', 'nodes', 'resources', 'strict', 'affinity', 'disable', 'comment'];
+
+/** The paths that operations may call, each with its allowed parameters. */
+const allowed: readonly AllowedCall[] = [
+  ...guestOperationNames.flatMap((operation) => guestCalls(guestOperations[operation].call)),
+  [/^\/nodes\/[^/]+\/status$/, ['command']],
+  [/^\/nodes\/[^/]+\/wakeonlan$/, []],
+  [/^\/cluster\/ha\/status\/arm-ha$/, []],
+  [/^\/cluster\/ha\/status\/disarm-ha$/, ['resource-mode']],
+  [/^\/cluster\/ha\/groups$/, ['group', ...groupSettings]],
+  [/^\/cluster\/ha\/groups\/[^/?]+$/, ['delete', 'digest', ...groupSettings]],
+  [/^\/cluster\/ha\/rules$/, ['rule', ...ruleSettings]],
+  [/^\/cluster\/ha\/rules\/[^/?]+$/, ['delete', 'digest', ...ruleSettings]],
+  [/^\/cluster\/ha\/resources$/, ['sid', 'state', ...haSettings]],
+  [/^\/cluster\/ha\/resources\/(?:vm|ct):\d+$/, ['state', 'delete', ...haSettings]],
+  [/^\/cluster\/ha\/resources\/(?:vm|ct):\d+\/(?:migrate|relocate)$/, ['node']],
+];
+
+/**
+ * Sends an operation's call and returns the task's UPID. This is the only way that operations reach Proxmox, and no
+ * allowed call destroys, overwrites or rolls back a guest. Rejects with `HttpFailure`.
+ */
+export function sendOperationCall(cluster: IntentCluster, call: OperationCall): Promise<unknown> {
+  if ('deletePath' in call) return sendDelete(cluster, call.deletePath);
+  const { path, params, method = 'POST' } = call;
+  const names = Object.keys(params);
+  if (!allowed.some(([pattern, known]) => pattern.test(path) && names.every((name) => known.includes(name))))
+    throw new Error(`The call is not on the allowlist: ${method} ${path} ${names.join(' ')}`);
+  return cluster.api.write(method, path, params);
+}

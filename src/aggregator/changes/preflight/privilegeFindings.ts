@@ -1,0 +1,213 @@
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { PvePermissions } from '../../../pve/permissions.ts';
+import { parsePropertyString } from '../../../pve/propertyString.ts';
+import { isDiskKey, isNicKey } from '../guest/deviceRules.ts';
+import { sourceOf } from '../guest/devices.ts';
+import type { PreparedCall } from '../guest/preparedChange.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { blocked } from './findings.ts';
+import { preflightMessages } from './preflightMessages.ts';
+
+/** Checks that a cluster's API token has the Proxmox privileges that a change needs. */
+
+type Kind = 'qemu' | 'lxc';
+
+/** A requirement that is met by any of these privileges on any of these paths. */
+export interface PrivilegeRequirement {
+  readonly privileges: readonly string[];
+  readonly paths: readonly [string, ...string[]];
+  readonly purpose: string;
+}
+
+/** Parameters of a creation that are not guest settings. */
+const notSettings: ReadonlySet<string> = new Set([
+  ...['vmid', 'digest', 'ostemplate', 'password', 'ssh-public-keys', 'storage', 'unprivileged'],
+]);
+
+/** The privileges that Proxmox requires per setting. All other settings require `VM.Config.Options`. */
+const settings: Readonly<Record<Kind, readonly (readonly [RegExp, readonly string[]])[]>> = {
+  qemu: [
+    [/^cores$/, ['VM.Config.CPU']],
+    [/^memory$/, ['VM.Config.Memory']],
+    [/^scsihw$/, ['VM.Config.HWType']],
+    [/^(?:ci\w+|ipconfig\d+|nameserver|searchdomain|sshkeys)$/, ['VM.Config.Cloudinit', 'VM.Config.Network']],
+  ],
+  lxc: [
+    [/^cores$/, ['VM.Config.CPU']],
+    [/^(?:memory|swap)$/, ['VM.Config.Memory']],
+    [/^(?:hostname|nameserver|searchdomain)$/, ['VM.Config.Network']],
+  ],
+};
+
+/**
+ * Checks that the token may make all of these calls. Proxmox checks each call separately, so it could create a clone
+ * and then reject its settings.
+ */
+export async function privilegeFindings(
+  kind: Kind,
+  calls: readonly PreparedCall[],
+  probe: ClusterProbe,
+): Promise<PlanFinding[]> {
+  const requirements = calls.flatMap((call) => requirementsOf(kind, call));
+  const isPrivileged = calls.some(({ params }) => params.unprivileged === 0);
+  if (isPrivileged && ((await probe.majorVersion()) ?? 0) >= 9)
+    requirements.push({
+      privileges: ['Sys.Modify'],
+      paths: ['/'],
+      purpose: preflightMessages.forPrivilegedContainer(),
+    });
+  return missingPrivilegeFindings(requirements, probe);
+}
+
+/** Returns findings for the unmet requirements; none when the token's privileges cannot be read. */
+export async function missingPrivilegeFindings(
+  requirements: readonly PrivilegeRequirement[],
+  probe: ClusterProbe,
+): Promise<PlanFinding[]> {
+  const privilegesByPath = requirements.length === 0 ? null : await probe.privileges();
+  if (privilegesByPath === null) return [];
+  const missing = new Map<string, { privileges: string; path: string; purposes: Set<string> }>();
+  for (const { privileges, paths, purpose } of requirements) {
+    if (paths.some((path) => privileges.some((privilege) => hasPrivilege(privilegesByPath, path, privilege))))
+      continue;
+    const key = [paths[0], ...privileges].join();
+    const entry = missing.get(key) ?? {
+      privileges: privileges.join(' or '),
+      path: paths[0],
+      purposes: new Set<string>(),
+    };
+    entry.purposes.add(purpose);
+    missing.set(key, entry);
+  }
+  return [...missing.values()].map(({ privileges, path, purposes }) =>
+    blocked(
+      'token_lacks_privilege',
+      preflightMessages.privilegeMissing({ privileges, path, purposes: [...purposes].join(', ') }),
+    ),
+  );
+}
+
+function requirementsOf(
+  kind: Kind,
+  { path, params, cleared = [], existingConfig = {} }: PreparedCall,
+): PrivilegeRequirement[] {
+  const [, vmid = String(params.vmid), call = 'create'] = /\/(\d+)\/(config|resize|clone)$/.exec(path) ?? [];
+  const onGuest = (purpose: string, ...privileges: string[]): PrivilegeRequirement => ({
+    privileges,
+    paths: [`/vms/${vmid}`],
+    purpose,
+  });
+  const settingRequirements = (key: string, value: string): PrivilegeRequirement[] => {
+    // Replacing a network device also needs the privilege for its current bridge.
+    if (isNicKey(key))
+      return [
+        onGuest(key, 'VM.Config.Network'),
+        ...bridgeRequirements(key, value),
+        ...bridgeRequirements(key, existingConfig[key] ?? ''),
+      ];
+    if (!isDiskKey(kind, key))
+      return [
+        onGuest(key, ...(settings[kind].find(([names]) => names.test(key))?.[1] ?? ['VM.Config.Options'])),
+      ];
+    const source = sourceOf(value);
+    const isDrive = parsePropertyString(value).pairs.get('media') === 'cdrom';
+    return [
+      // The privilege for a cloud-init drive depends on the Proxmox version, so it is not checked.
+      ...(source?.kind === 'cloudinit' ? [] : [onGuest(key, isDrive ? 'VM.Config.CDROM' : 'VM.Config.Disk')]),
+      ...(source?.kind === 'new' && source.storage !== null ? [spaceRequirement(source.storage, key)] : []),
+    ];
+  };
+  switch (call) {
+    case 'resize':
+      return [
+        onGuest(String(params.disk), 'VM.Config.Disk'),
+        ...Object.entries(existingConfig).flatMap(([key, value]) =>
+          diskSpaceRequirements(kind, key, value, undefined),
+        ),
+      ];
+    case 'clone':
+      return [
+        onGuest(preflightMessages.forCloning(), 'VM.Clone'),
+        {
+          privileges: ['VM.Allocate'],
+          paths: [`/vms/${params.newid}`],
+          purpose: preflightMessages.forNewGuest(),
+        },
+        ...Object.entries(existingConfig).flatMap(([key, value]) =>
+          isNicKey(key)
+            ? bridgeRequirements(key, value)
+            : diskSpaceRequirements(kind, key, value, params.storage),
+        ),
+      ];
+    default: {
+      // A new container always gets a root volume, even if none is specified.
+      const hasDefaultRoot = call === 'create' && kind === 'lxc' && params.rootfs === undefined;
+      return [
+        ...(call === 'create' ? [onGuest(preflightMessages.forNewGuest(), 'VM.Allocate')] : []),
+        ...(hasDefaultRoot ? settingRequirements('rootfs', `${params.storage ?? 'local'}:4`) : []),
+        ...Object.entries(params)
+          .concat(cleared.map((key) => [key, '']))
+          .filter(([key]) => !notSettings.has(key))
+          .flatMap(([key, value]) => settingRequirements(key, String(value))),
+      ];
+    }
+  }
+}
+
+/** Since Proxmox VE 8, an interface needs SDN.Use on its bridge or on its VLAN of that bridge. */
+function bridgeRequirements(purpose: string, nic: string): PrivilegeRequirement[] {
+  const { pairs } = parsePropertyString(nic);
+  const [bridge, tag] = [pairs.get('bridge'), pairs.get('tag')];
+  if (bridge === undefined) return [];
+  const path = `/sdn/zones/localnetwork/${bridge}`;
+  const paths: PrivilegeRequirement['paths'] = tag === undefined ? [path] : [path, `${path}/${tag}`];
+  return [{ privileges: ['SDN.Use'], paths, purpose }];
+}
+
+/**
+ * Cloning or resizing a disk allocates space on the disk's own storage, unless a target storage is given. This also
+ * applies to linked clones.
+ */
+function diskSpaceRequirements(
+  kind: Kind,
+  key: string,
+  disk: string,
+  storage: unknown,
+): PrivilegeRequirement[] {
+  const { head, pairs } = parsePropertyString(disk);
+  const volid = head ?? pairs.get('file') ?? pairs.get('volume') ?? '';
+  const isCopied = pairs.get('media') !== 'cdrom' || /-cloudinit(?:\.\w+)?$/.test(volid);
+  return isDiskKey(kind, key) && isCopied && /^[^/:]+:/.test(volid)
+    ? [spaceRequirement(String(storage ?? volid.split(':', 1)[0]), key)]
+    : [];
+}
+
+function spaceRequirement(storage: string, purpose: string): PrivilegeRequirement {
+  return { privileges: ['Datastore.AllocateSpace'], paths: [`/storage/${storage}`], purpose };
+}
+
+/**
+ * Returns whether the token has a privilege on a path. Proxmox lists only paths with an ACL; privileges that
+ * propagate apply below them.
+ */
+function hasPrivilege(privilegesByPath: PvePermissions, path: string, privilege: string): boolean {
+  // The bridge may be a VNet in another zone, and its zone is not known here.
+  if (
+    privilege === 'SDN.Use' &&
+    [...privilegesByPath].some(([at, granted]) => isOtherZone(at) && granted.has(privilege))
+  )
+    return true;
+  const own = privilegesByPath.get(path);
+  if (own !== undefined) return own.has(privilege);
+  for (let parent = path; parent !== ''; ) {
+    parent = parent.slice(0, parent.lastIndexOf('/'));
+    const granted = privilegesByPath.get(parent);
+    if (granted !== undefined) return granted.get(privilege) === true;
+  }
+  // No listed path decides this, so leave the check to Proxmox.
+  return true;
+}
+
+function isOtherZone(path: string): boolean {
+  return /^\/sdn\/zones\/(?!localnetwork(?:\/|$))/.test(path);
+}

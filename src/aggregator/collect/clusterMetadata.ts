@@ -1,0 +1,126 @@
+import type { Clock } from '../../base/clock.ts';
+import {
+  fingerprintsByNode,
+  type NodeCertificates,
+  onlineNodes,
+  parseNodeCertificates,
+} from '../../pve/nodeCertificates.ts';
+import { parsePermissions } from '../../pve/permissions.ts';
+import type { ClusterTask } from '../history/historyStore.ts';
+import type { KnownMetadata } from '../model/buildContext.ts';
+import { missingPrivileges, missingRights } from '../model/missingPrivileges.ts';
+import { BackupFailureTracker, type BackupFailureTrackerOptions } from './backupFailureTracker.ts';
+import { SlowPoller } from './slowPoller.ts';
+import { UnexpectedStopDetector } from './unexpectedStopDetector.ts';
+
+/** How often the credential's privileges are read. */
+const privilegesIntervalMs = 3 * 60_000;
+
+/**
+ * Certificates last two years and are read rarely. One that is about to expire is read often, so that its alarm
+ * clears soon after renewal.
+ */
+const certificatesIntervalMs = 30 * 60_000;
+const expiringIntervalMs = 60_000;
+const expiringWithinMs = 14 * 24 * 3_600_000;
+
+interface Privileges {
+  readonly missingRights: NonNullable<KnownMetadata['missingRights']>;
+  readonly missingPrivileges: readonly string[];
+}
+
+export interface ClusterMetadataOptions extends BackupFailureTrackerOptions {
+  readonly clock: Clock;
+  /** Returns the responding node, or `null` if it is not known yet. */
+  readonly localNode: () => string | null;
+}
+
+/**
+ * Tracks slowly changing cluster data: the credential's privileges, node certificates, failed backups and unexpected
+ * stops. It is read in the background, and the next round adds it to the records.
+ */
+export class ClusterMetadata {
+  readonly stops = new UnexpectedStopDetector();
+  readonly #backups: BackupFailureTracker;
+  readonly #privileges: SlowPoller<Privileges>;
+  readonly #certificates: SlowPoller<NonNullable<KnownMetadata['certificates']>>;
+
+  readonly #localNode: ClusterMetadataOptions['localNode'];
+
+  constructor({ get, clock, localNode, guests }: ClusterMetadataOptions) {
+    this.#backups = new BackupFailureTracker({ get, guests });
+    this.#localNode = localNode;
+    this.#privileges = new SlowPoller<Privileges>({
+      clock,
+      intervalMs: () => privilegesIntervalMs,
+      read: async () => {
+        const permissions = parsePermissions(await get('/access/permissions'));
+        return permissions === null
+          ? null
+          : { missingRights: missingRights(permissions), missingPrivileges: missingPrivileges(permissions) };
+      },
+    });
+    this.#certificates = new SlowPoller({
+      clock,
+      intervalMs: ({ endMs }) =>
+        endMs !== null && endMs - clock.now() < expiringWithinMs
+          ? expiringIntervalMs
+          : certificatesIntervalMs,
+      read: async () => {
+        const nodes = await get('/nodes');
+        const known: (NodeCertificates & { readonly node: string })[] = [];
+        // Sequential, so that rounds are not delayed. The responding node comes first because it is the most likely
+        // to return the CA.
+        for (const node of new Set([localNode() ?? '', ...onlineNodes(nodes)])) {
+          const info = await get(`/nodes/${encodeURIComponent(node)}/certificates/info`).catch(() => null);
+          known.push({ node, ...parseNodeCertificates(info) });
+        }
+        const expirations = known.flatMap(({ node, presented: offered }) => {
+          const endS = offered?.notafter ?? null;
+          return endS === null ? [] : [{ node, endMs: endS * 1000 }];
+        });
+        const [first] = expirations.sort((a, b) => a.endMs - b.endMs);
+        return {
+          authority: known.find(({ authority }) => authority !== null)?.authority?.fingerprint ?? null,
+          byNode: fingerprintsByNode(nodes),
+          endMs: first?.endMs ?? null,
+          endNode: first?.node ?? null,
+        };
+      },
+    });
+  }
+
+  get known(): Omit<KnownMetadata, 'missedStarts'> {
+    return {
+      missingRights: this.#privileges.value?.missingRights ?? null,
+      missingPrivileges: this.#privileges.value?.missingPrivileges ?? [],
+      certificates: this.#certificates.value,
+      failedBackups: this.#backups.failed,
+      unaskedStops: this.stops.list,
+    };
+  }
+
+  /**
+   * Processes the task list that the timeline has read. The list is ignored if the credential cannot see other users'
+   * tasks, because failed backups and deliberate stops would be missing.
+   */
+  recordTasks(tasks: readonly ClusterTask[], nowMs: number): void {
+    if (this.#privileges.value?.missingRights.some(({ part }) => part === 'tasks') === true) return;
+    void this.#backups.update(tasks);
+    this.stops.evaluate(tasks, nowMs);
+  }
+
+  /** Reads whatever is due. Resolves when the privileges are read, because they determine what an empty list means. */
+  readDue(): Promise<void> {
+    if (this.#localNode() !== null) void this.#certificates.readIfDue();
+    return this.#privileges.readIfDue();
+  }
+
+  /** Reads privileges and certificates now, because the user may have just changed them. */
+  async readNow(): Promise<void> {
+    await Promise.all([
+      this.#privileges.readNow(),
+      this.#localNode() === null ? null : this.#certificates.readNow(),
+    ]);
+  }
+}

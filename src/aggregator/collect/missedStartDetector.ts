@@ -1,0 +1,127 @@
+import type { FleetRecords } from '../../contract/model/fleet.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
+import { stopsGuest } from '../../contract/model/unexpectedStop.ts';
+import { HttpFailure } from '../../http/httpFailure.ts';
+import { parseGuestHardware } from '../../pve/guestHardware.ts';
+import type { ClusterTask } from '../history/historyStore.ts';
+import { toClusterTasks } from '../history/taskEvents.ts';
+import { collectMessages } from './collectMessages.ts';
+import type { GuestConfigCache } from './guestConfigCache.ts';
+import type { GuestConfigView } from './guestConfigView.ts';
+import type { PlacedGuest } from './guestQueue.ts';
+
+/** How long a node may take to start its guests after booting, including their start delays. */
+const bootGraceS = 10 * 60;
+
+/**
+ * A missed guest is rechecked often, because its setting may have been changed. Any other guest can only become
+ * missed after it runs or its node reboots, which triggers a recheck. The longer interval covers changes that
+ * happened while polling was off.
+ */
+const refreshAfterMs = { missed: 30 * 60_000, fine: 6 * 60 * 60_000 };
+
+/** How many recent tasks are searched. Most of them are backups and consoles. */
+const taskLimit = 200;
+
+/** Proxmox task types that start a guest. */
+const startsGuest = /^(?:qm|vz)(?:start|resume)$/;
+
+/** Whether a task stops a guest on purpose. A backup may stop a guest, but starts it again. */
+const isDeliberateStop = (type: string): boolean => stopsGuest.test(type) && type !== 'vzdump';
+
+/**
+ * Detects guests that should start with their node (`onboot`) but are stopped, although no task has stopped them since the node
+ * booted. Only stopped guests that HA does not manage are checked.
+ */
+export class MissedStartDetector {
+  readonly #cache: GuestConfigCache;
+  readonly #view: GuestConfigView<boolean>;
+  /** The boot time of each online node, in epoch milliseconds. */
+  #bootTimes: ReadonlyMap<string, number> = new Map();
+
+  constructor(cache: GuestConfigCache) {
+    this.#cache = cache;
+    this.#view = cache.backgroundView<boolean>({
+      refreshAfterMs: (isMissed) => (isMissed ? refreshAfterMs.missed : refreshAfterMs.fine),
+      derive: (config, guest) => this.#isMissed(config, guest),
+    });
+  }
+
+  /** The VMIDs of the missed guests, in ascending order. */
+  get list(): readonly number[] {
+    return [...this.#view.entries]
+      .flatMap(([vmid, { value }]) => (value ? [vmid] : []))
+      .sort((a, b) => a - b);
+  }
+
+  /** Selects the guests to check from the cluster's latest records. */
+  update({ clusters, nodes, guests }: FleetRecords): void {
+    const nowMs = this.#cache.clock.now();
+    const before = this.#bootTimes;
+    this.#bootTimes = new Map(nodes.flatMap((node) => bootTimeOf(node, nowMs)));
+    // Without this privilege, nodes list only the token's own tasks, so deliberate stops cannot be seen.
+    const seesTasks = clusters[0]?.missingRights?.some(({ part }) => part === 'load') !== true;
+    const stopped = guests.filter(
+      (guest): guest is Guest & PlacedGuest => seesTasks && this.#isCandidate(guest),
+    );
+    this.#view.setGuests(stopped, {
+      online: new Set(this.#bootTimes.keys()),
+      isReadable: clusters[0]?.freshness.error === null,
+    });
+    // Uptimes are a few seconds old, so the computed boot time drifts. A real reboot moves it much further.
+    const hasRestarted = (node: string): boolean =>
+      (this.#bootTimes.get(node) ?? 0) - (before.get(node) ?? Number.POSITIVE_INFINITY) > bootGraceS * 500;
+    const toRecheck = stopped.filter(({ node }) => hasRestarted(node));
+    if (toRecheck.length > 0) this.#view.invalidate(toRecheck.map(({ vmid }) => vmid));
+  }
+
+  #isCandidate({ status, template, lock, haManaged, kind, node }: Guest): boolean {
+    return (
+      status === 'stopped' &&
+      !template &&
+      lock === null &&
+      haManaged === 'notManaged' &&
+      kind !== 'unknown' &&
+      node !== null &&
+      this.#bootTimes.has(node)
+    );
+  }
+
+  async #isMissed(config: unknown, { kind, node, vmid }: PlacedGuest): Promise<boolean | null> {
+    const configured = parseGuestHardware(kind, config);
+    if (configured === null) return null;
+    if (!configured.startsOnBoot) return false;
+    const bootedAtMs = this.#bootTimes.get(node) ?? 0;
+    // Tasks stay on the node that ran them, and a stopped guest may have been migrated.
+    let newest: ClusterTask | null = null;
+    for (const taskNode of new Set([node, ...this.#bootTimes.keys()])) {
+      const found = await this.#newestTask(taskNode, vmid).catch((error: unknown) => {
+        // Wrap errors from other nodes, so that only this guest backs off and not its whole node.
+        throw taskNode === node
+          ? error
+          : new Error(`could not read the tasks of ${taskNode}`, { cause: error });
+      });
+      if (found !== null && found.startMs > (newest?.startMs ?? 0)) newest = found;
+      if (newest !== null && newest.startMs > bootedAtMs && isDeliberateStop(newest.type)) return false;
+    }
+    // Without any start or stop task, the log is too short to show whether the guest was stopped on purpose.
+    return newest !== null;
+  }
+
+  /** Returns the newest task on a node that started or stopped a guest. */
+  async #newestTask(node: string, vmid: number): Promise<ClusterTask | null> {
+    const rows = await this.#cache.get(
+      `/nodes/${encodeURIComponent(node)}/tasks?vmid=${vmid}&source=all&limit=${taskLimit}`,
+    );
+    if (!Array.isArray(rows))
+      throw new HttpFailure('unexpectedShape', '', collectMessages.malformedTaskList());
+    return toClusterTasks(rows)
+      .filter(({ type }) => startsGuest.test(type) || isDeliberateStop(type))
+      .reduce<ClusterTask | null>((last, task) => (task.startMs > (last?.startMs ?? 0) ? task : last), null);
+  }
+}
+
+function bootTimeOf({ name, online, uptimeS }: ClusterNode, nowMs: number): [string, number][] {
+  return online === true && uptimeS !== null && uptimeS >= bootGraceS ? [[name, nowMs - uptimeS * 1000]] : [];
+}

@@ -1,0 +1,205 @@
+import type { Cluster } from '../../contract/model/cluster.ts';
+import type { FleetRecords } from '../../contract/model/fleet.ts';
+import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import { type Completeness, completenessOf, type WatchedList } from './completeness.ts';
+import { isSame, type LastState, type StateChange } from './historyStore.ts';
+import {
+  type Observation,
+  observeCluster,
+  observeGroup,
+  observeGuest,
+  observeLrm,
+  observeNode,
+  observeRequestedState,
+  observeRule,
+  observeService,
+} from './observe.ts';
+
+/** Derives timeline changes by comparing a cluster's records with the last known states. */
+
+/** The last known states of a cluster, by subject. */
+export type KnownStates = ReadonlyMap<string, LastState>;
+
+/**
+ * When each currently unreported subject or list was last reported. It is kept between comparisons, so that a change
+ * that is seen later is not dated as recent.
+ */
+export type LastReported = Map<string, number | null>;
+
+export interface Comparison {
+  readonly cluster: Cluster;
+  /** The names of offline nodes. Proxmox keeps reporting their guests' last status for minutes. */
+  readonly offlineNodes: ReadonlySet<string>;
+  readonly lastReported: LastReported;
+  /** The records to compare: the changed ones, or all of them if `isFull` is set. */
+  readonly records: Omit<FleetRecords, 'clusters'>;
+  /** Whether a subject that is absent from the records has been removed. */
+  readonly isFull: boolean;
+  /** The IDs of removed records. */
+  readonly removed: readonly string[];
+  /** The names of removed guests, by VMID. */
+  readonly removedNames: ReadonlyMap<number, string>;
+  readonly atMs: number;
+  /** The previous successful poll, or `null` if there was none. */
+  readonly afterMs: number | null;
+}
+
+interface ObservedList {
+  readonly list: WatchedList;
+  readonly observations: readonly Observation[];
+}
+
+const prefixes = { nodes: 'node:', guests: 'guest:', rules: 'rule:', groups: 'group:' } as const;
+const recordLists = {
+  nodes: 'nodes',
+  guests: 'guests',
+  services: 'resources',
+  rules: 'rules',
+  groups: 'groups',
+} as const;
+const kinds: Readonly<Record<WatchedList, FleetEventKind>> = {
+  nodes: 'node',
+  guests: 'guest',
+  services: 'service',
+  rules: 'rule',
+  groups: 'rule',
+};
+
+/** Returns the state changes in a snapshot, in no particular order. */
+export function compareCluster(known: KnownStates, comparison: Comparison): StateChange[] {
+  const { cluster, atMs, afterMs, lastReported } = comparison;
+  const completeness = completenessOf(cluster);
+  const changes: StateChange[] = [];
+  const record = (observed: Observation, isFirst: boolean, listReportedMs: number | null): void => {
+    const before = known.get(observed.subject);
+    if (observed.state === '') {
+      if (before !== undefined && !lastReported.has(observed.subject))
+        lastReported.set(observed.subject, listReportedMs);
+      if (before !== undefined || !isFirst) return;
+    }
+    const reportedMs = lastReported.get(observed.subject);
+    if (observed.state !== '') lastReported.delete(observed.subject);
+    if (before !== undefined && isSame(observed, before)) return;
+    const isFencing = observed.kind === 'node' && (observed.state === 'fence' || before?.state === 'fence');
+    changes.push({
+      ...observed,
+      kind: isFencing ? 'fencing' : observed.kind,
+      atMs,
+      afterMs: reportedMs === undefined ? listReportedMs : earliest(reportedMs, listReportedMs),
+      isSilent: before === undefined ? isFirst : before.state === '',
+    });
+  };
+
+  // These subjects always exist, so their first observation is not an event.
+  for (const observed of observeCluster(cluster, completeness)) record(observed, true, afterMs);
+  // The same applies here, because a new node or resource has its own event.
+  for (const node of comparison.records.nodes) record(observeLrm(node, completeness), true, afterMs);
+  for (const resource of comparison.records.resources)
+    record(observeRequestedState(resource, completeness), true, afterMs);
+  for (const { list, observations } of listsOf(known, comparison, completeness)) {
+    const all = `all:${list}`;
+    if (completeness[list] === 'none') {
+      if (!lastReported.has(all)) lastReported.set(all, afterMs);
+      continue;
+    }
+    const isFirst = !known.has(all);
+    // A partial list cannot serve as the baseline.
+    if (isFirst && (!comparison.isFull || completeness[list] !== 'whole')) continue;
+    const listReportedMs = lastReported.get(all) ?? afterMs;
+    for (const observed of observations) record(observed, isFirst, listReportedMs);
+    for (const change of findRemovals(known, comparison, completeness, list))
+      changes.push({ ...change, afterMs: listReportedMs });
+    lastReported.delete(all);
+    if (isFirst) changes.push(baselineMarker(all, atMs));
+  }
+  return changes;
+}
+
+function earliest(a: number | null, b: number | null): number | null {
+  return a === null || b === null ? null : Math.min(a, b);
+}
+
+function listsOf(
+  known: KnownStates,
+  { records, offlineNodes: lostNodes }: Comparison,
+  completeness: Completeness,
+): ObservedList[] {
+  const before = ({ vmid }: Guest): string => known.get(`guest:${vmid}`)?.state ?? '';
+  return [
+    { list: 'nodes', observations: records.nodes.map((node) => observeNode(node, completeness)) },
+    { list: 'services', observations: records.resources.map(observeService) },
+    {
+      list: 'guests',
+      observations: records.guests.map((guest) => observeGuest(guest, lostNodes, before(guest))),
+    },
+    { list: 'rules', observations: records.rules.map(observeRule) },
+    { list: 'groups', observations: records.groups.map(observeGroup) },
+  ];
+}
+
+/** Returns the subjects that were removed from a list. This requires a complete list from a quorate node. */
+function findRemovals(
+  known: KnownStates,
+  comparison: Comparison,
+  completeness: Completeness,
+  list: WatchedList,
+): StateChange[] {
+  const { records, isFull, removed, removedNames, atMs, afterMs } = comparison;
+  if (completeness.isQuorate !== true || completeness[list] !== 'whole') return [];
+  const existing = isFull
+    ? new Set(records[recordLists[list]].flatMap(({ id }) => subjectOfRecord(id) ?? []))
+    : null;
+  const missing =
+    existing === null
+      ? removed.flatMap((id) => subjectOfRecord(id) ?? [])
+      : [...known.keys()].filter((subject) => !existing.has(subject));
+  return missing.flatMap((subject): StateChange[] => {
+    const before = known.get(subject);
+    if (listOf(subject) !== list || before === undefined || before.state === 'removed') return [];
+    const vmid = /^(?:vm|ct|guest):(\d+)$/.exec(subject)?.[1];
+    return [
+      {
+        subject,
+        kind: kinds[list],
+        state: 'removed',
+        node: null,
+        atMs,
+        afterMs,
+        vmid: vmid === undefined ? null : Number(vmid),
+        name: removedNames.get(Number(vmid)) ?? null,
+        detail: null,
+        isSilent: false,
+      },
+    ];
+  });
+}
+
+/** Returns the list that a subject belongs to, or `null` for cluster-wide subjects. */
+function listOf(subject: string): WatchedList | null {
+  for (const list of ['nodes', 'guests', 'rules', 'groups'] as const)
+    if (subject.startsWith(prefixes[list])) return list;
+  return /^(vm|ct):/.test(subject) ? 'services' : null;
+}
+
+/** Record IDs have the format `kind:cluster/name`. */
+function subjectOfRecord(id: string): string | null {
+  const match = /^(node|guest|rule|group|ha):[^/]+\/(.+)$/.exec(id);
+  if (match?.[1] === undefined || match[2] === undefined) return null;
+  return match[1] === 'ha' ? match[2] : `${match[1]}:${match[2]}`;
+}
+
+function baselineMarker(subject: string, atMs: number): StateChange {
+  return {
+    subject,
+    kind: 'reading',
+    state: 'read',
+    node: null,
+    atMs,
+    afterMs: null,
+    vmid: null,
+    name: null,
+    detail: null,
+    isSilent: true,
+  };
+}

@@ -1,0 +1,75 @@
+import type { Cluster } from '../../contract/model/cluster.ts';
+import type { LastState, StateChange } from './historyStore.ts';
+
+/** Timeline events about the aggregator's own polling of a cluster. */
+
+/** Shorter gaps are not reported. They result from a restart or a long poll interval. */
+const minGapMs = 60_000;
+
+/** How many rounds must fail before the connection counts as lost. */
+const failuresForLost = 2;
+
+const pollingChange = {
+  lane: 'reading',
+  kind: 'reading',
+  node: null,
+  vmid: null,
+  name: null,
+  isSilent: false,
+} as const;
+
+/**
+ * Returns events that mark gaps in the timeline: `lost` when rounds fail, and `paused` when the cluster was not
+ * polled for a while. They do not describe the cluster itself.
+ *
+ * @param lastGoodMs the last successful poll by any aggregator before this round.
+ */
+export function pollingEvents(
+  known: LastState | undefined,
+  cluster: Cluster,
+  lastGoodMs: number | null,
+): StateChange[] {
+  const { freshness } = cluster;
+  if (freshness.error !== null) {
+    if (known === undefined || known.state !== 'read') return [];
+    if (freshness.consecutiveFailures < failuresForLost || freshness.lastAttemptMs === null) return [];
+    return [
+      {
+        ...pollingChange,
+        state: 'lost',
+        atMs: freshness.lastAttemptMs,
+        afterMs: lastGoodMs,
+        detail: freshness.error.code,
+        ...(lastGoodMs === null ? {} : { unlessSeenAfterMs: lastGoodMs }),
+      },
+    ];
+  }
+  const readMs = freshness.lastSuccessMs;
+  if (readMs === null) return [];
+  const read: StateChange = {
+    ...pollingChange,
+    state: 'read',
+    atMs: readMs,
+    afterMs: lastGoodMs,
+    detail: null,
+  };
+  if (known === undefined)
+    return [
+      { ...read, detail: 'began' },
+      { ...read, subject: 'began', isSilent: true },
+    ];
+  if (known.state !== 'read') return [read];
+  const maxGapMs = Math.max(minGapMs, 3 * (freshness.intervalMs ?? 0));
+  if (lastGoodMs === null || readMs - lastGoodMs <= maxGapMs) return [];
+  return [
+    {
+      ...pollingChange,
+      state: 'paused',
+      atMs: lastGoodMs,
+      afterMs: lastGoodMs,
+      detail: null,
+      unlessSeenAfterMs: lastGoodMs,
+    },
+    read,
+  ];
+}

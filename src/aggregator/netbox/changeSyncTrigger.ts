@@ -1,0 +1,142 @@
+import type { Clock } from '../../base/clock.ts';
+import type { Disposable } from '../../base/lifecycle.ts';
+import type { FleetRecords } from '../../contract/model/fleet.ts';
+import type { FleetCollector } from '../collector.ts';
+import { FleetSignatures } from './fleetSignatures.ts';
+import { GuestPoller } from './guestPoller.ts';
+import type { RunRequest } from './netboxRun.ts';
+import type { ResolvedNetBox } from './resolveNetBox.ts';
+import { SyncThrottle } from './syncThrottle.ts';
+
+/** The options in which a triggered sync differs from a full sync. */
+export type TriggeredRequest = Pick<RunRequest, 'startedBy'> &
+  Partial<Pick<RunRequest, 'subjects' | 'changed'>>;
+
+export interface ChangeSyncTriggerOptions {
+  readonly config: Pick<ResolvedNetBox, 'followChanges' | 'followOwnChanges'>;
+  readonly collector: FleetCollector;
+  readonly clock: Clock;
+  /**
+   * Starts a sync and returns whether it started.
+   *
+   * @param isPictureFresh true if the clusters do not need to be polled again
+   */
+  readonly update: (request: TriggeredRequest, isSnapshotFresh: boolean) => boolean;
+}
+
+/** If more guests and nodes change at once, a full sync is run instead. */
+const maxIncrementalChanges = 50;
+
+/**
+ * Delay between a change and the full sync that picks up its side effects and anything that Proxmox's lists do not
+ * show.
+ */
+const fullSyncDelayMs = 5 * 60_000;
+
+/** Triggers NetBox syncs after changes: an incremental sync right away, and one full sync later. */
+export class ChangeSyncTrigger implements Disposable {
+  readonly #options: ChangeSyncTriggerOptions;
+  readonly #signatures = new FleetSignatures();
+  readonly #throttle: SyncThrottle;
+  readonly #guestPoller: GuestPoller;
+  readonly #subscriptions: Disposable[] = [];
+  /**
+   * Guests and nodes that are not synced yet: those that Proxmox reports as changed, and those that the aggregator
+   * changed.
+   */
+  readonly #changed = new Set<string>();
+  readonly #ownChanges = new Set<string>();
+  #isFullSyncDue = false;
+  #syncTimer: Disposable | null = null;
+  #fullSyncTimer: Disposable | null = null;
+  #disposed = false;
+
+  constructor(options: ChangeSyncTriggerOptions) {
+    this.#options = options;
+    this.#throttle = new SyncThrottle(options.clock);
+    this.#guestPoller = new GuestPoller({
+      ...options,
+      onPoll: (guests) => this.#recordChanges({ nodes: [], guests }),
+    });
+  }
+
+  /** Starts watching the clusters. */
+  start(): void {
+    const { collector } = this.#options;
+    this.#signatures.update(collector.snapshot());
+    this.#subscriptions.push(
+      collector.watch(),
+      collector.onDidChange(({ upserted: { nodes, guests }, removed }) => {
+        this.#recordChanges({ nodes, guests: guests.map((guest) => this.#guestPoller.latest(guest)) });
+        if (this.#signatures.forget(removed)) this.#scheduleFullSync();
+      }),
+    );
+    this.#guestPoller.start();
+  }
+
+  /** Schedules a sync of guests (`vm:prod/105`) that the aggregator has changed. */
+  recordOwnChanges(subjects: readonly string[]): void {
+    const { followChanges, followOwnChanges } = this.#options.config;
+    // Proxmox's lists show some changes only after ten seconds, but its configurations show them immediately.
+    if (!(followChanges || followOwnChanges) || subjects.length === 0) return;
+    for (const subject of subjects) this.#ownChanges.add(subject);
+    this.#scheduleSync();
+  }
+
+  /** See {@link SyncThrottle.recordComparison}. */
+  recordComparison(durationMs: number): void {
+    this.#throttle.recordComparison(durationMs);
+  }
+
+  dispose(): void {
+    this.#disposed = true;
+    this.#syncTimer?.dispose();
+    this.#fullSyncTimer?.dispose();
+    this.#guestPoller.dispose();
+    for (const subscription of this.#subscriptions) subscription.dispose();
+  }
+
+  #recordChanges(observed: Pick<FleetRecords, 'nodes' | 'guests'>): void {
+    const changed = this.#signatures.update(observed);
+    for (const subject of changed) this.#changed.add(subject);
+    if (changed.length > 0) this.#scheduleSync();
+  }
+
+  #scheduleSync(): void {
+    if (this.#syncTimer !== null || this.#disposed) return;
+    this.#syncTimer = this.#options.clock.setTimeout(() => {
+      this.#syncTimer = null;
+      // Changes during a running sync are left for the next one.
+      if (!this.#update()) this.#scheduleSync();
+    }, this.#throttle.waitMs);
+  }
+
+  #update(): boolean {
+    const { config, collector, update } = this.#options;
+    const changed = [...new Set([...this.#changed, ...this.#ownChanges])];
+    const isIncremental = !this.#isFullSyncDue && changed.length <= maxIncrementalChanges;
+    const isRead = collector
+      .snapshot()
+      .clusters.every(({ freshness }) => freshness.lastSuccessMs !== null || freshness.error !== null);
+    const hasStarted = config.followChanges
+      ? update(
+          { ...(isIncremental ? { changed } : {}), startedBy: 'a change in Proxmox' },
+          isRead && this.#ownChanges.size === 0,
+        )
+      : update({ subjects: changed, startedBy: 'a change by this server' }, false);
+    if (!hasStarted) return false;
+    this.#changed.clear();
+    this.#ownChanges.clear();
+    this.#isFullSyncDue = false;
+    if (config.followChanges && isIncremental) this.#scheduleFullSync();
+    return true;
+  }
+
+  #scheduleFullSync(): void {
+    this.#fullSyncTimer ??= this.#options.clock.setTimeout(() => {
+      this.#fullSyncTimer = null;
+      this.#isFullSyncDue = true;
+      this.#scheduleSync();
+    }, fullSyncDelayMs);
+  }
+}

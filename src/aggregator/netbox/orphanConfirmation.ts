@@ -1,0 +1,38 @@
+import { createHash } from 'node:crypto';
+import type { OrphanedVm } from '../../netbox/plan.ts';
+import { isVmidFree } from '../changes/probe/vmidAvailability.ts';
+import type { ClusterApiClient } from '../clusterApiClient.ts';
+
+/**
+ * Returns the orphans whose VMID is free in their cluster. Proxmox's lists omit guests that the token cannot see, so
+ * a missing guest proves nothing. An orphan that cannot be checked is dropped.
+ */
+export async function confirmOrphans(
+  orphans: readonly OrphanedVm[],
+  clusters: readonly ClusterApiClient[],
+): Promise<OrphanedVm[]> {
+  const confirmed: OrphanedVm[] = [];
+  for (const guest of orphans) {
+    const cluster = clusters.find(({ key }) => key === guest.cluster);
+    if (cluster === undefined) continue;
+    const isDeleted = guest.isReplaced || (await isVmidFree(cluster, guest.vmid).catch(() => false));
+    if (isDeleted) confirmed.push(guest);
+  }
+  return confirmed;
+}
+
+/**
+ * Returns a code that identifies exactly these orphans, their state and their deletion previews, or `null` if there
+ * are none.
+ */
+export function sweepCodeOf(orphans: readonly OrphanedVm[]): string | null {
+  if (orphans.length === 0) return null;
+  const previewed = orphans.map(({ id, cluster, vmid, isMarked, deletion }) => [
+    id,
+    cluster,
+    vmid,
+    isMarked,
+    ...(isMarked ? [deletion.deletes, deletion.keeps] : []),
+  ]);
+  return createHash('sha256').update(JSON.stringify(previewed)).digest('hex').slice(0, 8);
+}

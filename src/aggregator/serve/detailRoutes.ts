@@ -1,0 +1,106 @@
+import type { Clock } from '../../base/clock.ts';
+import type { FleetRecords } from '../../contract/model/fleet.ts';
+import { routes } from '../../contract/routes.ts';
+import type { ClusterApiClient } from '../clusterApiClient.ts';
+import type { FleetCollector } from '../collector.ts';
+import { readFailedTasks } from '../details/failedTasks.ts';
+import type { FleetAddressIndex } from '../details/fleetAddressIndex.ts';
+import { readGuestBackups } from '../details/guestBackups.ts';
+import { readGuestFacts } from '../details/guestFacts.ts';
+import { readGuestSnapshot } from '../details/snapshotConfig.ts';
+import { readStorageDetail } from '../details/storageDetail.ts';
+import { apiErrorMessages } from './apiErrorMessages.ts';
+import { ReplyError, unknownCluster } from './replyError.ts';
+import type { RouteRegistrar } from './routeRegistrar.ts';
+
+export interface DetailRoutesOptions {
+  readonly collector: FleetCollector;
+  readonly addressIndex: FleetAddressIndex;
+  readonly clock: Clock;
+  /** The maximum age of the fleet data, and how long to wait for newer data. */
+  readonly maxAgeMs: number;
+  readonly waitMs: number;
+}
+
+/** Registers the routes for guest, storage and task details, which are read on demand. */
+export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailRoutesOptions): void {
+  const { collector, addressIndex, clock, maxAgeMs, waitMs } = options;
+
+  const freshCluster = async (
+    key: string,
+  ): Promise<{ readonly client: ClusterApiClient; readonly records: FleetRecords }> => {
+    const client = collector.apiClient(key);
+    if (client === null) throw unknownCluster();
+    await collector.ensureFresh(maxAgeMs, waitMs, key);
+    const records = collector.records(key);
+    if (records === null) throw unknownCluster();
+    return { client, records };
+  };
+
+  registrar.route(routes.guestFacts, async ({ params }) => {
+    const { client, records } = await freshCluster(params.cluster);
+    return readGuestFacts(client, records, params.vmid, clock);
+  });
+
+  registrar.route(routes.guestBackups, async ({ params }) => {
+    const { client, records } = await freshCluster(params.cluster);
+    return readGuestBackups(client, records, params.vmid, clock);
+  });
+
+  registrar.route(routes.guestSnapshot, async ({ params }) => {
+    const { client, records } = await freshCluster(params.cluster);
+    return readGuestSnapshot(client, records, params, clock);
+  });
+
+  registrar.route(routes.storageDetail, async ({ params, query }) => {
+    const { client, records } = await freshCluster(params.cluster);
+    const storage = records.storages.find(
+      ({ name, node }) => name === params.storage && (node === null || node === query.node),
+    );
+    const index = addressIndex.open(params.cluster);
+    if (storage === undefined || index === null)
+      throw ReplyError.application(
+        404,
+        query.node === undefined
+          ? apiErrorMessages.storageNotFound(params)
+          : apiErrorMessages.storageNotFoundOnNode({ ...params, node: query.node }),
+        apiErrorMessages.storageNotFoundHint(),
+      );
+    return readStorageDetail(
+      client,
+      records,
+      index,
+      { storage, timeframe: query.timeframe ?? 'week' },
+      clock,
+    );
+  });
+
+  registrar.route(routes.failedTasks, async ({ query }) => {
+    const { cluster, node, since } = query;
+    if (cluster !== undefined) await freshCluster(cluster);
+    else await collector.ensureFresh(maxAgeMs, waitMs);
+    const keys = cluster === undefined ? collector.readers.map(({ key }) => key) : [cluster];
+    const results = await Promise.all(
+      keys.flatMap((key) => {
+        const client = collector.apiClient(key);
+        const records = collector.records(key);
+        return client === null || records === null
+          ? []
+          : [readFailedTasks(client, records, { sinceS: since, node }, clock)];
+      }),
+    );
+    return {
+      serverTimeMs: clock.now(),
+      tasks: results.flatMap(({ tasks }) => tasks).sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0)),
+      unread: results.flatMap(({ unread }) => unread),
+      cut: results.flatMap(({ cut }) => cut),
+    };
+  });
+
+  registrar.route(routes.guestSearch, async ({ query }) => {
+    if (query.cluster !== undefined) await freshCluster(query.cluster);
+    else await collector.ensureFresh(maxAgeMs, waitMs);
+    const keys = query.cluster === undefined ? collector.readers.map(({ key }) => key) : [query.cluster];
+    return addressIndex.search(query.address, keys);
+  });
+}

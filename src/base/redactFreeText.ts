@@ -1,0 +1,78 @@
+import { redactText } from './redact.ts';
+import { redactionMessages } from './redactionMessages.ts';
+import { classifySecretSuffix, isSecretSetting, replaceValues } from './secretNames.ts';
+
+const placeholder = '[redacted]';
+
+/** Every form of a secret contains one of these, so most comments need no further search. */
+const mayHoldSecret = /[=:|$_-]|bearer|basic/i;
+
+/** The value after `password=` and the like, as in QEMU `args`. A switch is not a secret. */
+const settingValue = /(?!(?:on|off|yes|no|[01])\b)(?!\[redacted)[^\s,;]+/y;
+
+/** The content of a QEMU secret object. */
+const secretObject = /(\bsecret,(?:(?!secret,)\S){0,500}?\bdata=)[^\s,]+/gi;
+
+/** The rest of a password that contains a separator, unless another setting starts there. */
+const restOfValue = /\[redacted\][,;&"'](?![\w.-]{1,100}[=:])[^\s"'}\])]\S*/g;
+
+/** A row of a Markdown table with two cells. */
+const tableRow = /^(\|[ *]*(?:[\w.-]+ )*([\w.-]+)[ *]*\|)[^|\n]+\|[ \t]*$/gm;
+
+/** Password hashes and the aggregator's own API keys. */
+const secretPatterns = /\$(?:1|2[aby]|5|6|y)\$[\w./$=-]{8,}|\bpbx_[a-z0-9]{12}_[\w-]{10,}/g;
+
+/**
+ * Removes secrets from a value of a guest's configuration. Unlike {@link redactText}, it redacts every secret setting
+ * name.
+ */
+export function redactSettings(value: string): string {
+  return replaceValues(
+    redactText(value).replace(secretObject, `$1${placeholder}`),
+    ({ name }) => (isSecretSetting(name) ? settingValue : null),
+    placeholder,
+  );
+}
+
+/** Removes secrets from a text that a person wrote: notes, a description or a comment. */
+export function redactFreeText(text: string): string {
+  if (!mayHoldSecret.test(text)) return text;
+  return redactSettings(text)
+    .replace(secretPatterns, placeholder)
+    .replace(restOfValue, placeholder)
+    .replace(tableRow, (row, head: string, name: string) =>
+      classifySecretSuffix(name) === null ? row : `${head} ${placeholder} |`,
+    );
+}
+
+/**
+ * Returns the text to write to Proxmox for one that a client sent, which may be the redacted copy it was shown. Lines that the
+ * client left unchanged get their secrets back. Returns `null` if a placeholder would still replace a secret.
+ *
+ * @param stored the unredacted text that Proxmox has now.
+ */
+export function restoreRedacted(sent: string, stored: string | null | undefined): string | null {
+  if (stored == null || !isRedacted(sent) || sent.trim() === stored.trim()) return sent;
+  const shown = redactFreeText(stored);
+  if (shown === stored) return sent;
+  if (sent.trim() === shown.trim()) return stored;
+  const [storedLines, shownLines] = [stored.split('\n'), shown.split('\n')];
+  // If a secret spans several lines, the lines cannot be matched up.
+  if (storedLines.length !== shownLines.length) return null;
+  const lines = sent.split('\n').map((line) => {
+    if (!isRedacted(line)) return line;
+    const [original, ...others] = new Set(storedLines.filter((_, at) => shownLines[at] === line));
+    return others.length === 0 ? original : undefined;
+  });
+  return lines.includes(undefined) ? null : lines.join('\n');
+}
+
+/** The rejection for a text for which {@link restoreRedacted} returned `null`. */
+export const redactedTextRejection = {
+  code: 'text_redacted',
+  message: redactionMessages.placeholderOverwritesSecret({ placeholder }),
+} as const;
+
+function isRedacted(text: string): boolean {
+  return text.includes('[redacted');
+}

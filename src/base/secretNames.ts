@@ -1,0 +1,95 @@
+/*
+ * Recognizes the names of secrets. Logs, error messages, the audit log and guest configurations share this list. The
+ * names come from Proxmox, cloud-init, HTTP headers and settings.
+ */
+
+/** Terms that occur only in setting names. */
+const nameTerms =
+  'passw(?:or)?[dt]|passphrase|secret|api[-_]?key|private[-_]?key|ssh[-_]?(?:authorized[-_]?)?key';
+/** Terms that also occur in sentences: "invalid token: expired". */
+const sentenceTerms = 'token|credential';
+/** Header and cookie names, which are even more common in sentences. */
+const headerTerms = 'authorization|cookie|ticket';
+/** Terms that count only as a whole name or as its last part: `db_pw`, but not `passthrough`. */
+const shortTerms = 'pw|pwd|pass|otp';
+
+const anySecret = new RegExp(
+  `${nameTerms}|${sentenceTerms}|${headerTerms}|(?:^|[-_.])(?:${shortTerms})$`,
+  'i',
+);
+const anySetting = new RegExp(`${nameTerms}|${sentenceTerms}|(?:^|[-_.])(?:${shortTerms})$`, 'i');
+const endsInName = new RegExp(`(?:${nameTerms}|(?:^|[-_.])(?:pw|pwd))s?$`, 'i');
+const endsInWord = new RegExp(`(?:${sentenceTerms}|${headerTerms}|(?:^|[-_.])(?:pass|otp))s?$`, 'i');
+
+/** A shorter secret could be an ordinary word, and redacting every occurrence would damage unrelated text. */
+export const minSecretLength = 8;
+
+/** Returns whether a value stored under this name is a secret. */
+export function isSecretName(name: string): boolean {
+  return anySecret.test(name);
+}
+
+/** Like {@link isSecretName}, but ignores header names, which are common in text written by users. */
+export function isSecretSetting(name: string): boolean {
+  return anySetting.test(name);
+}
+
+/**
+ * Classifies the `name` of a `name: value` pair in a sentence: a definite secret name, a word that may be one, or
+ * neither.
+ */
+export function classifySecretSuffix(name: string): 'name' | 'word' | null {
+  if (endsInName.test(name)) return 'name';
+  return endsInWord.test(name) ? 'word' : null;
+}
+
+/** Regular expressions need memory for each character that they may backtrack over. */
+const maxTextLength = 1_000_000;
+
+/** Truncates a text to the length that is searched for secrets, so that unsearched text is never passed on. */
+export function truncateForSearch(text: string): string {
+  return text.length <= maxTextLength ? text : `${text.slice(0, maxTextLength)}…`;
+}
+
+/**
+ * A name and its separator, optionally with Markdown emphasis. It matches only at the start of a name, so a long name
+ * is scanned once.
+ */
+const setting = /(?<![\w.-])([\w.-]+)(?:(["'])|\*{1,2}|`)?\s*([:=])(?:\*{1,2}(?=[ \t]))?\s*/g;
+
+/** A name in a text and the separator before its value. */
+export interface Setting {
+  readonly name: string;
+  readonly isQuoted: boolean;
+  readonly separator: ':' | '=';
+}
+
+/**
+ * Replaces the values of settings in a text (`name=value`, `name: value`, `"name": "value"`) in a single pass.
+ *
+ * @param patternOf returns a sticky pattern for a setting's value, or `null` to keep the value.
+ */
+export function replaceValues(
+  text: string,
+  patternOf: (setting: Setting) => RegExp | null,
+  replacement: string,
+): string {
+  let result = '';
+  let copiedUpTo = 0;
+  setting.lastIndex = 0;
+  for (let found = setting.exec(text); found !== null; found = setting.exec(text)) {
+    const [, name = '', quote = '', separator] = found;
+    const value = patternOf({ name, isQuoted: quote !== '', separator: separator === '=' ? '=' : ':' });
+    if (value === null) continue;
+    const begin = setting.lastIndex;
+    value.lastIndex = begin;
+    if (value.exec(text) === null) continue;
+    result += text.slice(copiedUpTo, begin) + replacement;
+    copiedUpTo = value.lastIndex;
+    setting.lastIndex = copiedUpTo;
+  }
+  return result + text.slice(copiedUpTo);
+}
+
+/** A quoted string, for use in value patterns. */
+export const quotedValue = String.raw`"[^"\\]*(?:\\[\s\S][^"\\]*)*"|'[^'\\]*(?:\\[\s\S][^'\\]*)*'`;

@@ -1,0 +1,114 @@
+import type { OptionDeclarations, OptionsOf } from '../optionDeclarations.ts';
+
+/** Types for declaring an operation on a guest. */
+
+/** The guest properties that a Proxmox API call depends on. */
+export interface CallTarget {
+  readonly node: string;
+  readonly kind: 'qemu' | 'lxc';
+  readonly vmid: number;
+  /** `running`, `stopped`, …; `null` when not reported. */
+  readonly status: string | null;
+}
+
+/** Path template of a call. `{guest}` and `{node}` are the guest's and node's paths; other placeholders are options. */
+export type GuestCallPath = `{${'guest' | 'node'}}/${string}`;
+
+/** The Proxmox API call that performs an operation. */
+export interface GuestCall<Declared, Parameter extends string> {
+  /** Defaults to POST. */
+  readonly method?: 'PUT';
+  /** Whether the call is a DELETE request. */
+  readonly isDelete?: true;
+  /** The path may differ between VMs and containers. */
+  readonly path: GuestCallPath | Readonly<Record<CallTarget['kind'], GuestCallPath>>;
+  /** Allowed parameters. A call with any other parameter is rejected before it is sent. */
+  readonly parameters?: readonly Parameter[];
+  /** Returns the parameters that can be derived from the options and the guest. */
+  buildParams?(
+    options: OptionsOf<Declared>,
+    guest: CallTarget,
+  ): Readonly<Partial<Record<Parameter, string | number>>>;
+  /**
+   * Types of the tasks that the call starts; empty for synchronous calls. A request forwarded to HA has its own task
+   * type.
+   */
+  readonly taskTypes: readonly string[];
+}
+
+/**
+ * Declares an operation on a guest: its labels, options, preconditions and Proxmox API call. Request schemas, forms,
+ * menus, buttons and the allowlist of Proxmox calls are derived from it. Checks that need the live cluster are in
+ * `aggregator/changes/operations`.
+ */
+export interface GuestOperationDeclaration<
+  Takes extends OptionDeclarations = OptionDeclarations,
+  Parameter extends string = string,
+> {
+  /** Title of the command and button, such as "Shut Down". */
+  readonly title: string;
+  /** Start of the progress notification, which is followed by the guest, such as "Shutting down". */
+  readonly progressTitle: string;
+  readonly icon: string;
+  readonly command: `proxbox.guest.${string}`;
+  /** Position in the row and page menus; `null` for an operation that is offered only in a specific context. */
+  readonly menu: `${'2_operate' | '3_snapshots' | '3_upkeep'}@${number}` | null;
+  /** Whether the guest page has a button for the operation. */
+  readonly hasButton?: true;
+
+  readonly options: Takes;
+  /** Returns the initial values of the form. */
+  defaultOptions?(guest: { readonly name: string | null }, now: Date): Partial<OptionsOf<Takes>>;
+  /** Why the operation cannot apply to several guests. If set, the user picks one guest from the selection. */
+  readonly singleGuestReason?: string;
+
+  /** Run states in which the operation is allowed. Defaults to all. */
+  readonly allowedStates?: readonly string[];
+  /**
+   * Run states in which the operation is not allowed. Use this to allow it in all other states, including unknown
+   * ones.
+   */
+  readonly excludedStates?: readonly string[];
+  readonly supportsTemplates?: true;
+  /** Why containers do not support the operation. */
+  readonly containerRejection?: string;
+  /** Guest locks that the operation ignores. */
+  readonly ignoredLocks?: 'any' | 'suspended';
+  /** `never`: works without quorum. `ofHa`: needs quorum only for a guest that HA controls. Defaults to always. */
+  readonly needsQuorum?: 'never' | 'ofHa';
+  /**
+   * Proxmox forwards the operation to HA for an HA guest, so it fails while HA is frozen or the guest is in the error
+   * state.
+   */
+  readonly isForwardedToHa?: true;
+  /** The token needs one of these Proxmox privileges on the guest. */
+  readonly privileges: readonly string[];
+  /** Whether several guests are processed in descending VMID order, because dependencies usually have lower VMIDs. */
+  readonly runsInReverseOrder?: true;
+
+  /** Warning about the impact on the guest's users; `null` when there is none, in which case no confirmation is shown. */
+  readonly warning: string | null;
+  /** Returns the success message, such as "Started." */
+  successMessage(options: OptionsOf<Takes>): string;
+  /** Returns the message for a guest that is already in the desired state. Defaults to naming that state. */
+  noOpMessage?(options: OptionsOf<Takes>): string;
+
+  readonly call: GuestCall<Takes, Parameter>;
+  /** Whether the task can safely be canceled. */
+  readonly isCancellable?: true;
+  /** The lock that Proxmox sets during the operation and leaves behind if it is interrupted. */
+  readonly lock?: string;
+}
+
+/** The key permission that every guest operation requires. */
+export const guestPermission = 'operate_guests';
+
+/** Declares a guest operation and infers the types of its options. */
+export function declareGuestOperation<
+  const Declared extends OptionDeclarations,
+  const Parameter extends string = never,
+>(
+  declaration: GuestOperationDeclaration<Declared, Parameter>,
+): GuestOperationDeclaration<Declared, Parameter> {
+  return declaration;
+}

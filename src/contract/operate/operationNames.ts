@@ -1,0 +1,49 @@
+import type * as z from 'zod';
+import {
+  type GuestOperation,
+  guestOperationNames,
+  guestOperations,
+  isGuestOperation,
+} from './guest/guestOperations.ts';
+import { haGroupOperations, haRuleOperations } from './haConfigOperations.ts';
+import { haResourceOperations, haStackOperations } from './haOperations.ts';
+import { nodeOperations } from './nodeOperations.ts';
+import { optionsSchema } from './optionsSchema.ts';
+
+/** The names and option schemas of all operations. */
+
+/** Operations on nodes and HA, each with its option schema. */
+const nodeAndHaOperations = {
+  ...nodeOperations,
+  ...haResourceOperations,
+  ...haStackOperations,
+  ...haGroupOperations,
+  ...haRuleOperations,
+} as const;
+
+/** Built once, because a run can have a thousand steps. */
+const guestOptions: ReadonlyMap<string, z.ZodType> = new Map(
+  guestOperationNames.map((operation) => [operation, optionsSchema(guestOperations[operation].options)]),
+);
+
+/** The name of any operation that a step can perform. */
+export type OperationName = GuestOperation | keyof typeof nodeAndHaOperations;
+
+export const operationNames: readonly OperationName[] = [
+  ...guestOperationNames,
+  ...(Object.keys(nodeAndHaOperations) as (keyof typeof nodeAndHaOperations)[]),
+];
+
+const knownNames: ReadonlySet<string> = new Set(operationNames);
+
+/** Returns whether a run item is an operation rather than a change from an intent document. */
+export function isOperationName(op: string): op is OperationName {
+  return knownNames.has(op);
+}
+
+/** Returns the schema of an operation's options. */
+export function operationOptionsSchema(operation: OperationName): z.ZodType {
+  return isGuestOperation(operation)
+    ? (guestOptions.get(operation) ?? optionsSchema({}))
+    : nodeAndHaOperations[operation];
+}

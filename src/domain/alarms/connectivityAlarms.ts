@@ -1,0 +1,240 @@
+import { formatTime } from '../../base/formatTime.ts';
+import type { Message } from '../../base/messageCatalog.ts';
+import type { FleetError } from '../../contract/model/fleetError.ts';
+import type { ActionButton } from '../../contract/panels.ts';
+import { defaultTimedText } from '../../contract/timedText.ts';
+import type { ModelConnection } from '../model/connectedRecords.ts';
+import { describeMissingSections } from '../model/missingSections.ts';
+import { failureState } from '../states/failureStates.ts';
+import { connectionStateView, isRejection } from '../states/freshnessStates.ts';
+import { stateMessages } from '../states/stateMessages.ts';
+import { explainFleetError } from '../text/errorText.ts';
+import { type Alarm, alarmTextFields, clusterAlarm, labelMessage } from './alarm.ts';
+import type { AlarmContext } from './alarmContext.ts';
+import { alarmMessages } from './alarmMessages.ts';
+import { haSummaryRoute, refreshButton } from './bannerParts.ts';
+import { connectivityAlarmMessages as messages } from './connectivityAlarmMessages.ts';
+
+/** How long the first request may take before the server counts as unresponsive. */
+const firstResponseTimeoutMs = 10_000;
+/** How long a list may fail before its data counts as unknown: two polls at the default interval. */
+const briefFailureMs = 10_000;
+
+/** The impact text for each last known quorum state. */
+const lastQuorumImpacts = {
+  quorate: messages.lastSeenQuorate,
+  notQuorate: messages.lastSeenWithoutQuorum,
+  split: messages.lastSeenPartitioned,
+  standalone: null,
+  unknown: null,
+} as const;
+
+/** Returns the alarm for a cluster whose data is stale, was never loaded, or lacks the quorum status. */
+export function connectivityAlarms(input: AlarmContext): Alarm[] {
+  const { lastKnown, hasCurrentQuorumFailure: badQuorumIsCurrent } = input.context;
+  const { record, connection } = input.entry;
+  // Polling is paused on purpose, so the data is not missing.
+  if (connection.connection.state.kind === 'idle') return [];
+  const failure = connectionFailure(connection, input.nowMs);
+  if (failure !== null) return [unreachableAlarm(input, failure, true)];
+  if (lastKnown === null || lastKnown === 'noQuorum' || badQuorumIsCurrent) return [];
+  if (lastKnown === 'quorumUnknown') return [quorumUnknownAlarm(input)];
+  const { error, consecutiveFailures } = record.freshness;
+  const isFirstRead = lastKnown === 'neverRead' && error === null && consecutiveFailures === 0;
+  return isFirstRead ? [] : [unreachableAlarm(input, error, false)];
+}
+
+/** @param isServers whether the connection to the server failed, rather than the server's connection to the cluster. */
+function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServerFailure: boolean): Alarm {
+  const { entry, context, nowMs } = input;
+  const { readAtMs, freshness } = context;
+  const { record, connection } = entry;
+  const dataAgeNote = readAtMs === null ? '' : messages.dataFrom({ time: formatTime(readAtMs) });
+  const common = { cost: unknownGuestsImpact(input) ?? lastQuorumImpacts[record.quorum.state] };
+  if (error === null)
+    return clusterAlarm(entry, {
+      ...common,
+      kind: 'unreachable',
+      tone: 'fail',
+      icon: freshness.icon,
+      condition: messages.noData,
+      sinceMs: readAtMs ?? failedSinceMs(input),
+      explanation: `${messages.noDataExplanation()} ${dataAgeNote}`.trimEnd(),
+      nextStep: freshness.nextStep ?? '',
+      actions: [testButton(connection)],
+    });
+  const {
+    summary: what,
+    cause: why,
+    nextStep: next,
+    buttons,
+  } = explain(error, connection, nowMs, isServerFailure ? undefined : record.name);
+  const isRejected = isRejection(error.code);
+  const state = failureState(error, null, nowMs);
+  return clusterAlarm(entry, {
+    ...common,
+    kind: isRejected ? 'connection' : 'unreachable',
+    tone: isRejected ? toneOf(error) : 'fail',
+    icon: state.icon,
+    condition: isRejected ? labelMessage(state) : messages.unreachable,
+    ...(isRejected ? { timedCondition: defaultTimedText(state.label) } : {}),
+    sinceMs: isRejected ? null : (readAtMs ?? failedSinceMs(input)),
+    explanation: [
+      isServerFailure || isRejected ? '' : describeFailingAddresses(record),
+      what,
+      why ?? '',
+      dataAgeNote,
+    ]
+      .filter((part) => part !== '')
+      .join(' '),
+    nextStep: next,
+    actions: buttons,
+  });
+}
+
+/** States that all addresses have failed. The error names only one, which would suggest the failure of a single node. */
+function describeFailingAddresses({ endpoints }: AlarmContext['entry']['record']): string {
+  const isAll = endpoints.length > 1 && endpoints.every(({ state }) => state === 'failing');
+  return isAll ? messages.allAddressesFail({ count: endpoints.length }) : '';
+}
+
+function quorumUnknownAlarm(input: AlarmContext): Alarm {
+  const { quorum } = input.context;
+  return clusterAlarm(input.entry, {
+    kind: 'unreachable',
+    tone: 'fail',
+    icon: 'question',
+    condition: messages.quorumUnknown,
+    sinceMs: failedSinceMs(input),
+    impact: unknownGuestsImpact(input),
+    explanation: quorum.explanation,
+    nextStep: quorum.nextStep ?? '',
+    actions: [testButton(input.entry.connection)],
+  });
+}
+
+function unknownGuestsImpact({ source, entry }: AlarmContext): Message | null {
+  const guests = source.index(entry.id).tallies.guest.total;
+  return guests === 0 ? null : messages.guestsUnknown.message({ count: guests });
+}
+
+/** Returns when the lists that report quorum started to fail, on the local clock. */
+function failedSinceMs({ source, entry }: AlarmContext): number | null {
+  const { freshness, sections } = entry.record;
+  const errors = [freshness.error, sections.status.error, sections.haStatus.error];
+  const times = errors.flatMap((error) => error?.sinceMs ?? []);
+  return times.length === 0 ? null : source.toLocalTime(entry.connection.id, Math.min(...times));
+}
+
+function testButton({ id }: ModelConnection): ActionButton {
+  return {
+    label: alarmMessages.testConnection(),
+    action: { kind: 'connection', connectionId: id, verb: 'test' },
+  };
+}
+
+/** Returns the error that broke the connection to the server; `null` if it works or has failed only briefly. */
+function connectionFailure({ connection: { state } }: ModelConnection, nowMs: number): FleetError | null {
+  if (state.kind !== 'waiting' && state.kind !== 'halted') return null;
+  const { error } = state;
+  const isBrief = error.sinceMs !== null && nowMs - error.sinceMs < briefFailureMs;
+  return isBrief && !isRejection(error.code) ? null : error;
+}
+
+/** The lists that report nodes and HA resources. */
+const haSections = ['status', 'haStatus', 'haResources'] as const;
+
+/** Returns the alarm for missing data about nodes and HA resources. A single failed poll is ignored. */
+export function incompleteDataAlarms({
+  source,
+  entry,
+  hasOfflineNodes: hasLostNodes,
+  nowMs,
+}: AlarmContext): Alarm[] {
+  const { record, connection } = entry;
+  const serverMs = nowMs - source.clockOffsetMs(connection.id);
+  const missing = haSections.flatMap((name) => {
+    const sinceMs = record.sections[name].error?.sinceMs ?? null;
+    return sinceMs !== null && serverMs - sinceMs < briefFailureMs
+      ? []
+      : describeMissingSections(record, [name]);
+  });
+  // Resources on an offline node are unknown for that reason, and the node has its own alarm.
+  const unknown = hasLostNodes ? 0 : source.index(entry.id).tallies.ha.count('unknown');
+  if (missing.length === 0 && unknown === 0) return [];
+  return [
+    clusterAlarm(entry, {
+      kind: 'partUnread',
+      tone: 'unknown',
+      icon: 'question',
+      condition: messages.haIncomplete,
+      impact: unknown === 0 ? null : messages.haResourcesUnknown.message({ count: unknown }),
+      explanation: missing.length === 0 ? messages.haResourcesUnknownExplanation() : missing.join(' '),
+      nextStep: messages.haIncompleteNextStep(),
+      actions: [refreshButton],
+    }),
+  ];
+}
+
+/** Returns the alarm for a connection that has not reported any cluster; `null` if it has no problem. */
+export function connectionAlarm(connection: ModelConnection, nowMs: number): Alarm | null {
+  const { state } = connection.connection;
+  const id = `connection:${connection.id}`;
+  const common = {
+    id: `connection ${id}`,
+    about: id,
+    connectionId: connection.id,
+    clusterId: null,
+    guests: [],
+    isRecoveryFinished: false,
+    acknowledged: null,
+  };
+  if (state.kind === 'connecting' && nowMs - state.sinceMs > firstResponseTimeoutMs)
+    return {
+      ...common,
+      kind: 'connection',
+      tone: 'warn',
+      icon: 'debug-disconnect',
+      subject: null,
+      ...alarmTextFields(messages.noResponse, null),
+      sinceMs: state.sinceMs,
+      explanation: messages.noResponseExplanation(),
+      nextStep: stateMessages.testConnection(),
+      actions: [testButton(connection)],
+    };
+  if (state.kind !== 'waiting' && state.kind !== 'halted') return null;
+  const text = explain(state.error, connection, nowMs);
+  const view = connectionStateView(state, nowMs);
+  return {
+    ...common,
+    kind: 'connection',
+    tone: toneOf(state.error),
+    icon: view.icon,
+    subject: null,
+    ...alarmTextFields(labelMessage(view), messages.clustersNotMonitored),
+    timedCondition: defaultTimedText(view.label),
+    sinceMs: isRejection(state.error.code) ? null : state.error.sinceMs,
+    explanation: [text.summary, text.cause ?? ''].filter((part) => part !== '').join(' '),
+    nextStep: text.nextStep,
+    actions: text.buttons,
+  };
+}
+
+/** An error is critical if it persists until the user fixes it. */
+function toneOf(error: FleetError): 'fail' | 'warn' {
+  return failureState(error, null, 0).tone === 'fail' ? 'fail' : 'warn';
+}
+
+function explain(error: FleetError, connection: ModelConnection, nowMs: number, clusterName?: string) {
+  const { state, capabilities } = connection.connection;
+  return explainFleetError(error, {
+    connectionName: connection.name,
+    connectionId: connection.id,
+    clusterName,
+    isOnAggregator: connection.kind === 'aggregator',
+    serverVersion: capabilities?.version,
+    retryAtMs: state.kind === 'waiting' ? state.retryAtMs : null,
+    nowMs,
+    route: error.code === 'notOffered' ? haSummaryRoute : undefined,
+  });
+}

@@ -1,0 +1,155 @@
+import type { ClusterNode } from '../../contract/model/node.ts';
+import type { HaResource } from '../../contract/model/placement.ts';
+import type { ClusterEntry } from '../model/connectedRecords.ts';
+import type { NodeOutage } from '../model/nodeOutages.ts';
+import { isRecoverable, requestedStateOf } from '../states/haResourceStates.ts';
+import { nameText } from '../text/labels.ts';
+import type { AlarmGuest } from './alarm.ts';
+import type { AlarmContext } from './alarmContext.ts';
+import type { AlarmSource } from './alarmSource.ts';
+import { failoverOf } from './failover.ts';
+import { byVmid, namesOf, resourceNames } from './guestNames.ts';
+import { describeGuestStorages } from './guestStorages.ts';
+import { recoveryMessages } from './recoveryMessages.ts';
+import type { RecoveryStatus } from './recoveryText.ts';
+
+/** The guests affected by offline nodes. */
+export interface OfflineNodeGuests extends RecoveryStatus {
+  /** The guests that are down, sorted by VMID. */
+  readonly down: readonly DownGuest[];
+  /** Whether HA still has to recover a resource from these nodes. */
+  readonly isWaiting: boolean;
+}
+
+/** Collects the guests of the named nodes and their predicted outcomes. Nodes that are online are skipped. */
+export function offlineNodeGuests(
+  { source, entry }: AlarmContext,
+  names: readonly string[],
+): OfflineNodeGuests {
+  const nodes = names.flatMap((name) => {
+    const id = source.nodeId(entry.id, name);
+    const [node, outage] = [source.node(id), source.outageOf(id)];
+    if (node === undefined || outage === undefined) return [];
+    const resources = resourcesOn(source, entry, node, outage);
+    return {
+      id,
+      resources,
+      ...guestsOn(source, entry, node, outage, resources),
+      ...movedFrom(source, node, outage),
+    };
+  });
+  const sum = (field: 'unsure' | 'all' | 'running'): number =>
+    nodes.reduce((count, node) => count + node[field], 0);
+  const resources = nodes.flatMap((node) => node.resources);
+  const remaining = nodes.flatMap((node) => node.down).sort(byVmid);
+  const starting = nodes.flatMap((node) => node.starting);
+  const managed = new Map(
+    resources.map((item) => [
+      item.sid,
+      { name: nameText(item.name ?? item.sid), detailedName: nameWithBlockingState(item) },
+    ]),
+  );
+  const outcomes = source.recoveryPrediction(entry.id)?.outcomes;
+  const recoveries = nodes.flatMap(({ id }) => failoverOf(source, entry, id)?.recovery.atMs ?? []);
+  return {
+    down: [...remaining, ...starting].sort(byVmid),
+    isWaiting: resources.some(isRecoverable),
+    outcomes: outcomes === undefined ? null : [...outcomes.values()].filter(({ sid }) => managed.has(sid)),
+    managed,
+    failingStorages: describeGuestStorages(
+      { source, entry },
+      remaining.filter(({ isManaged }) => isManaged).map(({ id }) => id),
+      'fail',
+    ),
+    unmanaged: remaining.filter(({ isManaged }) => !isManaged).map(({ name }) => name),
+    unknownCount: sum('unsure'),
+    moved: { all: sum('all'), running: sum('running'), starting: starting.length },
+    // Only the latest time holds for all nodes.
+    recoveryAtMs: recoveries.length === 0 ? null : Math.max(...recoveries),
+  };
+}
+
+/** Returns the name of a resource, with its actual or requested state if that keeps HA from starting it. */
+function nameWithBlockingState(resource: HaResource): string {
+  const name = nameText(resource.name ?? resource.sid);
+  const requested = requestedStateOf(resource);
+  if (isRecoverable(resource) || requested === null) return name;
+  return requested === 'started'
+    ? recoveryMessages.withState({ name, state: nameText(resource.state ?? '') })
+    : recoveryMessages.withRequestedState({ name, state: nameText(requested) });
+}
+
+/** Returns the HA resources on an offline node that were or should be running. */
+function resourcesOn(
+  source: AlarmSource,
+  entry: ClusterEntry,
+  node: ClusterNode,
+  outage: NodeOutage,
+): HaResource[] {
+  return [...source.index(entry.id).resourcesOn(node.name)].flatMap((item) => {
+    const resource = source.resource(item);
+    const ran =
+      resource?.vmid == null ? false : outage.runningGuests.has(source.guestId(entry.id, resource.vmid));
+    return resource !== undefined && (ran || isRecoverable(resource)) ? [resource] : [];
+  });
+}
+
+/**
+ * Counts the guests that were running on an offline node and have been moved. Those that HA has not started yet are
+ * still down.
+ */
+function movedFrom(
+  source: AlarmSource,
+  node: ClusterNode,
+  { runningGuests: ran }: NodeOutage,
+): { readonly all: number; readonly running: number; readonly starting: readonly DownGuest[] } {
+  const moved = [...ran].filter((id) => nodeOf(source, id) !== node.name);
+  const starting: DownGuest[] = [];
+  let running = 0;
+  for (const id of moved) {
+    const resource = source.resource(source.resourceIdOf(id) ?? '');
+    const guest = source.guest(id);
+    if (resource === undefined ? guest?.status === 'running' : resource.state === 'started') running += 1;
+    else if (resource !== undefined && guest !== undefined && isRecoverable(resource))
+      starting.push({ id, ...namesOf(guest), isManaged: true });
+  }
+  return { all: moved.length, running, starting };
+}
+
+/** Returns the node of a guest. The HA status reflects a move earlier than the guest list does. */
+function nodeOf(source: AlarmSource, id: string): string | null {
+  return source.resource(source.resourceIdOf(id) ?? '')?.node ?? source.guest(id)?.node ?? null;
+}
+
+interface DownGuest extends AlarmGuest {
+  readonly isManaged: boolean;
+}
+
+/**
+ * Returns the guests that are down with their node, and the number that may be. HA resources whose guest is not
+ * listed count too.
+ */
+function guestsOn(
+  source: AlarmSource,
+  { id: clusterId }: ClusterEntry,
+  node: ClusterNode,
+  outage: NodeOutage,
+  resources: readonly HaResource[],
+): { readonly down: readonly DownGuest[]; readonly unknownCount: number } {
+  const down: DownGuest[] = [];
+  let unknownCount = 0;
+  const managed = new Set(resources.map(({ vmid }) => vmid));
+  for (const id of source.index(clusterId).guestsOn(node.name)) {
+    const guest = source.guest(id);
+    if (guest === undefined || guest.template || nodeOf(source, id) !== node.name) continue;
+    const isManaged = managed.has(guest.vmid);
+    if (outage.runningGuests.has(id) || isManaged) down.push({ id, ...namesOf(guest), isManaged });
+    else if (guest.status === 'unknown' && !outage.stoppedGuests.has(id)) unknownCount += 1;
+  }
+  for (const resource of resources) {
+    const id = resource.vmid === null ? resource.id : source.guestId(clusterId, resource.vmid);
+    if (source.guest(id) !== undefined) continue;
+    down.push({ id, ...resourceNames(resource), isManaged: true });
+  }
+  return { down: down.sort(byVmid), unknownCount };
+}

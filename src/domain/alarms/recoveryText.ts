@@ -1,0 +1,96 @@
+import { formatNameList } from '../../base/format.ts';
+import { formatTime } from '../../base/formatTime.ts';
+import { plainText } from '../../base/text.ts';
+import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
+import { recoveryMessages as messages } from './recoveryMessages.ts';
+
+/** The status of the guests and HA resources on an offline node. */
+export interface RecoveryStatus {
+  /** The predicted outcomes of its HA resources; `null` until the prediction is available. */
+  readonly outcomes: readonly ResourceOutcome[] | null;
+  /** Its HA resources that were or should be running, by sid. `detailedName` includes the state that keeps HA from starting one. */
+  readonly managed: ReadonlyMap<string, { readonly name: string; readonly detailedName: string }>;
+  /** The failing storages that hold their disks; `null` if there are none. */
+  readonly failingStorages: string | null;
+  /** The names of the non-HA guests that were running on it. */
+  readonly unmanaged: readonly string[];
+  /** How many of its running guests were moved to other nodes, and how many of those are running or starting. */
+  readonly moved: { readonly all: number; readonly running: number; readonly starting: number };
+  /** The number of guests for which it is unknown whether they were running. */
+  readonly unknownCount: number;
+  /** When HA will recover its resources, in epoch milliseconds; `null` if there is nothing to recover. */
+  readonly recoveryAtMs: number | null;
+}
+
+const maxNames = 3;
+
+/** Describes what has happened and what will happen to the guests of an offline node. */
+export function describeRecovery(status: RecoveryStatus, nowMs: number): string {
+  const sentences = [
+    ...describeMovedGuests(status),
+    ...describeHaGuests(status, nowMs),
+    ...describeOtherGuests(status),
+  ];
+  return sentences.length === 0 ? messages.noGuests() : sentences.join(' ');
+}
+
+function describeMovedGuests({ moved: { all, running, starting } }: RecoveryStatus): string[] {
+  const count = all - starting;
+  const recovered =
+    running === count ? messages.recovered({ count }) : messages.partlyRecovered({ running, count });
+  return [
+    ...(count === 0 ? [] : [recovered]),
+    ...(starting === 0 ? [] : [messages.starting({ count: starting })]),
+  ];
+}
+
+function describeHaGuests(status: RecoveryStatus, nowMs: number): string[] {
+  const { outcomes, managed } = status;
+  if (managed.size === 0) return [];
+  if (outcomes === null) return [messages.calculating({ count: managed.size })];
+  const recovering = outcomes.filter(({ fate }) => fate === 'recovers');
+  const blocked = outcomes.filter(
+    ({ fate }) => fate !== 'recovers' && fate !== 'stays' && fate !== 'takenOver',
+  );
+  const predicted = new Set([...recovering, ...blocked].map(({ sid }) => sid));
+  const skipped = [...managed].flatMap(([sid, { detailedName }]) =>
+    predicted.has(sid) ? [] : [detailedName],
+  );
+  return [
+    ...describeRestarts(
+      recovering.map(({ sid }) => managed.get(sid)?.name ?? sid),
+      status,
+      nowMs,
+    ),
+    ...blocked.slice(0, maxNames).map(describeBlockedGuest),
+    ...(blocked.length > maxNames ? [messages.moreNotRecoverable({ count: blocked.length - maxNames })] : []),
+    ...(skipped.length === 0 ? [] : [messages.notStartedByHa({ names: formatNameList(skipped, maxNames) })]),
+  ];
+}
+
+function describeRestarts(
+  names: readonly string[],
+  { recoveryAtMs, failingStorages }: RecoveryStatus,
+  nowMs: number,
+): string[] {
+  if (names.length === 0) return [];
+  const guests = { count: names.length, names: formatNameList(names, maxNames) };
+  const caveat = failingStorages === null ? [] : [messages.storageMayPrevent({ storages: failingStorages })];
+  if (recoveryAtMs === null) return [messages.willRestart(guests), ...caveat];
+  const format = recoveryAtMs > nowMs ? messages.willRestartAt : messages.restartOverdue;
+  return [format({ ...guests, time: formatTime(recoveryAtMs) }), ...caveat];
+}
+
+function describeBlockedGuest({ name, sid, fate, why }: ResourceOutcome): string {
+  const format =
+    fate === 'unknown' ? messages.uncertain : fate === 'waits' ? messages.waiting : messages.notRecoverable;
+  return plainText(format({ name: name ?? sid, reason: why ?? '' }).trimEnd(), 220);
+}
+
+function describeOtherGuests({ unmanaged, unknownCount }: RecoveryStatus): string[] {
+  const count = unmanaged.length;
+  return [
+    ...(count === 0 ? [] : [messages.unmanaged({ count, names: formatNameList(unmanaged, maxNames) })]),
+    ...(unknownCount === 0 ? [] : [messages.unknownGuests({ count: unknownCount })]),
+  ];
+}

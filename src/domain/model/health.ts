@@ -1,0 +1,209 @@
+import type { Guest } from '../../contract/model/guest.ts';
+import type { DrainProgress } from '../../contract/model/maintenance.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
+import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
+import type { ClusterStorage } from '../../contract/model/storage.ts';
+import { isNearlyFull } from '../../contract/model/storageRisk.ts';
+import { type StateView, type Tone, toneRank, tones } from '../../contract/stateView.ts';
+import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
+import { type GuestContext, guestCategory, guestState, lockState } from '../states/guestStates.ts';
+import {
+  haResourceState,
+  isTimeDependent,
+  type ResourceContext,
+  resourceCategory,
+} from '../states/haResourceStates.ts';
+import { haStackStateMessages } from '../states/haStackStateMessages.ts';
+import { type LrmContext, lrmState } from '../states/haStackStates.ts';
+import { nodeStateMessages } from '../states/nodeStateMessages.ts';
+import {
+  isNodeOffline,
+  isRejoiningHa,
+  nodeState,
+  noStatisticsState,
+  type ShutdownMode,
+} from '../states/nodeStates.ts';
+import { groupState, type PlacedMember, ruleState, ruleViolations } from '../states/placementStates.ts';
+import { rollUpCategory } from '../states/rollUpCategory.ts';
+import { rollUpMessages } from '../states/rollUpMessages.ts';
+import { isProblemTone, stateView, worstState } from '../states/states.ts';
+import { type StorageContext, storageState } from '../states/storageStates.ts';
+
+/** The kinds of records that belong to a cluster. */
+export type MemberKind = 'node' | 'group' | 'rule' | 'ha' | 'storage' | 'guest';
+export const memberKinds = [
+  'node',
+  'group',
+  'rule',
+  'ha',
+  'storage',
+  'guest',
+] as const satisfies MemberKind[];
+
+/**
+ * The health of a record, assuming that its cluster is quorate and the data is fresh. The cluster context decides
+ * whether it is displayed as current or as last known.
+ */
+export interface Health {
+  readonly state: StateView;
+  /** The category under which summaries count the record; `null` if they do not mention it. */
+  readonly category: string | null;
+  /** Whether the health can change with time alone. */
+  readonly isTimeDependent: boolean;
+  /** Guests only: the label of the run state, even if `state` shows something else, such as a lock. */
+  readonly runState?: string;
+}
+
+/** The inputs for a node's health that its own record does not contain. */
+export interface NodeHealthContext extends LrmContext {
+  readonly resources: number;
+  readonly pendingResources: number | null;
+  /** False if the server reports no LRM status at all. Otherwise, a missing LRM status is a problem. */
+  readonly isLrmReported: boolean;
+  readonly drain: DrainProgress | null;
+  readonly unmanaged: number;
+  readonly shutdown?: ShutdownMode | null;
+}
+
+/** Evaluates the health of a node, including its LRM. */
+export function evaluateNode(node: ClusterNode, context: NodeHealthContext): Health {
+  const own = nodeState(node, context);
+  // The LRM adds information only on a healthy member. On an offline node, it is unresponsive for the same reason.
+  const state =
+    isNodeOffline(node) === false && own.tone === 'calm'
+      ? worstState(noStatisticsState(node) ?? own, worstWithLrm(node, own, context))
+      : own;
+  return { state, category: nodeCategory(node, state), isTimeDependent: context.shutdown != null };
+}
+
+function worstWithLrm(node: ClusterNode, own: StateView, context: NodeHealthContext): StateView {
+  if (node.lrm === null) return context.haUsed && context.isLrmReported ? noLrmStatusState : own;
+  return worstState(own, lrmState(node.lrm, context));
+}
+
+const noLrmStatusState = stateView(
+  nodeStateMessages.noLrmStatus,
+  'unknown',
+  'question',
+  nodeStateMessages.noLrmStatusExplanation(),
+  haStackStateMessages.checkLrmService(),
+);
+
+function nodeCategory(node: ClusterNode, state: StateView): string | null {
+  if (node.haState === 'fence') return rollUpMessages.beingFenced();
+  if (isRejoiningHa(node)) return rollUpMessages.rejoining();
+  if (isInMaintenance(node) === true) {
+    if (state.tone === 'held') return rollUpMessages.inMaintenance();
+    if (node.online === true) return rollUpMessages.drainBlocked();
+  }
+  if (isNodeOffline(node) === true && state.tone !== 'warn')
+    return node.haState === 'gone' ? rollUpMessages.removed() : rollUpMessages.offline();
+  return state.tone === 'calm' || state.tone === 'off' ? null : rollUpCategory(state);
+}
+
+/** Evaluates the health of an HA resource. */
+export function evaluateResource(resource: HaResource, context: ResourceContext): Health {
+  const state = haResourceState(resource, context);
+  return {
+    state,
+    category: resourceCategory(resource, state),
+    isTimeDependent: isTimeDependent(resource, context),
+  };
+}
+
+/** Evaluates the health of a guest from its run state and its lock. */
+export function evaluateGuest(guest: Guest, context: GuestContext): Health {
+  const run = guestState(guest, context);
+  const lock = lockState(guest.lock);
+  const state = lock === null ? run : worstState(run, lock);
+  return { state, category: guestCategory(run), isTimeDependent: false, runState: run.label };
+}
+
+/** Evaluates the health of an HA rule from the placement of its resources. */
+export function evaluateRule(rule: HaRule, members: readonly PlacedMember[]): Health {
+  const state = ruleState(rule, ruleViolations(rule, members));
+  const category = isProblemTone(state.tone) ? rollUpCategory(state) : null;
+  return {
+    state,
+    category: state.tone === 'unknown' ? rollUpMessages.unknown() : category,
+    isTimeDependent: false,
+  };
+}
+
+/** Evaluates the health of an HA group. */
+export function evaluateGroup(group: HaGroup, movedToRule: boolean): Health {
+  return { state: groupState(group, movedToRule), category: null, isTimeDependent: false };
+}
+
+/** Evaluates the health of a storage. */
+export function evaluateStorage(storage: ClusterStorage, context: StorageContext): Health {
+  const state = storageState(storage, context);
+  // Time-dependent, because a node that has just started gets a grace period to report the storage.
+  return {
+    state,
+    category: storageCategory(storage, state),
+    isTimeDependent: storage.silentNodes.length > 0,
+  };
+}
+
+function storageCategory(storage: ClusterStorage, { tone }: StateView): string | null {
+  if (tone === 'unknown') return rollUpMessages.notReported();
+  if (!isProblemTone(tone)) return null;
+  return tone === 'fail' || isNearlyFull(storage) ? rollUpMessages.full() : rollUpMessages.unavailable();
+}
+
+/** Incrementally maintained counts of the records of one kind in one cluster, by tone and by category. */
+export class Tally {
+  #total = 0;
+  readonly #tones: Record<Tone, number> = {
+    fail: 0,
+    unknown: 0,
+    warn: 0,
+    held: 0,
+    pendingResources: 0,
+    ok: 0,
+    calm: 0,
+    off: 0,
+  };
+  readonly #categories = new Map<string, { tone: Tone; count: number }>();
+
+  get total(): number {
+    return this.#total;
+  }
+
+  count(tone: Tone): number {
+    return this.#tones[tone];
+  }
+
+  /** The most severe tone among the records; `calm` if there are no records. */
+  get worst(): Tone {
+    let worst: Tone = 'calm';
+    for (const tone of tones) if (this.#tones[tone] > 0 && toneRank[tone] > toneRank[worst]) worst = tone;
+    return worst;
+  }
+
+  /** The categories with their counts, most severe first. */
+  get categories(): readonly { readonly category: string; readonly tone: Tone; readonly count: number }[] {
+    return [...this.#categories]
+      .map(([category, { tone, count }]) => ({ word: category, tone, count }))
+      .sort((a, b) => toneRank[b.tone] - toneRank[a.tone] || b.count - a.count || (a.word < b.word ? -1 : 1));
+  }
+
+  add(health: Health): void {
+    this.#adjust(health, 1);
+  }
+
+  remove(health: Health): void {
+    this.#adjust(health, -1);
+  }
+
+  #adjust({ state, category }: Health, delta: 1 | -1): void {
+    this.#total += delta;
+    this.#tones[state.tone] += delta;
+    if (category === null) return;
+    const existing = this.#categories.get(category);
+    const count = (existing?.count ?? 0) + delta;
+    if (count <= 0) this.#categories.delete(category);
+    else this.#categories.set(category, { tone: state.tone, count });
+  }
+}

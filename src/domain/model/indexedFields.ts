@@ -1,0 +1,39 @@
+import type { FleetRecord } from '../../contract/model/fleet.ts';
+import type { FleetListName } from '../../contract/model/fleetLists.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import type { HaResource, HaRule } from '../../contract/model/placement.ts';
+import type { ClusterStorage } from '../../contract/model/storage.ts';
+import { isActive } from '../../ha/prediction/maintenanceState.ts';
+import { inactiveStatusOf } from '../states/guestStates.ts';
+import type { IndexedFields } from './clusterIndex.ts';
+import type { RecordKind } from './fleetIds.ts';
+import type { MemberKind } from './health.ts';
+
+/** Maps each kind of record to the store list that holds it. */
+export const listOfKind: Readonly<Record<string, FleetListName | undefined>> = {
+  cluster: 'clusters',
+  node: 'nodes',
+  group: 'groups',
+  rule: 'rules',
+  ha: 'resources',
+  storage: 'storages',
+  guest: 'guests',
+} satisfies Record<RecordKind, FleetListName>;
+
+/** Extracts the indexed fields of a record. */
+export function indexedFieldsOf(kind: MemberKind, record: FleetRecord): IndexedFields {
+  const guest = kind === 'guest' ? (record as Guest) : null;
+  return {
+    kind,
+    node:
+      kind === 'ha' || kind === 'storage'
+        ? (record as HaResource | ClusterStorage).node
+        : (guest?.node ?? null),
+    sids: kind === 'rule' ? (record as HaRule).resources : [],
+    pool: guest?.pool ?? null,
+    isBusy: kind === 'ha' ? isActive(record as HaResource) : false,
+    haManaged: guest?.haManaged ?? null,
+    template: guest?.template ?? false,
+    inactiveStatus: inactiveStatusOf(guest),
+  };
+}

@@ -1,0 +1,51 @@
+import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
+import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
+import { explainUnreadSection } from '../../ha/checks/notChecked.ts';
+import type { MemberKind } from './health.ts';
+
+/** The sections that must all be loaded before a cluster can be reported as healthy. */
+export const requiredSections = [
+  'status',
+  'haStatus',
+  'haResources',
+  'haRules',
+  'haGroups',
+  'resources',
+] as const satisfies SectionName[];
+
+/** Returns one sentence for each section of a cluster that is missing or incomplete. */
+export function describeMissingSections(
+  cluster: Cluster,
+  sectionNames: readonly SectionName[] = requiredSections,
+): string[] {
+  return sectionNames.flatMap((name) => [
+    ...toList(explainUnreadSection(name, cluster.sections[name])),
+    ...toList(name === 'resources' ? explainHiddenData(cluster, 'guests') : null),
+  ]);
+}
+
+function toList(reason: string | null): string[] {
+  return reason === null ? [] : [reason];
+}
+
+/** For each kind of record, the section that provides it and the other section that its health depends on. */
+const sectionsByKind: Readonly<
+  Record<MemberKind, { readonly primary: SectionName; readonly secondary?: SectionName }>
+> = {
+  node: { primary: 'status', secondary: 'haStatus' },
+  group: { primary: 'haGroups' },
+  rule: { primary: 'haRules' },
+  ha: { primary: 'haStatus', secondary: 'haResources' },
+  storage: { primary: 'resources' },
+  guest: { primary: 'resources' },
+};
+
+/**
+ * Returns which records of a kind are stale because a section failed to load. `good` means only the healthy ones,
+ * because a problem that the other section still reports is current.
+ */
+export function staleRecordsOf(kind: MemberKind, { sections }: Cluster): 'all' | 'good' | 'none' {
+  const { primary, secondary } = sectionsByKind[kind];
+  if (sections[primary].state === 'failed') return 'all';
+  return secondary !== undefined && sections[secondary].state === 'failed' ? 'good' : 'none';
+}

@@ -1,0 +1,120 @@
+import type { Guest } from '../../contract/model/guest.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
+import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
+import type { ClusterStorage } from '../../contract/model/storage.ts';
+import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
+import { inactiveStatusOf, unexpectedStopReason } from '../states/guestStates.ts';
+import { parseFleetId } from './fleetIds.ts';
+import {
+  evaluateGroup,
+  evaluateGuest,
+  evaluateNode,
+  evaluateResource,
+  evaluateRule,
+  evaluateStorage,
+  type Health,
+} from './health.ts';
+import type { JoinedRecords } from './joinedRecords.ts';
+import type { NodeOutage } from './nodeOutages.ts';
+
+/** Gathers the related records of a node from the model and evaluates its health. */
+export function nodeHealth(
+  model: JoinedRecords,
+  id: string,
+  clusterId: string,
+  node: ClusterNode,
+  outage: NodeOutage | undefined,
+): Health {
+  const wasAffected = (guestId: string): boolean =>
+    outage?.runningGuests.has(guestId) === true || outage?.stoppedGuests.has(guestId) === false;
+  const cluster = model.cluster(clusterId);
+  return evaluateNode(node, {
+    resources: model.index(clusterId).resourcesOn(node.name).size,
+    // Counted only in maintenance mode, because an active node has many resources.
+    pendingResources:
+      isInMaintenance(node) === true ? model.index(clusterId).pendingResourcesOn(node.name) : null,
+    drain: model.drain(id) ?? null,
+    shutdown: model.shutdownOf(clusterId, node.name),
+    unmanaged:
+      outage === undefined ? 0 : model.index(clusterId).unmanagedOn(node.name).filter(wasAffected).length,
+    clockOffsetMs: offsetOf(model, id),
+    latestReportS: latestReportS(model, clusterId, node),
+    haUsed: cluster?.master.state !== 'never',
+    isLrmReported: cluster?.sections.haStatus.state !== 'notOffered',
+  });
+}
+
+/**
+ * Returns the newest report of any LRM or the master in a node's cluster, in epoch seconds, ignoring those with clock
+ * drift. It is computed only for a node in maintenance mode, because Proxmox itself flags outdated reports of other
+ * nodes.
+ */
+export function latestReportS(model: JoinedRecords, clusterId: string, { lrm }: ClusterNode): number | null {
+  if (lrm?.state !== 'maintenance') return null;
+  const reports = [...model.index(clusterId).ids.node].flatMap((id) => model.node(id)?.lrm ?? []);
+  const times = [...reports, model.cluster(clusterId)?.master].flatMap((report) =>
+    report === undefined || report.state === 'clockDrift' ? [] : (report.timestampS ?? []),
+  );
+  return times.length === 0 ? null : times.reduce((newest, time) => Math.max(newest, time));
+}
+
+/** The uptime after which a node that has not reported a storage is considered unable to reach it. */
+const storageGraceS = 10 * 60;
+
+/** Gathers the related records of any other record and evaluates its health. Returns `undefined` if it was removed. */
+export function recordHealth(
+  model: JoinedRecords,
+  id: string,
+  clusterId: string,
+  nowMs: number,
+): Health | undefined {
+  const record = model.record(id);
+  if (record === undefined) return undefined;
+  if (id.startsWith('ha:')) {
+    const resource = record as HaResource;
+    const isNodeOffline = model.isOffline(clusterId, resource.node);
+    const outcome = isNodeOffline
+      ? model.recoveryPrediction(clusterId)?.outcomes.get(resource.sid)
+      : undefined;
+    return evaluateResource(resource, {
+      nowMs,
+      clockOffsetMs: offsetOf(model, id),
+      isNodeOffline,
+      nodeShutdown: model.shutdownOf(clusterId, resource.node),
+      inactiveStatus: inactiveStatusOf(model.guestOf(id)),
+      noNodeReason: outcome?.fate === 'stuck' ? outcome.why : null,
+    });
+  }
+  if (id.startsWith('guest:')) {
+    const guest = record as Guest;
+    const cluster = model.cluster(clusterId);
+    return evaluateGuest(guest, {
+      isNodeOffline: model.isOffline(clusterId, guest.node),
+      stopReason: cluster === undefined ? null : unexpectedStopReason(guest, cluster),
+    });
+  }
+  if (id.startsWith('storage:')) {
+    const storage = record as ClusterStorage;
+    const nodesWhere = (matches: (node: ClusterNode | undefined, name: string) => boolean): Set<string> =>
+      new Set(storage.nodes.filter((name) => matches(model.node(model.nodeId(clusterId, name)), name)));
+    return evaluateStorage(storage, {
+      offlineNodes: nodesWhere(
+        (node, name) => model.isOffline(clusterId, name) || node?.status === 'unknown',
+      ),
+      startingNodes: nodesWhere((node) => node?.uptimeS == null || node.uptimeS < storageGraceS),
+    });
+  }
+  if (id.startsWith('rule:')) {
+    const rule = record as HaRule;
+    const members = rule.resources.map((sid) => {
+      const resource = model.resource(model.resourceId(clusterId, sid));
+      return { sid, node: resource?.node ?? null, started: resource?.state === 'started' };
+    });
+    return evaluateRule(rule, members);
+  }
+  return evaluateGroup(record as HaGroup, model.cluster(clusterId)?.placementModel === 'both');
+}
+
+function offsetOf(model: JoinedRecords, id: string): number {
+  return model.clockOffsetMs(parseFleetId(id)?.connectionId ?? '');
+}

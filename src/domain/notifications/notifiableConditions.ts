@@ -1,0 +1,35 @@
+import type { Alarm } from '../alarms/alarm.ts';
+import { alarmKind, isNotified } from '../alarms/alarmKinds.ts';
+import type { NotificationSettings, TransitionName } from './notificationTypes.ts';
+
+/** An active condition that causes a notification once it has lasted long enough. */
+export interface NotifiableCondition {
+  readonly transition: TransitionName;
+  /** The id of the alarm, or of one of its guests. */
+  readonly subject: string;
+  readonly alarm: Alarm;
+}
+
+/** Returns the conditions among a cluster's alarms that can cause a notification. Acknowledged alarms cause none. */
+export function notifiableConditions(
+  alarms: readonly Alarm[],
+  settings: Pick<NotificationSettings, 'stuckAfterMs' | 'disarmReminderMs'>,
+  nowMs: number,
+): NotifiableCondition[] {
+  return alarms.flatMap((alarm): NotifiableCondition[] => {
+    const transition = alarm.kind;
+    if (!isNotified(transition) || alarm.acknowledged !== null) return [];
+    const ageMs = alarm.sinceMs === null ? null : nowMs - alarm.sinceMs;
+    if (transition === 'resourceStuck' && ageMs !== null && ageMs < settings.stuckAfterMs) return [];
+    const started =
+      alarmKind(transition).scope === 'guests'
+        ? alarm.guests.map(({ id }) => ({ edge: transition, subject: id, alarm }))
+        : [{ edge: transition, subject: alarm.id, alarm }];
+    const isReminderDue = transition === 'haOff' && ageMs !== null && ageMs >= settings.disarmReminderMs;
+    return [
+      ...started,
+      ...(alarm.isRecoveryFinished ? [{ edge: 'nodeFenced', subject: alarm.id, alarm } as const] : []),
+      ...(isReminderDue ? [{ edge: 'disarmedLong', subject: alarm.id, alarm } as const] : []),
+    ];
+  });
+}

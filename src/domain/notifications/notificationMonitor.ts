@@ -1,0 +1,263 @@
+import type { Clock } from '../../base/clock.ts';
+import type { Disposable } from '../../base/lifecycle.ts';
+import { Stopwatch } from '../../base/stopwatch.ts';
+import type { ClusterEntry, FleetModel, ModelChange } from '../fleet/fleetModel.ts';
+import { ClusterTransitions, type DueTransition } from './clusterTransitions.ts';
+import { notifiableConditions } from './notifiableConditions.ts';
+import { type NotificationContent, notificationButtons, notificationText } from './notificationText.ts';
+import {
+  cooldownMs,
+  type Notification,
+  type NotificationSettings,
+  type TransitionName,
+  transitionNames,
+  transitionRule,
+} from './notificationTypes.ts';
+import { isSameCluster } from './sameCluster.ts';
+
+export interface NotificationMonitorOptions {
+  readonly model: FleetModel;
+  readonly clock: Clock;
+  readonly settings: NotificationSettings;
+  /** Returns whether the cluster's page is visible, in which case no notification is needed. */
+  readonly isPageVisible: (clusterId: string) => boolean;
+  readonly notify: (notification: Notification) => void;
+}
+
+/** A reported transition. It is remembered so that a second connection to the same cluster does not report it again. */
+interface ReportedTransition {
+  readonly transition: TransitionName;
+  readonly clusterId: string;
+  /** The subject, in a form that is the same for all connections. */
+  readonly subject: string;
+  /** Measured by {@link Stopwatch}, like all debounce and quiet periods here. */
+  readonly atMs: number;
+}
+
+/**
+ * Emits notifications when alarms start and when quorum is regained, for all clusters of a model. It does not request
+ * any data itself, so it sees only the clusters that are being polled.
+ */
+export class NotificationMonitor implements Disposable {
+  readonly #options: NotificationMonitorOptions;
+  readonly #clusters = new Map<string, ClusterTransitions>();
+  readonly #subscription: Disposable;
+  readonly #elapsed: Stopwatch;
+  #reported: ReportedTransition[] = [];
+  #timer: Disposable | null = null;
+
+  constructor(options: NotificationMonitorOptions) {
+    this.#options = options;
+    this.#elapsed = new Stopwatch(options.clock);
+    this.#subscription = options.model.onDidChange((change) => this.#modelChanged(change));
+    this.#observe(options.model.clusters().map(({ id }) => id));
+    this.#flush();
+  }
+
+  /** Whether anything was recently reported for this cluster, so that a summary can skip it. */
+  hasReported(clusterId: string): boolean {
+    return this.#reported.some((reported) => reported.clusterId === clusterId);
+  }
+
+  dispose(): void {
+    this.#subscription.dispose();
+    this.#timer?.dispose();
+  }
+
+  #modelChanged(change: ModelChange): void {
+    const { model } = this.#options;
+    const clusterIds = model.clusters().map(({ id }) => id);
+    const currentIds = new Set(clusterIds);
+    for (const id of this.#clusters.keys()) if (!currentIds.has(id)) this.#clusters.delete(id);
+    const touched = new Set(
+      [...change.changed, ...change.removed, ...change.contexts].flatMap((id) => model.clusterIdOf(id) ?? []),
+    );
+    // A removed record no longer identifies its cluster. Removals are rare enough to check all clusters.
+    this.#observe(
+      change.ticked || change.removed.size > 0 ? clusterIds : clusterIds.filter((id) => touched.has(id)),
+    );
+    this.#flush();
+  }
+
+  #observe(clusterIds: readonly string[]): void {
+    const { model, clock, settings } = this.#options;
+    const nowMs = clock.now();
+    for (const id of clusterIds) {
+      const sections = model.cluster(id)?.sections;
+      if (sections === undefined) continue;
+      const transitions = this.#clusters.get(id) ?? new ClusterTransitions();
+      this.#clusters.set(id, transitions);
+      const isComplete =
+        model.lastKnown(id) === null &&
+        sections.status.state === 'read' &&
+        sections.haStatus.state === 'read';
+      transitions.observe(
+        notifiableConditions(model.alarms.forCluster(id), settings, nowMs),
+        isComplete,
+        this.#elapsed.ms,
+      );
+    }
+  }
+
+  #flush(): void {
+    const { clock } = this.#options;
+    this.#timer?.dispose();
+    this.#timer = null;
+    const elapsedMs = this.#elapsed.ms;
+    this.#reported = this.#reported.filter(({ atMs }) => elapsedMs - atMs < cooldownMs);
+    const unreachable: [clusterId: string, edge: DueTransition][] = [];
+    let nextMs: number | null = null;
+    for (const [clusterId, cluster] of this.#clusters) {
+      this.#notifyPartition(clusterId, cluster, elapsedMs);
+      const due = cluster.due(elapsedMs);
+      if (due.nextMs !== null) nextMs = Math.min(nextMs ?? due.nextMs, due.nextMs);
+      const fresh = due.transitions.filter((transition) =>
+        this.#shouldNotify(clusterId, cluster, transition, elapsedMs),
+      );
+      for (const { state } of due.transitions) state.accept();
+      for (const item of fresh) if (item.transition === 'unreachable') unreachable.push([clusterId, item]);
+      this.#notifyCluster(clusterId, cluster, fresh, elapsedMs);
+    }
+    this.#notifyUnreachable(unreachable, elapsedMs);
+    if (nextMs !== null) this.#timer = clock.setTimeout(() => this.#flush(), Math.max(0, nextMs - elapsedMs));
+  }
+
+  /**
+   * Reports a network partition and the offline nodes behind it as one notification, because they have one cause. The
+   * partition is not reported if its nodes already were. Anything left over is reported like any other transition.
+   */
+  #notifyPartition(clusterId: string, cluster: ClusterTransitions, elapsedMs: number): void {
+    const { model } = this.#options;
+    const entry = model.clusterEntry(clusterId);
+    const [split] = cluster.unreported('splitView');
+    const offline = cluster.active('nodeLost');
+    // Without an impact, the partitions are unknown and the alarm says nothing about guests.
+    if (entry === undefined || split === undefined || split.alarm.impact === null || offline.length === 0)
+      return;
+    const unreported = cluster.unreported('nodeLost');
+    if (unreported.length === 0 && offline.every((node) => this.#reportOf(clusterId, node) !== undefined)) {
+      split.state.accept();
+      return;
+    }
+    const isDue = cluster
+      .due(elapsedMs)
+      .transitions.some(({ transition }) => transition === 'splitView' || transition === 'nodeLost');
+    if (!isDue || !this.#shouldNotify(clusterId, cluster, split, elapsedMs)) return;
+    for (const node of unreported) this.#recordReport(clusterId, node, elapsedMs);
+    for (const { transition, state } of [split, ...unreported]) {
+      state.accept();
+      cluster.markReported(transition, elapsedMs);
+    }
+    this.#notify('splitView', { model, entries: [entry], transitions: [split] }, unreported);
+  }
+
+  /** Whether a transition is enabled and has not been reported for the same cluster through another connection. */
+  #shouldNotify(
+    clusterId: string,
+    cluster: ClusterTransitions,
+    due: DueTransition,
+    elapsedMs: number,
+  ): boolean {
+    const { settings, isPageVisible } = this.#options;
+    if (!settings.isEnabled(transitionRule(due.transition).kind) || isPageVisible(clusterId)) return false;
+    // Each connection reports its own loss of contact.
+    const before = due.transition === 'unreachable' ? undefined : this.#reportOf(clusterId, due);
+    if (before === undefined) this.#recordReport(clusterId, due, elapsedMs);
+    else cluster.markReported(due.transition, before.atMs);
+    return before === undefined;
+  }
+
+  #recordReport(clusterId: string, due: DueTransition, atMs: number): void {
+    this.#reported.push({ transition: due.transition, clusterId, subject: subjectOf(due), atMs });
+  }
+
+  #reportOf(clusterId: string, due: DueTransition): ReportedTransition | undefined {
+    return this.#reported.find(
+      (reported) =>
+        reported.transition === due.transition &&
+        reported.subject === subjectOf(due) &&
+        isSameCluster(this.#options.model, reported.clusterId, clusterId),
+    );
+  }
+
+  #notifyCluster(
+    clusterId: string,
+    cluster: ClusterTransitions,
+    due: readonly DueTransition[],
+    elapsedMs: number,
+  ): void {
+    const { model } = this.#options;
+    const entry = model.clusterEntry(clusterId);
+    if (entry === undefined || due.length === 0) return;
+    const byTransition = new Map<TransitionName, DueTransition[]>();
+    for (const item of due)
+      byTransition.set(item.transition, [...(byTransition.get(item.transition) ?? []), item]);
+    for (const transition of byTransition.keys()) cluster.markReported(transition, elapsedMs);
+    for (const transition of transitionNames) {
+      const transitions = byTransition.get(transition);
+      // Unreachable clusters are reported together.
+      if (transitions === undefined || transition === 'unreachable') continue;
+      this.#notify(transition, { model, entries: [entry], transitions });
+    }
+  }
+
+  /** Reports the unreachable clusters of one server together, even though their last updates had different times. */
+  #notifyUnreachable(
+    due: readonly (readonly [clusterId: string, edge: DueTransition])[],
+    elapsedMs: number,
+  ): void {
+    const { model } = this.#options;
+    const connections = new Set(due.map(([id]) => model.clusterEntry(id)?.connection.id));
+    const byConnection = new Map<
+      string,
+      { readonly entries: ClusterEntry[]; readonly transitions: DueTransition[] }
+    >();
+    for (const [id, cluster] of this.#clusters) {
+      const entry = model.clusterEntry(id);
+      if (entry === undefined || !connections.has(entry.connection.id)) continue;
+      const transition =
+        due.find(([clusterId]) => clusterId === id)?.[1] ?? cluster.unreported('unreachable')[0];
+      if (transition === undefined) continue;
+      if (
+        !due.some(([clusterId]) => clusterId === id) &&
+        !this.#shouldNotify(id, cluster, transition, elapsedMs)
+      )
+        continue;
+      transition.state.accept();
+      cluster.markReported('unreachable', elapsedMs);
+      const clusterIds = byConnection.get(entry.connection.id) ?? { entries: [], transitions: [] };
+      clusterIds.entries.push(entry);
+      clusterIds.transitions.push(transition);
+      byConnection.set(entry.connection.id, clusterIds);
+    }
+    for (const group of byConnection.values()) this.#notify('unreachable', { model, ...group });
+  }
+
+  /** @param alsoTold transitions of other kinds that the notification also covers. It applies as long as they do. */
+  #notify(
+    transition: TransitionName,
+    content: Omit<NotificationContent, 'nowMs'>,
+    covered: readonly DueTransition[] = [],
+  ): void {
+    const subject = { ...content, nowMs: this.#options.clock.now() };
+    const { model, entries, transitions } = subject;
+    const stillApplies = ({ alarm, state }: DueTransition): boolean =>
+      transition === 'quorumRegained'
+        ? !model.alarms.all().some(({ id }) => id === alarm.id)
+        : state.isActive;
+    this.#options.notify({
+      kind: transitionRule(transition).kind,
+      transition,
+      text: notificationText(transition, subject),
+      buttons: notificationButtons(subject),
+      isRelevant: () =>
+        entries.some(({ id }) => model.cluster(id) !== undefined && !this.#options.isPageVisible(id)) &&
+        [...transitions, ...covered].some(stillApplies),
+    });
+  }
+}
+
+/** Returns the subject of a transition in a form that is the same for all connections. */
+function subjectOf({ subject, alarm }: DueTransition): string {
+  return subject.startsWith('guest:') ? subject.slice(subject.lastIndexOf('/') + 1) : (alarm.subject ?? '');
+}

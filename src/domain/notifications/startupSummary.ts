@@ -1,0 +1,70 @@
+import type { Clock } from '../../base/clock.ts';
+import type { Disposable } from '../../base/lifecycle.ts';
+import { staticHeadline } from '../alarms/alarmText.ts';
+import type { FleetModel } from '../fleet/fleetModel.ts';
+import { headlineWithCluster } from './clusterHeadline.ts';
+import { notificationMessages } from './notificationMessages.ts';
+import { withoutLinks } from './notificationText.ts';
+import type { Notification, NotificationSettings } from './notificationTypes.ts';
+
+/** How long to wait for the first data before showing the summary. */
+const startupDelayMs = 10_000;
+const maxNames = 3;
+
+export interface StartupSummaryOptions {
+  readonly model: FleetModel;
+  readonly clock: Clock;
+  readonly settings: Pick<NotificationSettings, 'isEnabled'>;
+  readonly isPageVisible: (clusterId: string) => boolean;
+  readonly notify: (notification: Notification) => void;
+}
+
+/**
+ * Shows one notification at startup for all clusters that already have an unacknowledged critical alarm, because
+ * those alarms cause no transition.
+ */
+export function scheduleStartupSummary({
+  model,
+  clock,
+  settings,
+  isPageVisible,
+  notify,
+}: StartupSummaryOptions): Disposable {
+  return clock.setTimeout(() => {
+    if (!settings.isEnabled('start')) return;
+    const alarms = model.alarms
+      .all()
+      .filter(
+        ({ tone, clusterId, acknowledged }) => tone === 'fail' && clusterId !== null && acknowledged === null,
+      );
+    const worstByCluster = new Map([...alarms].reverse().map((alarm) => [alarm.clusterId ?? '', alarm]));
+    const failing = alarms.filter(
+      (alarm) => worstByCluster.get(alarm.clusterId ?? '') === alarm && !isPageVisible(alarm.clusterId ?? ''),
+    );
+    const [worst] = failing;
+    if (worst === undefined || worst.clusterId === null) return;
+    const named = failing
+      .slice(0, maxNames)
+      .map((alarm) => withoutLinks(headlineWithCluster(model, alarm, staticHeadline(alarm))));
+    const more = failing.length - named.length;
+    const list = [...named, ...(more > 0 ? [notificationMessages.moreClusters({ count: more })] : [])].join(
+      '; ',
+    );
+    notify({
+      kind: 'start',
+      transition: 'start',
+      text: notificationMessages.startupSummary({ count: failing.length, alarms: list }),
+      buttons: [
+        {
+          label: notificationMessages.openHaStatus(),
+          command: 'proxbox.cluster.openHaStatus',
+          argument: worst.clusterId,
+        },
+      ],
+      isRelevant: () => {
+        const reported = new Set(failing.map(({ id }) => id));
+        return model.alarms.all().some(({ id, acknowledged }) => reported.has(id) && acknowledged === null);
+      },
+    });
+  }, startupDelayMs);
+}

@@ -1,0 +1,132 @@
+import type { Clock } from '../../base/clock.ts';
+import type { Disposable } from '../../base/lifecycle.ts';
+import type { WhatIf } from '../../contract/model/whatIf.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
+import { unreportedInputs } from '../../ha/prediction/missingInputs.ts';
+import { createFailurePredictor, whatIf } from '../../ha/prediction/whatIf.ts';
+import type { FleetModel } from '../fleet/fleetModel.ts';
+import type { RecoveryPrediction } from '../model/recoveryPrediction.ts';
+import { evaluateFailureTolerance, nodesToSimulate } from '../states/failureTolerance.ts';
+import { drainsOf } from './drains.ts';
+import { clusterSnapshotOf } from './modelSnapshot.ts';
+import { PredictionChangeDetector } from './predictionChangeDetector.ts';
+
+/** How long changes are collected before a cluster is evaluated, so that a burst causes one evaluation. */
+const debounceMs = 2_000;
+/**
+ * After a result other than "tolerated", the next evaluation waits this many times as long as the last one took,
+ * because changes arrive constantly while thousands of guests are first loaded. A positive result is rechecked
+ * without this backoff.
+ */
+const backoffFactor = 5;
+
+/** Predicts the outcomes of the HA resources on nodes that are already offline; `null` if there are none. */
+function predictRecovery(
+  snapshot: ClusterSnapshot,
+  offlineNodes: readonly string[],
+): RecoveryPrediction | null {
+  if (offlineNodes.length === 0) return null;
+  const outcomes = whatIf(snapshot, offlineNodes).resources.filter(
+    ({ from }) => from !== null && offlineNodes.includes(from),
+  );
+  return { offlineNodes, outcomes: new Map(outcomes.map((outcome) => [outcome.sid, outcome])) };
+}
+
+/**
+ * Keeps the failure tolerance, drain progress and recovery predictions of every cluster up to date. It simulates one
+ * node failure per background task, and starts again after a relevant change.
+ */
+export class PredictionMonitor implements Disposable {
+  readonly #model: FleetModel;
+  readonly #clock: Clock;
+  /** The pending task of each cluster that is being evaluated or is scheduled. */
+  readonly #steps = new Map<string, Disposable>();
+  /** Clusters that changed during their evaluation. */
+  readonly #outdated = new Set<string>();
+  /** The delay before the next evaluation of each cluster, in milliseconds. */
+  readonly #delays = new Map<string, number>();
+  readonly #records: PredictionChangeDetector;
+  readonly #subscription: Disposable;
+
+  constructor(model: FleetModel, clock: Clock) {
+    this.#model = model;
+    this.#clock = clock;
+    this.#records = new PredictionChangeDetector(model);
+    this.#subscription = model.onDidChange((change) => {
+      for (const id of this.#records.changedClusters(change)) this.#schedule(id);
+    });
+    for (const { id } of model.clusters()) this.#schedule(id);
+  }
+
+  dispose(): void {
+    this.#subscription.dispose();
+    for (const step of this.#steps.values()) step.dispose();
+    this.#steps.clear();
+  }
+
+  #schedule(clusterId: string): void {
+    const isUrgent =
+      this.#model.offlineNodes(clusterId).length > 0 &&
+      this.#model.recoveryPrediction(clusterId) === undefined;
+    if (isUrgent) {
+      this.#steps.get(clusterId)?.dispose();
+      this.#enqueue(clusterId, 0, () => this.#evaluate(clusterId), true);
+    } else if (this.#steps.has(clusterId)) this.#outdated.add(clusterId);
+    else this.#enqueue(clusterId, this.#delays.get(clusterId) ?? debounceMs, () => this.#evaluate(clusterId));
+  }
+
+  #enqueue(clusterId: string, delayMs: number, step: () => void, isUrgent = false): void {
+    this.#steps.set(clusterId, this.#model.background.schedule(delayMs, step, isUrgent));
+  }
+
+  #evaluate(clusterId: string): void {
+    // The snapshot includes all changes up to now.
+    this.#outdated.delete(clusterId);
+    const snapshot = clusterSnapshotOf(this.#model, clusterId);
+    if (snapshot === null) {
+      this.#steps.delete(clusterId);
+      return;
+    }
+    this.#records.track(clusterId);
+    this.#model.setDrains(clusterId, drainsOf(snapshot));
+    this.#model.setRecoveryPrediction(
+      clusterId,
+      predictRecovery(snapshot, this.#model.offlineNodes(clusterId)),
+    );
+    if (snapshot.cluster.mode === 'cluster') this.#simulateFailures(clusterId, snapshot);
+    else this.#finish(clusterId, () => this.#model.setFailureTolerance(clusterId, null));
+  }
+
+  /**
+   * Simulates one node per task, all on the same snapshot, so that no node is skipped if the membership changes
+   * meanwhile.
+   */
+  #simulateFailures(clusterId: string, snapshot: ClusterSnapshot): void {
+    const nodes = nodesToSimulate(snapshot);
+    const predictions: WhatIf[] = [];
+    const startedMs = this.#clock.monotonicMs();
+    let predict: ReturnType<typeof createFailurePredictor> | null = null;
+    const step = (): void => {
+      const node = nodes[predictions.length];
+      if (node === undefined) {
+        const state = evaluateFailureTolerance(predictions, unreportedInputs(snapshot));
+        const backoffMs = state.tone === 'ok' ? 0 : backoffFactor * (this.#clock.monotonicMs() - startedMs);
+        this.#delays.set(clusterId, Math.max(debounceMs, backoffMs));
+        this.#finish(clusterId, () => this.#model.setFailureTolerance(clusterId, state));
+        return;
+      }
+      // Preparing a large snapshot takes a task of its own.
+      if (predict === null) predict = createFailurePredictor(snapshot);
+      else predictions.push(predict([node]));
+      this.#enqueue(clusterId, 0, step);
+    };
+    this.#enqueue(clusterId, 0, step);
+  }
+
+  #finish(clusterId: string, publish: () => void): void {
+    this.#steps.delete(clusterId);
+    const isOutdated = this.#outdated.delete(clusterId);
+    publish();
+    if (isOutdated) this.#schedule(clusterId);
+  }
+}

@@ -1,0 +1,195 @@
+import { plainText } from '../../base/text.ts';
+import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
+import type { StateView } from '../../contract/stateView.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
+import { isShortOfMemory } from '../../ha/prediction/loadAfter.ts';
+import { failureToleranceMessages as messages } from './failureToleranceMessages.ts';
+import { stateMessages } from './stateMessages.ts';
+import { notReportedState, stateView } from './states.ts';
+
+/** Returns the nodes whose failure is simulated: those that are online, sorted by name. */
+export function nodesToSimulate({ nodes }: ClusterSnapshot): string[] {
+  return nodes
+    .filter(({ online }) => online === true)
+    .map(({ name }) => name)
+    .sort();
+}
+
+/** Whether a cluster tolerates the failure of any one node. The label answers that question: "Yes", "No (…)". */
+export interface FailureTolerance extends StateView {
+  /** A summary for the cluster's row: "Tolerates one node failure", "2 guests down if pve3 fails". */
+  readonly badge: string;
+  /** The badge for a table column whose heading already mentions a node failure. */
+  readonly shortBadge: string;
+  /** The first few guests that would stay down or nodes that would run low on memory, one sentence each. */
+  readonly details: readonly string[];
+}
+
+const maxDetails = 3;
+
+/** The badge for a cluster whose failover cannot be predicted. */
+export const unknownToleranceBadge = messages.unknownBadge();
+
+function withBadge(state: StateView, badge: string, details: readonly string[] = []): FailureTolerance {
+  return { ...state, badge, shortBadge: badge, details };
+}
+
+/** Adds the "unknown" badge to a state that explains why failover cannot be predicted. */
+export function withUnknownBadge(state: StateView): FailureTolerance {
+  return withBadge(state, unknownToleranceBadge);
+}
+
+const disarmed = withBadge(
+  stateView(
+    messages.disarmed,
+    'warn',
+    'unlock',
+    messages.disarmedExplanation(),
+    stateMessages.armHaAfterMaintenance(),
+  ),
+  messages.disarmedBadge(),
+);
+
+/** The impact of one node's failure. */
+interface FailureImpact {
+  readonly node: string;
+  /** The number of HA resources that would stay down; `null` if quorum would be lost. */
+  readonly downCount: number | null;
+  /** How many of those would fail to start or would not be recovered, as opposed to having no eligible node. */
+  readonly failing: number;
+  readonly details: readonly string[];
+}
+
+/**
+ * Evaluates whether a cluster tolerates the failure of any one node, from one prediction per node.
+ *
+ * @param gaps one sentence for each part of the cluster that could not be loaded. Any gap rules out a positive result.
+ */
+export function evaluateFailureTolerance(
+  predictions: readonly WhatIf[],
+  gaps: readonly string[],
+): FailureTolerance {
+  if (predictions.length === 0) return unknown(messages.noNodeOnline());
+  const impacts = predictions.flatMap((prediction): FailureImpact[] => {
+    const node = plainText(prediction.lost[0] ?? '', 40);
+    if (prediction.quorum.holds === false) return [{ node, downCount: null, failing: 0, details: [] }];
+    const failing = prediction.resources.filter(({ fate }) => fate === 'fails' || fate === 'down').length;
+    const down = prediction.resources.filter(
+      ({ fate }) => fate === 'fails' || fate === 'down' || fate === 'stuck',
+    );
+    const details = down.slice(0, maxDetails).map(describeResource);
+    return down.length === 0 ? [] : [{ node, downCount: down.length, failing, details }];
+  });
+  const [worst] = [...impacts].sort(
+    (a, b) => (b.downCount ?? Number.POSITIVE_INFINITY) - (a.downCount ?? Number.POSITIVE_INFINITY),
+  );
+  // While the cluster has quorum, a resource waits only if HA is disarmed.
+  const isDisarmed = predictions.some(
+    ({ quorum, resources }) => quorum.holds === true && resources.some(({ fate }) => fate === 'waits'),
+  );
+  if (isDisarmed && worst?.downCount !== null) return disarmed;
+  if (worst !== undefined) {
+    const label = messages.notTolerated.message({ failures: firstItems(impacts.map(describeImpact)) });
+    const state = stateView(
+      label,
+      'warn',
+      'warning',
+      messages.notToleratedExplanation(),
+      messages.runWhatIf(),
+    );
+    return withBadge(state, impactBadge(worst, impacts.length - 1), worst.details);
+  }
+  const unreported = predictions.find(
+    ({ quorum, resources }) => quorum.holds === null || resources.some(({ fate }) => fate === 'unknown'),
+  );
+  if (unreported !== undefined || gaps.length > 0) {
+    const reason =
+      gaps[0] ?? describeUncertainStarts(predictions) ?? unreported?.unknowns[0] ?? messages.missingInput();
+    return unknown(messages.unknownExplanation({ reason: plainText(reason, 300) }));
+  }
+  const lowMemory = predictions.flatMap(({ lost, targets }) =>
+    targets.filter(isShortOfMemory).map(({ node }) => ({ without: plainText(lost[0] ?? '', 40), node })),
+  );
+  if (lowMemory.length > 0) return lowMemoryState(lowMemory);
+  if (predictions.every((prediction) => prediction.isExact))
+    return {
+      ...withBadge(
+        stateView(messages.tolerated, 'ok', 'pass', messages.toleratedExplanation()),
+        messages.toleratedBadge(),
+      ),
+      shortBadge: messages.toleratedShortBadge(),
+    };
+  const explanation = messages.probablyToleratedExplanation({
+    caveat: plainText(predictions[0]?.unknowns[0] ?? '', 200),
+  });
+  return {
+    ...withBadge(
+      stateView(messages.probablyTolerated, 'held', 'info', explanation),
+      messages.probablyToleratedBadge(),
+    ),
+    shortBadge: messages.probablyToleratedShortBadge(),
+  };
+}
+
+function firstItems(items: readonly string[]): string {
+  return [...items.slice(0, 3), ...(items.length > 3 ? ['…'] : [])].join('; ');
+}
+
+/** Returns the result for a cluster where every resource has an eligible node, but memory may run out. */
+function lowMemoryState(
+  lowMemory: readonly { readonly failedNode: string; readonly node: string }[],
+): FailureTolerance {
+  const shortages = lowMemory.map(({ failedNode, node }) => ({
+    target: plainText(node, 40),
+    node: failedNode,
+  }));
+  const label = messages.lowMemory.message({
+    targets: firstItems(shortages.map((shortage) => messages.lowMemoryTarget(shortage))),
+  });
+  const node = shortages[0]?.node ?? '';
+  const others = new Set(shortages.map((shortage) => shortage.node)).size - 1;
+  return withBadge(
+    stateView(label, 'warn', 'warning', messages.lowMemoryExplanation(), messages.runWhatIf()),
+    others === 0 ? messages.lowMemoryBadge({ node }) : messages.lowMemoryOfSeveralBadge({ node, others }),
+    shortages.slice(0, maxDetails).map((shortage) => messages.lowMemoryDetail(shortage)),
+  );
+}
+
+/** Names a resource that would stay down, followed by the reason. */
+function describeResource({ sid, name, why: reason }: ResourceOutcome): string {
+  return plainText(`${sid}${name === null ? '' : ` ${name}`}${reason === null ? '' : `: ${reason}`}`, 200);
+}
+
+function describeImpact({ node, downCount, failing }: FailureImpact): string {
+  if (downCount === null) return messages.losesQuorum({ node });
+  const count = downCount - failing;
+  if (count === 0) return messages.cannotStart({ node, count: failing });
+  return failing === 0
+    ? messages.noEligibleNode({ node, count })
+    : messages.noEligibleNodeOrCannotStart({ node, count, failing });
+}
+
+/** Names the node whose failure has the worst impact, and counts the other nodes whose failure has any. */
+function impactBadge({ node, downCount: count }: FailureImpact, others: number): string {
+  if (count === null)
+    return others === 0
+      ? messages.quorumLossBadge({ node })
+      : messages.quorumLossOfSeveralBadge({ node, others });
+  return others === 0
+    ? messages.guestsDownBadge({ node, count })
+    : messages.guestsDownOfSeveralBadge({ node, count, others });
+}
+
+/** Describes the guests that may not be able to start on another node; `null` if there are none. */
+function describeUncertainStarts(predictions: readonly WhatIf[]): string | null {
+  const uncertain = predictions.flatMap(({ resources }) =>
+    resources.filter(({ fate, to }) => fate === 'unknown' && to !== null),
+  );
+  const [first] = uncertain;
+  if (first === undefined) return null;
+  return messages.uncertainStarts({ count: uncertain.length, sid: first.sid, reason: first.why ?? '' });
+}
+
+function unknown(reason: string): FailureTolerance {
+  return withUnknownBadge(notReportedState(reason));
+}

@@ -1,0 +1,31 @@
+import type { OperationName } from '../../contract/operate/operationNames.ts';
+import type { ActionButton } from '../../contract/panels.ts';
+import { operationLabelMessages } from './operationLabelMessages.ts';
+import { operationLabels } from './operationLabels.ts';
+
+/**
+ * Creates a button that runs an operation on records. Its label ends in an ellipsis if the operation asks for
+ * confirmation.
+ */
+export function operationButton(
+  verb: OperationName,
+  ids: readonly string[],
+  off: string | null = null,
+): ActionButton {
+  const { title, warning: stops } = operationLabels[verb];
+  return {
+    label: stops === null ? title : `${title}…`,
+    action: { kind: 'operate', verb, ids: [...ids] },
+    off,
+  };
+}
+
+/** Creates the button that moves all guests off a node. */
+export function drainButton(id: string): ActionButton {
+  return { label: operationLabelMessages.drainNode(), action: { kind: 'drain', id } };
+}
+
+/** Creates the button that recovers guests from the HA error state. */
+export function recoverButton(ids: readonly string[], off: string | null = null): ActionButton {
+  return { label: operationLabelMessages.recover(), action: { kind: 'recover', ids: [...ids] }, off };
+}

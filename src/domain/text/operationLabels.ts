@@ -1,0 +1,32 @@
+import { guestOperations } from '../../contract/operate/guest/guestOperations.ts';
+import type { OperationName } from '../../contract/operate/operationNames.ts';
+import { haOperationLabels } from './haOperationLabels.ts';
+import { operationLabelMessages } from './operationLabelMessages.ts';
+import type { OperationLabels } from './operationLabelTypes.ts';
+
+/** How each operation is presented. */
+export const operationLabels: Readonly<Record<OperationName, OperationLabels>> = {
+  ...guestOperations,
+  reboot_node: {
+    title: operationLabelMessages.rebootNode(),
+    progressTitle: operationLabelMessages.rebootNodeProgress(),
+    icon: 'debug-restart',
+    command: 'proxbox.node.reboot',
+    warning: operationLabelMessages.rebootNodeWarning(),
+  },
+  shut_down_node: {
+    title: operationLabelMessages.shutDownNode(),
+    progressTitle: operationLabelMessages.shutDownNodeProgress(),
+    icon: 'debug-stop',
+    command: 'proxbox.node.shutDown',
+    warning: operationLabelMessages.shutDownNodeWarning(),
+  },
+  wake_node: {
+    title: operationLabelMessages.wakeNode(),
+    progressTitle: operationLabelMessages.wakeNodeProgress(),
+    icon: 'play',
+    command: 'proxbox.node.wake',
+    warning: null,
+  },
+  ...haOperationLabels,
+};

@@ -1,0 +1,99 @@
+import * as vscode from 'vscode';
+import { systemClock } from '../../base/clock.ts';
+import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
+import { ToggledSubscription } from '../../base/toggledSubscription.ts';
+import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
+import { activityRows } from '../../ui/activity/activityRows.ts';
+import { badgeText, deletionRows, pendingDecisionCount } from '../../ui/approvals/deletionRows.ts';
+import { RequestNotifier } from '../../ui/approvals/requestNotifier.ts';
+import { ChangesPoller } from '../../ui/changes/changesPoller.ts';
+import { notificationSettings } from '../notifications/notificationSettings.ts';
+import { showNotification } from '../notifications/showNotification.ts';
+import type { Services } from '../services.ts';
+import { ListView } from '../trees/listView.ts';
+import { RequestComparisons } from './requestComparisons.ts';
+
+/** The Approvals and Activity views and the poller that supplies their data. */
+export class ChangeViews implements Disposable {
+  readonly services: Services;
+  readonly poller: ChangesPoller;
+  readonly comparisons: RequestComparisons;
+  readonly deletions: ListView;
+  readonly activity: ListView;
+  readonly #disposables = new DisposableStore();
+  readonly #requestNotifier = new RequestNotifier(notificationSettings);
+
+  constructor(services: Services) {
+    this.services = services;
+    const { registry } = services;
+    this.poller = this.#disposables.add(
+      new ChangesPoller({
+        clock: systemClock,
+        connections: () =>
+          [...registry.active.values()].map(({ setting, connection, intent }) => ({
+            id: setting.id,
+            name: setting.name,
+            intent,
+            clusterNameOf: (key) => clusterNameByKey(services.model, setting.id, key),
+            isLive: connection.state.kind === 'live' && connection.capabilities?.fleet === true,
+          })),
+      }),
+    );
+    this.comparisons = new RequestComparisons(this.poller);
+    const serverNowMs = (connectionId: string): number =>
+      systemClock.now() - services.model.clockOffsetMs(connectionId);
+    // A different key can belong to a different user with different permissions.
+    this.#disposables.add(
+      services.secrets.onDidChange((connectionId) => void this.poller.identityChanged(connectionId)),
+    );
+    const createVisibilityHandler = (): ((visible: boolean) => void) => {
+      const lease = this.#disposables.add(
+        new ToggledSubscription(() => {
+          const handles = [registry.acquireData(), this.poller.watch()];
+          return toDisposable(() => handles.forEach((handle) => void handle.dispose()));
+        }),
+      );
+      return (visible) => lease.set(visible);
+    };
+    this.deletions = this.#disposables.add(
+      new ListView({
+        viewId: 'proxbox.deletions',
+        rows: () => deletionRows(this.poller.snapshots, serverNowMs),
+        canSelectMany: true,
+        onDidChangeVisibility: createVisibilityHandler(),
+      }),
+    );
+    this.activity = this.#disposables.add(
+      new ListView({
+        viewId: 'proxbox.activity',
+        rows: () => activityRows(this.poller.snapshots, serverNowMs),
+        canSelectMany: false,
+        onDidChangeVisibility: createVisibilityHandler(),
+      }),
+    );
+    this.#disposables.add(this.poller.onDidChange(() => this.#render()));
+    this.#disposables.add(
+      services.model.onDidChange(({ connections }) => {
+        if (connections.size > 0) this.poller.connectionsChanged();
+      }),
+    );
+    void this.poller.refresh();
+  }
+
+  dispose(): void {
+    this.#disposables.dispose();
+  }
+
+  #render(): void {
+    const { snapshots: pictures } = this.poller;
+    for (const snapshot of pictures) this.services.model.setPermissions(snapshot.connectionId, snapshot);
+    this.deletions.refresh();
+    this.activity.refresh();
+    for (const notification of this.#requestNotifier.check(pictures))
+      void showNotification(this.services.logger, notification);
+    const value = pendingDecisionCount(pictures);
+    this.deletions.view.badge = value === 0 ? undefined : { value, tooltip: badgeText(pictures) };
+    const isOffered = pictures.some((snapshot) => snapshot.isOffered === true);
+    void vscode.commands.executeCommand('setContext', 'proxbox.writesOffered', isOffered);
+  }
+}

@@ -1,0 +1,37 @@
+import { rejectionPrompt, rejectionReport } from '../../../ui/approvals/rejection.ts';
+import type { ChangeViews } from '../../changes/changeViews.ts';
+import { promptForText, showInfo } from '../../dialogs.ts';
+import { UserFacingError } from '../commandRegistry.ts';
+import { approvalCommandMessages } from './approvalCommandMessages.ts';
+import { chooseAddress, fetchPermittedRequest, selectedAddresses, sendDecision } from './selectRequest.ts';
+
+/** Rejects the selected approval requests with a reason that their requesters can see. */
+export async function rejectDeletion(views: ChangeViews, argument: unknown, all: unknown): Promise<void> {
+  const selected = selectedAddresses(all);
+  const single = selected.length > 1 ? null : await chooseAddress(views, argument, 'reject');
+  if (single === undefined) return;
+  const addresses = single === null ? selected : [single];
+  // Check all permissions before prompting, because the reason applies to the whole selection.
+  const chosen = await Promise.all(
+    addresses.map((address) => fetchPermittedRequest(views, address, 'reject')),
+  );
+  const reason = await promptForText({
+    ...rejectionPrompt(chosen.map(({ request }) => request)),
+    validateInput: (text) =>
+      text.trim().length >= 3 && text.trim().length <= 255
+        ? null
+        : approvalCommandMessages.rejectReasonLength(),
+  });
+  if (reason === undefined) return;
+  const failures: string[] = [];
+  for (const each of chosen)
+    try {
+      await sendDecision(views, each, (intent) => intent.rejectDeletion(each.request.id, reason.trim()));
+    } catch (error) {
+      if (!(error instanceof UserFacingError)) throw error;
+      failures.push(error.message);
+    }
+  const report = rejectionReport(chosen.length, failures);
+  if (failures.length > 0) throw new UserFacingError(report);
+  if (chosen.length > 1) void showInfo(report);
+}

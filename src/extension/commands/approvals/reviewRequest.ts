@@ -1,0 +1,179 @@
+import * as vscode from 'vscode';
+import { systemClock } from '../../../base/clock.ts';
+import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
+import type { DeletionRequest, DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
+import {
+  approvalBlocker,
+  approveConfirmation,
+  executeConfirmation,
+} from '../../../ui/approvals/deletionConfirmations.ts';
+import { deletionPageKey } from '../../../ui/approvals/deletionPage.ts';
+import type { DeletionAddress } from '../../../ui/approvals/deletionRows.ts';
+import { requestResultText } from '../../../ui/changes/deletionStates.ts';
+import { actionMessagesOf } from '../../../ui/changes/requestActions.ts';
+import { requestGuestLabel, withClusterDisplayName } from '../../../ui/changes/requestGuestLabel.ts';
+import { taskOfRequest } from '../../../ui/changes/taskLogText.ts';
+import type { ChangeViews } from '../../changes/changeViews.ts';
+import { showError, showInfo, showWarning } from '../../dialogs.ts';
+import { extensionMessages } from '../../extensionMessages.ts';
+import { requestConfirmation } from '../../intent/typedConfirmation.ts';
+import { watchWithProgress } from '../../intent/watchWithProgress.ts';
+import type { PageManager } from '../../webviews/pageManager.ts';
+import { UserFacingError } from '../commandRegistry.ts';
+import { approvalCommandMessages } from './approvalCommandMessages.ts';
+import {
+  callRequestServer,
+  chooseAddress,
+  fetchPermittedRequest,
+  type SelectedRequest,
+  selectedAddresses,
+  sendDecision,
+} from './selectRequest.ts';
+
+/** Commands that open, compare, approve and execute approval requests. */
+
+/** Opens the page of a request. */
+export async function openDeletion(views: ChangeViews, pages: PageManager, argument: unknown): Promise<void> {
+  const address = await chooseAddress(views, argument, null);
+  if (address !== undefined) await pages.open('proxbox.deletion', deletionPageKey(address));
+}
+
+/** Opens a diff between the guest at the time of the request and the guest now. */
+export async function compareDeletion(views: ChangeViews, argument: unknown): Promise<void> {
+  const address = await chooseAddress(views, argument, null);
+  if (address !== undefined) await views.comparisons.open(address);
+}
+
+/** Approves another user's request after the VMID is typed as confirmation. */
+export async function approveDeletion(views: ChangeViews, argument: unknown, all: unknown): Promise<void> {
+  const chosen = await selectVerifiedRequest(views, argument, all, 'approve');
+  if (chosen === undefined) return;
+  if (!(await requestConfirmation(approveConfirmation(chosen.request, serverNowOf(views, chosen.address)))))
+    return;
+  await sendDecision(views, chosen, (intent) =>
+    intent.approveDeletion(chosen.request.id, targetOf(chosen.request)),
+  );
+  void showInfo(
+    actionMessagesOf(chosen.request).approvedNotification({ guest: requestGuestLabel(chosen.request) }),
+  );
+}
+
+/** Executes an approved request after the guest's name is typed as confirmation, and shows its progress and result. */
+export async function executeDeletion(views: ChangeViews, argument: unknown, all: unknown): Promise<void> {
+  const chosen = await selectVerifiedRequest(views, argument, all, 'execute');
+  if (
+    chosen === undefined ||
+    !(await requestConfirmation(executeConfirmation(chosen.request, serverNowOf(views, chosen.address))))
+  )
+    return;
+  const { request, address } = chosen;
+  await sendDecision(views, chosen, (intent) => intent.executeDeletion(request.id, targetOf(request)));
+  const execution = watchExecution(views, address);
+  const watched = await watchWithProgress(
+    actionMessagesOf(request).progress({ guest: requestGuestLabel(request) }),
+    {
+      label: requestGuestLabel(request),
+      ended: execution.ended,
+      task: () => {
+        const now = views.poller.request(address.connectionId, address.requestId);
+        return now === undefined ? null : taskOfRequest(address.connectionId, now);
+      },
+      progress: {
+        read: () => ({ message: views.poller.snapshot(address.connectionId)?.failure ?? '', percent: 0 }),
+        onDidChange: views.poller.onDidChange,
+      },
+    },
+  );
+  execution.dispose();
+  // The result is still unknown. The view and the page continue to show the request.
+  if (watched === 'stopped') return;
+  const last = views.poller.request(address.connectionId, address.requestId);
+  const isConnected = views.services.registry.active.has(address.connectionId);
+  if (isConnected && last?.state === 'approved') {
+    const reason = last.error ?? last.history.at(-1)?.note ?? actionMessagesOf(request).notExecuted();
+    void showWarning(approvalCommandMessages.notExecuted({ guest: requestGuestLabel(request), reason }));
+    return;
+  }
+  if (last === undefined || last.state === 'executing' || last.state === 'approved') {
+    void showWarning(approvalCommandMessages.resultUnknown({ guest: requestGuestLabel(request) }));
+    return;
+  }
+  const task = taskOfRequest(address.connectionId, last);
+  const hasSucceeded = last.state === 'succeeded';
+  const show = !hasSucceeded ? showError : last.outcome === 'done_with_warnings' ? showWarning : showInfo;
+  // Not awaited: the notification can stay open long after the command has finished.
+  void show(
+    requestResultText(withClusterDisplayName(views.services.model, address.connectionId, last)),
+    ...(task === null ? [] : [extensionMessages.openTaskLog()]),
+  ).then((choice) =>
+    choice === undefined ? undefined : vscode.commands.executeCommand('proxbox.intent.openTaskLog', task),
+  );
+}
+
+/** Waits until the request is no longer executing. Keeps waiting while the aggregator is unreachable. */
+function watchExecution(
+  views: ChangeViews,
+  { connectionId, requestId }: DeletionAddress,
+): Disposable & { readonly ended: Promise<void> } {
+  const disposables = new DisposableStore();
+  let hasStarted = false;
+  const ended = new Promise<void>((resolve) => {
+    const check = (): void => {
+      const isConnected = views.services.registry.active.has(connectionId);
+      const { state, executed_at: executedAtS } = views.poller.request(connectionId, requestId) ?? {};
+      hasStarted ||= state === 'executing';
+      // After a restart, the aggregator resumes an execution that was requested earlier.
+      const isExecutionPending = state === 'approved' && (!hasStarted || executedAtS !== null);
+      if (isConnected && (state === 'executing' || isExecutionPending)) return;
+      disposables.dispose();
+      resolve();
+    };
+    disposables.add(views.poller.watch());
+    disposables.add(views.poller.onDidChange(check));
+    check();
+  });
+  return { ended, dispose: () => disposables.dispose() };
+}
+
+/** Returns the current time on the clock of the request's aggregator. */
+function serverNowOf(views: ChangeViews, { connectionId }: DeletionAddress): number {
+  return systemClock.now() - views.services.model.clockOffsetMs(connectionId);
+}
+
+/** Returns the target that the user saw and confirmed, so that the aggregator can detect a mismatch. */
+function targetOf({ vmid, node, kind, action, snapshot }: DeletionRequest): DeletionTarget {
+  if (node === null || kind === 'unknown' || action === 'unknown')
+    throw new UserFacingError(approvalCommandMessages.targetUnknown());
+  // Older aggregators support only deletions and reject unknown fields.
+  return action === 'destroy'
+    ? { vmid, node, kind }
+    : { vmid, node, kind, action, ...(snapshot === null ? {} : { snapshot: snapshot.name }) };
+}
+
+/**
+ * Selects the request to approve or execute, and checks it against the live guest. A multiple selection is rejected,
+ * because each request must be reviewed and confirmed individually.
+ */
+async function selectVerifiedRequest(
+  views: ChangeViews,
+  argument: unknown,
+  all: unknown,
+  decision: 'approve' | 'execute',
+): Promise<SelectedRequest | undefined> {
+  if (selectedAddresses(all).length > 1)
+    throw new UserFacingError(
+      decision === 'approve'
+        ? approvalCommandMessages.approveOneAtATime()
+        : approvalCommandMessages.executeOneAtATime(),
+    );
+  const address = await chooseAddress(views, argument, decision);
+  if (address === undefined) return undefined;
+  const chosen = await fetchPermittedRequest(views, address, decision);
+  // The page may be out of date, and the confirmation must apply to the guest's current state.
+  const comparison = await callRequestServer(views, address, (intent) =>
+    intent.compareDeletion(address.requestId),
+  );
+  const blocker = approvalBlocker(chosen.request, comparison);
+  if (blocker !== null) throw new UserFacingError(blocker);
+  return chosen;
+}

@@ -1,0 +1,129 @@
+import * as z from 'zod';
+import type { IntentClient } from '../../../client/intentClient.ts';
+import type { DeletionRequest } from '../../../contract/intent/deletionRequest.ts';
+import type { DeletionAddress } from '../../../ui/approvals/deletionRows.ts';
+import { allowanceOf, deletionState } from '../../../ui/changes/deletionStates.ts';
+import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
+import { actionMessagesOf } from '../../../ui/changes/requestActions.ts';
+import { requestGuestLabel, withClusterDisplayName } from '../../../ui/changes/requestGuestLabel.ts';
+import type { ChangeViews } from '../../changes/changeViews.ts';
+import { extensionMessages } from '../../extensionMessages.ts';
+import { showQuickPick } from '../../quickPick.ts';
+import { rowIdOf, UserFacingError } from '../commandRegistry.ts';
+import { approvalCommandMessages } from './approvalCommandMessages.ts';
+
+/** Selects the approval request that a command applies to, and sends decisions to its aggregator. */
+
+const addressSchema = z.object({
+  connectionId: z.string().min(1),
+  requestId: z.number().int().min(1),
+});
+
+/** An action that a user can take on an approval request. */
+export type Decision = 'approve' | 'reject' | 'execute';
+
+const notPermittedMessages = {
+  approve: approvalCommandMessages.cannotApprove,
+  reject: approvalCommandMessages.cannotReject,
+  execute: approvalCommandMessages.cannotExecute,
+};
+const noCandidateMessages = {
+  approve: approvalCommandMessages.noneToApprove,
+  reject: approvalCommandMessages.noneToReject,
+  execute: approvalCommandMessages.noneToExecute,
+};
+
+/** The current state of the selected request. Its cluster has the display name, not the key. */
+export interface SelectedRequest {
+  readonly address: DeletionAddress;
+  readonly request: DeletionRequest;
+}
+
+/** Fetches a request, and throws if the current user is not permitted to make this decision. */
+export async function fetchPermittedRequest(
+  views: ChangeViews,
+  address: DeletionAddress,
+  decision: Decision,
+): Promise<SelectedRequest> {
+  const response = await callRequestServer(views, address, (intent) =>
+    intent.deletionRequest(address.requestId),
+  );
+  const request = withClusterDisplayName(views.services.model, address.connectionId, response);
+  const permission = allowanceOf(request, decision);
+  if (permission?.allowed !== true)
+    throw new UserFacingError(
+      notPermittedMessages[decision]({
+        guest: requestGuestLabel(request),
+        reason: permission?.message ?? approvalCommandMessages.permissionUnknown(),
+      }),
+    );
+  return { address, request };
+}
+
+/** Calls the aggregator that holds a request, and converts any failure into a user-facing error. */
+export async function callRequestServer<T>(
+  { services }: ChangeViews,
+  { connectionId }: DeletionAddress,
+  call: (intent: IntentClient) => Promise<T>,
+): Promise<T> {
+  const active = services.registry.active.get(connectionId);
+  if (active === undefined) throw new UserFacingError(extensionMessages.requestConnectionDisabled());
+  try {
+    return await call(active.intent);
+  } catch (error) {
+    throw new UserFacingError(formatIntentError(error, active.setting.name));
+  }
+}
+
+/** Sends a decision, then refreshes the views whether or not it succeeded. */
+export async function sendDecision(
+  views: ChangeViews,
+  { address }: SelectedRequest,
+  decide: (intent: IntentClient) => Promise<unknown>,
+): Promise<void> {
+  try {
+    await callRequestServer(views, address, decide);
+  } finally {
+    await views.poller.refresh();
+  }
+}
+
+/** Returns the request that a command was invoked on, or prompts for one that allows the decision. */
+export async function chooseAddress(
+  views: ChangeViews,
+  argument: unknown,
+  decision: Decision | null,
+): Promise<DeletionAddress | undefined> {
+  const given = addressOf(argument);
+  if (given !== null) return given;
+  const items = views.poller.snapshots.flatMap(({ connectionId, connectionName, requests }) =>
+    requests
+      .filter((request) => decision === null || allowanceOf(request, decision)?.allowed === true)
+      .map((request) => ({
+        label: requestGuestLabel(request),
+        description: `${connectionName} · ${actionMessagesOf(request).name()} · ${deletionState(request).label}`,
+        address: { connectionId, requestId: request.id },
+      })),
+  );
+  if (items.length === 0)
+    throw new UserFacingError(
+      decision === null ? approvalCommandMessages.noRequests() : noCandidateMessages[decision](),
+    );
+  return (await showQuickPick(items, { placeHolder: approvalCommandMessages.selectRequest() }))?.address;
+}
+
+/** Pages pass an address, view menus pass a row, and notifications pass a row ID. */
+function addressOf(argument: unknown): DeletionAddress | null {
+  const given = addressSchema.safeParse(argument);
+  if (given.success) return given.data;
+  const [, connectionId, requestId] =
+    /^request\/([a-z0-9-]+)\/(\d{1,15})$/.exec(rowIdOf(argument) ?? '') ?? [];
+  return connectionId === undefined || requestId === undefined
+    ? null
+    : { connectionId, requestId: Number(requestId) };
+}
+
+/** Returns the requests in a multiple selection. */
+export function selectedAddresses(all: unknown): DeletionAddress[] {
+  return Array.isArray(all) ? all.map(addressOf).filter((address) => address !== null) : [];
+}

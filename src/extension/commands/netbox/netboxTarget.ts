@@ -1,0 +1,80 @@
+import * as z from 'zod';
+import type { NetBoxReport } from '../../../contract/netboxReport.ts';
+import type { NetBoxSnapshot } from '../../../ui/netbox/netboxPoller.ts';
+import { hostOf, type NetBoxTarget, targetOfRow } from '../../../ui/netbox/netboxRows.ts';
+import { withProgressNotification } from '../../dialogs.ts';
+import type { NetBoxViews } from '../../netbox/netboxViews.ts';
+import { showQuickPick } from '../../quickPick.ts';
+import { rowIdsOf, UserFacingError } from '../commandRegistry.ts';
+import { netboxCommandMessages } from './netboxCommandMessages.ts';
+
+/** Determines which server and objects a NetBox command applies to. */
+
+const targetSchema = z.object({ connectionId: z.string().min(1), subjects: z.array(z.string()) });
+
+/** The objects that a command applies to, and the differences between Proxmox and NetBox. */
+export interface SelectedDifference {
+  readonly snapshot: NetBoxSnapshot;
+  readonly difference: NetBoxReport;
+  /** An empty list selects all objects. */
+  readonly subjects: readonly string[];
+}
+
+/** Returns the command's target together with its differences. Runs a comparison first if there is no result yet. */
+export async function chooseDifference(
+  views: NetBoxViews,
+  argument: unknown,
+  all?: unknown,
+): Promise<SelectedDifference | undefined> {
+  const target = await chooseTarget(views, argument, all);
+  if (target === undefined) return undefined;
+  const { poller } = views;
+  const { connectionId, subjects } = target;
+  if (poller.snapshot(connectionId)?.difference === null)
+    await withProgressNotification(netboxCommandMessages.comparing(), () => poller.compare(connectionId));
+  const snapshot = poller.snapshot(connectionId);
+  if (snapshot === undefined) throw new UserFacingError(netboxCommandMessages.noLongerConfigured());
+  const { difference, failure } = snapshot;
+  if (difference === null)
+    throw new UserFacingError(
+      failure ?? netboxCommandMessages.comparisonInProgress({ host: hostOf(snapshot) }),
+    );
+  return { snapshot, difference, subjects };
+}
+
+/** Returns the target passed by a page or by rows of the view. Otherwise prompts for a server if several use NetBox. */
+export async function chooseTarget(
+  views: NetBoxViews,
+  argument: unknown,
+  all?: unknown,
+): Promise<NetBoxTarget | undefined> {
+  return targetOf(argument, all) ?? (await pickServer(views));
+}
+
+function targetOf(argument: unknown, all: unknown): NetBoxTarget | null {
+  const given = targetSchema.safeParse(argument);
+  if (given.success) return given.data;
+  const rows = rowIdsOf(argument, all).flatMap((id) => targetOfRow(id) ?? []);
+  const [first] = rows;
+  if (first === undefined) return null;
+  const serverRows = rows.filter(({ connectionId }) => connectionId === first.connectionId);
+  // A server row selects all of its objects.
+  const isAll = serverRows.some(({ subject }) => subject === undefined);
+  return {
+    connectionId: first.connectionId,
+    subjects: isAll ? [] : serverRows.flatMap(({ subject }) => subject ?? []),
+  };
+}
+
+async function pickServer({ poller }: NetBoxViews): Promise<NetBoxTarget | undefined> {
+  await poller.refresh();
+  const [only, ...others] = poller.snapshots;
+  if (only === undefined) throw new UserFacingError(netboxCommandMessages.notConfigured());
+  if (others.length === 0) return { connectionId: only.connectionId, subjects: [] };
+  const items = poller.snapshots.map((snapshot) => ({
+    label: hostOf(snapshot),
+    description: snapshot.connectionName,
+    target: { connectionId: snapshot.connectionId, subjects: [] },
+  }));
+  return (await showQuickPick(items, { placeHolder: netboxCommandMessages.selectServer() }))?.target;
+}

@@ -1,0 +1,153 @@
+import { plainText } from '../../../base/text.ts';
+import type { NetBoxUpdate } from '../../../contract/netboxRoutes.ts';
+import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
+import { driftByCluster } from '../../../ui/netbox/clusterDrift.ts';
+import type { NetBoxSnapshot } from '../../../ui/netbox/netboxPoller.ts';
+import { hostOf } from '../../../ui/netbox/netboxRows.ts';
+import { adoptionText, deletionText } from '../../../ui/netbox/previewText.ts';
+import { showModal, withProgressNotification } from '../../dialogs.ts';
+import type { NetBoxViews } from '../../netbox/netboxViews.ts';
+import { UserFacingError } from '../commandRegistry.ts';
+import { netboxCommandMessages } from './netboxCommandMessages.ts';
+import { chooseDifference, chooseTarget } from './netboxTarget.ts';
+
+/** Commands that compare Proxmox with NetBox, and update, adopt or clean up NetBox objects. */
+
+/** Maximum number of objects that a confirmation dialog lists. */
+const maxListedObjects = 30;
+
+/** Runs a new comparison between Proxmox and NetBox. */
+export async function compareNetBox(views: NetBoxViews, argument: unknown): Promise<void> {
+  const target = await chooseTarget(views, argument);
+  if (target === undefined) return;
+  const { poller } = views;
+  await withProgressNotification(netboxCommandMessages.comparing(), async () => {
+    await poller.compare(target.connectionId);
+    await poller.refreshObjects();
+  });
+  const failure = poller.snapshot(target.connectionId)?.failure ?? null;
+  if (failure !== null) throw new UserFacingError(failure);
+}
+
+/** Writes all differences, or the selected ones, to NetBox after confirmation. */
+export async function updateNetBox(views: NetBoxViews, argument: unknown, all: unknown): Promise<void> {
+  const chosen = await chooseDifference(views, argument, all);
+  if (chosen === undefined) return;
+  const { snapshot, difference, subjects } = chosen;
+  const pending = driftByCluster(difference, []).flatMap(({ cluster, entries }) =>
+    entries.filter(
+      ({ subject }) =>
+        subjects.length === 0 || subjects.includes(subject) || subjects.includes(`cluster:${cluster}`),
+    ),
+  );
+  if (pending.length === 0)
+    throw new UserFacingError(netboxCommandMessages.noDifferences({ host: hostOf(snapshot) }));
+  const update = netboxCommandMessages.updateButton();
+  const answer = await showModal(
+    netboxCommandMessages.updateQuestion({ count: pending.length, host: hostOf(snapshot) }),
+    formatList(
+      pending.map(
+        ({ subject, differences: words }) =>
+          `${views.labelOf(snapshot.connectionId, subject)}: ${words.slice(0, 3).join(', ')}`,
+      ),
+    ),
+    update,
+  );
+  if (answer !== update) return;
+  const request = subjects.length === 0 ? {} : { subjects: pending.map(({ subject }) => subject) };
+  await sendUpdate(views, snapshot, request);
+}
+
+/** Links manually created NetBox objects to their Proxmox counterparts after confirmation. */
+export async function adoptInNetBox(views: NetBoxViews, argument: unknown, all: unknown): Promise<void> {
+  const chosen = await chooseDifference(views, argument, all);
+  if (chosen === undefined) return;
+  const { snapshot, difference, subjects } = chosen;
+  const selected = difference.questions.filter(
+    ({ subject }) => subjects.length === 0 || subjects.includes(subject),
+  );
+  // An object can only be adopted together with the ones that it depends on.
+  const needed = new Set<string | null | undefined>(selected.map(({ name }) => name));
+  for (const name of needed)
+    needed.add(difference.questions.find((question) => question.name === name)?.after);
+  const questions = difference.questions.filter(({ name }) => needed.has(name));
+  const [first, ...others] = questions;
+  if (first === undefined)
+    throw new UserFacingError(netboxCommandMessages.nothingToAdopt({ host: hostOf(snapshot) }));
+  const adopt = netboxCommandMessages.adoptButton({ count: questions.length });
+  const answer = await showModal(
+    others.length === 0
+      ? netboxCommandMessages.adoptOneQuestion({ object: plainText(first.object, 60) })
+      : netboxCommandMessages.adoptManyQuestion({ count: questions.length }),
+    [
+      formatList(
+        questions.map(
+          (question) =>
+            `${plainText(question.object, 80)} (${plainText(question.name, 80)}), ${plainText(question.origin, 200)}. ${plainText(adoptionText(question), 600)}`,
+        ),
+      ),
+      '',
+      netboxCommandMessages.adoptDetail(),
+    ].join('\n'),
+    adopt,
+  );
+  if (answer !== adopt) return;
+  await sendUpdate(views, snapshot, {
+    adopt: questions.map(({ name }) => name),
+    subjects: questions.map(({ subject }) => subject),
+  });
+}
+
+/**
+ * Marks the virtual machines of deleted guests as decommissioning, or deletes them if all are already marked. The
+ * aggregator rejects the request unless it affects exactly the objects listed in the dialog.
+ */
+export async function sweepNetBox(views: NetBoxViews, argument: unknown): Promise<void> {
+  const chosen = await chooseDifference(views, argument);
+  if (chosen === undefined) return;
+  const { snapshot, difference } = chosen;
+  const { gone, sweepCode } = difference;
+  if (sweepCode === null)
+    throw new UserFacingError(netboxCommandMessages.nothingToCleanUp({ host: hostOf(snapshot) }));
+  const unmarked = gone.filter(({ isMarked }) => !isMarked);
+  const deletes = unmarked.length === 0;
+  const affected = deletes ? gone : unmarked;
+  const button = deletes ? netboxCommandMessages.deleteButton() : netboxCommandMessages.markButton();
+  const answer = await showModal(
+    deletes
+      ? netboxCommandMessages.deleteQuestion({ count: affected.length, host: hostOf(snapshot) })
+      : netboxCommandMessages.markQuestion({ count: affected.length }),
+    [
+      formatList(
+        affected.map(
+          (guest) =>
+            `${guest.vmid} ${plainText(guest.object, 80)} (${plainText(guest.cluster, 60)})${deletes ? `. ${deletionText(guest)}` : ''}`,
+        ),
+      ),
+      '',
+      deletes ? netboxCommandMessages.deleteDetail() : netboxCommandMessages.markDetail(),
+    ].join('\n'),
+    button,
+  );
+  if (answer === button) await sendUpdate(views, snapshot, { sweep: { code: sweepCode, delete: deletes } });
+}
+
+async function sendUpdate(
+  views: NetBoxViews,
+  snapshot: NetBoxSnapshot,
+  request: NetBoxUpdate,
+): Promise<void> {
+  try {
+    await views.poller.update(snapshot.connectionId, request);
+  } catch (error) {
+    throw new UserFacingError(formatIntentError(error, snapshot.connectionName));
+  }
+}
+
+function formatList(lines: readonly string[]): string {
+  const more = lines.length - maxListedObjects;
+  return [
+    ...lines.slice(0, maxListedObjects),
+    ...(more > 0 ? [netboxCommandMessages.moreObjects({ count: more })] : []),
+  ].join('\n');
+}

@@ -1,0 +1,324 @@
+import { systemClock } from '../../../base/clock.ts';
+import { plainText } from '../../../base/text.ts';
+import type { HaGroup, HaRule } from '../../../contract/model/placement.ts';
+import type { HaGroupOperation, HaRuleOperation } from '../../../contract/operate/haConfigOperations.ts';
+import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
+import { describeGroup, describeRule } from '../../../domain/states/placementStates.ts';
+import { operationLabels } from '../../../domain/text/operationLabels.ts';
+import { type HaChange, previewHaChange } from '../../../ui/operations/haChangePreview.ts';
+import {
+  draftToGroup,
+  draftToRule,
+  type GroupDraft,
+  groupOptions,
+  groupToDraft,
+  nodesText,
+  type RuleDraft,
+  ruleKinds,
+  ruleOptions,
+  ruleToDraft,
+} from '../../../ui/operations/haDrafts.ts';
+import type { ChangeViews } from '../../changes/changeViews.ts';
+import { rowIdsOf, UserFacingError } from '../commandRegistry.ts';
+import { knownRecordId } from '../knownRecord.ts';
+import { checkClusterAccess, confirmOnCluster } from './clusterAccess.ts';
+import { haCommandMessages } from './haCommandMessages.ts';
+import {
+  pickKey,
+  promptForComment,
+  promptForName,
+  promptForNodes,
+  promptForResources,
+} from './haConfigPrompts.ts';
+import { chooseCluster } from './haStackOperations.ts';
+import { preflightSteps } from './preflight.ts';
+import { startAndTrackRun } from './trackRun.ts';
+
+/** Commands that create, change and delete HA rules and HA groups. */
+
+const create = { title: haCommandMessages.createTitle, button: haCommandMessages.createButton };
+const edit = { title: haCommandMessages.changeTitle, button: haCommandMessages.changeButton };
+const remove = { title: haCommandMessages.deleteTitle, button: haCommandMessages.deleteButton };
+
+/** The texts of each operation's confirmation dialog. */
+const confirmations = {
+  create_ha_rule: { ...create, label: haCommandMessages.ruleLabel },
+  change_ha_rule: { ...edit, label: haCommandMessages.ruleLabel },
+  delete_ha_rule: { ...remove, label: haCommandMessages.ruleLabel },
+  create_ha_group: { ...create, label: haCommandMessages.groupLabel },
+  change_ha_group: { ...edit, label: haCommandMessages.groupLabel },
+  delete_ha_group: { ...remove, label: haCommandMessages.groupLabel },
+};
+
+/** A rule or group to send to the aggregator, and the change to preview before sending it. */
+interface Section {
+  readonly name: string;
+  readonly options: Readonly<Record<string, unknown>>;
+  readonly change: HaChange;
+}
+
+/** Creates, changes or deletes an HA rule after showing its predicted effect. */
+export async function runHaRuleOperation(
+  views: ChangeViews,
+  verb: HaRuleOperation,
+  argument: unknown,
+  all: unknown,
+): Promise<void> {
+  const { model } = views.services;
+  const clusterId = await chooseCluster(views, argument, operationLabels[verb].title);
+  const cluster = clusterId === undefined ? undefined : model.cluster(clusterId);
+  if (clusterId === undefined || cluster === undefined) return;
+  if (cluster.placementModel === 'groups') throw new UserFacingError(haCommandMessages.rulesUnsupported());
+  if (!(await checkPreconditions(views, clusterId, verb))) return;
+  const rules = [...model.index(clusterId).ids.rule].flatMap((id) => model.rule(id) ?? []);
+  const digest = rules[0]?.digest ?? null;
+  const toSection = (name: string, draft: RuleDraft): Section => ({
+    name,
+    options: { ...ruleOptions(draft, digest) },
+    change: { rule: { name, record: draftToRule(draft, cluster.key, name) } },
+  });
+  if (verb === 'create_ha_rule') {
+    const draft = await promptForNewRule(views, clusterId, rowIdsOf(argument, all));
+    if (draft === undefined) return;
+    const taken = rules.map(({ name }) => name);
+    const name = await promptForName('rule', taken, unusedName(draft.kind, taken));
+    if (name !== undefined) await sendSection(views, clusterId, verb, toSection(name, draft));
+    return;
+  }
+  const rule = await chooseNamed(
+    rules,
+    model.rule(knownRecordId(model, argument) ?? ''),
+    'rule',
+    describeRule,
+  );
+  if (rule === undefined) return;
+  const { name } = rule;
+  if (verb === 'delete_ha_rule') {
+    const section = { name, options: { digest }, change: { rule: { name, record: null } } };
+    await sendSection(views, clusterId, verb, section);
+    return;
+  }
+  const current = ruleToDraft(rule);
+  if (current === null)
+    throw new UserFacingError(haCommandMessages.ruleNotEditable({ name: plainText(name, 60) }));
+  const draft = await promptForRuleChange(views, clusterId, current);
+  if (draft !== undefined) await sendSection(views, clusterId, verb, toSection(name, draft));
+}
+
+/** @param rows the rows that the command was invoked on. Their guests are preselected. */
+async function promptForNewRule(
+  { services: { model } }: ChangeViews,
+  clusterId: string,
+  rows: readonly string[],
+): Promise<RuleDraft | undefined> {
+  const kind = await pickKey(ruleKinds, haCommandMessages.selectRuleType());
+  if (kind === undefined) return undefined;
+  const invokedOn = rows.flatMap(
+    (id) => (model.resource(id) ?? model.resource(model.resourceIdOf(id) ?? ''))?.sid ?? [],
+  );
+  const isNodeAffinity = kind === 'prefer' || kind === 'only';
+  const resources = await promptForResources(model, clusterId, isNodeAffinity ? 1 : 2, invokedOn);
+  if (resources === undefined) return undefined;
+  const nodes = isNodeAffinity ? await promptForNodes(model, clusterId, haCommandMessages.selectNodes()) : [];
+  return nodes === undefined ? undefined : { kind, resources, nodes, isDisabled: false, comment: '' };
+}
+
+async function promptForRuleChange(
+  { services: { model } }: ChangeViews,
+  clusterId: string,
+  current: RuleDraft,
+): Promise<RuleDraft | undefined> {
+  const { kind, resources, nodes, isDisabled, comment } = current;
+  const isNodeAffinity = kind === 'prefer' || kind === 'only';
+  const other = ({ apart: 'together', together: 'apart', prefer: 'only', only: 'prefer' } as const)[kind];
+  const part = await pickKey(
+    {
+      resources: { label: haCommandMessages.editGuests(), description: resources.join(', ') },
+      ...(isNodeAffinity
+        ? { nodes: { label: haCommandMessages.editNodes(), description: nodesText(nodes) } }
+        : {}),
+      kind: {
+        label: ruleKinds[other].label,
+        description: haCommandMessages.currentRuleType({ type: ruleKinds[kind].label }),
+      },
+      isDisabled: { label: isDisabled ? haCommandMessages.enable() : haCommandMessages.disable() },
+      comment: { label: haCommandMessages.editComment(), description: plainText(comment, 100) },
+    },
+    haCommandMessages.selectProperty(),
+  );
+  switch (part) {
+    case 'resources': {
+      const chosen = await promptForResources(model, clusterId, isNodeAffinity ? 1 : 2, resources);
+      return chosen === undefined ? undefined : { ...current, resources: chosen };
+    }
+    case 'nodes': {
+      const chosen = await promptForNodes(model, clusterId, haCommandMessages.selectNodes(), nodes);
+      return chosen === undefined ? undefined : { ...current, nodes: chosen };
+    }
+    case 'kind':
+      return { ...current, kind: other };
+    case 'isDisabled':
+      return { ...current, isDisabled: !isDisabled };
+    case 'comment': {
+      const typed = await promptForComment(comment);
+      return typed === undefined ? undefined : { ...current, comment: typed };
+    }
+    default:
+      return undefined;
+  }
+}
+
+/** Creates, changes or deletes an HA group after showing its predicted effect. */
+export async function runHaGroupOperation(
+  views: ChangeViews,
+  verb: HaGroupOperation,
+  argument: unknown,
+): Promise<void> {
+  const { model } = views.services;
+  const clusterId = await chooseCluster(views, argument, operationLabels[verb].title);
+  const cluster = clusterId === undefined ? undefined : model.cluster(clusterId);
+  if (clusterId === undefined || cluster === undefined) return;
+  if (cluster.placementModel === 'rules') throw new UserFacingError(haCommandMessages.groupsUnsupported());
+  if (!(await checkPreconditions(views, clusterId, verb))) return;
+  const groups = [...model.index(clusterId).ids.group].flatMap((id) => model.group(id) ?? []);
+  const digest = groups[0]?.digest ?? null;
+  const toSection = (name: string, draft: GroupDraft): Section => ({
+    name,
+    options: { ...groupOptions(draft, digest) },
+    change: { group: { name, record: draftToGroup(draft, cluster.key, name) } },
+  });
+  if (verb === 'create_ha_group') {
+    const nodes = await promptForNodes(model, clusterId, haCommandMessages.selectGroupNodes());
+    if (nodes === undefined) return;
+    const { prefer, only } = ruleKinds;
+    const kind = await pickKey({ prefer, only }, haCommandMessages.selectGroupRestriction());
+    if (kind === undefined) return;
+    const taken = groups.map(({ name }) => name);
+    const name = await promptForName('group', taken, unusedName(`on-${nodes[0]?.name ?? 'nodes'}`, taken));
+    const draft = { nodes, isRestricted: kind === 'only', hasFailback: true, comment: '' };
+    if (name !== undefined) await sendSection(views, clusterId, verb, toSection(name, draft));
+    return;
+  }
+  const invokedOn = model.group(knownRecordId(model, argument) ?? '');
+  const group = await chooseNamed(groups, invokedOn, 'group', describeGroup);
+  if (group === undefined) return;
+  const { name } = group;
+  if (verb === 'delete_ha_group') {
+    const section = { name, options: { digest }, change: { group: { name, record: null } } };
+    await sendSection(views, clusterId, verb, section);
+    return;
+  }
+  const current = groupToDraft(group);
+  if (current === null)
+    throw new UserFacingError(haCommandMessages.groupIncomplete({ name: plainText(name, 60) }));
+  const draft = await promptForGroupChange(views, clusterId, current);
+  if (draft !== undefined) await sendSection(views, clusterId, verb, toSection(name, draft));
+}
+
+/** Checks the conditions that do not depend on user input, before the first prompt. */
+async function checkPreconditions(
+  views: ChangeViews,
+  clusterId: string,
+  verb: HaRuleOperation | HaGroupOperation,
+): Promise<boolean> {
+  const { title } = operationLabels[verb];
+  const access = await checkClusterAccess(views, clusterId, title, 'manage_ha');
+  if (access !== null) await preflightSteps(access, title, [{ verb, name: 'unnamed' }]);
+  return access !== null;
+}
+
+async function promptForGroupChange(
+  { services: { model } }: ChangeViews,
+  clusterId: string,
+  current: GroupDraft,
+): Promise<GroupDraft | undefined> {
+  const { nodes, isRestricted, hasFailback, comment } = current;
+  const part = await pickKey(
+    {
+      nodes: { label: haCommandMessages.editNodes(), description: nodesText(nodes) },
+      isRestricted: isRestricted ? ruleKinds.prefer : ruleKinds.only,
+      hasFailback: {
+        label: hasFailback ? haCommandMessages.disableFailback() : haCommandMessages.enableFailback(),
+        detail: haCommandMessages.failbackHint(),
+      },
+      comment: { label: haCommandMessages.editComment(), description: plainText(comment, 100) },
+    },
+    haCommandMessages.selectProperty(),
+  );
+  switch (part) {
+    case 'nodes': {
+      const chosen = await promptForNodes(model, clusterId, haCommandMessages.selectGroupNodes(), nodes);
+      return chosen === undefined ? undefined : { ...current, nodes: chosen };
+    }
+    case 'isRestricted':
+      return { ...current, isRestricted: !isRestricted };
+    case 'hasFailback':
+      return { ...current, hasFailback: !hasFailback };
+    case 'comment': {
+      const typed = await promptForComment(comment);
+      return typed === undefined ? undefined : { ...current, comment: typed };
+    }
+    case undefined:
+      return undefined;
+  }
+}
+
+/** Shows the predicted effect of the change, and sends it after confirmation. */
+async function sendSection(
+  views: ChangeViews,
+  clusterId: string,
+  verb: HaRuleOperation | HaGroupOperation,
+  { name, options, change }: Section,
+): Promise<void> {
+  const { model } = views.services;
+  const { title, progressTitle: doing } = operationLabels[verb];
+  const access = await checkClusterAccess(views, clusterId, title, 'manage_ha');
+  const entry = model.clusterEntry(clusterId);
+  if (access === null || entry === undefined) return;
+  const { lines } = previewHaChange(model, clusterId, change, systemClock.now());
+  const clusterName = plainText(clusterDisplayName(model, entry), 60);
+  const confirmation = confirmations[verb];
+  const target = confirmation.label({ name: plainText(name, 60) });
+  const button = confirmation.button();
+  const question = { title: confirmation.title({ target, cluster: clusterName }), lines };
+  if ((await confirmOnCluster(views, clusterId, question, button)) !== button) return;
+  await startAndTrackRun(views, {
+    connection: access.connection,
+    cluster: access.cluster,
+    steps: [{ verb, name, options }],
+    doing,
+    targetLabel: target,
+    isCancellable: false,
+  });
+}
+
+/** Returns the rule or group that a command was invoked on, or prompts for one. */
+async function chooseNamed<Named extends HaRule | HaGroup>(
+  known: readonly Named[],
+  invokedOn: Named | undefined,
+  kind: 'rule' | 'group',
+  describe: (record: Named) => string,
+): Promise<Named | undefined> {
+  if (invokedOn !== undefined) return invokedOn;
+  if (known.length === 0)
+    throw new UserFacingError(kind === 'rule' ? haCommandMessages.noRules() : haCommandMessages.noGroups());
+  const choices = Object.fromEntries(
+    known.map((record) => [
+      record.name,
+      { label: plainText(record.name, 100), description: describe(record) },
+    ]),
+  );
+  const name = await pickKey(
+    choices,
+    kind === 'rule' ? haCommandMessages.selectRule() : haCommandMessages.selectGroup(),
+  );
+  return known.find((record) => record.name === name);
+}
+
+/** Returns the preferred name, with a number appended if it is taken: "apart", then "apart-2". */
+function unusedName(preferred: string, taken: readonly string[]): string {
+  for (let count = 1; ; count += 1) {
+    const name = count === 1 ? preferred : `${preferred}-${count}`;
+    if (!taken.includes(name)) return name;
+  }
+}

@@ -1,0 +1,77 @@
+import { plainText } from '../../../base/text.ts';
+import type { HaStackOperation } from '../../../contract/operate/haOperations.ts';
+import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
+import { operationLabels } from '../../../domain/text/operationLabels.ts';
+import { disarmLines, disarmModes } from '../../../ui/operations/haImpact.ts';
+import type { ChangeViews } from '../../changes/changeViews.ts';
+import { showQuickPick } from '../../quickPick.ts';
+import { UserFacingError } from '../commandRegistry.ts';
+import { knownRecordId } from '../knownRecord.ts';
+import { checkClusterAccess, confirmOnCluster } from './clusterAccess.ts';
+import { haCommandMessages } from './haCommandMessages.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
+import { preflightSteps } from './preflight.ts';
+import { startAndTrackRun } from './trackRun.ts';
+
+/** Commands that arm and disarm HA on a cluster. */
+
+/** Returns the cluster of the row that a command was invoked on, or prompts for one. */
+export async function chooseCluster(
+  { services: { model } }: ChangeViews,
+  argument: unknown,
+  title: string,
+): Promise<string | undefined> {
+  const invokedOn = model.clusterIdOf(knownRecordId(model, argument) ?? '');
+  if (invokedOn !== undefined) return invokedOn;
+  const entries = model.clusters().filter(({ record }) => record.mode === 'cluster');
+  const [only, ...others] = entries;
+  if (only === undefined) throw new UserFacingError(haCommandMessages.noHaCluster());
+  if (others.length === 0) return only.id;
+  const chosen = await showQuickPick(
+    entries.map((entry) => ({ label: plainText(clusterDisplayName(model, entry), 60), id: entry.id })),
+    { placeHolder: operationCommandMessages.selectCluster({ operation: title }) },
+  );
+  return chosen?.id;
+}
+
+/** Arms HA on a cluster, or disarms it after warning that its guests will be unprotected. */
+export async function runHaStackOperation(
+  views: ChangeViews,
+  verb: HaStackOperation,
+  argument: unknown,
+): Promise<void> {
+  const { title, progressTitle: doing } = operationLabels[verb];
+  const { model } = views.services;
+  const clusterId = await chooseCluster(views, argument, title);
+  const entry = clusterId === undefined ? undefined : model.clusterEntry(clusterId);
+  if (clusterId === undefined || entry === undefined) return;
+  const name = plainText(clusterDisplayName(model, entry), 60);
+  const { fencing } = entry.record;
+  if (fencing.state === 'notOffered')
+    throw new UserFacingError(haCommandMessages.disarmUnsupported({ cluster: name }));
+  const access = await checkClusterAccess(views, clusterId, title, 'manage_ha');
+  if (access === null) return;
+  const { connection, cluster } = access;
+  let options = {};
+  if (verb === 'disarm_ha') {
+    await preflightSteps(access, title, [{ verb }]);
+    const modes = Object.entries(disarmModes);
+    const chosen = await confirmOnCluster(
+      views,
+      clusterId,
+      { title: haCommandMessages.disarmTitle({ cluster: name }), lines: disarmLines(model, clusterId) },
+      ...modes.map(([, { button }]) => button),
+    );
+    const mode = modes.find(([, { button }]) => button === chosen)?.[0];
+    if (mode === undefined) return;
+    options = { mode };
+  }
+  await startAndTrackRun(views, {
+    connection,
+    cluster,
+    steps: [{ verb, options }],
+    doing,
+    targetLabel: haCommandMessages.stackLabel({ cluster: name }),
+    isCancellable: false,
+  });
+}

@@ -1,0 +1,71 @@
+import { formatBytes } from '../../../base/format.ts';
+import {
+  declarationOf,
+  type GuestOperation,
+  isGuestOperation,
+} from '../../../contract/operate/guest/guestOperations.ts';
+import { haGroupOperations, haRuleOperations } from '../../../contract/operate/haConfigOperations.ts';
+import { haStackOperations } from '../../../contract/operate/haOperations.ts';
+import { nodeOperations } from '../../../contract/operate/nodeOperations.ts';
+import { operationLabels } from '../../../domain/text/operationLabels.ts';
+import { changeLabel } from '../../../ui/changes/planText.ts';
+import { isHaOperation } from '../../../ui/operations/operationChecks.ts';
+import type { ChangeViews } from '../../changes/changeViews.ts';
+import { showQuickPick } from '../../quickPick.ts';
+import type { Services } from '../../services.ts';
+import { chooseGuests } from '../chooseGuests.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
+
+/** Dispatches an operation's command to the handler for its kind of target: guests, nodes or HA configuration. */
+export async function runOperationCommand(
+  views: ChangeViews,
+  operation: string,
+  argument: unknown,
+  all: unknown,
+): Promise<void> {
+  if (isGuestOperation(operation) || isHaOperation(operation)) {
+    const question = operationCommandMessages.selectGuest({ operation: operationLabels[operation].title });
+    const ids = await chooseGuests(views.services, [argument, all], 'is:guest', question, operation);
+    const targets = isGuestOperation(operation) ? await narrowTargets(views.services, operation, ids) : ids;
+    if (targets.length > 0)
+      await (await import('./guestOperations.ts')).runGuestOperation(views, operation, targets);
+  } else if (isKeyOf(nodeOperations, operation)) {
+    await (await import('./nodeOperations.ts')).runNodeOperation(views, operation, argument, all);
+  } else if (isKeyOf(haStackOperations, operation)) {
+    await (await import('./haStackOperations.ts')).runHaStackOperation(views, operation, argument);
+  } else if (isKeyOf(haRuleOperations, operation)) {
+    await (await import('./haConfigOperations.ts')).runHaRuleOperation(views, operation, argument, all);
+  } else if (isKeyOf(haGroupOperations, operation)) {
+    await (await import('./haConfigOperations.ts')).runHaGroupOperation(views, operation, argument);
+  }
+}
+
+/** Returns the guests to operate on. Prompts for one of them if the operation handles one guest at a time. */
+async function narrowTargets(
+  { model }: Services,
+  operation: GuestOperation,
+  ids: readonly string[],
+): Promise<readonly string[]> {
+  const { title, singleGuestReason: oneAtATime } = declarationOf(operation);
+  if (ids.length < 2 || oneAtATime === undefined) return ids;
+  const rows = ids.flatMap((id) => {
+    const guest = model.guest(id);
+    if (guest === undefined) return [];
+    const sizeBytes = guest.maxDiskBytes ?? 0;
+    const description =
+      sizeBytes === 0 ? '' : operationCommandMessages.diskSize({ size: formatBytes(sizeBytes) });
+    return { id, sizeBytes, label: changeLabel(guest), description };
+  });
+  const chosen = await showQuickPick(
+    rows.sort((a, b) => b.sizeBytes - a.sizeBytes),
+    { title, placeHolder: operationCommandMessages.selectSingleGuest({ reason: oneAtATime }) },
+  );
+  return chosen === undefined ? [] : [chosen.id];
+}
+
+function isKeyOf<Definitions extends object>(
+  definitions: Definitions,
+  operation: string,
+): operation is Extract<keyof Definitions, string> {
+  return Object.hasOwn(definitions, operation);
+}

@@ -1,0 +1,132 @@
+import { systemClock } from '../../../base/clock.ts';
+import type { Guest } from '../../../contract/model/guest.ts';
+import { declarationOf, type GuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
+import { type OptionDeclaration, validateText } from '../../../contract/operate/optionDeclarations.ts';
+import { changeLabel } from '../../../ui/changes/planText.ts';
+import { type OptionRow, optionRows } from '../../../ui/operations/optionRows.ts';
+import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
+import { promptForText } from '../../dialogs.ts';
+import { pickName, showMultiQuickPick, showQuickPick } from '../../quickPick.ts';
+import { UserFacingError } from '../commandRegistry.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
+
+/** Prompts for the options of a guest operation, based on the operation's definition. */
+
+/** Prompts for the options of an operation. Resolves to `undefined` if the user cancels. */
+export type OptionsPrompt<Options> = (
+  active: ActiveConnection,
+  guests: readonly [Guest, ...Guest[]],
+) => Promise<Options | undefined>;
+
+/** A prompt for an operation that is known only at runtime. */
+export type UntypedOptionsPrompt = OptionsPrompt<Readonly<Record<string, unknown>>>;
+
+/** Creates a prompt that asks for each required option of an operation, in the order of its definition. */
+export function createOptionsPrompt(
+  operation: GuestOperation,
+  title = declarationOf(operation).title,
+): UntypedOptionsPrompt {
+  const { options: takes, defaultOptions: suggested } = declarationOf(operation);
+  return async (active, guests) => {
+    const [first] = guests;
+    const initial: Readonly<Record<string, unknown>> = { ...suggested?.(first, new Date(systemClock.now())) };
+    const values: Record<string, unknown> = {};
+    for (const [name, option] of Object.entries(takes)) {
+      if (option.isOptional === true) continue;
+      const value = await promptForOption(option, {
+        title: `${title}: ${guests.length === 1 ? changeLabel(first) : operationCommandMessages.guestCount({ count: guests.length })}`,
+        initial: String(initial[name] ?? ''),
+        list: () => fetchChoices(active, first, { operation, option: name, values }),
+      });
+      if (value === undefined) return undefined;
+      values[name] = value;
+    }
+    return values;
+  };
+}
+
+interface Question {
+  readonly title: string;
+  /** The prefilled text. */
+  readonly initial: string;
+  /** Fetches the available choices from the aggregator. */
+  readonly list: () => Promise<readonly OptionRow[]>;
+}
+
+async function promptForOption(
+  option: OptionDeclaration,
+  { title, initial, list }: Question,
+): Promise<unknown> {
+  const pickOptions = { title, placeHolder: option.description };
+  switch (option.type) {
+    case 'text': {
+      if (option.isListed === true)
+        return pickFromChoices(await list(), pickOptions, option.autoSelectsOnlyChoice === true);
+      const text = await promptForText({
+        title,
+        prompt: option.description,
+        value: initial,
+        validateInput: (typed) => validateText(option, typed.trim()),
+      });
+      return text?.trim();
+    }
+    case 'texts': {
+      const rows = await list();
+      const chosen = await showMultiQuickPick(
+        rows.map((row) => ({ ...row, picked: true })),
+        pickOptions,
+      );
+      return chosen === undefined || chosen.length === 0 ? undefined : chosen.map(({ value }) => value);
+    }
+    case 'word':
+      return pickName(option.values, pickOptions);
+    case 'flag': {
+      const chosen = await pickName(
+        [operationCommandMessages.yes(), operationCommandMessages.no()],
+        pickOptions,
+      );
+      return chosen === undefined ? undefined : chosen === operationCommandMessages.yes();
+    }
+  }
+}
+
+async function pickFromChoices(
+  rows: readonly OptionRow[],
+  pickOptions: { readonly title: string; readonly placeHolder: string },
+  isClearAlone: boolean,
+): Promise<string | undefined> {
+  const [only, ...others] = rows;
+  const chosen = isClearAlone && others.length === 0 ? only : await showQuickPick(rows, pickOptions);
+  if (chosen !== undefined && chosen.blocker !== null)
+    throw new UserFacingError(
+      operationCommandMessages.choiceUnavailable({
+        operation: pickOptions.title,
+        choice: chosen.label,
+        problem: chosen.blocker,
+      }),
+    );
+  return chosen?.value;
+}
+
+/** Fetches the choices for an option, given the text options that were entered before it. */
+async function fetchChoices(
+  { intent }: ActiveConnection,
+  guest: Guest,
+  {
+    operation,
+    option,
+    values,
+  }: { readonly operation: GuestOperation; readonly option: string; readonly values: object },
+): Promise<readonly OptionRow[]> {
+  const texts = Object.entries(values).filter(
+    (entry): entry is [string, string] => typeof entry[1] === 'string',
+  );
+  const { obstacle, choices } = await intent.optionChoices(
+    guest,
+    operation,
+    option,
+    Object.fromEntries(texts),
+  );
+  if (obstacle !== null) throw new UserFacingError(`${changeLabel(guest)}: ${obstacle}`);
+  return optionRows(choices);
+}

@@ -1,0 +1,135 @@
+import * as vscode from 'vscode';
+import { forEachBounded } from '../../../base/forEachBounded.ts';
+import type { Guest } from '../../../contract/model/guest.ts';
+import type { HaResource } from '../../../contract/model/placement.ts';
+import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
+import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
+import { taskAddressOf } from '../../../domain/model/taskAddress.ts';
+import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
+import { changeLabel } from '../../../ui/changes/planText.ts';
+import { operationConfirmation } from '../../../ui/operations/operationConfirmation.ts';
+import {
+  type FailedResource,
+  failedTask,
+  nothingToRecoverText,
+  recoverLines,
+  recoverSteps,
+} from '../../../ui/operations/recovery.ts';
+import type { ChangeViews } from '../../changes/changeViews.ts';
+import { showModal } from '../../dialogs.ts';
+import { extensionMessages } from '../../extensionMessages.ts';
+import { requestConfirmation } from '../../intent/typedConfirmation.ts';
+import { getProtection } from '../../settings/protectionSetting.ts';
+import { UserFacingError } from '../commandRegistry.ts';
+import { type ClusterAccess, checkClusterAccess } from './clusterAccess.ts';
+import { haCommandMessages } from './haCommandMessages.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
+import { preflightSteps } from './preflight.ts';
+import { startAndTrackRun } from './trackRun.ts';
+
+/** The Recover from HA Error command. */
+
+interface ResourceInError {
+  readonly guest: Guest;
+  readonly resource: HaResource;
+}
+
+const maxConcurrentRequests = 4;
+
+/**
+ * Clears HA's error state. Shows what failed and the task's log, then disables each resource, waits, and starts it again.
+ *
+ * @param guestIds guests of one cluster. Those that are not in the error state are skipped.
+ */
+export async function recoverResources(views: ChangeViews, guestIds: readonly string[]): Promise<void> {
+  const { model } = views.services;
+  const [clusterId] = guestIds.flatMap((id) => model.clusterIdOf(id) ?? []);
+  const found = guestIds
+    .filter((id) => model.clusterIdOf(id) === clusterId)
+    .flatMap((id) => findResourceInError(model, id) ?? []);
+  const [first] = found;
+  if (first === undefined || clusterId === undefined)
+    throw new UserFacingError(nothingToRecoverText(guestIds.flatMap((id) => model.resource(id) ?? [])));
+  const access = await checkClusterAccess(views, clusterId, haCommandMessages.recover(), 'manage_ha');
+  if (access === null) return;
+  const { connection, cluster } = access;
+  const disabling = found.flatMap(({ guest, resource }) => recoverSteps(resource, guest).slice(0, 1));
+  await preflightSteps(access, haCommandMessages.recover(), disabling);
+  const failed = await fetchFailureDetails(access, found).catch((error: unknown) => {
+    throw new UserFacingError(formatIntentError(error, connection.name));
+  });
+  const targetLabel =
+    found.length === 1
+      ? changeLabel(first.guest)
+      : operationCommandMessages.guestCount({ count: found.length });
+  const task = failed.find((one) => one.task !== null)?.task ?? null;
+  const [recover, openLog] = [haCommandMessages.recover(), extensionMessages.openTaskLog()];
+  const choice = await showModal(
+    haCommandMessages.recoverQuestion({ guests: targetLabel }),
+    recoverLines(failed, model.clockOffsetMs(connection.id)).join('\n'),
+    recover,
+    ...(task === null ? [] : [openLog]),
+  );
+  if (choice === openLog && task !== null)
+    await vscode.commands.executeCommand('proxbox.intent.openTaskLog', taskAddressOf(clusterId, task.upid));
+  if (choice !== recover || !(await confirmShutdown(views, clusterId, found))) return;
+  // Check again: recovering would shut down a guest that another user fixed while the dialog was open.
+  const stillInError = found.filter(
+    ({ guest }) => findResourceInError(model, model.guestId(clusterId, guest.vmid)) !== null,
+  );
+  if (stillInError.length === 0)
+    throw new UserFacingError(haCommandMessages.alreadyRecovered({ guests: targetLabel }));
+  await startAndTrackRun(views, {
+    connection,
+    cluster,
+    steps: stillInError.flatMap(({ guest, resource }) => recoverSteps(resource, guest)),
+    doing: haCommandMessages.recovering(),
+    targetLabel,
+    isCancellable: found.length > 1,
+  });
+}
+
+function findResourceInError(model: FleetModel, guestId: string): ResourceInError | null {
+  const guest = model.guest(guestId);
+  const resource = model.resource(model.resourceIdOf(guestId) ?? '');
+  return guest === undefined || resource?.state !== 'error' ? null : { guest, resource };
+}
+
+/** On a protected cluster, asks for confirmation before shutting down guests that are running despite the error. */
+async function confirmShutdown(
+  views: ChangeViews,
+  clusterId: string,
+  found: readonly ResourceInError[],
+): Promise<boolean> {
+  const { model } = views.services;
+  const entry = model.clusterEntry(clusterId);
+  const level = getProtection(clusterId);
+  const running = found.map(({ guest }) => guest).filter(({ status }) => status === 'running');
+  if (running.length === 0 || level !== 'protected' || entry === undefined) return true;
+  const question = operationConfirmation('shutdown', running, clusterDisplayName(model, entry), level);
+  return question === null || requestConfirmation(question);
+}
+
+async function fetchFailureDetails(
+  { active, cluster }: ClusterAccess,
+  found: readonly ResourceInError[],
+): Promise<FailedResource[]> {
+  const failed: FailedResource[] = [];
+  await forEachBounded(found, maxConcurrentRequests, async ({ guest, resource }) => {
+    const { tasks } = await active.connection.guestDetail(cluster, guest.vmid, 'hour');
+    const task = failedTask(tasks);
+    // The log is optional, because the task's status already contains the error.
+    const log =
+      task === null || found.length > 1
+        ? null
+        : await active.intent.taskLog(cluster, task.upid).catch(() => null);
+    failed.push({
+      label: changeLabel(guest),
+      node: resource.node,
+      isRunning: guest.status === 'running',
+      task,
+      log,
+    });
+  });
+  return failed;
+}

@@ -1,0 +1,124 @@
+import type { IntentRun } from '../../../contract/intent/run.ts';
+import type { OperateStep } from '../../../contract/operate/operateRoutes.ts';
+import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
+import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
+import { type KnownGuests, returnSteps } from '../../../ui/operations/returnSteps.ts';
+import { haFollowers, isInMaintenance, returnLines, stepLabel } from '../../../ui/operations/returnText.ts';
+import type { ChangeViews } from '../../changes/changeViews.ts';
+import { showModal } from '../../dialogs.ts';
+import { showMultiQuickPick } from '../../quickPick.ts';
+import { UserFacingError } from '../commandRegistry.ts';
+import { type ClusterAccess, confirmOnCluster } from './clusterAccess.ts';
+import { chooseNode, maxConcurrentMigrations, setNodeMaintenance } from './nodeOperations.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
+import { preflightSteps } from './preflight.ts';
+import { startAndTrackRun } from './trackRun.ts';
+
+/** The Bring Guests Back command, which reverses a drain. */
+
+/** The latest 2,000 runs are searched for guests that left the node. */
+const runsPerPage = 200;
+const maxPages = 10;
+
+/** Maximum delay between an operation and its effect on the guest list, in seconds. */
+const guestListLagS = 30;
+
+/** Brings back every guest that left a node and has not returned. */
+export async function returnGuests(views: ChangeViews, argument: unknown): Promise<void> {
+  const chosen = await chooseNode(
+    views,
+    argument,
+    operationCommandMessages.selectNodeToReturnTo(),
+    operationCommandMessages.returnOperation(),
+  );
+  if (chosen === undefined) return;
+  const { model } = views.services;
+  const { node, connection, cluster, clusterId } = chosen;
+  const all = returnSteps(
+    await readRuns(chosen),
+    cluster,
+    node,
+    knownGuests(model, clusterId, connection.id),
+  );
+  if (all.length === 0) throw new UserFacingError(operationCommandMessages.nothingToReturn({ node }));
+  if (all.some(({ verb }) => verb === 'migrate') && isInMaintenance(model, clusterId, node)) {
+    const choice = await showModal(
+      operationCommandMessages.stillInMaintenance({ node }),
+      operationCommandMessages.stillInMaintenanceDetail(),
+      operationCommandMessages.openMaintenanceTerminal(),
+    );
+    if (choice !== undefined) await setNodeMaintenance(views, false, model.nodeId(clusterId, node));
+    return;
+  }
+  await preflightSteps(chosen, operationCommandMessages.returnOperation(), all);
+  const steps = await confirmSteps(views, clusterId, node, all);
+  if (steps.length === 0) return;
+  await startAndTrackRun(views, {
+    connection,
+    cluster,
+    steps,
+    concurrency: maxConcurrentMigrations,
+    doing: operationCommandMessages.returning(),
+    targetLabel: operationCommandMessages.nodeLabel({ node }),
+    isCancellable: true,
+  });
+}
+
+/** Returns the steps that the user confirmed, or an empty list if the user cancels. */
+async function confirmSteps(
+  views: ChangeViews,
+  clusterId: string,
+  node: string,
+  steps: readonly OperateStep[],
+): Promise<readonly OperateStep[]> {
+  const [confirm, choose] = [
+    operationCommandMessages.returnButton(),
+    operationCommandMessages.chooseGuestsButton(),
+  ];
+  const title = operationCommandMessages.returnTitle({ node });
+  const lines = returnLines(steps, haFollowers(views.services.model, clusterId, node, steps));
+  const choice = await confirmOnCluster(
+    views,
+    clusterId,
+    { title, lines },
+    confirm,
+    ...(steps.length > 1 ? [choose] : []),
+  );
+  if (choice !== choose) return choice === confirm ? steps : [];
+  const picked = await showMultiQuickPick(
+    steps.map((step) => ({ label: stepLabel(step), description: step.verb, picked: true, step })),
+    { title, placeHolder: operationCommandMessages.deselectGuests() },
+  );
+  if (picked === undefined || picked.length === 0) return [];
+  return confirmSteps(
+    views,
+    clusterId,
+    node,
+    picked.map(({ step }) => step),
+  );
+}
+
+async function readRuns({ active, connection }: ClusterAccess): Promise<IntentRun[]> {
+  const runs: IntentRun[] = [];
+  let before: number | null = null;
+  try {
+    for (let page = 0; page < maxPages; page += 1) {
+      const found = await active.intent.runs({ limit: runsPerPage, ...(before === null ? {} : { before }) });
+      runs.push(...found.rows);
+      before = found.nextBefore;
+      if (before === null) break;
+    }
+  } catch (error) {
+    throw new UserFacingError(formatIntentError(error, connection.name));
+  }
+  return runs;
+}
+
+function knownGuests(model: FleetModel, clusterId: string, connectionId: string): KnownGuests | null {
+  if (model.lastKnown(clusterId) !== null || model.cluster(clusterId)?.sections.resources.state !== 'read')
+    return null;
+  return {
+    asOfS: (Date.now() - model.clockOffsetMs(connectionId)) / 1000 - guestListLagS,
+    find: (vmid) => model.guest(model.guestId(clusterId, vmid)),
+  };
+}

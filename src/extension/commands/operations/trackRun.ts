@@ -1,0 +1,99 @@
+import { randomUUID } from 'node:crypto';
+import * as vscode from 'vscode';
+import { systemClock } from '../../../base/clock.ts';
+import { plainText } from '../../../base/text.ts';
+import type { IntentRun } from '../../../contract/intent/run.ts';
+import type { OperateStep } from '../../../contract/operate/operateRoutes.ts';
+import { operationResultText } from '../../../ui/changes/operationText.ts';
+import { isItemEnded, isRunSuccessful, waitingMessage } from '../../../ui/changes/runStates.ts';
+import { taskOfRun } from '../../../ui/changes/taskLogText.ts';
+import { RunFollower } from '../../../ui/plans/runFollower.ts';
+import type { ChangeViews } from '../../changes/changeViews.ts';
+import { showInfo, showWarning } from '../../dialogs.ts';
+import { extensionMessages } from '../../extensionMessages.ts';
+import { createIntentPort } from '../../intent/intentPorts.ts';
+import { watchWithProgress } from '../../intent/watchWithProgress.ts';
+import { UserFacingError } from '../commandRegistry.ts';
+
+/** Starts a run of operations and reports its progress and result in notifications. */
+
+export interface RunRequest {
+  readonly connection: { readonly id: string; readonly name: string };
+  /** The cluster's key. */
+  readonly cluster: string;
+  readonly steps: readonly OperateStep[];
+  readonly concurrency?: number;
+  /** The start of the progress title, such as "Shutting down". */
+  readonly doing: string;
+  /** The rest of the progress title, such as "VM 105 (db-01)". */
+  readonly targetLabel: string;
+  readonly isCancellable: boolean;
+  /** The `node` of the drain plan that the steps come from. */
+  readonly drainNode?: string | null;
+  /** Reports the result in a custom way. Resolves to `false` to show the default notification instead. */
+  readonly report?: (run: IntentRun, summary: string) => Promise<boolean>;
+}
+
+/** Starts a run, shows a progress notification until it finishes, and then shows the result. */
+export async function startAndTrackRun(views: ChangeViews, request: RunRequest): Promise<void> {
+  const { connection, cluster, steps, concurrency: atOnce, drainNode, doing, targetLabel } = request;
+  const port = createIntentPort(views.services, connection.id);
+  if (port === null)
+    throw new UserFacingError(extensionMessages.connectionDisabled({ name: plainText(connection.name, 60) }));
+  const runUuid = randomUUID();
+  const first = await port.operate(cluster, {
+    runUuid,
+    steps,
+    ...(atOnce === undefined ? {} : { concurrency: atOnce }),
+    ...(drainNode == null ? {} : { drainNode }),
+  });
+  const follower = new RunFollower({
+    uuid: runUuid,
+    cluster,
+    port,
+    clock: systemClock,
+    clockOffsetMs: views.services.model.clockOffsetMs(connection.id),
+    initialRun: first,
+  });
+  void views.poller.refresh();
+  const task = () => taskOfRun(connection.id, follower.run);
+  try {
+    const watched = await watchWithProgress(`${doing} ${targetLabel}`, {
+      label: targetLabel,
+      ended: follower.ended(),
+      task,
+      progress: {
+        read: () => progressOf(follower),
+        onDidChange: follower.onDidChange,
+        ...(request.isCancellable ? { cancel: () => void follower.cancelRemaining() } : {}),
+      },
+    });
+    void views.poller.refresh();
+    const { run } = follower;
+    if (watched !== 'ended' || run === null || run.state !== 'done') return;
+    const address = task();
+    const text = operationResultText(run, `${doing} ${targetLabel}`);
+    if ((await request.report?.(run, text)) === true) return;
+    const choice = isRunSuccessful(run)
+      ? await showInfo(text)
+      : await showWarning(text, ...(address === null ? [] : [extensionMessages.openTaskLog()]));
+    if (choice !== undefined) await vscode.commands.executeCommand('proxbox.intent.openTaskLog', address);
+  } finally {
+    follower.dispose();
+  }
+}
+
+function progressOf({ run }: RunFollower): { readonly words: string; readonly share: number } {
+  const items = run?.results ?? [];
+  const ended = items.filter(isItemEnded).length;
+  const parts = items.reduce(
+    (sum, { status, progress }) => sum + (status === 'running' ? (progress ?? 0) : 0),
+    0,
+  );
+  const count =
+    items.length > 1 ? extensionMessages.progressCount({ done: ended, total: items.length }) : null;
+  return {
+    words: [count, waitingMessage({ results: items })].filter((part) => part !== null).join('. '),
+    share: items.length === 0 ? 0 : (100 * (ended + parts)) / items.length,
+  };
+}

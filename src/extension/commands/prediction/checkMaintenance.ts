@@ -1,0 +1,24 @@
+import { predictionPageKey } from '../../../ui/prediction/predictionPage.ts';
+import type { Services } from '../../services.ts';
+import type { PageManager } from '../../webviews/pageManager.ts';
+import { editorCommandMessages } from '../editorCommandMessages.ts';
+import { knownRecordId } from '../knownRecord.ts';
+import { pickBySearch } from '../searchPick.ts';
+
+/** Opens the maintenance readiness check for the selected node. Prompts for a node if none is selected. */
+export async function checkMaintenance(
+  { model }: Services,
+  pages: PageManager,
+  argument: unknown,
+): Promise<void> {
+  const invokedOn = knownRecordId(model, argument) ?? '';
+  const id =
+    model.node(invokedOn) === undefined
+      ? (await pickBySearch(model, 'is:node', editorCommandMessages.selectMaintenanceNode()))?.id
+      : invokedOn;
+  const node = id === undefined ? undefined : model.node(id);
+  const clusterId = id === undefined ? undefined : model.clusterIdOf(id);
+  if (node === undefined || clusterId === undefined) return;
+  const question = { clusterId, nodes: [node.name], mode: 'maintenance' } as const;
+  await pages.open('proxbox.whatIf', predictionPageKey(question));
+}

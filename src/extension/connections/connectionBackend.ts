@@ -1,0 +1,4 @@
+// The code that parses connection settings and opens connections. It is loaded after activation, because it includes
+// the schemas of all server responses.
+export { parseConnectionSettings, preserveInvalidClusters } from '../settings/connectionSettings.ts';
+export { openConnection } from './openConnection.ts';

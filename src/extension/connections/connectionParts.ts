@@ -1,4 +1,0 @@
-// The code that parses connection settings and opens connections. It is loaded after activation, because it includes
-// the schemas of all server responses.
-export { preserveInvalidClusters, parseConnectionSettings } from '../settings/connectionSettings.ts';
-export { openConnection } from './openConnection.ts';

@@ -1,0 +1,133 @@
+import * as vscode from 'vscode';
+import { setInputBoxText } from '../dialogs.ts';
+
+/** Building blocks for multi-step wizards that use quick picks and input boxes. */
+
+/** The result of a step: a value, Back or Cancel. */
+export type StepAnswer<T> = { readonly value: T } | 'back' | 'cancelled';
+
+export interface StepPosition {
+  readonly title: string;
+  readonly step: number;
+  readonly totalSteps: number;
+  /**
+   * Whether the user came here with Back. A step with nothing to prompt for must then go back too, or Back could
+   * never pass it.
+   */
+  readonly isBack: boolean;
+}
+
+export interface PickItem<T> extends vscode.QuickPickItem {
+  readonly value: T;
+}
+
+/** Shows a quick pick step. It stays open when it loses focus, so that the user can copy a value from elsewhere. */
+export function showPickStep<T>(
+  position: StepPosition,
+  placeholder: string,
+  items: readonly PickItem<T>[],
+): Promise<StepAnswer<T>> {
+  const pick = vscode.window.createQuickPick<PickItem<T>>();
+  pick.title = position.title;
+  pick.step = position.step;
+  pick.totalSteps = position.totalSteps;
+  pick.placeholder = placeholder;
+  pick.items = items;
+  pick.ignoreFocusOut = true;
+  pick.matchOnDescription = true;
+  pick.buttons = position.step > 1 ? [vscode.QuickInputButtons.Back] : [];
+  return new Promise((resolve) => {
+    const answer = (value: StepAnswer<T>): void => {
+      resolve(value);
+      pick.dispose();
+    };
+    pick.onDidTriggerButton(() => answer('back'));
+    pick.onDidAccept(() => {
+      const chosen = pick.selectedItems[0];
+      if (chosen !== undefined) answer({ value: chosen.value });
+    });
+    pick.onDidHide(() => answer('cancelled'));
+    pick.show();
+  });
+}
+
+export interface InputStepOptions {
+  readonly prompt: string;
+  readonly placeholder?: string;
+  readonly value?: string;
+  readonly password?: boolean;
+  /** Returns a validation error, or `null` if the value is valid. Runs on Enter. Typing clears the error. */
+  readonly check: (value: string) => string | null;
+  /** Returns whether to accept a value without waiting for Enter, so that a pasted secret does not stay visible. */
+  readonly acceptsImmediately?: (value: string) => boolean;
+  /** Returns why an invalid value must not stay visible, in which case the box is cleared. Returns `null` otherwise. */
+  readonly reasonToClear?: (value: string) => string | null;
+}
+
+/** Shows an input box step. */
+export function showInputStep(
+  position: StepPosition,
+  question: InputStepOptions,
+): Promise<StepAnswer<string>> {
+  const box = vscode.window.createInputBox();
+  setInputBoxText(box, { title: position.title, prompt: question.prompt });
+  box.step = position.step;
+  box.totalSteps = position.totalSteps;
+  box.placeholder = question.placeholder ?? '';
+  box.value = question.value ?? '';
+  box.password = question.password ?? false;
+  box.ignoreFocusOut = true;
+  box.buttons = position.step > 1 ? [vscode.QuickInputButtons.Back] : [];
+  return new Promise((resolve) => {
+    const answer = (value: StepAnswer<string>): void => {
+      resolve(value);
+      box.dispose();
+    };
+    box.onDidTriggerButton(() => answer('back'));
+    let clearReason: string | null = null;
+    box.onDidChangeValue((text) => {
+      if (question.acceptsImmediately?.(text.trim()) === true) return answer({ value: text.trim() });
+      // Clearing the box fires this event again, which must not remove the message.
+      if (text === '' && clearReason !== null) return;
+      clearReason = question.reasonToClear?.(text.trim()) ?? null;
+      if (clearReason !== null) box.value = '';
+      setInputBoxText(box, { validationMessage: clearReason ?? '' });
+    });
+    box.onDidAccept(() => {
+      const value = box.value.trim();
+      const validationError = question.check(value);
+      if (validationError === null) answer({ value });
+      else setInputBoxText(box, { validationMessage: validationError });
+    });
+    box.onDidHide(() => answer('cancelled'));
+    box.show();
+  });
+}
+
+/** A wizard step. It updates the draft and returns where to go next. */
+export type WizardStep<Draft> = (
+  draft: Draft,
+  position: StepPosition,
+) => Promise<'next' | 'back' | 'cancelled'>;
+
+/**
+ * Runs the steps in order, with support for Back. `steps` is called before each step, because earlier answers
+ * determine the later steps. Returns `false` if the user cancels.
+ */
+export async function runWizard<Draft>(
+  title: string,
+  draft: Draft,
+  steps: (draft: Draft) => readonly WizardStep<Draft>[],
+): Promise<boolean> {
+  let index = 0;
+  let isBack = false;
+  for (;;) {
+    const currentSteps = steps(draft);
+    const step = currentSteps[index];
+    if (step === undefined) return true;
+    const result = await step(draft, { title, step: index + 1, totalSteps: currentSteps.length, isBack });
+    if (result === 'cancelled') return false;
+    isBack = result === 'back';
+    index = isBack ? Math.max(0, index - 1) : index + 1;
+  }
+}

@@ -1,0 +1,69 @@
+import * as vscode from 'vscode';
+import { systemClock } from '../../base/clock.ts';
+import type { Event } from '../../base/event.ts';
+import { formatDuration } from '../../base/format.ts';
+import type { TaskAddress } from '../../domain/model/taskAddress.ts';
+import {
+  longWatchButtons,
+  longWatchText,
+  watchLimitMs,
+  watchWithPrompt,
+} from '../../ui/changes/longWatch.ts';
+import { runStateMessages } from '../../ui/changes/runStateMessages.ts';
+import { showWarning, withProgressNotification } from '../dialogs.ts';
+
+/** Shows a progress notification for a long-running task. */
+
+export interface WatchedTask {
+  /** Identifies the task in the prompt that appears when it takes long, such as "VM 105 (db-01)". */
+  readonly label: string;
+  readonly ended: Promise<unknown>;
+  /** Returns the current Proxmox task, if known. */
+  readonly task: () => TaskAddress | null;
+  readonly progress: {
+    readonly read: () => { readonly message: string; readonly percent: number };
+    readonly onDidChange: Event<void>;
+    /** Omitted if the task cannot be canceled. */
+    readonly cancel?: () => void;
+  };
+}
+
+/**
+ * Shows a progress notification until the task finishes. After two minutes, asks whether to keep waiting, stop
+ * watching or open the task log.
+ */
+export function watchWithProgress(title: string, work: WatchedTask): Promise<'ended' | 'stopped'> {
+  const { label, ended, task, progress } = work;
+  return watchWithPrompt({
+    clock: systemClock,
+    limitMs: watchLimitMs,
+    ended,
+    showProgress: (until) =>
+      withProgressNotification(
+        title,
+        async (report, token) => {
+          let reported = 0;
+          const read = (): void => {
+            const now = progress.read();
+            report(now.message, Math.max(0, now.percent - reported));
+            reported = Math.max(reported, now.percent);
+          };
+          const changes = progress.onDidChange(read);
+          token.onCancellationRequested(() => progress.cancel?.());
+          read();
+          await until;
+          changes.dispose();
+        },
+        { cancellable: progress.cancel !== undefined },
+      ),
+    prompt: (watchedMs) =>
+      showWarning(
+        longWatchText(label, formatDuration(watchedMs)),
+        ...longWatchButtons.filter((button) => button !== runStateMessages.openTaskLog() || task() !== null),
+      ),
+    openLog: async () => {
+      const address = task();
+      if (address !== null) await vscode.commands.executeCommand('proxbox.intent.openTaskLog', address);
+    },
+  });
+}

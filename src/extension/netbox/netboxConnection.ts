@@ -1,0 +1,59 @@
+import * as vscode from 'vscode';
+import type { Logger } from '../../base/logger.ts';
+import type { NetBoxInput } from '../connections/openConnection.ts';
+import type { ConnectionSetting, ProxmoxSetting } from '../settings/connectionSettings.ts';
+import { getUserSetting } from '../settings/userSettings.ts';
+import type { ConnectionSecrets } from '../storage/connectionSecrets.ts';
+
+/** Builds the NetBox configuration of the built-in aggregators from the settings and the stored token. */
+
+/** The ID under which the NetBox token is stored. It is not a valid connection ID, so it cannot collide. */
+export const netboxSecretId = '@netbox';
+
+/**
+ * Returns the NetBox configuration for a connection's aggregator, or `null` if it should not sync. NetBox objects are
+ * matched by cluster name, so if two connections share a cluster name, only the first one syncs.
+ */
+export async function netboxInputOf(
+  setting: ProxmoxSetting,
+  others: readonly ConnectionSetting[],
+  { secrets, logger }: { readonly secrets: ConnectionSecrets; readonly logger: Logger },
+): Promise<NetBoxInput | null> {
+  const value = getUserSetting('netbox');
+  if (value === undefined || value === null) return null;
+  const { parseNetBoxSetting, toNetBoxInput } = await import('../settings/netboxSetting.ts');
+  const netbox = parseNetBoxSetting(value);
+  if (netbox === null) return null;
+  const skip = (reason: string): null => {
+    logger.warn(`NetBox sync is disabled for ${setting.name}: ${reason}`);
+    return null;
+  };
+  if ('validationError' in netbox)
+    return skip(`the setting proxbox.netbox is invalid (${netbox.validationError})`);
+  const names = setting.clusters.map(({ name }) => name);
+  const earlier = others.slice(
+    0,
+    others.findIndex(({ id }) => id === setting.id),
+  );
+  const conflicting = earlier.find(
+    (other) =>
+      other.enabled && other.kind === 'proxmox' && other.clusters.some(({ name }) => names.includes(name)),
+  );
+  if (conflicting !== undefined) return skip(`${conflicting.name} has a cluster with the same name`);
+  const secretResult = await secrets.read(netboxSecretId);
+  if (secretResult.state !== 'found' || secretResult.secret.kind !== 'netbox')
+    return skip('no token is stored. Run "Proxbox: Connect NetBox…"');
+  return toNetBoxInput(netbox, secretResult.secret.token, names);
+}
+
+/** Calls the listener when the NetBox setting or token changes. */
+export function onDidChangeNetBox(secrets: ConnectionSecrets, listener: () => void): vscode.Disposable {
+  return vscode.Disposable.from(
+    vscode.workspace.onDidChangeConfiguration((event) => {
+      if (event.affectsConfiguration('proxbox.netbox')) listener();
+    }),
+    secrets.onDidChange((id) => {
+      if (id === netboxSecretId) listener();
+    }),
+  );
+}

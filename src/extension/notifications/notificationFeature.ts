@@ -1,0 +1,51 @@
+import { systemClock } from '../../base/clock.ts';
+import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
+import type { Notification } from '../../domain/notifications/notificationTypes.ts';
+import type { Services } from '../services.ts';
+import { showNotification } from './showNotification.ts';
+
+/**
+ * Shows notifications for new alarms. It does not request data itself: the status bar item keeps all clusters polled,
+ * and without it only visible views and pages do.
+ */
+export class NotificationFeature implements Disposable {
+  readonly #services: Services;
+  readonly #disposables = new DisposableStore();
+
+  /** @param isWatched returns whether the user is currently viewing a cluster's page. */
+  constructor(services: Services, isWatched: (clusterId: string) => boolean) {
+    this.#services = services;
+    const firstClusterListener = this.#disposables.add(
+      services.model.onDidChange(() => {
+        if (services.model.clusters().length === 0) return;
+        firstClusterListener.dispose();
+        void this.#watch(isWatched).catch((error: unknown) =>
+          services.logger.error('Failed to load notifications', { error }),
+        );
+      }),
+    );
+  }
+
+  dispose(): void {
+    this.#disposables.dispose();
+  }
+
+  async #watch(isWatched: (clusterId: string) => boolean): Promise<void> {
+    const [{ NoticeWatch }, { tellAtStart }, { noticeSettings: notificationSettings }] = await Promise.all([
+      import('../../domain/notifications/notificationMonitor.ts'),
+      import('../../domain/notifications/startupSummary.ts'),
+      import('./notificationSettings.ts'),
+    ]);
+    const options = {
+      model: this.#services.model,
+      clock: systemClock,
+      settings: notificationSettings,
+      isPageVisible: isWatched,
+      tell: (notification: Notification) => void showNotification(this.#services.logger, notification),
+    };
+    const watch = this.#disposables.add(new NoticeWatch(options));
+    this.#disposables.add(
+      tellAtStart({ ...options, isPageVisible: (id) => isWatched(id) || watch.hasReported(id) }),
+    );
+  }
+}

@@ -1,0 +1,34 @@
+import * as vscode from 'vscode';
+import { systemClock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { waitForDismissal } from '../../domain/notifications/notificationDismissal.ts';
+import type { Notification } from '../../domain/notifications/notificationTypes.ts';
+import { editorCommandLink } from '../../ui/text/markdown.ts';
+import { showNotificationUntil } from '../dialogs.ts';
+import { extensionMessages } from '../extensionMessages.ts';
+
+/**
+ * Shows a notification until its condition ends or the user has had time to read it. It uses a progress notification,
+ * because a regular one cannot be withdrawn and would keep reporting a node that is back online. Never rejects.
+ */
+export async function showNotification(logger: Logger, notification: Notification): Promise<void> {
+  const { transition: edge, kind, text, buttons } = notification;
+  logger.info('Notification', { edge, text });
+  const links = [
+    ...buttons.map(({ label, command, argument }) => editorCommandLink(label, command, argument)),
+    editorCommandLink(
+      extensionMessages.settings(),
+      'workbench.action.openSettings',
+      `proxbox.notifications.${kind}`,
+    ),
+  ];
+  try {
+    await showNotificationUntil(
+      text,
+      links,
+      waitForDismissal(notification, systemClock, () => vscode.window.state.active),
+    );
+  } catch (error) {
+    logger.error('Failed to show a notification', { error });
+  }
+}

@@ -1,0 +1,31 @@
+import { systemClock } from '../../base/clock.ts';
+import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
+import type { Services } from '../services.ts';
+
+/** Predicts the effect of each node's failure in the background. The code is loaded when the first cluster appears. */
+export class FailureToleranceFeature implements Disposable {
+  readonly #services: Services;
+  readonly #disposables = new DisposableStore();
+
+  constructor(services: Services) {
+    this.#services = services;
+    const firstClusterListener = this.#disposables.add(
+      services.model.onDidChange(() => {
+        if (services.model.clusters().length === 0) return;
+        firstClusterListener.dispose();
+        void this.#watch().catch((error: unknown) =>
+          services.logger.error('Failed to load the failure tolerance check', { error }),
+        );
+      }),
+    );
+  }
+
+  dispose(): void {
+    this.#disposables.dispose();
+  }
+
+  async #watch(): Promise<void> {
+    const { PredictionMonitor: SurvivalWatch } = await import('../../domain/prediction/predictionMonitor.ts');
+    this.#disposables.add(new SurvivalWatch(this.#services.model, systemClock));
+  }
+}

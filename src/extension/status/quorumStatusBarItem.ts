@@ -1,0 +1,100 @@
+import * as vscode from 'vscode';
+import { systemClock } from '../../base/clock.ts';
+import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
+import { ToggledSubscription } from '../../base/toggledSubscription.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { type QuorumSummary, summarizeQuorum } from '../../ui/quorum/quorumSummary.ts';
+import { extensionMessages } from '../extensionMessages.ts';
+import { getUserSetting } from '../settings/userSettings.ts';
+
+const backgrounds = {
+  none: undefined,
+  warning: new vscode.ThemeColor('statusBarItem.warningBackground'),
+  error: new vscode.ThemeColor('statusBarItem.errorBackground'),
+} as const;
+
+/** The extension's status bar item. It shows the most severe alarm or the worst quorum state of all clusters. */
+export class QuorumStatusBarItem implements Disposable {
+  readonly #item: vscode.StatusBarItem;
+  readonly #model: FleetModel;
+  readonly #disposables = new DisposableStore();
+  #tick: Disposable | null = null;
+  #isShown = false;
+  readonly #dataLease: ToggledSubscription;
+
+  /** @param need acquires a lease on live data, which is held while the item is enabled. */
+  constructor(model: FleetModel, acquireData: () => Disposable) {
+    this.#model = model;
+    this.#dataLease = this.#disposables.add(new ToggledSubscription(acquireData));
+    this.#item = vscode.window.createStatusBarItem('proxbox.quorum', vscode.StatusBarAlignment.Left, -10);
+    this.#item.name = extensionMessages.statusBarName();
+    this.#disposables.add(this.#item);
+    this.#disposables.add(model.onDidChange(() => this.#render()));
+    this.#disposables.add(
+      vscode.workspace.onDidChangeConfiguration((event) => {
+        if (event.affectsConfiguration('proxbox.statusBar')) this.#render();
+      }),
+    );
+    this.#render();
+  }
+
+  /** The VS Code item, or `null` while it is hidden. */
+  get shown(): Readonly<vscode.StatusBarItem> | null {
+    return this.#isShown ? this.#item : null;
+  }
+
+  dispose(): void {
+    this.#tick?.dispose();
+    this.#disposables.dispose();
+  }
+
+  #render(): void {
+    this.#tick?.dispose();
+    this.#tick = null;
+    const summary = summarizeQuorum(this.#model, systemClock.now());
+    const enabled = getUserSetting('statusBar.enabled') !== false;
+    this.#dataLease.set(enabled);
+    this.#isShown = summary.visible && enabled;
+    if (!this.#isShown) {
+      this.#item.hide();
+      return;
+    }
+    this.#draw(summary);
+    this.#item.show();
+    if (summary.nextTickMs !== null)
+      this.#tick = systemClock.setTimeout(() => this.#render(), summary.nextTickMs);
+  }
+
+  #draw(summary: QuorumSummary): void {
+    const tooltip = new vscode.MarkdownString(summary.tooltipMarkdown, true);
+    tooltip.isTrusted = {
+      enabledCommands: [
+        'proxbox.cluster.openHaStatus',
+        'proxbox.cluster.whatIf',
+        'proxbox.view.refresh',
+        'proxbox.quorum.acknowledge',
+        'proxbox.view.openLog',
+        'proxbox.connection.test',
+      ],
+    };
+    this.#item.text = summary.text;
+    this.#item.tooltip = tooltip;
+    this.#item.backgroundColor = backgrounds[summary.background];
+    this.#item.accessibilityInformation = { label: summary.accessibleLabel };
+    this.#setCommand(summary.target);
+  }
+
+  /**
+   * Sets the command only if it changed. VS Code discards the previous command's handle, which would drop a click in
+   * flight.
+   */
+  #setCommand({ command, argument }: QuorumSummary['target']): void {
+    const known = this.#item.command;
+    if (typeof known === 'object' && known.command === command && known.arguments?.[0] === argument) return;
+    this.#item.command = {
+      title: extensionMessages.open(),
+      command,
+      arguments: argument === undefined ? [] : [argument],
+    };
+  }
+}

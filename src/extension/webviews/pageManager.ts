@@ -1,0 +1,134 @@
+import * as vscode from 'vscode';
+import { systemClock } from '../../base/clock.ts';
+import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
+import type { PageController, PageServices } from '../../ui/pages/pageController.ts';
+import { extensionMessages } from '../extensionMessages.ts';
+import type { Services } from '../services.ts';
+import { type PageSources, type PageType, pageKinds } from './pageKinds.ts';
+import type { PagePanel } from './pagePanel.ts';
+
+/** Opens and restores the extension's webview pages. A page that is already open is revealed instead. */
+export class PageManager implements Disposable {
+  readonly #services: Services;
+  readonly #sources: PageSources;
+  readonly #disposables = new DisposableStore();
+  readonly #shown = new Set<PagePanel>();
+
+  constructor(services: Services, sources: PageSources) {
+    this.#services = services;
+    this.#sources = sources;
+    for (const type of Object.keys(pageKinds) as PageType[]) {
+      const serializer = vscode.window.registerWebviewPanelSerializer(type, {
+        deserializeWebviewPanel: (panel, state: unknown) => this.#restore(type, panel, state),
+      });
+      this.#disposables.add(toDisposable(() => serializer.dispose()));
+    }
+  }
+
+  /**
+   * Opens or reveals a page.
+   *
+   * @param about identifies what the page shows.
+   * @param options.isBeside opens the page next to the active editor, which keeps the focus.
+   * @param options.isPreview replaces the group's previous preview page, like a file that is clicked once. A page stops being a
+   * preview when it is opened again or used.
+   */
+  async open(
+    type: PageType,
+    pageKey: string,
+    { isBeside = false, isPreview = false } = {},
+  ): Promise<PageController> {
+    const { openPage, show } = await this.#load(type, pageKey);
+    const known = this.#find(type, pageKey);
+    if (known !== undefined) {
+      known.isPreview = false;
+      known.panel.reveal(undefined, isBeside);
+      known.page.navigateTo?.(pageKey);
+      return known.page;
+    }
+    const page = openPage(pageKey);
+    if (page === null) throw new Error(extensionMessages.pageUnavailable({ key: pageKey }));
+    const viewColumn = isBeside ? vscode.ViewColumn.Beside : vscode.ViewColumn.Active;
+    const title = titleOf(page);
+    const replaced = isPreview ? this.#previewInActiveGroup() : undefined;
+    const panel = vscode.window.createWebviewPanel(type, title, { viewColumn, preserveFocus: isBeside });
+    show(page, panel).isPreview =
+      isPreview && vscode.workspace.getConfiguration('workbench.editor').get('enablePreview') !== false;
+    replaced?.panel.dispose();
+    return page;
+  }
+
+  /** Returns the key of the active editor if it is a page of this type. */
+  activePageKey(type: PageType): string | undefined {
+    return [...this.#shown].find(({ panel }) => panel.viewType === type && panel.active)?.page.about;
+  }
+
+  isVisible(type: PageType, pageKey: string): boolean {
+    return this.#find(type, pageKey)?.panel.visible === true;
+  }
+
+  dispose(): void {
+    for (const shown of this.#shown) shown.dispose();
+    this.#disposables.dispose();
+  }
+
+  /** Fills a panel that VS Code restored after a reload, or closes it if it is a duplicate or has no content. */
+  async #restore(type: PageType, panel: vscode.WebviewPanel, state: unknown): Promise<void> {
+    const { restoredPageKey } = await import('./pagePanel.ts');
+    const pageKey = restoredPageKey(state);
+    const { openPage, show } = await this.#load(type, pageKey);
+    const page = this.#find(type, pageKey) === undefined ? openPage(pageKey) : null;
+    if (page === null) {
+      panel.dispose();
+      return;
+    }
+    panel.title = titleOf(page);
+    show(page, panel);
+  }
+
+  /**
+   * Does all asynchronous loading first, so that the caller can look up and open the page without racing a second
+   * call.
+   */
+  async #load(type: PageType, pageKey: string) {
+    const [openPage, { PagePanel: Shown }] = await Promise.all([
+      pageKinds[type](this.#sources, pageKey),
+      import('./pagePanel.ts'),
+    ]);
+    const pageServices: PageServices = {
+      model: this.#services.model,
+      clock: systemClock,
+      run: async (command, argument) => void (await vscode.commands.executeCommand(command, argument)),
+      copy: async (text) => vscode.env.clipboard.writeText(text),
+    };
+    return {
+      openPage: (pageKey: string) => openPage(pageKey, pageServices),
+      show: (page: PageController, panel: vscode.WebviewPanel): PagePanel => {
+        const shown = new Shown(this.#services, panel, page);
+        this.#shown.add(shown);
+        panel.onDidDispose(() => this.#shown.delete(shown));
+        return shown;
+      },
+    };
+  }
+
+  #previewInActiveGroup(): PagePanel | undefined {
+    const active = vscode.window.tabGroups.activeTabGroup.viewColumn;
+    // A newly created panel has no column yet.
+    return [...this.#shown].find(
+      ({ isPreview, panel }) => isPreview && (panel.viewColumn ?? active) === active,
+    );
+  }
+
+  #find(type: PageType, pageKey: string): PagePanel | undefined {
+    return [...this.#shown].find(
+      ({ panel, page }) =>
+        panel.viewType === type && (page.about === pageKey || page.navigateTo !== undefined),
+    );
+  }
+}
+
+/** VS Code takes a webview's accessible name from its initial title, so the title must be set from the start. */
+function titleOf(page: PageController): string {
+  return page.build(systemClock.now()).tab;
+}

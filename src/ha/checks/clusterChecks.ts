@@ -1,0 +1,68 @@
+import { isChangeTimeKnown } from '../../contract/model/changeTime.ts';
+import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
+import { checkMessages } from './checkMessages.ts';
+import { type CheckResult, type FindingsInput, subjectsOf, titled } from './finding.ts';
+import { missingDataMessages } from './missingDataMessages.ts';
+
+const none: CheckResult = { findings: [], unknowns: [] };
+
+/** Reports a cluster with only two votes, which loses quorum if either node fails. */
+export function checkTwoVotes({ cluster: { mode, quorum } }: ClusterSnapshot): CheckResult {
+  if (mode !== 'cluster') return none;
+  const { expectedVotes, device } = quorum;
+  if (device.state === 'unknown') return { ...none, unknowns: [missingDataMessages.quorumDeviceMissing()] };
+  if (expectedVotes === null) return { ...none, unknowns: [missingDataMessages.expectedVotesMissing()] };
+  if (device.state !== 'none' || expectedVotes !== 2) return none;
+  return {
+    findings: [
+      {
+        id: 'two-votes',
+        code: 'two-votes',
+        severity: 'information',
+        ...titled(checkMessages.twoVotesTitle.message()),
+        explanation: checkMessages.twoVotes(),
+        nextStep: checkMessages.twoVotesStep(),
+        subjects: subjectsOf({}),
+      },
+    ],
+    unknowns: [],
+  };
+}
+
+/** Reports HA that has been disarmed for longer than the limit. */
+export function checkDisarmedTooLong({ snapshot, nowMs, disarmedLimitMs }: FindingsInput): CheckResult {
+  const { state, sinceMs, lastArmedMs } = snapshot.cluster.fencing;
+  if (state === 'unknown') return { ...none, unknowns: [missingDataMessages.armStateMissing()] };
+  if (state !== 'disarmed' && state !== 'disarming') return none;
+  if (sinceMs === null) return { ...none, unknowns: [missingDataMessages.disarmTimeMissing()] };
+  if (nowMs - sinceMs < disarmedLimitMs)
+    return isChangeTimeKnown(sinceMs, lastArmedMs)
+      ? none
+      : { ...none, unknowns: [missingDataMessages.disarmedBeforeMonitoring()] };
+  const minutes = Math.round(disarmedLimitMs / 60_000);
+  return {
+    findings: [
+      {
+        id: 'disarmed-long',
+        code: 'disarmed-long',
+        severity: 'error',
+        ...titled(checkMessages.disarmedLongTitle.message({ minutes })),
+        explanation: checkMessages.disarmedLong(),
+        nextStep: checkMessages.disarmedLongStep(),
+        subjects: subjectsOf({}),
+      },
+    ],
+    unknowns: [],
+  };
+}
+
+/**
+ * Returns when the disarm limit will be reached, on the server's clock. Returns `null` if HA is armed or the limit
+ * has passed.
+ */
+export function disarmedDueMs({ snapshot, nowMs, disarmedLimitMs }: FindingsInput): number | null {
+  const { state, sinceMs } = snapshot.cluster.fencing;
+  if ((state !== 'disarmed' && state !== 'disarming') || sinceMs === null) return null;
+  const dueMs = sinceMs + disarmedLimitMs;
+  return dueMs > nowMs ? dueMs : null;
+}

@@ -1,0 +1,20 @@
+import { plainText } from '../../base/text.ts';
+
+/** Longer lists are truncated with a count. */
+const maxListedNames = 4;
+
+/** Sanitizes and truncates a name that came from Proxmox. */
+export function sanitizeName(name: string): string {
+  return plainText(name, 60);
+}
+
+/** Formats a list of names: "vm:101", "vm:101 and vm:102", "a, b, c and 3 more". */
+export function formatNames(names: readonly string[], conjunction: 'and' | 'or' = 'and'): string {
+  const shown = names
+    .slice(0, names.length > maxListedNames ? maxListedNames - 1 : maxListedNames)
+    .map(sanitizeName);
+  const more = names.length - shown.length;
+  const parts = more > 0 ? [...shown, `${more} more`] : shown;
+  const [last = ''] = parts.slice(-1);
+  return parts.length < 2 ? last : `${parts.slice(0, -1).join(', ')} ${conjunction} ${last}`;
+}

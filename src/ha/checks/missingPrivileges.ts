@@ -1,0 +1,48 @@
+import type { Cluster } from '../../contract/model/cluster.ts';
+import type { HiddenPart, MissingPrivilege } from '../../contract/model/missingPrivilege.ts';
+import { missingDataMessages } from './missingDataMessages.ts';
+
+const partLabels: Readonly<Record<MissingPrivilege['part'], () => string>> = {
+  guests: missingDataMessages.guestsPart,
+  load: missingDataMessages.loadPart,
+  storages: missingDataMessages.storagesPart,
+  pools: missingDataMessages.poolsPart,
+  ha: missingDataMessages.haPart,
+  tasks: missingDataMessages.tasksPart,
+  unknown: missingDataMessages.unknownPart,
+};
+
+/**
+ * Returns whether the privilege is missing on a single object, such as `/vms/105`, where a role overrides the
+ * inherited one.
+ */
+export function isOnObject({ path }: MissingPrivilege): boolean {
+  return /^\/[^/]+\/./.test(path);
+}
+
+/** Returns a sentence that names a missing privilege and the data that it hides. */
+export function describeMissingPrivilege(missing: MissingPrivilege): string {
+  const { part, extent, privilege, path } = missing;
+  const params = { part: partLabels[part](), privilege, path };
+  if (isOnObject(missing)) return missingDataMessages.objectHidden(params);
+  return extent === 'all'
+    ? missingDataMessages.partHidden(params)
+    : missingDataMessages.partPartlyHidden(params);
+}
+
+/** Returns the missing privilege that hides a part of the cluster, or `null` if none is known to be missing. */
+export function missingPrivilegeFor(
+  { missingRights }: Pick<Cluster, 'missingRights'>,
+  part: HiddenPart,
+): MissingPrivilege | null {
+  return missingRights?.find((missing) => missing.part === part) ?? null;
+}
+
+/**
+ * Returns a sentence that explains why a part of the cluster may be incomplete, or `null` if nothing is known to be
+ * hidden.
+ */
+export function explainHiddenData(cluster: Pick<Cluster, 'missingRights'>, part: HiddenPart): string | null {
+  const missing = missingPrivilegeFor(cluster, part);
+  return missing === null ? null : describeMissingPrivilege(missing);
+}

@@ -1,0 +1,87 @@
+import type { HaResource } from '../../contract/model/placement.ts';
+import { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
+import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
+import { findCandidates } from '../prediction/evaluateNodes.ts';
+import { isPlacementUnread } from '../prediction/missingInputs.ts';
+import { predictionMessages } from '../prediction/predictionMessages.ts';
+import { loadCaveats } from '../prediction/reportedLoad.ts';
+import { settle } from '../prediction/settle.ts';
+import { minStableMs } from './bestNode.ts';
+import type { Finding, FindingsInput } from './finding.ts';
+import { runChecks } from './runChecks.ts';
+
+/** A resource that HA will move because of a configuration change. */
+export interface PredictedMove {
+  readonly resource: HaResource;
+  readonly to: string;
+  /** Whether the target depends on load data that is not fully reported. */
+  readonly isOneOfSeveral: boolean;
+  /** Why the migration will fail, as a sentence. `null` if it will succeed or the outcome is unknown. */
+  readonly blocker: string | null;
+}
+
+/** The predicted effect of a change to HA groups, rules or resources. */
+export interface ChangePrediction {
+  readonly moves: readonly PredictedMove[];
+  /** Why the final placement cannot be predicted, as a sentence. `null` if it can. */
+  readonly uncertainty: string | null;
+  /** Findings that the change introduces. */
+  readonly added: readonly Finding[];
+  /** Findings that the change resolves. */
+  readonly resolved: readonly Finding[];
+}
+
+/** Simulates HA with the changed configuration and compares the findings before and after. */
+export function predictChange(
+  input: Omit<FindingsInput, 'stableSinceMs'>,
+  changed: ClusterSnapshot,
+): ChangePrediction {
+  const { snapshot, staleReason, nowMs } = input;
+  const stableInput = { ...input, stableSinceMs: nowMs - minStableMs };
+  const before = runChecks(stableInput);
+  if (staleReason !== null || isPlacementUnread(changed))
+    return {
+      moves: [],
+      uncertainty: predictionMessages.changeEffectUnknown(),
+      added: runChecks({ ...stableInput, snapshot: changed }).filter(isNewTo(before)),
+      resolved: [],
+    };
+  const now = settle(snapshot).round;
+  const { round: then, isStable } = settle(changed);
+  const localResources = new LocalResourceChecker(changed);
+  const isLoadUncertain = loadCaveats(changed).length > 0;
+  const moves = changed.resources.flatMap((resource): PredictedMove[] => {
+    const { sid } = resource;
+    const to = then.records[sid]?.node;
+    if (to === undefined || to === (now.records[sid]?.node ?? resource.node)) return [];
+    const isOneOfSeveral = isLoadUncertain && (findCandidates(then, sid)?.candidates.length ?? 0) > 1;
+    const { can, why } = localResources.move(sid, to);
+    return [{ resource, to, isOneOfSeveral, blocker: can === false ? why : null }];
+  });
+  const after = runChecks({ ...stableInput, snapshot: movedTo(changed, moves) });
+  return {
+    moves,
+    uncertainty: isStable ? null : predictionMessages.changeCausesEndlessMoves(),
+    added: after.filter(isNewTo(before)),
+    resolved: before.filter(isNewTo(after)),
+  };
+}
+
+function isNewTo(others: readonly Finding[]): (finding: Finding) => boolean {
+  const known = new Set(others.map(({ id }) => id));
+  return ({ id }) => !known.has(id);
+}
+
+/** Returns the snapshot after all moves have completed. */
+function movedTo(snapshot: ClusterSnapshot, moves: readonly PredictedMove[]): ClusterSnapshot {
+  const nodeOf = new Map(moves.map(({ resource, to }) => [resource.sid, to]));
+  const numbers = new Map(moves.map(({ resource, to }) => [resource.vmid, to]));
+  return {
+    ...snapshot,
+    resources: snapshot.resources.map((resource) => ({
+      ...resource,
+      node: nodeOf.get(resource.sid) ?? resource.node,
+    })),
+    guests: snapshot.guests.map((guest) => ({ ...guest, node: numbers.get(guest.vmid) ?? guest.node })),
+  };
+}

@@ -1,0 +1,91 @@
+import type { SectionName } from '../../contract/model/cluster.ts';
+import type { HiddenPart } from '../../contract/model/missingPrivilege.ts';
+import { affinityViolations } from './affinity.ts';
+import { notOnBestNode } from './bestNode.ts';
+import { checkDisarmedTooLong, checkTwoVotes } from './clusterChecks.ts';
+import type { CheckResult, Finding, FindingSeverity, FindingsInput } from './finding.ts';
+import { infeasibleRules } from './infeasible.ts';
+import { explainHiddenData } from './missingPrivileges.ts';
+import { explainUnreadSection, notChecked, notCurrentReasons } from './notChecked.ts';
+import { unknownGroups, unknownGuests, unknownNodes } from './references.ts';
+import { classifyResources } from './resourceActivity.ts';
+import { analyzeRules } from './ruleAnalysis.ts';
+import { outsideStrictNodes, singleNodeStrict } from './strictNodes.ts';
+import { unmanagedGuests } from './unmanaged.ts';
+
+/** A group of checks and the data it needs. The group is skipped if any of that data is missing. */
+interface CheckGroup {
+  readonly needs: readonly SectionName[];
+  /** Data that must be fully visible to the API token, or the checks would report wrong results. */
+  readonly requiresVisible?: readonly HiddenPart[];
+  readonly find: () => CheckResult;
+}
+
+const severityOrder: Readonly<Record<FindingSeverity, number>> = {
+  error: 0,
+  unknown: 1,
+  warning: 2,
+  information: 3,
+};
+
+/**
+ * Runs all HA configuration checks and returns the findings, most severe first. Checks that could not run are
+ * combined into one finding, so an empty list means that everything was checked.
+ */
+export function runChecks(input: FindingsInput): readonly Finding[] {
+  const { snapshot, staleReason } = input;
+  if (staleReason !== null) return [notChecked('none', [notCurrentReasons[staleReason]()])];
+  const { sections } = snapshot.cluster;
+  const reasons = new Set<string>();
+  const findings: Finding[] = [];
+  for (const { needs, requiresVisible = [], find } of checkGroups(input)) {
+    const missing = [
+      ...needs.flatMap((name) => explainUnreadSection(name, sections[name]) ?? []),
+      ...requiresVisible.flatMap((part) => explainHiddenData(snapshot.cluster, part) ?? []),
+    ];
+    const reported = missing.length === 0 ? find() : { findings: [], unknowns: missing };
+    for (const reason of reported.unknowns) reasons.add(reason);
+    findings.push(...reported.findings);
+  }
+  if (reasons.size > 0) findings.push(notChecked('some', [...reasons]));
+  return findings.sort((a, b) => severityOrder[a.severity] - severityOrder[b.severity]);
+}
+
+function checkGroups(input: FindingsInput): CheckGroup[] {
+  const { snapshot } = input;
+  const only = (findings: readonly Finding[]): CheckResult => ({ findings, unknowns: [] });
+  return [
+    { needs: ['haStatus'], find: () => checkDisarmedTooLong(input) },
+    {
+      needs: ['status', 'haStatus', 'haResources', 'haRules', 'haGroups', 'resources'],
+      find: () => {
+        const analysis = analyzeRules(snapshot);
+        const rest = classifyResources(snapshot);
+        const best = notOnBestNode(input, analysis, rest);
+        return {
+          findings: [
+            ...infeasibleRules(snapshot, analysis),
+            ...outsideStrictNodes(snapshot, analysis, rest),
+            ...affinityViolations(snapshot, analysis, rest),
+            ...best.findings,
+            ...singleNodeStrict(snapshot, analysis),
+          ],
+          unknowns: [...analysis.unknowns, ...rest.unknowns, ...best.unknowns],
+        };
+      },
+    },
+    { needs: ['status', 'haRules', 'haGroups'], find: () => only(unknownNodes(snapshot)) },
+    {
+      needs: ['resources', 'haResources', 'haStatus', 'haRules'],
+      requiresVisible: ['guests'],
+      find: () => only(unknownGuests(snapshot)),
+    },
+    { needs: ['haResources', 'haGroups'], find: () => only(unknownGroups(snapshot)) },
+    { needs: ['status'], find: () => checkTwoVotes(snapshot) },
+    {
+      needs: ['resources', 'haResources', 'haStatus'],
+      requiresVisible: ['guests'],
+      find: () => unmanagedGuests(snapshot),
+    },
+  ];
+}

@@ -1,0 +1,84 @@
+import type { MaintenanceReadiness } from '../../contract/model/maintenance.ts';
+import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
+import type { ClusterSnapshot } from './clusterSnapshot.ts';
+import { sidOf } from './guestIds.ts';
+import { isShortOfMemory, shortOfMemory } from './loadAfter.ts';
+import { isMigrating } from './maintenanceState.ts';
+import { predictionMessages } from './predictionMessages.ts';
+import { readinessMessages } from './readinessMessages.ts';
+
+type ReadinessFacts = Omit<MaintenanceReadiness, 'answer' | 'reasons'>;
+
+/**
+ * Decides whether a node is ready for maintenance and lists the problems, most severe first. Missing data never
+ * results in `ready`.
+ *
+ * @param isWhole whether all data that affects the decision was reported.
+ */
+export function evaluateReadiness(
+  facts: ReadinessFacts,
+  { cluster, guests, resources: haResources }: ClusterSnapshot,
+  isComplete: boolean,
+): Pick<MaintenanceReadiness, 'answer' | 'reasons'> {
+  const { node, quorum, resources, staying, targets, drain } = facts;
+  const blockers: string[] = [];
+  const uncertainties: string[] = [];
+  const warnings: string[] = [];
+  const withOutcome = (fate: ResourceOutcome['fate']): readonly ResourceOutcome[] =>
+    resources.filter((resource) => resource.fate === fate);
+
+  if (quorum.holds === false)
+    blockers.push(
+      cluster.mode === 'standalone'
+        ? readinessMessages.standalone({ node })
+        : cluster.quorum.state === 'notQuorate'
+          ? readinessMessages.noQuorum()
+          : readinessMessages.losesQuorum({
+              node,
+              votes: quorum.votesAfter ?? '?',
+              needed: quorum.neededVotes ?? '?',
+            }),
+    );
+  for (const { sid, why } of withOutcome('stuck'))
+    blockers.push(readinessMessages.resourceCannotMove({ sid, reason: why ?? '' }).trim());
+  const waiting = withOutcome('waits');
+  if (waiting.length > 0)
+    blockers.push(
+      readinessMessages.resourcesCannotMove({ count: waiting.length, reason: waiting[0]?.why ?? '' }).trim(),
+    );
+  else if (cluster.fencing.state === 'disarmed' || cluster.fencing.state === 'disarming')
+    blockers.push(readinessMessages.disarmed());
+  if (drain.state === 'lost') blockers.push(readinessMessages.offlineBeforeDrained({ node }));
+
+  if (quorum.holds === null) uncertainties.push(predictionMessages.quorumUnknown());
+  const unknown = withOutcome('unknown');
+  if (unknown.length > 0)
+    uncertainties.push(
+      readinessMessages.outcomeUnknown({ count: unknown.length, reason: unknown[0]?.why ?? '' }).trim(),
+    );
+
+  if (staying.length > 0) warnings.push(readinessMessages.guestsWillStop({ count: staying.length, node }));
+  // A guest that is already migrating is locked by that migration.
+  const underway = new Set(haResources.filter(isMigrating).map(({ sid }) => sid));
+  const toMove = new Set(withOutcome('moves').flatMap(({ sid }) => (underway.has(sid) ? [] : [sid])));
+  for (const guest of guests)
+    if (guest.node === node && guest.lock !== null && toMove.has(sidOf(guest)))
+      warnings.push(readinessMessages.guestLocked({ sid: sidOf(guest), lock: guest.lock }));
+  for (const target of targets) if (isShortOfMemory(target)) warnings.push(shortOfMemory(target.node));
+  if (quorum.holds === true && quorum.marginAfter === 0)
+    warnings.push(readinessMessages.noVotesToSpare({ node }));
+  if (cluster.master.node === node && cluster.master.state === 'active')
+    warnings.push(readinessMessages.isMaster({ node }));
+
+  return {
+    answer:
+      blockers.length > 0
+        ? 'blocked'
+        : uncertainties.length > 0 || !isComplete
+          ? 'unknown'
+          : warnings.length > 0
+            ? 'attention'
+            : 'ready',
+    reasons: [...blockers, ...uncertainties, ...warnings],
+  };
+}

@@ -1,0 +1,31 @@
+import type { HaRule } from '../../contract/model/placement.ts';
+import { sanitizeName } from '../checks/formatNames.ts';
+import { missingDataMessages } from '../checks/missingDataMessages.ts';
+import type { ClusterSnapshot } from './clusterSnapshot.ts';
+import { failbackCaveats } from './reportedFailback.ts';
+import { loadCaveats } from './reportedLoad.ts';
+
+/**
+ * Returns the reasons why HA may choose a different eligible node than the predicted one. They do not affect whether
+ * an eligible node exists.
+ */
+export function nodeChoiceCaveats(snapshot: ClusterSnapshot): string[] {
+  return [
+    ...loadCaveats(snapshot),
+    ...failbackCaveats(snapshot),
+    ...snapshot.rules.filter(avoidsNodes).map(avoidanceCaveat),
+  ];
+}
+
+/**
+ * Returns whether this is a negative node affinity rule (Proxmox VE 9.2). Its format is known, but not all of its
+ * effects.
+ */
+export function avoidsNodes({ disabled, kind, affinity }: HaRule): boolean {
+  return disabled !== true && kind === 'nodeAffinity' && affinity === 'negative';
+}
+
+/** Returns the caveat for a negative node affinity rule. */
+export function avoidanceCaveat({ name }: HaRule): string {
+  return missingDataMessages.avoidanceUnsupported({ rule: sanitizeName(name) });
+}

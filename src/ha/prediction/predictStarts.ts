@@ -1,0 +1,80 @@
+import { joinSentences } from '../../base/text.ts';
+import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
+import type { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
+import { predictionMessages } from './predictionMessages.ts';
+import { appendNotes, predictMigration } from './predictMigration.ts';
+import type { SimulatedRound } from './simulatedRound.ts';
+import type { RecoveryPlacement } from './simulateRecovery.ts';
+
+/**
+ * Predicts whether each resource can run on the node that HA selected. A guest that cannot start there is tried on
+ * other nodes, up to its relocation limit. This runs after placement, because HA only learns of the problem from the
+ * failed start.
+ */
+export function predictStarts(
+  { outcomes, round }: Pick<RecoveryPlacement, 'outcomes' | 'round'>,
+  localResources: LocalResourceChecker,
+): ResourceOutcome[] {
+  return outcomes.map((outcome) => {
+    const { fate, to } = outcome;
+    if (to === null) return outcome;
+    if (fate === 'moves') return predictMigration(outcome, to, localResources, 'stays');
+    return fate === 'recovers' ? predictStart(outcome, to, round, localResources) : outcome;
+  });
+}
+
+function predictStart(
+  outcome: ResourceOutcome,
+  first: string,
+  round: SimulatedRound,
+  localResources: LocalResourceChecker,
+): ResourceOutcome {
+  const { sid } = outcome;
+  const failed: string[] = [];
+  const limit = round.configs[sid]?.maxRelocate ?? 0;
+  let to = first;
+  let before = '';
+  for (;;) {
+    const { can, why, notes } = localResources.start(sid, to);
+    if (can === true) return { ...outcome, to, why: appendNotes(before, notes) };
+    const isUncertain = can === null;
+    const reason = joinSentences(
+      before,
+      (isUncertain ? predictionMessages.startUncertain : predictionMessages.startBlocked)({
+        node: to,
+        reason: why,
+      }),
+    );
+    const record = round.records[sid];
+    if (isUncertain || record === undefined) return { ...outcome, to, fate: 'unknown', why: reason };
+    if (round.reported.relocationsUnreported.has(sid))
+      return {
+        ...outcome,
+        to,
+        fate: 'unknown',
+        why: joinSentences(reason, predictionMessages.relocationLimitMissing()),
+      };
+    failed.push(to);
+    round.set(sid, { ...record, failed_nodes: [...failed] });
+    const next = failed.length <= limit ? round.select(sid, 'try-next') : null;
+    if (next === null || next === to) return { ...outcome, to, fate: 'fails', why: reason };
+    round.set(sid, { ...record, node: next, failed_nodes: [...failed] });
+    before = predictionMessages.firstStartFails({ node: to, reason: why });
+    to = next;
+  }
+}
+
+/** Returns caveats that count the resources whose start cannot be predicted. */
+export function startCaveats(
+  outcomes: readonly ResourceOutcome[],
+  localResources: LocalResourceChecker,
+): string[] {
+  const uncertain = outcomes.filter(({ fate, to }) => fate === 'unknown' && to !== null);
+  const unread = uncertain.filter(({ sid }) => !localResources.isRead(sid)).length;
+  return [
+    ...(unread === 0 ? [] : [predictionMessages.configsNotLoaded({ count: unread })]),
+    ...(uncertain.length === unread
+      ? []
+      : [predictionMessages.startsUncertain({ count: uncertain.length - unread })]),
+  ];
+}

@@ -1,0 +1,81 @@
+import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
+import { ruleIdOfGroup } from '../rules/affinityRules.ts';
+import { type ClusterSnapshot, preferredNodes } from './clusterSnapshot.ts';
+import { predictionMessages } from './predictionMessages.ts';
+import type { SimulatedRound } from './simulatedRound.ts';
+
+/** Explains why a resource has no eligible node, naming the responsible rule or group. */
+export function explainNoEligibleNode(
+  snapshot: ClusterSnapshot,
+  sid: string,
+  { usable, reported }: SimulatedRound,
+): string {
+  if (usable.length === 0) return predictionMessages.noAvailableNode();
+  const isLeft = (nodes: readonly { readonly name: string }[]): boolean =>
+    nodes.some(({ name }) => usable.includes(name));
+  const names = (nodes: readonly { readonly name: string }[]): string =>
+    nodes.map(({ name }) => name).join(', ');
+  const activeRules = snapshot.rules.filter(
+    ({ name, disabled }) => disabled === false && !reported.ignoredRules.has(name),
+  );
+  const rule = activeRules.find(
+    (candidate) =>
+      candidate.kind === 'nodeAffinity' &&
+      candidate.strict === true &&
+      candidate.resources.includes(sid) &&
+      !isLeft(preferredNodes(candidate, snapshot.nodes)),
+  );
+  if (rule !== undefined)
+    return rule.affinity === 'negative'
+      ? predictionMessages.ruleForbids({ rule: rule.name, nodes: names(rule.nodes) })
+      : predictionMessages.ruleAllowsOnly({ rule: rule.name, nodes: names(rule.nodes) });
+  const groupName = snapshot.resources.find((resource) => resource.sid === sid)?.group ?? null;
+  const group = snapshot.groups.find(({ name }) => name === groupName);
+  if (
+    group?.restricted === true &&
+    !reported.ignoredRules.has(ruleIdOfGroup(group.name)) &&
+    !isLeft(group.nodes)
+  )
+    return predictionMessages.groupAllowsOnly({ group: group.name, nodes: names(group.nodes) });
+  const apart = activeRules.find(
+    ({ kind, affinity, resources }) =>
+      kind === 'resourceAffinity' && affinity === 'negative' && resources.includes(sid),
+  );
+  return apart === undefined
+    ? predictionMessages.noEligibleNode()
+    : predictionMessages.separatedOnAllNodes({ rule: apart.name });
+}
+
+/**
+ * Describes the rules that the predicted placement violates. A resource without an outcome stays on its node, and one
+ * without a target violates no rule.
+ *
+ * @param leftOut IDs of the rules that HA ignores.
+ */
+export function violatedRules(
+  snapshot: ClusterSnapshot,
+  outcomes: readonly ResourceOutcome[],
+  ignoredRules: ReadonlySet<string>,
+): string[] {
+  if (snapshot.rules.length === 0) return [];
+  const nodeBySid = new Map(snapshot.resources.map(({ sid, node }) => [sid, node]));
+  for (const { sid, from, to, fate } of outcomes)
+    nodeBySid.set(sid, fate === 'stuck' || fate === 'unknown' ? null : (to ?? from));
+  return snapshot.rules.flatMap((rule) => {
+    if (rule.disabled !== false || ignoredRules.has(rule.name)) return [];
+    const nodes = rule.resources.flatMap((sid) => nodeBySid.get(sid) ?? []);
+    if (rule.kind === 'resourceAffinity') {
+      const different = new Set(nodes).size;
+      if (rule.affinity === 'positive' && different > 1)
+        return [
+          predictionMessages.togetherRuleViolated({ rule: rule.name, sids: rule.resources.join(', ') }),
+        ];
+      if (rule.affinity === 'negative' && different < nodes.length)
+        return [predictionMessages.apartRuleViolated({ rule: rule.name, sids: rule.resources.join(', ') })];
+    }
+    const allowed = new Set(preferredNodes(rule, snapshot.nodes).map(({ name }) => name));
+    if (rule.kind === 'nodeAffinity' && rule.strict === true && nodes.some((node) => !allowed.has(node)))
+      return [predictionMessages.strictRuleViolated({ rule: rule.name })];
+    return [];
+  });
+}

@@ -1,0 +1,132 @@
+import type { HaResource } from '../../contract/model/placement.ts';
+import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
+import { byCodeUnit, type ServiceRecord } from '../haRecords.ts';
+import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
+import { isSupposedToRun } from './maintenanceState.ts';
+import { predictionMessages } from './predictionMessages.ts';
+import type { ReportedServices } from './reportedServices.ts';
+import { explainNoEligibleNode } from './ruleViolations.ts';
+import { simulateRounds } from './settle.ts';
+import { availableNodes, SimulatedRound } from './simulatedRound.ts';
+
+/** The placement after recovery, with the final simulated round. */
+export interface RecoveryPlacement {
+  /** Ordered by ID. Resources that are not listed stay on their nodes. */
+  readonly outcomes: readonly ResourceOutcome[];
+  readonly round: SimulatedRound;
+  /** Sentences that describe timing effects that could change the placement. */
+  readonly caveats: readonly string[];
+}
+
+/**
+ * Simulates the HA manager after nodes fail. Until those nodes are fenced, the other resources follow their rules
+ * without them. Then their resources are recovered, together with any that are still waiting on previously failed
+ * nodes.
+ *
+ * @param services the reported services of the cluster.
+ * @param lost names of the nodes that fail.
+ */
+export function simulateRecovery(
+  reported: ClusterSnapshot,
+  services: ReportedServices,
+  lost: ReadonlySet<string>,
+): RecoveryPlacement {
+  const snapshot: ClusterSnapshot = {
+    ...reported,
+    nodes: reported.nodes.map((node) => (lost.has(node.name) ? { ...node, online: false } : node)),
+  };
+  const round = new SimulatedRound(services, availableNodes(snapshot));
+  const isStableBefore = simulateRounds(round, snapshot);
+  const hasMoved = round.movable.some((sid) => round.records[sid]?.node !== services.records[sid]?.node);
+  const waiting = recovered(snapshot, round);
+  const fenced = waiting.filter(({ record }) => record.state !== 'recovery');
+  for (const { sid, record } of waiting) round.set(sid, { ...record, state: 'recovery' });
+  const isStableAfter = simulateRounds(round, snapshot);
+  const placed = new Set(waiting.map(({ sid }) => sid));
+  const movable = new Set(round.movable);
+  const isMasterLost = lost.has(snapshot.cluster.master.node ?? '');
+  const caveatIf = (applies: boolean, text: string): string[] => (applies ? [text] : []);
+  return {
+    round,
+    outcomes: snapshot.resources
+      .filter(({ sid }) => movable.has(sid) || services.records[sid] === undefined)
+      .sort((a, b) => byCodeUnit(a.sid, b.sid))
+      .map((resource) =>
+        outcomeOf(resource, { snapshot, round, lost, isRecovered: placed.has(resource.sid) }),
+      ),
+    caveats: [
+      ...caveatIf(!isStableBefore || !isStableAfter, predictionMessages.endlessMoves()),
+      ...caveatIf(hasMoved && waiting.length > 0, predictionMessages.movesMayOverlap()),
+      // A new master fences all of the nodes at the same time.
+      ...caveatIf(
+        !isMasterLost && new Set(fenced.map(({ record }) => record.node)).size > 1,
+        predictionMessages.staggeredFencing(),
+      ),
+    ],
+  };
+}
+
+/** Returns the services on offline nodes that the manager will recover. */
+function recovered(
+  { nodes }: ClusterSnapshot,
+  round: SimulatedRound,
+): { readonly sid: string; readonly record: ServiceRecord }[] {
+  const offlineStates = new Map(
+    nodes.filter(({ online }) => online === false).map(({ name, haState }) => [name, haState]),
+  );
+  return round.movable.flatMap((sid) => {
+    const reported = round.records[sid];
+    if (reported?.node === undefined || !offlineStates.has(reported.node)) return [];
+    const { target: _, ...record } = reported;
+    const { state, node } = record;
+    const isSkipped =
+      state === 'error' ||
+      state === 'freeze' ||
+      // A stopped service on a node in maintenance waits for the node to return.
+      (state === 'stopped' &&
+        (round.configs[sid]?.state === 'disabled' || offlineStates.get(node ?? '') === 'maintenance'));
+    return isSkipped ? [] : [{ sid, record }];
+  });
+}
+
+interface RecoveryContext {
+  readonly snapshot: ClusterSnapshot;
+  readonly round: SimulatedRound;
+  readonly lost: ReadonlySet<string>;
+  readonly isRecovered: boolean;
+}
+
+function outcomeOf(
+  resource: HaResource,
+  { snapshot, round, lost, isRecovered }: RecoveryContext,
+): ResourceOutcome {
+  const { sid, name, node } = resource;
+  const head = { sid, name, from: node, to: null };
+  const record = round.records[sid];
+  if (record === undefined)
+    return isIgnored(resource)
+      ? { ...head, fate: 'stays', why: null }
+      : { ...head, fate: 'unknown', why: predictionMessages.stateMissing() };
+  const isLost = node !== null && lost.has(node);
+  if (record.state === 'recovery') {
+    if (!isLost) return { ...head, fate: 'stays', why: predictionMessages.alreadyInRecovery() };
+    if (isSupposedToRun(resource) === false)
+      return { ...head, fate: 'stays', why: predictionMessages.stoppedNotReassigned() };
+    return { ...head, fate: 'stuck', why: explainNoEligibleNode(snapshot, sid, round) };
+  }
+  if (isRecovered) {
+    const isStarted = round.configs[sid]?.state === 'started';
+    const to = record.node ?? null;
+    return isStarted
+      ? { ...head, fate: 'recovers', to, why: null }
+      : { ...head, fate: 'takenOver', to, why: predictionMessages.reassignedStopped() };
+  }
+  if (isLost)
+    return { ...head, fate: 'stays', why: predictionMessages.notMovedInState({ state: record.state }) };
+  if (record.node === node) return { ...head, fate: 'stays', why: null };
+  const isLeaving = snapshot.nodes.some(({ name: at, haState }) => at === node && haState === 'maintenance');
+  if (!isLeaving && round.reported.failbackUnreported.has(sid))
+    return { ...head, fate: 'unknown', why: predictionMessages.failbackMissing() };
+  const why = isLeaving ? predictionMessages.leavesMaintenanceNode() : predictionMessages.rulesPreferTarget();
+  return { ...head, fate: 'moves', to: record.node ?? null, why };
+}

@@ -1,0 +1,25 @@
+import type { ClusterSnapshot } from './clusterSnapshot.ts';
+import { sidOf } from './guestIds.ts';
+import { predictionMessages } from './predictionMessages.ts';
+
+/** States in which HA does not recover a resource after a node failure (Proxmox HA manager, fencing). */
+const reasons: ReadonlyMap<string | null, string> = new Map([
+  ['error', predictionMessages.errorNotRecovered()],
+  ['freeze', predictionMessages.frozenNotRecovered()],
+]);
+
+/** Returns the running resources that HA would not recover, as a map from ID to reason. */
+export function unrecoverable({
+  resources,
+  guests,
+}: Pick<ClusterSnapshot, 'resources' | 'guests'>): ReadonlyMap<string, string> {
+  const found = new Map(
+    resources.flatMap(({ sid, crmState }) => {
+      const why = reasons.get(crmState);
+      return why === undefined ? [] : [[sid, why] as const];
+    }),
+  );
+  if (found.size === 0) return found;
+  const running = new Set(guests.filter(({ status }) => status === 'running').map(sidOf));
+  return new Map([...found].filter(([sid]) => running.has(sid)));
+}

@@ -1,0 +1,121 @@
+import type { Message } from '../base/messageCatalog.ts';
+import { type ActualObject, type ActualObjects, fieldOf, sourceInfoOf, textOf } from './actual.ts';
+import { type DesiredObject, isRef } from './desired.ts';
+import { isSameName } from './hostNames.ts';
+import type { Matching } from './matching.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
+
+/** Maximum name lengths in NetBox, in characters. */
+const maxLength = { cluster: 100, device: 64, vm: 64 } as const;
+type NamedKind = keyof typeof maxLength;
+
+/** Returns the name for a guest that has none. */
+export function defaultGuestName(vmid: number): string {
+  return `vm-${vmid}`;
+}
+
+/** An object's name in NetBox, and the reason if it differs from the Proxmox name. */
+export interface ResolvedName {
+  readonly name: string;
+  readonly reason: Message | null;
+}
+
+/**
+ * Chooses NetBox names, which have a length limit and must be unique: the second `web` becomes `web (2)`. An existing
+ * name changes only when the Proxmox name or the template changes, or when the plain name becomes available. A name
+ * that a user changed in NetBox is always kept.
+ */
+export class NameResolver {
+  readonly #usedNames = new Map<string, Set<string>>();
+  readonly #matching: Matching;
+  readonly #actual: ActualObjects;
+
+  constructor(actual: ActualObjects, matching: Matching) {
+    this.#actual = actual;
+    this.#matching = matching;
+  }
+
+  nameFor(desired: DesiredObject & { readonly kind: NamedKind }, actual: ActualObject | null): ResolvedName {
+    const proxmoxName = desired.sourceInfo?.label ?? desired.sourceInfo?.name ?? '';
+    if (actual !== null) {
+      const currentName = textOf(actual, 'name');
+      const sourceInfo = sourceInfoOf(actual);
+      // The template that produced the name is not available in this run.
+      if (sourceInfo?.label !== undefined && desired.sourceInfo?.label === undefined)
+        return { name: currentName, reason: null };
+      // An object without source info was matched by its name.
+      const last = sourceInfo?.label ?? sourceInfo?.name ?? desired.sourceInfo?.name ?? '';
+      const isNameUnchanged = proxmoxName === '' || last === proxmoxName;
+      const limit = maxLength[desired.kind];
+      const plainName = withSuffix(desired.label, 1, limit);
+      const isNumbered = currentName.toLowerCase() !== plainName.toLowerCase();
+      const isFree = isNumbered && !this.#namesInScope(desired, actual).has(plainName.toLowerCase());
+      const isCaseChanged = currentName !== last && isSameName(currentName, last);
+      if (isCaseChanged || !isDerivedFrom(currentName, last, limit) || (isNameUnchanged && !isFree))
+        return { name: currentName, reason: null };
+    }
+    return this.#freeName(desired, desired.label, actual);
+  }
+
+  #freeName(
+    desired: DesiredObject & { readonly kind: NamedKind },
+    requestedName: string,
+    actual: ActualObject | null,
+  ): ResolvedName {
+    const taken = this.#namesInScope(desired, actual);
+    const limit = maxLength[desired.kind];
+    for (let number = 1; ; number += 1) {
+      const name = withSuffix(requestedName, number, limit);
+      if (taken.has(name.toLowerCase())) continue;
+      taken.add(name.toLowerCase());
+      const reason =
+        number > 1
+          ? netboxFindingMessages.nameTaken.message({ name, takenName: withSuffix(requestedName, 1, limit) })
+          : name === requestedName
+            ? null
+            : netboxFindingMessages.nameTruncated.message({ name, limit });
+      return { name, reason };
+    }
+  }
+
+  /** Returns the names in use: VM names within the cluster, device names within the site, or all cluster names. */
+  #namesInScope(desired: DesiredObject, actual: ActualObject | null): Set<string> {
+    const field = ({ vm: 'cluster', device: 'site' } as Readonly<Record<string, string>>)[desired.kind];
+    const scope = field === undefined ? undefined : desired.fields[field]?.value;
+    const id = isRef(scope) ? this.#matching.idOf(scope.ref) : (scope ?? null);
+    const key = id ?? (isRef(scope) ? scope.ref : '');
+    const known = this.#usedNames.get(`${desired.kind} ${key}`);
+    if (known !== undefined) return known;
+    const names = new Set(
+      this.#actual
+        .all(desired.kind)
+        .filter((object) => object !== actual && (field === undefined || fieldOf(object, field) === id))
+        .map((object) => textOf(object, 'name').toLowerCase()),
+    );
+    this.#usedNames.set(`${desired.kind} ${key}`, names);
+    return names;
+  }
+}
+
+/** Appends a number greater than 1 to a name, and truncates the name so that the result fits the limit. */
+function withSuffix(name: string, number, limit: number): string {
+  const suffix = number === 1 ? '' : ` (${number})`;
+  return `${[...name]
+    .slice(0, limit - suffix.length)
+    .join('')
+    .trim()}${suffix}`;
+}
+
+/** Whether a NetBox VM name corresponds to a guest's name, as `web (2)` does to `web`. */
+export function isNameOfGuest(currentName: string, proxmoxName: string): boolean {
+  return isDerivedFrom(currentName, proxmoxName, maxLength.vm);
+}
+
+/** Whether a NetBox name is the Proxmox name, possibly truncated or numbered. */
+function isDerivedFrom(currentName: string, proxmoxName: string, limit: number): boolean {
+  const number = Number(/ \((\d{1,4})\)$/.exec(currentName)?.[1] ?? 1);
+  return (
+    currentName.toLowerCase() === withSuffix(proxmoxName, 1, limit).toLowerCase() ||
+    currentName.toLowerCase() === withSuffix(proxmoxName, number, limit).toLowerCase()
+  );
+}

@@ -1,0 +1,150 @@
+import { type ActualObject, type ActualObjects, fieldOf, macsOf, textOf } from './actual.ts';
+import type { DesiredObject, DesiredObjects, Remark } from './desired.ts';
+import type { MatchResults } from './matchResults.ts';
+import { MultiMap } from './multiMap.ts';
+import { netboxChangeMessages } from './netboxChangeMessages.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
+import type { Change } from './plan.ts';
+
+/** The parts that can become obsolete, children first, with their owner field. */
+const parts = {
+  ipAddress: { owner: 'assigned_object_id', reason: netboxChangeMessages.notReported() },
+  disk: { owner: 'virtual_machine', reason: netboxChangeMessages.notConfigured() },
+  vmInterface: { owner: 'virtual_machine', reason: netboxChangeMessages.notConfigured() },
+} as const;
+type PartKind = keyof typeof parts;
+
+export interface ObsoleteParts {
+  readonly removals: readonly Change[];
+  /** Remarks about parts that are kept although Proxmox does not have them. */
+  readonly remarks: readonly Remark[];
+}
+
+/** Finds parts of guests that Proxmox no longer has. Only parts that the sync created, and that hold no user data, are removed. */
+export function findObsoleteParts(
+  desired: DesiredObjects,
+  actual: ActualObjects,
+  matching: MatchResults,
+): ObsoleteParts {
+  const removals: Change[] = [];
+  const remarks: Remark[] = [];
+  const addresses = addressesByInterface(actual);
+  for (const kind of ['ipAddress', 'disk', 'vmInterface'] as const)
+    for (const object of actual.all(kind)) {
+      const owner = matching.isClaimed(object) ? undefined : ownerOf(kind, object, desired, matching);
+      if (owner === undefined || !isFullyReported(kind, object, owner, desired)) continue;
+      const name = textOf(object, kind === 'ipAddress' ? 'address' : 'name');
+      const label = kind === 'ipAddress' ? `${name} on ${owner.label}` : `${owner.label} ${name}`;
+      const { cluster } = owner;
+      if (matching.ownership(object).origin !== 'created') {
+        if (kind === 'disk')
+          remarks.push({
+            cluster,
+            label,
+            ...netboxFindingMessages.diskNotInProxmox.message(),
+          });
+        continue;
+      }
+      const userData = [
+        ...matching.userData(object),
+        ...(kind === 'vmInterface' ? attachedData(object, addresses.get(object.id), actual, matching) : []),
+      ];
+      if (userData.length > 0)
+        remarks.push({
+          cluster,
+          label,
+          ...netboxFindingMessages.preservedForUserData.message({ userData: userData.join(', ') }),
+        });
+      else
+        removals.push({
+          action: 'remove',
+          kind,
+          key: `${kind}#${object.id}`,
+          id: object.id,
+          cluster,
+          subject: desired.subjectOf(owner.key),
+          label,
+          reason: [parts[kind].reason, ...cascadeOf(object, addresses.get(object.id), matching)].join('; '),
+          fields: [],
+        });
+    }
+  return { removals, remarks };
+}
+
+/** Groups the addresses of VM interfaces by interface ID. */
+export function addressesByInterface(actual: ActualObjects): MultiMap<unknown, ActualObject> {
+  const addresses = new MultiMap<unknown, ActualObject>();
+  for (const address of actual.all('ipAddress'))
+    if (fieldOf(address, 'assigned_object_type') === 'virtualization.vminterface')
+      addresses.add(fieldOf(address, 'assigned_object_id'), address);
+  return addresses;
+}
+
+/** Whether an interface has addresses that were not read. Deleting the interface would delete them without a preview. */
+export function hasUnreadAddresses(nic: ActualObject, read: readonly ActualObject[]): boolean {
+  const count = fieldOf(nic, 'count_ipaddresses');
+  return typeof count !== 'number' || count > read.length;
+}
+
+function ownerOf(kind: PartKind, object: ActualObject, desired: DesiredObjects, matching: MatchResults) {
+  if (kind === 'ipAddress' && fieldOf(object, 'assigned_object_type') !== 'virtualization.vminterface')
+    return undefined;
+  const id = Number(fieldOf(object, parts[kind].owner));
+  return desired.get(matching.keyOf(kind === 'ipAddress' ? 'vmInterface' : 'vm', id) ?? '');
+}
+
+/**
+ * A guest that reports no address of a family may be waiting for DHCP or a router advertisement, so that family is
+ * treated as unknown.
+ */
+function isFullyReported(
+  kind: PartKind,
+  object: ActualObject,
+  owner: DesiredObject,
+  desired: DesiredObjects,
+): boolean {
+  if (kind !== 'ipAddress') return owner.completeKinds.includes(kind);
+  const address = textOf(object, 'address');
+  const isV6 = address.includes(':');
+  return (
+    !desired.isExcluded(address) && owner.identity?.hosts.some((host) => host.includes(':') === isV6) === true
+  );
+}
+
+/** Lists the user data that NetBox would delete or unlink together with an interface. */
+function attachedData(
+  nic: ActualObject,
+  addresses: readonly ActualObject[],
+  actual: ActualObjects,
+  matching: MatchResults,
+): string[] {
+  const hasUserAddress =
+    hasUnreadAddresses(nic, addresses) ||
+    addresses.some(
+      (address) =>
+        matching.keyOf('ipAddress', address.id) === null &&
+        (matching.ownership(address).origin !== 'created' || matching.userData(address).length > 0),
+    );
+  const isNamed = actual
+    .all('vmInterface')
+    .some((other) => fieldOf(other, 'parent') === nic.id || fieldOf(other, 'bridge') === nic.id);
+  return [
+    ...(hasUserAddress ? [netboxChangeMessages.ipAddresses()] : []),
+    ...(isNamed ? [netboxChangeMessages.childInterfaces()] : []),
+  ];
+}
+
+function cascadeOf(
+  object: ActualObject,
+  addresses: readonly ActualObject[],
+  matching: MatchResults,
+): string[] {
+  if (object.kind !== 'vmInterface') return [];
+  const names = [
+    ...macsOf(object),
+    ...addresses
+      .filter(({ id }) => matching.keyOf('ipAddress', id) === null)
+      .map((address) => textOf(address, 'address')),
+  ];
+  return names.length === 0 ? [] : [netboxChangeMessages.alsoDeletes({ objects: names.join(', ') })];
+}

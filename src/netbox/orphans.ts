@@ -1,0 +1,176 @@
+import { type ActualObjects, fieldOf, tagsOf, textOf } from './actual.ts';
+import { DeletionPreviews } from './deletionPreview.ts';
+import type { Remark } from './desired.ts';
+import type { Matching } from './matching.ts';
+import { netboxChangeMessages } from './netboxChangeMessages.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
+import { addressRecordsByVm, removalOf } from './obsoleteAgentRecords.ts';
+import type { Change, NetBoxPlan, OrphanedVm } from './plan.ts';
+import { orphanSlug, orphanTag, orphanTagFields } from './sharedObjects.ts';
+
+const orphanStatus = 'decommissioning';
+
+/**
+ * Returns the synced VMs whose guests are missing from their cluster's list. That list omits guests that the token
+ * cannot see, so callers must confirm that the VMID is free before acting.
+ */
+export function findOrphanedVms(actual: ActualObjects, matching: Matching): OrphanedVm[] {
+  const orphanTagId = actual.all('tag').find((tag) => textOf(tag, 'slug') === orphanSlug)?.id;
+  const addressRecords = addressRecordsByVm(actual);
+  const previews = new DeletionPreviews(actual, matching);
+  return actual.all('vm').flatMap((vm): OrphanedVm[] => {
+    const orphans = matching.subjects.orphanInfo(vm);
+    const guest = { cluster: orphans?.cluster ?? '', vmid: Number(orphans?.name) };
+    if (orphans === null || !Number.isInteger(guest.vmid)) return [];
+    const status = String(fieldOf(vm, 'status'));
+    const tags = tagsOf(vm);
+    const isMarked = status === orphanStatus && orphanTagId !== undefined && tags.includes(orphanTagId);
+    const owner = { cluster: guest.cluster, subject: `vm:${guest.cluster}/${guest.vmid}` };
+    const blockingRecords = (addressRecords.get(vm.id) ?? []).map((record) =>
+      removalOf(record, owner, netboxChangeMessages.guestDeleted()),
+    );
+    const label = textOf(vm, 'name');
+    const { isReplaced } = orphans;
+    return [
+      {
+        id: vm.id,
+        ...guest,
+        label,
+        status,
+        tags,
+        isMarked,
+        blockingRecords,
+        isReplaced,
+        deletion: previews.of(vm),
+      },
+    ];
+  });
+}
+
+/**
+ * Reports the devices of nodes that have left their cluster. The hardware may still exist, so a sweep never changes
+ * them.
+ */
+export function reportOrphanedDevices(actual: ActualObjects, matching: Matching): Remark[] {
+  return actual.all('device').flatMap((device): Remark[] => {
+    const orphans = matching.subjects.orphanInfo(device);
+    if (orphans === null || fieldOf(device, 'cluster') === null) return [];
+    const message = orphans.isReplaced
+      ? netboxFindingMessages.deviceReplaced.message({ node: orphans.name, id: device.id })
+      : netboxFindingMessages.nodeRemoved.message({ id: device.id });
+    return [
+      {
+        cluster: orphans.cluster,
+        label: textOf(device, 'name'),
+        ...message,
+      },
+    ];
+  });
+}
+
+/**
+ * Returns a plan that marks orphaned VMs and, if requested, deletes those that were already marked. Its changes
+ * replace those of the given plan.
+ */
+export function sweepPlan(orphans: readonly OrphanedVm[], deletes: boolean, plan: NetBoxPlan): NetBoxPlan {
+  const marked = orphans.filter(({ isMarked }) => deletes && isMarked);
+  const deleted = marked.filter(({ deletion }) => deletion.rejection === null);
+  const changes = orphans.flatMap((guest): Change[] => {
+    const common = {
+      kind: 'vm',
+      key: `vm#${guest.id}`,
+      id: guest.id,
+      cluster: guest.cluster,
+      subject: `vm:${guest.cluster}/${guest.vmid}`,
+      label: guest.label,
+      reason: netboxChangeMessages.deletedInProxmox(),
+      isSweep: true,
+    } as const;
+    if (guest.isMarked) {
+      if (!deleted.includes(guest)) return [];
+      const unassignments = guest.deletion.keeps.map((address) => unassignment(address, common));
+      return [
+        ...unassignments,
+        { ...common, action: 'remove', fields: [], requires: unassignments.map(({ key }) => key) },
+      ];
+    }
+    const tags = [...guest.tags, { ref: orphanTag }];
+    return [
+      {
+        ...common,
+        action: 'update',
+        fields: [
+          {
+            field: 'status',
+            before: guest.status,
+            after: orphanStatus,
+            afterText: orphanStatus,
+            isDeferred: false,
+          },
+          {
+            field: 'tags',
+            before: null,
+            after: tags,
+            afterText: netboxChangeMessages.tagAdded({ tag: orphanTagFields.name }),
+            isDeferred: false,
+          },
+        ],
+      },
+    ];
+  });
+  const isTagNeeded = !plan.ids.has(orphanTag) && changes.some(({ action }) => action === 'update');
+  // Blocking records are removed as soon as the VM is marked, so that a user can delete it in NetBox.
+  const blockingRecords = orphans.flatMap((guest) => guest.blockingRecords);
+  return {
+    ...plan,
+    changes: [...(isTagNeeded ? [orphanTagChange] : []), ...changes, ...blockingRecords],
+    releases: deleted.flatMap(({ deletion }) => deletion.releases),
+    problems: [
+      ...plan.problems,
+      ...marked.flatMap(({ cluster, label, deletion: { rejection } }) =>
+        rejection === null ? [] : [{ cluster, label, ...rejection }],
+      ),
+    ],
+  };
+}
+
+function unassignment(
+  { id, address }: OrphanedVm['deletion']['keeps'][number],
+  { cluster, subject, label }: Pick<Change, 'cluster' | 'subject' | 'label'>,
+): Change {
+  return {
+    action: 'update',
+    kind: 'ipAddress',
+    key: `ipAddress#${id}`,
+    id,
+    cluster,
+    subject,
+    label: address,
+    reason: netboxChangeMessages.addressPreserved(),
+    fields: ['assigned_object_type', 'assigned_object_id'].map((field) => ({
+      field,
+      before: label,
+      after: null,
+      afterText: netboxChangeMessages.noValue(),
+      isLate: false,
+    })),
+  };
+}
+
+const orphanTagChange: Change = {
+  action: 'create',
+  kind: 'tag',
+  key: orphanTag,
+  id: null,
+  cluster: null,
+  subject: null,
+  label: orphanTagFields.name,
+  reason: netboxChangeMessages.notInNetBox(),
+  fields: Object.entries(orphanTagFields).map(([field, after]) => ({
+    field,
+    before: null,
+    after,
+    afterText: after,
+    isLate: false,
+  })),
+};

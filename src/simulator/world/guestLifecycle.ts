@@ -1,0 +1,111 @@
+import { createHash } from 'node:crypto';
+import { refreshDerivedFields } from './guestConfig.ts';
+import type { GuestType } from './guestType.ts';
+import type { SimCluster, SimGuest } from './model.ts';
+import { moveGuest } from './model.ts';
+import { hashText, type Random } from './random.ts';
+
+/** A guest that is being created through the API. */
+export interface NewGuest {
+  readonly vmid: number;
+  readonly type: GuestType;
+  readonly node: string;
+  readonly lock: string | null;
+  readonly pool: string | null;
+  readonly nowMs: number;
+}
+
+/** Adds a guest with an empty, locked configuration, which its creation task fills in later. */
+export function addGuest(cluster: SimCluster, { vmid, type, node, lock, pool, nowMs }: NewGuest): SimGuest {
+  const guest: SimGuest = {
+    vmid,
+    type,
+    name: '',
+    tags: [],
+    pool,
+    template: false,
+    protected: false,
+    cores: 1,
+    memoryBytes: 0,
+    diskBytes: 0,
+    onboot: false,
+    description: null,
+    osType: 'other',
+    config: new Map(),
+    pending: new Map(),
+    snapshots: new Map(),
+    averageCpu: 0.05 + (hashText(`${cluster.name}/${vmid}/busyness`) % 200) / 1000,
+    loadKey: hashText(`${cluster.name}/${vmid}/${nowMs}`) & 0x7fffffff,
+    createdAtMs: nowMs,
+    lock,
+    status: 'stopped',
+    startedAtMs: null,
+    pid: 0,
+    cpu: 0,
+    usedMemoryBytes: 0,
+    usedDiskBytes: 0,
+    netInBytes: 0,
+    netOutBytes: 0,
+    diskReadBytes: 0,
+    diskWriteBytes: 0,
+    broadcast: null,
+  };
+  setConfig(cluster, guest, node, []);
+  cluster.guests.set(vmid, guest);
+  moveGuest(cluster, guest, node);
+  return guest;
+}
+
+/** Replaces a guest's whole configuration. */
+export function setConfig(
+  cluster: SimCluster,
+  guest: SimGuest,
+  node: string,
+  entries: Iterable<readonly [key: string, value: string]>,
+): void {
+  guest.config.clear();
+  for (const [key, value] of entries) {
+    if (!setFlagKey(guest, key, value)) guest.config.set(key, value);
+  }
+  refreshDerivedFields(guest, cluster.nodes.get(node)?.cores ?? 1);
+}
+
+/** Configuration keys that are stored separately from the others. */
+export const flagKeys: ReadonlySet<string> = new Set(['lock', 'template']);
+
+/** Sets one of {@link flagKeys}; false for any other key. */
+export function setFlagKey(guest: SimGuest, key: string, value: string | null): boolean {
+  if (key === 'lock') guest.lock = value;
+  else if (key === 'template') guest.template = value === '1';
+  else return false;
+  return true;
+}
+
+/** Removes a guest's configuration, but not its volumes. */
+export function removeGuest(cluster: SimCluster, guest: SimGuest): void {
+  const node = cluster.store.guestNodes.get(guest.vmid);
+  if (node !== undefined) cluster.guestsByNode.get(node)?.delete(guest);
+  cluster.store.guestNodes.delete(guest.vmid);
+  cluster.guests.delete(guest.vmid);
+}
+
+/** Returns a random MAC address with Proxmox's prefix. */
+export function newMac(random: Random): string {
+  return `BC:24:11:${random
+    .hex(6)
+    .toUpperCase()
+    .replace(/(..)(..)(..)/, '$1:$2:$3')}`;
+}
+
+export function newUuid(random: Random): string {
+  return uuidFrom(random.hex(32));
+}
+
+/** Returns a UUID that is derived from the VMID and a label. */
+export function uuidOf(vmid: number, label: string): string {
+  return uuidFrom(createHash('sha1').update(`${label}/${vmid}`).digest('hex'));
+}
+
+function uuidFrom(hex: string): string {
+  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
+}

@@ -1,0 +1,310 @@
+import type { ServiceState } from '../../ha/haRecords.ts';
+import type { ShutdownKind } from '../../ha/lrm.ts';
+import type { TaskFaults } from '../faults/taskFault.ts';
+import { type WorldBehavior, WorldCommandError } from './behavior.ts';
+import { broadcastOf } from './broadcast.ts';
+import { GuestJobs, startGuest, stopGuest } from './guestJobs.ts';
+import { HaStack } from './ha/haStack.ts';
+import { newUid } from './ha/uid.ts';
+import { refreshGuest, refreshNode } from './load.ts';
+import {
+  copyStore,
+  type DisarmMode,
+  type QdeviceState,
+  type RequestState,
+  type SimCluster,
+  type SimGuest,
+  type SimNode,
+  sidOf,
+} from './model.ts';
+import { isMainPartitionQuorate } from './quorum.ts';
+import type { Random } from './random.ts';
+import { SpontaneousMoves } from './spontaneousMoves.ts';
+
+export interface LiveBehaviorOptions {
+  readonly cluster: SimCluster;
+  readonly random: Random;
+  /** Faults that hit the tasks of guests. */
+  readonly faults: TaskFaults;
+  /** Migrates a random guest every few minutes. */
+  readonly spontaneousMoves: boolean;
+  /** Divides every delay. */
+  readonly speed: number;
+  readonly nowMs: number;
+}
+
+/** Creates the behavior of a live cluster: varying load, occasional migrations, and a running HA stack. */
+export function createLiveBehavior(options: LiveBehaviorOptions): WorldBehavior {
+  return new LiveBehavior(options);
+}
+
+class LiveBehavior implements WorldBehavior {
+  readonly #cluster: SimCluster;
+  readonly #random: Random;
+  readonly #jobs: GuestJobs;
+  readonly #ha: HaStack;
+  readonly #moves: SpontaneousMoves | null;
+  #statsAtMs = new Map<string, number>();
+
+  constructor({ cluster, random, faults, spontaneousMoves, speed, nowMs }: LiveBehaviorOptions) {
+    this.#cluster = cluster;
+    this.#random = random;
+    this.#jobs = new GuestJobs(cluster, random.fork('jobs'), faults);
+    this.#ha = new HaStack({
+      cluster,
+      jobs: this.#jobs,
+      random: random.fork('ha'),
+      speed,
+      nowMs,
+      onReset: (node, atMs) => this.#reset(node, atMs),
+      onDown: (node, kind, atMs) =>
+        kind === 'reboot' ? this.#reset(node, atMs) : this.#cutPower(node, atMs),
+    });
+    this.#moves =
+      spontaneousMoves && cluster.nodes.size > 1
+        ? new SpontaneousMoves(cluster, random.fork('moves'), nowMs)
+        : null;
+  }
+
+  step(nowMs: number): void {
+    for (const node of this.#cluster.nodes.values()) {
+      this.#finishBoot(node, nowMs);
+      this.#updateMembership(node, nowMs);
+    }
+    this.#cluster.quorate = isMainPartitionQuorate(this.#cluster);
+    for (const node of this.#cluster.nodes.values()) {
+      if (node.power === 'on' && nowMs >= node.nextStatsAtMs) this.#refreshStats(node, nowMs);
+    }
+    this.#jobs.step(nowMs);
+    this.#ha.step(nowMs);
+    const move = this.#moves?.next(nowMs, (vmid) => this.#jobs.isBusy(vmid)) ?? null;
+    if (move !== null) this.migrateGuest(move.vmid, move.target, nowMs);
+    this.#cluster.revision += 1;
+  }
+
+  setNodePower(name: string, on: boolean, nowMs: number): void {
+    const node = this.#node(name);
+    if (on) {
+      if (node.power !== 'off') return;
+      this.#powerOn(node, nowMs);
+    } else this.#cutPower(node, nowMs);
+    this.#cluster.revision += 1;
+  }
+
+  setNodeIsolated(name: string, isolated: boolean, nowMs: number): void {
+    const node = this.#node(name);
+    if (this.#cluster.standalone) throw new WorldCommandError(`Node '${name}' is not in a cluster.`);
+    node.isolated = isolated;
+    if (isolated) node.lostAtMs ??= nowMs;
+    this.#cluster.revision += 1;
+  }
+
+  setNodeMaintenance(name: string, enabled: boolean): void {
+    const node = this.#node(name);
+    if (this.#cluster.store.managerStatus === null)
+      throw new WorldCommandError(
+        'Maintenance mode is unavailable because HA has never been active in this cluster.',
+      );
+    this.#requireQuorum();
+    this.#ha.queue.push(`${enabled ? 'enable' : 'disable'}-node-maintenance ${node.name}`);
+    this.#cluster.revision += 1;
+  }
+
+  setQdevice(state: QdeviceState): void {
+    if (this.#cluster.standalone) throw new WorldCommandError('A standalone node has no quorum device.');
+    if ((state === 'none') !== (this.#cluster.qdevice === 'none')) this.#cluster.configVersion += 1;
+    this.#cluster.qdevice = state;
+    this.#cluster.revision += 1;
+  }
+
+  migrateGuest(vmid: number, target: string, nowMs: number): void {
+    const guest = this.#cluster.guests.get(vmid);
+    if (guest === undefined)
+      throw new WorldCommandError(`There is no guest ${vmid} in ${this.#cluster.name}.`);
+    this.#node(target);
+    this.#requireQuorum();
+    const source = this.#cluster.store.guestNodes.get(vmid);
+    if (source === target) throw new WorldCommandError(`Guest ${vmid} is already on '${target}'.`);
+    if (guest.lock !== null) throw new WorldCommandError(`Guest ${vmid} is locked (${guest.lock}).`);
+    const sid = sidOf(guest);
+    const resource = this.#cluster.store.resources.get(sid);
+    if (resource === undefined || resource.state === 'ignored') {
+      const ran = guest.startedAtMs !== null;
+      const isLive = guest.type === 'qemu' && ran;
+      this.#jobs.move(isLive ? 'migrate' : 'relocate', guest, target, nowMs, (_ok, endMs) => {
+        if (ran && !isLive) startGuest(guest, endMs, this.#random);
+      });
+    } else {
+      const task = this.#cluster.tasks.start(source ?? target, 'hamigrate', String(vmid), nowMs);
+      task.log.push(
+        `Requesting HA migration for ${guest.type === 'qemu' ? 'VM' : 'CT'} ${vmid} to node ${target}`,
+      );
+      this.#cluster.tasks.finish(task, nowMs);
+      this.queueHaMove(guest.type === 'qemu' ? 'migrate' : 'relocate', sid, target);
+    }
+    this.#cluster.revision += 1;
+  }
+
+  isBusy(vmid: number): boolean {
+    return this.#jobs.isBusy(vmid);
+  }
+
+  cancelTask(upid: string, nowMs: number): boolean {
+    return this.#jobs.cancel(upid, nowMs);
+  }
+
+  queueHaMove(command: 'migrate' | 'relocate', sid: string, target: string): void {
+    this.#ha.queue.push(`${command} ${sid} ${target}`);
+  }
+
+  queueHaStop(sid: string, timeoutS: number): void {
+    this.#ha.queue.push(`stop ${sid} ${timeoutS}`);
+  }
+
+  setHaResource(sid: string, change: { state?: RequestState; crmState?: ServiceState }): void {
+    const resource = this.#cluster.store.resources.get(sid);
+    if (resource === undefined)
+      throw new WorldCommandError(`'${sid}' is not managed by HA in ${this.#cluster.name}.`);
+    this.#requireQuorum();
+    if (change.state !== undefined) resource.state = change.state;
+    if (change.crmState !== undefined) this.#forceState(sid, change.crmState);
+    this.#cluster.revision += 1;
+  }
+
+  disarm(mode: DisarmMode): void {
+    this.#requireFencingRow();
+    this.#ha.queue.push(`disarm-ha ${mode}`);
+  }
+
+  arm(): void {
+    this.#requireFencingRow();
+    this.#ha.queue.push('arm-ha');
+  }
+
+  setNodeLoad(name: string, share: number): void {
+    for (const guest of this.#guestsOn(this.#node(name))) guest.averageCpu = share;
+    this.#cluster.revision += 1;
+  }
+
+  shutDownNode(name: string, kind: ShutdownKind, nowMs: number): void {
+    const node = this.#node(name);
+    if (node.power !== 'on') throw new WorldCommandError(`Node '${name}' is not running.`);
+    for (const guest of this.#guestsOn(node))
+      if (guest.startedAtMs !== null && !this.#isHandledByHa(guest)) this.#jobs.stop(guest, nowMs);
+    this.#ha.shutDown(node, kind);
+    this.#cluster.revision += 1;
+  }
+
+  #forceState(sid: string, state: ServiceState): void {
+    const { store } = this.#cluster;
+    const record = store.managerStatus?.service_status[sid];
+    if (store.managerStatus === null || record === undefined)
+      throw new WorldCommandError(`The HA manager has not processed '${sid}' yet.`);
+    const forced = {
+      state,
+      uid: newUid(this.#random),
+      ...(record.node === undefined ? {} : { node: record.node }),
+    };
+    store.managerStatus = {
+      ...store.managerStatus,
+      service_status: { ...store.managerStatus.service_status, [sid]: forced },
+    };
+    this.#ha.restartManager();
+  }
+
+  #requireFencingRow(): void {
+    if (!this.#cluster.release.fencingRow) {
+      throw new WorldCommandError(`Proxmox VE ${this.#cluster.release.name} cannot disarm HA.`);
+    }
+    this.#requireQuorum();
+  }
+
+  #requireQuorum(): void {
+    if (!this.#cluster.quorate) throw new WorldCommandError('cluster not ready - no quorum?');
+  }
+
+  #node(name: string): SimNode {
+    const node = this.#cluster.nodes.get(name);
+    if (node === undefined)
+      throw new WorldCommandError(`There is no node '${name}' in ${this.#cluster.name}.`);
+    return node;
+  }
+
+  #cutPower(node: SimNode, nowMs: number): void {
+    if (node.power === 'off') return;
+    node.power = 'off';
+    node.lostAtMs ??= nowMs;
+    this.#killGuests(node, nowMs);
+  }
+
+  /** Power-cycles a node. */
+  #reset(node: SimNode, nowMs: number): void {
+    if (node.power !== 'on') return;
+    this.#killGuests(node, nowMs);
+    this.#powerOn(node, nowMs);
+    node.lostAtMs ??= nowMs;
+  }
+
+  #powerOn(node: SimNode, nowMs: number): void {
+    node.power = 'booting';
+    node.readyAtMs = nowMs + this.#cluster.timings.bootMs;
+  }
+
+  /** Kills the node's guests. Other nodes keep their last status until the node returns or HA recovers them. */
+  #killGuests(node: SimNode, nowMs: number): void {
+    this.#jobs.dropNode(node.name, nowMs);
+    this.#ha.onNodeLost(node);
+  }
+
+  #finishBoot(node: SimNode, nowMs: number): void {
+    if (node.power !== 'booting' || nowMs < node.readyAtMs) return;
+    node.power = 'on';
+    // Other nodes have seen the previous boot time until now.
+    node.bootedAtMs = node.readyAtMs - this.#cluster.timings.bootMs;
+    node.nextStatsAtMs = nowMs;
+    for (const guest of this.#guestsOn(node)) stopGuest(guest);
+    this.#updateMembership(node, nowMs);
+    this.#ha.onNodeBooted(node);
+    if (!node.member) return;
+    for (const guest of this.#guestsOn(node)) {
+      const canStart = guest.lock === null || guest.lock === 'suspended';
+      if (guest.onboot && canStart && !this.#isHandledByHa(guest)) this.#jobs.start(guest, nowMs);
+    }
+  }
+
+  #isHandledByHa(guest: SimGuest): boolean {
+    const resource = this.#cluster.store.resources.get(sidOf(guest));
+    return resource !== undefined && resource.state !== 'ignored';
+  }
+
+  #updateMembership(node: SimNode, nowMs: number): void {
+    const reachable = node.power === 'on' && (!node.isolated || this.#cluster.standalone);
+    if (reachable) {
+      node.lostAtMs = null;
+      node.member = true;
+      node.frozen = null;
+      return;
+    }
+    node.lostAtMs ??= nowMs;
+    if (node.member && nowMs - node.lostAtMs >= this.#cluster.timings.membershipMs) {
+      node.member = false;
+      if (!this.#cluster.standalone) node.frozen = copyStore(this.#cluster.store);
+    }
+  }
+
+  #refreshStats(node: SimNode, nowMs: number): void {
+    const elapsed = Math.min(60_000, nowMs - (this.#statsAtMs.get(node.name) ?? nowMs));
+    this.#statsAtMs.set(node.name, nowMs);
+    node.nextStatsAtMs = nowMs + this.#cluster.timings.statsMs;
+    const guests = this.#guestsOn(node);
+    for (const guest of guests) {
+      refreshGuest(guest, nowMs, elapsed);
+      guest.broadcast = broadcastOf(guest, this.#cluster.release, nowMs);
+    }
+    refreshNode(node, guests, nowMs);
+  }
+
+  #guestsOn(node: SimNode): Set<SimGuest> {
+    return this.#cluster.guestsByNode.get(node.name) ?? new Set();
+  }
+}

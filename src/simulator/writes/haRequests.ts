@@ -1,0 +1,79 @@
+import { moveEffects } from '../world/ha/moveEffects.ts';
+import { type SimGuest, sidOf } from '../world/model.ts';
+import type { Task } from '../world/tasks.ts';
+import { guestTypeLabel, type WriteContext } from './writeContext.ts';
+
+/** Starts a guest through HA: the task only sets the requested state, which the manager follows later. */
+export function requestHaStart(context: WriteContext, guest: SimGuest): string {
+  return request(context, guest, 'hastart', (task, nowMs) => {
+    const sid = sidOf(guest);
+    task.log.push(`Requesting HA start for ${guestTypeLabel(guest.type)} ${guest.vmid}`);
+    requireNoError(context, task, guest, `set ${sid} --state started`);
+    context.live.behavior.setHaResource(sid, { state: 'started' }, nowMs);
+  });
+}
+
+/**
+ * Stops a guest through HA: the task only queues a command. The manager sets the requested state when it follows the command, so
+ * nothing changes while the resource is frozen. HA powers the guest off after `timeoutS`.
+ */
+export function requestHaStop(context: WriteContext, guest: SimGuest, timeoutS: number): string {
+  return request(context, guest, 'hastop', (task) => {
+    const sid = sidOf(guest);
+    task.log.push(`Requesting HA stop for ${guestTypeLabel(guest.type)} ${guest.vmid}`);
+    requireNoError(context, task, guest, `crm-command stop ${sid} ${timeoutS}`);
+    context.live.behavior.queueHaStop(sid, timeoutS);
+  });
+}
+
+/** Moves a guest through HA. The manager silently drops a request that it cannot fulfill. */
+export function requestHaMove(context: WriteContext, guest: SimGuest, target: string): string {
+  return request(context, guest, 'hamigrate', (task) => {
+    const sid = sidOf(guest);
+    const command = `migrate ${sid} ${target}`;
+    task.log.push(
+      `Requesting HA migration for ${guestTypeLabel(guest.type)} ${guest.vmid} to node ${target}`,
+    );
+    requireNoError(context, task, guest, command);
+    const { blocking } = moveEffects(context.view.cluster.store, sid, target);
+    if (blocking.length > 0) {
+      task.log.push(
+        `cannot migrate resource '${sid}' to node '${target}':`,
+        '',
+        ...blocking.map(
+          (other) =>
+            `- resource '${other}' on target node '${target}' in negative affinity with resource '${sid}'`,
+        ),
+      );
+      throw new Error(`command 'ha-manager ${command}' failed: exit code 2`);
+    }
+    context.live.behavior.queueHaMove('migrate', sid, target);
+  });
+}
+
+function requireNoError({ view }: WriteContext, task: Task, guest: SimGuest, command: string): void {
+  const sid = sidOf(guest);
+  if (view.cluster.store.managerStatus?.service_status[sid]?.state !== 'error') return;
+  task.log.push(`service '${sid}' in error state, must be disabled and fixed first`);
+  throw new Error(`command 'ha-manager ${command}' failed: exit code 255`);
+}
+
+function request(
+  { view, live, user }: WriteContext,
+  guest: SimGuest,
+  type: string,
+  run: (task: Task, nowMs: number) => void,
+): string {
+  return live.workers.start(
+    {
+      node: view.nodeOf(guest),
+      type,
+      id: String(guest.vmid),
+      user,
+      holds: [],
+      durationMs: view.cluster.timings.secondMs,
+      stages: [{ share: 1, run }],
+    },
+    view.nowMs,
+  ).upid;
+}

@@ -1,0 +1,66 @@
+import { formatAge } from '../../base/format.ts';
+import { plainText } from '../../base/text.ts';
+import type { DeletionComparison, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import { disksOf, disksText } from '../changes/disksText.ts';
+import { haChanges, haText } from '../changes/planText.ts';
+import type { ComparisonResult } from './deletionComparison.ts';
+import { requestPageMessages } from './requestPageMessages.ts';
+
+/** Describes the impact of an approval request: lost data, side effects and HA changes. */
+
+/** Lists the data that executing the request deletes, as recorded when the request was created. */
+export function dataLossLines(request: DeletionRequest, serverNowMs: number): string[] {
+  if (request.snapshot !== null) return [snapshotLine(request.snapshot, serverNowMs)];
+  const snapshot = request.metadata_snapshot;
+  if (snapshot === null) return [requestPageMessages.configNotReported()];
+  const disks = disksOf(snapshot);
+  return [
+    disks.length === 0 ? requestPageMessages.noDisks() : disksText(disks),
+    ...disks.map(([key, value]) => `${plainText(key, 20)}: ${plainText(value, 160)}`),
+    snapshot.status === null
+      ? requestPageMessages.statusNotReported()
+      : requestPageMessages.statusAtRequest({ status: plainText(snapshot.status, 40) }),
+  ];
+}
+
+function snapshotLine(
+  { name, taken_at: takenAtS, description }: NonNullable<DeletionRequest['snapshot']>,
+  serverNowMs: number,
+): string {
+  const snapshot = plainText(name, 40);
+  const target =
+    takenAtS === null
+      ? requestPageMessages.rollbackTargetUnknownAge({ snapshot })
+      : requestPageMessages.rollbackTarget({ snapshot, age: formatAge(serverNowMs - takenAtS * 1000) });
+  const note = plainText((description ?? '').trim(), 160);
+  return note === '' ? target : `${target} ${requestPageMessages.snapshotDescription({ description: note })}`;
+}
+
+/** Lists the guest's last backup and the side effects of the request. */
+export function sideEffectLines(comparison: ComparisonResult, serverNowMs: number): string[] {
+  if (comparison.kind !== 'read' || !['same', 'changed'].includes(comparison.comparison.live)) return [];
+  const { along: sideEffects, last_backup: backup } = comparison.comparison;
+  return [
+    backupLine(backup, serverNowMs),
+    ...(sideEffects === null
+      ? [requestPageMessages.sideEffectsNotReported()]
+      : sideEffects.map(({ message }) => plainText(message, 200))),
+  ];
+}
+
+function backupLine(backup: DeletionComparison['last_backup'], serverNowMs: number): string {
+  if (backup === null || backup.state === 'unknown') return requestPageMessages.backupNotReported();
+  if (backup.state === 'none_visible') return requestPageMessages.noBackup();
+  const storage = plainText(backup.storage ?? requestPageMessages.unknownStorage(), 60);
+  return backup.at === null
+    ? requestPageMessages.lastBackupUnknownAge({ storage })
+    : requestPageMessages.lastBackup({ age: formatAge(serverNowMs - backup.at * 1000), storage });
+}
+
+/** Lists the HA resources, rules and groups that the request changes. */
+export function haImpactLines(request: DeletionRequest): string[] {
+  const snapshot = request.metadata_snapshot;
+  if (snapshot === null) return [requestPageMessages.haNotReported()];
+  const lines = haChanges(snapshot).map(haText);
+  return lines.length === 0 ? [requestPageMessages.noHaImpact()] : lines;
+}

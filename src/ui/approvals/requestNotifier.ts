@@ -1,0 +1,121 @@
+import { plainText } from '../../base/text.ts';
+import type { DeletionRequest, DeletionState } from '../../contract/intent/deletionRequest.ts';
+import { withoutLinks } from '../../domain/notifications/notificationText.ts';
+import type { Notification, NotificationSettings } from '../../domain/notifications/notificationTypes.ts';
+import { actorName } from '../../domain/text/actorName.ts';
+import type { ChangesSnapshot } from '../changes/changesPoller.ts';
+import { needsMyDecision } from '../changes/deletionStates.ts';
+import { actionMessagesOf, withSnapshot } from '../changes/requestActions.ts';
+import { requestGuestLabel } from '../changes/requestGuestLabel.ts';
+import { requestStateMessages } from '../changes/requestStateMessages.ts';
+import { approvalViewMessages } from './approvalViewMessages.ts';
+
+/** Creates notifications when other users create, approve or reject requests. */
+
+/** The request states of one server at the previous check, and the user they were polled for. */
+interface KnownRequestStates {
+  readonly actor: string | null;
+  readonly states: ReadonlyMap<number, DeletionState>;
+}
+
+/**
+ * Detects new requests that need the user's approval, and decisions on the user's own requests. Requests found at the
+ * first check, or after the identity changes, appear only in the badge.
+ */
+export class RequestNotifier {
+  readonly #settings: Pick<NotificationSettings, 'isEnabled'>;
+  readonly #known = new Map<string, KnownRequestStates>();
+
+  constructor(settings: Pick<NotificationSettings, 'isEnabled'>) {
+    this.#settings = settings;
+  }
+
+  /** Returns the notifications for everything that has changed since the previous check. */
+  check(snapshots: readonly ChangesSnapshot[]): Notification[] {
+    const notifications = snapshots.flatMap((snapshot) => this.#notificationsFor(snapshot));
+    return this.#settings.isEnabled('deletion') ? notifications : [];
+  }
+
+  #notificationsFor({
+    connectionId,
+    clusterNameOf: nameCluster,
+    me,
+    requests,
+    readAtMs,
+  }: ChangesSnapshot): Notification[] {
+    if (me === null || readAtMs === null) return [];
+    const previous = this.#known.get(connectionId);
+    this.#known.set(connectionId, {
+      actor: me.actor,
+      states: new Map(requests.map(({ id, state }) => [id, state])),
+    });
+    if (previous === undefined || previous.actor !== me.actor) return [];
+    const toNotification = (text: string, request: DeletionRequest): Notification => ({
+      kind: 'deletion',
+      transition: 'deletion',
+      text: withoutLinks(text),
+      buttons: [
+        {
+          label: approvalViewMessages.review(),
+          command: 'proxbox.deletion.open',
+          argument: `request/${connectionId}/${request.id}`,
+        },
+      ],
+      isRelevant: () => this.#known.get(connectionId)?.states.get(request.id) === request.state,
+    });
+    const withClusterName = (request: DeletionRequest): DeletionRequest => ({
+      ...request,
+      cluster: request.cluster && nameCluster(request.cluster),
+    });
+    const [first, ...others] = requests.filter(
+      (request) => needsMyDecision(request) && !previous.states.has(request.id),
+    );
+    const decided = requests.filter((request) => {
+      const previousState = previous.states.get(request.id);
+      return (
+        request.requested_by === me.actor &&
+        (previousState === 'pending' || previousState === 'approved') &&
+        previousState !== request.state &&
+        (request.state === 'approved' || request.state === 'rejected') &&
+        deciderOf(request) !== me.actor
+      );
+    });
+    return [
+      ...(first === undefined
+        ? []
+        : [toNotification(requestedText(withClusterName(first), others.length), first)]),
+      ...decided.map((request) => toNotification(decidedText(withClusterName(request)), request)),
+    ];
+  }
+}
+
+function requestedText(request: DeletionRequest, otherCount: number): string {
+  const guest = withSnapshot(requestGuestLabel(request), request);
+  return [
+    actionMessagesOf(request).requested({ requester: actorName(request.requested_by), guest }),
+    ...(request.reason === null
+      ? []
+      : [approvalViewMessages.quotedReason({ reason: plainText(request.reason, 120) })]),
+    otherCount === 0
+      ? approvalViewMessages.needsYourApproval()
+      : approvalViewMessages.othersNeedYourApproval({ count: otherCount }),
+  ].join(' ');
+}
+
+function decidedText(request: DeletionRequest): string {
+  const subject = { id: request.id, guest: requestGuestLabel(request) };
+  if (request.state === 'rejected' && request.reject_reason === 'TTL')
+    return approvalViewMessages.yourRequestExpired(subject);
+  if (request.state === 'approved')
+    return `${approvalViewMessages.yourRequestApproved({ ...subject, user: actorName(request.authorizer) })} ${actionMessagesOf(request).pendingExecution()}`;
+  return approvalViewMessages.yourRequestRejected({
+    ...subject,
+    user: actorName(deciderOf(request)),
+    reason: plainText(request.reject_reason ?? requestStateMessages.noReason(), 120),
+  });
+}
+
+/** Returns the user who made the latest decision. For a rejection, only the history records that user. */
+function deciderOf({ history, state, authorizer }: DeletionRequest): string | null {
+  return history.findLast(({ to_state }) => to_state === state)?.actor ?? authorizer;
+}

@@ -1,0 +1,107 @@
+import { plainText } from '../../base/text.ts';
+import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
+import { isOperationName } from '../../contract/operate/operationNames.ts';
+import { operationLabels } from '../../domain/text/operationLabels.ts';
+import { changeTextMessages } from './changeTextMessages.ts';
+import { changeLabel } from './planText.ts';
+import { runStateMessages } from './runStateMessages.ts';
+import { isItemEnded, isItemSuccessful, runItemState } from './runStates.ts';
+
+/** Formats the titles and results of runs that consist of operations. */
+
+/** Names of the node operations for titles in which the node follows: "Wake Node pve3". */
+const nodeOperationNames: Partial<Record<RunItem['op'], () => string>> = {
+  reboot_node: runStateMessages.reboot,
+  shut_down_node: runStateMessages.shutDown,
+  wake_node: runStateMessages.wake,
+};
+
+const changeNames = {
+  create: runStateMessages.create,
+  update: runStateMessages.update,
+  delete: runStateMessages.delete,
+  unknown: runStateMessages.unknownOperation,
+} as const;
+
+/** Returns a title such as "Shut Down VM 105 (db-01)" or "Migrate and Shut Down 4 guests"; `null` for a run that applies a document. */
+export function runTitle({ results }: Pick<IntentRun, 'results'>): string | null {
+  const [firstItem] = results;
+  if (firstItem === undefined || !isOperationName(firstItem.op)) return null;
+  const count = countSubjects(results);
+  const formatCount = isNodeItem(firstItem) ? runStateMessages.nodeCount : runStateMessages.guestCount;
+  const subject = count === 1 ? itemLabel(firstItem) : formatCount({ count });
+  const [first = '', second, third] = new Set(
+    results.flatMap(({ op }) =>
+      isOperationName(op) ? [nodeOperationNames[op]?.() ?? operationName(op)] : [],
+    ),
+  );
+  if (third !== undefined) return runStateMessages.multipleOperations({ subject });
+  return `${second === undefined ? first : runStateMessages.twoOperations({ first, second })} ${subject}`;
+}
+
+/** Returns the name of an item's operation: "Update", "Shut Down". */
+export function operationName(op: RunItem['op']): string {
+  return isOperationName(op) ? operationLabels[op].title : changeNames[op]();
+}
+
+type ItemSubject = Pick<RunItem, 'op' | 'kind' | 'vmid' | 'name' | 'node'>;
+
+/** Formats the subject of a run item: "VM 105 (db-01)", "Node pve1", "Rule web-apart" or "HA". */
+export function itemLabel(item: ItemSubject): string {
+  const target = haTargetOf(item);
+  if (target === 'HA') return target;
+  if (target !== undefined) return changeTextMessages[target]({ name: plainText(item.name ?? '', 100) });
+  return isNodeItem(item)
+    ? changeTextMessages.node({ name: plainText(item.node ?? '', 63) })
+    : changeLabel(item);
+}
+
+/**
+ * Formats the result of a run of operations. For several subjects, it gives the counts and the first failure.
+ *
+ * @param doing the purpose of the run, such as "Draining node pve3"
+ */
+export function operationResultText({ results }: Pick<IntentRun, 'results'>, activity: string): string {
+  const [first] = results;
+  if (results.length === 1 && first !== undefined) return itemResultText(first);
+  const succeeded = results.filter(isItemSuccessful).length;
+  const failed = results.find(
+    (item) => isItemEnded(item) && !isItemSuccessful(item) && item.status !== 'cancelled',
+  );
+  const last = results.at(-1);
+  // Several steps on one guest are reported as one operation.
+  if (countSubjects(results) === 1 && last !== undefined) return itemResultText(failed ?? last);
+  const canceled = results.filter(({ status }) => status === 'cancelled').length;
+  const formatCounts =
+    first !== undefined && isNodeItem(first)
+      ? runStateMessages.nodesCompleted
+      : runStateMessages.guestsCompleted;
+  return [
+    formatCounts({ activity, succeeded, total: results.length }),
+    failed === undefined ? null : itemResultText(failed),
+    canceled === 0 ? null : runStateMessages.stepsCanceled({ count: canceled }),
+  ]
+    .filter((part) => part !== null)
+    .join(' ');
+}
+
+function haTargetOf({ op }: ItemSubject): 'HA' | 'rule' | 'group' | undefined {
+  return isOperationName(op) ? operationLabels[op].targetKind : undefined;
+}
+
+function isNodeItem(item: ItemSubject): boolean {
+  const { kind, vmid, node } = item;
+  return (
+    haTargetOf(item) === undefined && kind === 'unknown' && (vmid === null || vmid === 0) && node !== null
+  );
+}
+
+/** Counts the distinct guests or nodes of a run. */
+function countSubjects(results: IntentRun['results']): number {
+  return new Set(results.map(itemLabel)).size;
+}
+
+function itemResultText(item: RunItem): string {
+  const message = plainText(item.message ?? '', 500);
+  return `${itemLabel(item)}: ${message === '' ? `${runItemState(item).label}.` : message}`;
+}

@@ -1,0 +1,124 @@
+import type { MessageFormat } from '../../base/messageCatalog.ts';
+import { plainText } from '../../base/text.ts';
+import type { HaConsequence, PlanChange, PlanVerdict } from '../../contract/intent/plan.ts';
+import type { RunItem } from '../../contract/intent/run.ts';
+import { changeTextMessages } from './changeTextMessages.ts';
+
+/** Formats the guests, changes and counts of a plan. */
+
+const guestFormats = {
+  qemu: changeTextMessages.vm,
+  lxc: changeTextMessages.container,
+  unknown: changeTextMessages.guest,
+} as const;
+
+/** Formats the guest that a change applies to: "VM 140 (web-4)", "CT 201". */
+export function changeLabel({
+  kind,
+  vmid,
+  name,
+}: Pick<PlanVerdict | RunItem, 'kind' | 'vmid' | 'name'>): string {
+  const guest = guestFormats[kind]({
+    vmid: vmid === null || vmid === 0 ? changeTextMessages.missingVmid() : vmid,
+  });
+  return name === null || name === ''
+    ? guest
+    : changeTextMessages.guestWithName({ guest, name: plainText(name, 60) });
+}
+
+/** Formats the change of one configuration key: "memory 512 → 1024". An added or removed key has no arrow. */
+export function changeText({ key, before, after }: PlanChange): string {
+  const truncate = (value: string): string => plainText(value, 60);
+  if (before === null)
+    return after === null ? plainText(key, 60) : `${plainText(key, 60)} ${truncate(after)}`;
+  return after === null
+    ? changeTextMessages.keyRemoved({ key: plainText(key, 60) })
+    : `${plainText(key, 60)} ${truncate(before)} → ${truncate(after)}`;
+}
+
+/** Returns the server's description of an HA consequence, or a fallback if it sent none. */
+export function haText(consequence: HaConsequence): string {
+  return plainText(
+    consequence.message === ''
+      ? changeTextMessages.haEffect({ id: consequence.id, effect: consequence.effect })
+      : consequence.message,
+  );
+}
+
+/** Returns the HA consequences that change something. */
+export function haChanges(verdict: Pick<PlanVerdict, 'ha'>): HaConsequence[] {
+  return verdict.ha.filter(({ effect }) => effect !== 'unchanged');
+}
+
+/** The number of changes of each kind in a plan. Blocked and unchanged guests are counted separately. */
+export interface PlanCounts {
+  readonly create: number;
+  readonly update: number;
+  readonly delete: number;
+  readonly blocked: number;
+  readonly noChange: number;
+  readonly warnings: number;
+  /** Operations or verdicts that this version does not recognize. */
+  readonly unknown: number;
+}
+
+/** Counts the verdicts of a plan by kind. */
+export function countVerdicts(verdicts: readonly PlanVerdict[]): PlanCounts {
+  const counts = { create: 0, update: 0, delete: 0, blocked: 0, noChange: 0, warnings: 0, unknown: 0 };
+  for (const verdict of verdicts) {
+    if (verdict.verdict === 'blocked') counts.blocked += 1;
+    else if (verdict.verdict === 'unknown' || verdict.op === 'unknown') counts.unknown += 1;
+    else if (verdict.no_change) counts.noChange += 1;
+    else counts[verdict.op] += 1;
+    // Every deletion has the verdict `warning` because it requires approval, so it is not counted as a warning.
+    if (verdict.verdict === 'warning' && verdict.op !== 'delete') counts.warnings += 1;
+  }
+  return counts;
+}
+
+/** Returns the number of changes that applying the plan would make. */
+export function countChanges(counts: PlanCounts): number {
+  return counts.create + counts.update + counts.delete;
+}
+
+/** Formats all counts for the plan page: "2 to create, 1 to update, 1 blocked". */
+export function countsText(counts: PlanCounts): string {
+  return joinCounts([
+    ...changeCounts(counts),
+    [counts.blocked, changeTextMessages.blockedCount],
+    [counts.unknown, changeTextMessages.unrecognizedCount],
+    [counts.noChange, changeTextMessages.unchangedCount],
+  ]);
+}
+
+/** Formats the changes and warnings for a confirmation: "2 to create, 1 deletion request, 1 warning". */
+export function countsSummary(counts: PlanCounts): string {
+  const changes = joinCounts(changeCounts(counts));
+  return counts.warnings === 0
+    ? changes
+    : `${changes}, ${changeTextMessages.warningCount({ count: counts.warnings })}`;
+}
+
+type LabeledCount = readonly [count: number, format: MessageFormat<'count'>];
+
+function changeCounts(counts: PlanCounts): LabeledCount[] {
+  return [
+    [counts.create, changeTextMessages.createCount],
+    [counts.update, changeTextMessages.updateCount],
+    [counts.delete, changeTextMessages.deleteCount],
+  ];
+}
+
+function joinCounts(counts: readonly LabeledCount[]): string {
+  const parts = counts.flatMap(([count, format]) => (count === 0 ? [] : [format({ count })]));
+  return parts.length === 0 ? changeTextMessages.noChanges() : parts.join(', ');
+}
+
+/** Abbreviates the ID of a plan or run to six characters. */
+export function shortId(id: string | null): string | null {
+  return id === null || id === ''
+    ? null
+    : plainText(id, 60)
+        .replace(/^sha256:/, '')
+        .slice(0, 6);
+}

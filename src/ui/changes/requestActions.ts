@@ -1,0 +1,60 @@
+import { formatAge } from '../../base/format.ts';
+import { plainText } from '../../base/text.ts';
+import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import { changeTextMessages } from './changeTextMessages.ts';
+import { destroyRequestMessages } from './destroyRequestMessages.ts';
+import { disksOf, disksText } from './disksText.ts';
+import { haChanges, haText } from './planText.ts';
+import { requestStateMessages } from './requestStateMessages.ts';
+import { rollbackRequestMessages } from './rollbackRequestMessages.ts';
+import { unknownRequestMessages } from './unknownRequestMessages.ts';
+
+/** The texts that depend on the action of an approval request. Every action has a catalog with these keys. */
+export type RequestActionMessages = typeof destroyRequestMessages;
+
+const messagesByAction: Readonly<Record<DeletionRequest['action'], RequestActionMessages>> = {
+  destroy: destroyRequestMessages,
+  rollback: rollbackRequestMessages,
+  unknown: unknownRequestMessages,
+};
+
+/** Returns the message catalog for the action of a request. */
+export function actionMessagesOf({ action }: Pick<DeletionRequest, 'action'>): RequestActionMessages {
+  return messagesByAction[action];
+}
+
+/** Describes the data that is lost when a request is executed. */
+export function dataLossWarning(request: DeletionRequest, serverNowMs: number): string {
+  switch (request.action) {
+    case 'destroy': {
+      const guest = request.metadata_snapshot;
+      const disks = guest === null ? [] : disksOf(guest);
+      return [
+        disks.length === 0
+          ? requestStateMessages.guestDeleted()
+          : requestStateMessages.disksDeleted({ disks: disksText(disks) }),
+        ...haChanges({ ha: guest?.ha ?? [] }).map((consequence) =>
+          changeTextMessages.haConsequence({ consequence: haText(consequence) }),
+        ),
+      ].join(' ');
+    }
+    case 'rollback': {
+      const takenAtS = request.snapshot?.taken_at ?? null;
+      return takenAtS === null
+        ? requestStateMessages.rollbackLossUnknownAge()
+        : requestStateMessages.rollbackLoss({ age: formatAge(serverNowMs - takenAtS * 1000) });
+    }
+    case 'unknown':
+      return requestStateMessages.unknownLoss();
+  }
+}
+
+/** Appends the target snapshot of a request, if it has one: "Rollback to snapshot before-upgrade". */
+export function withSnapshot(
+  subject: string,
+  { snapshot }: { readonly snapshot: Pick<NonNullable<DeletionRequest['snapshot']>, 'name'> | null },
+): string {
+  return snapshot === null
+    ? subject
+    : changeTextMessages.withSnapshot({ subject, snapshot: plainText(snapshot.name, 40) });
+}

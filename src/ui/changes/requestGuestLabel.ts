@@ -1,0 +1,27 @@
+import { plainText } from '../../base/text.ts';
+import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { changeTextMessages } from './changeTextMessages.ts';
+import { changeLabel } from './planText.ts';
+
+/** Formats the guest of an approval request: "VM 105 (db-01) on prod". */
+export function requestGuestLabel(request: DeletionRequest): string {
+  const guest = changeLabel(request);
+  return request.cluster === null
+    ? guest
+    : changeTextMessages.guestOnCluster({ guest, cluster: plainText(request.cluster, 60) });
+}
+
+/**
+ * Replaces the cluster key of a request with its display name. The result is for display only and must not be sent to
+ * a server.
+ */
+export function withClusterDisplayName(
+  model: FleetModel,
+  connectionId: string,
+  request: DeletionRequest,
+): DeletionRequest {
+  const { cluster } = request;
+  return cluster === null ? request : { ...request, cluster: clusterNameByKey(model, connectionId, cluster) };
+}

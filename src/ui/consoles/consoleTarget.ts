@@ -1,0 +1,71 @@
+import { plainText } from '../../base/text.ts';
+import type { ConsoleRequest } from '../../contract/consoles.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { guestLabel, nameText } from '../../domain/text/labels.ts';
+import type { ChangesSnapshot } from '../changes/changesPoller.ts';
+import { checkWriteAccess, type OperationRejection } from '../operations/operationChecks.ts';
+import { consoleTargetMessages } from './consoleTargetMessages.ts';
+
+/** A guest or node whose console can be opened. */
+export interface ConsoleTarget {
+  /** The id of the guest or node in the fleet model. */
+  readonly id: string;
+  readonly connectionId: string;
+  readonly connectionName: string;
+  /** The cluster key. */
+  readonly cluster: string;
+  /** The tab title: "web-1 · lab". */
+  readonly title: string;
+  readonly request: ConsoleRequest;
+}
+
+/** The reason why a console cannot be opened, and the action that would fix it. */
+export interface ConsoleRejection {
+  readonly sentence: string;
+  readonly remedy: OperationRejection['remedy'] | 'start';
+}
+
+/** Returns the console target for a node, a guest or an HA resource, or `null` for any other record. */
+export function consoleTarget(model: FleetModel, recordId: string): ConsoleTarget | null {
+  const entry = model.entryOf(recordId);
+  if (entry === undefined) return null;
+  const cluster = entry.record.key;
+  const toTarget = (id: string, label: string, request: ConsoleRequest): ConsoleTarget => ({
+    id,
+    connectionId: entry.connection.id,
+    connectionName: plainText(entry.connection.name, 60),
+    cluster,
+    title: `${label} · ${clusterDisplayName(model, entry)}`,
+    request: { cluster, ...request },
+  });
+  const node = model.node(recordId);
+  if (node !== undefined) return toTarget(recordId, nameText(node.name), { node: node.name });
+  const guest = model.guest(recordId) ?? model.guestOf(recordId);
+  return guest === undefined
+    ? null
+    : toTarget(model.guestId(entry.id, guest.vmid), guestLabel(guest), {
+        vmid: guest.vmid,
+        name: guest.name,
+      });
+}
+
+/** Checks on the client whether a console can be opened. The server checks again. */
+export function consoleRejection(
+  model: FleetModel,
+  { id, cluster }: ConsoleTarget,
+  snapshot: Pick<ChangesSnapshot, 'me' | 'isOffered' | 'connectionName' | 'clusterNameOf'> | undefined,
+): ConsoleRejection | null {
+  const guest = model.guest(id);
+  if (guest?.template === true) return { sentence: consoleTargetMessages.template(), remedy: null };
+  if (snapshot?.isOffered === true && snapshot.me?.consoles_available === false)
+    return {
+      sentence: consoleTargetMessages.unsupported({ connection: snapshot.connectionName }),
+      remedy: null,
+    };
+  const rejection = checkWriteAccess(snapshot, cluster, 'open_console');
+  if (rejection !== null) return rejection;
+  return guest?.status === 'stopped'
+    ? { sentence: consoleTargetMessages.guestNotRunning(), remedy: 'start' }
+    : null;
+}

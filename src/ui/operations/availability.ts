@@ -1,0 +1,91 @@
+import type { Cluster } from '../../contract/model/cluster.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
+import { isGuestOperation } from '../../contract/operate/guest/guestOperations.ts';
+import type { OperationName } from '../../contract/operate/operationNames.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { WritePermissions } from '../../domain/model/writePermissions.ts';
+import { isNodeOffline } from '../../domain/states/nodeStates.ts';
+import { availabilityMessages } from './availabilityMessages.ts';
+import { missingGuest } from './missingGuest.ts';
+import {
+  checkGuestPreconditions,
+  checkHaAvailable,
+  checkPrivileges,
+  checkWriteAccess,
+  isHaOperation,
+  noQuorum,
+  type OperationRejection,
+  rejection,
+} from './operationChecks.ts';
+
+/** Determines which commands are currently available for a record. */
+
+/** A command that can be started from a row, a page, the Command Palette or an alarm. */
+export type OperationCommand = OperationName | 'drain' | 'recover';
+
+/** Returns why a command is unavailable; `null` if it is available, or if only the server can decide. */
+export type AvailabilityCheck = (command: OperationCommand) => OperationRejection | null;
+
+/**
+ * Returns the availability check for a node, guest, HA resource, rule, group or cluster, based on the current state
+ * and the user's permissions. Menus, pages, the Command Palette and alarms all use it.
+ */
+export function availabilityOf(model: FleetModel, id: string): AvailabilityCheck {
+  const entry = model.entryOf(id);
+  if (entry === undefined) return () => null;
+  const { connection, record } = entry;
+  const permissions = model.permissions(connection.id);
+  const node = model.node(id);
+  if (node !== undefined) return (command) => checkNodeOperation(command, node, record, permissions);
+  // Computed once, because each row has about twenty commands and the tree can have thousands of rows.
+  const haRejection = checkWriteAccess(permissions, record.key, 'manage_ha') ?? checkHaAvailable(record);
+  const resource = model.resource(id) ?? model.resource(model.resourceIdOf(id) ?? '');
+  const guest =
+    model.guest(id) ?? model.guestOf(id) ?? (resource === undefined ? null : missingGuest(resource));
+  if (guest === null) return () => haRejection;
+  const accessRejection = checkWriteAccess(permissions, record.key);
+  const { quorum, fencing, missingPrivileges } = record;
+  const location = { quorum, fencing, missingPrivileges, isNodeLost: model.isOffline(entry.id, guest.node) };
+  return (command) => {
+    if (isGuestOperation(command))
+      return accessRejection ?? checkGuestPreconditions(command, guest, location);
+    if (isHaOperation(command)) return haRejection ?? checkGuestPreconditions(command, guest, location);
+    return command === 'recover' && resource?.state !== 'error'
+      ? rejection('unfit', availabilityMessages.notInErrorState())
+      : haRejection;
+  };
+}
+
+/** Returns a rejection if a command is unavailable for all of the given records; otherwise `null`. */
+export function checkAvailability(
+  model: FleetModel,
+  command: OperationCommand,
+  ids: readonly string[],
+): OperationRejection | null {
+  const rejections = ids.map((id) => availabilityOf(model, id)(command));
+  return rejections.includes(null) ? null : (rejections[0] ?? null);
+}
+
+/** Commands that move a node's guests require the same permission and quorum as operations on guests. */
+function checkNodeOperation(
+  command: OperationCommand,
+  node: ClusterNode,
+  cluster: Cluster,
+  permissions: WritePermissions | undefined,
+): OperationRejection | null {
+  const { key, quorum } = cluster;
+  const isForGuests = command === 'drain' || isGuestOperation(command);
+  const accessRejection = checkWriteAccess(
+    permissions,
+    key,
+    isForGuests ? 'operate_guests' : 'operate_nodes',
+  );
+  if (accessRejection !== null) return accessRejection;
+  const isOffline = isNodeOffline(node);
+  if (command === 'wake_node' && isOffline === false)
+    return rejection('unfit', availabilityMessages.nodeOnline());
+  if (command !== 'wake_node' && isOffline === true)
+    return rejection('unfit', availabilityMessages.nodeOffline());
+  if (isForGuests && quorum.state === 'notQuorate') return noQuorum;
+  return command === 'recover' ? null : checkPrivileges(command === 'drain' ? 'migrate' : command, cluster);
+}

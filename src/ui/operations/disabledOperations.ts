@@ -1,0 +1,79 @@
+import { guestOperationNames } from '../../contract/operate/guest/guestOperations.ts';
+import { haResourceOperationNames } from '../../contract/operate/haOperationNames.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { operationLabels } from '../../domain/text/operationLabels.ts';
+import { availabilityOf, type OperationCommand } from './availability.ts';
+import { availabilityMessages } from './availabilityMessages.ts';
+import type { OperationRejection } from './operationChecks.ts';
+
+/** Lists the operations that are temporarily disabled for a record, as menu tags and as explanations. */
+
+/** The commands for each kind of record, in the groups that menus can disable as a whole. */
+const commandsByRecordKind: Readonly<Record<string, Readonly<Record<string, readonly OperationCommand[]>>>> =
+  {
+    guest: { guests: guestOperationNames, ha: [...haResourceOperationNames, 'recover'] },
+    ha: { guests: guestOperationNames, ha: [...haResourceOperationNames, 'recover'] },
+    node: { nodes: ['reboot_node', 'shut_down_node', 'wake_node'], guests: ['drain'] },
+    cluster: { ha: ['arm_ha'] },
+    rule: { ha: ['change_ha_rule'] },
+    group: { ha: ['change_ha_group'] },
+  };
+
+interface DisabledCommand {
+  readonly command: OperationCommand;
+  readonly rejection: OperationRejection;
+}
+
+/**
+ * Returns the commands that apply to a record but are disabled, by group. `isAll` is set if the whole group is
+ * disabled.
+ */
+function disabledCommands(
+  model: FleetModel,
+  id: string,
+): { readonly group: string; readonly disabled: readonly DisabledCommand[]; readonly isAll: boolean }[] {
+  const gate = availabilityOf(model, id);
+  return Object.entries(commandsByRecordKind[id.slice(0, id.indexOf(':'))] ?? {}).map(([group, commands]) => {
+    const applicable = commands
+      .map((command) => ({ order: command, rejection: gate(command) }))
+      .filter(({ rejection }) => rejection?.reason !== 'unfit');
+    const disabled = applicable.flatMap(({ order: command, rejection }) =>
+      rejection === null ? [] : [{ order: command, refusal: rejection }],
+    );
+    return { group, held: disabled, isAll: disabled.length > 0 && disabled.length === applicable.length };
+  });
+}
+
+/**
+ * Returns the context tags that disable a record's menu items: `off_start` for one command, or `off_guests` for a
+ * whole group. A tag such as `why_locked` shows the menu item that explains the reason.
+ */
+export function disabledTags(model: FleetModel, id: string): string[] {
+  const tags = disabledCommands(model, id).flatMap(({ group, disabled, isAll }) => [
+    ...(isAll ? [`off_${group}`] : disabled.map(({ command }) => `off_${command}`)),
+    ...disabled.map(({ rejection }) => `why_${rejection.reason}`),
+  ]);
+  return [...new Set(tags)];
+}
+
+/** Explains which commands are disabled for a record and why, with one entry per reason. Empty if none are disabled. */
+export function disabledReasons(model: FleetModel, id: string): string[] {
+  const all = disabledCommands(model, id);
+  const titlesByReason = new Map<string, string[]>();
+  for (const { command, rejection } of all.flatMap(({ disabled }) => disabled))
+    titlesByReason.set(rejection.text, [
+      ...(titlesByReason.get(rejection.text) ?? []),
+      commandTitle(command),
+    ]);
+  const isFullyDisabled = titlesByReason.size === 1 && all.every(({ isAll }) => isAll);
+  return [...titlesByReason].map(([text, titles]) =>
+    isFullyDisabled
+      ? availabilityMessages.noneAvailable({ reason: text })
+      : availabilityMessages.someUnavailable({ commands: titles.join(', '), reason: text }),
+  );
+}
+
+function commandTitle(command: OperationCommand): string {
+  if (command === 'drain') return availabilityMessages.drainNode();
+  return command === 'recover' ? availabilityMessages.recover() : operationLabels[command].title;
+}

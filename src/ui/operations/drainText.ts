@@ -1,0 +1,111 @@
+import { plainText } from '../../base/text.ts';
+import type { IntentRun } from '../../contract/intent/run.ts';
+import type { DrainPlan, DrainStep } from '../../contract/operate/drain.ts';
+import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
+import { changeLabel } from '../changes/planText.ts';
+import { isItemSuccessful } from '../changes/runStates.ts';
+import { nodeImpactMessages } from './nodeImpactMessages.ts';
+
+export { returnSteps } from './returnSteps.ts';
+
+/** Turns a drain plan into a confirmation text and run steps, and reports the guests that remain afterward. */
+
+const maxListed = 10;
+
+/** Describes a drain plan: which guests will be migrated, and which will be shut down and why. */
+export function drainLines({ steps, stopped }: Pick<DrainPlan, 'steps' | 'stopped'>): string[] {
+  const moved = steps.filter(({ verb }) => verb === 'migrate');
+  const shutDown = steps.filter(({ verb }) => verb === 'shutdown');
+  const haManagedCount = steps.filter(({ verb }) => verb === 'maintenance').length;
+  const unknown = undecidedSteps({ steps });
+  const migrating = steps.filter(({ verb }) => verb === 'migrating');
+  const unchecked = moved.filter(({ reason }) => reason !== null);
+  const byTarget = new Map<string, number>();
+  for (const { target } of moved) if (target !== null) byTarget.set(target, (byTarget.get(target) ?? 0) + 1);
+  const targets = [...byTarget]
+    .map(([node, count]) => nodeImpactMessages.countToNode({ count, node: plainText(node, 63) }))
+    .join(', ');
+  return [
+    moved.length === 0
+      ? nodeImpactMessages.nothingToMigrate()
+      : nodeImpactMessages.willMigrate({ count: moved.length, targets }),
+    ...(moved.some(({ kind }) => kind === 'lxc') ? [nodeImpactMessages.containersRestart()] : []),
+    ...(unchecked.length === 0 ? [] : [nodeImpactMessages.targetUnchecked(), ...withReasons(unchecked)]),
+    ...(migrating.length === 0
+      ? []
+      : [nodeImpactMessages.alreadyMigrating({ guests: migrating.map(changeLabel).join(', ') })]),
+    ...(haManagedCount === 0 ? [] : [nodeImpactMessages.movedByHa({ count: haManagedCount })]),
+    ...(shutDown.length === 0
+      ? []
+      : [nodeImpactMessages.willShutDown({ count: shutDown.length }), ...withReasons(shutDown)]),
+    ...(unknown.length === 0
+      ? []
+      : [nodeImpactMessages.undecided({ count: unknown.length }), ...withReasons(unknown)]),
+    ...(stopped === null || stopped === 0 ? [] : [nodeImpactMessages.stoppedRemain({ count: stopped })]),
+  ];
+}
+
+function withReasons(steps: readonly DrainStep[]): string[] {
+  return [
+    ...steps
+      .slice(0, maxListed)
+      .map(
+        (step) => `    ${changeLabel(step)}: ${plainText(step.reason ?? nodeImpactMessages.noReason(), 200)}`,
+      ),
+    ...(steps.length > maxListed
+      ? [`    ${changeTextMessages.andMore({ count: steps.length - maxListed })}`]
+      : []),
+  ];
+}
+
+/** Returns the steps for guests whose possible targets could not be determined. */
+export function undecidedSteps({ steps }: Pick<DrainPlan, 'steps'>): DrainStep[] {
+  return steps.filter(({ verb }) => verb === 'undecided');
+}
+
+/**
+ * Converts a drain plan into the steps of a run.
+ *
+ * @param down the undecided guests that the user chose to shut down. The others keep running.
+ */
+export function drainSteps(
+  { steps }: Pick<DrainPlan, 'steps'>,
+  vmidsToShutDown: readonly number[] = [],
+): OperateStep[] {
+  return steps.flatMap(({ verb, vmid, name, target }): OperateStep[] => {
+    if (verb === 'migrate' && target !== null) return [{ verb, vmid, name, options: { target } }];
+    return verb === 'shutdown' || (verb === 'undecided' && vmidsToShutDown.includes(vmid))
+      ? [{ verb: 'shutdown', vmid, name }]
+      : [];
+  });
+}
+
+/** Lists every guest that remains on the node after a drain, with the reason. Empty if the drain was complete. */
+export function remainingGuestLines(
+  plan: DrainPlan,
+  run: Pick<IntentRun, 'results' | 'drain_node' | 'remaining_guests'>,
+): string[] {
+  const itemOf = (vmid: number) => run.results.find((item) => item.vmid === vmid);
+  const isDone = (vmid: number): boolean => isItemSuccessful(itemOf(vmid) ?? { status: 'queued' });
+  const reasonFor = (vmid: number): string => {
+    const item = itemOf(vmid);
+    if (item !== undefined)
+      return isDone(vmid)
+        ? nodeImpactMessages.runningAgain()
+        : (item.message ?? nodeImpactMessages.stepFailed());
+    const step = plan.steps.find((item) => item.vmid === vmid);
+    if (step === undefined) return nodeImpactMessages.notInPlan();
+    return step.verb === 'maintenance'
+      ? nodeImpactMessages.awaitingMaintenance()
+      : (step.reason ?? nodeImpactMessages.leftRunning());
+  };
+  // Aggregators before 0.3.0 do not report the remaining guests.
+  const guests = run.remaining_guests ?? plan.steps.filter(({ vmid }) => !isDone(vmid));
+  return [
+    ...guests.map((guest) => `${changeLabel(guest)}: ${plainText(reasonFor(guest.vmid), 200)}`),
+    ...(run.drain_node != null && run.remaining_guests == null
+      ? [nodeImpactMessages.remainingUnknown()]
+      : []),
+  ];
+}

@@ -1,0 +1,84 @@
+import type { NodeOperation } from '../../contract/operate/nodeOperations.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { clusterSnapshotOf } from '../../domain/prediction/modelSnapshot.ts';
+import { requestedStateOf } from '../../domain/states/haResourceStates.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { quorumAfter } from '../../ha/prediction/quorumAfter.ts';
+import { quorumLoss } from '../../ha/prediction/withoutQuorum.ts';
+import { nodeImpactMessages } from './nodeImpactMessages.ts';
+
+/** Describes the impact of rebooting or shutting down a node for the confirmation prompt. */
+
+/** How long a node waits for a guest without HA to shut down, unless the guest's `startup` option sets another timeout. */
+const shutdownTimeoutS = 180;
+
+/** Returns the sentences that describe what a reboot or shutdown of a node does to its guests and to quorum. */
+export function nodeShutdownLines(
+  model: FleetModel,
+  clusterId: string,
+  node: string,
+  operation: NodeOperation,
+): string[] {
+  const quorum = predictQuorum(model, clusterId, node);
+  const counts = { managed: 0, notManaged: 0, unknown: 0 };
+  for (const id of model.index(clusterId).guestsOn(node)) {
+    const guest = model.guest(id);
+    if (guest === undefined || guest.template || guest.status === 'stopped') continue;
+    const resource = model.resource(model.resourceIdOf(id) ?? '');
+    const isIgnored = resource !== undefined && requestedStateOf(resource) === 'ignored';
+    counts[isIgnored ? 'notManaged' : guest.haManaged] += 1;
+  }
+  const { managed, notManaged, unknown } = counts;
+  const fencing = model.cluster(clusterId)?.fencing.state;
+  const canFailOver =
+    quorum?.holds !== false && quorum !== null && fencing !== 'disarmed' && fencing !== 'disarming';
+  return [
+    managed + notManaged + unknown === 0
+      ? nodeImpactMessages.noRunningGuests()
+      : nodeImpactMessages.drainFirst(),
+    ...(managed === 0 ? [] : haLines(managed, operation, canFailOver)),
+    ...(notManaged === 0
+      ? []
+      : [nodeImpactMessages.unmanagedPoweredOff({ count: notManaged, seconds: shutdownTimeoutS })]),
+    ...(unknown === 0 ? [] : [nodeImpactMessages.unknownStopped({ count: unknown })]),
+    ...(quorum === null ? [] : [quorum.text]),
+  ];
+}
+
+/** The extension does not know the datacenter's shutdown policy, so this describes the default, `conditional`. */
+function haLines(count: number, operation: NodeOperation, canFailOver: boolean): string[] {
+  if (!canFailOver) return [nodeImpactMessages.haCannotRestart({ count })];
+  return [
+    operation === 'reboot_node'
+      ? nodeImpactMessages.haWaitsForReboot({ count })
+      : nodeImpactMessages.haRestartsElsewhere({ count }),
+    nodeImpactMessages.shutdownPolicy(),
+  ];
+}
+
+/** Predicts whether the cluster keeps quorum without the node. Returns `null` for a standalone node. */
+function predictQuorum(
+  model: FleetModel,
+  clusterId: string,
+  node: string,
+): { readonly holds: boolean | null; readonly text: string } | null {
+  const snapshot = clusterSnapshotOf(model, clusterId);
+  if (snapshot?.cluster.mode === 'standalone') return null;
+  if (snapshot?.cluster.quorum.state === 'notQuorate')
+    return { holds: false, text: nodeImpactMessages.noQuorumNow() };
+  const offlineNodes = new Set([node]);
+  const isCurrent = snapshot !== null && model.lastKnown(clusterId) === null;
+  const { holds, votesAfter, neededVotes } = isCurrent
+    ? quorumAfter(snapshot, offlineNodes)
+    : { holds: null, votesAfter: null, neededVotes: null };
+  if (holds === null) return { holds, text: nodeImpactMessages.quorumUnknown() };
+  if (holds) return { holds, text: nodeImpactMessages.keepsQuorum() };
+  const resets =
+    snapshot === null ? [] : [...quorumLoss(snapshot, offlineNodes).resets].map((name) => nameText(name));
+  const loss = nodeImpactMessages.losesQuorum({ votes: votesAfter ?? 0, needed: String(neededVotes) });
+  return {
+    holds,
+    text:
+      resets.length === 0 ? loss : `${loss} ${nodeImpactMessages.selfFence({ nodes: resets.join(', ') })}`,
+  };
+}

@@ -1,0 +1,186 @@
+import { plainText } from '../../base/text.ts';
+import type { Permission } from '../../contract/intent/permissions.ts';
+import type { Cluster } from '../../contract/model/cluster.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import { declarationOf, type GuestOperation } from '../../contract/operate/guest/guestOperations.ts';
+import {
+  type HaResourceOperation,
+  haResourceOperationNames,
+} from '../../contract/operate/haOperationNames.ts';
+import type { OperationName } from '../../contract/operate/operationNames.ts';
+import { type OperationBlocker, operationBlocker } from '../../contract/operate/preconditions.ts';
+import { requiredPrivileges } from '../../contract/operate/privileges.ts';
+import type { WritePermissions } from '../../domain/model/writePermissions.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
+import { availabilityMessages } from './availabilityMessages.ts';
+
+/** Client-side checks of whether an operation can run: permissions, privileges, quorum and the guest's state. */
+
+/** Why an operation is disabled. `unfit` means that it does not apply to the target, so waiting will not help. */
+export type DisabledReason =
+  | 'notPermitted'
+  | 'writesOff'
+  | 'noQuorum'
+  | 'nodeLost'
+  | 'inError'
+  | 'haDisarmed'
+  | 'locked'
+  | 'unfit';
+
+/** The reason why an operation cannot run, and the action that resolves it, if any. */
+export interface OperationRejection {
+  readonly reason: DisabledReason;
+  readonly text: string;
+  readonly remedy: 'turnOnWrites' | null;
+}
+
+/** Checks whether the user may make changes to a cluster. Returns `null` if so, or if only the server can decide. */
+export function checkWriteAccess(
+  permissions: WritePermissions | undefined,
+  cluster: string,
+  permission: Permission = 'operate_guests',
+): OperationRejection | null {
+  const me = permissions?.me ?? null;
+  if (permissions?.supportsChanges === false)
+    return rejection(
+      'notPermitted',
+      changeTextMessages.serverIsReadOnly({ connection: permissions.connectionName }),
+    );
+  if (permissions === undefined || me === null) return null;
+  if (!me.permissions.includes(permission))
+    return rejection(
+      'notPermitted',
+      availabilityMessages.missingPermission({ connection: permissions.connectionName, permission }),
+    );
+  if (me.writes_enabled === false || !me.writable_clusters.includes(cluster))
+    return {
+      reason: 'writesOff',
+      text: availabilityMessages.clusterReadOnly({ cluster: permissions.clusterNameOf(cluster) }),
+      remedy: 'turnOnWrites',
+    };
+  return null;
+}
+
+/** Creates a rejection without a remedy. */
+export function rejection(reason: DisabledReason, text: string): OperationRejection {
+  return { reason, text, remedy: null };
+}
+
+/** An operation that can be started from a guest's row. */
+export type GuestRowOperation = GuestOperation | HaResourceOperation;
+
+/** Whether an operation acts on an HA resource. */
+export function isHaOperation(operation: string): operation is HaResourceOperation {
+  return haResourceOperationNames.some((name) => name === operation);
+}
+
+/** Returns a rejection if the operation needs a privilege that the cluster's token does not have on any path. */
+export function checkPrivileges(
+  operation: OperationName,
+  { missingPrivileges = [] }: Partial<Pick<Cluster, 'missingPrivileges'>>,
+): OperationRejection | null {
+  if (missingPrivileges.length === 0) return null;
+  const missing = requiredPrivileges(operation, { vmid: null, node: null }).find(({ privileges }) =>
+    privileges.every((privilege) => missingPrivileges.includes(privilege)),
+  );
+  return missing === undefined
+    ? null
+    : rejection(
+        'notPermitted',
+        availabilityMessages.missingPrivilege({ privilege: missing.privileges[0] ?? '', path: missing.path }),
+      );
+}
+
+/** Checks whether a cluster's HA configuration can be changed, based on its last reported state. */
+export function checkHaAvailable(
+  cluster: Pick<Cluster, 'quorum'> & Partial<Pick<Cluster, 'missingPrivileges'>>,
+): OperationRejection | null {
+  return cluster.quorum.state === 'notQuorate'
+    ? rejection('noQuorum', availabilityMessages.haNeedsQuorum())
+    : checkPrivileges('arm_ha', cluster);
+}
+
+/** Returns why an operation does not apply to a guest in its last reported state; `null` if it may apply. */
+export function inapplicableReason(operation: GuestRowOperation, guest: Guest): string | null {
+  const { template, status, kind, haManaged } = guest;
+  const definition = isHaOperation(operation) ? null : declarationOf(operation);
+  if (template && definition?.supportsTemplates !== true) return availabilityMessages.isTemplate();
+  if (operation === 'add_to_ha')
+    return haManaged === 'managed' ? availabilityMessages.alreadyManaged() : null;
+  if (definition === null) return haManaged === 'notManaged' ? availabilityMessages.notManaged() : null;
+  if (kind === 'lxc' && definition.containerRejection !== undefined)
+    return availabilityMessages.isContainer();
+  if (status === null || status === 'unknown') return null;
+  // The state may be a few seconds old and the server checks again, so reject only clear mismatches.
+  const { allowedStates: from, excludedStates: notFrom } = definition;
+  return from?.includes(status) !== false && notFrom?.includes(status) !== true
+    ? null
+    : availabilityMessages.guestStatus({ status });
+}
+
+/** The state of the cluster and node that host a guest. */
+export interface GuestLocation
+  extends Pick<Cluster, 'quorum'>,
+    Partial<Pick<Cluster, 'fencing' | 'missingPrivileges'>> {
+  readonly isNodeLost: boolean;
+}
+
+/** The rejection for operations that require quorum. */
+export const noQuorum: OperationRejection = rejection('noQuorum', availabilityMessages.noQuorum());
+
+/** Runs all checks for an operation on a guest. Returns `null` if they pass, or if only the server can decide. */
+export function checkGuestOperation(
+  operation: GuestRowOperation,
+  guest: Guest,
+  location: GuestLocation,
+  permissions: WritePermissions | undefined,
+): OperationRejection | null {
+  const isHa = isHaOperation(operation);
+  return (
+    checkWriteAccess(permissions, guest.cluster, isHa ? 'manage_ha' : 'operate_guests') ??
+    (isHa ? checkHaAvailable(location) : null) ??
+    checkGuestPreconditions(operation, guest, location)
+  );
+}
+
+/**
+ * Runs the checks that do not depend on the user: whether the operation applies to the guest, and whether it is
+ * blocked.
+ */
+export function checkGuestPreconditions(
+  operation: GuestRowOperation,
+  guest: Guest,
+  location: GuestLocation,
+): OperationRejection | null {
+  const { quorum, fencing, isNodeLost } = location;
+  const inapplicable = inapplicableReason(operation, guest);
+  if (inapplicable !== null) return rejection('unfit', inapplicable);
+  const { lock, haManaged, haState } = guest;
+  const isDisarmed = fencing?.state === 'disarmed' || fencing?.state === 'disarming';
+  const blocker = operationBlocker(operation, {
+    isQuorate: quorum.state === 'notQuorate' ? false : null,
+    disarmed: isDisarmed ? { state: fencing.state, mode: fencing.resourceMode } : null,
+    guest: {
+      offlineNode: isNodeLost ? (guest.node ?? '') : null,
+      lock,
+      isHaManaged: haManaged === 'managed',
+      haState,
+    },
+  });
+  return blocker === null ? checkPrivileges(operation, location) : rejectionFor(blocker);
+}
+
+function rejectionFor(blocker: OperationBlocker): OperationRejection {
+  switch (blocker.code) {
+    case 'no_quorum':
+      return noQuorum;
+    case 'node_offline':
+      return rejection('nodeLost', availabilityMessages.guestNodeOffline());
+    case 'ha_error':
+      return rejection('inError', availabilityMessages.inErrorState());
+    case 'ha_disarmed':
+      return rejection('haDisarmed', availabilityMessages.haDisarmed({ state: blocker.state }));
+    case 'guest_locked':
+      return rejection('locked', availabilityMessages.locked({ lock: plainText(blocker.lock, 40) }));
+  }
+}

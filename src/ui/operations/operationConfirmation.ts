@@ -1,0 +1,71 @@
+import { plainText } from '../../base/text.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import { operationLabels } from '../../domain/text/operationLabels.ts';
+import type { Confirmation, ProtectionLevel } from '../changes/applyConfirmation.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
+import { changeLabel } from '../changes/planText.ts';
+import { runStateMessages } from '../changes/runStateMessages.ts';
+import { haImpactMessages } from './haImpactMessages.ts';
+import type { GuestRowOperation } from './operationChecks.ts';
+
+const maxListed = 12;
+
+/**
+ * Returns the confirmation for an operation on guests; `null` if the operation causes no downtime.
+ *
+ * The last argument can override the operation's default warning and add further side effects.
+ */
+export function operationConfirmation(
+  operation: GuestRowOperation,
+  guests: readonly Guest[],
+  cluster: string,
+  level: ProtectionLevel,
+  {
+    stops: downtime = operationLabels[operation].warning,
+    reported: sideEffects = [] as readonly string[],
+  } = {},
+): Confirmation | null {
+  const { title } = operationLabels[operation];
+  if (downtime === null) return null;
+  const [only] = guests;
+  const subject =
+    guests.length === 1 && only !== undefined
+      ? changeLabel(only)
+      : runStateMessages.guestCount({ count: guests.length });
+  const lines = [downtime, ...impliedEffects(operation, guests), ...sideEffects];
+  if (guests.length > 1) {
+    lines.push('', ...guests.slice(0, maxListed).map((guest) => changeLabel(guest)));
+    if (guests.length > maxListed)
+      lines.push(changeTextMessages.andMore({ count: guests.length - maxListed }));
+  }
+  const name = plainText(cluster, 60);
+  return level === 'protected'
+    ? {
+        kind: 'typed',
+        title: `${title} ${subject}`,
+        prompt: `${lines.filter((line) => line !== '').join(' ')} ${haImpactMessages.typeClusterToContinue({ cluster: name })}`,
+        expected: cluster,
+        mismatchMessage: changeTextMessages.clusterNameMismatch(),
+      }
+    : {
+        kind: 'modal',
+        title: haImpactMessages.confirmQuestion({ operation: title, subject, cluster: name }),
+        detail: lines.join('\n'),
+        button: title,
+      };
+}
+
+/** Describes the less obvious things that Proxmox and HA do as part of an operation. */
+function impliedEffects(operation: GuestRowOperation, guests: readonly Guest[]): string[] {
+  if (operation === 'reboot' && guests.some(({ kind }) => kind === 'lxc'))
+    return [haImpactMessages.containerRebootTimeout()];
+  if (operation !== 'shutdown' && operation !== 'stop') return [];
+  const managed = guests.filter(({ haManaged }) => haManaged === 'managed').length;
+  if (managed === 0) return [];
+  return [
+    guests.length === 1
+      ? haImpactMessages.keepsOneStopped()
+      : haImpactMessages.keepsSomeStopped({ count: managed }),
+    ...(operation === 'shutdown' ? [haImpactMessages.haShutdownTimeout()] : []),
+  ];
+}

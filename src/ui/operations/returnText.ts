@@ -1,0 +1,68 @@
+import type { MessageFormat } from '../../base/messageCatalog.ts';
+import { plainText } from '../../base/text.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
+import { changeLabel } from '../changes/planText.ts';
+import { nodeImpactMessages } from './nodeImpactMessages.ts';
+
+/** Describes the effects of moving guests back to a node after a drain. */
+
+const maxListed = 10;
+
+/**
+ * Describes what bringing guests back will do.
+ *
+ * @param followers see {@link haFollowers}
+ */
+export function returnLines(steps: readonly OperateStep[], followers: readonly Guest[] = []): string[] {
+  const namesOf = (verb: OperateStep['verb']): string[] =>
+    steps.filter((step) => step.verb === verb).map(stepLabel);
+  const summarize = (names: readonly string[], format: MessageFormat<'count' | 'guests'>): string[] => {
+    if (names.length === 0) return [];
+    const more =
+      names.length > maxListed ? ` ${changeTextMessages.andMore({ count: names.length - maxListed })}` : '';
+    return [format({ count: names.length, guests: `${names.slice(0, maxListed).join(', ')}${more}` })];
+  };
+  const moved = summarize(namesOf('migrate'), nodeImpactMessages.willMigrateBack);
+  return [
+    ...moved,
+    ...(followers.length === 0
+      ? []
+      : [nodeImpactMessages.followers({ guests: followers.map(changeLabel).join(', ') })]),
+    ...(moved.length === 0 ? [] : [nodeImpactMessages.migrationDowntime()]),
+    ...summarize(namesOf('start'), nodeImpactMessages.willStart),
+  ];
+}
+
+/** Returns the VMID and name of a step's guest. */
+export function stepLabel({ vmid, name }: OperateStep): string {
+  return plainText(`${vmid} ${name ?? ''}`, 60).trim();
+}
+
+/** Returns the other guests that HA will move to a node because a rule keeps them together with a migrated guest. */
+export function haFollowers(
+  model: FleetModel,
+  clusterId: string,
+  node: string,
+  steps: readonly OperateStep[],
+): Guest[] {
+  const moved = new Set(steps.filter(({ verb }) => verb === 'migrate').map(({ vmid }) => vmid));
+  const sids = new Set([...moved].flatMap((vmid) => [`vm:${vmid}`, `ct:${vmid}`]));
+  // Rules that share a guest form one group. The loop also visits the members that it adds.
+  for (const sid of sids)
+    for (const rule of model.rulesReferencing(clusterId, sid)) {
+      const isApplied = rule.disabled !== true && Object.keys(rule.errors).length === 0;
+      if (rule.kind === 'resourceAffinity' && rule.affinity === 'positive' && isApplied)
+        for (const member of rule.resources) sids.add(member);
+    }
+  return [...sids]
+    .flatMap((sid) => model.guestOf(model.resourceId(clusterId, sid)) ?? [])
+    .filter((guest) => !moved.has(guest.vmid) && guest.node !== node && guest.haState !== 'ignored');
+}
+
+/** Whether a node is in HA maintenance mode and therefore cannot be a migration target. */
+export function isInMaintenance(model: FleetModel, clusterId: string, node: string): boolean {
+  return model.node(model.nodeId(clusterId, node))?.haState === 'maintenance';
+}

@@ -1,0 +1,52 @@
+import type { HostToPageMessage, PageBlock, TableChange, UnchangedBlock } from '../../contract/page.ts';
+import type { ContentBlock, PageContent } from './pageController.ts';
+
+type BlockChange = HostToPageMessage['blocks'][number];
+
+/** Tracks what a page's webview has received and computes incremental updates. */
+export class PageDiffer {
+  #head = '';
+  /** The JSON of each block by id; for a live table, its subject instead. */
+  #blocks = new Map<string, string>();
+
+  /** Makes the next update a full one. A webview loses its content while it is hidden. */
+  reset(): void {
+    this.#head = '';
+    this.#blocks.clear();
+  }
+
+  /** Returns the update that makes the webview show this content, or `null` if it already does. */
+  next(about: string, { blocks, ...head }: PageContent, nowMs: number): HostToPageMessage | null {
+    const headText = JSON.stringify([about, head]);
+    const isHeadSame = headText === this.#head;
+    const previous = this.#blocks;
+    this.#head = headText;
+    this.#blocks = new Map();
+    const changes = blocks.map((block) => this.#changeOf(block, previous.get(block.id)));
+    const isOrderSame = [...previous.keys()].join('\n') === [...this.#blocks.keys()].join('\n');
+    if (isHeadSame && isOrderSame && changes.every(({ kind }) => kind === 'same')) return null;
+    return {
+      type: 'show',
+      nowMs,
+      about,
+      head: isHeadSame ? null : head,
+      blocks: changes,
+      hasMore: blocks.some((block) => block.kind === 'liveTable' && block.source.hasMore()),
+    };
+  }
+
+  #changeOf(block: ContentBlock, before: string | undefined): BlockChange {
+    const { id } = block;
+    const same: UnchangedBlock = { kind: 'same', id };
+    if (block.kind !== 'liveTable') {
+      const text = JSON.stringify(block);
+      this.#blocks.set(id, text);
+      return text === before ? same : (block satisfies PageBlock);
+    }
+    const { source, about } = block;
+    this.#blocks.set(id, about);
+    if (about !== before) return { kind: 'table', id, table: source.full() };
+    const patch = source.patch();
+    return patch === null ? same : ({ kind: 'tableChange', id, patch } satisfies TableChange);
+  }
+}

@@ -1,0 +1,236 @@
+import { capitalized, plainText } from '../../base/text.ts';
+import type { PlanReply } from '../../contract/intent/plan.ts';
+import type { Quorum } from '../../contract/model/cluster.ts';
+import type { LastKnownReason } from '../../domain/model/clusterContext.ts';
+import { voteFigures } from '../../domain/states/quorumStates.ts';
+import { countChanges, countVerdicts } from '../changes/planText.ts';
+import { applyBlockerMessages } from './applyBlockerMessages.ts';
+import { planPageMessages } from './planPageMessages.ts';
+import type { PlanStatus } from './planStates.ts';
+
+/** Determines why a plan cannot be applied. */
+
+/** The conditions that decide whether a plan can be applied. */
+export interface ApplyConditions {
+  readonly plan: PlanReply | null;
+  readonly status: PlanStatus;
+  /** Whether the workspace is trusted. */
+  readonly trusted: boolean;
+  /** Whether the cluster is connected. */
+  readonly clusterKnown: boolean;
+  /** Why the cluster's data is stale, if it is. */
+  readonly lastKnown: LastKnownReason;
+  /** The last polled quorum; `null` if the cluster is not connected. */
+  readonly quorum: Quorum | null;
+  readonly running: boolean;
+}
+
+/** Identifies a blocker. Other blockers that the server reports have the prefix `server:`. */
+export type ApplyBlockerCode =
+  | 'restrictedMode'
+  | 'runInProgress'
+  | 'notPlanned'
+  | 'planning'
+  | 'documentErrors'
+  | 'documentChanged'
+  | 'clusterChanged'
+  | 'expired'
+  | 'submitting'
+  | 'alreadyApplied'
+  | 'blockedChanges'
+  | 'unrecognized'
+  | 'noQuorum'
+  | 'quorumUnknown'
+  | 'writesDisabled'
+  | 'notConnected'
+  | 'stale'
+  | 'missingId'
+  | 'noChanges'
+  | 'notPermitted'
+  | `server:${string}`;
+
+/** A reason why a plan cannot be applied. */
+export interface ApplyBlocker {
+  readonly code: ApplyBlockerCode;
+  /** A short label for the disabled button. */
+  readonly short: string;
+  /** The full explanation, including what to do next. */
+  readonly sentence: string;
+}
+
+function createBlocker(code: ApplyBlockerCode, short: string, sentence: string): ApplyBlocker {
+  return { code, short, sentence };
+}
+
+/** Returns the reasons why a plan cannot be applied, in the order in which to resolve them. Empty if it can be applied. */
+export function applyBlockers(conditions: ApplyConditions): ApplyBlocker[] {
+  const { plan, status } = conditions;
+  const candidates = [
+    conditions.trusted
+      ? null
+      : createBlocker(
+          'restrictedMode',
+          applyBlockerMessages.restrictedMode(),
+          applyBlockerMessages.restrictedModeText(),
+        ),
+    conditions.running
+      ? createBlocker(
+          'runInProgress',
+          applyBlockerMessages.runInProgress(),
+          applyBlockerMessages.runInProgressText(),
+        )
+      : null,
+    statusBlocker(status),
+    ...(plan === null
+      ? []
+      : [...verdictBlockers(plan), ...clusterBlockers(plan, conditions), missingIdBlocker(plan)]),
+  ].filter((candidate) => candidate !== null);
+  const unique = candidates.filter(
+    ({ code }, index) => candidates.findIndex((other) => other.code === code) === index,
+  );
+  if (unique.length > 0 || plan === null) return unique;
+  if (countChanges(countVerdicts(plan.verdicts)) === 0)
+    return [createBlocker('noChanges', applyBlockerMessages.noChanges(), nothingToApplyText(plan.verdicts))];
+  return plan.permitted
+    ? []
+    : [
+        createBlocker(
+          'notPermitted',
+          applyBlockerMessages.notPermitted(),
+          applyBlockerMessages.notPermittedText(),
+        ),
+      ];
+}
+
+function verdictBlockers(plan: PlanReply): (ApplyBlocker | null)[] {
+  const { blocked, unknown } = countVerdicts(plan.verdicts);
+  return [
+    blocked === 0
+      ? null
+      : createBlocker(
+          'blockedChanges',
+          applyBlockerMessages.blockedChanges({ count: blocked }),
+          applyBlockerMessages.blockedChangesText({ count: blocked }),
+        ),
+    unknown === 0
+      ? null
+      : createBlocker(
+          'unrecognized',
+          applyBlockerMessages.unrecognized(),
+          applyBlockerMessages.unrecognizedText({ count: unknown }),
+        ),
+  ];
+}
+
+function clusterBlockers(
+  plan: PlanReply,
+  { clusterKnown, lastKnown, quorum }: ApplyConditions,
+): ApplyBlocker[] {
+  const found = plan.blockers.map(serverBlocker);
+  if (plan.quorum.quorate === false || lastKnown === 'noQuorum')
+    found.unshift(createBlocker('noQuorum', applyBlockerMessages.noQuorum(), noQuorumText(quorum)));
+  const quorumUnknown = createBlocker(
+    'quorumUnknown',
+    applyBlockerMessages.quorumUnknown(),
+    applyBlockerMessages.quorumUnknownText(),
+  );
+  if (!clusterKnown)
+    found.push(
+      createBlocker(
+        'notConnected',
+        applyBlockerMessages.notConnected(),
+        applyBlockerMessages.notConnectedText(),
+      ),
+    );
+  else if (lastKnown === 'stale' || lastKnown === 'neverRead')
+    found.push(createBlocker('stale', applyBlockerMessages.stale(), applyBlockerMessages.staleText()));
+  else if (lastKnown === 'quorumUnknown') found.push(quorumUnknown);
+  if (plan.quorum.quorate === null && found.every(({ code }) => code !== 'noQuorum'))
+    found.push(quorumUnknown);
+  return found;
+}
+
+function missingIdBlocker(plan: PlanReply): ApplyBlocker | null {
+  return plan.plan_hash === null
+    ? createBlocker('missingId', applyBlockerMessages.missingId(), applyBlockerMessages.missingIdText())
+    : null;
+}
+
+/** Converts a blocker from the server, and keeps the server's message. */
+function serverBlocker({ code, message }: PlanReply['blockers'][number]): ApplyBlocker {
+  const explanation = `${plainText(message)} ${applyBlockerMessages.nothingChanged()}`;
+  if (/quor/.test(code)) return createBlocker('noQuorum', applyBlockerMessages.noQuorum(), explanation);
+  if (/write/.test(code))
+    return createBlocker('writesDisabled', applyBlockerMessages.writesDisabled(), explanation);
+  return createBlocker(`server:${code}`, capitalized(plainText(code.replaceAll('_', ' '), 40)), explanation);
+}
+
+/** Explains an empty plan. The cluster may still differ from the document while a restart or an approval is pending. */
+function nothingToApplyText(verdicts: PlanReply['verdicts']): string {
+  if (verdicts.some(({ findings }) => findings.some(({ code }) => code === 'waits_for_restart')))
+    return applyBlockerMessages.pendingRestartText();
+  return verdicts.some(({ op }) => op === 'delete')
+    ? applyBlockerMessages.deletionRequestedText()
+    : applyBlockerMessages.upToDateText();
+}
+
+/** Includes the votes only if the last poll also found no quorum. */
+function noQuorumText(quorum: Quorum | null): string {
+  return quorum?.state !== 'notQuorate' || quorum.votes === null
+    ? applyBlockerMessages.noQuorumText()
+    : applyBlockerMessages.noQuorumWithVotesText({ votes: voteFigures(quorum) });
+}
+
+/** Returns the blocker that follows from the plan's own status; `null` if the plan is ready. */
+function statusBlocker(status: PlanStatus): ApplyBlocker | null {
+  switch (status.kind) {
+    case 'none':
+      return createBlocker(
+        'notPlanned',
+        planPageMessages.notPlanned(),
+        applyBlockerMessages.notPlannedText(),
+      );
+    case 'planning':
+      return createBlocker('planning', planPageMessages.planning(), applyBlockerMessages.planningText());
+    case 'failed':
+      return createBlocker(
+        'notPlanned',
+        planPageMessages.notPlanned(),
+        `${status.message} ${applyBlockerMessages.nothingChanged()}`,
+      );
+    case 'unreadable':
+      return createBlocker(
+        'documentErrors',
+        applyBlockerMessages.documentErrors(),
+        applyBlockerMessages.documentErrorsText(),
+      );
+    case 'documentChanged':
+      return createBlocker(
+        'documentChanged',
+        planPageMessages.documentChanged(),
+        applyBlockerMessages.documentChangedText(),
+      );
+    case 'moved':
+      return createBlocker(
+        'clusterChanged',
+        planPageMessages.clusterChanged(),
+        applyBlockerMessages.clusterChangedText({ change: status.description }),
+      );
+    case 'expired':
+      return createBlocker('expired', planPageMessages.expired(), applyBlockerMessages.expiredText());
+    case 'sending':
+      return createBlocker(
+        'submitting',
+        planPageMessages.submitting(),
+        applyBlockerMessages.submittingText(),
+      );
+    case 'applied':
+      return createBlocker(
+        'alreadyApplied',
+        applyBlockerMessages.alreadyApplied(),
+        applyBlockerMessages.alreadyAppliedText(),
+      );
+    case 'ready':
+      return null;
+  }
+}

@@ -1,0 +1,130 @@
+import { plainText } from '../../base/text.ts';
+import type { DocumentGuest } from '../../contract/intent/intentDocument.ts';
+import type { PlanFinding, PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
+import type { IntentDiagnostic } from '../documents/parseIntent.ts';
+import type { SourcePath, SourceTree } from '../documents/sourceTree.ts';
+import { planPageMessages } from './planPageMessages.ts';
+
+/** Maps the verdicts of a plan to diagnostics in the intent document. */
+
+/** A plan and the guests it was created for. Verdict `i` belongs to guest `i`. */
+export interface PlannedGuests {
+  readonly plan: PlanReply;
+  readonly guests: readonly DocumentGuest[];
+}
+
+/**
+ * Maps each index of the plan to the guest's position in the current document, matched by VMID. Each entry also
+ * reports whether the guest is unchanged since the plan was created.
+ */
+export function locateGuests(
+  planned: readonly DocumentGuest[],
+  current: unknown,
+): Map<number, { readonly index: number; readonly isUnchanged: boolean }> {
+  const guests = guestList(current);
+  const byVmid = new Map<unknown, number>();
+  for (const [index, guest] of guests.entries())
+    if (typeof guest === 'object' && guest !== null && 'vmid' in guest && !byVmid.has(guest.vmid))
+      byVmid.set(guest.vmid, index);
+  const locations = new Map<number, { index: number; isUnchanged: boolean }>();
+  for (const [plannedIndex, guest] of planned.entries()) {
+    const index = byVmid.get(guest.vmid);
+    if (index !== undefined)
+      locations.set(plannedIndex, { index, isUnchanged: isSameData(guest, guests[index]) });
+  }
+  return locations;
+}
+
+/** Converts a plan's verdicts to diagnostics on their source lines. Guests edited since then get none. */
+export function planDiagnostics({ plan, guests }: PlannedGuests, source: SourceTree): IntentDiagnostic[] {
+  const locations = locateGuests(guests, source.value);
+  const findings: IntentDiagnostic[] = [];
+  for (const verdict of plan.verdicts) {
+    const location = locations.get(verdict.index);
+    if (location?.isUnchanged !== true) continue;
+    for (const finding of findingsOf(verdict)) {
+      const severity = severityOf(verdict, finding);
+      if (severity === null) continue;
+      const path: SourcePath = ['guests', location.index, ...fieldPath(finding.field)];
+      findings.push({
+        severity,
+        code: plainText(finding.code, 60),
+        message: plainText(finding.message),
+        path,
+        range: finding.field === null ? source.valueRange([...path, 'vmid']) : source.valueRange(path),
+        origin: 'meaning',
+        ...(finding.suggestion == null || path.length < 3
+          ? {}
+          : { fix: fixOf(String(path.at(-1)), plainText(finding.suggestion, 63)) }),
+      });
+    }
+  }
+  for (const blocker of plan.blockers)
+    findings.push({
+      severity: 'warning',
+      code: plainText(blocker.code, 60),
+      message: plainText(blocker.message),
+      path: ['cluster'],
+      range: source.valueRange(['cluster']),
+      origin: 'meaning',
+    });
+  return findings;
+}
+
+function fixOf(field: string, text: string): NonNullable<IntentDiagnostic['fix']> {
+  return { title: planPageMessages.quickFix({ field, value: text }), text };
+}
+
+/** Returns a verdict's findings, or the verdict itself as a finding if it has none. */
+function findingsOf(verdict: PlanVerdict): PlanFinding[] {
+  if (verdict.findings.length > 0) return verdict.findings;
+  return [
+    {
+      code: verdict.reason ?? 'verdict',
+      verdict: verdict.verdict,
+      message: verdict.message ?? planPageMessages.noReason(),
+      field: null,
+    },
+  ];
+}
+
+function severityOf(verdict: PlanVerdict, finding: PlanFinding): IntentDiagnostic['severity'] | null {
+  switch (finding.verdict) {
+    case 'blocked':
+      return 'error';
+    case 'warning':
+      // Every deletion requires approval, so this finding is informational.
+      return verdict.op === 'delete' && finding.code === 'delete_routed_to_deletion_request'
+        ? 'information'
+        : 'warning';
+    case 'unknown':
+      return 'warning';
+    case 'permitted':
+      return null;
+  }
+}
+
+/** Converts `disks.0` or `payload.disks.0` to a path within the document's guest entry. */
+function fieldPath(field: string | null): (string | number)[] {
+  if (field === null || field === '') return [];
+  const steps = field.split('.').map((step) => (/^\d+$/.test(step) ? Number(step) : step));
+  return steps[0] === 'payload' ? steps.slice(1) : steps;
+}
+
+function guestList(value: unknown): readonly unknown[] {
+  if (typeof value !== 'object' || value === null || !('guests' in value)) return [];
+  return Array.isArray(value.guests) ? value.guests : [];
+}
+
+/** Compares two JSON values, ignoring the order of keys. */
+export function isSameData(left: unknown, right: unknown): boolean {
+  return canonical(left) === canonical(right);
+}
+
+function canonical(value: unknown): string {
+  return JSON.stringify(value, (_key, inner: unknown) =>
+    typeof inner === 'object' && inner !== null && !Array.isArray(inner)
+      ? Object.fromEntries(Object.entries(inner).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : inner,
+  );
+}

@@ -1,0 +1,43 @@
+import type { IntentRun } from '../../contract/intent/run.ts';
+import { type ApplyRequest, type IntentPort, IntentRejectedError } from '../changes/intentPort.ts';
+import { applyBlockerMessages } from './applyBlockerMessages.ts';
+import { messageOf, PlanError } from './planError.ts';
+
+/**
+ * The result of submitting a plan. If the server cannot be reached to find out, the run counts as started, with an
+ * unknown state.
+ */
+export type SubmitResult =
+  | { readonly kind: 'begun'; readonly initialRun: IntentRun | null }
+  | { readonly kind: 'refused'; readonly error: IntentRejectedError }
+  | { readonly kind: 'notBegun'; readonly error: PlanError };
+
+/**
+ * Submits a plan. If the connection is lost, the run is looked up by its ID, so that it is neither lost nor started
+ * twice.
+ */
+export async function submitApply(
+  port: IntentPort,
+  cluster: string,
+  request: ApplyRequest,
+): Promise<SubmitResult> {
+  try {
+    return { kind: 'begun', initialRun: await port.apply(cluster, request) };
+  } catch (error) {
+    if (error instanceof IntentRejectedError) return { kind: 'refused', error };
+    if (!(await isUnknownToServer(port, request.runUuid))) return { kind: 'begun', initialRun: null };
+    return {
+      kind: 'notBegun',
+      error: new PlanError(applyBlockerMessages.runNotStarted({ error: messageOf(error) })),
+    };
+  }
+}
+
+/** Whether the server confirms that it does not know the run. A failed request confirms nothing. */
+async function isUnknownToServer(port: IntentPort, runUuid: string): Promise<boolean> {
+  try {
+    return (await port.run(runUuid)) === null;
+  } catch {
+    return false;
+  }
+}

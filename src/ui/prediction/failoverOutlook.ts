@@ -1,0 +1,56 @@
+import { joinSentences, plainText } from '../../base/text.ts';
+import type { HaResource } from '../../contract/model/placement.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';
+import { whatIf } from '../../ha/prediction/whatIf.ts';
+import { placementViewMessages } from './placementViewMessages.ts';
+
+const onlineNodeFormats = {
+  restart: placementViewMessages.ifNodeFailsRestart,
+  probableRestart: placementViewMessages.ifNodeFailsProbablyRestart,
+  stuck: placementViewMessages.ifNodeFailsStuck,
+  down: placementViewMessages.ifNodeFailsDown,
+  unknown: placementViewMessages.ifNodeFailsUnknown,
+};
+
+const offlineNodeFormats: typeof onlineNodeFormats = {
+  restart: placementViewMessages.nodeOfflineRestart,
+  probableRestart: placementViewMessages.nodeOfflineProbablyRestart,
+  stuck: placementViewMessages.nodeOfflineStuck,
+  down: placementViewMessages.nodeOfflineDown,
+  unknown: placementViewMessages.nodeOfflineUnknown,
+};
+
+/**
+ * Describes what HA will do with a started resource if its node fails, or now that the node is offline. Uncertain
+ * predictions are marked as such.
+ */
+export function failoverOutlook(model: FleetModel, clusterId: string | null, resource: HaResource): string {
+  const snapshot = clusterId === null ? null : snapshotForPrediction(model, clusterId);
+  const { node } = resource;
+  if (snapshot === null || node === null) return placementViewMessages.failoverUnknown();
+  const prediction = whatIf(snapshot, [node]);
+  const predicted = prediction.resources.find(({ sid }) => sid === resource.sid);
+  const name = plainText(node, 60);
+  const why = plainText(predicted?.why ?? '', 200);
+  const isOffline = clusterId !== null && model.outageOf(model.nodeId(clusterId, node)) !== undefined;
+  const formats = isOffline ? offlineNodeFormats : onlineNodeFormats;
+  switch (predicted?.fate) {
+    case 'recovers': {
+      const format = prediction.isExact ? formats.restart : formats.probableRestart;
+      const target = plainText(predicted.to ?? placementViewMessages.anotherNode(), 60);
+      return joinSentences(format({ node: name, target }), why);
+    }
+    case 'stuck':
+      return joinSentences(formats.stuck({ node: name }), why);
+    case 'fails':
+    case 'down':
+    case 'waits':
+      return joinSentences(formats.down({ node: name }), why);
+    default:
+      return joinSentences(
+        formats.unknown({ node: name }),
+        why || plainText(prediction.unknowns[0] ?? '', 200),
+      );
+  }
+}

@@ -1,0 +1,140 @@
+import { formatDuration } from '../../base/format.ts';
+import { plainText } from '../../base/text.ts';
+import type { WhatIf } from '../../contract/model/whatIf.ts';
+import { stateView } from '../../domain/states/states.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
+import { sidOf } from '../../ha/prediction/guestIds.ts';
+import { isShortOfMemory, shortOfMemory } from '../../ha/prediction/loadAfter.ts';
+import { whatIf } from '../../ha/prediction/whatIf.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { outcomeCounts } from './outcomeCounts.ts';
+import {
+  cellsByNode,
+  loadText,
+  type NodeCells,
+  outcomeRow,
+  targetState,
+  worstFirst,
+} from './placementDiagram.ts';
+import { predictionPageMessages } from './predictionPageMessages.ts';
+import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionReport.ts';
+
+/**
+ * Predicts the failure of the given nodes and formats the result for the What If page.
+ *
+ * @param name the display name of the cluster.
+ */
+export function failureReport(
+  snapshot: ClusterSnapshot,
+  name: string,
+  lost: readonly string[],
+): PredictionReport {
+  const prediction = whatIf(snapshot, lost);
+  const down = downRows(prediction, snapshot);
+  const cells = cellsByNode(
+    snapshot,
+    new Map(prediction.resources.map((predicted) => [predicted.sid, predicted])),
+    down,
+  );
+  const nodes = [...snapshot.nodes].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  return {
+    subtitle: subtitleText(lost, plainText(name, 60)),
+    verdict: verdictText(prediction),
+    reasons: prediction.targets.filter(isShortOfMemory).map(({ node }) => shortOfMemory(plainText(node, 60))),
+    columns: nodes.map(({ name: node }) => columnOf(node, snapshot, prediction, cells.get(node))),
+    outcomes: worstFirst([...prediction.resources.map(outcomeRow), ...down]),
+    timeline: prediction.timeline.map(({ atS, text }) =>
+      atS === 0
+        ? plainText(text, 200)
+        : predictionPageMessages.timelineStep({
+            duration: formatDuration(atS * 1000),
+            event: plainText(text, 200),
+          }),
+    ),
+    notes: [...prediction.unknowns, ...prediction.brokenRules].map((text) => plainText(text, 200)),
+  };
+}
+
+/** Summarizes a prediction: quorum first, then the outcomes of the guests, then how reliable it is. */
+function verdictText({ quorum, resources, unmanaged, isExact }: WhatIf): string {
+  const outcomes = outcomeCounts(resources, [
+    ['recovers', predictionPageMessages.resourcesRecover],
+    ['takenOver', predictionPageMessages.resourcesReassigned],
+    ['moves', predictionPageMessages.resourcesMoveByRule],
+    ['stuck', predictionPageMessages.resourcesStuck],
+    ['fails', predictionPageMessages.resourcesFail],
+    ['down', predictionPageMessages.resourcesDown],
+    ['waits', predictionPageMessages.resourcesWait],
+    ['unknown', predictionPageMessages.resourcesUnknown],
+  ]);
+  if (unmanaged.length > 0) outcomes.push(predictionPageMessages.unmanagedDown({ count: unmanaged.length }));
+  return [
+    quorumText(quorum),
+    ...(outcomes.length === 0 ? [predictionPageMessages.noResourcesAffected()] : outcomes),
+    isExact ? predictionPageMessages.exact() : predictionPageMessages.approximate(),
+  ].join(' ');
+}
+
+function quorumText({ holds, votesAfter, neededVotes }: WhatIf['quorum']): string {
+  if (holds === null) return predictionPageMessages.quorumUnknown();
+  if (votesAfter === null)
+    return holds ? predictionPageMessages.quorumHolds() : predictionPageMessages.quorumLost();
+  const params = { votes: votesAfter, needed: neededVotes ?? '?' };
+  return holds
+    ? predictionPageMessages.quorumHoldsWithVotes(params)
+    : predictionPageMessages.quorumLostWithVotes(params);
+}
+
+function columnOf(
+  node: string,
+  snapshot: ClusterSnapshot,
+  prediction: WhatIf,
+  cells: NodeCells | undefined,
+): NodeColumn {
+  const isLost = prediction.lost.includes(node);
+  const isReset = prediction.resets.some((reset) => reset.node === node);
+  const target = prediction.targets.find((candidate) => candidate.node === node);
+  return {
+    node,
+    isOffline: isLost,
+    state: isLost
+      ? stateView(
+          predictionPageMessages.nodeFailed,
+          'fail',
+          'debug-disconnect',
+          predictionPageMessages.nodeFailedExplanation(),
+        )
+      : isReset
+        ? stateView(
+            predictionPageMessages.nodeSelfFences,
+            'fail',
+            'error',
+            predictionPageMessages.nodeSelfFencesExplanation(),
+          )
+        : targetState(node, snapshot, target),
+    before: cells?.before ?? [],
+    after: cells?.after ?? [],
+    load: loadText(target),
+  };
+}
+
+/** Returns the rows for guests on failed nodes that HA does not manage. */
+function downRows({ unmanaged }: WhatIf, { resources }: ClusterSnapshot): GuestOutcome[] {
+  // The only HA resources in this list are those in the `ignored` state.
+  const configured = new Set(resources.map(({ sid }) => sid));
+  return unmanaged.map(({ vmid, name, node, kind }) => {
+    const id = sidOf({ vmid, kind });
+    const label = `${id} ${plainText(name ?? '', 60)}`.trim();
+    const why = configured.has(id)
+      ? predictionPageMessages.guestIgnored()
+      : predictionPageMessages.guestUnmanaged();
+    const state = stateView(predictionPageMessages.guestDown, 'warn', 'circle-slash', why);
+    return { id, label, from: node ?? commonMessages.notReported(), to: commonMessages.none(), state, why };
+  });
+}
+
+function subtitleText(failedNodes: readonly string[], cluster: string): string {
+  if (failedNodes.length === 0) return predictionPageMessages.noFailureSubtitle({ cluster });
+  const nodes = failedNodes.map((name) => plainText(name, 60)).join(', ');
+  return predictionPageMessages.failureSubtitle({ nodes, count: failedNodes.length, cluster });
+}

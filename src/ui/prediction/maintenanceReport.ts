@@ -1,0 +1,183 @@
+import { compareNatural, plainText } from '../../base/text.ts';
+import type { DrainProgress, MaintenanceReadiness } from '../../contract/model/maintenance.ts';
+import type { StateView } from '../../contract/stateView.ts';
+import { notReportedState, stateView } from '../../domain/states/states.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
+import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { drainStatusText } from './drainStatus.ts';
+import { outcomeCounts } from './outcomeCounts.ts';
+import {
+  cellsByNode,
+  loadText,
+  type NodeCells,
+  outcomeRow,
+  targetState,
+  worstFirst,
+} from './placementDiagram.ts';
+import { predictionPageMessages } from './predictionPageMessages.ts';
+import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionReport.ts';
+
+/**
+ * Predicts the effects of taking a node out of service, including the progress of an ongoing drain, and formats the
+ * result for the Maintenance page.
+ *
+ * @param name the display name of the cluster.
+ */
+export function maintenanceReport(snapshot: ClusterSnapshot, name: string, node: string): PredictionReport {
+  const prediction = maintenanceReadiness(snapshot, node);
+  const staying = stayingRows(prediction);
+  const cells = cellsByNode(
+    snapshot,
+    new Map(prediction.resources.map((predicted) => [predicted.sid, predicted])),
+    staying,
+  );
+  const names = snapshot.nodes.map((member) => member.name).sort(compareNatural);
+  return {
+    subtitle: predictionPageMessages.maintenanceSubtitle({
+      node: plainText(node, 60),
+      cluster: plainText(name, 60),
+    }),
+    verdict: maintenanceVerdict(prediction),
+    reasons: prediction.reasons.map((reason) => plainText(reason, 300)),
+    columns: names.map((member) => columnOf(member, snapshot, prediction, cells.get(member))),
+    outcomes: worstFirst([...prediction.resources.map(outcomeRow), ...staying]),
+    timeline: [],
+    notes: [...prediction.unknowns, ...prediction.brokenRules].map((text) => plainText(text, 200)),
+  };
+}
+
+/** Summarizes the drain progress, the readiness of the node, the affected guests and the remaining votes. */
+function maintenanceVerdict(prediction: MaintenanceReadiness): string {
+  const { drain, isExact, answer } = prediction;
+  const progress = drainStatusText(prediction.drain, prediction.node);
+  return [
+    ...(progress === null ? [] : [progress]),
+    ...(drain.state === 'poweredOff' || drain.state === 'lost'
+      ? []
+      : [readinessText(prediction), movesText(prediction)]),
+    votesText(prediction),
+    ...(answer === 'unknown' || isExact ? [] : [predictionPageMessages.targetsApproximate()]),
+    ...(drain.state === 'inUse' && (answer === 'ready' || answer === 'attention')
+      ? [predictionPageMessages.howToStart()]
+      : []),
+  ].join(' ');
+}
+
+function readinessText({ answer, node, drain }: MaintenanceReadiness): string {
+  const params = { node: plainText(node, 60) };
+  const isInUse = drain.state === 'inUse';
+  switch (answer) {
+    case 'ready':
+      return isInUse ? predictionPageMessages.ready(params) : predictionPageMessages.readyOnceDrained(params);
+    case 'attention':
+      return isInUse
+        ? predictionPageMessages.readyWithConcerns(params)
+        : predictionPageMessages.readyOnceDrainedWithConcerns(params);
+    case 'blocked':
+      return predictionPageMessages.blocked(params);
+    case 'unknown':
+      return predictionPageMessages.readinessUnknown(params);
+  }
+}
+
+function movesText({ resources, staying }: MaintenanceReadiness): string {
+  const outcomes = outcomeCounts(resources, [
+    ['moves', predictionPageMessages.resourcesMove],
+    ['stuck', predictionPageMessages.resourcesStuck],
+    ['waits', predictionPageMessages.resourcesCannotMove],
+    ['unknown', predictionPageMessages.resourcesUnknown],
+  ]);
+  return [
+    ...(outcomes.length === 0 ? [predictionPageMessages.noResourcesMove()] : outcomes),
+    staying.length === 0
+      ? predictionPageMessages.noGuestsShutDown()
+      : predictionPageMessages.guestsShutDown({ count: staying.length }),
+  ].join(' ');
+}
+
+function votesText({
+  quorum: { votesAfter, neededVotes, marginAfter, holds },
+}: MaintenanceReadiness): string {
+  if (holds === null || votesAfter === null || neededVotes === null)
+    return holds === false ? predictionPageMessages.noQuorum() : predictionPageMessages.votesUnknown();
+  const params = { votes: votesAfter, needed: neededVotes };
+  if (!holds) return predictionPageMessages.quorumLostWithVotes(params);
+  const quorum = predictionPageMessages.quorumHoldsWithVotes(params);
+  if (marginAfter === null) return quorum;
+  return `${quorum} ${marginAfter > 0 ? predictionPageMessages.votesToSpare({ count: marginAfter }) : predictionPageMessages.noVotesToSpare()}`;
+}
+
+function columnOf(
+  node: string,
+  snapshot: ClusterSnapshot,
+  prediction: MaintenanceReadiness,
+  cells: NodeCells = { before: [], after: [] },
+): NodeColumn {
+  const isLeaving = node === prediction.node;
+  const target = prediction.targets.find((candidate) => candidate.node === node);
+  return {
+    node,
+    isOffline: isLeaving,
+    state: isLeaving ? leavingState(prediction.drain) : targetState(node, snapshot, target),
+    ...cells,
+    load: loadText(target),
+  };
+}
+
+function leavingState({ state }: DrainProgress): StateView {
+  switch (state) {
+    case 'inUse':
+      return stateView(
+        predictionPageMessages.nodeOutOfService,
+        'held',
+        'tools',
+        predictionPageMessages.nodeOutOfServiceExplanation(),
+      );
+    case 'draining':
+      return stateView(
+        predictionPageMessages.nodeDraining,
+        'held',
+        'tools',
+        predictionPageMessages.nodeDrainingExplanation(),
+      );
+    case 'drained':
+      return stateView(
+        predictionPageMessages.nodeDrained,
+        'held',
+        'tools',
+        predictionPageMessages.nodeDrainedExplanation(),
+      );
+    case 'poweredOff':
+      return stateView(
+        predictionPageMessages.nodePoweredOff,
+        'held',
+        'debug-disconnect',
+        predictionPageMessages.nodePoweredOffExplanation(),
+      );
+    case 'lost':
+      return stateView(
+        predictionPageMessages.nodeOffline,
+        'fail',
+        'debug-disconnect',
+        predictionPageMessages.nodeLostExplanation(),
+      );
+    case 'unknown':
+      return notReportedState(predictionPageMessages.drainUnknownExplanation());
+  }
+}
+
+/** Returns the rows for running guests that HA will not move, and that will stop when the node is powered off. */
+function stayingRows({ staying, node }: MaintenanceReadiness): GuestOutcome[] {
+  return staying.map(({ sid, name, why }) => {
+    const reason = plainText(why ?? '', 200);
+    return {
+      id: sid,
+      label: `${sid} ${plainText(name ?? '', 60)}`.trim(),
+      from: node,
+      to: commonMessages.none(),
+      state: stateView(predictionPageMessages.guestShutDown, 'warn', 'circle-slash', reason),
+      why: reason,
+    };
+  });
+}

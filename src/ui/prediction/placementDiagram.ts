@@ -1,0 +1,201 @@
+import { formatBytes, formatPercent } from '../../base/format.ts';
+import { compareNatural, plainText } from '../../base/text.ts';
+import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
+import { type StateView, toneRank } from '../../contract/stateView.ts';
+import { notReportedState, stateView } from '../../domain/states/states.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
+import { isShortOfMemory, shortOfMemory } from '../../ha/prediction/loadAfter.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { predictionPageMessages } from './predictionPageMessages.ts';
+import type { GuestCell, GuestOutcome, NodeColumn } from './predictionReport.ts';
+
+/** Builds the before-and-after diagram and the guest rows of the What If and Maintenance pages. */
+
+/** The number of guests drawn per node, affected guests first. The rest are only counted. */
+const maxCellsPerNode = 80;
+
+/** Returns the predicted outcome for an HA resource as a state. */
+function outcomeState(predicted: ResourceOutcome | undefined): StateView {
+  if (predicted === undefined)
+    return stateView(
+      predictionPageMessages.guestUnchanged,
+      'calm',
+      'circle-outline',
+      predictionPageMessages.guestUnchangedExplanation(),
+    );
+  const why = plainText(predicted.why ?? '', 200);
+  const node = plainText(predicted.to ?? '?', 60);
+  switch (predicted.fate) {
+    case 'recovers':
+      return stateView(
+        predictionPageMessages.guestRecovers.message({ node }),
+        'busy',
+        'arrow-right',
+        why === '' ? predictionPageMessages.guestRecoversExplanation() : why,
+      );
+    case 'takenOver':
+      return stateView(predictionPageMessages.guestReassigned.message({ node }), 'calm', 'arrow-right', why);
+    case 'moves':
+      return stateView(
+        predicted.to === null
+          ? predictionPageMessages.guestMovingNow
+          : predictionPageMessages.guestMoves.message({ node }),
+        'busy',
+        'arrow-swap',
+        why,
+      );
+    case 'stuck':
+      return stateView(predictionPageMessages.guestStuck, 'fail', 'error', why);
+    case 'fails':
+      return stateView(predictionPageMessages.guestFails, 'fail', 'error', why);
+    case 'down':
+      return stateView(predictionPageMessages.guestDown, 'warn', 'circle-slash', why);
+    case 'waits':
+      return stateView(predictionPageMessages.guestWaits, 'warn', 'watch', why);
+    case 'stays':
+      return stateView(predictionPageMessages.guestUnchanged, 'calm', 'circle-outline', why);
+    case 'unknown':
+      return notReportedState(why === '' ? predictionPageMessages.guestStateNotReported() : why);
+  }
+}
+
+export type NodeCells = Pick<NodeColumn, 'before' | 'after'>;
+
+/**
+ * Returns the guests on each node before and after the event. A guest without a target node stays on its original
+ * node.
+ *
+ * @param down guests that stop with their node because HA does not recover them, including ignored HA resources.
+ */
+export function cellsByNode(
+  { resources }: ClusterSnapshot,
+  outcomes: ReadonlyMap<string, ResourceOutcome>,
+  down: readonly GuestOutcome[] = [],
+): ReadonlyMap<string, NodeCells> {
+  const nodes = new Map<string, { before: LazyCell[]; after: LazyCell[] }>();
+  const addCell = (node: string | null, side: 'before' | 'after', lazyCell: LazyCell): void => {
+    if (node === null) return;
+    const cells = nodes.get(node) ?? { before: [], after: [] };
+    nodes.set(node, cells);
+    cells[side].push(lazyCell);
+  };
+  const isDown = new Set(down.map(({ id }) => id));
+  for (const { sid, name, node, configured } of resources) {
+    if (configured === false || isDown.has(sid)) continue;
+    const predicted = outcomes.get(sid);
+    const cell = (): GuestCell => ({
+      id: sid,
+      label: `${sid.split(':')[1] ?? sid} ${plainText(name ?? '', 40)}`.trim(),
+      state: outcomeState(predicted),
+    });
+    const lazyCell = { isAffected: predicted !== undefined, cell };
+    addCell(node, 'before', lazyCell);
+    addCell(predicted === undefined ? node : (predicted.to ?? predicted.from), 'after', lazyCell);
+  }
+  for (const { id, label, from, state } of down)
+    for (const side of ['before', 'after'] as const)
+      addCell(from, side, {
+        isAffected: true,
+        cell: () => ({ id, label: label.replace(/^\w+:/, ''), state }),
+      });
+  return new Map(
+    [...nodes].map(([node, { before, after }]) => [
+      node,
+      { before: limitCells(before), after: limitCells(after) },
+    ]),
+  );
+}
+
+interface LazyCell {
+  readonly isAffected: boolean;
+  readonly cell: () => GuestCell;
+}
+
+function limitCells(cells: readonly LazyCell[]): GuestCell[] {
+  if (cells.length <= maxCellsPerNode) return cells.map(({ cell }) => cell());
+  const shown = [...cells]
+    .sort((a, b) => Number(b.isAffected) - Number(a.isAffected))
+    .slice(0, maxCellsPerNode);
+  const state = stateView(
+    predictionPageMessages.guestsHidden,
+    'calm',
+    'ellipsis',
+    predictionPageMessages.guestsHiddenExplanation(),
+  );
+  return [
+    ...shown.map(({ cell }) => cell()),
+    { id: 'more', label: commonMessages.andMore({ count: cells.length - maxCellsPerNode }), state },
+  ];
+}
+
+/** Returns the table row for a resource's predicted outcome. */
+export function outcomeRow(predicted: ResourceOutcome): GuestOutcome {
+  const state = outcomeState(predicted);
+  return {
+    id: predicted.sid,
+    label: `${predicted.sid} ${plainText(predicted.name ?? '', 60)}`.trim(),
+    from: predicted.from ?? commonMessages.notReported(),
+    to: predicted.to ?? commonMessages.none(),
+    state,
+    why: state.explanation,
+  };
+}
+
+/** Sorts rows so that those that need attention come first, then by id. */
+export function worstFirst(rows: readonly GuestOutcome[]): GuestOutcome[] {
+  const rank = ({ state }: GuestOutcome): number => (state.tone === 'busy' ? 0 : toneRank[state.tone]);
+  return [...rows].sort((a, b) => rank(b) - rank(a) || compareNatural(a.id, b.id));
+}
+
+/** Formats a node's memory and CPU usage before and after. Returns an empty string for a node that is not a target. */
+export function loadText(target: TargetNode | undefined): string {
+  if (target === undefined) return '';
+  const { beforeBytes, afterBytes, maxBytes, cpuBefore, cpuAfter } = target;
+  return predictionPageMessages.load({
+    memoryBefore: bytes(beforeBytes),
+    memoryAfter: bytes(afterBytes),
+    memoryTotal: bytes(maxBytes),
+    cpuBefore: percent(cpuBefore),
+    cpuAfter: percent(cpuAfter),
+  });
+}
+
+/** Returns the state of a remaining node: whether it is available, and whether the guests that it receives fit. */
+export function targetState(
+  name: string,
+  { nodes }: ClusterSnapshot,
+  target: TargetNode | undefined,
+): StateView {
+  const node = nodes.find((candidate) => candidate.name === name);
+  if (node?.online === false)
+    return stateView(
+      predictionPageMessages.nodeOffline,
+      'off',
+      'debug-disconnect',
+      predictionPageMessages.nodeOfflineExplanation(),
+    );
+  if (node?.haState === 'maintenance')
+    return stateView(
+      predictionPageMessages.nodeInMaintenance,
+      'held',
+      'tools',
+      predictionPageMessages.nodeInMaintenanceExplanation(),
+    );
+  if (node?.online !== true) return notReportedState(predictionPageMessages.nodeStateNotReported());
+  return target !== undefined && isShortOfMemory(target)
+    ? stateView(predictionPageMessages.nodeLowMemory, 'warn', 'warning', shortOfMemory(plainText(name, 60)))
+    : stateView(
+        predictionPageMessages.nodeOnline,
+        'calm',
+        'server',
+        predictionPageMessages.nodeOnlineExplanation(),
+      );
+}
+
+function percent(ratio: number | null): string {
+  return ratio === null ? predictionPageMessages.unknownValue() : formatPercent(ratio);
+}
+
+function bytes(value: number | null): string {
+  return value === null ? predictionPageMessages.unknownValue() : formatBytes(value);
+}

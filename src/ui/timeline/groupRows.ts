@@ -1,0 +1,123 @@
+import { formatDuration } from '../../base/format.ts';
+import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
+import type { TableRow } from '../../contract/panels.ts';
+import type { StateView } from '../../contract/stateView.ts';
+import { isProblemTone } from '../../domain/states/states.ts';
+import { type EventGroup, isStateEvent } from './eventGroups.ts';
+import { eventRow, type RowContext, stateAfter, stateBefore, summaryRow } from './eventRows.ts';
+import type { FeedEvent } from './timelineFeed.ts';
+import { timelinePageMessages } from './timelinePageMessages.ts';
+
+/** Formats groups of timeline events as expandable table rows. */
+
+/** Returns the context for the row of an event, given the IDs of the row and its parent. */
+export type ContextOf = (item: FeedEvent, id: string, partOf: string | null) => RowContext;
+
+/** Returns a summary row for a group, followed by its child rows. A single event needs no summary. */
+export function groupRows(group: EventGroup, contextOf: ContextOf, partOf: string | null = null): TableRow[] {
+  const [first, ...others] = group.events;
+  const id = `event:${first.connectionId}.${first.event.id}`;
+  if (others.length === 0 && group.guests.length === 0)
+    return [eventRow(first.event, contextOf(first, id, partOf))];
+  const summary = summaryOf(group, (item) => contextOf(item, id, partOf).isUnexpected);
+  return [
+    summaryRow(summary.subjectEvent, contextOf(first, id, partOf), summary),
+    ...group.events.map((item) =>
+      eventRow(item.event, contextOf(item, `step:${item.connectionId}.${item.event.id}`, id)),
+    ),
+    ...group.guests.flatMap((guest) => groupRows(guest, contextOf, id)),
+  ];
+}
+
+interface Summary {
+  /** The event that provides the row's subject, with the time of the group's first event. */
+  readonly subjectEvent: FleetEvent;
+  readonly state: StateView;
+  readonly change: string;
+  readonly details: string;
+}
+
+const downStates: ReadonlySet<string | null> = new Set([
+  'nodeLost',
+  'stopped',
+  'io-error',
+  'fence',
+  'offline',
+  'unseen',
+]);
+const upStates: ReadonlySet<string | null> = new Set(['running', 'started', 'online', 'maintenance']);
+/** States that are never intentional. */
+const errorStates: ReadonlySet<string | null> = new Set(['error', 'io-error', 'internal-error']);
+/** States in which HA has not finished recovery, or has failed. */
+const unresolvedStates: ReadonlySet<string | null> = new Set(['fence', 'recovery', 'error']);
+
+function summaryOf({ events, guests }: EventGroup, isUnexpected: (item: FeedEvent) => boolean): Summary {
+  const [{ event: first }] = events;
+  const states = events.filter(({ event }) => isStateEvent(event));
+  const run = states.filter(({ event }) => event.kind === 'guest');
+  // The guest's own run state is used, unless HA has not finished with it.
+  const lead = run.length > 0 ? run : states;
+  const start = (lead[0] ?? events[0]).event;
+  const last = (lead.at(-1) ?? events[0]).event;
+  const ha = states.findLast(({ event }) => event.kind === 'service')?.event;
+  const end = ha !== undefined && unresolvedStates.has(ha.to) ? ha : last;
+  const before = stateBefore(start);
+  const down = states.find(({ event }) => downStates.has(event.to));
+  const upMs = upStates.has(end.to) ? end.atMs : null;
+  const isUnplanned =
+    states.some(({ event }) => errorStates.has(event.to)) ||
+    (down !== undefined &&
+      (first.vmid === null
+        ? !isPlanned(events)
+        : states.some((item) => isLoss(item.event) || isUnexpected(item))));
+  const after = stateAfter(end);
+  const state = isUnplanned && !isProblemTone(after.tone) ? asPastOutage(after) : after;
+  const change =
+    before === null
+      ? after.label
+      : before.label === after.label
+        ? timelinePageMessages.sameStateAgain({ state: after.label })
+        : `${before.label} → ${after.label}`;
+  const formatOutage =
+    first.vmid === null ? timelinePageMessages.afterOffline : timelinePageMessages.afterDowntime;
+  const changeWithOutage =
+    down === undefined || upMs === null || upMs <= down.event.atMs
+      ? change
+      : formatOutage({ change, duration: formatDuration(upMs - down.event.atMs) });
+  return {
+    subjectEvent: { ...start, atMs: first.atMs },
+    state,
+    change: withGuestCounts(changeWithOutage, guests),
+    details: [...new Set(events.flatMap(({ event }) => event.user ?? []))]
+      .map((user) => timelinePageMessages.byUser({ user }))
+      .join(' · '),
+  };
+}
+
+/** Keeps an outage marked as a warning even though it has ended. */
+function asPastOutage(state: StateView): StateView {
+  return { ...state, tone: 'warn', explanation: timelinePageMessages.pastOutage() };
+}
+
+/** Whether a guest went down with its node. Older servers report this only for HA guests. */
+function isLoss({ to }: FleetEvent): boolean {
+  return to === 'nodeLost' || to === 'fence';
+}
+
+/** Whether a node announced a reboot or shutdown. */
+function isPlanned(events: EventGroup['events']): boolean {
+  return events.some(({ event }) => event.to === 'restarting' || event.to === 'shuttingDown');
+}
+
+/** Appends how many of a node's guests are down or running again. */
+function withGuestCounts(change: string, guests: readonly EventGroup[]): string {
+  if (guests.length === 0) return change;
+  const down = guests.filter(({ events }) => {
+    const last = events.findLast(({ event }) => isStateEvent(event))?.event;
+    return last === undefined || !upStates.has(last.to);
+  });
+  if (down.length === guests.length) return timelinePageMessages.guestsDown({ change, count: down.length });
+  return down.length === 0
+    ? timelinePageMessages.guestsRecovered({ change, count: guests.length })
+    : timelinePageMessages.someGuestsDown({ change, count: down.length, total: guests.length });
+}

@@ -1,0 +1,85 @@
+import { execFileSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import type { ClusterSnapshot } from '../../src/ha/prediction/clusterSnapshot.ts';
+import { explainPlacement } from '../../src/ha/prediction/explainPlacement.ts';
+import { maintenanceReadiness } from '../../src/ha/prediction/maintenance.ts';
+import { whatIf } from '../../src/ha/prediction/whatIf.ts';
+import type { Figure } from './figure.ts';
+import { largeSnapshot, nodeCount, nodeNames, resourceCount } from './largeSnapshot.ts';
+
+/** Milliseconds of the first question that a new process is asked. */
+function firstInProcess(): number {
+  const script = fileURLToPath(new URL('firstWhatIf.ts', import.meta.url));
+  return Number(execFileSync(process.execPath, [script], { encoding: 'utf8' }));
+}
+
+/** Foresight over a large cluster: one node lost, and each node lost in turn. */
+export async function measurePredictions(): Promise<Figure[]> {
+  const names = nodeNames;
+  const snapshot = largeSnapshot('basic');
+  const byLoad = largeSnapshot('static');
+  const time = (lost: readonly string[], reported = snapshot): number => {
+    const start = performance.now();
+    const { resources } = whatIf(reported, lost);
+    if (resources.length === 0) throw new Error('nothing was foreseen');
+    return performance.now() - start;
+  };
+  const inTurn = (reported: ClusterSnapshot): number =>
+    names.reduce((sum, name) => sum + time([name], reported), 0);
+  const first = names[0] ?? '';
+  const median = (reported: ClusterSnapshot): number => {
+    time([first], reported);
+    const times = Array.from({ length: 7 }, () => time([first], reported)).sort((a, b) => a - b);
+    return times[3] ?? 0;
+  };
+  const once = (act: () => unknown): number => {
+    act();
+    const begin = performance.now();
+    act();
+    return performance.now() - begin;
+  };
+  return [
+    {
+      name: `what-if for one of ${nodeCount} nodes with ${resourceCount} HA resources`,
+      value: median(snapshot),
+      unit: 'ms',
+      goal: 100,
+    },
+    {
+      name: 'the same by static load, the first one of a process that has read the cluster',
+      value: Math.max(...Array.from({ length: 3 }, firstInProcess)),
+      unit: 'ms',
+      goal: 100,
+    },
+    {
+      name: `what-if for each of ${nodeCount} nodes in turn`,
+      value: inTurn(snapshot),
+      unit: 'ms',
+      goal: 3_000,
+    },
+    {
+      name: `what-if for one of ${nodeCount} nodes with ${resourceCount} HA resources, by static load`,
+      value: median(byLoad),
+      unit: 'ms',
+      goal: 100,
+    },
+    {
+      name: `what-if for each of ${nodeCount} nodes in turn, by static load`,
+      value: inTurn(byLoad),
+      unit: 'ms',
+      goal: 3_000,
+    },
+    {
+      name: `maintenance readiness of one of ${nodeCount} nodes with ${resourceCount} HA resources`,
+      value: once(() => maintenanceReadiness(snapshot, first)),
+      unit: 'ms',
+      goal: 250,
+    },
+    {
+      name: `explaining one placement among ${resourceCount} HA resources`,
+      value: once(() => explainPlacement(snapshot, 'vm:100')),
+      unit: 'ms',
+      goal: 250,
+    },
+  ];
+}

@@ -1,0 +1,175 @@
+import { strict as assert } from 'node:assert';
+import * as vscode from 'vscode';
+import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
+import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
+import { operationLabels } from '../../src/domain/text/operationLabels.ts';
+import { haCommandMessages } from '../../src/extension/commands/operations/haCommandMessages.ts';
+import type { TestAccess } from '../../src/extension/extension.ts';
+import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
+import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
+import { inOrder, startsWith, vmLabel } from '../support/expectedTexts.ts';
+import { messagePattern } from '../support/messagePattern.ts';
+import { access, eventually, setConnections, withStubbedPrompt, withTypedInput } from './support/access.ts';
+import { runCommand } from './support/operator.ts';
+import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
+
+describe('HA operations in a real extension host', () => {
+  let parts: TestAccess;
+  let simulated: Simulated;
+
+  before(async () => {
+    parts = await access();
+    simulated = await connectSimulator('ha', { speed: 200 });
+    await showSimulator(simulated);
+    await withStubbedPrompt(
+      'showInformationMessage',
+      () => undefined,
+      () =>
+        withTypedInput(enableWritesPhrase, async () => {
+          await vscode.commands.executeCommand('proxbox.intent.turnOnWrites', 'cluster:ha.lab');
+        }),
+    );
+  });
+  after(async () => {
+    await setConnections([]);
+    await simulated.simulator.close();
+  });
+
+  const world = () => {
+    const found = simulated.simulator.world.clusters.get('lab')?.world;
+    assert.ok(found);
+    return found;
+  };
+  const admin = async (route: string, body: object): Promise<void> => {
+    const { url, token } = simulated.simulator.admin;
+    const reply = await fetch(`${url}/clusters/lab${route}`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${token}` },
+      body: JSON.stringify(body),
+    });
+    assert.ok(reply.ok, await reply.text());
+  };
+  const run = (name: string, id: string, picks: readonly string[], button: string | null) =>
+    runCommand(name, id, { picks, buttons: button === null ? [] : [button] });
+
+  it('add a guest without confirmation, and confirm its removal', async () => {
+    const added = await run('proxbox.ha.add', 'guest:ha.lab/150', [haCommandMessages.noGroup()], null);
+    assert.deepEqual(added, [`${vmLabel(150, 'scratch')}: ${haStepMessages.added()}\n`]);
+    await eventually('the guest to be managed', () =>
+      parts.services.model.guest('guest:ha.lab/150')?.haManaged === 'managed' ? true : undefined,
+    );
+    const { title, warning: stops } = operationLabels.remove_from_ha;
+    assert.ok(stops);
+    const removed = await run('proxbox.ha.remove', 'guest:ha.lab/150', [], title);
+    assert.match(
+      removed[0] ?? '',
+      startsWith(
+        messagePattern(haImpactMessages.confirmQuestion, {
+          operation: title,
+          subject: vmLabel(150, 'scratch'),
+        }),
+        stops,
+      ),
+    );
+    assert.equal(removed[1], `${vmLabel(150, 'scratch')}: ${haStepMessages.removed()}\n`);
+  });
+
+  it('create a group after showing its effect', async () => {
+    const shownMessages = await run(
+      'proxbox.ha.createGroup',
+      'cluster:ha.lab',
+      ['pve2|pve3', haImpactMessages.onlyNodes()],
+      haCommandMessages.createButton(),
+    );
+    assert.match(
+      shownMessages[0] ?? '',
+      startsWith(
+        messagePattern(haCommandMessages.createTitle, {
+          target: haCommandMessages.groupLabel({ name: 'on-pve2' }),
+        }),
+        `\n${haImpactMessages.noMoves()}`,
+      ),
+    );
+    assert.equal(
+      shownMessages[1],
+      `${changeTextMessages.group({ name: 'on-pve2' })}: ${haStepMessages.sectionCreated()}\n`,
+    );
+    assert.ok(world().store.groups.has('on-pve2'));
+  });
+
+  it('move a disk of one of the guests on a full storage', async () => {
+    const guests = ['guest:ha.lab/110', 'guest:ha.lab/111'];
+    const picks = [vmLabel(111, 'ci-runner-2'), 'nas'];
+    const shownMessages = await runCommand('proxbox.guest.moveDisk', guests, { picks });
+    assert.deepEqual(shownMessages, [
+      `${vmLabel(111, 'ci-runner-2')}: ${guestOperationMessages.diskMoved({ disk: 'scsi0', storage: 'nas' })}\n`,
+    ]);
+    const diskOf = (vmid: number) => world().guests.get(vmid)?.config.get('scsi0')?.split(':')[0];
+    assert.deepEqual([diskOf(110), diskOf(111)], ['local-zfs', 'nas']);
+  });
+
+  it('show why a resource is in the error state, and recover it', async () => {
+    const id = 'ha:ha.lab/vm:104';
+    const state = () => parts.services.model.resource(id)?.state;
+    await admin('/tasks/fault', { kind: 'fail', type: 'qmstart', vmid: 104, error: 'no such dongle' });
+    await run('proxbox.ha.setState', id, ['stopped'], operationLabels.set_ha_state.title);
+    await run('proxbox.ha.setState', id, ['started'], null);
+    await eventually('the error', () => (state() === 'error' ? true : undefined), state);
+    await admin('/tasks/faults/clear', {});
+    const shownMessages = await run('proxbox.ha.recover', id, [], haCommandMessages.recover());
+    assert.match(
+      shownMessages[0] ?? '',
+      inOrder(
+        messagePattern(haImpactMessages.inErrorOnNode, { node: 'pve3' }),
+        messagePattern(haImpactMessages.taskFailedAt, {
+          task: 'qmstart',
+          time: /\d\d:\d\d/,
+          status: 'no such dongle',
+        }),
+      ),
+    );
+    assert.equal(
+      shownMessages[1],
+      `${vmLabel(104, 'cad-licence')}: ${haStepMessages.stateSet({ state: 'started' })}\n`,
+    );
+    assert.equal(world().guests.get(104)?.status, 'running');
+  });
+
+  it('prompt once on a double click, and skip a guest that recovered while the dialog was open', async () => {
+    const id = 'ha:ha.lab/vm:101';
+    const force = async (crmState: 'error' | 'started'): Promise<void> => {
+      simulated.simulator.world.command('lab', (behavior, nowMs) =>
+        behavior.setHaResource('vm:101', { crmState }, nowMs),
+      );
+      await eventually(crmState, () => parts.services.model.resource(id)?.state === crmState || undefined);
+    };
+    await force('error');
+    const shownMessages: unknown[] = [];
+    let ended = 0;
+    const answer = async (text: unknown): Promise<string> => {
+      shownMessages.push(text);
+      await eventually(
+        'the second click to finish or to prompt',
+        () => ended > 0 || shownMessages.length > 1 || undefined,
+      );
+      await force('started');
+      return haCommandMessages.recover();
+    };
+    const click = async (): Promise<void> => {
+      await vscode.commands.executeCommand('proxbox.ha.recover', id);
+      ended += 1;
+    };
+    await withStubbedPrompt('showWarningMessage', answer, () =>
+      withStubbedPrompt(
+        'showErrorMessage',
+        (text) => void shownMessages.push(text),
+        () => Promise.all([click(), click()]),
+      ),
+    );
+    assert.deepEqual(shownMessages, [
+      haCommandMessages.recoverQuestion({ guests: vmLabel(101, 'web-1') }),
+      haCommandMessages.alreadyRecovered({ guests: vmLabel(101, 'web-1') }),
+    ]);
+  });
+});

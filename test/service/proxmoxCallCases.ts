@@ -1,0 +1,485 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import type { DeletionRequest } from '../../src/contract/intent/deletionRequest.ts';
+import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
+import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
+import { disksOf } from '../../src/simulator/world/guestDisks.ts';
+import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
+import type { SimCluster, SimGuest } from '../../src/simulator/world/model.ts';
+import { putGuest } from '../support/putGuest.ts';
+import { until } from './harness.ts';
+import type { IntentService, Person } from './intentHarness.ts';
+
+/**
+ * The actual state of the simulated cluster after a change: unchanged, as desired, pending until the guest's next
+ * start, or in between.
+ */
+export type ActualState = 'before' | 'wanted' | 'waiting' | 'between';
+
+/** The result that the aggregator reports for a change. */
+export type Reported = Pick<RunItem, 'status' | 'outcome' | 'message'>;
+
+/** A request to the aggregator that causes a call to Proxmox. */
+export interface ChangeRequest {
+  readonly person: Person;
+  readonly route: string;
+  readonly body: object;
+  /** Returns the reported result of each step; `null` while there is none. */
+  results(): Promise<readonly Reported[] | null>;
+}
+
+/** The parts of the test service that the cases use. */
+export type ServiceClient = Pick<IntentService, 'simulator' | 'request'>;
+
+/** A test case for one kind of call to Proxmox. */
+export interface CallCase {
+  /**
+   * What performs the change: a task started by the call, the call itself (which changes guest settings or other
+   * configuration), or HA in a task of its own.
+   */
+  readonly by: 'task' | 'settings' | 'note' | 'ha';
+  /** Whether it changes settings after its task, which can be partly applied. */
+  readonly hasSettings?: true;
+  /** Whether it removes several disks in sequence, and can fail in between. */
+  readonly removesDisks?: true;
+  /** Whether it uses the next free VMID, so that Proxmox rejects one of two concurrent calls. */
+  readonly usesNextVmid?: true;
+  /** Creates the guest that the case acts on. */
+  prepare(vmid: number): void | Promise<void>;
+  changeRequest(vmid: number): ChangeRequest;
+  /** Returns the operation as a step, for runs with several steps. */
+  step?(vmid: number): OperateStep;
+  actualState(vmid: number): ActualState;
+}
+
+type PutGuest = (spec: Partial<GuestSpec> & Pick<GuestSpec, 'vmid'>) => void;
+
+const from = 'pve1';
+const to = 'pve2';
+const gone = { status: '', lock: null } as const;
+
+/** Returns a case for every kind of call that targets one guest, by description. */
+export function guestCallCases(service: ServiceClient): Readonly<Record<string, CallCase>> {
+  const cluster = worldOf(service, 'lab');
+  const world = (vmid: number): SimGuest | undefined => cluster.guests.get(vmid);
+  const knownState = (vmid: number): SimGuest => {
+    const guest = world(vmid);
+    assert.ok(guest, String(vmid));
+    return guest;
+  };
+  const put: PutGuest = (spec) => void putGuest(cluster, { node: from, ...spec });
+  /** Returns the operation cases for one guest type. */
+  const operations = (type: 'qemu' | 'lxc'): Readonly<Record<string, CallCase>> => {
+    const snapshots = [{ name: 'then', description: '', hoursAgo: 1 }];
+    const started = new Map<number, number | null>();
+    const operation = (
+      name: OperateStep['verb'],
+      spec: Partial<GuestSpec>,
+      options: (vmid: number) => Record<string, unknown>,
+      matches: (guest: SimGuest, vmid: number) => boolean,
+    ): CallCase => {
+      const step = (vmid: number): OperateStep => ({ verb: name, vmid, options: options(vmid) });
+      return {
+        by: 'task',
+        prepare(vmid) {
+          put({ vmid, type, ...spec });
+          started.set(vmid, knownState(vmid).startedAtMs);
+        },
+        step,
+        changeRequest: (vmid) => runOf(service, [step(vmid)]),
+        actualState(vmid) {
+          const guest = knownState(vmid);
+          if (guest.lock !== null) return 'between';
+          if (matches(guest, vmid)) return 'wanted';
+          return (spec.status === 'stopped') === (guest.startedAtMs === null) ? 'before' : 'between';
+        },
+      };
+    };
+    const none = (): Record<string, unknown> => ({});
+    const off = { status: 'stopped' };
+    const runs = ({ status }: SimGuest): boolean => status === 'running';
+    const isOff = ({ status }: SimGuest): boolean => status === 'stopped';
+    const isNew = ({ startedAtMs }: SimGuest, vmid: number): boolean =>
+      startedAtMs !== null && startedAtMs !== started.get(vmid);
+    const isOnTarget = (_guest: SimGuest, vmid: number): boolean => cluster.store.guestNodes.get(vmid) === to;
+    const clone = operation(
+      'clone',
+      off,
+      (vmid) => ({ name: `copy-${vmid}` }),
+      () => false,
+    );
+    const label = type === 'qemu' ? 'VM' : 'container';
+    const diskKey = type === 'qemu' ? 'scsi0' : 'rootfs';
+    return {
+      [`starting a ${label}`]: operation('start', off, none, runs),
+      [`shutting a ${label} down`]: operation('shutdown', {}, none, isOff),
+      [`stopping a ${label}`]: operation('stop', {}, none, isOff),
+      [`restarting a ${label}`]: operation('reboot', {}, none, isNew),
+      [`moving a running ${label}`]: operation('migrate', {}, () => ({ target: to }), isOnTarget),
+      [`moving a stopped ${label}`]: operation('migrate', off, () => ({ target: to }), isOnTarget),
+      [`taking a snapshot of a ${label}`]: operation(
+        'snapshot',
+        { storage: 'local-zfs' },
+        () => ({ name: 'now' }),
+        (guest) => guest.snapshots.has('now'),
+      ),
+      [`deleting a snapshot of a ${label}`]: operation(
+        'delete_snapshot',
+        { storage: 'local-zfs', snapshots },
+        () => ({ name: 'then' }),
+        (guest) => !guest.snapshots.has('then'),
+      ),
+      [`backing a ${label} up`]: operation(
+        'backup',
+        {},
+        () => ({ storage: 'nas' }),
+        (_guest, vmid) =>
+          cluster.volumes
+            .ofGuest(vmid)
+            .some(({ content, sizeBytes }) => content === 'backup' && sizeBytes > 0),
+      ),
+      [`moving a disk of a ${label}`]: operation(
+        'move_disk',
+        { ...off, storage: 'local-zfs' },
+        () => ({ disk: diskKey, storage: 'nas' }),
+        ({ config }) => config.get(diskKey)?.startsWith('nas:') === true,
+      ),
+      [`cloning a ${label}`]: {
+        ...clone,
+        usesNextVmid: true,
+        // The new guest gets the next free VMID, and its name when the task ends.
+        actualState(vmid) {
+          const copy = [...cluster.guests.values()].find(({ name }) => name === `copy-${vmid}`);
+          if (copy !== undefined) return copy.lock === null ? 'wanted' : 'between';
+          return knownState(vmid).lock === null ? 'before' : 'between';
+        },
+      },
+    };
+  };
+  /** Returns a case for a change from an intent document. */
+  const document = (
+    diff: (vmid: number) => object,
+    rest: Pick<CallCase, 'actualState'> & Partial<Pick<CallCase, 'prepare' | 'by'>>,
+  ): CallCase => ({
+    by: 'task',
+    prepare: () => {},
+    changeRequest: (vmid) => applied(service, diff(vmid)),
+    ...rest,
+  });
+  const creationState = (vmid: number): ActualState => {
+    const guest = world(vmid);
+    if (guest === undefined) return 'before';
+    return guest.lock === null ? 'wanted' : 'between';
+  };
+  const desiredSettings = { description: 'changed', tags: ['web'], nics: [{ bridge: 'vmbr0', tag: 42 }] };
+  /** Returns how much of {@link desiredSettings} a guest has. */
+  const settingsState = (vmid: number): ActualState => {
+    const { config, pending } = knownState(vmid);
+    const has = (values: ReadonlyMap<string, string | null>) => [
+      values.get('description')?.trim() === 'changed',
+      values.get('tags') === 'web',
+      values.get('net0')?.includes('tag=42') === true,
+    ];
+    const now = has(config);
+    const next = has(pending).map((waits, index) => waits || now[index] === true);
+    if (now.every(Boolean)) return 'wanted';
+    if (next.every(Boolean)) return 'waiting';
+    return next.some(Boolean) ? 'between' : 'before';
+  };
+  const changed = (type: 'qemu' | 'lxc', status: string): CallCase =>
+    document(
+      (vmid) => ({
+        op: 'update',
+        kind: type,
+        payload: {
+          vmid,
+          ...desiredSettings,
+          ...(type === 'lxc' ? { nics: [{ name: 'eth0', bridge: 'vmbr0', tag: 42 }] } : {}),
+        },
+      }),
+      { by: 'settings', prepare: (vmid) => put({ vmid, type, status }), actualState: settingsState },
+    );
+  const larger = (type: 'qemu' | 'lxc', key: string): CallCase =>
+    document((vmid) => ({ op: 'update', kind: type, payload: { vmid, disk_gb: 2 } }), {
+      prepare: (vmid) => put({ vmid, type }),
+      actualState: (vmid) => (knownState(vmid).config.get(key)?.includes('size=2G') ? 'wanted' : 'before'),
+    });
+  /** Returns a case for an action that is requested and approved first. */
+  const guarded = (
+    type: 'qemu' | 'lxc',
+    request: object,
+    spec: Partial<GuestSpec>,
+    actualState: CallCase['actualState'],
+    addTo: (vmid: number) => void = () => undefined,
+  ): CallCase => {
+    const requests = new Map<number, string>();
+    const target = (vmid: number) => ({ vmid, node: from, kind: type, ...request });
+    return {
+      by: 'task',
+      async prepare(vmid) {
+        put({ vmid, type, status: 'stopped', ...spec });
+        addTo(vmid);
+        if ('action' in request) knownState(vmid).config.set('cores', '7');
+        const requested = await service.request('mira', 'POST', '/intent/deletion-requests', {
+          ...target(vmid),
+          cluster: 'lab',
+        });
+        assert.equal(requested.status, 200, requested.text);
+        const path = `/intent/deletion-requests/${(requested.body as unknown as DeletionRequest).id}`;
+        assert.equal((await service.request('tom', 'POST', `${path}/approve`, target(vmid))).status, 200);
+        requests.set(vmid, path);
+      },
+      changeRequest(vmid) {
+        const path = requests.get(vmid) ?? '';
+        return {
+          person: 'tom',
+          route: `${path}/execute`,
+          body: target(vmid),
+          async results() {
+            const request = (await service.request('tom', 'GET', path)).body as unknown as DeletionRequest;
+            const { state, outcome, error, warning } = request;
+            // A request that Proxmox rejected can be executed again.
+            if (state === 'approved' && error !== null && request.executed_at === null)
+              return [{ status: 'failed', outcome: 'refused', message: error }];
+            return state === 'succeeded' || state === 'failed'
+              ? [{ status: state, outcome, message: error ?? warning }]
+              : null;
+          },
+        };
+      },
+      actualState,
+    };
+  };
+  const isGone = (vmid: number): ActualState => {
+    const { lock } = world(vmid) ?? gone;
+    const guest = world(vmid);
+    if (guest === undefined) return 'wanted';
+    const isIntact = disksOf(guest.type, guest.config).every(
+      ({ volid }) => cluster.volumes.find(from, volid) !== undefined,
+    );
+    return lock === 'destroyed' || !isIntact ? 'between' : 'before';
+  };
+  const addDisk = (vmid: number): void => {
+    const { type, config } = knownState(vmid);
+    const { volid } = cluster.volumes.allocate(from, 'nas', {
+      ...{ vmid, type, sizeBytes: 1024 ** 3, nowMs: Date.now() },
+    });
+    const [key, rest] = type === 'lxc' ? ['mp0', ',mp=/srv'] : ['scsi1', ''];
+    config.set(key, `${volid}${rest},size=1G`);
+  };
+  const rollbackState = (vmid: number): ActualState => {
+    const { lock, config } = knownState(vmid);
+    if (lock !== null) return 'between';
+    return config.get('cores') === '7' ? 'before' : 'wanted';
+  };
+  const rollback = { action: 'rollback', snapshot: 'then' };
+  const withSnapshot = {
+    storage: 'local-zfs',
+    snapshots: [{ name: 'then', description: '', hoursAgo: 1 }],
+  };
+  const machine = operations('qemu');
+  const plain = (
+    name: OperateStep['verb'],
+    status: string,
+    matches: (guest: SimGuest) => boolean,
+  ): CallCase => ({
+    by: 'task',
+    prepare: (vmid) => put({ vmid, status }),
+    changeRequest: (vmid) => runOf(service, [{ verb: name, vmid }]),
+    actualState: (vmid) => (matches(knownState(vmid)) ? 'wanted' : 'before'),
+  });
+  return {
+    'creating a VM': document(
+      (vmid) => ({
+        op: 'create',
+        kind: 'qemu',
+        payload: { vmid, node: from, name: `vm-${vmid}`, memory_mib: 512, storage: 'nas', disk_gb: 1 },
+      }),
+      { actualState: creationState },
+    ),
+    'creating a container': document(
+      (vmid) => ({
+        op: 'create',
+        kind: 'lxc',
+        payload: {
+          vmid,
+          node: from,
+          name: `ct-${vmid}`,
+          ostemplate: [...cluster.volumes.all].find(({ volid }) => volid.includes(':vztmpl/'))?.volid,
+          storage: 'nas',
+          disk_gb: 1,
+        },
+      }),
+      { actualState: creationState },
+    ),
+    ...Object.fromEntries(
+      (['qemu', 'lxc'] as const).map((kind) => [
+        `cloning a ${kind === 'qemu' ? 'VM' : 'container'} from a template`,
+        document(
+          (vmid) => ({
+            op: 'create',
+            kind,
+            payload: { vmid, node: from, name: `c-${vmid}`, template_vmid: vmid + 10_000 },
+          }),
+          {
+            actualState: creationState,
+            prepare: (vmid) => put({ vmid: vmid + 10_000, type: kind, template: true }),
+          },
+        ),
+      ]),
+    ),
+    'cloning a VM from a template with settings': {
+      ...document(
+        (vmid) => ({
+          op: 'create',
+          kind: 'qemu',
+          payload: { vmid, node: from, name: `c-${vmid}`, template_vmid: vmid + 10_000, ...desiredSettings },
+        }),
+        {
+          prepare: (vmid) => put({ vmid: vmid + 10_000, template: true }),
+          actualState(vmid) {
+            if (creationState(vmid) !== 'wanted') return creationState(vmid);
+            const settings = settingsState(vmid);
+            return settings === 'before' ? 'between' : settings;
+          },
+        },
+      ),
+      hasSettings: true,
+    },
+    'changing a stopped VM': changed('qemu', 'stopped'),
+    'changing a running VM': changed('qemu', 'running'),
+    'changing a running container': changed('lxc', 'running'),
+    'resizing a VM disk': larger('qemu', 'scsi0'),
+    'resizing a container volume': larger('lxc', 'rootfs'),
+    'destroying a VM': { ...guarded('qemu', {}, {}, isGone, addDisk), removesDisks: true },
+    'destroying a container': {
+      ...guarded('lxc', {}, {}, isGone, addDisk),
+      removesDisks: true,
+    },
+    'rolling a VM back': guarded('qemu', rollback, withSnapshot, rollbackState),
+    'rolling a container back': guarded('lxc', rollback, withSnapshot, rollbackState),
+    ...machine,
+    ...operations('lxc'),
+    ...haCallCases(service, put),
+    'resetting a VM': {
+      ...plain('reset', 'running', () => false),
+      // A reset restarts only the guest OS.
+      actualState: (vmid) =>
+        [...cluster.tasks.all].some(
+          ({ type, id, status }) =>
+            type === 'qmreset' && id === String(vmid) && /^(?:OK|WARNINGS)/.test(status ?? ''),
+        )
+          ? 'wanted'
+          : 'before',
+    },
+    'reverting pending changes': {
+      by: 'note',
+      prepare(vmid) {
+        put({ vmid });
+        knownState(vmid).pending.set('cores', '7');
+      },
+      changeRequest: (vmid) => runOf(service, [{ verb: 'revert', vmid, options: { settings: ['cores'] } }]),
+      actualState: (vmid) => (knownState(vmid).pending.has('cores') ? 'before' : 'wanted'),
+    },
+    'pausing a VM': plain('suspend', 'running', ({ status }) => status === 'paused'),
+    'resuming a VM': plain('resume', 'paused', ({ status }) => status === 'running'),
+  };
+}
+
+/** Returns the cases for guests that HA manages or is about to manage. */
+function haCallCases(service: ServiceClient, put: PutGuest): Readonly<Record<string, CallCase>> {
+  const { guests, store } = worldOf(service, 'lab');
+  const entry = (vmid: number) => store.resources.get(`vm:${vmid}`);
+  const sent = (
+    by: CallCase['by'],
+    spec: Partial<GuestSpec>,
+    step: Pick<OperateStep, 'verb' | 'options'>,
+    matches: (vmid: number) => boolean,
+  ): CallCase => ({
+    by,
+    async prepare(vmid) {
+      put({ vmid, ...spec });
+      const state = spec.ha?.state;
+      if (state === undefined) return;
+      // HA notices the resource in its next round, and reports it as starting until its node confirms the start.
+      await until(() => {
+        const status = store.managerStatus?.service_status[`vm:${vmid}`];
+        return status?.state === state && (state !== 'started' || Boolean(status.running));
+      });
+    },
+    changeRequest: (vmid) => runOf(service, [{ ...step, vmid }]),
+    actualState: (vmid) => (matches(vmid) ? 'wanted' : 'before'),
+  });
+  const started = { ha: { state: 'started' } } as const;
+  const stopped = { status: 'stopped', ha: { state: 'stopped' } } as const;
+  const hasStatus = (status: string) => (vmid: number) => guests.get(vmid)?.status === status;
+  const isOnTarget = (vmid: number): boolean => store.guestNodes.get(vmid) === to;
+  const targetOptions = { target: to };
+  return {
+    'adding a guest to HA': sent('note', {}, { verb: 'add_to_ha' }, (vmid) => entry(vmid) !== undefined),
+    'removing a guest from HA': sent('note', started, { verb: 'remove_from_ha' }, (vmid) => !entry(vmid)),
+    'changing the settings of an HA resource': sent(
+      'note',
+      started,
+      { verb: 'change_ha_resource', options: { max_restart: 3 } },
+      (vmid) => entry(vmid)?.max_restart === 3,
+    ),
+    'having HA start a guest': sent(
+      'ha',
+      stopped,
+      { verb: 'set_ha_state', options: { state: 'started' } },
+      hasStatus('running'),
+    ),
+    'having HA move a guest': sent(
+      'ha',
+      started,
+      { verb: 'migrate_with_ha', options: targetOptions },
+      isOnTarget,
+    ),
+    'having HA relocate a guest': sent(
+      'ha',
+      started,
+      { verb: 'relocate_with_ha', options: targetOptions },
+      isOnTarget,
+    ),
+    'starting an HA guest': sent('task', stopped, { verb: 'start' }, hasStatus('running')),
+    'shutting an HA guest down': sent('task', started, { verb: 'shutdown' }, hasStatus('stopped')),
+    'moving an HA guest': sent('task', started, { verb: 'migrate', options: targetOptions }, isOnTarget),
+  };
+}
+
+export function worldOf(service: ServiceClient, name: string): SimCluster {
+  return service.simulator.world.cluster(name).world;
+}
+
+/** Returns a request that runs these steps with the given concurrency. */
+export function runOf(
+  service: ServiceClient,
+  steps: readonly OperateStep[],
+  { cluster = 'lab', concurrency = 1 }: { readonly cluster?: string; readonly concurrency?: number } = {},
+): ChangeRequest {
+  const uuid = randomUUID();
+  return {
+    person: 'mira',
+    route: '/operate',
+    body: { run_uuid: uuid, cluster, steps, at_once: concurrency },
+    results: () => runResults(service, uuid),
+  };
+}
+
+/** Returns a request that applies a document with one change. */
+export function applied(service: ServiceClient, diff: object): ChangeRequest {
+  const uuid = randomUUID();
+  return {
+    person: 'mira',
+    route: '/intent/apply?cluster=lab&wait=false',
+    body: { run_uuid: uuid, diffs: [diff] },
+    results: () => runResults(service, uuid),
+  };
+}
+
+async function runResults(service: ServiceClient, uuid: string): Promise<readonly Reported[] | null> {
+  const { state, results } = (await service.request('mira', 'GET', `/intent/runs/${uuid}`))
+    .body as unknown as IntentRun;
+  return state === 'done' ? results : null;
+}

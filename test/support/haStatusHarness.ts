@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict';
+import type { HostToPageMessage } from '../../src/contract/page.ts';
+import type { TableModel, TablePatch } from '../../src/contract/panels.ts';
+import type { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
+import { type HaStatusHeader, haStatusHeader } from '../../src/ui/haStatus/haStatusHeader.ts';
+import { openHaStatusPage } from '../../src/ui/haStatus/haStatusPage.ts';
+import type { HaRecordTableId } from '../../src/ui/haStatus/haTableIds.ts';
+import type { PageController } from '../../src/ui/pages/pageController.ts';
+import { PageDiffer } from '../../src/ui/pages/pageDiffer.ts';
+import { FakeClock } from './fakeClock.ts';
+
+type TableId = HaRecordTableId | 'findings';
+
+export interface FullHaStatus {
+  readonly header: HaStatusHeader;
+  readonly tables: Readonly<Record<TableId, TableModel>>;
+  readonly more: boolean;
+}
+
+export interface HaStatusChange {
+  readonly tables: Readonly<Partial<Record<TableId, TablePatch>>>;
+  readonly more: boolean;
+}
+
+/** The HA status page with what its host sends, sorted by table. */
+export class HaStatusHarness {
+  readonly page: PageController;
+  readonly #model: FleetModel;
+  readonly #changes = new PageDiffer();
+
+  constructor(model: FleetModel, selected: string) {
+    this.#model = model;
+    const page = openHaStatusPage(selected, {
+      model,
+      clock: new FakeClock(0),
+      run: async () => undefined,
+      copy: async () => undefined,
+    });
+    assert.ok(page);
+    this.page = page;
+  }
+
+  /** What a page gets that was opened just now. */
+  whole(nowMs: number): FullHaStatus {
+    this.#changes.reset();
+    const sent = this.send(nowMs);
+    assert.ok(sent);
+    const tables = sent.blocks.flatMap((block) => (block.kind === 'table' ? [[block.id, block.table]] : []));
+    return {
+      header: haStatusHeader(this.#model, this.page.about, nowMs),
+      tables: Object.fromEntries(tables) as Record<TableId, TableModel>,
+      more: sent.hasMore,
+    };
+  }
+
+  /** What follows; `null` when the page shows it already. */
+  next(nowMs: number): HaStatusChange | null {
+    const sent = this.send(nowMs);
+    if (sent === null) return null;
+    const tables = sent.blocks.flatMap((block) =>
+      block.kind === 'tableChange' ? [[block.id, block.patch]] : [],
+    );
+    return { tables: Object.fromEntries(tables) as HaStatusChange['tables'], more: sent.hasMore };
+  }
+
+  /** The message itself. */
+  send(nowMs: number): HostToPageMessage | null {
+    return this.#changes.next(this.page.about, this.page.build(nowMs), nowMs);
+  }
+
+  /** What the page gets until it has every row, as it asks for them. */
+  rest(nowMs: number): HaStatusChange[] {
+    const parts: HaStatusChange[] = [];
+    for (let part = this.next(nowMs); part !== null; part = part.more ? this.next(nowMs) : null)
+      parts.push(part);
+    return parts;
+  }
+}

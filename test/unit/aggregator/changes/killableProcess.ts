@@ -1,0 +1,124 @@
+import type { AuditJournal } from '../../../../src/aggregator/audit/auditJournal.ts';
+import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
+import type { DeletionStore } from '../../../../src/aggregator/store/deletionRepository.ts';
+import type { IntentStore } from '../../../../src/aggregator/store/intentStore.ts';
+import type { RunStore, RunWithItems } from '../../../../src/aggregator/store/runRepository.ts';
+import { nullLogger } from '../../../../src/base/logger.ts';
+import { type FakeClock, settle } from '../../../support/fakeClock.ts';
+import { actorNamed, type FakeCluster, settingsWith } from './fakeCluster.ts';
+import type { MemoryJournal, MemoryStore } from './memoryStore.ts';
+
+/**
+ * Simulates a process that is killed before or right after its nth I/O call. From then on, nothing that it awaits
+ * ever resolves.
+ */
+export class KillSwitch {
+  #remaining: number;
+  readonly #isKilledAfter: boolean;
+  isDead = false;
+
+  constructor(ioCalls: number, isKilledAfter: boolean) {
+    this.#remaining = ioCalls;
+    this.#isKilledAfter = isKilledAfter;
+  }
+
+  readonly intercept = async <T>(ioCall: () => Promise<T>): Promise<T> => {
+    if (this.isDead) return neverResolves();
+    this.#remaining -= 1;
+    if (this.#remaining >= 0) return ioCall();
+    this.isDead = true;
+    if (this.#isKilledAfter) await ioCall().catch(() => undefined);
+    return neverResolves();
+  };
+
+  /** Returns a proxy that routes every method call through {@link intercept}. */
+  wrap<T extends object>(inner: T): T {
+    return new Proxy(inner, {
+      get: (from, name) => {
+        const value: unknown = Reflect.get(from, name);
+        if (typeof value !== 'function') return value;
+        return (...args: unknown[]) =>
+          this.intercept(() => Promise.resolve(Reflect.apply(value, from, args)));
+      },
+    });
+  }
+}
+
+function neverResolves<T>(): Promise<T> {
+  return new Promise<T>(() => undefined);
+}
+
+/** The state that outlives a process. */
+export interface World {
+  readonly cluster: FakeCluster;
+  readonly store: MemoryStore;
+  readonly journal: MemoryJournal;
+  readonly clock: FakeClock;
+}
+
+/** Starts a process on the shared state. With a {@link KillSwitch}, it can be killed. */
+export function startProcess(
+  owner: string,
+  world: World,
+  killSwitch: KillSwitch | null = null,
+  taskPauseMs = 1_000,
+): IntentService {
+  const wrap = <T extends object>(inner: T): T => (killSwitch === null ? inner : killSwitch.wrap(inner));
+  const store: IntentStore = {
+    plans: wrap(world.store.plans),
+    runs: wrap<RunStore>(world.store.runs),
+    deletions: wrap<DeletionStore>(world.store.deletions),
+  };
+  const journal = wrap<AuditJournal>(world.journal);
+  return new IntentService({
+    hasAnyPermission: () => Promise.resolve(true),
+    findActorByKey: (_keyId, name) => Promise.resolve(actorNamed(name)),
+    clusters: [
+      {
+        key: world.cluster.key,
+        endpointIds: world.cluster.endpointIds,
+        users: world.cluster.users,
+        api: wrap(world.cluster.api),
+        destroyer: wrap(world.cluster.destroyer),
+      },
+    ],
+    store,
+    journal,
+    settings: () => Promise.resolve(settingsWith()),
+    clock: world.clock,
+    logger: nullLogger,
+    taskPollMs: taskPauseMs,
+    owner,
+  });
+}
+
+interface KilledOptions {
+  readonly ioCalls: number;
+  readonly isKilledAfter: boolean;
+  /** Number of cleanup rounds that the second process runs, 15s apart. */
+  readonly rounds: number;
+  readonly taskPauseMs?: number;
+}
+
+/** Starts work in a process that dies after a number of I/O calls, then lets another take over. */
+export async function runKilledScenario(
+  world: World,
+  { ioCalls, isKilledAfter, rounds, taskPauseMs }: KilledOptions,
+  begin: (service: IntentService) => Promise<unknown>,
+): Promise<{ readonly died: boolean; readonly world: World; readonly run: RunWithItems | null }> {
+  const { clock, store } = world;
+  const killSwitch = new KillSwitch(ioCalls, isKilledAfter);
+  void begin(startProcess('first', world, killSwitch, taskPauseMs)).catch(() => undefined);
+  await settle();
+  await clock.advance(30_000);
+  const second = startProcess('second', world, null, taskPauseMs);
+  for (let round = 0; round < rounds; round += 1) {
+    await clock.advance(15_000);
+    void second.cleanup.runOnce();
+  }
+  // Audit log entries that were never completed count as orphaned after this time.
+  await clock.advance(10 * 60_000);
+  void second.cleanup.runOnce();
+  await clock.advance(10_000);
+  return { died: killSwitch.isDead, world, run: await store.runs.find('run-1') };
+}

@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict';
+import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
+import { approvalRequestMessages } from '../../../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { patternSequence } from '../../../support/patternSequence.ts';
+import { assertRejected, DeletionHarness, tom } from './deletionHarness.ts';
+import { actorNamed } from './fakeCluster.ts';
+
+const container = { vmid: 201, node: 'pve2', kind: 'lxc' } as const;
+const path = '/nodes/pve2/lxc/201/config';
+
+/** A container recreated from the same document gets the same VMID, name, disks and MAC address. */
+describe('a container recreated with the same VMID', () => {
+  const lena = actorNamed('lena', ['view', 'intent_delete_lxc']);
+  let harness: DeletionHarness;
+
+  const config = (): Record<string, unknown> =>
+    harness.cluster.responses.get(path) as Record<string, unknown>;
+  const recreate = (): void => {
+    const { tags: _tags, ...same } = config();
+    harness.cluster.set(path, same);
+  };
+
+  beforeEach(async () => {
+    harness = new DeletionHarness();
+    harness.cluster.change(201, { status: 'stopped' });
+    await harness.service.deletions.request(harness.cluster, lena, {
+      ...container,
+      reason: null,
+      runUuid: null,
+    });
+  });
+
+  it('is not destroyed under the approval for its predecessor', async () => {
+    await harness.service.deletions.approve(1, tom, container);
+    recreate();
+    const rejection = await assertRejected(
+      harness.service.executor.execute(1, tom, container),
+      409,
+      'guest_replaced',
+    );
+    assert.match(
+      rejection.detail,
+      patternSequence(
+        messagePattern(approvalRequestMessages.tagLost),
+        messagePattern(approvedActionMessages.notDeleted),
+      ),
+    );
+    assert.deepEqual(harness.cluster.destroys, []);
+  });
+
+  it('cannot be approved, and is shown as replaced', async () => {
+    recreate();
+    assert.equal((await harness.service.deletions.compare(1)).live, 'replaced');
+    await assertRejected(harness.service.deletions.approve(1, tom, container), 409, 'guest_replaced');
+  });
+
+  it('counts as the same guest while it has the pending-deletion tag', async () => {
+    harness.cluster.set(path, { ...config(), tags: 'dns proxbox-pending-deletion' });
+    await harness.service.deletions.approve(1, tom, container);
+    await harness.service.executor.execute(1, tom, container);
+    assert.equal(harness.cluster.destroys.length, 1);
+  });
+});

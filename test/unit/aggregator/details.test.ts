@@ -1,0 +1,160 @@
+import assert from 'node:assert/strict';
+import { collectMessages } from '../../../src/aggregator/collect/collectMessages.ts';
+import { detailReadMessages } from '../../../src/aggregator/details/detailReadMessages.ts';
+import { readFailedTasks } from '../../../src/aggregator/details/failedTasks.ts';
+import { readGuestBackups } from '../../../src/aggregator/details/guestBackups.ts';
+import { readGuestFacts } from '../../../src/aggregator/details/guestFacts.ts';
+import { emptyRecords } from '../../../src/contract/model/fleet.ts';
+import type { Guest } from '../../../src/contract/model/guest.ts';
+import { guestBackupsSchema, guestFactsSchema } from '../../../src/contract/model/guestFacts.ts';
+import { FakeClock } from '../../support/fakeClock.ts';
+import { buildCluster, buildGuest, buildNode, buildOfflineNode } from '../../support/fleetBuilders.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
+import { failure } from './collect/harness.ts';
+
+const nic = 'virtio=BC:24:11:00:00:01,bridge=vmbr0';
+const card = (address: string) => ({
+  name: 'ens18',
+  'hardware-address': 'bc:24:11:00:00:01',
+  'ip-addresses': [{ 'ip-address': address, prefix: 24 }],
+});
+
+async function factsOf(responses: Readonly<Record<string, unknown>>, guest: Partial<Guest> = {}) {
+  const clock = new FakeClock();
+  const requested: string[] = [];
+  const get = async (path: string): Promise<unknown> => {
+    requested.push(path);
+    const response = responses[path] ?? failure('httpError', `no ${path}`, 500);
+    if (response instanceof Error) throw response;
+    return response;
+  };
+  const records = {
+    ...emptyRecords(),
+    clusters: [buildCluster()],
+    nodes: [buildNode('pve1'), buildOfflineNode('pve2', clock.now())],
+    guests: [buildGuest(101, guest)],
+  };
+  const paths = { key: 'prod', get };
+  const facts = {
+    ...(await readGuestBackups(paths, records, 101, clock)),
+    ...(await readGuestFacts(paths, records, 101, clock)),
+  };
+  const schema = guestFactsSchema.extend(guestBackupsSchema.shape);
+  return { facts: schema.parse(JSON.parse(JSON.stringify(facts))), asked: requested };
+}
+
+describe('guest facts', () => {
+  const base = '/nodes/pve1/qemu/101';
+  const all = { '/': { 'Sys.Audit': 1 }, '/storage': { 'Datastore.Allocate': 1 } };
+  const backup = (volid: string, ctime: number, vmid = 101) => ({
+    volid,
+    vmid,
+    ctime,
+    size: 5,
+    format: 'zst',
+  });
+  const responses = {
+    [`${base}/config?current=1`]: { digest: 'x', net0: nic, agent: '1' },
+    [`${base}/agent/network-get-interfaces`]: { result: [card('10.0.0.5')] },
+    [`${base}/agent/get-host-name`]: { result: { 'host-name': 'db' } },
+    [`${base}/agent/get-osinfo`]: { result: { 'pretty-name': 'Debian GNU/Linux 13' } },
+    '/nodes/pve1/replication?guest=101': [
+      { id: '101-0', guest: 101, target: 'pve2', fail_count: 2, error: 'no route', last_sync: 0 },
+    ],
+    '/storage': [
+      { storage: 'pbs', type: 'pbs', content: 'backup', shared: 1 },
+      { storage: 'ceph', type: 'rbd', content: 'images' },
+    ],
+    '/access/permissions': all,
+    '/nodes/pve1/storage/pbs/content?content=backup&vmid=101': [
+      backup('pbs:a', 100),
+      { ...backup('pbs:b', 200), verification: { state: 'ok' } },
+      backup('pbs:c', 300, 102),
+    ],
+  };
+
+  it('include addresses, guest agent data, backups and replication', async () => {
+    const { facts } = await factsOf(responses);
+    assert.deepEqual(facts.nics, [{ name: 'net0', mac: 'BC:24:11:00:00:01', addresses: ['10.0.0.5/24'] }]);
+    assert.deepEqual([facts.agent, facts.hostName, facts.osName], ['answering', 'db', 'Debian GNU/Linux 13']);
+    assert.deepEqual(facts.backups, [
+      { storage: 'pbs', takenS: 200, sizeBytes: 5, verification: 'ok' },
+      { storage: 'pbs', takenS: 100, sizeBytes: 5, verification: null },
+    ]);
+    assert.equal(facts.hasAllBackups, true);
+    assert.deepEqual(
+      facts.replications?.map(({ target, failures, error, lastSyncS }) => [
+        target,
+        failures,
+        error,
+        lastSyncS,
+      ]),
+      [['pve2', 2, 'no route', null]],
+    );
+  });
+
+  it('distinguish an unresponsive agent from a forbidden, disabled or stopped one', async () => {
+    const agent = async (change: object, guest = {}) =>
+      (await factsOf({ ...responses, ...change }, guest)).facts.agent;
+    const interfaces = `${base}/agent/network-get-interfaces`;
+    assert.equal(
+      await agent({ [interfaces]: failure('httpError', 'QEMU guest agent is not running', 500) }),
+      'silent',
+    );
+    assert.equal(
+      await agent({ [interfaces]: failure('nodeUnreachable', 'no route to host', 595) }),
+      'unknown',
+      'the node is unresponsive, not the guest',
+    );
+    assert.equal(
+      await agent({ [interfaces]: failure('forbidden', 'Permission check failed', 403) }),
+      'forbidden',
+    );
+    assert.equal(await agent({ [`${base}/config?current=1`]: { digest: 'x' } }), 'off');
+    assert.equal(await agent({}, { status: 'stopped' }), 'stopped');
+  });
+
+  it('mark backups as incomplete if some may be hidden, and fail independently', async () => {
+    const { facts } = await factsOf({
+      ...responses,
+      '/access/permissions': {},
+      [`${base}/config?current=1`]: undefined,
+    });
+    assert.equal(facts.hasAllBackups, false);
+    assert.equal(facts.insideError?.code, 'httpError');
+    assert.equal(facts.replications?.length, 1);
+    const none = (await factsOf({})).facts;
+    assert.deepEqual([none.backups, none.replications, none.nics], [null, null, []]);
+  });
+
+  it("report an error while the guest's node is unknown", async () => {
+    const { facts, asked: requested } = await factsOf(responses, { node: null });
+    assert.match(facts.insideError?.message ?? '', messagePattern(detailReadMessages.guestNodeUnknown));
+    assert.match(facts.replicationError?.message ?? '', messagePattern(detailReadMessages.guestNodeUnknown));
+    assert.ok(requested.every((path) => !path.includes('/nodes//')));
+  });
+
+  it('are not requested from an offline node', async () => {
+    const { facts, asked: requested } = await factsOf(responses, { node: 'pve2' });
+    assert.deepEqual(
+      [facts.insideError?.message, facts.replicationError?.message],
+      Array(2).fill(collectMessages.nodeOffline({ node: 'pve2' })),
+    );
+    assert.ok(requested.every((path) => !path.startsWith('/nodes/pve2')));
+  });
+});
+
+describe('failed tasks', () => {
+  it('report a malformed response instead of an empty list', async () => {
+    const records = { ...emptyRecords(), nodes: [buildNode('pve1'), buildNode('pve2')] };
+    const get = async (path: string): Promise<unknown> =>
+      path.startsWith('/nodes/pve1/') ? { data: [] } : [];
+    const query = { sinceS: 0, node: undefined };
+    const { tasks, unread } = await readFailedTasks({ key: 'prod', get }, records, query, new FakeClock());
+    assert.deepEqual(tasks, []);
+    assert.deepEqual(
+      unread.map(({ node, error }) => [node, error.code]),
+      [['pve1', 'unexpectedShape']],
+    );
+  });
+});

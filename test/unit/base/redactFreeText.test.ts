@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import { redactText } from '../../../src/base/redact.ts';
+import { redactFreeText, restoreRedacted } from '../../../src/base/redactFreeText.ts';
+
+describe('redacting text from Proxmox', () => {
+  const options = [
+    'pct create 200 --password hunter2 --cores 2',
+    'update VM 100: -cipassword hunter2 -cores 2',
+    "qm set 100 --cipassword 'my hunter2' --cores 2",
+    "command '/bin/tool' '--api-key' 'hunter2' '--cores 2' failed",
+    'tool --db-pass\thunter2;hunter2 --cores 2',
+    'tool --token=hunter2 --cores 2',
+  ];
+  for (const line of options)
+    it(`removes the value of the option in ${JSON.stringify(line)}`, () => {
+      const redacted = redactText(line);
+      assert.doesNotMatch(redacted, /hunter2/);
+      assert.match(redacted, /-cores 2/);
+      assert.equal(redactText(redacted), redacted);
+    });
+
+  const notes = [
+    'root password: hunter2',
+    '**Password:** hunter2',
+    '**Password**: `hunter2`',
+    'Password:\nhunter2',
+    '| root password | hunter2 |',
+    'token: hunter',
+    'password=abc;hunter2',
+    'https://admin:hunter2@example.net/',
+    'root:$6$salt$hunter2hunter2',
+  ];
+  for (const text of notes)
+    it(`removes the secret in ${JSON.stringify(text)}`, () => {
+      const redacted = redactFreeText(`Wiki\n${text}\nOwner: ops`);
+      assert.doesNotMatch(redacted, /hunter/);
+      assert.match(redacted, /^Wiki\n.*\nOwner: ops$/s);
+      assert.equal(redactFreeText(redacted), redacted);
+    });
+
+  it('leaves text without secrets as it is', () => {
+    for (const text of [
+      'PostgreSQL 16 to 17',
+      'one-time-password login, see **Owner:** ops',
+      'tool --password-file /etc/pw --passthrough on',
+      'tool --password --verbose',
+      '| Owner | ops |',
+    ])
+      assert.equal(redactFreeText(text), text);
+  });
+});
+
+describe('restoring a redacted text', () => {
+  const stored = 'Wiki\npassword: hunter2\nOwner: ops\n';
+  const shown = redactFreeText(stored);
+
+  it('returns the original for the unchanged copy', () => {
+    assert.equal(restoreRedacted(shown.trim(), stored), stored);
+  });
+
+  it('keeps the secret when other lines change', () => {
+    assert.equal(
+      restoreRedacted(`New\n${shown.replace('ops', 'dev')}`, stored),
+      `New\n${stored.replace('ops', 'dev')}`,
+    );
+  });
+
+  it('rejects a placeholder that it cannot match to one original line', () => {
+    assert.equal(restoreRedacted(shown.replace('password', 'old password'), stored), null);
+    assert.equal(restoreRedacted('pw=[redacted]', 'pw=first\npw=second'), null);
+  });
+
+  it('accepts a text that replaces or removes the secret, or that has none to overwrite', () => {
+    for (const sent of ['password: other', '']) assert.equal(restoreRedacted(sent, stored), sent);
+    assert.equal(restoreRedacted('see [redacted]', 'Wiki'), 'see [redacted]');
+  });
+});

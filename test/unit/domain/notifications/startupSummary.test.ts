@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict';
+import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
+import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
+import type { Notification } from '../../../../src/domain/notifications/notificationTypes.ts';
+import { scheduleStartupSummary } from '../../../../src/domain/notifications/startupSummary.ts';
+import {
+  buildCluster,
+  buildFleet,
+  buildNode,
+  buildOfflineNode,
+  buildResource,
+  builtAtMs,
+  joinFleets,
+} from '../../../support/fleetBuilders.ts';
+import { openModel } from '../../ui/support.ts';
+import { headline, noQuorumHeadline, offlineHeadline } from '../expectedText.ts';
+
+/** Returns the notifications that are shown at startup for one server. */
+async function atStart(
+  records: Partial<FleetRecords>,
+  over: { isOn?: boolean; watched?: string } = {},
+): Promise<Notification[]> {
+  const { clock, model } = openModel({ c0: records });
+  const reported: Notification[] = [];
+  scheduleStartupSummary({
+    model,
+    clock,
+    settings: { isEnabled: () => over.isOn !== false },
+    isPageVisible: (id) => id === over.watched,
+    notify: (notification) => reported.push(notification),
+  });
+  await clock.advance(9_999);
+  assert.deepEqual(reported, []);
+  await clock.advance(60_000);
+  model.dispose();
+  return reported;
+}
+
+const noQuorum = { quorum: { state: 'notQuorate', votes: 1, margin: -1 } } as const;
+const inError = { resources: [buildResource(101, { cluster: 'lab', state: 'error' })] };
+
+describe('startup summary', () => {
+  it('lists the failing clusters once, most severe first', async () => {
+    const lab = { ...buildFleet('lab'), ...inError };
+    const [reported, ...none] = await atStart(
+      joinFleets(buildFleet('prod', noQuorum), lab, buildFleet('edge')),
+    );
+    assert.deepEqual(none, []);
+    const alarms = [
+      alarmMessages.withCluster({ cluster: 'prod', headline: noQuorumHeadline(1, 3, 3) }),
+      alarmMessages.withCluster({
+        cluster: 'lab',
+        headline: headline('guest-101', guestAlarmMessages.inError(), guestAlarmMessages.inErrorImpact()),
+      }),
+    ].join('; ');
+    assert.equal(reported?.text, notificationMessages.startupSummary({ count: 2, alarms }));
+    assert.deepEqual(
+      reported.buttons.map(({ argument }) => argument),
+      ['cluster:c0.prod'],
+    );
+  });
+
+  it('reports an offline node without its elapsed time', async () => {
+    const [reported] = await atStart({
+      clusters: [buildCluster()],
+      nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs)],
+      resources: [buildResource(101, { node: 'pve2' })],
+    });
+    assert.equal(
+      reported?.text,
+      notificationMessages.startupSummary({
+        count: 1,
+        alarms: alarmMessages.withCluster({ cluster: 'prod', headline: offlineHeadline('pve2', 1) }),
+      }),
+    );
+  });
+
+  it('is not shown for a healthy, small or visible cluster, or if it is turned off', async () => {
+    assert.deepEqual(await atStart(buildFleet('prod')), []);
+    const small = { quorum: { votes: 2, expectedVotes: 2, neededVotes: 2, margin: 0 } };
+    assert.deepEqual(await atStart(buildFleet('prod', small)), []);
+    assert.deepEqual(await atStart(buildFleet('prod', noQuorum), { isOn: false }), []);
+    assert.deepEqual(await atStart(buildFleet('prod', noQuorum), { watched: 'cluster:c0.prod' }), []);
+  });
+});

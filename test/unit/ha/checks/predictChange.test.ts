@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import type { HaRule } from '../../../../src/contract/model/placement.ts';
+import type { StaleReason } from '../../../../src/ha/checks/finding.ts';
+import { predictChange } from '../../../../src/ha/checks/predictChange.ts';
+import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
+import { builtAtMs } from '../../../support/fleetBuilders.ts';
+import { pictureWith, rule } from '../snapshotBuilders.ts';
+
+const strict = (name: string, node: string, ...resources: string[]): HaRule =>
+  rule(name, { kind: 'nodeAffinity', strict: true, nodes: [{ name: node, priority: 0 }], resources });
+
+/** Predicts a change from the rules `before` to `rules`, on three nodes with one guest each. */
+function outlook(
+  rules: readonly HaRule[],
+  before: readonly HaRule[] = [],
+  notCurrent: StaleReason | null = null,
+) {
+  const picture = pictureWith({ rules: before });
+  const input = { picture, staleReason: notCurrent, nowMs: builtAtMs, disarmedLimitMs: 60_000 };
+  const { moves, uncertainty: doubt, added, resolved: mended } = predictChange(input, { ...picture, rules });
+  return {
+    moves: moves.map(({ resource: { sid }, to }) => `${sid} ${to}`),
+    doubt,
+    added: added.map(({ code }) => code),
+    mended: mended.map(({ code }) => code),
+  };
+}
+
+describe('the prediction of an HA configuration change', () => {
+  it('lists the moves and the findings after them', () => {
+    assert.deepEqual(outlook([strict('db', 'pve3', 'vm:101')]), {
+      moves: ['vm:101 pve3'],
+      doubt: null,
+      added: ['single-node-strict'],
+      resolved: [],
+    });
+  });
+
+  it('is empty if the placement already satisfies the change', () => {
+    const apart = rule('a', { affinity: 'negative', resources: ['vm:101', 'vm:102'] });
+    assert.deepEqual(outlook([apart]), { moves: [], doubt: null, added: [], resolved: [] });
+  });
+
+  it('reports rules that HA would ignore', () => {
+    const resources = ['vm:101', 'vm:102'];
+    const rules = [
+      rule('a', { affinity: 'negative', resources }),
+      rule('t', { affinity: 'positive', resources }),
+    ];
+    assert.deepEqual(outlook(rules, rules.slice(0, 1)).added, ['rule-infeasible']);
+    assert.deepEqual(outlook(rules.slice(0, 1), rules).mended, ['rule-infeasible']);
+  });
+
+  it('is unknown for a cluster with stale data', () => {
+    const { moves, doubt } = outlook([strict('db', 'pve3', 'vm:101')], [], 'stale');
+    assert.deepEqual([moves, doubt], [[], predictionMessages.changeEffectUnknown()]);
+  });
+});

@@ -1,0 +1,303 @@
+import assert from 'node:assert/strict';
+import type { Guest } from '../../../src/contract/model/guest.ts';
+import type {
+  GuestLocalResources,
+  GuestStorage,
+  NodeStorage,
+} from '../../../src/contract/model/guestLocalResources.ts';
+import { LocalResourceChecker } from '../../../src/ha/localResources/localResourceChecker.ts';
+import { localResourceMessages } from '../../../src/ha/localResources/localResourceMessages.ts';
+import { buildLocalResources, buildNode } from '../../support/fleetBuilders.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
+import { guest } from './snapshotBuilders.ts';
+
+const disk = (name: string, shared: boolean | null): GuestStorage => ({ name, shared, use: 'disk' });
+const has = (
+  name: string,
+  shared = true,
+  available: boolean | null = true,
+  type: string | null = shared ? null : 'lvmthin',
+): NodeStorage => ({ name, shared, available, type });
+const usual = [has('ceph'), has('local-lvm', false), has('local', false)];
+
+interface Case {
+  readonly ties: Partial<GuestLocalResources> | null;
+  readonly storages?: readonly NodeStorage[] | null;
+  readonly kind?: Guest['kind'];
+  readonly isTemplate?: boolean;
+  readonly can: boolean | null;
+  readonly says?: RegExp;
+  readonly notes?: RegExp;
+}
+
+function check(
+  ask: 'start' | 'move',
+  name: string,
+  { ties, storages = usual, kind, isTemplate = false, can, says, notes }: Case,
+): void {
+  it(name, () => {
+    const tied = new LocalResourceChecker({
+      guests: [
+        guest(101, 'pve1', {
+          kind: kind ?? 'qemu',
+          template: isTemplate,
+          ties: ties === null ? null : buildLocalResources(ties),
+        }),
+      ],
+      nodes: [
+        buildNode('pve1', { storages: [...usual] }),
+        buildNode('pve2', { storages: storages === null ? null : [...storages] }),
+      ],
+    });
+    const reported = tied[ask](kind === 'lxc' ? 'ct:101' : 'vm:101', 'pve2');
+    assert.deepEqual([reported.can, can === true ? reported.why : ''], [can, '']);
+    if (says !== undefined) assert.match(reported.why, says);
+    assert.match(reported.notes.join(), notes ?? /^/);
+    if (notes === undefined && ask === 'start') assert.deepEqual(reported.notes, []);
+  });
+}
+
+const device = (key: string, mapping: string | null = null) => ({ key, mapping });
+
+describe('starting a guest on another node', () => {
+  const cases: Record<string, Case> = {
+    'works without local resources': { ties: {}, can: true },
+    'works from shared storage that the node has': { ties: { storages: [disk('ceph', true)] }, can: true },
+    'works from a replica, with a note on its age': {
+      ties: { storages: [disk('local-lvm', false)], replicatedTo: ['pve2'] },
+      can: true,
+      notes: messagePattern(localResourceMessages.startsFromReplica),
+    },
+    'works with a local cloud-init drive, which is regenerated': {
+      ties: { storages: [{ ...disk('local-lvm', false), use: 'cloudInit' }] },
+      can: true,
+    },
+    'fails if its disk exists on one node only': {
+      ties: { storages: [disk('local-lvm', false)] },
+      can: false,
+      says: new RegExp(
+        `^${messagePattern(localResourceMessages.diskOnlyOnSource, { storage: 'local-lvm', node: 'pve1' }).source}$`,
+      ),
+    },
+    'fails if it is replicated only to a different node': {
+      ties: { storages: [disk('local-lvm', false)], replicatedTo: ['pve3'] },
+      can: false,
+      says: messagePattern(localResourceMessages.diskOnlyOnSource, { node: 'pve1' }),
+    },
+    'fails if the node lacks the shared storage': {
+      ties: { storages: [disk('nfs', true)] },
+      can: false,
+      says: messagePattern(localResourceMessages.diskStorageAbsent, { storage: 'nfs', node: 'pve2' }),
+    },
+    'fails if the storage is unavailable on the node': {
+      ties: { storages: [disk('ceph', true)] },
+      storages: [has('ceph', true, false)],
+      can: false,
+      says: messagePattern(localResourceMessages.storageUnavailable, { storage: 'ceph', node: 'pve2' }),
+    },
+    'fails with an unmapped PCI device': {
+      ties: { hostDevices: [device('hostpci0')] },
+      can: false,
+      says: messagePattern(localResourceMessages.unmappedDevice, { device: 'hostpci0', node: 'pve1' }),
+    },
+    'is uncertain if its configuration was not loaded': {
+      ties: null,
+      can: null,
+      says: messagePattern(localResourceMessages.configNotLoaded),
+    },
+    'is uncertain if replication was not loaded': {
+      ties: { storages: [disk('local-lvm', false)], replicatedTo: null },
+      can: null,
+      says: messagePattern(localResourceMessages.replicationUnknown, { node: 'pve2' }),
+    },
+    'is uncertain if the storage may not be shared': {
+      ties: { storages: [disk('ceph', null)] },
+      can: null,
+      says: messagePattern(localResourceMessages.sharedFlagMissing, { storage: 'ceph' }),
+    },
+    "is uncertain if the node's storages were not reported": {
+      ties: { storages: [disk('ceph', true)] },
+      storages: null,
+      can: null,
+      says: messagePattern(localResourceMessages.storagesMissing, { node: 'pve2' }),
+    },
+    'is uncertain if the storage state was not reported': {
+      ties: { storages: [disk('ceph', true)] },
+      storages: [has('ceph', true, null)],
+      can: null,
+      says: messagePattern(localResourceMessages.storageStateMissing, { storage: 'ceph', node: 'pve2' }),
+    },
+    'is uncertain with a mapped device': {
+      ties: { hostDevices: [device('hostpci0', 'gpu')] },
+      can: null,
+      says: messagePattern(localResourceMessages.mappingMayBeAbsent, { mapping: 'gpu', node: 'pve2' }),
+    },
+    'is uncertain with a USB device': {
+      ties: { hostDevices: [device('usb0')] },
+      can: null,
+      says: messagePattern(localResourceMessages.deviceMayBeAbsent, { device: 'usb0', node: 'pve2' }),
+    },
+    'is uncertain with a file on local storage': {
+      ties: { storages: [{ ...disk('local', false), use: 'file' }] },
+      can: null,
+      says: messagePattern(localResourceMessages.fileMayBeAbsent, { storage: 'local', node: 'pve2' }),
+    },
+    'is uncertain with a host path': {
+      ties: { hostPaths: ['/srv/data'] },
+      kind: 'lxc',
+      can: null,
+      says: messagePattern(localResourceMessages.pathMayBeAbsent, { path: '/srv/data', node: 'pve2' }),
+    },
+    'fails if there is both a blocker and an uncertainty': {
+      ties: { storages: [disk('local-lvm', false)], hostPaths: ['/srv'] },
+      can: false,
+    },
+    'is uncertain with an unrecognized kind of volume': {
+      ties: { storages: [{ ...disk('ceph', null), use: 'unknown' }] },
+      can: null,
+    },
+  };
+  for (const [name, fields] of Object.entries(cases)) check('start', name, fields);
+
+  it('always works on its current node', () => {
+    const tied = new LocalResourceChecker({
+      guests: [guest(101, 'pve1', { ties: buildLocalResources({ storages: [disk('local-lvm', false)] }) })],
+      nodes: [buildNode('pve1', { storages: [...usual] })],
+    });
+    assert.equal(tied.start('vm:101', 'pve1').can, true);
+    assert.equal(tied.start('vm:999', 'pve1').can, null);
+  });
+});
+
+describe('migrating a running guest', () => {
+  const cases: Record<string, Case> = {
+    'works from shared storage': { ties: { storages: [disk('ceph', true)] }, can: true },
+    'works with local disks, which are copied': {
+      ties: { storages: [disk('local-lvm', false)] },
+      can: true,
+      notes: messagePattern(localResourceMessages.copiesDisks, { storages: 'local-lvm', node: 'pve2' }),
+    },
+    'works with a replica, copying only the changes': {
+      ties: { storages: [disk('local-lvm', false)], replicatedTo: ['pve2'] },
+      can: true,
+      notes: messagePattern(localResourceMessages.copiesChanges),
+    },
+    'works for a container with local disks, while it is stopped': {
+      ties: { storages: [disk('local-lvm', false)] },
+      kind: 'lxc',
+      can: true,
+      notes: messagePattern(localResourceMessages.copiesWhileStopped, { node: 'pve2' }),
+    },
+    'fails for a linked clone on local storage': {
+      ties: { storages: [disk('local-lvm', false)], isLinkedClone: true },
+      can: false,
+      says: messagePattern(localResourceMessages.linkedClone, { storages: 'local-lvm' }),
+    },
+    'works for a linked clone with snapshots on shared storage': {
+      ties: { storages: [disk('ceph', true)], isLinkedClone: true, hasSnapshot: true },
+      can: true,
+    },
+    'fails with a snapshot on local disks that are not replicated to the target': {
+      ties: { storages: [disk('local-lvm', false)], hasSnapshot: true, replicatedTo: ['pve3'] },
+      can: false,
+      says: messagePattern(localResourceMessages.snapshotNotReplicated, {
+        storages: 'local-lvm',
+        node: 'pve2',
+      }),
+    },
+    'works with a snapshot on local disks that are replicated to the target': {
+      ties: { storages: [disk('local-lvm', false)], hasSnapshot: true, replicatedTo: ['pve2'] },
+      can: true,
+    },
+    'fails for a container with a snapshot on LVM-thin': {
+      ties: { storages: [disk('local-lvm', false)], hasSnapshot: true },
+      kind: 'lxc',
+      can: false,
+      says: messagePattern(localResourceMessages.snapshotCannotMigrate, {
+        storage: 'local-lvm',
+        type: 'lvmthin',
+      }),
+    },
+    'works for a container with a snapshot on ZFS': {
+      ties: { storages: [disk('tank', false)], hasSnapshot: true },
+      storages: [has('tank', false, true, 'zfspool')],
+      kind: 'lxc',
+      can: true,
+      notes: messagePattern(localResourceMessages.copiesWhileStopped),
+    },
+    'fails with a disk on a storage type that cannot migrate': {
+      ties: { storages: [disk('san', false)] },
+      storages: [has('san', false, true, 'iscsidirect')],
+      can: false,
+      says: messagePattern(localResourceMessages.storageCannotMigrate, {
+        storage: 'san',
+        type: 'iscsidirect',
+      }),
+    },
+    'is uncertain with a disk on a local storage of unknown type': {
+      ties: { storages: [disk('san', false)] },
+      storages: [has('san', false, true, null)],
+      can: null,
+      says: messagePattern(localResourceMessages.storageTypeMissing),
+    },
+    'is uncertain for a template on local storage': {
+      ties: { storages: [disk('local-lvm', false)] },
+      isTemplate: true,
+      can: null,
+      says: messagePattern(localResourceMessages.templateMayHaveClones, { storages: 'local-lvm' }),
+    },
+    'fails with a passed-through device': {
+      ties: { hostDevices: [device('usb0')] },
+      can: false,
+      says: messagePattern(localResourceMessages.passthroughBlocksLive, { device: 'usb0' }),
+    },
+    'fails with a virtiofs share': {
+      ties: { hostDevices: [device('virtiofs0', 'share')] },
+      can: false,
+      says: /virtiofs0/,
+    },
+    'fails if the target lacks the storage': {
+      ties: { storages: [disk('zfs2', false)] },
+      can: false,
+      says: messagePattern(localResourceMessages.diskStorageAbsent, { storage: 'zfs2', node: 'pve2' }),
+    },
+    'fails with a bind mount': {
+      ties: { hostPaths: ['/srv/data'] },
+      kind: 'lxc',
+      can: false,
+      says: messagePattern(localResourceMessages.bindMount, { path: '/srv/data' }),
+    },
+    'fails with a host disk': {
+      ties: { hostPaths: ['/dev/sdb'] },
+      can: false,
+      says: messagePattern(localResourceMessages.hostDisk, { path: '/dev/sdb' }),
+    },
+    'is uncertain for a container with a host device': {
+      ties: { hostDevices: [device('dev0')] },
+      kind: 'lxc',
+      can: null,
+      says: messagePattern(localResourceMessages.deviceMayBeAbsent, { device: 'dev0', node: 'pve2' }),
+    },
+    'is uncertain with a mapped device': {
+      ties: { hostDevices: [device('hostpci0', 'gpu')] },
+      can: null,
+      says: messagePattern(localResourceMessages.mappingMustSupportLive, { mapping: 'gpu' }),
+    },
+    'is uncertain with a file on local storage': {
+      ties: { storages: [{ ...disk('local', false), use: 'file' }] },
+      can: null,
+      says: messagePattern(localResourceMessages.localFileMayBlock, { storage: 'local' }),
+    },
+    'is uncertain if the storage may not be shared': {
+      ties: { storages: [disk('ceph', null)] },
+      can: null,
+      says: messagePattern(localResourceMessages.sharedFlagMissing, { storage: 'ceph' }),
+    },
+    'is uncertain if its configuration was not loaded': {
+      ties: null,
+      can: null,
+      says: messagePattern(localResourceMessages.configNotLoaded),
+    },
+  };
+  for (const [name, fields] of Object.entries(cases)) check('move', name, fields);
+});

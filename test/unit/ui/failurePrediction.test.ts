@@ -1,0 +1,500 @@
+import assert from 'node:assert/strict';
+import type { Clock } from '../../../src/base/clock.ts';
+import type { Guest } from '../../../src/contract/model/guest.ts';
+import type { GuestLocalResources } from '../../../src/contract/model/guestLocalResources.ts';
+import { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
+import { snapshotForPrediction } from '../../../src/domain/prediction/modelSnapshot.ts';
+import { PredictionChangeDetector } from '../../../src/domain/prediction/predictionChangeDetector.ts';
+import { PredictionMonitor } from '../../../src/domain/prediction/predictionMonitor.ts';
+import { evaluateFailureTolerance, nodesToSimulate } from '../../../src/domain/states/failureTolerance.ts';
+import { failureToleranceMessages } from '../../../src/domain/states/failureToleranceMessages.ts';
+import { nodeStateMessages } from '../../../src/domain/states/nodeStateMessages.ts';
+import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
+import { localResourceMessages } from '../../../src/ha/localResources/localResourceMessages.ts';
+import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterSnapshot.ts';
+import { unreportedInputs } from '../../../src/ha/prediction/missingInputs.ts';
+import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
+import { whatIf } from '../../../src/ha/prediction/whatIf.ts';
+import { failureReport } from '../../../src/ui/prediction/failureReport.ts';
+import { predictionPageMessages } from '../../../src/ui/prediction/predictionPageMessages.ts';
+import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
+import { FakeClock } from '../../support/fakeClock.ts';
+import {
+  buildCluster,
+  buildFencing,
+  buildLocalResources,
+  buildMaster,
+  buildNode,
+  builtAtMs,
+  FakeConnection,
+} from '../../support/fleetBuilders.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
+import { gib, guest, pictureWith, rule, service } from '../ha/snapshotBuilders.ts';
+
+const stateOf = (snapshot: ReturnType<typeof pictureWith>) =>
+  evaluateFailureTolerance(
+    nodesToSimulate(snapshot).map((node) => whatIf(snapshot, [node])),
+    unreportedInputs(snapshot),
+  );
+
+const strict = rule('gpu', {
+  kind: 'nodeAffinity',
+  nodes: [{ name: 'pve3', priority: 0 }],
+  resources: ['vm:103'],
+  strict: true,
+});
+
+const noEligibleNode = (node: string): string => failureToleranceMessages.noEligibleNode({ node, count: 1 });
+const cannotStart = (node: string): string => failureToleranceMessages.cannotStart({ node, count: 1 });
+const notTolerated = (...failures: string[]): string =>
+  failureToleranceMessages.notTolerated({ failures: failures.join('; ') });
+const unknownBadge = failureToleranceMessages.unknownBadge();
+const oneGuestDownBadge = failureToleranceMessages.guestsDownBadge({ count: 1, node: 'pve3' });
+
+describe('node failure tolerance', () => {
+  it('requires quorum and an eligible node for every resource, whichever node fails', () => {
+    assert.deepEqual(
+      [stateOf(pictureWith()).code, stateOf(pictureWith()).tone],
+      [failureToleranceMessages.tolerated.code, 'ok'],
+    );
+    assert.equal(stateOf(pictureWith({ rules: [strict] })).label, notTolerated(noEligibleNode('pve3')));
+    const two = pictureWith();
+    const state = stateOf({
+      ...two,
+      nodes: two.nodes.slice(0, 2),
+      resources: [service(101, 'pve1')],
+      cluster: { ...two.cluster, quorum: { ...two.cluster.quorum, votes: 2, neededVotes: 2 } },
+    });
+    assert.equal(
+      state.label,
+      notTolerated(...['pve1', 'pve2'].map((node) => failureToleranceMessages.losesQuorum({ node }))),
+    );
+  });
+
+  it('warns if memory would run out or HA would not recover a running guest', () => {
+    const large = guest(103, 'pve3', { maxMemoryBytes: 12 * gib });
+    const tight = stateOf(pictureWith({ guests: [guest(101, 'pve1'), guest(102, 'pve2'), large] }));
+    const shortage = { target: 'pve1', node: 'pve3' };
+    assert.deepEqual(
+      [tight.label, tight.badge, tight.tone],
+      [
+        failureToleranceMessages.lowMemory({ targets: failureToleranceMessages.lowMemoryTarget(shortage) }),
+        failureToleranceMessages.lowMemoryBadge({ node: 'pve3' }),
+        'warn',
+      ],
+    );
+    assert.deepEqual(tight.details, [failureToleranceMessages.lowMemoryDetail(shortage)]);
+    const inError = service(103, 'pve3', { crmState: 'error', state: 'error' });
+    const state = stateOf(pictureWith({ resources: [service(101, 'pve1'), inError] }));
+    assert.equal(state.label, notTolerated(cannotStart('pve3')));
+  });
+
+  it('is unknown while the HA manager is not responding', () => {
+    const cluster = buildCluster('prod', { master: buildMaster({ state: 'silent' }) });
+    assert.equal(stateOf(pictureWith({ cluster })).tone, 'unknown');
+  });
+
+  it('is absent while HA is disarmed', () => {
+    for (const state of ['disarming', 'disarmed'] as const) {
+      const reported = stateOf(
+        pictureWith({ cluster: buildCluster('prod', { fencing: buildFencing({ state }) }) }),
+      );
+      assert.deepEqual(
+        [reported.code, reported.tone, reported.badge],
+        [failureToleranceMessages.disarmed.code, 'warn', failureToleranceMessages.disarmedBadge()],
+      );
+    }
+  });
+
+  it('is never certain if data is missing or stale', () => {
+    const snapshot = pictureWith();
+    const silent = stateOf({ ...snapshot, nodes: snapshot.nodes.map((node) => ({ ...node, votes: null })) });
+    assert.equal(silent.tone, 'unknown');
+    const stale = stateOf({
+      ...snapshot,
+      cluster: { ...snapshot.cluster, freshness: { ...snapshot.cluster.freshness, consecutiveFailures: 1 } },
+    });
+    assert.deepEqual([stale.code, stale.tone], [failureToleranceMessages.probablyTolerated.code, 'held']);
+    assert.equal(evaluateFailureTolerance([], []).tone, 'unknown');
+  });
+
+  it('is unknown if a list is missing or incomplete', () => {
+    for (const name of ['status', 'haStatus', 'haResources', 'haRules', 'resources'] as const) {
+      for (const section of [{ droppedRows: 5 }, { state: 'failed' as const }, { state: 'never' as const }]) {
+        const state = stateOf(
+          pictureWith({ cluster: buildCluster('prod', { sections: { [name]: section } }) }),
+        );
+        assert.deepEqual([state.tone, state.badge], ['unknown', unknownBadge], name);
+      }
+    }
+    const unlisted = rule('odd', { kind: 'unknown', resources: ['vm:103'] });
+    assert.equal(stateOf(pictureWith({ rules: [unlisted] })).tone, 'unknown');
+    // A certain failure is still reported when other data is missing.
+    const broken = { ...buildCluster('prod', { sections: { resources: { droppedRows: 1 } } }) };
+    assert.equal(stateOf(pictureWith({ rules: [strict], cluster: broken })).tone, 'warn');
+  });
+
+  it("names the worst node failure in the badge for the cluster's row", () => {
+    assert.equal(stateOf(pictureWith()).badge, failureToleranceMessages.toleratedBadge());
+    const stranding = stateOf(pictureWith({ rules: [strict] }));
+    assert.equal(stranding.badge, oneGuestDownBadge);
+    assert.deepEqual(stranding.details, [
+      `vm:103 guest-103: ${predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'pve3' })}`,
+    ]);
+    const snapshot = pictureWith();
+    const few = {
+      ...snapshot,
+      nodes: snapshot.nodes.slice(0, 2),
+      resources: [service(101, 'pve1')],
+      cluster: { ...snapshot.cluster, quorum: { ...snapshot.cluster.quorum, votes: 2, neededVotes: 2 } },
+    };
+    assert.equal(
+      stateOf(few).badge,
+      failureToleranceMessages.quorumLossOfSeveralBadge({ node: 'pve1', others: 1 }),
+    );
+    assert.equal(evaluateFailureTolerance([], []).badge, unknownBadge);
+  });
+
+  it('accounts for guests with local resources, and is unknown if their configuration was not loaded', () => {
+    const snapshot = pictureWith();
+    const withLocalResources = (ties: GuestLocalResources | null) =>
+      stateOf({
+        ...snapshot,
+        guests: snapshot.guests.map((each) => (each.vmid === 103 ? { ...each, ties } : each)),
+      });
+    const local = buildLocalResources({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }] });
+    assert.deepEqual(
+      [withLocalResources(local).label, withLocalResources(local).badge],
+      [notTolerated(cannotStart('pve3')), oneGuestDownBadge],
+    );
+    assert.deepEqual(
+      [withLocalResources(null).tone, withLocalResources(null).badge],
+      ['unknown', unknownBadge],
+    );
+    assert.match(
+      withLocalResources(null).explanation,
+      messagePattern(failureToleranceMessages.uncertainStarts, {
+        count: 1,
+        sid: 'vm:103',
+        reason: new RegExp(`.*${messagePattern(localResourceMessages.configNotLoaded).source}`),
+      }),
+    );
+    assert.equal(withLocalResources(buildLocalResources()).code, failureToleranceMessages.tolerated.code);
+  });
+
+  it('is calculated in the background after a cluster settles, and again after a change', async () => {
+    const clock = new FakeClock(builtAtMs);
+    const model = new FleetModel(clock);
+    const { cluster, nodes, resources, guests } = pictureWith();
+    const connection = new FakeConnection({
+      clusters: [cluster],
+      nodes: [...nodes],
+      resources: [...resources],
+      guests: [...guests],
+    });
+    model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
+    const watch = new PredictionMonitor(model, clock);
+    const [{ id } = { id: '' }] = model.clusters();
+    assert.equal(model.failureTolerance(id), undefined);
+    await clock.advance(2_000);
+    assert.equal(model.failureTolerance(id)?.code, failureToleranceMessages.tolerated.code);
+    connection.change({ rules: [strict] });
+    await clock.advance(3_000);
+    assert.equal(model.failureTolerance(id)?.label, notTolerated(noEligibleNode('pve3')));
+    const local = buildLocalResources({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }] });
+    connection.change({ guests: [guest(102, 'pve2', { ties: local })] });
+    await clock.advance(3_000);
+    assert.equal(
+      model.failureTolerance(id)?.label,
+      notTolerated(cannotStart('pve2'), noEligibleNode('pve3')),
+    );
+    // Changes that arrive during a calculation trigger the next one, however frequent they are.
+    for (let vmid = 110; vmid < 120; vmid += 1) {
+      connection.change({ guests: [guest(vmid, 'pve1')] });
+      await clock.advance(500);
+    }
+    connection.change({ rules: [{ ...strict, disabled: true }], guests: [guest(102, 'pve2')] });
+    await clock.advance(6_000);
+    assert.equal(model.failureTolerance(id)?.code, failureToleranceMessages.tolerated.code);
+    watch.dispose();
+    model.dispose();
+    assert.equal(clock.pendingTimers, 0);
+  });
+});
+
+describe('predictions for a cluster that is slow to evaluate', () => {
+  /** Counts the calculations while guests change constantly and each step of the work takes a second. */
+  async function runsInTwoMinutes(ties: GuestLocalResources | null): Promise<number> {
+    const clock = new FakeClock(builtAtMs);
+    const busy: Clock = {
+      now: () => clock.now(),
+      monotonicMs: () => clock.monotonicMs(),
+      setTimeout: (work, delayMs) => clock.setTimeout(work, delayMs + 1_000),
+    };
+    let runs = 0;
+    const model = new (class extends FleetModel {
+      override setDrains(...reported: Parameters<FleetModel['setDrains']>): void {
+        runs += 1;
+        super.setDrains(...reported);
+      }
+    })(busy);
+    const { cluster, nodes, resources, guests } = pictureWith();
+    const connection = new FakeConnection({
+      clusters: [cluster],
+      nodes: [...nodes],
+      resources: [...resources],
+      guests: guests.map((each) => (each.vmid === 101 ? { ...each, ties } : each)),
+    });
+    model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
+    const watch = new PredictionMonitor(model, busy);
+    for (let vmid = 1_000; vmid < 1_120; vmid += 1) {
+      connection.change({ guests: [guest(vmid, 'pve1')] });
+      await clock.advance(1_000);
+    }
+    watch.dispose();
+    model.dispose();
+    return runs;
+  }
+
+  it('are refreshed promptly while they are conclusive, and less often otherwise', async () => {
+    assert.ok((await runsInTwoMinutes(buildLocalResources())) >= 12);
+    assert.ok((await runsInTwoMinutes(null)) <= 5);
+  });
+});
+
+describe('the node failure diagram', () => {
+  const page = (fields: Partial<ClusterSnapshot>, ...lost: string[]) =>
+    failureReport(pictureWith(fields), 'prod', lost);
+
+  it('marks nodes that are offline or would run out of memory', () => {
+    const nodes = ['pve1', 'pve2', 'pve3', 'pve4', 'pve5'].map((name) =>
+      buildNode(name, {
+        online: name !== 'pve5',
+        memoryBytes: (name === 'pve1' ? 14 : 2) * gib,
+        maxMemoryBytes: 16 * gib,
+      }),
+    );
+    const cluster = buildCluster('prod', { quorum: { votes: 4, neededVotes: 3 } });
+    const resources = [service(102, 'pve2'), service(103, 'pve3'), service(104, 'pve4')];
+    const { columns, reasons } = page({ cluster, nodes, resources }, 'pve3');
+    assert.deepEqual(
+      columns.map(({ node, state }) => [node, state.code]),
+      [
+        ['pve1', predictionPageMessages.nodeLowMemory.code],
+        ['pve2', predictionPageMessages.nodeOnline.code],
+        ['pve3', predictionPageMessages.nodeFailed.code],
+        ['pve4', predictionPageMessages.nodeOnline.code],
+        ['pve5', predictionPageMessages.nodeOffline.code],
+      ],
+    );
+    assert.deepEqual(reasons, [predictionMessages.insufficientMemory({ node: 'pve1' })]);
+    assert.equal(
+      columns[0]?.load,
+      predictionPageMessages.load({
+        memoryBefore: '14 GiB',
+        memoryAfter: '18 GiB',
+        memoryTotal: '16 GiB',
+        cpuBefore: '34%',
+        cpuAfter: predictionPageMessages.unknownValue(),
+      }),
+    );
+  });
+
+  it('draws the affected guests of a crowded node first and counts the rest', () => {
+    const crowd = Array.from({ length: 100 }, (_, index) => service(200 + index, 'pve1'));
+    const { columns } = page({ resources: [...crowd, service(900, 'pve3')] }, 'pve3');
+    const target = columns.find(({ after }) => after.some(({ id }) => id === 'vm:900'));
+    assert.equal(target?.node, 'pve2');
+    const { columns: back } = page({ resources: [service(900, 'pve1'), ...crowd] }, 'pve1');
+    const lost = back[0]?.before ?? [];
+    assert.deepEqual([lost.length, lost.at(-1)?.label], [81, commonMessages.andMore({ count: 21 })]);
+    const moved = [...crowd, service(900, 'pve3')];
+    const home = rule('home', {
+      kind: 'nodeAffinity',
+      nodes: [{ name: 'pve1', priority: 0 }],
+      resources: ['vm:900'],
+    });
+    const [first] = page({ resources: moved, rules: [home] }, 'pve3').columns[0]?.after ?? [];
+    assert.equal(first?.id, 'vm:900');
+  });
+
+  it('keeps stuck and unmanaged guests on the failed node', () => {
+    const snapshot = pictureWith({
+      rules: [strict],
+      resources: [
+        service(101, 'pve1'),
+        service(103, 'pve3'),
+        service(104, 'pve3'),
+        service(105, 'pve3', { requestState: 'ignored' }),
+      ],
+      guests: [
+        guest(101, 'pve1'),
+        guest(103, 'pve3'),
+        guest(104, 'pve3'),
+        guest(105, 'pve3'),
+        guest(200, 'pve3', { haManaged: 'notManaged' }),
+      ],
+    });
+    const { columns } = failureReport(snapshot, 'prod', ['pve3']);
+    const drawn = columns.map(({ node, before, after }) => [
+      node,
+      ...[before, after].map((cells) => cells.map(({ label, state }) => `${label}: ${state.label}`)),
+    ]);
+    const unchanged = `101 guest-101: ${predictionPageMessages.guestUnchanged()}`;
+    const stuck = `103 guest-103: ${predictionPageMessages.guestStuck()}`;
+    const recovered = `104 guest-104: ${predictionPageMessages.guestRecovers({ node: 'pve2' })}`;
+    const down = [105, 200].map((vmid) => `${vmid} guest-${vmid}: ${predictionPageMessages.guestDown()}`);
+    assert.deepEqual(drawn, [
+      ['pve1', [unchanged], [unchanged]],
+      ['pve2', [], [recovered]],
+      ['pve3', [stuck, recovered, ...down], [stuck, ...down]],
+    ]);
+  });
+});
+
+describe('the remaining nodes in a failure prediction', () => {
+  it('are not shown as online if they are already offline', () => {
+    const { nodes, ...rest } = pictureWith();
+    const snapshot = {
+      ...rest,
+      nodes: nodes.map((node) => (node.name === 'pve2' ? { ...node, online: false } : node)),
+    };
+    const { columns } = failureReport(snapshot, 'prod', ['pve3']);
+    assert.deepEqual(columns.map(({ node, state }) => [node, state.code]).slice(0, 2), [
+      ['pve1', predictionPageMessages.nodeOnline.code],
+      ['pve2', predictionPageMessages.nodeOffline.code],
+    ]);
+  });
+});
+
+describe('a cluster with stale data', () => {
+  it('has no exact prediction, even if its last poll succeeded', async () => {
+    const clock = new FakeClock(builtAtMs);
+    const model = new FleetModel(clock);
+    const { cluster, nodes, resources, guests } = pictureWith();
+    const connection = new FakeConnection({
+      clusters: [cluster],
+      nodes: [...nodes],
+      resources: [...resources],
+      guests: [...guests],
+    });
+    model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
+    const [{ id } = { id: '' }] = model.clusters();
+    const predict = () => {
+      const snapshot = snapshotForPrediction(model, id);
+      assert.ok(snapshot);
+      return whatIf(snapshot, ['pve3']);
+    };
+    assert.equal(predict().isExact, true);
+    await clock.advance(10 * 60_000);
+    assert.deepEqual(predict().unknowns, [missingDataMessages.stale()]);
+    model.dispose();
+  });
+});
+
+describe('the records that invalidate a prediction', () => {
+  it('are those whose node, size or local resources changed, not their load', async () => {
+    const clock = new FakeClock(builtAtMs);
+    const model = new FleetModel(clock);
+    const { cluster, nodes, resources, guests } = pictureWith();
+    const connection = new FakeConnection({
+      clusters: [cluster],
+      nodes: [...nodes],
+      resources: [...resources],
+      guests: [...guests],
+    });
+    model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
+    const [{ id } = { id: '' }] = model.clusters();
+    const deciding = new PredictionChangeDetector(model);
+    deciding.track(id);
+    const reported: string[][] = [];
+    const subscription = model.onDidChange((change) => reported.push([...deciding.changedClusters(change)]));
+    const invalidatedBy = async (fields: Partial<Guest>): Promise<string[]> => {
+      reported.length = 0;
+      connection.change({ guests: [guest(102, 'pve2', fields)] });
+      await clock.advance(500);
+      assert.ok(reported.length > 0);
+      return reported.flat();
+    };
+    const ties = buildLocalResources({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }] });
+    assert.deepEqual(await invalidatedBy({ cpuRatio: 0.5 }), []);
+    assert.deepEqual(await invalidatedBy({ ties }), [id]);
+    assert.deepEqual(await invalidatedBy({ cpuRatio: 0.9, ties: { ...ties, readAtMs: builtAtMs + 1 } }), []);
+    assert.deepEqual(await invalidatedBy({ ties: null }), [id]);
+    assert.deepEqual(await invalidatedBy({ ties: null, maxCpu: 16 }), [id]);
+    // Load, timestamps and status texts change with every poll.
+    const [busyNode] = nodes;
+    assert.ok(busyNode);
+    const busy = nodes.map((node) => ({ ...node, cpuRatio: 0.9, memoryBytes: 8.5 * gib }));
+    const read = { ...cluster, freshness: { ...cluster.freshness, lastSuccessMs: builtAtMs + 5_000 } };
+    const late = resources.map((each) => ({ ...each, rawStatus: 'vm:101 (pve1, started, again)' }));
+    reported.length = 0;
+    connection.change({ clusters: [read], nodes: busy, resources: late });
+    await clock.advance(500);
+    assert.ok(reported.length > 0);
+    assert.deepEqual(reported.flat(), []);
+    connection.change({ nodes: busy.map((node) => ({ ...node, online: node.name !== 'pve1' })) });
+    await clock.advance(500);
+    assert.deepEqual(reported.flat(), [id]);
+    // Memory usage invalidates the prediction once it has changed enough, however slowly.
+    for (const [memoryBytes, isReported] of [
+      [9 * gib, false],
+      [9.5 * gib, true],
+      [9 * gib, false],
+    ] as const) {
+      reported.length = 0;
+      connection.change({ nodes: [{ ...busyNode, online: false, memoryBytes }] });
+      await clock.advance(500);
+      assert.deepEqual(reported.flat(), isReported ? [id] : [], `${memoryBytes / gib} GiB`);
+    }
+    subscription.dispose();
+    model.dispose();
+  });
+});
+
+describe('a drain in the tree', () => {
+  it('tracks the states of resources as well as their nodes', async () => {
+    const clock = new FakeClock(builtAtMs);
+    const model = new FleetModel(clock);
+    const { cluster, nodes, guests } = pictureWith();
+    const maintained = nodes.map((node) =>
+      node.name === 'pve3' ? { ...node, haState: 'maintenance' } : node,
+    );
+    const connection = new FakeConnection({
+      clusters: [cluster],
+      nodes: maintained,
+      resources: [service(103, 'pve3'), service(104, 'pve3')],
+      guests: [...guests],
+    });
+    model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
+    const label = (): string | undefined => model.state('node:c0.prod/pve3')?.label;
+    assert.equal(label(), nodeStateMessages.draining({ count: 2 }));
+    const watch = new PredictionMonitor(model, clock);
+    const gpu = rule('gpu', {
+      kind: 'nodeAffinity',
+      nodes: [{ name: 'pve3', priority: 0 }],
+      resources: ['vm:104'],
+      strict: true,
+    });
+    connection.change({ rules: [gpu] });
+    await clock.advance(3_000);
+    assert.deepEqual(
+      [label(), model.state('node:c0.prod/pve3')?.tone],
+      [nodeStateMessages.drainBlocked({ count: 2, blocked: 1 }), 'warn'],
+    );
+    connection.change({ rules: [{ ...gpu, strict: false }] });
+    await clock.advance(3_000);
+    assert.equal(label(), nodeStateMessages.draining({ count: 2 }));
+    watch.dispose();
+    connection.change({ resources: [service(104, 'pve1')] });
+    await clock.advance(250);
+    assert.equal(label(), nodeStateMessages.draining({ count: 1 }));
+    connection.change({ resources: [service(103, 'pve3', { crmState: 'stopped' })] });
+    await clock.advance(250);
+    assert.equal(label(), nodeStateMessages.drained());
+    connection.change({ resources: [service(103, 'pve3', { crmState: null })] });
+    await clock.advance(250);
+    assert.equal(label(), nodeStateMessages.maintenance());
+    model.dispose();
+  });
+});

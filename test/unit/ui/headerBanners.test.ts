@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import { failureStateMessages } from '../../../src/domain/states/failureStateMessages.ts';
+import { bannerMessages } from '../../../src/ui/banners/bannerMessages.ts';
+import { openCapacityPage } from '../../../src/ui/capacity/capacityPage.ts';
+import { haStatusHeader } from '../../../src/ui/haStatus/haStatusHeader.ts';
+import type { PageController, PageServices } from '../../../src/ui/pages/pageController.ts';
+import { failedTasksPageKey, openTasksPage } from '../../../src/ui/tasks/tasksPage.ts';
+import { openTimelinePage, timelinePageKey } from '../../../src/ui/timeline/timelinePage.ts';
+import { buildError, buildFleet, buildStorage, builtAtMs, joinFleets } from '../../support/fleetBuilders.ts';
+import { assertIncludes, assertStartsWith, fullStorageHeadline, headline } from './expectedTexts.ts';
+import { type ModelFixture, openModel } from './support.ts';
+
+type Open = (cluster: string | null, services: PageServices) => PageController | null;
+
+const pages: Record<string, Open> = {
+  capacity: (cluster, services) => openCapacityPage(cluster ?? '', services),
+  'failed tasks': (cluster, services) => openTasksPage(failedTasksPageKey(cluster), services),
+  timeline: (cluster, services) => openTimelinePage(timelinePageKey(cluster, null), services),
+};
+
+const servicesOf = ({ model, clock }: ModelFixture): PageServices => ({
+  model,
+  clock,
+  run: async () => undefined,
+  copy: async () => undefined,
+});
+const firstLines = (page: PageController): string[] => page.build(builtAtMs).banners.map(({ what }) => what);
+const full = { storages: [buildStorage('local-lvm', { usedRatio: 1 })] };
+
+for (const [name, open] of Object.entries(pages))
+  describe(`alarm banners on the ${name} page`, () => {
+    it('appear immediately, and only for the selected cluster', async () => {
+      const fixture = openModel({ demo: joinFleets(buildFleet('prod'), buildFleet('lab')) });
+      const prod = open('cluster:demo.prod', servicesOf(fixture)) ?? assert.fail();
+      const lab = open('cluster:demo.lab', servicesOf(fixture)) ?? assert.fail();
+      await fixture.clock.advance(250);
+      assert.deepEqual(firstLines(prod), [bannerMessages.allClear()]);
+      let changes = 0;
+      prod.onDidChange(() => {
+        changes += 1;
+      });
+      fixture.connections.demo?.change(full);
+      await fixture.clock.advance(250);
+      assert.equal(changes, 1);
+      assertIncludes(firstLines(prod)[0], fullStorageHeadline('local-lvm', 'pve1'));
+      assert.deepEqual(firstLines(lab), [bannerMessages.allClear()]);
+      prod.dispose();
+      lab.dispose();
+    });
+
+    it('replace the all-clear for all clusters if a server has not reported any cluster', () => {
+      const fixture = openModel({ demo: buildFleet('prod'), berlin: null });
+      fixture.connections.berlin?.setState({ kind: 'halted', error: buildError({ code: 'unauthorized' }) });
+      const page = open(null, servicesOf(fixture)) ?? assert.fail();
+      assertStartsWith(
+        firstLines(page)[0],
+        headline(failureStateMessages.keyRejected(), { cluster: 'berlin' }),
+      );
+      assert.ok(!firstLines(page).includes(bannerMessages.allClear()));
+      page.dispose();
+    });
+  });
+
+describe('the HA status page while another server is failing', () => {
+  it('shows the all-clear for one cluster, but not for all clusters', () => {
+    const { model, connections } = openModel({ demo: buildFleet('prod'), berlin: null });
+    connections.berlin?.setState({ kind: 'halted', error: buildError({ code: 'unauthorized' }) });
+    const showsAllClear = (selected: string): boolean =>
+      haStatusHeader(model, selected, builtAtMs).banners.some(({ tone }) => tone === 'ok');
+    assert.deepEqual([showsAllClear('cluster:demo.prod'), showsAllClear('all')], [true, false]);
+  });
+});
+
+describe("alarm banners on a guest's timeline", () => {
+  it('omit alarms that do not affect the guest', () => {
+    const fixture = openModel({ demo: { ...buildFleet('prod'), ...full } });
+    const page =
+      openTimelinePage(timelinePageKey('cluster:demo.prod', 101), servicesOf(fixture)) ?? assert.fail();
+    assert.deepEqual(firstLines(page), []);
+    page.dispose();
+  });
+});

@@ -1,0 +1,134 @@
+import assert from 'node:assert/strict';
+import type { DrainProgress } from '../../../src/contract/model/maintenance.ts';
+import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterSnapshot.ts';
+import { readinessMessages } from '../../../src/ha/prediction/readinessMessages.ts';
+import { drainCountsText, drainStatusText } from '../../../src/ui/prediction/drainStatus.ts';
+import { drainStatusMessages } from '../../../src/ui/prediction/drainStatusMessages.ts';
+import { maintenanceReport } from '../../../src/ui/prediction/maintenanceReport.ts';
+import { predictionPageMessages } from '../../../src/ui/prediction/predictionPageMessages.ts';
+import { buildLrm } from '../../support/fleetBuilders.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
+import { guest, pictureWith, rule, service } from '../ha/snapshotBuilders.ts';
+import { assertStartsWith } from './expectedTexts.ts';
+
+const page = (fields: Partial<ClusterSnapshot> = {}, node = 'pve3') =>
+  maintenanceReport(pictureWith(fields), 'prod', node);
+
+const loadText = (memoryAfter: string, cpuAfter: string): string =>
+  predictionPageMessages.load({
+    memoryBefore: '8 GiB',
+    memoryAfter,
+    memoryTotal: '16 GiB',
+    cpuBefore: '34%',
+    cpuAfter,
+  });
+
+describe('the maintenance report', () => {
+  it('summarizes readiness, the next step and the concerns', () => {
+    const shown = page();
+    assert.equal(
+      shown.verdict,
+      [
+        predictionPageMessages.readyWithConcerns({ node: 'pve3' }),
+        predictionPageMessages.resourcesMove({ count: 1 }),
+        predictionPageMessages.noGuestsShutDown(),
+        predictionPageMessages.quorumHoldsWithVotes({ votes: 2, needed: 2 }),
+        predictionPageMessages.noVotesToSpare(),
+        predictionPageMessages.howToStart(),
+      ].join(' '),
+    );
+    assert.deepEqual(shown.reasons, [readinessMessages.noVotesToSpare({ node: 'pve3' })]);
+    assert.deepEqual(
+      shown.columns.map(({ node, load, after }) => [node, load, after.map(({ id }) => id)]),
+      [
+        ['pve1', loadText('12 GiB', predictionPageMessages.unknownValue()), ['vm:101', 'vm:103']],
+        ['pve2', loadText('8 GiB', '34%'), ['vm:102']],
+        ['pve3', '', []],
+      ],
+    );
+  });
+
+  it('lists a stuck resource first, keeps it on the node and offers no command', () => {
+    const shown = page({
+      rules: [
+        rule('gpu', {
+          kind: 'nodeAffinity',
+          nodes: [{ name: 'pve3', priority: 0 }],
+          resources: ['vm:104'],
+          strict: true,
+        }),
+      ],
+      resources: [service(103, 'pve3'), service(104, 'pve3')],
+      guests: [guest(103, 'pve3'), guest(104, 'pve3'), guest(200, 'pve3', { haManaged: 'notManaged' })],
+    });
+    assertStartsWith(shown.verdict, predictionPageMessages.blocked({ node: 'pve3' }));
+    assert.doesNotMatch(shown.verdict, /ha-manager/);
+    assert.doesNotMatch(shown.verdict, messagePattern(predictionPageMessages.howToStart));
+    assert.deepEqual(
+      shown.outcomes.map(({ id, state }) => [id, state.label]),
+      [
+        ['vm:104', predictionPageMessages.guestStuck()],
+        ['vm:200', predictionPageMessages.guestShutDown()],
+        ['vm:103', predictionPageMessages.guestMoves({ node: 'pve1' })],
+      ],
+    );
+    assert.deepEqual(
+      shown.columns.at(-1)?.after.map(({ id }) => id),
+      ['vm:104', 'vm:200'],
+    );
+  });
+
+  it('shows drain progress and distinguishes a drained node from a failed one', () => {
+    const drain = (fields: Partial<DrainProgress>): DrainProgress => ({
+      state: 'draining',
+      left: 5,
+      underway: 1,
+      stuck: 1,
+      moved: null,
+      ...fields,
+    });
+    assert.equal(
+      drainCountsText(drain({})),
+      [
+        drainStatusMessages.remaining({ count: 5 }),
+        drainStatusMessages.moving({ count: 1 }),
+        drainStatusMessages.stuck({ count: 1 }),
+      ].join(', '),
+    );
+    assert.equal(
+      drainCountsText(drain({ moved: 2, underway: 0, stuck: 0 })),
+      drainStatusMessages.moved({ moved: 2, total: 7 }),
+    );
+    assert.equal(
+      drainCountsText(drain({ left: null, underway: 0, stuck: null })),
+      drainStatusMessages.remainingUnknown(),
+    );
+    const statusText = (state: DrainProgress['state']): string | null =>
+      drainStatusText(drain({ state }), 'pve3');
+    assert.equal(statusText('inUse'), null);
+    assert.equal(statusText('drained'), drainStatusMessages.drained({ node: 'pve3' }));
+    assert.equal(statusText('poweredOff'), drainStatusMessages.poweredOff({ node: 'pve3' }));
+    assert.equal(statusText('lost'), drainStatusMessages.lost({ node: 'pve3', count: 5 }));
+    assert.equal(statusText('unknown'), drainStatusMessages.unknown({ node: 'pve3' }));
+    const [first, ...others] = pictureWith().nodes;
+    const off = page(
+      {
+        nodes: [
+          ...(first === undefined
+            ? []
+            : [{ ...first, online: false, haState: 'maintenance', lrm: buildLrm({ state: 'maintenance' }) }]),
+          ...others,
+        ],
+        resources: [service(102, 'pve2')],
+      },
+      'pve1',
+    );
+    assertStartsWith(off.verdict, drainStatusMessages.poweredOff({ node: 'pve1' }));
+    assert.equal(off.columns[0]?.state.code, predictionPageMessages.nodePoweredOff.code);
+  });
+
+  it('removes control characters from names', () => {
+    const shown = page({ resources: [service(103, 'pve3', { name: '<b>\u202eevil</b>\nx' })] });
+    assert.doesNotMatch(JSON.stringify(shown.outcomes), /\u202e|\\n/);
+  });
+});

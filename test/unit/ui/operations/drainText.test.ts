@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict';
+import { runSchema } from '../../../../src/contract/intent/run.ts';
+import { drainPlanSchema } from '../../../../src/contract/operate/drain.ts';
+import { drainLines, drainSteps, remainingGuestLines } from '../../../../src/ui/operations/drainText.ts';
+import { nodeImpactMessages } from '../../../../src/ui/operations/nodeImpactMessages.ts';
+import { containerLabel } from '../../../support/guestLabels.ts';
+
+const plan = drainPlanSchema.parse({
+  steps: [
+    { vmid: 101, name: 'web-1', kind: 'qemu', verb: 'maintenance' },
+    { vmid: 102, name: 'web-2', kind: 'qemu', verb: 'migrate', target: 'pve2' },
+    { vmid: 103, name: 'web-3', kind: 'qemu', verb: 'migrate', target: 'pve3' },
+    { vmid: 201, name: 'dongle', kind: 'lxc', verb: 'shutdown', reason: 'Guest 201 uses usb0 of its node.' },
+    { vmid: 202, name: 'silent', kind: 'lxc', verb: 'undecided', reason: 'pve1:8006: no answer' },
+    { vmid: 204, name: 'later', kind: 'lxc', verb: 'a verb of a newer server' },
+  ],
+  stopped: 2,
+});
+
+describe('draining a node', () => {
+  it('describes the migrations, the guests left to HA, and the shutdowns with their reasons', () => {
+    const targets = ['pve2', 'pve3']
+      .map((node) => nodeImpactMessages.countToNode({ count: 1, node }))
+      .join(', ');
+    assert.deepEqual(drainLines(plan), [
+      nodeImpactMessages.willMigrate({ count: 2, targets }),
+      nodeImpactMessages.movedByHa({ count: 1 }),
+      nodeImpactMessages.willShutDown({ count: 1 }),
+      `    ${containerLabel(201, 'dongle')}: Guest 201 uses usb0 of its node.`,
+      nodeImpactMessages.undecided({ count: 1 }),
+      `    ${containerLabel(202, 'silent')}: pve1:8006: no answer`,
+      nodeImpactMessages.stoppedRemain({ count: 2 }),
+    ]);
+  });
+
+  it('runs the described steps and skips unrecognized ones', () => {
+    assert.deepEqual(drainSteps(plan), [
+      { verb: 'migrate', vmid: 102, name: 'web-2', options: { target: 'pve2' } },
+      { verb: 'migrate', vmid: 103, name: 'web-3', options: { target: 'pve3' } },
+      { verb: 'shutdown', vmid: 201, name: 'dongle' },
+    ]);
+    assert.deepEqual(drainSteps(plan, [202]).at(-1), { verb: 'shutdown', vmid: 202, name: 'silent' });
+  });
+
+  it('names every guest that is left, including those left to HA maintenance', () => {
+    const results = [
+      { index: 0, op: 'migrate', vmid: 102, status: 'succeeded' },
+      { index: 1, op: 'migrate', vmid: 103, status: 'failed' },
+      { index: 2, op: 'shutdown', vmid: 201, status: 'succeeded' },
+    ];
+    const left = (run: object): string[] =>
+      remainingGuestLines(plan, runSchema.parse({ run_uuid: 'r', state: 'done', results, ...run })).map(
+        (line) => /\d+/.exec(line)?.[0] ?? 'unread',
+      );
+    const remaining_guests = [101, 103, 555].map((vmid) => ({ vmid, kind: 'qemu' }));
+    assert.deepEqual(left({ drain_node: 'pve1', remaining_guests }), ['101', '103', '555']);
+    assert.deepEqual(left({ drain_node: 'pve1', remaining_guests: [] }), []);
+    assert.deepEqual(left({}), ['101', '103', '202', '204']);
+    assert.equal(left({ drain_node: 'pve1' }).at(-1), 'unread');
+  });
+});

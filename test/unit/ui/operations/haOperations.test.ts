@@ -1,0 +1,244 @@
+import assert from 'node:assert/strict';
+import { formatTime } from '../../../../src/base/formatTime.ts';
+import type { Guest } from '../../../../src/contract/model/guest.ts';
+import { haGroupOperations, haRuleOperations } from '../../../../src/contract/operate/haConfigOperations.ts';
+import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
+import { previewHaChange } from '../../../../src/ui/operations/haChangePreview.ts';
+import {
+  draftToGroup,
+  draftToRule,
+  groupOptions,
+  groupToDraft,
+  parseNodes,
+  ruleOptions,
+  ruleToDraft,
+} from '../../../../src/ui/operations/haDrafts.ts';
+import { haImpact, rulesAfterRemoval } from '../../../../src/ui/operations/haImpact.ts';
+import { haImpactMessages } from '../../../../src/ui/operations/haImpactMessages.ts';
+import { operationConfirmation } from '../../../../src/ui/operations/operationConfirmation.ts';
+import {
+  failedTask,
+  nothingToRecoverText,
+  recoverLines,
+  recoverSteps,
+} from '../../../../src/ui/operations/recovery.ts';
+import {
+  buildFleet,
+  buildGroup,
+  buildGuest,
+  buildNode,
+  buildNodeRule,
+  buildResource,
+  buildRule,
+  builtAtMs,
+} from '../../../support/fleetBuilders.ts';
+import { vmLabel } from '../../../support/guestLabels.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { openModel } from '../support.ts';
+
+const clusterId = 'cluster:c.prod';
+const nodes = ['pve1', 'pve2', 'pve3'].map((name) => buildNode(name));
+const guests = [buildGuest(101), buildGuest(102, { node: 'pve2' }), buildGuest(201, { kind: 'lxc' })];
+const resources = [
+  buildResource(101),
+  buildResource(102, { node: 'pve2' }),
+  buildResource(201, { kind: 'ct' }),
+];
+const modelWith = (overrides: object = {}) =>
+  openModel({ c: { ...buildFleet(), nodes, guests, resources, ...overrides } }).model;
+const liveMigration = haImpactMessages.liveMigration({
+  resource: 'vm:101 guest-101',
+  from: 'pve1',
+  to: 'pve3',
+});
+
+describe('the impact of an HA operation', () => {
+  it('includes the rules that lose a resource', () => {
+    const rules = [
+      buildRule('pair'),
+      buildNodeRule('alone', ['pve1'], ['vm:101']),
+      buildRule('three', { resources: ['vm:101', 'vm:102', 'vm:103'] }),
+      buildNodeRule('others', ['pve1'], ['vm:102']),
+    ];
+    assert.deepEqual(rulesAfterRemoval(rules, ['vm:101']), [
+      haImpactMessages.ruleIneffective({ rule: 'pair', count: 1 }),
+      haImpactMessages.ruleRemoved({ rule: 'alone' }),
+      haImpactMessages.ruleShrinks({ rule: 'three', count: 2, total: 3 }),
+    ]);
+  });
+
+  it('needs confirmation only if a running guest will stop', () => {
+    const confirm = (state: string, status: string) => {
+      const some = [buildGuest(101, { status })];
+      const order = { verb: 'set_ha_state', guests: some, options: { state } } as const;
+      return operationConfirmation(
+        'set_ha_state',
+        some,
+        'prod',
+        'open',
+        haImpact(modelWith(), clusterId, order, builtAtMs),
+      );
+    };
+    const question = confirm('disabled', 'running');
+    assert.match(
+      question?.kind === 'modal' ? question.detail : '',
+      messagePattern(haImpactMessages.shutsDownOne),
+    );
+    assert.equal(confirm('disabled', 'stopped'), null);
+    assert.equal(confirm('ignored', 'running'), null);
+  });
+
+  it('includes the downtime of a move', () => {
+    const stops = (verb: 'migrate_with_ha' | 'relocate_with_ha', overrides: Partial<Guest>) => {
+      const order = { verb, guests: [buildGuest(101, overrides)], options: { target: 'pve2' } };
+      return haImpact(modelWith(), clusterId, order, builtAtMs).downtime;
+    };
+    assert.equal(stops('migrate_with_ha', {}), null);
+    assert.equal(stops('migrate_with_ha', { kind: 'lxc' }), haImpactMessages.restartsOne());
+    assert.equal(stops('relocate_with_ha', {}), haImpactMessages.restartsOne());
+    assert.equal(stops('relocate_with_ha', { status: 'stopped' }), null);
+  });
+
+  it('includes the moves that a change of group causes', () => {
+    const model = modelWith({
+      groups: [buildGroup('far', { restricted: true, nodes: [{ name: 'pve3', priority: 0 }] })],
+    });
+    const impact = (vmid: number) => {
+      const some = guests.filter((guest) => guest.vmid === vmid);
+      const order = { verb: 'change_ha_resource', guests: some, options: { group: 'far' } } as const;
+      return haImpact(model, clusterId, order, builtAtMs).downtime;
+    };
+    assert.equal(impact(101), liveMigration);
+    assert.equal(
+      impact(201),
+      haImpactMessages.restartMigration({ resource: 'ct:201 guest-201', from: 'pve1', to: 'pve3' }),
+    );
+  });
+});
+
+describe('drafts of HA rules and groups', () => {
+  it('survive a round trip', () => {
+    for (const rule of [buildRule('apart'), buildNodeRule('db', ['pve1', 'pve2'], ['vm:101'])]) {
+      const draft = ruleToDraft(rule);
+      assert.ok(draft);
+      assert.deepEqual(
+        haRuleOperations.change_ha_rule.parse(ruleOptions(draft, 'd')).resources,
+        rule.resources,
+      );
+      const { nodes: named, affinity, kind, disabled } = draftToRule(draft, 'prod', rule.name);
+      assert.deepEqual(
+        { named, affinity, kind, disabled },
+        { named: rule.nodes, affinity: rule.affinity, kind: rule.kind, disabled: false },
+      );
+    }
+    const group = buildGroup('db', { comment: 'fast' });
+    const draft = groupToDraft(group);
+    assert.ok(draft);
+    assert.deepEqual(draftToGroup(draft, 'prod', 'db'), group);
+    assert.equal(haGroupOperations.change_ha_group.safeParse(groupOptions(draft, null)).success, true);
+  });
+
+  it('are not created from unrecognized or incomplete records', () => {
+    assert.equal(ruleToDraft(buildRule('new', { kind: 'unknown' })), null);
+    assert.equal(ruleToDraft(buildRule('x', { disabled: null })), null);
+    const avoiding = buildNodeRule('avoid', ['pve1'], ['vm:101']);
+    assert.equal(ruleToDraft({ ...avoiding, affinity: 'negative' }), null);
+    assert.equal(groupToDraft(buildGroup('db', { restricted: null })), null);
+  });
+
+  it("parse nodes in Proxmox's syntax", () => {
+    assert.deepEqual(parseNodes('pve1:2, pve2', ['pve1', 'pve2']), [
+      { name: 'pve1', priority: 2 },
+      { name: 'pve2' },
+    ]);
+    for (const [text, error] of [
+      ['', haImpactMessages.noNodes()],
+      ['pve9', haImpactMessages.unknownNode({ node: 'pve9', nodes: 'pve1, pve2' })],
+      ['pve1:high', haImpactMessages.invalidPriority({ entry: 'pve1:high', node: 'pve1' })],
+      ['pve1 pve1', haImpactMessages.duplicateNode({ node: 'pve1' })],
+    ] as const)
+      assert.equal(parseNodes(text, ['pve1', 'pve2']), error);
+  });
+
+  it('are previewed with their moves and findings', () => {
+    const model = modelWith();
+    const record = buildNodeRule('far', ['pve3'], ['vm:101']);
+    const { lines, hasNoImpact: isQuiet } = previewHaChange(
+      model,
+      clusterId,
+      { rule: { name: 'far', record } },
+      builtAtMs,
+    );
+    assert.equal(isQuiet, false);
+    assert.equal(lines[0], liveMigration);
+    assert.match(
+      lines.join('\n'),
+      messagePattern(checkMessages.singleNodeTitle, { rule: /.*far.*/, node: 'pve3' }),
+    );
+    assert.equal(previewHaChange(model, clusterId, {}, builtAtMs).hasNoImpact, true);
+  });
+});
+
+describe('recovery from the HA error state', () => {
+  const task = {
+    upid: 'u',
+    node: 'pve1',
+    type: 'qmstart',
+    user: null,
+    startS: builtAtMs / 1000,
+    endS: null,
+    status: 'no such disk',
+  };
+
+  it('describes the failed task with the end of its log', () => {
+    const guest = vmLabel(101, 'a');
+    const inError = haImpactMessages.inErrorOnNode({ guest, node: 'pve1' });
+    const failed = { label: guest, node: 'pve1', isRunning: true, task };
+    const log = {
+      cluster: 'prod',
+      upid: 'u',
+      state: 'stopped',
+      exit_status: 'x',
+      read_at: null,
+      left_out: 'none',
+    } as const;
+    const lines = recoverLines(
+      [{ ...failed, log: { ...log, lines: ['looking', '', 'TASK ERROR: no such disk'] } }],
+      0,
+    );
+    const cause = haImpactMessages.taskFailedAt({
+      task: 'qmstart',
+      time: formatTime(builtAtMs),
+      status: 'no such disk',
+    });
+    assert.equal(lines[0], `${inError} ${cause}`);
+    assert.equal(lines[1], '    looking');
+    assert.equal(lines.at(-1), haImpactMessages.recoveryShutsDownOne());
+    const several = recoverLines(
+      [
+        { ...failed, log: null },
+        { ...failed, task: null, log: null },
+      ],
+      0,
+    );
+    assert.equal(several[1], `${inError} ${haImpactMessages.noFailedTask()}`);
+  });
+
+  it('distinguishes a cleared error from a missing guest', () => {
+    assert.equal(nothingToRecoverText([]), haImpactMessages.nothingToRecover());
+    assert.equal(
+      nothingToRecoverText([buildResource(109, { name: null, state: 'error' })]),
+      haImpactMessages.guestMissing({ resource: 'vm:109' }),
+    );
+  });
+
+  it('uses the latest failed task and restores the requested state', () => {
+    const ended = { ...task, startS: task.startS + 60, status: 'OK' };
+    assert.equal(failedTask([{ ...task, startS: 1 }, ended, task])?.startS, task.startS);
+    assert.equal(failedTask([ended]), null);
+    const states = (requestState: string) =>
+      recoverSteps({ requestState }, { vmid: 101, name: null }).map(({ options }) => options?.state);
+    assert.deepEqual(states('started'), ['disabled', 'started']);
+    assert.deepEqual(states('stopped'), ['disabled', 'stopped']);
+  });
+});

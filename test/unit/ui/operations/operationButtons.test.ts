@@ -1,0 +1,191 @@
+import assert from 'node:assert/strict';
+import { meSchema } from '../../../../src/contract/intent/identity.ts';
+import type { OperationName } from '../../../../src/contract/operate/operationNames.ts';
+import type { ActionButton } from '../../../../src/contract/panels.ts';
+import { operationButton } from '../../../../src/domain/text/operationButtons.ts';
+import { operationLabels } from '../../../../src/domain/text/operationLabels.ts';
+import type { ChangesSnapshot } from '../../../../src/ui/changes/changesPoller.ts';
+import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
+import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
+import { disabledReasons } from '../../../../src/ui/operations/disabledOperations.ts';
+import {
+  guestButtons,
+  guestHaButtons,
+  haStackButtons,
+} from '../../../../src/ui/operations/operationButtons.ts';
+import { buildCluster, buildFleet, buildGuest } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { openModel } from '../support.ts';
+
+const snapshot = (fields: object = {}): ChangesSnapshot => ({
+  ...{
+    connectionId: 'demo',
+    connectionName: 'Office',
+    clusterNameOf: (key: string) => key,
+    isOffered: true,
+    readAtMs: 0,
+    failure: null,
+  },
+  ...{ requests: [], runs: [], entries: [] },
+  me: meSchema.parse({
+    ...{
+      permissions: ['view', 'operate_guests', 'manage_ha'],
+      writes_enabled: true,
+      writable_clusters: ['prod'],
+    },
+    ...fields,
+  }),
+});
+
+const all = ['operate_guests', 'operate_nodes', 'manage_ha'];
+
+/** Returns the label of each button, followed by the reason if it is disabled. */
+const describeButtons = (buttons: readonly ActionButton[]) =>
+  buttons.map(({ label, off }) => (off == null ? label : `${label}: ${off}`));
+const enabled = (...operations: OperationName[]) =>
+  operations.map((operation) => operationButton(operation, []).label);
+const disabled = (reason: string, ...operations: OperationName[]) =>
+  enabled(...operations).map((label) => `${label}: ${reason}`);
+const hasStatus = (status: string) => availabilityMessages.guestStatus({ status });
+const locked = availabilityMessages.locked({ lock: 'backup' });
+const readOnly = availabilityMessages.clusterReadOnly({ cluster: 'prod' });
+
+describe('the buttons of a guest', () => {
+  const cluster = { ...buildCluster('prod'), isNodeLost: false };
+  const buttons = (guest: object, overrides: object = {}, poller = snapshot()) =>
+    describeButtons(
+      guestButtons('guest:demo.prod/150', buildGuest(150, guest), { ...cluster, ...overrides }, poller),
+    );
+  const noQuorum = { ...buildCluster('prod', { quorum: { state: 'notQuorate' } }), isNodeLost: false };
+
+  it("are disabled with a reason if they do not apply to the guest's state", () => {
+    assert.deepEqual(buttons({ status: 'running', haManaged: 'notManaged' }), [
+      ...disabled(hasStatus('running'), 'start'),
+      ...enabled('shutdown', 'reboot', 'stop', 'suspend', 'reset', 'migrate', 'snapshot', 'backup', 'clone'),
+    ]);
+    assert.deepEqual(buttons({ status: 'paused' }).slice(0, 2), [
+      ...enabled('resume'),
+      ...disabled(hasStatus('paused'), 'shutdown'),
+    ]);
+    const container = buttons({ kind: 'lxc', status: 'stopped' });
+    assert.deepEqual(container.slice(0, 4), [
+      ...enabled('start'),
+      ...disabled(hasStatus('stopped'), 'shutdown', 'reboot', 'stop'),
+    ]);
+    for (const vmOnly of enabled('suspend', 'reset'))
+      assert.ok(!container.some((label) => label.startsWith(vmOnly)));
+    assert.deepEqual(
+      buttons({ template: true, status: 'stopped' }).filter(
+        (label) => !label.endsWith(availabilityMessages.isTemplate()),
+      ),
+      enabled('backup', 'clone'),
+    );
+  });
+
+  it('are disabled by a lock or missing quorum, except for operations that still work', () => {
+    assert.deepEqual(
+      buttons({ status: 'running', lock: 'backup', haManaged: 'notManaged' }).slice(1),
+      disabled(
+        locked,
+        'shutdown',
+        'reboot',
+        'stop',
+        'suspend',
+        'reset',
+        'migrate',
+        'snapshot',
+        'backup',
+        'clone',
+      ),
+    );
+    assert.deepEqual(buttons({ status: 'stopped', lock: 'suspended' }).slice(0, 1), enabled('start'));
+    assert.deepEqual(
+      buttons({ status: 'stopped', haManaged: 'managed', haState: 'error' }).slice(0, 1),
+      disabled(availabilityMessages.inErrorState(), 'start'),
+    );
+    const available = (haManaged: string) =>
+      buttons({ status: 'running', haManaged }, noQuorum).filter((label) => !label.includes(':'));
+    assert.deepEqual(available('notManaged'), enabled('shutdown', 'stop', 'suspend', 'reset'));
+    assert.deepEqual(available('managed'), enabled('suspend', 'reset'));
+  });
+
+  it('are disabled while the node is offline, except for HA operations that do not need it', () => {
+    const guest = buildGuest(150, { status: 'unknown', haManaged: 'managed' });
+    const offline = { ...cluster, isNodeLost: true };
+    const all = [
+      ...guestButtons('guest:demo.prod/150', guest, offline, snapshot()),
+      ...guestHaButtons('guest:demo.prod/150', guest, undefined, offline, snapshot()),
+    ];
+    assert.deepEqual(
+      describeButtons(all).filter((label) => !label.endsWith(availabilityMessages.guestNodeOffline())),
+      enabled('set_ha_state', 'remove_from_ha'),
+    );
+  });
+
+  it('show the reason and the remedy when all of them are disabled', () => {
+    const unwritable = buttons({ status: 'running' }, {}, snapshot({ writable_clusters: [] }));
+    assert.equal(unwritable.at(-1), changeTextMessages.turnOnWrites());
+    assert.ok(unwritable.slice(0, -1).every((label) => label.endsWith(readOnly)));
+    const guest = buildGuest(150, { haManaged: 'notManaged' });
+    const ha = (poller: ChangesSnapshot, location = cluster) =>
+      describeButtons(guestHaButtons('guest:demo.prod/150', guest, undefined, location, poller));
+    assert.deepEqual(ha(snapshot()), enabled('add_to_ha'));
+    assert.deepEqual(
+      ha(snapshot({ permissions: ['view'] })),
+      disabled(
+        availabilityMessages.missingPermission({ connection: 'Office', permission: 'manage_ha' }),
+        'add_to_ha',
+      ),
+    );
+    assert.deepEqual(ha(snapshot(), noQuorum), disabled(availabilityMessages.haNeedsQuorum(), 'add_to_ha'));
+    const [quiet] = guestHaButtons(guest.id, guest, undefined, cluster, snapshot({ writes_enabled: false }));
+    assert.deepEqual([quiet?.off, quiet?.isReasonShown], [readOnly, true]);
+    const stack = haStackButtons(
+      { id: 'cluster:demo.prod', record: cluster },
+      snapshot({ writes_enabled: false }),
+    );
+    assert.deepEqual(describeButtons(stack).slice(-2), [
+      ...disabled(readOnly, 'create_ha_rule'),
+      changeTextMessages.turnOnWrites(),
+    ]);
+  });
+
+  it("agree with the tooltip of the guest's row", () => {
+    const lockedGuest = buildGuest(150, { lock: 'backup', status: 'stopped', haManaged: 'notManaged' });
+    const { model } = openModel({ demo: { ...buildFleet('prod'), guests: [buildGuest(101), lockedGuest] } });
+    const reasons = (rowId: string, poller: ChangesSnapshot) => {
+      model.setPermissions('demo', poller);
+      return disabledReasons(model, rowId);
+    };
+    const titles = (...operations: OperationName[]) =>
+      operations.map((operation) => operationLabels[operation].title).join(', ');
+    assert.deepEqual(reasons('guest:demo.prod/101', snapshot()), []);
+    const commands = titles(
+      'start',
+      'migrate',
+      'snapshot',
+      'delete_snapshot',
+      'revert',
+      'backup',
+      'clone',
+      'move_disk',
+    );
+    assert.deepEqual(reasons('guest:demo.prod/150', snapshot()), [
+      availabilityMessages.someUnavailable({ commands, reason: locked }),
+    ]);
+    const noneAvailable = [availabilityMessages.noneAvailable({ reason: readOnly })];
+    for (const id of ['guest:demo.prod/101', 'node:demo.prod/pve1', 'cluster:demo.prod'])
+      assert.deepEqual(
+        reasons(id, snapshot({ writes_enabled: false, permissions: [...all] })),
+        noneAvailable,
+        id,
+      );
+    assert.match(
+      reasons('node:demo.prod/pve1', snapshot())[0] ?? '',
+      messagePattern(availabilityMessages.someUnavailable, {
+        commands: new RegExp(`${titles('reboot_node')}.*`),
+        reason: availabilityMessages.missingPermission({ connection: 'Office', permission: 'operate_nodes' }),
+      }),
+    );
+  });
+});

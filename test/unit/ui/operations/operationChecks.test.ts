@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict';
+import { meSchema } from '../../../../src/contract/intent/identity.ts';
+import { guestSchema } from '../../../../src/contract/model/guest.ts';
+import { operationLabels } from '../../../../src/domain/text/operationLabels.ts';
+import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
+import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
+import { haImpactMessages } from '../../../../src/ui/operations/haImpactMessages.ts';
+import { checkWriteAccess, inapplicableReason } from '../../../../src/ui/operations/operationChecks.ts';
+import { operationConfirmation } from '../../../../src/ui/operations/operationConfirmation.ts';
+import { vmLabel } from '../../../support/guestLabels.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+
+const guest = guestSchema.parse({
+  ...{ id: 'guest:lab/105', cluster: 'lab', vmid: 105, kind: 'qemu', name: 'db-01', status: 'running' },
+  haManaged: 'managed',
+});
+
+describe('the checks before an operation', () => {
+  const snapshot = (fields: object) => ({
+    connectionName: 'Office',
+    clusterNameOf: (key: string) => key,
+    isOffered: true,
+    me: meSchema.parse({
+      ...{ permissions: ['view', 'operate_guests'], writes_enabled: true, writable_clusters: ['lab'] },
+      ...fields,
+    }),
+  });
+
+  it('reject missing write access and name the remedy', () => {
+    assert.equal(checkWriteAccess(snapshot({}), 'lab'), null);
+    assert.deepEqual(checkWriteAccess(snapshot({}), 'prod'), {
+      reason: 'writesOff',
+      sentence: availabilityMessages.clusterReadOnly({ cluster: 'prod' }),
+      remedy: 'turnOnWrites',
+    });
+    assert.match(
+      checkWriteAccess(snapshot({ permissions: ['view'] }), 'lab')?.text ?? '',
+      messagePattern(availabilityMessages.missingPermission, { permission: 'operate_guests' }),
+    );
+    assert.match(
+      checkWriteAccess({ ...snapshot({}), supportsChanges: false }, 'lab')?.text ?? '',
+      messagePattern(changeTextMessages.serverIsReadOnly, { connection: 'Office' }),
+    );
+    assert.equal(
+      checkWriteAccess({ ...snapshot({}), clusterNameOf: (key) => `${key} (demo)` }, 'prod')?.text,
+      availabilityMessages.clusterReadOnly({ cluster: 'prod (demo)' }),
+    );
+    assert.equal(checkWriteAccess(undefined, 'lab'), null, 'the server decides');
+  });
+
+  it("reject an operation only if the guest's known state rules it out", () => {
+    assert.equal(inapplicableReason('start', guest), availabilityMessages.guestStatus({ status: 'running' }));
+    assert.equal(inapplicableReason('start', { ...guest, status: null }), null);
+    assert.equal(inapplicableReason('start', { ...guest, status: 'unknown' }), null);
+    assert.equal(inapplicableReason('reset', { ...guest, kind: 'lxc' }), availabilityMessages.isContainer());
+    assert.equal(inapplicableReason('stop', { ...guest, template: true }), availabilityMessages.isTemplate());
+  });
+
+  it('ask for confirmation only if there is downtime, and for the name of a protected cluster', () => {
+    assert.equal(operationConfirmation('start', [guest], 'lab', 'protected'), null);
+    const button = operationConfirmation('shutdown', [guest], 'lab', 'guarded');
+    assert.equal(button?.kind, 'modal');
+    assert.equal(
+      button?.title,
+      haImpactMessages.confirmQuestion({
+        operation: operationLabels.shutdown.title,
+        subject: vmLabel(105, 'db-01'),
+        cluster: 'lab',
+      }),
+    );
+    assert.match(
+      button?.kind === 'modal' ? button.detail : '',
+      messagePattern(haImpactMessages.keepsOneStopped),
+    );
+    const typed = operationConfirmation('shutdown', [guest], 'lab', 'protected');
+    assert.equal(typed?.kind === 'typed' ? typed.expected : null, 'lab');
+  });
+});

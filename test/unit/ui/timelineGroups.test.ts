@@ -1,0 +1,158 @@
+import assert from 'node:assert/strict';
+import { type FleetEvent, fleetEventKinds } from '../../../src/contract/model/fleetEvent.ts';
+import type { MissingPrivilege } from '../../../src/contract/model/missingPrivilege.ts';
+import type { TableRow } from '../../../src/contract/panels.ts';
+import { guestStateMessages } from '../../../src/domain/states/guestStateMessages.ts';
+import { changeTextMessages } from '../../../src/ui/changes/changeTextMessages.ts';
+import { eventTable } from '../../../src/ui/timeline/eventTable.ts';
+import { recordedStateMessages } from '../../../src/ui/timeline/recordedStateMessages.ts';
+import { timelinePageMessages } from '../../../src/ui/timeline/timelinePageMessages.ts';
+import { buildEvent, buildFleet, builtAtMs } from '../../support/fleetBuilders.ts';
+import { guestEvent, haEvent, openModel } from './support.ts';
+
+const ago = (minutes: number): number => builtAtMs - minutes * 60_000;
+
+function rowsOf(
+  events: readonly FleetEvent[],
+  guest: number | null = null,
+  missingRights: MissingPrivilege[] = [],
+): readonly TableRow[] {
+  const { model } = openModel({ demo: buildFleet('prod', { missingRights }) });
+  return eventTable({
+    model,
+    filter: { cluster: 'cluster:demo.prod', guest, kinds: fleetEventKinds, range: 'hour' },
+    snapshot: {
+      events: events.map((event, index) => ({ connectionId: 'demo', event: { ...event, id: `e${index}` } })),
+      completeFromMs: new Map(),
+      recordedFromMs: new Map(),
+      errors: new Map(),
+      notices: new Map(),
+      hasMore: false,
+      isReading: false,
+    },
+    nowMs: builtAtMs,
+  }).rows;
+}
+
+const changes = (rows: readonly TableRow[]): (string | undefined)[] =>
+  rows.map(({ cells }) => cells.change?.text);
+const heads = (rows: readonly TableRow[]): TableRow[] => rows.filter(({ partOf }) => partOf === undefined);
+
+function task(type: string, minutes: number, vmid: number | null): FleetEvent {
+  return buildEvent({
+    kind: 'task',
+    subject: `task:UPID:pve3:${type}`,
+    vmid,
+    from: null,
+    to: 'OK',
+    detail: type,
+    user: 'root@pam',
+    atMs: ago(minutes),
+    endMs: ago(minutes - 0.1),
+  });
+}
+
+const online = recordedStateMessages.online();
+const offline = recordedStateMessages.offline();
+const fencing = recordedStateMessages.fencing();
+const runningOn = (node: string): string =>
+  recordedStateMessages.onNode({ state: guestStateMessages.running(), node });
+const stopOnPve3 = `${runningOn('pve3')} → ${recordedStateMessages.onNode({ state: guestStateMessages.stopped(), node: 'pve3' })}`;
+const nodeSummary = timelinePageMessages.afterOffline({
+  change: timelinePageMessages.sameStateAgain({ state: online }),
+  duration: '10m',
+});
+const guestSummary = timelinePageMessages.afterDowntime({
+  change: `${runningOn('pve3')} → ${runningOn('pve1')}`,
+  duration: '6m',
+});
+
+describe('groups of timeline events', () => {
+  const loss = [
+    buildEvent({ atMs: ago(40) }),
+    guestEvent(40, 'running', 'nodeLost'),
+    haEvent(38, 'started', 'fence'),
+    buildEvent({ kind: 'fencing', atMs: ago(38), from: 'offline', to: 'fence' }),
+    haEvent(36, 'fence', 'recovery'),
+    guestEvent(35, 'nodeLost', 'stopped', 'pve3', 'pve1'),
+    haEvent(35, 'recovery', 'started', 'pve3', 'pve1'),
+    guestEvent(34, 'stopped', 'running', 'pve1'),
+    buildEvent({ kind: 'fencing', atMs: ago(30), from: 'fence', to: 'online' }),
+  ];
+
+  it('summarize a node failure in one row that expands to its guests and their events', () => {
+    const rows = rowsOf(loss);
+    const [node, ...others] = heads(rows);
+    assert.equal(others.length, 0);
+    assert.equal(node?.cells.what?.text, changeTextMessages.node({ name: 'pve3' }));
+    assert.equal(
+      node?.cells.change?.text,
+      timelinePageMessages.guestsRecovered({ change: nodeSummary, count: 1 }),
+    );
+    assert.equal(node?.problem, true, 'an outage remains a problem after it has ended');
+    const parts = rows.filter(({ partOf }) => partOf === node?.id);
+    assert.deepEqual(changes(parts), [
+      `${online} → ${offline}`,
+      `${offline} → ${fencing}`,
+      `${fencing} → ${online}`,
+      guestSummary,
+    ]);
+    assert.equal(rows.filter(({ partOf }) => partOf === parts.at(-1)?.id).length, 6);
+  });
+
+  it('count the affected guests during an outage', () => {
+    assert.deepEqual(changes(heads(rowsOf(loss.slice(0, 2)))), [
+      timelinePageMessages.guestsDown({ change: `${online} → ${offline}`, count: 1 }),
+    ]);
+    assert.deepEqual(changes(heads(rowsOf(loss.slice(0, 8)))), [
+      timelinePageMessages.guestsRecovered({ change: `${online} → ${fencing}`, count: 1 }),
+    ]);
+  });
+
+  it('are not nested when the page is filtered to a guest', () => {
+    assert.deepEqual(changes(heads(rowsOf(loss, 101))), [nodeSummary, guestSummary]);
+  });
+
+  it('are a problem if a guest stopped unexpectedly', () => {
+    const shown = (...events: FleetEvent[]) =>
+      heads(rowsOf(events)).map(({ cells, problem }) => [cells.change?.text, problem]);
+    const stop = guestEvent(20, 'running', 'stopped');
+    assert.deepEqual(shown(stop), [[stopOnPve3, true]]);
+    assert.deepEqual(shown(task('qmshutdown', 20.1, 101), stop), [[stopOnPve3, false]]);
+    assert.ok(shown(task('stopall', 20.1, null), stop).every(([, problem]) => problem === false));
+    assert.deepEqual(shown(stop, guestEvent(19, 'stopped', 'running')), [
+      [
+        timelinePageMessages.afterDowntime({
+          change: timelinePageMessages.sameStateAgain({ state: runningOn('pve3') }),
+          duration: '1m',
+        }),
+        true,
+      ],
+    ]);
+  });
+
+  it('are not a problem if a task requested the stop during a gap, or a hidden task may have', () => {
+    const isProblem = (events: readonly FleetEvent[], missing: MissingPrivilege[] = []) =>
+      rowsOf(events, null, missing).find(({ cells }) => cells.change?.text === stopOnPve3)?.problem;
+    const seenLate = { ...guestEvent(5, 'running', 'stopped'), afterMs: ago(55) };
+    assert.equal(isProblem([task('qmshutdown', 30, 101), seenLate]), false);
+    assert.equal(isProblem([seenLate]), true);
+    const right = { part: 'tasks', extent: 'all', privilege: 'Sys.Audit', path: '/' } as const;
+    assert.equal(isProblem([seenLate], [right]), false);
+  });
+
+  it('exclude events that are far apart and tasks that change no state', () => {
+    const rows = rowsOf([
+      guestEvent(50, 'running', 'stopped'),
+      guestEvent(20, 'stopped', 'running'),
+      task('vzdump', 19.9, 101),
+      task('qmshutdown', 10, 102),
+    ]);
+    assert.deepEqual(heads(rows), rows);
+  });
+
+  it("open a task's log from its row", () => {
+    const [row] = rowsOf([task('vzdump', 20, 102)]);
+    assert.deepEqual(row?.open, { kind: 'taskLog', id: 'cluster:demo.prod', upid: 'UPID:pve3:vzdump' });
+  });
+});
