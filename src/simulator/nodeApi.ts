@@ -63,7 +63,7 @@ export class NodeApi {
   }
 
   /** Handles a call. Never rejects. */
-  async response(call: ApiCall): Promise<ApiResponse> {
+  async handle(call: ApiCall): Promise<ApiResponse> {
     const { request, method, path, target, fault } = call;
     if (fault?.kind === 'html')
       return { ...json(200, htmlPage, false), contentType: 'text/html; charset=utf-8' };

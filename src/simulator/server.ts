@@ -184,9 +184,9 @@ export class NodeListener {
     }
     const isLost = fault?.kind === 'lostReply' && method !== 'GET';
     const delayMs = latencyMs + (fault?.delayMs ?? (fault?.kind === 'slow' ? defaultSlowMs : 0));
-    void this.#api.response({ request, method, path, target, fault }).then((answer) => {
+    void this.#api.handle({ request, method, path, target, fault }).then((reply) => {
       const waitMs =
-        delayMs + answer.delayMs + (answer.status === 401 ? this.#services.unauthorizedDelayMs : 0);
+        delayMs + reply.delayMs + (reply.status === 401 ? this.#services.unauthorizedDelayMs : 0);
       const send = (): void => {
         if (response.destroyed) return;
         requests.record({
@@ -194,10 +194,10 @@ export class NodeListener {
           endpoint: this.index,
           method,
           path: `${path ?? ''}${target.search}`,
-          status: isLost ? 0 : answer.status,
+          status: isLost ? 0 : reply.status,
         });
         if (isLost) this.#connections.reset(request.socket);
-        else this.#send(request, response, answer, fault);
+        else this.#send(request, response, reply, fault);
       };
       if (waitMs === 0) {
         send();
@@ -226,24 +226,24 @@ export class NodeListener {
     requests.record({ atMs: clock.now(), endpoint: this.index, method: 'GET', path, status });
   }
 
-  #send(request: IncomingMessage, response: ServerResponse, answer: ApiResponse, fault: Fault | null): void {
-    let payload: Buffer = Buffer.from(fault?.kind === 'brokenJson' ? brokenJson(answer.body) : answer.body);
+  #send(request: IncomingMessage, response: ServerResponse, reply: ApiResponse, fault: Fault | null): void {
+    let payload: Buffer = Buffer.from(fault?.kind === 'brokenJson' ? brokenJson(reply.body) : reply.body);
     response.setHeader('Server', 'pve-api-daemon/3.0');
     response.setHeader('Cache-Control', 'max-age=0');
     response.setHeader('Pragma', 'no-cache');
-    if (answer.status !== 200) response.setHeader('Connection', 'close');
-    else response.setHeader('Connection', answer.isProxied ? ['close', 'Keep-Alive'] : 'Keep-Alive');
-    if (payload.length > 0 && answer.contentType !== '')
-      response.setHeader('Content-Type', answer.contentType);
+    if (reply.status !== 200) response.setHeader('Connection', 'close');
+    else response.setHeader('Connection', reply.isProxied ? ['close', 'Keep-Alive'] : 'Keep-Alive');
+    if (payload.length > 0 && reply.contentType !== '')
+      response.setHeader('Content-Type', reply.contentType);
     const acceptsGzip = /\bgzip\b/.test(String(request.headers['accept-encoding'] ?? ''));
     if (acceptsGzip && payload.length > gzipFromBytes) {
       payload = gzipSync(payload, { level: 1 });
       response.setHeader('Content-Encoding', 'gzip');
     }
     response.setHeader('Content-Length', payload.length);
-    response.writeHead(answer.status, answer.reason);
+    response.writeHead(reply.status, reply.reason);
     // A proxied response says "close", but pveproxy keeps the connection open. Node would close it.
-    if (answer.isProxied && answer.status === 200) Object.assign(response, { _last: false });
+    if (reply.isProxied && reply.status === 200) Object.assign(response, { _last: false });
     if (fault?.kind === 'halfBody') {
       response.write(payload.subarray(0, Math.floor(payload.length / 2)), () => request.socket.destroy());
       return;
