@@ -98,7 +98,7 @@ export class NameResolver {
 }
 
 /** Appends a number greater than 1 to a name, and truncates the name so that the result fits the limit. */
-function withSuffix(name: string, number, limit: number): string {
+function withSuffix(name: string, number: number, limit: number): string {
   const suffix = number === 1 ? '' : ` (${number})`;
   return `${[...name]
     .slice(0, limit - suffix.length)

@@ -238,7 +238,7 @@ export class ObjectDiff {
     const ownedTags = (ownership.tags ?? []).map((slug) => `tag:${slug}`);
     const isManualPart = ownership.origin !== 'created' && object.sourceInfo === null;
     if (isManualPart || object.tagUpdatePolicy !== 'always' || object.tags.length === 0)
-      return { changes: [], owned: ownedTags };
+      return { changes: [], ownedTagKeys: ownedTags };
     const before = tagsOf(actual);
     const dropped = [orphanTag, ...ownedTags].filter((key) => !object.tags.includes(key));
     const preserved = before.filter((id) => !dropped.includes(this.#tagKeyOf(id)));

@@ -152,7 +152,7 @@ function unassignment(
       before: label,
       after: null,
       afterText: netboxChangeMessages.noValue(),
-      isLate: false,
+      isDeferred: false,
     })),
   };
 }
@@ -171,6 +171,6 @@ const orphanTagChange: Change = {
     before: null,
     after,
     afterText: after,
-    isLate: false,
+    isDeferred: false,
   })),
 };

@@ -31,7 +31,7 @@ export function disabledSyncModes(query: StageQuery): string[] {
  * Removes the disabled changes from a plan, along with references to objects that are then not created, and the tags
  * and types that only those changes need.
  *
- * @param offIn returns the disabled modes of a cluster
+ * @param disabledModesOf returns the disabled modes of a cluster
  * @param templates keys of the VMs (`vm:prod/900`) that are templates
  */
 export function withoutDisabledModes(

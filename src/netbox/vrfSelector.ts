@@ -48,7 +48,7 @@ export class VrfSelector {
   /**
    * Returns the VRF for an address, or a match that explains why none can be selected.
    *
-   * @param card the address's interface in NetBox
+   * @param nic the address's interface in NetBox
    * @param existing address objects for the same host
    */
   choose(address: DesiredObject, nic: ActualObject | null, existing: readonly ActualObject[]): VrfId | Match {

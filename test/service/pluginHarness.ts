@@ -46,7 +46,7 @@ export class PluginFixture {
   /**
    * Starts an aggregator.
    *
-   * @param known the names of the configured clusters
+   * @param configuredNames the names of the configured clusters
    */
   async open(
     configuredNames: readonly string[],

@@ -18,7 +18,7 @@ const maxBatchSizes = { POST: 100, PATCH: 100, DELETE: 50 } as const;
  * Objects are split across concurrent requests while about this many remain per request. Batches are larger when
  * other kinds are written at the same time, because NetBox is already busy.
  */
-const targetBatchSizes = { alone: 20, beside: 50 } as const;
+const targetBatchSizes = { exclusive: 20, shared: 50 } as const;
 
 /** A batch is one transaction, and proxies in front of NetBox end requests after 30 seconds. */
 const targetDurationMs = 10_000;
@@ -46,7 +46,7 @@ export class BatchWriter {
   /**
    * Returns each object's NetBox ID, or the reason why it was not written. Rejects if NetBox is unreachable.
    *
-   * @param isAlone whether no other kind is written at the same time
+   * @param isExclusive whether no other kind is written at the same time
    */
   async send(
     method: Method,
@@ -56,7 +56,12 @@ export class BatchWriter {
   ): Promise<(number | WriteFailure)[]> {
     const outcome: (number | WriteFailure)[] = [];
     await forEachBounded(
-      this.#batches(method, path, objects, isExclusive ? targetBatchSizes.alone : targetBatchSizes.beside),
+      this.#batches(
+        method,
+        path,
+        objects,
+        isExclusive ? targetBatchSizes.exclusive : targetBatchSizes.shared,
+      ),
       this.#client.maxConcurrency,
       async ({ start, list }) => {
         const startedMs = this.#clock.monotonicMs();
@@ -97,7 +102,7 @@ export class BatchWriter {
       // Permissions apply to the whole kind, so retrying part of the batch is pointless.
       const isForbidden = error.status === 403;
       if (objects.length === 1 || isForbidden)
-        return objects.map(() => ({ why: error.message, isForbidden }));
+        return objects.map(() => ({ message: error.message, isForbidden }));
       const rejected = rejectedObjects(error, objects);
       return rejected.size === 0
         ? this.#bisect(method, path, objects)
@@ -142,10 +147,10 @@ function resultsFor(method: Method, objects: readonly Body[], response: unknown)
     typeof row === 'object' && row !== null && typeof row.id === 'number' ? [row.id as number] : [],
   );
   if (method === 'POST')
-    return objects.map((_object, index) => ids[index] ?? { why: netboxSyncMessages.noResult() });
+    return objects.map((_object, index) => ids[index] ?? { message: netboxSyncMessages.noResult() });
   const known = new Set(ids);
   return objects.map(({ id }) =>
-    known.has(Number(id)) ? Number(id) : { why: netboxSyncMessages.deletedMeanwhile() },
+    known.has(Number(id)) ? Number(id) : { message: netboxSyncMessages.deletedMeanwhile() },
   );
 }
 

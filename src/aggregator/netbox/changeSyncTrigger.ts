@@ -19,7 +19,7 @@ export interface ChangeSyncTriggerOptions {
   /**
    * Starts a sync and returns whether it started.
    *
-   * @param isPictureFresh true if the clusters do not need to be polled again
+   * @param isSnapshotFresh true if the clusters do not need to be polled again
    */
   readonly update: (request: TriggeredRequest, isSnapshotFresh: boolean) => boolean;
 }

@@ -61,7 +61,7 @@ export class SweepRejectedError extends Error {}
 /**
  * Compares Proxmox with NetBox and, unless it is a dry run, writes the difference.
  *
- * @throws NetBoxRunFailure, SweepRefusal
+ * @throws NetBoxRunError, SweepRejectedError
  */
 export async function runNetBoxUpdate(options: RunOptions): Promise<NetBoxReport> {
   const { client, fleet, request, clock, onProgress } = options;
@@ -117,7 +117,7 @@ function planFor({ sweep, subjects }: RunRequest, plan: NetBoxPlan): NetBoxPlan 
  * Runs an action and wraps its error with NetBox's address.
  *
  * @param consequence a sentence to append to the error, or an empty string
- * @throws NetBoxRunFailure
+ * @throws NetBoxRunError
  */
 export async function withNetBoxError<T>(
   client: NetBoxClient,

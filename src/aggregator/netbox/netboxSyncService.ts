@@ -98,8 +98,8 @@ export class NetBoxSyncService implements Disposable {
    * Starts a sync, whose progress and result appear in {@link state}. Resolves when it has finished, even if it
    * failed.
    *
-   * @param isPictureFresh true if the clusters are polled continuously and need no extra poll
-   * @throws NetBoxBusy synchronously, if a sync is already running
+   * @param isSnapshotFresh true if the clusters are polled continuously and need no extra poll
+   * @throws NetBoxBusyError synchronously, if a sync is already running
    */
   update(request: Omit<RunRequest, 'isDryRun'>, isSnapshotFresh = false): Promise<void> {
     const { clock, config, logger } = this.#options;
@@ -166,7 +166,7 @@ export class NetBoxSyncService implements Disposable {
     return this.#withClient((client) => withNetBoxError(client, '', () => readObjects(client, url)));
   }
 
-  /** @throws NetBoxRunFailure also if NetBox's CA file is invalid */
+  /** @throws NetBoxRunError also if NetBox's CA file is invalid */
   async #withClient<T>(work: (client: NetBoxClient) => Promise<T>): Promise<T> {
     let client: NetBoxClient;
     try {

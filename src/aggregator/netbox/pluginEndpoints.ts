@@ -21,8 +21,8 @@ export class SyncOptionsUnreadableError extends Error {}
 /**
  * Returns the plugin's Proxmox endpoints with their effective settings, or `null` if the plugin is not installed.
  *
- * @param withChoices whether to include the overwrite flags and sync modes
- * @throws UnreadChoices if those are requested but not visible, because guessing could overwrite user data
+ * @param withSyncOptions whether to include the overwrite flags and sync modes
+ * @throws SyncOptionsUnreadableError if those are requested but not visible, because guessing could overwrite user data
  */
 export async function readPluginEndpoints(
   client: NetBoxClient,
@@ -57,7 +57,7 @@ export async function readPluginEndpoints(
     marksOrphans: globalSettings.delete_orphans === true,
     features: featuresOf(row, globalSettings),
     settingsError: isRejected ? settings.message : null,
-    ...(withSyncOptions ? { choices: syncOptionsOf(row, globalSettings) } : {}),
+    ...(withSyncOptions ? { syncOptions: syncOptionsOf(row, globalSettings) } : {}),
   }));
 }
 
@@ -100,8 +100,8 @@ export async function endpointsOfClusters(
     );
     return registered.filter(({ id }) => records.some((record) => fieldOf(record, 'endpoint') === id));
   };
-  const endpointsAt = (places: readonly string[]): RegisteredEndpoint[] =>
-    registered.filter(({ addresses }) => addresses.some((address) => places.includes(address)));
+  const endpointsAt = (targets: readonly string[]): RegisteredEndpoint[] =>
+    registered.filter(({ addresses }) => addresses.some((address) => targets.includes(address)));
   const urlsOf = ({ endpoints }: (typeof clusters)[number]): string[] =>
     endpoints.map(({ url }) => addressOf(url));
   const byUrl = new Set(endpointsAt(clusters.flatMap(urlsOf)));

@@ -118,8 +118,8 @@ async function applyMetadata(
       if (target === undefined) invalid.push(pluginRuleMessages.unsupportedKey({ key: field.slice(0, 40) }));
       else if (!existing.has(`${field}:${id}`)) invalid.push(pluginRuleMessages.idNotFound({ field, id }));
       else {
-        const upkeep = target.flag === undefined || overwrite[target.flag] ? 'ifOurs' : 'once';
-        desired.amend(vm.key, { [field]: { value: id, updatePolicy: upkeep, isAuthoritative: true } });
+        const updatePolicy = target.flag === undefined || overwrite[target.flag] ? 'ifOurs' : 'once';
+        desired.amend(vm.key, { [field]: { value: id, updatePolicy, isAuthoritative: true } });
       }
     }
     if (invalid.length > 0)

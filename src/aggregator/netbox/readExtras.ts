@@ -45,8 +45,8 @@ export async function readExtras(
                 type,
                 vmid: Number(id),
                 user: user ?? '',
-                startS: starttime,
-                endS: endtime,
+                startSeconds: starttime,
+                endSeconds: endtime,
                 result: status ?? 'unknown',
               },
             ],
@@ -57,7 +57,7 @@ export async function readExtras(
         id,
         vmid: guest,
         number: jobnum ?? 0,
-        isOff: disable === true,
+        isDisabled: disable === true,
       })) ?? null,
     backupJobs: backupJobs?.map(toBackupJob) ?? null,
   };
@@ -73,7 +73,7 @@ export async function readGuestSnapshots(
     snapshots?.map(({ name, description, snaptime, parent }) => ({
       name,
       description,
-      atS: snaptime,
+      timeSeconds: snaptime,
       parent,
     })) ?? null
   );
@@ -104,5 +104,5 @@ function toStorage(storage: StorageRecord) {
 
 function toBackupJob({ id, enabled, vmid, all, pool, ...job }: BackupJobRecord) {
   const selection = all === true ? ['all'] : (vmid?.split(',') ?? [`pool ${pool ?? ''}`.trim()]);
-  return { ...job, id, isOn: enabled !== false, selection };
+  return { ...job, id, isEnabled: enabled !== false, selection };
 }

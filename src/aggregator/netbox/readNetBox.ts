@@ -47,11 +47,11 @@ class ObjectReader {
   }
 
   async all(kind: NetBoxKind, filter: Filter = []): Promise<void> {
-    const { path, readFields: reads } = kindDefinitions[kind];
+    const { path, readFields } = kindDefinitions[kind];
     try {
       this.#actual.add(
         kind,
-        await this.#client.list(path, [['fields', ['id', ...reads].join(',')], ...filter]),
+        await this.#client.list(path, [['fields', ['id', ...readFields].join(',')], ...filter]),
       );
     } catch (error) {
       if (!(error instanceof NetBoxRejectionError)) throw error;
@@ -186,7 +186,7 @@ function isSyncTagKnown(actual: ActualObjects): boolean {
  * Reads the objects of the synced clusters. NetBox ignores unknown filters and returns the whole list, so each row is
  * evaluated by its own fields.
  *
- * @param wanted the desired objects that follow from the fleet's records alone
+ * @param desired the desired objects that follow from the fleet's records alone
  */
 export async function readMembers(
   client: NetBoxClient,
@@ -314,7 +314,7 @@ export async function readMatchCandidates(
     ),
     ...(['device', 'vm'] as const).flatMap((kind) => {
       const targets = unknown(kind).flatMap(
-        ({ sourceInfo: memory }) => options.mappings.get(memory?.id ?? '') ?? [],
+        ({ sourceInfo }) => options.mappings.get(sourceInfo?.id ?? '') ?? [],
       );
       const names = [
         ...unknown(kind).flatMap(namesOf),

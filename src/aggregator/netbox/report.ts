@@ -86,12 +86,12 @@ function toChange(change: Change, url: string): NetBoxChange {
       const displayed = formatCustomValues(written.after);
       return displayed === '' && change.fields.length > 1
         ? []
-        : [{ field, before: null, after: displayed === '' ? noteOf(change) : displayed }];
+        : [{ field, before: null, after: displayed === '' ? internalFieldLabel(change) : displayed }];
     }),
   };
 }
 
-function noteOf({ kind }: Change): string {
+function internalFieldLabel({ kind }: Change): string {
   return kind === 'cluster' || kind === 'device' || kind === 'vm'
     ? syncReportMessages.sourceInfo()
     : syncReportMessages.ownershipRecord();

@@ -1,7 +1,13 @@
 import type { Clock } from '../../base/clock.ts';
 import { isRecord } from '../../netbox/actual.ts';
 import { isRef } from '../../netbox/desired.ts';
-import { firstRemovedKinds, kindDefinitions, type NetBoxKind, netBoxKinds } from '../../netbox/kinds.ts';
+import {
+  firstRemovedKinds,
+  type KindDefinition,
+  kindDefinitions,
+  type NetBoxKind,
+  netBoxKinds,
+} from '../../netbox/kinds.ts';
 import type { Change, FieldChange, NetBoxPlan, WrittenValue } from '../../netbox/plan.ts';
 import { sourceInfoField } from '../../netbox/sharedObjects.ts';
 import { allSettledOrThrow } from './allSettledOrThrow.ts';
@@ -259,6 +265,6 @@ function hasFields({ fields }: Part): boolean {
 
 /** Returns the relation fields without which an object cannot be written. */
 function neededFields(kind: NetBoxKind): ReadonlySet<string> {
-  const { needs = [] } = kindDefinitions[kind] as { readonly needs?: readonly string[] };
-  return new Set([...needs, 'virtual_machine', 'device', 'cluster', 'assigned_object_id']);
+  const { requiredFields = [] }: KindDefinition = kindDefinitions[kind];
+  return new Set([...requiredFields, 'virtual_machine', 'device', 'cluster', 'assigned_object_id']);
 }

@@ -19,7 +19,7 @@ export class CredentialVault {
   /**
    * Encrypts a text.
    *
-   * @param place the scope that the text is bound to; decryption requires the same value
+   * @param scope the scope that the text is bound to; decryption requires the same value
    */
   seal(text: string, scope: string): string {
     const iv = randomBytes(ivBytes);

@@ -32,7 +32,7 @@ export class NetBoxDeletions {
    * "deleted".
    *
    * @param netboxId ID of the deletion request in NetBox
-   * @throws IntentRefusal if the request still needs approval, or cannot be filed or executed
+   * @throws ChangeRejectedError if the request still needs approval, or cannot be filed or executed
    */
   async execute(netboxId: number, target: DeletionTarget, actor: IntentActor): Promise<DeletionExecution> {
     const { deletions, executor, settings } = this.#options.intent;
@@ -79,7 +79,7 @@ export class NetBoxDeletions {
    * deletion.
    *
    * @returns the ID of the approval request
-   * @throws IntentRefusal
+   * @throws ChangeRejectedError
    */
   markPending(target: DeletionTarget, actor: IntentActor): Promise<number> {
     return this.#fileFor(null, target, actor);
@@ -89,7 +89,7 @@ export class NetBoxDeletions {
    * Withdraws this key's open request after NetBox's own request was rejected or expired, which removes the tag.
    *
    * @returns the ID of the approval request, or `null` if there was none
-   * @throws IntentRefusal
+   * @throws ChangeRejectedError
    */
   async withdraw(target: DeletionTarget, actor: IntentActor): Promise<number | null> {
     const { intent, clusterOf } = this.#options;

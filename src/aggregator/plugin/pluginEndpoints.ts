@@ -87,7 +87,7 @@ export class PluginEndpoints {
     });
   }
 
-  /** @throws RegistrationRefusal `unknown` when there is no such endpoint */
+  /** @throws RegistrationError `unknown` when there is no such endpoint */
   change(id: number, submitted: Partial<PluginProxmox>, registrant: Registrant): Promise<PluginRecord> {
     return this.#enqueue(async () => {
       const existing = (await this.list()).find((record) => record.id === id);

@@ -92,7 +92,7 @@ export class PluginNetBoxRegistration {
   /**
    * Returns the connection settings of the registered NetBox.
    *
-   * @throws RegistrationRefusal if there is none, or its token is unavailable
+   * @throws RegistrationError if there is none, or its token is unavailable
    */
   async resolve(): Promise<ResolvedNetBox> {
     const netbox = await this.registered();

@@ -8,7 +8,7 @@ import { PluginNetBoxRegistration } from './pluginNetBox.ts';
  * Adds the clusters and the NetBox that the plugin registered to a configuration, for CLI commands. The configuration
  * takes precedence.
  *
- * @throws RegistrationRefusal if neither has a usable NetBox
+ * @throws RegistrationError if neither has a usable NetBox
  */
 export async function withRegistered(
   config: ResolvedConfig,

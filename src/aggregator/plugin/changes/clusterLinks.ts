@@ -74,7 +74,7 @@ export class ClusterLinks {
       : [...new Set(first)].filter((key) => others.every((keys) => keys.includes(key)));
   }
 
-  /** Returns the key of a VM's cluster. @throws IntentRefusal unless there is exactly one */
+  /** Returns the key of a VM's cluster. @throws ChangeRejectedError unless there is exactly one */
   clusterOf(vm: NetBoxVm, isNew = false): string {
     const keys = this.candidates(vm, isNew);
     if (keys === null)
@@ -93,7 +93,7 @@ export class ClusterLinks {
     return key;
   }
 
-  /** @throws IntentRefusal unless NetBox has an enabled endpoint of this cluster that allows writes */
+  /** @throws ChangeRejectedError unless NetBox has an enabled endpoint of this cluster that allows writes */
   requireWrites(cluster: string): void {
     const matching = this.#registrations.filter(
       (candidate) => candidate.cluster === cluster && candidate.isEnabled,

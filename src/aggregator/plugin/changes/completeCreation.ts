@@ -20,7 +20,7 @@ const defaultBridge = 'vmbr0';
  * Adds the node, disks and network interfaces of a new guest from NetBox.
  *
  * @param nodes names of the cluster's nodes
- * @throws IntentRefusal when NetBox does not determine the node
+ * @throws ChangeRejectedError when NetBox does not determine the node
  */
 export function completeCreation(
   provided: Readonly<Payload>,

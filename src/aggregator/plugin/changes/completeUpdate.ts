@@ -37,7 +37,7 @@ const payloadFields = {
  * whatever was changed in Proxmox since the last sync.
  *
  * @returns also the guest's complete new notes, when they contain a metadata block
- * @throws IntentRefusal when a changed disk cannot be matched
+ * @throws ChangeRejectedError when a changed disk cannot be matched
  */
 export function completeUpdate(
   provided: Readonly<Payload>,

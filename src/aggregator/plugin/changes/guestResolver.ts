@@ -43,7 +43,7 @@ export interface ChangeSource {
 export interface ResolvedChange {
   readonly diff: IntentDiff;
   readonly cluster: IntentCluster;
-  /** The NetBox objects behind it, or why they could not be read. */
+  /** The NetBox objects behind it, or detail they could not be read. */
   readonly source: ChangeSource | { readonly readError: string };
 }
 
@@ -124,7 +124,7 @@ export class GuestResolver implements Disposable {
   /**
    * Returns the cluster of an operation button, which names an endpoint and a VMID. NetBox must have a VM for that guest there.
    *
-   * @throws IntentRefusal
+   * @throws ChangeRejectedError
    */
   async clusterOfOperation(endpointId: number, vmid: number): Promise<IntentCluster> {
     const registration = this.#options.registrations.find(({ id }) => id === endpointId);
@@ -155,7 +155,7 @@ export class GuestResolver implements Disposable {
    * NetBox's deletion request has a copy of it.
    *
    * @param requestId ID of that request, or `null` for the guest's newest one
-   * @throws IntentRefusal
+   * @throws ChangeRejectedError
    */
   async clusterOfDeletion(target: DeletionTarget, requestId: number | null): Promise<IntentCluster> {
     const netbox = await orReadError(
@@ -177,16 +177,16 @@ export class GuestResolver implements Disposable {
    * Returns the only registered cluster that can match. A cluster that cannot be read, or whose endpoint is disabled,
    * might have the guest and therefore counts as a match.
    *
-   * @param unread the reason why NetBox could not be used
-   * @throws IntentRefusal
+   * @param readError the reason detail NetBox could not be used
+   * @throws ChangeRejectedError
    */
   async resolveWithoutNetBox(hint: GuestHint, readError: string): Promise<IntentCluster> {
     const { registrations, clusterOf } = this.#options;
-    const reject = (why: string, reason = 'guest_ambiguous'): ChangeRejectedError =>
+    const reject = (detail: string, reason = 'guest_ambiguous'): ChangeRejectedError =>
       new ChangeRejectedError(
         409,
         reason,
-        branchChangeMessages.unresolved({ cause: readError, detail: why }),
+        branchChangeMessages.unresolved({ cause: readError, detail: detail }),
       );
     if (hint.vmid === null) throw reject(branchChangeMessages.noVmidGiven());
     const keys = [...new Set(registrations.map(({ cluster }) => cluster))];

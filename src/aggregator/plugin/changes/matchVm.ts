@@ -20,7 +20,7 @@ export function vmidIn({ desired_vmid: desired, payload }: IntentDiff): number |
  * Returns the VM that a change of the apply job was built from, or `null` when there is none. The job sends no NetBox ID, only the
  * VM's name, VMID and values.
  *
- * @throws IntentRefusal when several VMs fit equally
+ * @throws ChangeRejectedError when several VMs fit equally
  */
 export function matchVm(diff: IntentDiff, vms: readonly NetBoxVm[]): NetBoxVm | null {
   const vmid = vmidIn(diff);

@@ -129,11 +129,11 @@ async function withLinks(
 /** Returns the guest that the sync recorded among a VM's custom fields. */
 function syncedGuestOf(customFields: unknown): SyncedGuest | null {
   const vm = { kind: 'vm', id: 0, row: { custom_fields: customFields } } as const;
-  const memory = sourceInfoOf(vm);
-  const [, cluster, vmid] = /^(.+)\/(\d+)$/.exec(memory?.id ?? '') ?? [];
-  return memory === null || cluster === undefined
+  const sourceInfo = sourceInfoOf(vm);
+  const [, cluster, vmid] = /^(.+)\/(\d+)$/.exec(sourceInfo?.id ?? '') ?? [];
+  return sourceInfo === null || cluster === undefined
     ? null
-    : { cluster, vmid: Number(vmid), name: memory.name, uuid: recordedOwnership(vm)?.uuid };
+    : { cluster, vmid: Number(vmid), name: sourceInfo.name, uuid: recordedOwnership(vm)?.uuid };
 }
 
 /** Returns the VMID that NetBox records for a VM. */

@@ -17,7 +17,7 @@ const maxCandidates = 1_000;
  * is skipped, so that the old record is not linked to the new guest.
  *
  * @param reserved VMIDs that other changes are about to use
- * @throws IntentRefusal, or the failure of a request
+ * @throws ChangeRejectedError, or the failure of a request
  */
 export async function reserveVmid(
   cluster: IntentCluster,

@@ -105,7 +105,7 @@ export class PluginChanges implements Disposable {
   /**
    * Applies changes as one run per cluster. A cluster that rejects its changes does not stop the others.
    *
-   * @throws IntentRefusal before anything is changed, if a change cannot be resolved or the only cluster rejects it
+   * @throws ChangeRejectedError before anything is changed, if a change cannot be resolved or the only cluster rejects it
    */
   apply(request: ApplyRequest, waits: boolean, actor: IntentActor): Promise<IntentRun> {
     return this.#withResolver(async (resolver) => {
@@ -132,12 +132,12 @@ export class PluginChanges implements Disposable {
     });
   }
 
-  /** Returns the cluster of an operation button. @throws IntentRefusal */
+  /** Returns the cluster of an operation button. @throws ChangeRejectedError */
   clusterOfOperation(endpointId: number, vmid: number): Promise<IntentCluster> {
     return this.#withResolver((resolver) => resolver.clusterOfOperation(endpointId, vmid));
   }
 
-  /** Returns the cluster of a deletion request in NetBox. @throws IntentRefusal */
+  /** Returns the cluster of a deletion request in NetBox. @throws ChangeRejectedError */
   clusterOfDeletion(target: DeletionTarget, requestId: number | null): Promise<IntentCluster> {
     return this.#withResolver((resolver) => resolver.clusterOfDeletion(target, requestId));
   }

@@ -45,7 +45,7 @@ const hostKeyFamilies: readonly ServerHostKeyAlgorithm[][] = [
  * Logs in, runs `work` and closes the connection. Credentials are sent only after the server has presented the pinned host key.
  *
  * @param signal ends the session; it must carry a deadline
- * @throws SshFailure
+ * @throws SshError
  */
 export async function withSshSession<T>(
   target: SshTarget,

@@ -19,23 +19,23 @@ export interface JobLockOptions<State> {
 }
 
 /** The client of a locked NetBox, and the state that was collected under the lock. */
-export interface JobSession<Memory> {
+export interface JobSession<State> {
   readonly client: NetBoxClient;
-  readonly state: Memory;
+  readonly state: State;
 }
 
 /**
  * Keeps a NetBox locked between the stages of a job, and grants it to one stage at a time. A sync in between would
  * write the changes that the next stage has already planned, creating duplicates.
  */
-export class JobLock<Memory> implements Disposable {
-  readonly #options: JobLockOptions<Memory>;
-  #session: (JobSession<Memory> & { readonly sessionKey: string; readonly lock: Disposable }) | null = null;
+export class JobLock<State> implements Disposable {
+  readonly #options: JobLockOptions<State>;
+  #session: (JobSession<State> & { readonly sessionKey: string; readonly lock: Disposable }) | null = null;
   #isTaken = false;
   #isOutdated = false;
   #expiryTimer: Disposable | null = null;
 
-  constructor(options: JobLockOptions<Memory>) {
+  constructor(options: JobLockOptions<State>) {
     this.#options = options;
   }
 
@@ -50,7 +50,7 @@ export class JobLock<Memory> implements Disposable {
     branch: string | null,
     onWaiting: () => void,
     signal: AbortSignal,
-  ): Promise<JobSession<Memory>> {
+  ): Promise<JobSession<State>> {
     const { clock } = this.#options;
     const untilMs = clock.monotonicMs() + lockWaitMs;
     for (;;) {
@@ -91,7 +91,7 @@ export class JobLock<Memory> implements Disposable {
     this.#session = null;
   }
 
-  #tryAcquire(netbox: ResolvedNetBox, branch: string | null): JobSession<Memory> | null {
+  #tryAcquire(netbox: ResolvedNetBox, branch: string | null): JobSession<State> | null {
     const { clock, openClient, createState } = this.#options;
     const sessionKey = JSON.stringify([netbox.url, netbox.token, netbox.verifyTls, branch]);
     if (this.#session?.sessionKey === sessionKey && !this.#isOutdated) return this.#session;

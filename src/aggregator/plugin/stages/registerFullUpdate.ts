@@ -76,7 +76,7 @@ async function stageRequests(
   // The scheduler sends no flags, and the plugin's settings apply then.
   const usesSettings = !Object.keys(query).some((name) => /^(overwrite|sync_mode)_/.test(name));
   const scope = usesSettings ? { clusters: targets.map(({ cluster }) => cluster), stages: stageOrder } : null;
-  const common = { scope, choice: null, job: randomUUID(), startedBy: identityOf(request).actor };
+  const common = { scope, selection: null, job: randomUUID(), startedBy: identityOf(request).actor };
   return targets.flatMap((target) =>
     stageOrder.map((stage) => ({
       ...target,

@@ -41,7 +41,7 @@ export function registerObjectSync(registrar: RouteRegistrar, plugin: Plugin): v
       const stageRequest = {
         ...target,
         stage: 'devices' as const,
-        choice: { name: JSON.stringify([kind, requested]), object, isWanted: isPart[kind] },
+        selection: { name: JSON.stringify([kind, requested]), object, isSelected: isPart[kind] },
         startedBy: identityOf(request).actor,
       };
       const result = await plugin.stages

@@ -14,7 +14,7 @@ export function resultOf(outcome: WriteOutcome, warnings: readonly string[]): St
     updated: count('update'),
     deleted: count('remove'),
     failed: outcome.failed.map(
-      ({ change, message: why }) => `${kindDefinitions[change.kind].noun} ${change.label}: ${why}`,
+      ({ change, message }) => `${kindDefinitions[change.kind].noun} ${change.label}: ${message}`,
     ),
     hasFailed: hasFailed(outcome),
     warnings,

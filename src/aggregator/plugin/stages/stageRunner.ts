@@ -116,7 +116,7 @@ export class StageRunner implements Disposable {
   /**
    * Runs one stage.
    *
-   * @throws ClusterFailure if the cluster cannot be read
+   * @throws ClusterUnavailableError if the cluster cannot be read
    * @throws Error with a user-facing message if NetBox is unreachable
    */
   async run(
@@ -157,7 +157,7 @@ export class StageRunner implements Disposable {
   /**
    * Compares the request's cluster with NetBox and writes nothing.
    *
-   * @throws ClusterFailure when the cluster cannot be read
+   * @throws ClusterUnavailableError when the cluster cannot be read
    */
   async preview(request: StageRequest, signal: AbortSignal): Promise<ClusterPreview> {
     const session = await this.#jobLock.acquire(request.netbox, request.branch, () => undefined, signal);

@@ -39,7 +39,7 @@ export async function stageTargets(
     cluster,
     registered,
     branch: query.netbox_branch_schema_id || null,
-    off: disabledSyncModes(query),
+    disabledModes: disabledSyncModes(query),
     job: query.run_id || null,
     netbox: {
       ...netbox,

@@ -24,7 +24,7 @@ const storage = {
 };
 const backupJob = {
   id: 'backup-1',
-  isOn: true,
+  isEnabled: true,
   schedule: '21:00',
   storage: 'nas',
   node: null,
@@ -74,7 +74,9 @@ const extras: ClusterExtras = {
   backupJobs: [backupJob],
 };
 /** Proxmox ends a description with a line break. */
-const snapshots = [{ name: 'before-upgrade', description: 'kernel 6.8\n', atS: 1_790_000_000, parent: null }];
+const snapshots = [
+  { name: 'before-upgrade', description: 'kernel 6.8\n', timeSeconds: 1_790_000_000, parent: null },
+];
 
 const withRecords = (more: Partial<ClusterExtras> = {}, parts: object = { snapshots }) => ({
   ...registeredFleet({ 101: { name: 'web', parts } }),

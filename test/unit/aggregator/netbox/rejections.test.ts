@@ -79,15 +79,15 @@ describe('a sync with a NetBox that fails or rejects requests', function () {
   const failures = {
     'an error': {
       body: '{"error":"index row size exceeds maximum","exception":"OperationalError","netbox_version":"4.7.3"}',
-      why: 'index row size exceeds maximum',
+      message: 'index row size exceeds maximum',
     },
     'a traceback page': {
       headers: { 'content-type': 'text/html' },
       body: '<!DOCTYPE html><html><head><title>IntegrityError at /api/</title></head><pre>Traceback</pre></html>',
-      why: netboxSyncMessages.serverError({ title: ' ("IntegrityError at /api/")' }),
+      message: netboxSyncMessages.serverError({ title: ' ("IntegrityError at /api/")' }),
     },
   };
-  for (const [what, { why, ...answer }] of Object.entries(failures))
+  for (const [what, { message, ...answer }] of Object.entries(failures))
     it(`writes everything except the object that causes ${what}`, async () => {
       interfere(({ method, path, body }) =>
         method === 'POST' && path === vms && JSON.stringify(body).includes('guest-103')
@@ -96,7 +96,7 @@ describe('a sync with a NetBox that fails or rejects requests', function () {
       );
       const { outcome } = await update(netbox, fleetOf({ guests }));
       const [rejected] = outcome?.failed ?? [];
-      assert.deepEqual([rejected?.change.key, rejected?.message], ['vm:prod/103', why]);
+      assert.deepEqual([rejected?.change.key, rejected?.message], ['vm:prod/103', message]);
       assert.deepEqual(
         (await netbox.all(vms)).map(({ name }) => name),
         ['guest-101', 'guest-102', 'guest-104'],
@@ -112,7 +112,7 @@ describe('a sync with a NetBox that fails or rejects requests', function () {
     );
     const { outcome } = await update(netbox, fleetOf({ guests }));
     assert.deepEqual(
-      [...new Set(outcome?.failed.map(({ change, message: why }) => `${change.kind}: ${why}`))],
+      [...new Set(outcome?.failed.map(({ change, message }) => `${change.kind}: ${message}`))],
       ['disk: You do not have permission to perform this action.'],
     );
     assert.equal((await netbox.all('/virtualization/interfaces/')).length, 4);
@@ -130,7 +130,7 @@ describe('a sync with a NetBox that fails or rejects requests', function () {
     );
     const { outcome } = await update(netbox, fleetOf({ guests }));
     assert.deepEqual(
-      outcome?.failed.slice(0, 4).map(({ change, message: why }) => `${change.label}: ${why}`),
+      outcome?.failed.slice(0, 4).map(({ change, message }) => `${change.label}: ${message}`),
       [
         'proxbox: You do not have permission to perform this action.',
         'proxmox_vm_id: You do not have permission to perform this action.',
@@ -156,7 +156,7 @@ describe('a sync with a NetBox that fails or rejects requests', function () {
       fleetOf({ guests: { ...guests, 101: { parts: { disks: [] } } } }),
     );
     assert.deepEqual(
-      outcome?.failed.map(({ change, message: why }) => `${change.label} ${why}`),
+      outcome?.failed.map(({ change, message }) => `${change.label} ${message}`),
       [
         `guest-101 scsi0 ${netboxSyncMessages.removalFailed({ reason: 'You do not have permission to perform this action.' })}`,
       ],

@@ -19,7 +19,7 @@ const slugsOf = (row: Record<string, unknown>): string[] =>
   (row.tags as { slug: string }[]).map(({ slug }) => slug).sort();
 
 const failuresOf = (outcome: WriteOutcome | null): string[] =>
-  (outcome?.failed ?? []).map(({ change, message: why }) => `${change.label}: ${why}`);
+  (outcome?.failed ?? []).map(({ change, message }) => `${change.label}: ${message}`);
 
 for (const [target, start] of places())
   describe(`a sync to ${target}`, function () {
@@ -280,7 +280,7 @@ for (const [target, start] of places())
     it('reports the object that NetBox rejected, and writes the rest', async () => {
       const fleet = fleetOf({ guests: { 101: { maxMemoryBytes: 2 ** 60 }, 102: {}, 103: {} } });
       const { outcome } = await update(netbox, fleet);
-      const rejected = outcome?.failed.map(({ change, message: why }) => [change.key, why]) ?? [];
+      const rejected = outcome?.failed.map(({ change, message }) => [change.key, message]) ?? [];
       assert.match(String(rejected.find(([key]) => key === 'vm:prod/101')?.[1]), /^memory: /);
       assert.deepEqual((await netbox.all(vms)).map(({ name }) => name).sort(), ['guest-102', 'guest-103']);
       const repaired = await update(netbox, fleetOf({ guests: { 101: {}, 102: {}, 103: {} } }));

@@ -140,7 +140,7 @@ describe('an ambiguous or unavailable VLAN', () => {
     const { plan, outcome } = await update(netbox, tagged({ 101: 20 }), { sites });
     return [
       ...plan.problems.map(({ label, text }) => `${label} ${text}`),
-      ...(outcome?.failed ?? []).map(({ change, message: why }) => `${change.label}: ${why}`),
+      ...(outcome?.failed ?? []).map(({ change, message }) => `${change.label}: ${message}`),
     ];
   };
 

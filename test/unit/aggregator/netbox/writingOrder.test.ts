@@ -17,7 +17,13 @@ function creation(kind: NetBoxKind, ...named: NetBoxKind[]): Change {
     subject: null,
     label: kind,
     reason: netboxChangeMessages.notInNetBox(),
-    fields: named.map((ref) => ({ field: ref, before: null, after: { ref }, afterText: ref, isLate: false })),
+    fields: named.map((ref) => ({
+      field: ref,
+      before: null,
+      after: { ref },
+      afterText: ref,
+      isDeferred: false,
+    })),
   };
 }
 
@@ -47,7 +53,7 @@ function write(changes = defaultChanges) {
     await turn();
     return [...inFlight.keys()].sort();
   };
-  return { whole: completion, end };
+  return { completion, end };
 }
 
 describe('the write order for NetBox', () => {
@@ -87,7 +93,7 @@ describe('the write order for NetBox', () => {
   });
 
   it('starts nothing after a failure, and rejects once the running work has finished', async () => {
-    const { whole: completion, end } = write();
+    const { completion, end } = write();
     const errors: unknown[] = [];
     completion.catch((error: unknown) => errors.push(error));
     const failure = new Error('no answer');

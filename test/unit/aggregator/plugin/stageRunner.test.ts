@@ -46,12 +46,16 @@ describe("the stages of a plugin job that is not in NetBox's job list", () => {
     await netbox.stop();
   });
 
-  const run = async (cluster: string, own = stages, choice: StageSelection | null = null): Promise<void> => {
+  const run = async (
+    cluster: string,
+    stageNames = stages,
+    selection: StageSelection | null = null,
+  ): Promise<void> => {
     const { url, token } = netbox;
     const target = { ...netboxConfigSchema.parse({ url, token }), token };
     const registered = new Map(Object.keys(fleets).map((key) => [key, null]));
-    const request = { cluster, registered, netbox: target, branch: null, off: [], choice };
-    for (const stage of own) {
+    const request = { cluster, registered, netbox: target, branch: null, disabledModes: [], selection };
+    for (const stage of stageNames) {
       const signal = new AbortController().signal;
       const { failed } = await runner.run(
         { ...request, stage, job: null, startedBy: 'netbox' },
@@ -132,12 +136,12 @@ describe("the stages of a plugin job that is not in NetBox's job list", () => {
 
   it('create no duplicates if a single object is synced between two stages', async () => {
     await run('east', stages.slice(0, 3));
-    const whole: StageSelection = {
+    const singleVm: StageSelection = {
       name: 'one',
       object: null,
       isSelected: ({ subject }) => subject === 'vm:east/101',
     };
-    await run('east', ['virtual-machines'], whole);
+    await run('east', ['virtual-machines'], singleVm);
     await run('east', stages.slice(3));
     assert.equal((await netbox.all('/dcim/mac-addresses/')).length, 1);
   });

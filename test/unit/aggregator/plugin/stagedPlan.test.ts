@@ -6,8 +6,8 @@ import type { NetBoxKind } from '../../../../src/netbox/kinds.ts';
 import { netboxChangeMessages } from '../../../../src/netbox/netboxChangeMessages.ts';
 import type { Change, FieldChange, NetBoxPlan } from '../../../../src/netbox/plan.ts';
 
-function field(name: string, after: FieldChange['after'], isLate = false): FieldChange {
-  return { field: name, before: null, after, afterText: '', isDeferred: isLate };
+function field(name: string, after: FieldChange['after'], isDeferred = false): FieldChange {
+  return { field: name, before: null, after, afterText: '', isDeferred };
 }
 
 function created(kind: NetBoxKind, key: string, ...fields: FieldChange[]): Change {
