@@ -11,7 +11,7 @@ export const toneRank: Readonly<Record<Tone, number>> = {
   unknown: 5,
   warn: 4,
   held: 3,
-  pendingResources: 2,
+  busy: 2,
   ok: 1,
   calm: 0,
   off: 0,

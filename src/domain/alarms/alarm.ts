@@ -82,7 +82,7 @@ type TextFields = Pick<Alarm, 'code' | 'params' | 'condition' | 'impact' | 'impa
 
 /** The fields that an alarm rule provides. All others have defaults. */
 export interface AlarmDetails
-  extends Pick<Alarm, 'kind' | 'tone' | 'icon' | 'meaning' | 'nextStep'>,
+  extends Pick<Alarm, 'kind' | 'tone' | 'icon' | 'explanation' | 'nextStep'>,
     Partial<Omit<Alarm, keyof TextFields | 'kind' | 'tone' | 'icon' | 'explanation' | 'nextStep'>> {
   readonly condition: StateLabel;
   readonly impact?: StateLabel | null;

@@ -49,7 +49,7 @@ const definitions = {
   quorumLost: { isTimedLocally: true, scope: 'cluster', notification: { kind: 'quorum', settleMs: 2_000 } },
   // What happens to the guests is known only once the node behind the split counts as lost.
   splitView: { isTimedLocally: true, scope: 'cluster', notification: { kind: 'quorum', settleMs: 15_000 } },
-  isNodeOffline: { hasGuestsDown: true, notification: { kind: 'node', settleMs: 5_000 } },
+  nodeLost: { hasGuestsDown: true, notification: { kind: 'node', settleMs: 5_000 } },
   nodeFailing: { isTimedLocally: true, notification: { kind: 'node', settleMs: 15_000 } },
   unreachable: {
     isTimedLocally: true,

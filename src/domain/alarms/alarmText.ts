@@ -26,12 +26,12 @@ export function rowHeadline(alarm: Alarm, nowMs: number): string {
 
 /** Formats the headline with an elapsed time that is already formatted. */
 export function headlineWithAge(alarm: Alarm, age: string): string {
-  const { condition: what, timedCondition: timedWhat } = alarm;
+  const { condition, timedCondition } = alarm;
   return buildHeadline(
     alarm,
-    timedWhat === undefined
-      ? alarmMessages.withAge({ condition: what, age })
-      : formatTimedText(timedWhat, age),
+    timedCondition === undefined
+      ? alarmMessages.withAge({ condition, age })
+      : formatTimedText(timedCondition, age),
   );
 }
 
@@ -63,7 +63,7 @@ export function mergeLeadingAlarms(
   const guests = related.flatMap((alarm) => alarm.guests);
   const impact =
     guests.length === 0 ? first.impactMessage : alarmMessages.guestsDown.message({ count: guests.length });
-  const { timedCondition: _timedWhat, mayBeOlder: _mayBeOlder, ...common } = first;
+  const { timedCondition: _timedCondition, mayBeOlder: _mayBeOlder, ...common } = first;
   return {
     alarm: {
       ...common,
@@ -81,9 +81,9 @@ export function staticHeadline(alarm: Alarm): string {
   return buildHeadline(alarm, alarm.condition);
 }
 
-function buildHeadline({ subject, impact: cost }: Alarm, condition: string): string {
+function buildHeadline({ subject, impact }: Alarm, condition: string): string {
   const headline = subject === null ? condition : alarmMessages.withSubject({ subject, condition });
-  return cost === null ? headline : alarmMessages.withImpact({ headline, impact: cost });
+  return impact === null ? headline : alarmMessages.withImpact({ headline, impact });
 }
 
 /** Returns the milliseconds until the headline must be updated; `null` if it has no elapsed time. */

@@ -31,13 +31,13 @@ const lastQuorumImpacts = {
 
 /** Returns the alarm for a cluster whose data is stale, was never loaded, or lacks the quorum status. */
 export function connectivityAlarms(input: AlarmContext): Alarm[] {
-  const { lastKnown, hasCurrentQuorumFailure: badQuorumIsCurrent } = input.context;
+  const { lastKnown, hasCurrentQuorumFailure } = input.context;
   const { record, connection } = input.entry;
   // Polling is paused on purpose, so the data is not missing.
   if (connection.connection.state.kind === 'idle') return [];
   const failure = connectionFailure(connection, input.nowMs);
   if (failure !== null) return [unreachableAlarm(input, failure, true)];
-  if (lastKnown === null || lastKnown === 'noQuorum' || badQuorumIsCurrent) return [];
+  if (lastKnown === null || lastKnown === 'noQuorum' || hasCurrentQuorumFailure) return [];
   if (lastKnown === 'quorumUnknown') return [quorumUnknownAlarm(input)];
   const { error, consecutiveFailures } = record.freshness;
   const isFirstRead = lastKnown === 'neverRead' && error === null && consecutiveFailures === 0;
@@ -50,7 +50,7 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
   const { readAtMs, freshness } = context;
   const { record, connection } = entry;
   const dataAgeNote = readAtMs === null ? '' : messages.dataFrom({ time: formatTime(readAtMs) });
-  const common = { cost: unknownGuestsImpact(input) ?? lastQuorumImpacts[record.quorum.state] };
+  const common = { impact: unknownGuestsImpact(input) ?? lastQuorumImpacts[record.quorum.state] };
   if (error === null)
     return clusterAlarm(entry, {
       ...common,
@@ -63,12 +63,12 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
       nextStep: freshness.nextStep ?? '',
       actions: [testButton(connection)],
     });
-  const {
-    summary: what,
-    cause: why,
-    nextStep: next,
-    buttons,
-  } = explain(error, connection, nowMs, isServerFailure ? undefined : record.name);
+  const { summary, cause, nextStep, buttons } = explain(
+    error,
+    connection,
+    nowMs,
+    isServerFailure ? undefined : record.name,
+  );
   const isRejected = isRejection(error.code);
   const state = failureState(error, null, nowMs);
   return clusterAlarm(entry, {
@@ -81,13 +81,13 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
     sinceMs: isRejected ? null : (readAtMs ?? failedSinceMs(input)),
     explanation: [
       isServerFailure || isRejected ? '' : describeFailingAddresses(record),
-      what,
-      why ?? '',
+      summary,
+      cause ?? '',
       dataAgeNote,
     ]
       .filter((part) => part !== '')
       .join(' '),
-    nextStep: next,
+    nextStep,
     actions: buttons,
   });
 }
@@ -145,12 +145,7 @@ function connectionFailure({ connection: { state } }: ModelConnection, nowMs: nu
 const haSections = ['status', 'haStatus', 'haResources'] as const;
 
 /** Returns the alarm for missing data about nodes and HA resources. A single failed poll is ignored. */
-export function incompleteDataAlarms({
-  source,
-  entry,
-  hasOfflineNodes: hasLostNodes,
-  nowMs,
-}: AlarmContext): Alarm[] {
+export function incompleteDataAlarms({ source, entry, hasOfflineNodes, nowMs }: AlarmContext): Alarm[] {
   const { record, connection } = entry;
   const serverMs = nowMs - source.clockOffsetMs(connection.id);
   const missing = haSections.flatMap((name) => {
@@ -160,7 +155,7 @@ export function incompleteDataAlarms({
       : describeMissingSections(record, [name]);
   });
   // Resources on an offline node are unknown for that reason, and the node has its own alarm.
-  const unknown = hasLostNodes ? 0 : source.index(entry.id).tallies.ha.count('unknown');
+  const unknown = hasOfflineNodes ? 0 : source.index(entry.id).tallies.ha.count('unknown');
   if (missing.length === 0 && unknown === 0) return [];
   return [
     clusterAlarm(entry, {
@@ -182,7 +177,7 @@ export function connectionAlarm(connection: ModelConnection, nowMs: number): Ala
   const id = `connection:${connection.id}`;
   const common = {
     id: `connection ${id}`,
-    about: id,
+    recordId: id,
     connectionId: connection.id,
     clusterId: null,
     guests: [],

@@ -44,7 +44,7 @@ function isExpected(node: ClusterNode, outage: NodeOutage): boolean {
 function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, outage: NodeOutage): Alarm {
   const { source, entry, nowMs } = input;
   const affected = offlineNodeGuests(input, [node.name]);
-  const { down, unknownCount: unsure, moved } = affected;
+  const { down, unknownCount, moved } = affected;
   const mayBeOlder = node.lostSinceMs !== null && !isOutageStartKnown(node);
   return clusterAlarm(entry, {
     kind: 'nodeLost',
@@ -58,7 +58,7 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
       : {}),
     sinceMs:
       node.lostSinceMs === null ? outage.seenMs : source.toLocalTime(entry.connection.id, node.lostSinceMs),
-    impact: describeImpact(down.length, unsure, isListKnown(source, entry)),
+    impact: describeImpact(down.length, unknownCount, isListKnown(source, entry)),
     explanation: describeRecovery(affected, nowMs),
     nextStep: stateMessages.checkPowerAndNetwork(),
     guests: down.map(({ id: guestId, label, name }) => ({ id: guestId, label, name })),

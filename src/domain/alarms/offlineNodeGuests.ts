@@ -38,7 +38,7 @@ export function offlineNodeGuests(
       ...movedFrom(source, node, outage),
     };
   });
-  const sum = (field: 'unsure' | 'all' | 'running'): number =>
+  const sum = (field: 'unknownCount' | 'all' | 'running'): number =>
     nodes.reduce((count, node) => count + node[field], 0);
   const resources = nodes.flatMap((node) => node.resources);
   const remaining = nodes.flatMap((node) => node.down).sort(byVmid);
@@ -62,7 +62,7 @@ export function offlineNodeGuests(
       'fail',
     ),
     unmanaged: remaining.filter(({ isManaged }) => !isManaged).map(({ name }) => name),
-    unknownCount: sum('unsure'),
+    unknownCount: sum('unknownCount'),
     moved: { all: sum('all'), running: sum('running'), starting: starting.length },
     // Only the latest time holds for all nodes.
     recoveryAtMs: recoveries.length === 0 ? null : Math.max(...recoveries),
@@ -88,9 +88,9 @@ function resourcesOn(
 ): HaResource[] {
   return [...source.index(entry.id).resourcesOn(node.name)].flatMap((item) => {
     const resource = source.resource(item);
-    const ran =
+    const wasRunning =
       resource?.vmid == null ? false : outage.runningGuests.has(source.guestId(entry.id, resource.vmid));
-    return resource !== undefined && (ran || isRecoverable(resource)) ? [resource] : [];
+    return resource !== undefined && (wasRunning || isRecoverable(resource)) ? [resource] : [];
   });
 }
 
@@ -101,9 +101,9 @@ function resourcesOn(
 function movedFrom(
   source: AlarmSource,
   node: ClusterNode,
-  { runningGuests: ran }: NodeOutage,
+  { runningGuests }: NodeOutage,
 ): { readonly all: number; readonly running: number; readonly starting: readonly DownGuest[] } {
-  const moved = [...ran].filter((id) => nodeOf(source, id) !== node.name);
+  const moved = [...runningGuests].filter((id) => nodeOf(source, id) !== node.name);
   const starting: DownGuest[] = [];
   let running = 0;
   for (const id of moved) {

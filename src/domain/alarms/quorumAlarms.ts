@@ -41,7 +41,7 @@ function splitAlarm(input: AlarmContext): Alarm {
   const common = {
     ...fieldsFromState(context.quorum),
     kind: 'splitView',
-    what: messages.partitioned,
+    condition: messages.partitioned,
   } as const;
   if (minority.length === 0 || majority.length === 0) return clusterAlarm(entry, common);
   return clusterAlarm(entry, {
@@ -209,7 +209,7 @@ function haGuests(source: AlarmContext['source'], clusterId: string): AlarmGuest
 }
 
 /** Returns alarms for votes that are missing while the cluster still has quorum. */
-export function voteAlarms({ entry, context, hasOfflineNodes: hasLostNodes }: AlarmContext): Alarm[] {
+export function voteAlarms({ entry, context, hasOfflineNodes }: AlarmContext): Alarm[] {
   const { quorum, device } = context;
   const { margin, state, votes, expectedVotes } = entry.record.quorum;
   const alarms: Alarm[] = [];
@@ -223,7 +223,7 @@ export function voteAlarms({ entry, context, hasOfflineNodes: hasLostNodes }: Al
       }),
     );
   // An offline node or a disconnected device already has its own alarm.
-  if (state === 'quorate' && quorum.tone === 'warn' && alarms.length === 0 && !hasLostNodes)
+  if (state === 'quorate' && quorum.tone === 'warn' && alarms.length === 0 && !hasOfflineNodes)
     alarms.push(
       clusterAlarm(entry, {
         ...fieldsFromState(quorum),

@@ -127,9 +127,9 @@ const placementFindings: ReadonlySet<FindingCode> = new Set([
 ]);
 
 /** Returns the alarm for a cluster that cannot tolerate a node failure. It is suppressed while a node is offline. */
-function failureToleranceAlarms({ source, entry, hasOfflineNodes: hasLostNodes }: AlarmContext): Alarm[] {
+function failureToleranceAlarms({ source, entry, hasOfflineNodes }: AlarmContext): Alarm[] {
   const tolerance = source.failureTolerance(entry.id);
-  if (tolerance === undefined || !isProblemTone(tolerance.tone) || hasLostNodes) return [];
+  if (tolerance === undefined || !isProblemTone(tolerance.tone) || hasOfflineNodes) return [];
   if (entry.record.fencing.state === 'disarmed' || entry.record.fencing.state === 'disarming') return [];
   return [
     clusterAlarm(entry, {

@@ -227,8 +227,8 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
   }
 
   /** Stores the NetBox data reported by a connection's server, by fleet id. */
-  setNetBox(connectionId: string, notes: ReadonlyMap<string, NetBoxStatus>): void {
-    this.#publishChanged(this.#results.setNetBox(connectionId, notes));
+  setNetBox(connectionId: string, statuses: ReadonlyMap<string, NetBoxStatus>): void {
+    this.#publishChanged(this.#results.setNetBox(connectionId, statuses));
   }
 
   /** Returns the user's permissions on a connection's server; `undefined` until they are reported. */

@@ -95,15 +95,15 @@ export class BackgroundResults {
   }
 
   /** Replaces the NetBox data of a connection, and returns the ids whose data changed. */
-  setNetBox(connectionId: string, notes: ReadonlyMap<string, NetBoxStatus>): string[] {
+  setNetBox(connectionId: string, statuses: ReadonlyMap<string, NetBoxStatus>): string[] {
     const belongsToConnection = (id: string): boolean =>
       id.slice(id.indexOf(':') + 1).startsWith(`${connectionId}.`);
-    const dropped = [...this.#netbox.keys()].filter((id) => belongsToConnection(id) && !notes.has(id));
+    const dropped = [...this.#netbox.keys()].filter((id) => belongsToConnection(id) && !statuses.has(id));
     for (const id of dropped) this.#netbox.delete(id);
-    const changed = [...notes].filter(
-      ([id, note]) => JSON.stringify(this.#netbox.get(id)) !== JSON.stringify(note),
+    const changed = [...statuses].filter(
+      ([id, status]) => JSON.stringify(this.#netbox.get(id)) !== JSON.stringify(status),
     );
-    for (const [id, note] of changed) this.#netbox.set(id, note);
+    for (const [id, status] of changed) this.#netbox.set(id, status);
     return [...dropped, ...changed.map(([id]) => id)];
   }
 
@@ -115,12 +115,12 @@ export class BackgroundResults {
   /** Stores the user's permissions, and returns whether they changed. */
   setPermissions(
     connectionId: string,
-    { connectionName, clusterNameOf: nameCluster, supportsChanges: isOffered, me }: WritePermissions,
+    { connectionName, clusterNameOf, supportsChanges, me }: WritePermissions,
   ): boolean {
     const permissions = {
       connectionName,
-      clusterNameOf: nameCluster,
-      isOffered,
+      clusterNameOf,
+      supportsChanges,
       me:
         me === null
           ? null

@@ -71,9 +71,9 @@ export class ClusterIndex {
 
   /** Counts the HA resources that a drain of the node must wait for; `null` if the state of any was not reported. */
   pendingResourcesOn(node: string): number | null {
-    const links = [...this.resourcesOn(node)].map((id) => this.#fields.get(id));
-    if (links.some((fields) => fields?.isBusy === null)) return null;
-    return links.filter((fields) => fields?.isBusy === true).length;
+    const resources = [...this.resourcesOn(node)].map((id) => this.#fields.get(id));
+    if (resources.some((fields) => fields?.isBusy === null)) return null;
+    return resources.filter((fields) => fields?.isBusy === true).length;
   }
 
   guestsOn(node: string): ReadonlySet<string> {

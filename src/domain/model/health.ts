@@ -160,7 +160,7 @@ export class Tally {
     unknown: 0,
     warn: 0,
     held: 0,
-    pendingResources: 0,
+    busy: 0,
     ok: 0,
     calm: 0,
     off: 0,
@@ -185,8 +185,11 @@ export class Tally {
   /** The categories with their counts, most severe first. */
   get categories(): readonly { readonly category: string; readonly tone: Tone; readonly count: number }[] {
     return [...this.#categories]
-      .map(([category, { tone, count }]) => ({ word: category, tone, count }))
-      .sort((a, b) => toneRank[b.tone] - toneRank[a.tone] || b.count - a.count || (a.word < b.word ? -1 : 1));
+      .map(([category, { tone, count }]) => ({ category, tone, count }))
+      .sort(
+        (a, b) =>
+          toneRank[b.tone] - toneRank[a.tone] || b.count - a.count || (a.category < b.category ? -1 : 1),
+      );
   }
 
   add(health: Health): void {

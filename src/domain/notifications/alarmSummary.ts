@@ -44,19 +44,19 @@ export function alarmSummary(model: FleetModel): string {
 
 /** Formats the explanation of an alarm without its condition, which the status bar and the row already show. */
 function explanationOf(model: FleetModel, alarm: Alarm): string {
-  const { subject, explanation: meaning } = alarm;
-  const place = alarmSourceName(model, alarm);
-  const explanation = plainText(meaning, maxExplanationLength);
+  const { subject } = alarm;
+  const cluster = alarmSourceName(model, alarm);
+  const explanation = plainText(alarm.explanation, maxExplanationLength);
   return subject !== null && model.clusters().length > 1
-    ? notificationMessages.briefInCluster({ subject, cluster: place, explanation })
-    : notificationMessages.brief({ subject: subject ?? place, explanation });
+    ? notificationMessages.briefInCluster({ subject, cluster, explanation })
+    : notificationMessages.brief({ subject: subject ?? cluster, explanation });
 }
 
 /** Lists the affected guests if there is room and the alarm does not name them. An offline node's explanation always does. */
-function affectedGuestsText({ kind, explanation: meaning, guests, namesAllGuests }: Alarm): string {
+function affectedGuestsText({ kind, explanation, guests, namesAllGuests }: Alarm): string {
   if (
     kind === 'nodeLost' ||
-    meaning.length > maxLengthWithGuests ||
+    explanation.length > maxLengthWithGuests ||
     guests.length === 0 ||
     namesAllGuests === true
   )

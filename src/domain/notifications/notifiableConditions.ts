@@ -23,13 +23,13 @@ export function notifiableConditions(
     if (transition === 'resourceStuck' && ageMs !== null && ageMs < settings.stuckAfterMs) return [];
     const started =
       alarmKind(transition).scope === 'guests'
-        ? alarm.guests.map(({ id }) => ({ edge: transition, subject: id, alarm }))
-        : [{ edge: transition, subject: alarm.id, alarm }];
+        ? alarm.guests.map(({ id }) => ({ transition, subject: id, alarm }))
+        : [{ transition, subject: alarm.id, alarm }];
     const isReminderDue = transition === 'haOff' && ageMs !== null && ageMs >= settings.disarmReminderMs;
     return [
       ...started,
-      ...(alarm.isRecoveryFinished ? [{ edge: 'nodeFenced', subject: alarm.id, alarm } as const] : []),
-      ...(isReminderDue ? [{ edge: 'disarmedLong', subject: alarm.id, alarm } as const] : []),
+      ...(alarm.isRecoveryFinished ? [{ transition: 'nodeFenced', subject: alarm.id, alarm } as const] : []),
+      ...(isReminderDue ? [{ transition: 'disarmedLong', subject: alarm.id, alarm } as const] : []),
     ];
   });
 }

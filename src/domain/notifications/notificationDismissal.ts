@@ -11,12 +11,12 @@ const pollMs = 1_000;
  * @param isSomebodyThere returns whether the user is active in the window.
  */
 export async function waitForDismissal(
-  { isRelevant: holds }: Pick<Notification, 'isRelevant'>,
+  { isRelevant }: Pick<Notification, 'isRelevant'>,
   clock: Clock,
   isUserActive: () => boolean,
 ): Promise<void> {
   let readMs = 0;
-  while (holds() && readMs < readingTimeMs) {
+  while (isRelevant() && readMs < readingTimeMs) {
     await delay(clock, pollMs);
     if (isUserActive()) readMs += pollMs;
   }

@@ -105,7 +105,7 @@ export class NotificationMonitor implements Disposable {
     this.#timer = null;
     const elapsedMs = this.#elapsed.ms;
     this.#reported = this.#reported.filter(({ atMs }) => elapsedMs - atMs < cooldownMs);
-    const unreachable: [clusterId: string, edge: DueTransition][] = [];
+    const unreachable: [clusterId: string, transition: DueTransition][] = [];
     let nextMs: number | null = null;
     for (const [clusterId, cluster] of this.#clusters) {
       this.#notifyPartition(clusterId, cluster, elapsedMs);
@@ -203,7 +203,7 @@ export class NotificationMonitor implements Disposable {
 
   /** Reports the unreachable clusters of one server together, even though their last updates had different times. */
   #notifyUnreachable(
-    due: readonly (readonly [clusterId: string, edge: DueTransition])[],
+    due: readonly (readonly [clusterId: string, transition: DueTransition])[],
     elapsedMs: number,
   ): void {
     const { model } = this.#options;

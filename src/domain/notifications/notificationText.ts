@@ -34,7 +34,7 @@ function buildText(transition: TransitionName, subject: NotificationContent): st
   const [first, ...rest] = transitions;
   if (first === undefined) return cluster;
   const { alarm } = first;
-  const { explanation: meaning, nextStep } = alarm;
+  const { explanation, nextStep } = alarm;
   const subjects = listText(transitions.flatMap((item) => item.alarm.subject ?? []));
   if (transition === 'quorumRegained') return quorumRegainedText(cluster, subject, first);
   if (transition === 'nodeFenced')
@@ -49,7 +49,7 @@ function buildText(transition: TransitionName, subject: NotificationContent): st
   const guests = transitions.flatMap((item) => item.alarm.guests.filter(({ id }) => id === item.subject));
   if (guests.length > 0 || rest.length === 0) {
     const headline = guests.length > 0 ? guestsHeadline(guests, alarm) : staticHeadline(alarm);
-    return messages.alarm({ cluster, headline, details: `${meaning} ${nextStep}` });
+    return messages.alarm({ cluster, headline, details: `${explanation} ${nextStep}` });
   }
   // The guests of storage and backup alarms are not down and may overlap, so they are not added up.
   if (alarm.kind !== 'nodeLost' && alarm.subject !== null)

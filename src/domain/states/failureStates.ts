@@ -115,7 +115,7 @@ const failures: Readonly<Record<FleetErrorCode, FailureDefinition>> = {
     explanation: messages.lockedOutExplanation,
     nextStep: messages.waitForLockout,
   },
-  unsupported: {
+  notOffered: {
     label: messages.serverTooOld,
     tone: 'warn',
     icon: 'circle-slash',

@@ -108,7 +108,7 @@ export function evaluateFailureTolerance(
     return unknown(messages.unknownExplanation({ reason: plainText(reason, 300) }));
   }
   const lowMemory = predictions.flatMap(({ lost, targets }) =>
-    targets.filter(isShortOfMemory).map(({ node }) => ({ without: plainText(lost[0] ?? '', 40), node })),
+    targets.filter(isShortOfMemory).map(({ node }) => ({ failedNode: plainText(lost[0] ?? '', 40), node })),
   );
   if (lowMemory.length > 0) return lowMemoryState(lowMemory);
   if (predictions.every((prediction) => prediction.isExact))

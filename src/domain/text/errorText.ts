@@ -247,7 +247,7 @@ const templates: Readonly<Record<FleetErrorCode, TemplateFactory>> = {
     nextStep: messages.lockedOutNextStep(),
     actions: [updateKeyAction],
   }),
-  unsupported: (_error, context) => ({
+  notOffered: (_error, context) => ({
     summary: describeMissingRoute(context),
     cause: messages.haRequiresVersion({ version: minHaRoutesVersion }),
     nextStep: messages.updateServer({ version: minHaRoutesVersion }),

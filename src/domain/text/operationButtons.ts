@@ -12,9 +12,9 @@ export function operationButton(
   ids: readonly string[],
   off: string | null = null,
 ): ActionButton {
-  const { title, warning: stops } = operationLabels[verb];
+  const { title, warning } = operationLabels[verb];
   return {
-    label: stops === null ? title : `${title}…`,
+    label: warning === null ? title : `${title}…`,
     action: { kind: 'operate', verb, ids: [...ids] },
     off,
   };

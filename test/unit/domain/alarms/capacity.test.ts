@@ -122,7 +122,7 @@ describe('capacity alarms', () => {
     assert.doesNotMatch(fixture.headlines().join(), /nas/);
     await fixture.change({}, { nodes: [node('pve2', { uptimeS: 700 })] });
     await fixture.clock.advance(5_000);
-    const alarm = fixture.alarms().find(({ recordId: about }) => about.endsWith('/nas'));
+    const alarm = fixture.alarms().find(({ recordId }) => recordId.endsWith('/nas'));
     assert.deepEqual(
       [alarm?.kind, alarm?.code, alarm?.params, alarm?.impactMessage?.code],
       [

@@ -45,7 +45,7 @@ async function openStopped(overrides: Parameters<typeof openAlarmFixture>[0] = {
       const failover = failoverOf(fixture.model, entry, nodeId);
       return failover === null
         ? []
-        : failoverMarks(failover).map(({ event: what, atMs }) => [what, (atMs - failover.sinceMs) / 1000]);
+        : failoverMarks(failover).map(({ event, atMs }) => [event, (atMs - failover.sinceMs) / 1000]);
     },
   };
 }

@@ -176,7 +176,7 @@ describe('quorum notifications', () => {
     fixture.change({ ...lostQuorum, freshness: { consecutiveFailures: 3 } });
     await fixture.clock.advance(3_000);
     assert.deepEqual(
-      fixture.reported().map(({ transition: edge }) => edge),
+      fixture.reported().map(({ transition }) => transition),
       ['quorumLost'],
     );
   });
@@ -212,13 +212,13 @@ describe('quorum notifications', () => {
       await fixture.advance(30_000);
     }
     assert.deepEqual(
-      fixture.reported().map(({ transition: edge }) => edge),
+      fixture.reported().map(({ transition }) => transition),
       ['quorumLost', 'quorumRegained'],
     );
     fixture.change(lostQuorum);
     await fixture.advance(10 * minute);
     assert.deepEqual(
-      fixture.reported().map(({ transition: edge }) => edge),
+      fixture.reported().map(({ transition }) => transition),
       ['quorumLost'],
     );
   });
@@ -328,7 +328,7 @@ describe('notifications about spare votes and the quorum device', () => {
     fixture.change({ quorum: { device: { ...device, state: 'unknown' } } });
     await fixture.advance(minute);
     assert.deepEqual(
-      fixture.reported().map(({ transition: edge }) => edge),
+      fixture.reported().map(({ transition }) => transition),
       ['marginGone'],
     );
   });
@@ -425,7 +425,7 @@ describe('node notifications', () => {
     fixture.change(fourVotes, { nodes: [lost(fixture.clock.now(), inMaintenance)] });
     await fixture.advance(minute);
     assert.deepEqual(
-      fixture.reported().map(({ transition: edge }) => edge),
+      fixture.reported().map(({ transition }) => transition),
       ['nodeLost'],
     );
     fixture.change({}, { nodes: [lost(fixture.clock.now(), { ...inMaintenance, haState: 'fence' })] });
@@ -439,7 +439,7 @@ describe('node notifications', () => {
     );
     await fixture.advance(minute);
     assert.deepEqual(
-      fixture.reported().map(({ transition: edge }) => edge),
+      fixture.reported().map(({ transition }) => transition),
       ['nodeFenced'],
     );
   });

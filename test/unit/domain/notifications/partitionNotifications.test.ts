@@ -24,12 +24,12 @@ async function openSplit() {
     /** The watchdog resets the node, which then no longer reports its quorum status. */
     reset: () => fixture.change({ quorum: { state: 'quorate', views: [] } }),
     heal: () => fixture.change({ quorum: { state: 'quorate', views: [] } }, { nodes: [buildNode('pve4')] }),
-    transitions: () => fixture.reported().map(({ transition: edge }) => edge),
+    transitions: () => fixture.reported().map(({ transition }) => transition),
   };
 }
 
 describe('network partition notifications', () => {
-  for (const [first, second, afterMs, edge] of [
+  for (const [first, second, afterMs, transition] of [
     ['split', 'lose', 0, 'splitView'],
     ['split', 'lose', 8_000, 'splitView'],
     ['lose', 'split', 4_000, 'splitView'],
@@ -44,14 +44,14 @@ describe('network partition notifications', () => {
       const notifications = fixture.reported();
       assert.deepEqual(
         notifications.map((notification) => notification.transition),
-        [edge],
+        [transition],
       );
       assert.match(notifications[0]?.text ?? '', recoveryPattern);
       fixture.close();
     });
   }
 
-  for (const [muted, edges] of [
+  for (const [muted, transitions] of [
     [['quorum'], ['nodeLost']],
     [['node'], ['splitView']],
     [['quorum', 'node'], []],
@@ -64,8 +64,8 @@ describe('network partition notifications', () => {
       await fixture.advance(minute);
       const notifications = fixture.reported();
       assert.deepEqual(
-        notifications.map(({ transition: edge }) => edge),
-        edges,
+        notifications.map(({ transition }) => transition),
+        transitions,
       );
       for (const { text } of notifications) assert.match(text, recoveryPattern);
       fixture.close();
@@ -110,7 +110,7 @@ describe('network partition notifications', () => {
     fixture.lose();
     await fixture.advance(15 * minute);
     assert.deepEqual(
-      fixture.reported().map(({ transition: edge }) => edge),
+      fixture.reported().map(({ transition }) => transition),
       ['nodeLost', 'splitView'],
     );
     fixture.close();
@@ -125,7 +125,7 @@ describe('network partition notifications', () => {
     fixture.lose();
     await fixture.advance(minute);
     assert.deepEqual(
-      [minority?.isRelevant(), fixture.reported().map(({ transition: edge }) => edge)],
+      [minority?.isRelevant(), fixture.reported().map(({ transition }) => transition)],
       [false, ['splitView']],
     );
     fixture.heal();

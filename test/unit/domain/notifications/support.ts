@@ -26,7 +26,7 @@ const fiveNodes = ['pve1', 'pve2', 'pve3', 'pve4', 'pve5'];
 /** Opens five nodes with nine HA resources on pve4, through one or more connections, and starts monitoring them. */
 export async function openNotificationFixture({
   connections = ['c0'],
-  records: picture,
+  records: extraRecords,
   cluster: first = {},
 }: NotificationFixtureOptions = {}) {
   const records: Partial<FleetRecords> = {
@@ -37,7 +37,7 @@ export async function openNotificationFixture({
       buildGuest(201, { node: 'pve4', haManaged: 'notManaged', haState: null }),
       buildGuest(202, { node: 'pve4', haManaged: 'notManaged', haState: null }),
     ],
-    ...picture,
+    ...extraRecords,
   };
   const five = { votes: 5, expectedVotes: 5, neededVotes: 3, margin: 2 };
   let overrides: ClusterOverrides = { ...first, quorum: { ...five, ...first.quorum } };

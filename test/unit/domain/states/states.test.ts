@@ -264,8 +264,17 @@ describe('missing or unrecognized data', () => {
   });
 
   it('is shown verbatim as an unknown state', () => {
-    const words = ['started', 'recovery', 'error', 'ignore', 'brand-new', '', 'constructor', '__proto__'];
-    for (const state of words) {
+    const stateNames = [
+      'started',
+      'recovery',
+      'error',
+      'ignore',
+      'brand-new',
+      '',
+      'constructor',
+      '__proto__',
+    ];
+    for (const state of stateNames) {
       const resource = haResourceState(buildResource(101, { state }), context);
       const guest = guestState({ status: state, template: false }, { isNodeOffline: false });
       const node = nodeState(buildNode('pve1', { haState: state }), { resources: 1, clockOffsetMs: 0 });
@@ -433,7 +442,7 @@ describe('HA stack states', () => {
   });
 
   it('distinguish a node that was powered off in maintenance mode from a failed one', () => {
-    const lrmFacts = { latestReportS: builtAtMs / 1000, clockOffsetMs: 0, busy: 0, haUsed: true };
+    const lrmFacts = { latestReportS: builtAtMs / 1000, clockOffsetMs: 0, pendingResources: 0, haUsed: true };
     const maintained = (ageS: number) =>
       lrmState(buildLrm({ state: 'maintenance', timestampS: builtAtMs / 1000 - ageS }), lrmFacts);
     assert.equal(maintained(30).code, messages.lrmMaintenance.code);
@@ -445,7 +454,7 @@ describe('HA stack states', () => {
         ...context,
       });
     assert.deepEqual(
-      [silent({ busy: 2 }), silent({ isOnline: true }), silent({ isOnline: false })].map(
+      [silent({ pendingResources: 2 }), silent({ isOnline: true }), silent({ isOnline: false })].map(
         ({ label, tone }) => [label, tone],
       ),
       [
@@ -457,7 +466,7 @@ describe('HA stack states', () => {
   });
 
   it('expect no LRM status if HA was never used', () => {
-    const missing = { latestReportS: builtAtMs / 1000, clockOffsetMs: 0, busy: 0 };
+    const missing = { latestReportS: builtAtMs / 1000, clockOffsetMs: 0, pendingResources: 0 };
     assert.equal(lrmState(null, { ...missing, haUsed: true }).tone, 'unknown');
     assert.equal(lrmState(null, { ...missing, haUsed: false }).tone, 'off');
   });
@@ -511,11 +520,15 @@ describe('node state', () => {
   });
 
   it('covers fencing, maintenance and removal', () => {
-    const words = (haState: string, online = true) => nodeState(buildNode('pve4', { haState, online }), node);
+    const stateOf = (haState: string, online = true) =>
+      nodeState(buildNode('pve4', { haState, online }), node);
     assert.deepEqual(
-      [words('fence', false), words('maintenance'), words('maintenance', false), words('gone', false)].map(
-        codeAndTone,
-      ),
+      [
+        stateOf('fence', false),
+        stateOf('maintenance'),
+        stateOf('maintenance', false),
+        stateOf('gone', false),
+      ].map(codeAndTone),
       [
         [messages.beingFenced.code, 'fail'],
         [messages.maintenance.code, 'held'],
@@ -527,16 +540,16 @@ describe('node state', () => {
 });
 
 describe('state of a draining node', () => {
-  const words = (busy: number | null, online: boolean) =>
+  const stateOf = (pendingResources: number | null, online: boolean) =>
     nodeState(buildNode('pve4', { haState: 'maintenance', online }), {
       resources: 3,
-      pendingResources: busy,
+      pendingResources,
       clockOffsetMs: 0,
     });
 
   it('counts the remaining resources, and is critical if the node goes offline too early', () => {
     assert.deepEqual(
-      [words(2, true), words(0, true), words(null, true), words(0, false), words(2, false)].map(
+      [stateOf(2, true), stateOf(0, true), stateOf(null, true), stateOf(0, false), stateOf(2, false)].map(
         ({ code, params, tone }) => [code, params, tone],
       ),
       [
@@ -552,7 +565,7 @@ describe('state of a draining node', () => {
 
 describe('HA resource state', () => {
   const messages = haResourceStateMessages;
-  const word = (state: string, overrides = {}) =>
+  const stateOf = (state: string, overrides = {}) =>
     haResourceState(buildResource(101, { state, ...overrides }), context);
 
   it('is "last seen" on an offline node, except for states that the HA manager sets', () => {
@@ -591,17 +604,17 @@ describe('HA resource state', () => {
   ];
   for (const [raw, { code }, tone] of rows) {
     it(`maps "${raw}"`, () => {
-      assert.deepEqual(codeAndTone(word(raw)), [code, tone]);
+      assert.deepEqual(codeAndTone(stateOf(raw)), [code, tone]);
     });
   }
 
   it('names the source node of a migration or relocation', () => {
-    for (const raw of ['migrate', 'relocate']) assert.deepEqual(word(raw).params, { node: 'pve1' });
+    for (const raw of ['migrate', 'relocate']) assert.deepEqual(stateOf(raw).params, { node: 'pve1' });
   });
 
   it('is critical once recovery takes more than 3 minutes', () => {
-    assert.equal(word('recovery', { stateSinceMs: builtAtMs - 180_000 }).tone, 'busy');
-    const stuck = word('recovery', { stateSinceMs: builtAtMs - 181_000 });
+    assert.equal(stateOf('recovery', { stateSinceMs: builtAtMs - 180_000 }).tone, 'busy');
+    const stuck = stateOf('recovery', { stateSinceMs: builtAtMs - 181_000 });
     assert.deepEqual(codeAndTone(stuck), [messages.noEligibleNode.code, 'fail']);
   });
 
@@ -626,21 +639,21 @@ describe('guest state', () => {
     assert.equal(icon('lxc', 'io-error'), icon('qemu', 'io-error'));
   });
 
-  const word = (status: string, nodeLost = false) =>
-    guestState({ status, template: false }, { isNodeOffline: nodeLost });
+  const stateOf = (status: string, isNodeOffline = false) =>
+    guestState({ status, template: false }, { isNodeOffline });
 
   it('is "last seen" on an offline node', () => {
     assert.deepEqual(
-      [word('running', true).label, word('running', true).tone],
+      [stateOf('running', true).label, stateOf('running', true).tone],
       [stateMessages.lastSeen({ state: messages.running() }), 'unknown'],
     );
-    assert.equal(word('unknown').code, messages.unknown.code);
+    assert.equal(stateOf('unknown').code, messages.unknown.code);
   });
 
   it('distinguishes errors from a stopped or paused guest', () => {
     assert.deepEqual(
       ['running', 'stopped', 'paused', 'suspended', 'prelaunch', 'io-error', 'internal-error'].map((status) =>
-        codeAndTone(word(status)),
+        codeAndTone(stateOf(status)),
       ),
       [
         [messages.running.code, 'calm'],
@@ -692,16 +705,16 @@ describe('rule and group states', () => {
   });
 
   it('cover infeasible, disabled, migrated and unknown rules', () => {
-    const words = (overrides: Parameters<typeof buildRule>[1]) => ruleState(buildRule('r', overrides));
-    assert.equal(words({ disabled: true }).tone, 'off');
+    const stateOf = (overrides: Parameters<typeof buildRule>[1]) => ruleState(buildRule('r', overrides));
+    assert.equal(stateOf({ disabled: true }).tone, 'off');
     assert.deepEqual(
-      [words({ errors: { resources: ['too few'] } }).code, words({ errors: { resources: [] } }).tone],
+      [stateOf({ errors: { resources: ['too few'] } }).code, stateOf({ errors: { resources: [] } }).tone],
       [messages.ignored.code, 'warn'],
     );
-    assert.equal(words({ fromGroup: 'db' }).label, messages.fromGroup({ group: 'db' }));
-    assert.equal(words({ kind: 'unknown' }).tone, 'unknown');
-    assert.equal(words({ disabled: null }).code, messages.statusUnknown.code);
-    assert.equal(words({}).code, messages.active.code);
+    assert.equal(stateOf({ fromGroup: 'db' }).label, messages.fromGroup({ group: 'db' }));
+    assert.equal(stateOf({ kind: 'unknown' }).tone, 'unknown');
+    assert.equal(stateOf({ disabled: null }).code, messages.statusUnknown.code);
+    assert.equal(stateOf({}).code, messages.active.code);
     assert.equal(groupState(buildGroup(), true).code, messages.groupMigrated.code);
   });
 
