@@ -1,3 +1,5 @@
+/** Exponential backoff with jitter. */
+
 export interface BackoffOptions {
   /** Delay before the first retry, in milliseconds. */
   readonly baseMs: number;

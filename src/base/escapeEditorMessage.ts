@@ -1,5 +1,7 @@
 import { plainText } from './text.ts';
 
+/** Keeps untrusted text from creating links or icons in VS Code messages. */
+
 /** Maximum length of a message line. VS Code truncates even earlier. */
 const maxLineLength = 4_000;
 

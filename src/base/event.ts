@@ -1,5 +1,7 @@
 import { type Disposable, toDisposable } from './lifecycle.ts';
 
+/** A minimal event emitter in the style of VS Code's. */
+
 /** Subscribes a listener and returns the handle that ends the subscription. */
 export type Event<T> = (listener: (value: T) => void) => Disposable;
 

@@ -1,3 +1,5 @@
+/** Formats durations, sizes, percentages and counts for display. */
+
 /** Formats an age in its largest unit: "3s", "2m", "2h", "6d". A negative age (clock drift) becomes "0s". */
 export function formatAge(ageMs: number): string {
   const seconds = Math.max(0, Math.floor(ageMs / 1000));

@@ -3,7 +3,7 @@
  * step away. This stops an idle guest near a step boundary from causing an update on every poll. Zero is always
  * reported as zero.
  *
- * @param heldSteps the width of the hysteresis, in steps.
+ * @param hysteresisSteps the width of the hysteresis, in steps.
  */
 export function roundWithHysteresis(
   value: number | null,

@@ -1,3 +1,5 @@
+/** Typed catalogs of user-visible text, with placeholders and plurals. */
+
 /** Values for the placeholders of a message. */
 export type MessageParams<Name extends string = string> = Readonly<Record<Name, string | number>>;
 

@@ -7,6 +7,8 @@ import {
   truncateForSearch,
 } from './secretNames.ts';
 
+/** Removes credentials from log lines, error messages and structured data. */
+
 /**
  * Credentials with a recognizable format. Each pattern starts at a marker or at the start of a run of characters and
  * stops at the next one, so matching takes linear time.

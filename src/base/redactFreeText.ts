@@ -2,6 +2,8 @@ import { redactText } from './redact.ts';
 import { redactionMessages } from './redactionMessages.ts';
 import { classifySecretSuffix, isSecretSetting, replaceValues } from './secretNames.ts';
 
+/** Redacts secrets in guest settings and notes, and restores them when edited text is written back. */
+
 const placeholder = '[redacted]';
 
 /** Every form of a secret contains one of these, so most comments need no further search. */

@@ -1,3 +1,5 @@
+/** Helpers for sanitizing, sorting and joining display text. */
+
 /**
  * Makes untrusted text safe to show on one line. Control and format characters, which can disguise one name as
  * another, become U+FFFD. The text is truncated to `maxLength` characters with an ellipsis.

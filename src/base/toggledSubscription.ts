@@ -6,7 +6,7 @@ export class ToggledSubscription implements Disposable {
   #subscription: Disposable | null = null;
   #disposed = false;
 
-  /** @param take starts the subscription and returns the handle that ends it. */
+  /** @param subscribe starts the subscription and returns the handle that ends it. */
   constructor(subscribe: () => Disposable) {
     this.#subscribe = subscribe;
   }

@@ -6,6 +6,8 @@ import { clientMessages } from './clientMessages.ts';
 import type { HttpReply } from './httpClient.ts';
 import { retryAfterS } from './retryAfter.ts';
 
+/** Converts failed requests to the aggregator into `FleetError` values. */
+
 export { fleetError } from '../contract/model/createFleetError.ts';
 
 /** A failed request to the aggregator, with its details as a `FleetError`. */

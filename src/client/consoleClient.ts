@@ -11,6 +11,8 @@ import { clientMessages } from './clientMessages.ts';
 import { contractCalls, longDeadlineMs, ServerRejectionError } from './contractCalls.ts';
 import type { HttpClient, SocketEnd } from './httpClient.ts';
 
+/** Opens guest and node consoles through the aggregator. */
+
 export interface ConsoleListeners {
   readonly onBytes: (bytes: Uint8Array) => void;
   /** Called once with the reason when the console ends, but not after {@link ConsoleSession.close}. */
@@ -27,7 +29,7 @@ export interface ConsoleSession extends Omit<OpenedConsole, 'console_id' | 'join
 
 /** Opens consoles of guests and nodes on one aggregator. */
 export interface ConsoleClient {
-  /** Rejects with `RefusedByServer` if the server rejects the request, and with `ClientError` if it is unreachable. */
+  /** Rejects with `ServerRejectionError` if the server rejects the request, and with `ClientError` if it is unreachable. */
   open(request: ConsoleRequest): Promise<ConsoleSession>;
 }
 

@@ -6,6 +6,8 @@ import { ClientError, fleetError, replyFailure, toFleetError } from './clientErr
 import { clientMessages } from './clientMessages.ts';
 import type { HttpClient, HttpReply } from './httpClient.ts';
 
+/** Typed calls to the aggregator's routes, and the parsing of their error responses. */
+
 /**
  * The server rejected a request. `reason` is a stable code, or `null` if the server sent none. The message is for
  * display.

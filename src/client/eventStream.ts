@@ -1,6 +1,8 @@
 import { createParser, type EventSourceParser } from 'eventsource-parser';
 import { clientMessages } from './clientMessages.ts';
 
+/** Parses server-sent event streams. */
+
 /** One server-sent event. */
 export interface StreamEvent {
   /** `message` if the frame has no event name. */

@@ -36,6 +36,8 @@ import { pollReference, referenceGuestDetail } from './referencePolling.ts';
 import { maxRetryAfterS } from './retryAfter.ts';
 import { type EventsFilter, type EventsQuery, exportEvents, readEvents } from './timelineClient.ts';
 
+/** Keeps a `FleetStore` in sync with an aggregator by streaming or polling, and reconnects after failures. */
+
 /** If processing a stream chunk takes longer than this, reading pauses for the same time. Milliseconds. */
 const yieldMs = 6;
 

@@ -1,5 +1,7 @@
 import type { Disposable } from '../base/lifecycle.ts';
 
+/** The HTTP interface through which all clients reach an aggregator. */
+
 /** A request to the aggregator. Paths are relative to the connection's base URL. */
 export interface HttpRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH';

@@ -13,6 +13,8 @@ import { clientMessages } from './clientMessages.ts';
 import type { HttpClient, HttpReply, HttpRequest, StreamHandlers } from './httpClient.ts';
 import { withDate } from './retryAfter.ts';
 
+/** The network implementation of `HttpClient`. */
+
 export interface HttpTransportOptions {
   /** `http://host:port` or `https://host:port`. */
   readonly baseUrl: string;

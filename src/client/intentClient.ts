@@ -39,6 +39,8 @@ import { contractCalls, longDeadlineMs, parse, ServerRejectionError } from './co
 import { EventStreamParser } from './eventStream.ts';
 import type { HttpClient } from './httpClient.ts';
 
+/** The client for the aggregator's write API. */
+
 export interface RunListeners {
   readonly onRun: (run: IntentRun) => void;
   readonly onItem: (item: RunItem) => void;

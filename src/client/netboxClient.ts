@@ -5,7 +5,7 @@ import { contractCalls, isUnsupportedRoute } from './contractCalls.ts';
 import type { HttpClient } from './httpClient.ts';
 
 /**
- * The client for an aggregator's NetBox sync. Promises reject with `RefusedByServer` if the server rejects the
+ * The client for an aggregator's NetBox sync. Promises reject with `ServerRejectionError` if the server rejects the
  * request, and with `ClientError` if it is unreachable or its response is invalid.
  */
 export interface NetBoxClient {

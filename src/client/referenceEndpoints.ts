@@ -5,6 +5,8 @@ import { routes } from '../contract/routes.ts';
 import { ClientError, replyFailure, toFleetError } from './clientError.ts';
 import type { HttpClient, HttpReply } from './httpClient.ts';
 
+/** Works around proxbox-api failing a whole request when one of its endpoints is down. */
+
 /** An endpoint of proxbox-api. Requests select it by ID. */
 const endpointSchema = z.object({ id: z.number(), name: lenientText, enabled: lenientFlag });
 

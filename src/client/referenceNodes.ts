@@ -4,6 +4,8 @@ import { parseHaStatusText } from '../contract/wire/haStatusText.ts';
 import type { FleetStore } from '../domain/store/fleetStore.ts';
 import { type ReferenceParts, rowsIn } from './referenceParts.ts';
 
+/** Converts proxbox-api responses to node records. */
+
 /** The texts with which Proxmox marks a master or LRM status whose timestamp is too old or in the future. */
 export const timestampStates: ReadonlyMap<string, 'silent' | 'clockDrift'> = new Map([
   ['old timestamp - dead?', 'silent'],

@@ -6,6 +6,8 @@ import { fleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
 import type { ReferenceResponses, RouteResult, SummaryLists } from './referenceResponses.ts';
 
+/** Splits proxbox-api responses by cluster and section. */
+
 /** The proxbox-api data of one cluster, by section. */
 export interface ReferenceParts {
   readonly status: RouteResult<ClusterStatus>;

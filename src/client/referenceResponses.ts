@@ -12,6 +12,8 @@ import {
 import { fleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
 
+/** Parses the response bodies of the proxbox-api routes. */
+
 /** The result of a proxbox-api request: the value with its number of unparsable rows, or the reason why there is none. */
 export type RouteResult<T> =
   | { readonly state: 'read'; readonly value: T; readonly dropped: number }

@@ -17,7 +17,7 @@ import type { ReferenceResponses } from './referenceResponses.ts';
  * not report them. Quorum comes only from the HA quorum row, because the cluster status of proxbox-api treats a
  * missing flag as quorate. Sections that failed keep their previous data.
  *
- * @param lostEndpoints the endpoints that the responses exclude, because the server cannot log in to them.
+ * @param failingEndpoints the endpoints that the responses exclude, because the server cannot log in to them.
  */
 export function referenceToFleet(
   responses: ReferenceResponses,

@@ -1,5 +1,7 @@
 import { parseHttpDate } from './httpDate.ts';
 
+/** Parses the `Retry-After` header. */
+
 /** The maximum accepted Retry-After, in seconds. It equals the lockout time of proxbox-api. */
 export const maxRetryAfterS = 300;
 

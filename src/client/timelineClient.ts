@@ -3,6 +3,8 @@ import { routes } from '../contract/routes.ts';
 import type { HttpClient } from './httpClient.ts';
 import { readRoute, readText } from './readRoute.ts';
 
+/** Reads and exports an aggregator's timeline. */
+
 /** Selects timeline events. Times are epoch milliseconds on the server's clock. */
 export interface EventsFilter {
   readonly cluster?: string;

@@ -5,6 +5,8 @@ import { actorSchema, permissionListSchema } from './intent/permissions.ts';
 import { netboxConfigSchema } from './netboxConfig.ts';
 import { parsePveToken, pveTokenText } from './pveToken.ts';
 
+/** The schema of the aggregator's configuration file. */
+
 /** A Proxmox API token: `user@realm!tokenid=secret`. */
 export const pveTokenSchema = z.string().transform((text, context) => {
   const token = parsePveToken(text);

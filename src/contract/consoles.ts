@@ -3,6 +3,8 @@ import { configSchemaMessages } from './configSchemaMessages.ts';
 import { lenientFlag, lenientNumber, lenientText, openEnum } from './lenient.ts';
 import { noParams, noQuery, route, segment, vmid } from './routes.ts';
 
+/** The routes and schemas for guest and node consoles. */
+
 /** The kinds of console: a terminal, or the screen of a VM. */
 export const consoleDisplays = ['terminal', 'screen'] as const;
 export type ConsoleDisplay = (typeof consoleDisplays)[number];
@@ -38,7 +40,7 @@ export const openedConsoleSchema = z.object({
 });
 export type OpenedConsole = z.output<typeof openedConsoleSchema>;
 
-/** Subprotocol of a console's websocket. */
+/** Subprotocol of a console's WebSocket. */
 export const consoleProtocol = 'binary';
 
 /**

@@ -1,5 +1,7 @@
 import * as z from 'zod';
 
+/** Schema helpers that tolerate missing, invalid and unrecognized values from other versions. */
+
 /**
  * An enum that tolerates other versions of the product. An unrecognized value becomes `unknown`, so that one new
  * value cannot invalidate a whole response.

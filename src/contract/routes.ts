@@ -27,6 +27,8 @@ import {
   haWireRuleSchema,
 } from './wire/ha.ts';
 
+/** The route definition type, and the aggregator's read routes. */
+
 /** Header that carries the key on every route but the keyless ones. */
 export const apiKeyHeader = 'x-proxbox-api-key';
 

@@ -1,5 +1,7 @@
 import * as z from 'zod';
 
+/** Enforces a schema's list size limits before its items are validated. */
+
 type JsonSchema = z.core.JSONSchema.JSONSchema;
 
 /** The default limit for list items, and the limit for the fields of any object. */

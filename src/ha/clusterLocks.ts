@@ -1,3 +1,5 @@
+/** The cluster-wide locks of the simulated HA stack. */
+
 /** The lock that the HA master holds. */
 export const managerLock = 'ha_manager_lock';
 

@@ -3,6 +3,8 @@ import { type HaEnvironment, RoundFailure, StoreFailure } from './haEnvironment.
 import type { StoredManagerRecord } from './haRecords.ts';
 import { Manager } from './manager/manager.ts';
 
+/** The simulated cluster resource manager daemon (pve-ha-crm). */
+
 export type CrmState = 'startup' | 'wait_for_quorum' | 'slave' | 'master' | 'lost_manager_lock';
 
 /** The master steps down after this many idle rounds. */

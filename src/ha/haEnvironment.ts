@@ -2,6 +2,8 @@ import type { HaEventFields } from './haEvent.ts';
 import type { LrmRecord, ManagerRecord, ServiceConfig, StoredManagerRecord } from './haRecords.ts';
 import type { Section } from './rules/sections.ts';
 
+/** The interface between the simulated HA daemons and their cluster. */
+
 /** The cluster filesystem could not be read or written. */
 export class StoreFailure extends Error {}
 

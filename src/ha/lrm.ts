@@ -3,6 +3,8 @@ import { type HaEnvironment, StoreFailure } from './haEnvironment.ts';
 import { hasActiveServices, type LrmMode, type ServiceState, type StoredManagerRecord } from './haRecords.ts';
 import { JobQueue } from './lrmJobs.ts';
 
+/** The simulated local resource manager daemon (pve-ha-lrm). */
+
 export type LrmState = 'startup' | 'wait_for_agent_lock' | 'active' | 'maintenance' | 'lost_agent_lock';
 
 /** The reason why a node shuts down. */

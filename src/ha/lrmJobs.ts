@@ -10,6 +10,8 @@ import {
   type StoredManagerRecord,
 } from './haRecords.ts';
 
+/** The start, stop and migration jobs of the simulated local resource manager. */
+
 interface Job {
   readonly sid: string;
   readonly state: ServiceState;

@@ -2,6 +2,8 @@ import { byCodeUnit, type ServiceConfig, type ServiceRecord } from './haRecords.
 import type { CompiledRules } from './rules/compileRules.ts';
 import type { UsageModel } from './usage/usageModel.ts';
 
+/** Selects the node for an HA service. */
+
 /** The goal of a placement: stay if possible, find the best node, or try a node that has not failed. */
 export type PlacementPreference = 'none' | 'best-score' | 'try-next';
 

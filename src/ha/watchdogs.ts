@@ -1,3 +1,5 @@
+/** The node watchdogs of the simulated HA stack. */
+
 /** A watchdog resets its node after this many seconds without a refresh. */
 const watchdogTimeoutS = 60;
 

@@ -3,6 +3,8 @@ import tls from 'node:tls';
 import { createClientContext } from './clientContext.ts';
 import { httpMessages } from './httpMessages.ts';
 
+/** Loads CA certificates from files and from the system. */
+
 /** A CA file that contains no usable certificate. The message is a clause that gives the reason. */
 export class InvalidCaError extends Error {}
 
@@ -10,7 +12,7 @@ export class InvalidCaError extends Error {}
  * Returns the certificates in a file as PEM. The file can be PEM with any line endings and surrounding text, in UTF-8
  * or UTF-16, or a single DER certificate.
  *
- * @throws NoAuthorities if the file contains no valid certificate.
+ * @throws InvalidCaError if the file contains no valid certificate.
  */
 export function parseCaCertificates(bytes: Uint8Array): string {
   const text = decode(bytes);

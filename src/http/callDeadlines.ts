@@ -1,6 +1,8 @@
 import { type Clock, systemClock } from '../base/clock.ts';
 import type { Disposable } from '../base/lifecycle.ts';
 
+/** Request timeouts that tolerate event loop stalls. */
+
 /** Interval between checks for event loop stalls, in milliseconds. */
 const checkIntervalMs = 100;
 

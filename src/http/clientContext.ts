@@ -1,5 +1,7 @@
 import tls from 'node:tls';
 
+/** Creates TLS contexts for outgoing connections. */
+
 /**
  * The key exchange groups to offer, in order of preference. Without an explicit list, OpenSSL 3.5 prepares several
  * key shares per connection, which takes as long as the rest of the handshake.

@@ -11,6 +11,8 @@ import { SocketAges } from './socketAges.ts';
 import { createConnector, type TlsTrust } from './tlsConnect.ts';
 import { toHttpFailure } from './toHttpFailure.ts';
 
+/** An HTTP client for one server, with connection pooling, timeouts and size limits. */
+
 export interface HttpConnectionOptions {
   /** Scheme, host and port; a path is not allowed. */
   readonly origin: string;

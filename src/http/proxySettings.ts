@@ -1,6 +1,8 @@
 import dns from 'node:dns';
 import net from 'node:net';
 
+/** Decides whether a connection goes through the configured proxy. */
+
 /** The environment variables `HTTPS_PROXY` and `NO_PROXY`, in uppercase or lowercase. */
 export type ProxyVariables = Readonly<Record<string, string | undefined>>;
 

@@ -3,6 +3,8 @@ import { unescape as percentDecoded } from 'node:querystring';
 import { httpMessages } from './httpMessages.ts';
 import { whenOpen } from './whenOpen.ts';
 
+/** Opens connections through an HTTP proxy. */
+
 /** The server could be reached neither through the proxy nor directly. The message contains no credentials. */
 export class ProxyConnectionError extends Error {}
 

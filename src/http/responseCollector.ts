@@ -1,5 +1,7 @@
 import type { Dispatcher } from 'undici';
 
+/** Buffers an undici response up to a size limit. */
+
 /** A completely received response. */
 export interface ReceivedReply {
   readonly statusCode: number;

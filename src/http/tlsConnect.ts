@@ -10,6 +10,8 @@ import { isReachedDirectly, type ProxyVariables, proxyOf } from './proxySettings
 import { connectThrough } from './proxyTunnel.ts';
 import { whenOpen } from './whenOpen.ts';
 
+/** Opens TLS connections and verifies the server's certificate. */
+
 /** How a server's certificate is verified. */
 export type TlsTrust =
   /** Signed by a CA that Node or the system trusts. */

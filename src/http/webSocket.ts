@@ -4,6 +4,8 @@ import { HttpFailure } from './httpFailure.ts';
 import { createConnector, type TlsTrust } from './tlsConnect.ts';
 import { toHttpFailure } from './toHttpFailure.ts';
 
+/** Opens WebSocket connections from the aggregator. */
+
 export interface WebSocketRequest {
   /** The server's scheme, host and port. */
   readonly origin: string;

@@ -40,6 +40,8 @@ import { RowScanner } from './rowScanner.ts';
 import { type RowCollector, RowList, type RowValues } from './rowValues.ts';
 import { isRow, type PveRows, parsePveRows, pveText, type RawRow } from './values.ts';
 
+/** Parses the lists that are polled from a Proxmox cluster. */
+
 const pveVersion = z.object({ version: pveText });
 
 /** The parsed type of each list that is polled from a cluster. It is `null` for lists that are only passed through. */

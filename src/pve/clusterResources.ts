@@ -11,6 +11,8 @@ import {
   readText,
 } from './values.ts';
 
+/** Parses the guest, node and storage rows of `/cluster/resources`. */
+
 /** Guest entry of `/cluster/resources`. */
 export interface PveGuestRow {
   readonly type: 'qemu' | 'lxc';

@@ -10,6 +10,8 @@ import {
   readText,
 } from './values.ts';
 
+/** Parses a cluster's membership, votes and quorum device. */
+
 /** Row of `/cluster/status`: one of type `cluster` (absent on a standalone node) and one of type `node` per member. */
 export interface PveClusterStatusRow {
   readonly type: string;

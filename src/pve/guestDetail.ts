@@ -3,6 +3,8 @@ import { redactFreeText, redactSettings } from '../base/redactFreeText.ts';
 import { isSecretName } from '../base/secretNames.ts';
 import { pveFlag, pveKeyNumber, pveNumber, pveText } from './values.ts';
 
+/** Parses a guest's status, metrics and configuration. */
+
 /** A point of `/nodes/{node}/{type}/{vmid}/rrddata`. A gap has no values. */
 export const pveRrdPoint = z.object({
   time: pveKeyNumber,

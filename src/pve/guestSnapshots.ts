@@ -2,6 +2,8 @@ import * as z from 'zod';
 import { redactResponse } from './redactResponse.ts';
 import { parsePveRows, pveFlag, pveNumber, pveText } from './values.ts';
 
+/** Parses a guest's snapshot list. */
+
 const pveSnapshot = z.object({
   name: z.string().min(1),
   /** Epoch seconds. */

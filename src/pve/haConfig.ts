@@ -14,6 +14,8 @@ import {
   readText,
 } from './values.ts';
 
+/** Parses the HA resource, group and rule configuration. */
+
 /** A row of `/cluster/ha/resources`. It has only the options that are set, without defaults. */
 export interface PveHaResource {
   readonly sid: string;

@@ -1,6 +1,8 @@
 import { fieldIndexes, type RowValues, valuesOf } from './rowValues.ts';
 import { type RawRow, readFlag, readNumber, readSetting, readText } from './values.ts';
 
+/** Parses the rows and status texts of `/cluster/ha/status/current`. */
+
 /** Row of `/cluster/ha/status/current`, any type. */
 export interface PveHaStatusRow {
   readonly type: string;

@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { parsePropertyString } from './propertyString.ts';
 
+/** Finds the storages, devices and paths in a guest's configuration that bind it to a node. */
+
 /** The ways a guest can use a storage, from least to most restrictive. */
 const uses = ['file', 'cloudInit', 'disk'] as const;
 type VolumeUse = (typeof uses)[number];

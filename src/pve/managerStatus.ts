@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { pveText } from './values.ts';
 
+/** Parses the HA manager's internal status. */
+
 /** A service's migration target, and the node that it returns to after maintenance. */
 const serviceRecord = z.object({ target: pveText, maintenance_node: pveText });
 

@@ -2,6 +2,8 @@ import * as z from 'zod';
 import { pveNodeRow } from './clusterResources.ts';
 import { parsePveRows, pveNumber, pveText } from './values.ts';
 
+/** Parses the addresses and certificates of a cluster's nodes. */
+
 /** A node in `/cluster/config/join`, which includes the fingerprints of offline nodes. */
 export const pveJoinNode = z.object({ name: z.string(), pve_addr: pveText, pve_fp: pveText });
 

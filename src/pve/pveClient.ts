@@ -17,6 +17,8 @@ import {
 } from './pveConsole.ts';
 import { pveMessages } from './pveMessages.ts';
 
+/** The Proxmox VE API client, with token and ticket authentication. */
+
 /** An API token, which is sent with every call, or a user's password, which is exchanged for a ticket. */
 export type PveCredential =
   | { readonly kind: 'token'; readonly token: string }
@@ -53,7 +55,7 @@ export type PveParams = Readonly<Record<string, string | number>>;
 /** Write access to one Proxmox endpoint. */
 export interface PveWriter extends PveReader {
   /**
-   * Returns the `data` of a POST or PUT. Rejects with {@link HttpFailure}. Use `mayHaveHappened` to find out whether
+   * Returns the `data` of a POST or PUT. Rejects with {@link HttpFailure}. Use `mayHaveTakenEffect` to find out whether
    * a failed write may have taken effect. The request is resent only once, after renewing a rejected ticket.
    */
   write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown>;

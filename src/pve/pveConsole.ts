@@ -6,6 +6,8 @@ import { openWebSocket, type WebSocketRequest } from '../http/webSocket.ts';
 import { pveMessages } from './pveMessages.ts';
 import { pveText } from './values.ts';
 
+/** Opens terminal and VNC consoles on Proxmox. */
+
 /** A request to open a Proxmox console. */
 export interface ConsoleOptions {
   /** The guest or node below `/api2/json`, such as `/nodes/pve1/qemu/105`. */

@@ -1,6 +1,8 @@
 import { redactText } from '../base/redact.ts';
 import { redactFreeText } from '../base/redactFreeText.ts';
 
+/** Removes secrets from the text fields of Proxmox responses. */
+
 /** Fields that contain text written by users. */
 const freeTextFields: readonly string[] = ['description', 'comment', 'comments', 'notes', 'notes-template'];
 

@@ -1,5 +1,7 @@
 import type { PveRows } from './values.ts';
 
+/** Preserves the identity of unchanged rows between polls. */
+
 /**
  * Returns the previous row if the new one is equal to it, otherwise the new one. Long lists have their own function,
  * because comparing named fields is several times faster.

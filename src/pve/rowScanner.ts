@@ -1,5 +1,7 @@
 import type { RowValues } from './rowValues.ts';
 
+/** A fast JSON parser for Proxmox's long lists. */
+
 /** The bytes before and after the rows of a response. */
 const head = Buffer.from('{"data":[');
 const tail = Buffer.from(']}');

@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { pveNumber, pveText } from './values.ts';
 
+/** Schemas for Proxmox tasks and their logs. */
+
 /** Row of `/nodes/{node}/tasks`. */
 export const pveTaskRow = z.object({
   upid: z.string().min(1),

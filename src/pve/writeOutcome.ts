@@ -1,5 +1,7 @@
 import type { HttpFailure, HttpFailureCode } from '../http/httpFailure.ts';
 
+/** Determines whether a failed Proxmox write may still have taken effect. */
+
 /** Failures before the request was sent, and explicit rejections. In these cases Proxmox did nothing. */
 const notExecutedCodes: ReadonlySet<HttpFailureCode> = new Set([
   'connectionRefused',

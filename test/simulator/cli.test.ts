@@ -34,7 +34,7 @@ describe('simulator command', function () {
     return JSON.parse(line) as Ready;
   }
 
-  it('prints one ready line, answers, and ends cleanly at once on SIGTERM with connections open', async () => {
+  it('prints one ready line, serves requests, and exits promptly on SIGTERM with open connections', async () => {
     const child = start();
     const ready = await readyLine(child);
     assert.equal(ready.ready, true);
@@ -60,7 +60,7 @@ describe('simulator command', function () {
     assert.equal(await hanging, 'cut');
   });
 
-  it('builds a world of the wanted size', async () => {
+  it('builds a world of the requested size', async () => {
     const ready = await readyLine(
       start('--clusters', '2', '--nodes', '4', '--guests', '30', '--ha', '10', '--http', '--calm'),
     );
@@ -76,7 +76,7 @@ describe('simulator command', function () {
     assert.equal(guests.filter((row) => row.hastate !== undefined).length, 10);
   });
 
-  it('ends with its parent when asked to', async () => {
+  it('exits with its parent if configured to', async () => {
     const child = start('--exit-with-parent', '--http', '--clusters', 'lab');
     await readyLine(child);
     child.stdin!.end();
@@ -84,7 +84,7 @@ describe('simulator command', function () {
     assert.equal(code, 0);
   });
 
-  it('refuses an unknown or wrong option with one clear line', async () => {
+  it('rejects an unknown or invalid option with a one-line error', async () => {
     const child = start('--port', 'many');
     let text = '';
     child.stderr!.on('data', (chunk: Buffer) => {
@@ -98,7 +98,7 @@ describe('simulator command', function () {
     assert.throws(() => parseCliOptions(['--releases', '9.2,7.0']), /--releases/);
   });
 
-  it('reads numbers and names of clusters', () => {
+  it('accepts a number or a list of cluster names', () => {
     assert.equal(parseCliOptions(['--clusters', '7'])?.simulator.clusters, 7);
     assert.deepEqual(parseCliOptions(['--clusters', 'lab,prod'])?.simulator.clusters, ['lab', 'prod']);
     assert.deepEqual(parseCliOptions(['--own-addresses'])?.simulator, { ownAddresses: true });

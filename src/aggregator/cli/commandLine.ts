@@ -3,6 +3,8 @@ import { capitalized } from '../../base/text.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import { cliMessages } from './cliMessages.ts';
 
+/** Shared helpers for parsing the aggregator's commands with commander. */
+
 /** Invalid command-line arguments. The message is shown to the user, followed by a pointer to `--help`. */
 export class UsageError extends Error {}
 

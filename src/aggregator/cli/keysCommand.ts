@@ -12,6 +12,8 @@ import { cliHelpMessages } from './cliHelpMessages.ts';
 import { cliMessages } from './cliMessages.ts';
 import { createCommand, helpSection, parseOptions, UsageError } from './commandLine.ts';
 
+/** The `aggregator keys` command, which manages the API keys in the store. */
+
 /** A validated `aggregator keys` command. */
 export interface KeysCommand {
   readonly config: string;
@@ -19,7 +21,7 @@ export interface KeysCommand {
    * Runs the command and returns the text for standard output.
    *
    * @param warn receives warnings for standard error.
-   * @throws KeyRefusal
+   * @throws KeyChangeError
    */
   run(store: Pick<Store, 'keys'>, nowMs: number, warn: (text: string) => void): Promise<string>;
 }

@@ -19,6 +19,8 @@ import { cliMessages } from './cliMessages.ts';
 import { UsageError } from './commandLine.ts';
 import type { SyncArguments } from './syncArguments.ts';
 
+/** The `aggregator sync` command, which syncs Proxmox to NetBox once. */
+
 /** The exit codes of `aggregator sync`. */
 export const exitCodes = { done: 0, failed: 1, usage: 2, partLeft: 3, outOfTime: 4, busy: 5 } as const;
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];

@@ -1,5 +1,7 @@
 import type { Cluster } from './cluster.ts';
 
+/** Determines how precisely the time of an observed change is known. */
+
 /** If the observations before and after a change are further apart than this, its time is unknown. */
 const maxObservationGapMs = 20_000;
 

@@ -15,6 +15,8 @@ import { missingPrivilegeSchema } from './missingPrivilege.ts';
 import { type SectionName, sectionNames } from './sectionNames.ts';
 import { unexpectedStopSchema } from './unexpectedStop.ts';
 
+/** The cluster record, with its quorum, HA status, endpoints and data freshness. */
+
 const nullableError = fleetErrorSchema.nullable().catch(null).default(null);
 
 /** The quorum state at one endpoint. Endpoints that disagree indicate a network partition. */

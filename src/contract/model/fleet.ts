@@ -6,6 +6,8 @@ import { clusterNodeSchema } from './node.ts';
 import { haGroupSchema, haResourceSchema, haRuleSchema } from './placement.ts';
 import { clusterStorageSchema } from './storage.ts';
 
+/** The fleet snapshot and the events of the fleet stream. */
+
 /** The lists of fleet records. Every record has a stable `id` that starts with its kind. */
 const recordLists = {
   clusters: lenientRows(clusterSchema),

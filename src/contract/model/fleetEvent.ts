@@ -2,6 +2,8 @@ import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { sidPattern } from './placement.ts';
 
+/** The events of the timeline, and the queries for them. */
+
 /**
  * The kinds of timeline event:
  * - `service`: the state, node or requested state of an HA resource

@@ -5,6 +5,8 @@ import { guestSchema } from './guest.ts';
 import { loadTimeframes } from './loadTimeframe.ts';
 import { haResourceSchema, haRuleSchema } from './placement.ts';
 
+/** The details of one guest that are loaded on demand. */
+
 const nullableError = fleetErrorSchema.nullable().catch(null).default(null);
 
 /** A Proxmox task of a guest. */

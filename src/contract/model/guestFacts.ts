@@ -2,6 +2,8 @@ import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { fleetErrorSchema } from './fleetError.ts';
 
+/** A guest's addresses, guest agent state, replication jobs and backups. */
+
 const nullableError = fleetErrorSchema.nullable().catch(null).default(null);
 
 /** A network interface of a guest. */

@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { lenientFlag, lenientText, openEnum } from '../lenient.ts';
 
+/** The storages, devices and paths that bind a guest to a node. */
+
 /** A storage that a guest's configuration refers to. */
 export const guestStorageSchema = z.object({
   name: z.string(),

@@ -2,6 +2,8 @@ import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { resourceOutcomeSchema, targetNodeSchema } from './whatIf.ts';
 
+/** The request and response of the maintenance readiness check. */
+
 /** A guest that stays on the node and stops when the node is powered off. */
 export const stayingGuestSchema = z.object({
   /** `vm:101` or `ct:201`. */

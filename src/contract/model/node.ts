@@ -2,6 +2,8 @@ import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientText, openEnum } from '../lenient.ts';
 import { nodeStorageSchema } from './guestLocalResources.ts';
 
+/** The node record. */
+
 /** The status of a node's local resource manager (LRM), parsed from its row in `/cluster/ha/status/current`. */
 export const lrmSchema = z.object({
   state: openEnum([

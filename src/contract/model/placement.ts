@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientText, openEnum } from '../lenient.ts';
 
+/** The records of HA groups, rules and resources. */
+
 /** Id of an HA resource, `vm:101` or `ct:201`. */
 export const sidPattern = /^(vm|ct):[1-9]\d{0,8}$/;
 

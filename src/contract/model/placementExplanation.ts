@@ -2,6 +2,8 @@ import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { sidPattern } from './placement.ts';
 
+/** The request and response of the HA placement explanation. */
+
 /** The eligibility of one node for an HA resource. */
 export const evaluatedNodeSchema = z.object({
   node: z.string(),

@@ -4,6 +4,8 @@ import { fleetErrorSchema } from './fleetError.ts';
 import { loadTimeframes } from './loadTimeframe.ts';
 import { clusterStorageSchema } from './storage.ts';
 
+/** The details of one storage that are loaded on demand. */
+
 const nullableError = fleetErrorSchema.nullable().catch(null).default(null);
 
 /** A storage's usage at one point in time. `null` is a gap. */

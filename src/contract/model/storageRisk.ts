@@ -1,5 +1,7 @@
 import type { ClusterStorage } from './storage.ts';
 
+/** Determines whether a storage puts guests at risk. */
+
 /** The usage ratio from which a storage counts as nearly full. */
 export const storageWarnRatio = 0.9;
 

@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 
+/** The request and response of the node failure prediction. */
+
 /** The predicted outcome for one HA resource. */
 export const resourceOutcomeSchema = z.object({
   /** `vm:101`. */

@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 
+/** The cluster, resource and node rows of the routes that are compatible with proxbox-api. */
+
 /** A node in a {@link clusterStatusSchema} row. */
 export const clusterStatusNodeSchema = z.object({
   id: lenientText,

@@ -8,6 +8,8 @@ import { missingDataMessages } from './missingDataMessages.ts';
 import type { ResourceActivity } from './resourceActivity.ts';
 import { type RuleAnalysis, ruleLabel, ruleSubject } from './ruleAnalysis.ts';
 
+/** Checks that HA resources run on their preferred nodes. */
+
 /**
  * How long the cluster must be stable before a resource on a less preferred node is reported, in milliseconds. The HA
  * manager works in ten-second rounds and may make several moves in sequence.

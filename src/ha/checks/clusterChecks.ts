@@ -4,6 +4,8 @@ import { checkMessages } from './checkMessages.ts';
 import { type CheckResult, type FindingsInput, subjectsOf, titled } from './finding.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 
+/** Cluster-wide HA checks: the number of votes, and how long HA has been disarmed. */
+
 const none: CheckResult = { findings: [], unknowns: [] };
 
 /** Reports a cluster with only two votes, which loses quorum if either node fails. */

@@ -1,5 +1,7 @@
 import { plainText } from '../../base/text.ts';
 
+/** Formats names from Proxmox for the texts of findings. */
+
 /** Longer lists are truncated with a count. */
 const maxListedNames = 4;
 

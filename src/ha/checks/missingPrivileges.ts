@@ -2,6 +2,8 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import type { HiddenPart, MissingPrivilege } from '../../contract/model/missingPrivilege.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 
+/** Explains which data the API token cannot see. */
+
 const partLabels: Readonly<Record<MissingPrivilege['part'], () => string>> = {
   guests: missingDataMessages.guestsPart,
   load: missingDataMessages.loadPart,

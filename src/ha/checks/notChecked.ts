@@ -4,6 +4,8 @@ import { checkMessages } from './checkMessages.ts';
 import { type Finding, type StaleReason, subjectsOf, titled } from './finding.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 
+/** Explains why HA checks could not run. */
+
 /** Further reasons are only counted. */
 const maxListedReasons = 5;
 

@@ -10,6 +10,8 @@ import { minStableMs } from './bestNode.ts';
 import type { Finding, FindingsInput } from './finding.ts';
 import { runChecks } from './runChecks.ts';
 
+/** Predicts the moves and findings that an HA configuration change would cause. */
+
 /** A resource that HA will move because of a configuration change. */
 export interface PredictedMove {
   readonly resource: HaResource;
@@ -47,14 +49,14 @@ export function predictChange(
       resolved: [],
     };
   const now = settle(snapshot).round;
-  const { round: then, isStable } = settle(changed);
+  const { round: predicted, isStable } = settle(changed);
   const localResources = new LocalResourceChecker(changed);
   const isLoadUncertain = loadCaveats(changed).length > 0;
   const moves = changed.resources.flatMap((resource): PredictedMove[] => {
     const { sid } = resource;
-    const to = then.records[sid]?.node;
+    const to = predicted.records[sid]?.node;
     if (to === undefined || to === (now.records[sid]?.node ?? resource.node)) return [];
-    const isOneOfSeveral = isLoadUncertain && (findCandidates(then, sid)?.candidates.length ?? 0) > 1;
+    const isOneOfSeveral = isLoadUncertain && (findCandidates(predicted, sid)?.candidates.length ?? 0) > 1;
     const { can, why } = localResources.move(sid, to);
     return [{ resource, to, isOneOfSeveral, blocker: can === false ? why : null }];
   });

@@ -4,6 +4,8 @@ import { unknownNodeCaveats } from '../prediction/unknownNodeCaveats.ts';
 import type { CheckResult } from './finding.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 
+/** Determines which HA resources are running in place and which are being moved. */
+
 /** A running HA resource that is not being moved. */
 export interface SettledResource {
   readonly resource: HaResource;

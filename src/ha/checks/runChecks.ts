@@ -13,6 +13,8 @@ import { analyzeRules } from './ruleAnalysis.ts';
 import { outsideStrictNodes, singleNodeStrict } from './strictNodes.ts';
 import { unmanagedGuests } from './unmanaged.ts';
 
+/** The entry point of the HA configuration checks. */
+
 /** A group of checks and the data it needs. The group is skipped if any of that data is missing. */
 interface CheckGroup {
   readonly needs: readonly SectionName[];

@@ -5,6 +5,8 @@ import { rateByTopsis } from '../usage/topsis.ts';
 import { queueMove } from './commandQueue.ts';
 import type { Round } from './managerState.ts';
 
+/** Automatic load rebalancing in the HA manager. */
+
 /** Services that move together, identified by the first of them. */
 interface Bundle {
   readonly leader: string;

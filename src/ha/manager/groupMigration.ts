@@ -3,6 +3,8 @@ import { hasActiveServices, type ManagerRecord, type ServiceConfig, sortedKeys }
 import { ruleIdOfGroup, rulesOfGroups } from '../rules/affinityRules.ts';
 import { isOn, type Section } from '../rules/sections.ts';
 
+/** The HA manager's migration of groups to rules. */
+
 const roundsBeforeFirstTry = 3;
 const roundsBetweenTries = 6;
 const firstVersion = [9, 0, 0] as const;

@@ -12,6 +12,8 @@ import { selectNode } from '../placement.ts';
 import type { CompiledRules } from '../rules/compileRules.ts';
 import type { UsageModel } from '../usage/usageModel.ts';
 
+/** The state that the steps of one HA manager round share. */
+
 /** Settings of the scheduler. */
 export interface SchedulerSettings {
   readonly mode: string;

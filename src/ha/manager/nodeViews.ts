@@ -2,6 +2,8 @@ import type { HaEnvironment } from '../haEnvironment.ts';
 import { byCodeUnit, type LrmMode, type ManagerRecord, type NodeView, sortedKeys } from '../haRecords.ts';
 import { isOfflineFor } from './managerState.ts';
 
+/** Tracks the HA manager's state of each node. */
+
 /** How long a node that left the cluster is remembered, seconds. */
 const forgetAfterS = 3600;
 

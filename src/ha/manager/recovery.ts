@@ -1,5 +1,7 @@
 import type { ServiceContext } from './serviceContext.ts';
 
+/** The recovery of services from fenced nodes. */
+
 /** Guest locks that a fenced node can no longer hold. */
 const staleLocks = new Set([
   'backup',

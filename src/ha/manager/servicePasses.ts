@@ -6,6 +6,8 @@ import { recoverService } from './recovery.ts';
 import type { ServiceContext } from './serviceContext.ts';
 import { processStarted } from './startedService.ts';
 
+/** The HA manager's service state machine. */
+
 /** The defaults for a service without a configuration. */
 const unconfigured: ServiceConfig = {
   type: '',

@@ -6,6 +6,8 @@ import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import { isActive, isInMaintenance, isMigrating } from './maintenanceState.ts';
 import { drain } from './settle.ts';
 
+/** Reports how far a node in maintenance has been drained. */
+
 /**
  * Returns whether the HA manager status is current. It is the only source of a resource's original node, and is
  * polled while a node is in maintenance.

@@ -15,6 +15,8 @@ import { explanationMessages } from './explanationMessages.ts';
 import { isInMaintenance } from './maintenanceState.ts';
 import type { SimulatedRound } from './simulatedRound.ts';
 
+/** Evaluates the eligibility of each node for an HA resource. */
+
 /** The available nodes for one service, filtered by its rules. */
 export interface NodeCandidates {
   readonly choice: NodeChoice;

@@ -13,7 +13,7 @@ type ReadinessFacts = Omit<MaintenanceReadiness, 'answer' | 'reasons'>;
  * Decides whether a node is ready for maintenance and lists the problems, most severe first. Missing data never
  * results in `ready`.
  *
- * @param isWhole whether all data that affects the decision was reported.
+ * @param isComplete whether all data that affects the decision was reported.
  */
 export function evaluateReadiness(
   facts: ReadinessFacts,

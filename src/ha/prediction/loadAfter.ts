@@ -4,6 +4,8 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
 import { predictionMessages } from './predictionMessages.ts';
 
+/** Predicts the load of the remaining nodes after resources have moved. */
+
 /** The total load of the guests that move to a node. A value is NaN if an input was not reported. */
 interface Arrivals {
   readonly count: number;
@@ -18,7 +20,7 @@ const nothing: Arrivals = { count: 0, memoryBytes: 0, cores: 0 };
  * reported, or if a resource with an unknown target could arrive.
  *
  * @param guestOf returns the guest of an HA resource.
- * @param gone names of the nodes that will be offline.
+ * @param offline names of the nodes that will be offline.
  */
 export function targetsAfter(
   nodes: readonly ClusterNode[],

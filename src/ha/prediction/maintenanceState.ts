@@ -2,6 +2,8 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import { isIgnored } from './clusterSnapshot.ts';
 
+/** Predicates on the maintenance and activity state of nodes and HA resources. */
+
 /** States in which a resource is not active. The local resource manager releases its lock once only these remain. */
 const idleStates: ReadonlySet<string | null> = new Set(['stopped', 'freeze', 'error', 'request_start']);
 const movingStates: ReadonlySet<string | null> = new Set(['migrate', 'relocate', 'request_start_balance']);

@@ -4,6 +4,8 @@ import { type ClusterSnapshot, preferredNodes } from './clusterSnapshot.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import type { SimulatedRound } from './simulatedRound.ts';
 
+/** Describes the rules that block a placement or that a placement violates. */
+
 /** Explains why a resource has no eligible node, naming the responsible rule or group. */
 export function explainNoEligibleNode(
   snapshot: ClusterSnapshot,
@@ -50,7 +52,7 @@ export function explainNoEligibleNode(
  * Describes the rules that the predicted placement violates. A resource without an outcome stays on its node, and one
  * without a target violates no rule.
  *
- * @param leftOut IDs of the rules that HA ignores.
+ * @param ignoredRules IDs of the rules that HA ignores.
  */
 export function violatedRules(
   snapshot: ClusterSnapshot,

@@ -3,6 +3,8 @@ import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import { reportedServices } from './reportedServices.ts';
 import { availableNodes, SimulatedRound } from './simulatedRound.ts';
 
+/** Simulates HA manager rounds until the placement is stable. */
+
 /** The simulation stops after this many rounds if resources keep moving. A drain takes two to four. */
 const maxRounds = 20;
 

@@ -5,6 +5,8 @@ import { chooseScheduler, UsageModel } from '../usage/usageModel.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import type { ReportedServices } from './reportedServices.ts';
 
+/** The state of the HA manager in a prediction. */
+
 /** Returns the nodes that HA can place resources on. An online node whose HA state was not reported is included. */
 export function availableNodes({ nodes }: Pick<ClusterSnapshot, 'nodes'>): string[] {
   return nodes

@@ -1,6 +1,8 @@
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { predictionMessages } from './predictionMessages.ts';
 
+/** Builds the timeline of a node failure prediction. */
+
 /**
  * Timings of the Proxmox HA stack, in seconds. An unreachable node is fenced after 60s. Its lock expires 120s after
  * the last renewal, and its resources are recovered then. If the master fails too, its lock must expire first, and

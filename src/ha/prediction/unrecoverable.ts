@@ -2,6 +2,8 @@ import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import { sidOf } from './guestIds.ts';
 import { predictionMessages } from './predictionMessages.ts';
 
+/** Finds the running resources that HA would not recover. */
+
 /** States in which HA does not recover a resource after a node failure (Proxmox HA manager, fencing). */
 const reasons: ReadonlyMap<string | null, string> = new Map([
   ['error', predictionMessages.errorNotRecovered()],

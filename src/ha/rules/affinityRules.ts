@@ -1,6 +1,8 @@
 import { byCodeUnit, type ServiceConfig } from '../haRecords.ts';
 import { isOn, listOf, nodesWithPriority, type Section } from './sections.ts';
 
+/** Parses HA affinity rules, and converts HA groups to rules. */
+
 /** A rule under which services prefer certain nodes or, if strict, require them. */
 export interface NodeAffinityRule {
   readonly kind: 'node';

@@ -3,6 +3,8 @@ import type { ServiceConfig } from '../haRecords.ts';
 import type { Scheduler, UsedNodes } from './scheduler.ts';
 import { rateByTopsis } from './topsis.ts';
 
+/** The HA schedulers that compare nodes by CPU and memory load. */
+
 /** CPU cores and bytes of memory. */
 export interface Load {
   readonly cpu: number;

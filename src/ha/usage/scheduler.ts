@@ -1,3 +1,5 @@
+/** The interface of the HA schedulers. */
+
 /** The nodes that a service occupies: its current node and its migration target. */
 export interface UsedNodes {
   readonly current: string | null;

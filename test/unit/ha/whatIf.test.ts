@@ -289,7 +289,7 @@ describe('the node failure prediction', () => {
     assert.deepEqual(startOf('pve3', 'pve1'), [
       alreadyOffline,
       predictionMessages.timelineNodesFail({ nodes: 'pve1', count: 1 }),
-      predictionMessages.timelineQuorumLost(),
+      predictionMessages.timelineNothingToRecover(),
     ]);
   });
 

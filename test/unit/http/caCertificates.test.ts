@@ -41,6 +41,6 @@ describe('a CA file', () => {
     assert.match(fault(Buffer.from('')), messagePattern(httpMessages.caEmpty));
     assert.match(fault(Buffer.from(key)), messagePattern(httpMessages.caIsPrivateKey));
     assert.match(fault(Buffer.from('nothing of the kind')), messagePattern(httpMessages.caHasNoCertificate));
-    assert.match(fault(Buffer.from(pem.replace(messagePattern(httpMessages.caCorrupt), '\n'))), /damaged/);
+    assert.match(fault(Buffer.from(pem.replace(/\n.{20}/, '\n'))), messagePattern(httpMessages.caCorrupt));
   });
 });

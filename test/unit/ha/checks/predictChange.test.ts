@@ -15,9 +15,9 @@ function outlook(
   before: readonly HaRule[] = [],
   notCurrent: StaleReason | null = null,
 ) {
-  const picture = pictureWith({ rules: before });
-  const input = { picture, staleReason: notCurrent, nowMs: builtAtMs, disarmedLimitMs: 60_000 };
-  const { moves, uncertainty: doubt, added, resolved: mended } = predictChange(input, { ...picture, rules });
+  const snapshot = pictureWith({ rules: before });
+  const input = { snapshot, staleReason: notCurrent, nowMs: builtAtMs, disarmedLimitMs: 60_000 };
+  const { moves, uncertainty: doubt, added, resolved: mended } = predictChange(input, { ...snapshot, rules });
   return {
     moves: moves.map(({ resource: { sid }, to }) => `${sid} ${to}`),
     doubt,
