@@ -61,10 +61,10 @@ export function listen(show: (message: HostToPageMessage) => void): void {
 function setStaleWarning(isStale: boolean): void {
   document.getElementById('old')?.remove();
   if (!isStale) return;
-  const notice = document.createElement('p');
-  notice.id = 'old';
-  notice.className = 'banner edge-unknown';
-  notice.setAttribute('role', 'alert');
-  notice.textContent = webviewMessages.renderFailed();
-  document.body.prepend(notice);
+  const warning = document.createElement('p');
+  warning.id = 'old';
+  warning.className = 'banner edge-unknown';
+  warning.setAttribute('role', 'alert');
+  warning.textContent = webviewMessages.renderFailed();
+  document.body.prepend(warning);
 }

@@ -14,7 +14,7 @@ const heights: Readonly<Record<Tone, number>> = {
   unknown: 14,
   warn: 14,
   held: 10,
-  pendingResources: 10,
+  busy: 10,
   ok: 5,
   calm: 5,
   off: 3,
@@ -112,7 +112,7 @@ export function chartLegend(): TemplateResult {
     ['off', webviewMessages.legendOff()],
   ];
   return html`<p class="legend" aria-hidden="true">${entries.map(
-    ([tone, word]) =>
-      html`<span class="key"><svg width="26" height=${rowPx} viewBox=${`0 0 26 ${rowPx}`}><g class="bar tone-${tone}"><rect x="0" y=${(rowPx - heights[tone]) / 2} width="26" height=${heights[tone]}></rect></g></svg>${word}</span>`,
+    ([tone, label]) =>
+      html`<span class="key"><svg width="26" height=${rowPx} viewBox=${`0 0 26 ${rowPx}`}><g class="bar tone-${tone}"><rect x="0" y=${(rowPx - heights[tone]) / 2} width="26" height=${heights[tone]}></rect></g></svg>${label}</span>`,
   )}</p>`;
 }

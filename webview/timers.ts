@@ -41,7 +41,7 @@ customElements.define('ticking-text', TickingText);
 /** Updates all timers every second, and calls `announce` when a deadline is reached. */
 export function startTicking(announce: (text: string) => void): void {
   setInterval(() => {
-    const due = [...document.querySelectorAll<TickingText>('ticking-text')].map((each) => each.renew());
+    const due = [...document.querySelectorAll<TickingText>('ticking-text')].map((timer) => timer.refresh());
     const announcements = due.filter((text) => text !== null);
     if (announcements.length > 0) announce(announcements.join(' '));
   }, 1_000);

@@ -58,7 +58,7 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
   const write = disposables.add(new ChangesFeature(services));
   const netbox = disposables.add(new NetBoxFeature(services));
   disposables.add(new FailureToleranceFeature(services));
-  disposables.add(new NotificationFeature(services, (clusterId) => isWatching(pages, clusterId)));
+  disposables.add(new NotificationFeature(services, (clusterId) => isClusterPageActive(pages, clusterId)));
   disposables.add(new FindingsFeature(services));
   disposables.add(registerCommands(services, { pages, treeView, intent, write, netbox }));
   const problems = new SettingProblemReporter(services.logger);
@@ -89,7 +89,7 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
 }
 
 /** Returns whether the user is currently viewing the HA status page of this cluster. */
-function isWatching(pages: PageManager, clusterId: string): boolean {
+function isClusterPageActive(pages: PageManager, clusterId: string): boolean {
   const pageKey = vscode.window.state.focused ? pages.activePageKey('proxbox.haStatus') : undefined;
   return pageKey === clusterId || pageKey === allClusters;
 }

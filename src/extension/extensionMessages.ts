@@ -17,7 +17,7 @@ export const extensionMessages = defineMessages('extension', {
   requestConnectionDisabled: 'The connection for this request is disabled. Enable it first.',
   maxLength: 'Enter at most {max} characters.',
   progressCount: '{done} of {total}',
-  typedConfirmationMismatch: '{mistake} Type {expected} to confirm.',
+  typedConfirmationMismatch: '{mismatchMessage} Type {expected} to confirm.',
   pageUnavailable: 'Cannot open a page for "{key}".',
   statusBarName: 'Proxbox Quorum',
   badgeCritical: 'Critical',

@@ -59,11 +59,9 @@ export function createServices(context: vscode.ExtensionContext): Services {
   };
   const registry: ConnectionRegistry = disposables.add(
     new ConnectionRegistry(secrets, async () => {
-      const {
-        keepUnusable: preserveInvalidClusters,
-        openConnection,
-        parseConnectionSettings,
-      } = await import('./connections/connectionBackend.ts');
+      const { preserveInvalidClusters, openConnection, parseConnectionSettings } = await import(
+        './connections/connectionBackend.ts'
+      );
       return {
         parse: parseConnectionSettings,
         preserveInvalidClusters,

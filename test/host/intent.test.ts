@@ -247,7 +247,7 @@ describe('intent documents in a real extension host', () => {
       },
       async () => vscode.commands.executeCommand('proxbox.intent.apply', uri),
     );
-    assert.match(reported, messagePattern(intentCommandMessages.notApplied, { reason: blocker.sentence }));
+    assert.match(reported, messagePattern(intentCommandMessages.notApplied, { reason: blocker.text }));
     assert.equal(simulated.simulator.world.cluster('lab').world.guests.has(161), false);
 
     await assert.rejects(

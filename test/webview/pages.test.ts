@@ -187,7 +187,7 @@ describe('HA status page', function () {
   it('highlights a row whose text changed, but not for a change in load', async () => {
     const marked = shown.page.locator('#nodes tr.changed');
     await change({ nodes: [buildNode('pve1', { cpuRatio: 0.83 })] });
-    assert.match(await text(/83%/), /83 %/);
+    assert.match(await text('#nodes tbody tr'), /83%/);
     assert.equal(await marked.count(), 0);
     await change({ nodes: [buildNode('pve1', { online: false })] });
     await marked.waitFor();

@@ -118,9 +118,9 @@ export class DataTable {
   /** Applies added, changed and removed rows. */
   patch(patch: TablePatch): void {
     if (this.#model === null) return;
-    const { pendingRows: wasAwaited = 0, ...model } = this.#model;
-    const { pendingRows: awaited = 0, empty, notice } = patch;
-    this.#model = { ...model, empty, notice, pendingRows: awaited };
+    const { pendingRows: previousPendingRows = 0, ...model } = this.#model;
+    const { pendingRows = 0, empty, notice } = patch;
+    this.#model = { ...model, empty, notice, pendingRows };
     const changed: string[] = [];
     for (const row of patch.upserted) {
       const before = this.#rows.get(row.id);
@@ -134,7 +134,7 @@ export class DataTable {
     else this.#markDeleted(patch.removed.filter((id) => this.#rows.has(id)));
     this.#flushPendingRemovals();
     // While rows are still loading, the order is not yet worth preserving.
-    if (wasAwaited > 0) this.#applyOrder();
+    if (previousPendingRows > 0) this.#applyOrder();
     else this.#refreshOrder();
     this.draw();
   }
@@ -183,17 +183,17 @@ export class DataTable {
     return html`${repeat(items, slotOf, (item, at) => {
       const index = offset + at;
       const isTabStop = tabStopId === null ? index === 0 : itemId(item) === tabStopId;
-      const place = { index, tabIndex: isTabStop ? 0 : -1 };
+      const position = { index, tabIndex: isTabStop ? 0 : -1 };
       if (item.kind === 'group')
-        return groupRow(columns.length, item, this.#isOpen(item), place, this.#rowActions.toggle);
+        return groupRow(columns.length, item, this.#isOpen(item), position, this.#rowActions.toggle);
       const { id } = item.row;
       const flags = {
-        gone: this.#deleted.has(id),
+        deleted: this.#deleted.has(id),
         changed: this.#changed.has(id),
         active: id === this.#active,
         isWide: this.#isWide,
       };
-      return tableRow(columns, item, { ...place, ...flags }, this.#rowActions);
+      return tableRow(columns, item, { ...position, ...flags }, this.#rowActions);
     })}`;
   }
 
@@ -255,12 +255,12 @@ export class DataTable {
   }
 
   #sortBy(column: string): void {
-    const again = this.#layout.sort === column;
+    const isSameColumn = this.#layout.sort === column;
     // A third click on a column restores the order by severity.
     this.#layout =
-      again && this.#layout.descending
+      isSameColumn && this.#layout.descending
         ? { ...this.#layout, sort: null, descending: false }
-        : { ...this.#layout, sort: column, descending: again };
+        : { ...this.#layout, sort: column, descending: isSameColumn };
     this.#options.onDidChangeLayout(this.#layout);
     this.#applyAndDraw();
   }

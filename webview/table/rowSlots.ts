@@ -10,7 +10,7 @@ export class RowSlots {
   /**
    * Returns the slot of each row.
    *
-   * @param own the ID of the focused row.
+   * @param focusedId the ID of the focused row.
    * @param isScrolled whether these rows belong to the same list as in the previous call.
    */
   assign(ids: readonly string[], focusedId: string | null, isScrolled: boolean): ReadonlyMap<string, number> {

@@ -31,19 +31,19 @@ export interface FrameActions {
 /** Renders the table with an empty `tbody` for its rows. */
 export function tableFrame(model: TableModel, frameState: FrameState, actions: FrameActions): TemplateResult {
   const { rowCount, ordered, items, layout, virtual, outOfOrderCount } = frameState;
-  const { pendingRows: awaited = 0 } = model;
+  const { pendingRows = 0 } = model;
   const { problems } = ordered;
-  const total = ordered.rows.length + awaited;
+  const total = ordered.rows.length + pendingRows;
   const shown = items.filter((item) => item.kind === 'row' && item.depth === 0).length;
   const canExpand = items.some((item) => item.kind === 'group' || item.isExpanded !== null);
   // Short tables need no controls, except to undo a choice that was made while the table was longer.
-  const isLong = rowCount + awaited > shortTableRows;
+  const isLong = rowCount + pendingRows > shortTableRows;
   return html`<div class="table-head">
       <h2 id=${`${model.id}-title`}>${model.title} <span class="count">${shown === total ? total : webviewMessages.rowCount({ shown, total })}</span></h2>
       ${
         problems > 0 && total > problems && (isLong || layout.problems === true)
           ? html`<div class="tabs" role="group" aria-label=${webviewMessages.rowsToShow()}>
-              <button aria-pressed=${layout.problems === true} @click=${() => actions.setLayout({ problems: true })}>${webviewMessages.problemsTab({ count: awaited > 0 ? `${problems}+` : problems })}</button>
+              <button aria-pressed=${layout.problems === true} @click=${() => actions.setLayout({ problems: true })}>${webviewMessages.problemsTab({ count: pendingRows > 0 ? `${problems}+` : problems })}</button>
               <button aria-pressed=${layout.problems !== true} @click=${() => actions.setLayout({ problems: false })}>${webviewMessages.allTab({ count: total })}</button>
             </div>`
           : nothing
@@ -76,7 +76,7 @@ export function tableFrame(model: TableModel, frameState: FrameState, actions: F
         : html`<div class=${virtual ? 'scroller long' : 'scroller'}>
             <table role=${canExpand ? 'treegrid' : virtual ? 'grid' : 'table'} aria-rowcount=${virtual ? items.length + 1 : nothing}>
               <caption class="sr">${model.title}</caption>
-              <thead><tr aria-rowindex=${virtual ? 1 : nothing} @keydown=${moveInHead}>${model.columns.map(
+              <thead><tr aria-rowindex=${virtual ? 1 : nothing} @keydown=${onHeaderKeyDown}>${model.columns.map(
                 (column, at) => html`<th scope="col" class="p${column.priority} ${column.align ?? ''}"
                   aria-sort=${layout.sort === column.id ? (layout.descending ? 'descending' : 'ascending') : 'none'}>
                   <button class="sort" tabindex=${at === 0 ? 0 : -1} @click=${() => actions.sortBy(column.id)}>${column.title}${
@@ -92,7 +92,7 @@ export function tableFrame(model: TableModel, frameState: FrameState, actions: F
 }
 
 /** The header row is a single tab stop. The arrow keys move between its columns. */
-function moveInHead(event: KeyboardEvent): void {
+function onHeaderKeyDown(event: KeyboardEvent): void {
   const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
   const { currentTarget, target } = event;
   if (step === undefined || !(currentTarget instanceof HTMLElement && target instanceof HTMLButtonElement))

@@ -67,7 +67,7 @@ export function orderedRows(order: readonly string[], byId: ReadonlyMap<string, 
  * Returns the rows that match the filters, in order and under their group headers. Child rows are included if their parent is
  * expanded, or if they match the filter and their parent does not.
  *
- * @param turned IDs of the rows and groups that the user expanded or collapsed.
+ * @param toggled IDs of the rows and groups that the user expanded or collapsed.
  */
 export function visibleItems(
   { rows, steps, problems }: OrderedRows,

@@ -37,11 +37,11 @@ export function groupRow(
   columnCount: number,
   item: GroupItem,
   isOpen: boolean | null,
-  place: RowPosition,
+  position: RowPosition,
   toggle: (id: string) => void,
 ): TemplateResult {
   const id = itemId(item) ?? '';
-  return html`<tr class="group" data-id=${id} aria-rowindex=${place.index + 2} aria-expanded=${isOpen === true} tabindex=${place.tabIndex}
+  return html`<tr class="group" data-id=${id} aria-rowindex=${position.index + 2} aria-expanded=${isOpen === true} tabindex=${position.tabIndex}
       @click=${() => toggle(id)}>
     <th colspan=${columnCount} scope="rowgroup">${arrow(isOpen === true)}${item.key} <span class="count">${item.count}</span></th>
   </tr>`;
@@ -55,11 +55,11 @@ function arrow(isOpen: boolean): TemplateResult {
 export function tableRow(
   columns: TableModel['columns'],
   { row, depth, isExpanded }: RowItem,
-  place: RowPosition & RowFlags,
+  position: RowPosition & RowFlags,
   actions: RowActions,
 ): TemplateResult {
-  const { deleted } = place;
-  const classes = `edge-${row.tone}${deleted ? ' gone' : ''}${place.changed ? ' changed' : ''}${place.active ? ' active' : ''}`;
+  const { deleted } = position;
+  const classes = `edge-${row.tone}${deleted ? ' gone' : ''}${position.changed ? ' changed' : ''}${position.active ? ' active' : ''}`;
   const about = row.about === undefined ? row.id : row.about;
   const context =
     deleted || about === null
@@ -70,20 +70,20 @@ export function tableRow(
           unfit: row.unfit,
           rowsOnly: true,
         });
-  return html`<tr class=${classes} data-id=${row.id} data-vscode-context=${context} aria-rowindex=${place.index + 2} tabindex=${place.tabIndex}
+  return html`<tr class=${classes} data-id=${row.id} data-vscode-context=${context} aria-rowindex=${position.index + 2} tabindex=${position.tabIndex}
       aria-expanded=${isExpanded ?? nothing} aria-level=${depth > 0 ? depth + 1 : nothing}
       @click=${() => actions.focus(row.id)} @dblclick=${() => actions.open(row)}>
-    ${columns.map((column, position) => {
+    ${columns.map((column, columnIndex) => {
       const cell = row.cells[column.id] ?? { text: '' };
       const classNames = `p${column.priority} ${column.align ?? ''}`;
-      return position === 0
+      return columnIndex === 0
         ? html`<th scope="row" class="${classNames} depth-${Math.min(depth, 2)}">${
             isExpanded === null ? nothing : twistie(row, isExpanded, actions)
           }${
             row.open === undefined
               ? renderCell(cell)
               : html`<a href="#" tabindex="-1" @click=${(event: Event) => openFrom(event, row, actions)}>${renderCell(cell)}</a>`
-          }${deleted ? html` <span class="word">${webviewMessages.removed()}</span>` : nothing}${place.isWide ? nothing : secondLine(columns, row)}</th>`
+          }${deleted ? html` <span class="word">${webviewMessages.removed()}</span>` : nothing}${position.isWide ? nothing : secondLine(columns, row)}</th>`
         : html`<td class=${classNames}>${renderCell(cell, row.cells[columns[0]?.id ?? '']?.text)}</td>`;
     })}
   </tr>`;

@@ -85,15 +85,15 @@ export class ChangeViews implements Disposable {
   }
 
   #render(): void {
-    const { snapshots: pictures } = this.poller;
-    for (const snapshot of pictures) this.services.model.setPermissions(snapshot.connectionId, snapshot);
+    const { snapshots } = this.poller;
+    for (const snapshot of snapshots) this.services.model.setPermissions(snapshot.connectionId, snapshot);
     this.deletions.refresh();
     this.activity.refresh();
-    for (const notification of this.#requestNotifier.check(pictures))
+    for (const notification of this.#requestNotifier.check(snapshots))
       void showNotification(this.services.logger, notification);
-    const value = pendingDecisionCount(pictures);
-    this.deletions.view.badge = value === 0 ? undefined : { value, tooltip: badgeText(pictures) };
-    const isOffered = pictures.some((snapshot) => snapshot.isOffered === true);
-    void vscode.commands.executeCommand('setContext', 'proxbox.writesOffered', isOffered);
+    const value = pendingDecisionCount(snapshots);
+    this.deletions.view.badge = value === 0 ? undefined : { value, tooltip: badgeText(snapshots) };
+    const supportsChanges = snapshots.some((snapshot) => snapshot.supportsChanges === true);
+    void vscode.commands.executeCommand('setContext', 'proxbox.writesOffered', supportsChanges);
   }
 }

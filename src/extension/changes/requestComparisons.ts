@@ -32,14 +32,14 @@ export class RequestComparisons {
     const texts = comparisonTexts(request, comparison);
     // Give each comparison its own URI, so that an older diff never shows newer text.
     const stamp = systemClock.now().toString(36);
-    const uri = (side: 'asked' | 'now'): vscode.Uri => {
+    const uri = (side: 'requested' | 'now'): vscode.Uri => {
       const path = `/${connectionId}/${requestId}/${stamp}/${request.vmid} ${side}.conf`;
       this.#texts.set(path, texts[side]);
       return vscode.Uri.from({ scheme: deletionScheme, path });
     };
     await vscode.commands.executeCommand(
       'vscode.diff',
-      uri('asked'),
+      uri('requested'),
       uri('now'),
       virtualDocumentMessages.requestComparisonTitle({ id: requestId }),
       { preview: true },

@@ -21,10 +21,14 @@ export async function pickServer(
   { poller, services }: ChangeViews,
   placeHolder: string,
 ): Promise<PickedServer | undefined> {
-  const servers = poller.snapshots.flatMap(({ connectionId, connectionName, isOffered }): PickedServer[] => {
-    const intent = services.registry.active.get(connectionId)?.intent;
-    return isOffered === true && intent !== undefined ? [{ connectionId, name: connectionName, intent }] : [];
-  });
+  const servers = poller.snapshots.flatMap(
+    ({ connectionId, connectionName, supportsChanges }): PickedServer[] => {
+      const intent = services.registry.active.get(connectionId)?.intent;
+      return supportsChanges === true && intent !== undefined
+        ? [{ connectionId, name: connectionName, intent }]
+        : [];
+    },
+  );
   if (servers.length === 0) throw new UserFacingError(editorCommandMessages.noJournalServer());
   if (servers.length === 1) return servers[0];
   const chosen = await showQuickPick(

@@ -103,8 +103,8 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   register('proxbox.cluster.failedTasks', async (argument) => {
     const id = knownRecordId(model, argument);
     const scopeId = id === null || model.node(id) !== undefined ? id : model.clusterIdOf(id);
-    const { failedTasksPageKey: aboutFailedTasks } = await import('../../ui/tasks/tasksPage.ts');
-    await pages.open('proxbox.tasks', aboutFailedTasks(scopeId ?? null));
+    const { failedTasksPageKey } = await import('../../ui/tasks/tasksPage.ts');
+    await pages.open('proxbox.tasks', failedTasksPageKey(scopeId ?? null));
   });
   register('proxbox.cluster.exportTimeline', async (argument) =>
     (await import('./timeline/exportTimeline.ts')).exportTimeline(services, argument),

@@ -20,8 +20,8 @@ interface HitItem extends vscode.QuickPickItem {
 /**
  * Prompts the user to search for an object. The results stay up to date while the list is open, without moving the active item.
  *
- * @param narrowing filters that are prepended to the user's query.
- * @param order the operation to run. Objects that do not allow it are listed with the reason and cannot be picked.
+ * @param queryPrefix filters that are prepended to the user's query.
+ * @param operation the operation to run. Objects that do not allow it are listed with the reason and cannot be picked.
  */
 export function pickBySearch(
   model: FleetModel,

@@ -156,15 +156,15 @@ async function probeStep(
     const failure = failureOf(state.draft, probe);
     const choice = await promptAfterFailure(position, failure);
     if (choice === 'back' || choice === 'cancelled') return choice;
-    const next = await applyChoice(choice.value, state.draft, failure.error);
-    if (next !== null) return next;
+    const result = await applyChoice(choice.value, state.draft, failure.error);
+    if (result !== null) return result;
   }
 }
 
 /** Prompts for what to do after a failed test. A quick pick shows only one line, so an item opens the full message. */
 async function promptAfterFailure(
   position: StepPosition,
-  { what, details, error }: Failure,
+  { summary, details, error }: Failure,
 ): Promise<StepAnswer<ProbeChoice>> {
   const explain = {
     label: `$(info) ${connectionSetupMessages.showFullMessage()}`,
@@ -175,10 +175,10 @@ async function promptAfterFailure(
   // Proxmox nodes have self-signed certificates by default, so trusting one is the default choice.
   const items = error?.certificate ? [...choices, explain] : [explain, ...choices];
   for (;;) {
-    const answer = await showPickStep<ProbeChoice | 'explain'>(position, what, items);
+    const answer = await showPickStep<ProbeChoice | 'explain'>(position, summary, items);
     if (answer === 'back' || answer === 'cancelled') return answer;
     if (answer.value !== 'explain') return { value: answer.value };
-    await showModal(what, details);
+    await showModal(summary, details);
   }
 }
 
@@ -201,9 +201,9 @@ async function applyChoice(
       return null;
     case 'pin':
       if (error?.certificate) {
-        const who =
+        const serverName =
           draft.name || draft.host || draft.nodes[0]?.host || connectionSetupMessages.unnamedServer();
-        if (await confirmCertificate(error.certificate, who, error.endpoint))
+        if (await confirmCertificate(error.certificate, serverName, error.endpoint))
           chooseTls(draft, { fingerprint: error.certificate.fingerprint256 }, offeredBy(draft, error));
       }
       return null;
@@ -267,7 +267,7 @@ function clusterNameFrom(draft: ConnectionDraft): string {
 /** The description of a failed test. */
 interface Failure {
   /** One short sentence that says what failed. */
-  readonly what: string;
+  readonly summary: string;
   /** The cause and the next step. */
   readonly details: string;
   readonly error: FleetError | null;
@@ -281,7 +281,7 @@ function failureOf(draft: ConnectionDraft, probe: ProbeResult): Failure {
   if (error === null) {
     const isStopped = probe.state === 'stopped';
     return {
-      what: (isStopped ? connectionSetupMessages.testCanceled : connectionSetupMessages.testTimedOut)({
+      summary: (isStopped ? connectionSetupMessages.testCanceled : connectionSetupMessages.testTimedOut)({
         name: plainText(connectionName, 60),
       }),
       details: isStopped
@@ -290,13 +290,15 @@ function failureOf(draft: ConnectionDraft, probe: ProbeResult): Failure {
       error,
     };
   }
-  const {
-    source: who,
-    summary: what,
-    cause: why,
-    nextStep: next,
-  } = explainFleetError(error, { connectionName, clusterName: failed?.name });
-  return { what: `${who}: ${what}`, details: why === null ? next : `${why} ${next}`, error };
+  const { source, summary, cause, nextStep } = explainFleetError(error, {
+    connectionName,
+    clusterName: failed?.name,
+  });
+  return {
+    summary: `${source}: ${summary}`,
+    details: cause === null ? nextStep : `${cause} ${nextStep}`,
+    error,
+  };
 }
 
 function choicesFor(error: FleetError | null): PickItem<ProbeChoice>[] {

@@ -41,7 +41,7 @@ export async function openConsole(
   // A fixable problem may have been fixed since the last poll, so let the aggregator decide in that case.
   if (rejection !== null && rejection.remedy === null)
     throw new UserFacingError(
-      consoleTabMessages.unavailable({ name: subject.title, reason: rejection.sentence }),
+      consoleTabMessages.unavailable({ name: subject.title, reason: rejection.text }),
     );
   const host = createOpener(services, subject, display);
   try {
@@ -53,9 +53,9 @@ export async function openConsole(
     else openTerminal(host, console);
   } catch (error) {
     const remedy = error instanceof ServerRejectionError ? remedies[error.reason ?? ''] : undefined;
-    const sentence = formatIntentError(error, subject.connectionName);
-    if (remedy === undefined) throw new UserFacingError(sentence);
-    await offerRemedy(subject, sentence, remedy);
+    const message = formatIntentError(error, subject.connectionName);
+    if (remedy === undefined) throw new UserFacingError(message);
+    await offerRemedy(subject, message, remedy);
   }
 }
 
@@ -96,9 +96,9 @@ function createOpener(
   };
 }
 
-async function offerRemedy(subject: ConsoleTarget, sentence: string, remedy: Remedy): Promise<void> {
+async function offerRemedy(subject: ConsoleTarget, message: string, remedy: Remedy): Promise<void> {
   const buttons = { turnOnWrites: extensionMessages.turnOnWrites(), start: consoleTabMessages.startButton() };
-  const choice = await showWarning(sentence, buttons[remedy]);
+  const choice = await showWarning(message, buttons[remedy]);
   if (choice === buttons.turnOnWrites)
     await vscode.commands.executeCommand(
       'proxbox.intent.turnOnWrites',

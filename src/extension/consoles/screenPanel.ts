@@ -110,9 +110,9 @@ class ScreenPanel {
       else this.#show(console);
     } catch (error) {
       if (this.#isClosed()) return;
-      const sentence = this.#host.explain(error);
-      this.#end(sentence);
-      void showError(sentence);
+      const message = this.#host.explain(error);
+      this.#end(message);
+      void showError(message);
     }
   }
 

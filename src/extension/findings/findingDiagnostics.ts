@@ -45,7 +45,7 @@ export class FindingDiagnostics implements Disposable {
   >();
   readonly #watch: FindingsMonitor;
 
-  /** @param announce notifies VS Code that a document's content has changed. */
+  /** @param notifyChanged notifies VS Code that a document's content has changed. */
   constructor(services: Services, notifyChanged: (uri: vscode.Uri) => void) {
     this.#services = services;
     this.#notifyChanged = notifyChanged;
@@ -135,7 +135,7 @@ export class FindingDiagnostics implements Disposable {
 
 /** Returns a value that changes when an alarm is added, removed or changed, but not as its duration grows. */
 function signatureOf(alarms: readonly Alarm[]): string {
-  return alarms.map(({ id, explanation: meaning }) => `${id} ${meaning}`).join('\n');
+  return alarms.map(({ id, explanation }) => `${id} ${explanation}`).join('\n');
 }
 
 /** A connection is paused while no view needs its data, so its findings would be out of date. */

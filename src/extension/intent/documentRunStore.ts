@@ -61,9 +61,9 @@ export class DocumentRunStore {
         ? null
         : { ...runPlace, isGoing: follower?.uuid !== runPlace.runUuid || !follower.isFinished };
     // A finished run must not be marked as in progress again while it is being reloaded.
-    const isSame =
+    const isUnchanged =
       recorded?.runUuid === run?.runUuid && (recorded?.isGoing !== true || run?.isGoing === true);
-    if (isSame || (run === null && plan === null)) return;
+    if (isUnchanged || (run === null && plan === null)) return;
     this.#store(documentKey, run);
   }
 

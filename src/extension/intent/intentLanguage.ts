@@ -155,9 +155,9 @@ function codeLenses(document: vscode.TextDocument, { uri, session }: IntentDocum
   else
     lenses.push(
       lens(
-        intentCommandMessages.applyUnavailable({ reason: rejection.short }),
+        intentCommandMessages.applyUnavailable({ reason: rejection.label }),
         'proxbox.intent.apply',
-        rejection.sentence,
+        rejection.text,
       ),
     );
   if (session.plan !== null)

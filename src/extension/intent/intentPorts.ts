@@ -15,10 +15,10 @@ export function createIntentPort({ registry }: Services, connectionId: string): 
     try {
       return await pending;
     } catch (error) {
-      const sentence = formatIntentError(error, setting.name);
+      const message = formatIntentError(error, setting.name);
       throw error instanceof ServerRejectionError
-        ? new IntentRejectedError(sentence, error.reason)
-        : new Error(sentence, { cause: error });
+        ? new IntentRejectedError(message, error.reason)
+        : new Error(message, { cause: error });
     }
   };
   const lastEventIds = new Map<string, string>();

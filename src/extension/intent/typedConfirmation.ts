@@ -17,7 +17,7 @@ async function confirmWithDialog(confirmation: Extract<Confirmation, { kind: 'mo
 }
 
 function confirmByTyping(confirmation: Extract<Confirmation, { kind: 'typed' }>): Promise<boolean> {
-  const { title, prompt, expected, mismatchMessage: mistake } = confirmation;
+  const { title, prompt, expected, mismatchMessage } = confirmation;
   const box = vscode.window.createInputBox();
   setInputBoxText(box, { title, prompt });
   box.ignoreFocusOut = true;
@@ -34,7 +34,7 @@ function confirmByTyping(confirmation: Extract<Confirmation, { kind: 'typed' }>)
       // The error replaces the prompt, so it must repeat what to type.
       else
         setInputBoxText(box, {
-          validationMessage: extensionMessages.typedConfirmationMismatch({ mistake, expected }),
+          validationMessage: extensionMessages.typedConfirmationMismatch({ mismatchMessage, expected }),
         });
     });
     box.onDidHide(() => answer(false));

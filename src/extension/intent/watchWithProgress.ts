@@ -43,14 +43,14 @@ export function watchWithProgress(title: string, work: WatchedTask): Promise<'en
         title,
         async (report, token) => {
           let reported = 0;
-          const read = (): void => {
+          const update = (): void => {
             const now = progress.read();
             report(now.message, Math.max(0, now.percent - reported));
             reported = Math.max(reported, now.percent);
           };
-          const changes = progress.onDidChange(read);
+          const changes = progress.onDidChange(update);
           token.onCancellationRequested(() => progress.cancel?.());
-          read();
+          update();
           await until;
           changes.dispose();
         },

@@ -36,7 +36,7 @@ export class NetBoxViews implements Disposable {
     this.#problems = this.#disposables.add(
       new DriftDiagnostics((connectionId, subject) => this.labelOf(connectionId, subject)),
     );
-    const need = this.#disposables.add(new ToggledSubscription(() => this.need()));
+    const dataLease = this.#disposables.add(new ToggledSubscription(() => this.acquireData()));
     this.view = this.#disposables.add(
       new ListView({
         viewId: 'proxbox.netbox',
@@ -46,7 +46,7 @@ export class NetBoxViews implements Disposable {
             clustersOf: (connectionId) => model.clustersOf(connectionId).map(({ record }) => record.key),
           }),
         canSelectMany: true,
-        onDidChangeVisibility: (visible) => need.set(visible),
+        onDidChangeVisibility: (visible) => dataLease.set(visible),
       }),
     );
     this.#disposables.add(this.poller.onDidChange(() => this.#render()));
@@ -60,7 +60,7 @@ export class NetBoxViews implements Disposable {
   }
 
   /** Keeps the clusters and NetBox polled until the result is disposed. */
-  need(): Disposable {
+  acquireData(): Disposable {
     const handles = [this.services.registry.acquireData(), this.poller.watch()];
     return toDisposable(() => handles.forEach((handle) => void handle.dispose()));
   }
@@ -75,10 +75,10 @@ export class NetBoxViews implements Disposable {
   }
 
   #render(): void {
-    const { snapshots: pictures } = this.poller;
-    updateNetBoxNotes(this.services.model, pictures);
-    this.#problems.show(pictures);
+    const { snapshots } = this.poller;
+    updateNetBoxNotes(this.services.model, snapshots);
+    this.#problems.show(snapshots);
     this.view.refresh();
-    void vscode.commands.executeCommand('setContext', 'proxbox.netboxKept', pictures.length > 0);
+    void vscode.commands.executeCommand('setContext', 'proxbox.netboxKept', snapshots.length > 0);
   }
 }

@@ -12,14 +12,14 @@ export class NotificationFeature implements Disposable {
   readonly #services: Services;
   readonly #disposables = new DisposableStore();
 
-  /** @param isWatched returns whether the user is currently viewing a cluster's page. */
-  constructor(services: Services, isWatched: (clusterId: string) => boolean) {
+  /** @param isPageVisible returns whether the user is currently viewing a cluster's page. */
+  constructor(services: Services, isPageVisible: (clusterId: string) => boolean) {
     this.#services = services;
     const firstClusterListener = this.#disposables.add(
       services.model.onDidChange(() => {
         if (services.model.clusters().length === 0) return;
         firstClusterListener.dispose();
-        void this.#watch(isWatched).catch((error: unknown) =>
+        void this.#startMonitoring(isPageVisible).catch((error: unknown) =>
           services.logger.error('Failed to load notifications', { error }),
         );
       }),
@@ -30,22 +30,27 @@ export class NotificationFeature implements Disposable {
     this.#disposables.dispose();
   }
 
-  async #watch(isWatched: (clusterId: string) => boolean): Promise<void> {
-    const [{ NoticeWatch }, { tellAtStart }, { noticeSettings: notificationSettings }] = await Promise.all([
-      import('../../domain/notifications/notificationMonitor.ts'),
-      import('../../domain/notifications/startupSummary.ts'),
-      import('./notificationSettings.ts'),
-    ]);
+  async #startMonitoring(isPageVisible: (clusterId: string) => boolean): Promise<void> {
+    const [{ NotificationMonitor }, { scheduleStartupSummary }, { notificationSettings }] = await Promise.all(
+      [
+        import('../../domain/notifications/notificationMonitor.ts'),
+        import('../../domain/notifications/startupSummary.ts'),
+        import('./notificationSettings.ts'),
+      ],
+    );
     const options = {
       model: this.#services.model,
       clock: systemClock,
       settings: notificationSettings,
-      isPageVisible: isWatched,
-      tell: (notification: Notification) => void showNotification(this.#services.logger, notification),
+      isPageVisible,
+      notify: (notification: Notification) => void showNotification(this.#services.logger, notification),
     };
-    const watch = this.#disposables.add(new NoticeWatch(options));
+    const monitor = this.#disposables.add(new NotificationMonitor(options));
     this.#disposables.add(
-      tellAtStart({ ...options, isPageVisible: (id) => isWatched(id) || watch.hasReported(id) }),
+      scheduleStartupSummary({
+        ...options,
+        isPageVisible: (id) => isPageVisible(id) || monitor.hasReported(id),
+      }),
     );
   }
 }

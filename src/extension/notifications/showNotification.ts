@@ -12,8 +12,8 @@ import { extensionMessages } from '../extensionMessages.ts';
  * because a regular one cannot be withdrawn and would keep reporting a node that is back online. Never rejects.
  */
 export async function showNotification(logger: Logger, notification: Notification): Promise<void> {
-  const { transition: edge, kind, text, buttons } = notification;
-  logger.info('Notification', { edge, text });
+  const { transition, kind, text, buttons } = notification;
+  logger.info('Notification', { edge: transition, text });
   const links = [
     ...buttons.map(({ label, command, argument }) => editorCommandLink(label, command, argument)),
     editorCommandLink(

@@ -25,7 +25,7 @@ export class FailureToleranceFeature implements Disposable {
   }
 
   async #watch(): Promise<void> {
-    const { PredictionMonitor: SurvivalWatch } = await import('../../domain/prediction/predictionMonitor.ts');
-    this.#disposables.add(new SurvivalWatch(this.#services.model, systemClock));
+    const { PredictionMonitor } = await import('../../domain/prediction/predictionMonitor.ts');
+    this.#disposables.add(new PredictionMonitor(this.#services.model, systemClock));
   }
 }

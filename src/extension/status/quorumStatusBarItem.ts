@@ -22,7 +22,7 @@ export class QuorumStatusBarItem implements Disposable {
   #isShown = false;
   readonly #dataLease: ToggledSubscription;
 
-  /** @param need acquires a lease on live data, which is held while the item is enabled. */
+  /** @param acquireData acquires a lease on live data, which is held while the item is enabled. */
   constructor(model: FleetModel, acquireData: () => Disposable) {
     this.#model = model;
     this.#dataLease = this.#disposables.add(new ToggledSubscription(acquireData));
@@ -59,13 +59,13 @@ export class QuorumStatusBarItem implements Disposable {
       this.#item.hide();
       return;
     }
-    this.#draw(summary);
+    this.#update(summary);
     this.#item.show();
     if (summary.nextTickMs !== null)
       this.#tick = systemClock.setTimeout(() => this.#render(), summary.nextTickMs);
   }
 
-  #draw(summary: QuorumSummary): void {
+  #update(summary: QuorumSummary): void {
     const tooltip = new vscode.MarkdownString(summary.tooltipMarkdown, true);
     tooltip.isTrusted = {
       enabledCommands: [

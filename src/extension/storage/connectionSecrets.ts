@@ -22,7 +22,7 @@ export class ConnectionSecrets {
 
   /**
    * @param known receives every secret that is read or stored, so that the log can redact it.
-   * @param turns guards against windows overwriting each other's secrets. `null` if VS Code prevents that itself.
+   * @param writeGuard guards against windows overwriting each other's secrets. `null` if VS Code prevents that itself.
    */
   constructor(
     storage: vscode.SecretStorage,

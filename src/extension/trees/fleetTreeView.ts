@@ -20,7 +20,7 @@ export class FleetTreeView implements Disposable {
   readonly #disposables = new DisposableStore();
   #tickTimer: Disposable | null = null;
 
-  /** @param need acquires a lease on live data, which is held while the view is visible. */
+  /** @param acquireData acquires a lease on live data, which is held while the view is visible. */
   constructor(tree: FleetTree, onDidChangeFilter: Event<void>, acquireData: () => Disposable) {
     this.#tree = tree;
     this.#provider = this.#disposables.add(new FleetTreeProvider(tree));

@@ -52,7 +52,7 @@ export class ListView implements Disposable, vscode.TreeDataProvider<ListRow> {
 
   getTreeItem(row: ListRow): vscode.TreeItem {
     const { TreeItemCollapsibleState: Fold } = vscode;
-    const fold = row.children.length === 0 ? Fold.None : row.isVirtualized ? Fold.Expanded : Fold.Collapsed;
+    const fold = row.children.length === 0 ? Fold.None : row.isExpanded ? Fold.Expanded : Fold.Collapsed;
     const item = new vscode.TreeItem(row.label, fold);
     item.id = row.id;
     item.description = row.description;

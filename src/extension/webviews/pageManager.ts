@@ -28,7 +28,7 @@ export class PageManager implements Disposable {
   /**
    * Opens or reveals a page.
    *
-   * @param about identifies what the page shows.
+   * @param pageKey identifies what the page shows.
    * @param options.isBeside opens the page next to the active editor, which keeps the focus.
    * @param options.isPreview replaces the group's previous preview page, like a file that is clicked once. A page stops being a
    * preview when it is opened again or used.

@@ -17,8 +17,8 @@ function filesWith(pattern: RegExp): string[] {
 describe('VS Code dialogs and notifications', () => {
   it('are shown only through the wrappers that sanitize their texts', () => {
     const dialogCalls = /\bshow(Information|Warning|Error)Message\b|\bshowInputBox\b|\bsetStatusBarMessage\b/;
-    assert.deepEqual(filesWith(dialogCalls), ['messages.ts']);
-    assert.deepEqual(filesWith(/\bProgressLocation\.(Notification|Window)\b/), ['messages.ts']);
+    assert.deepEqual(filesWith(dialogCalls), ['dialogs.ts']);
+    assert.deepEqual(filesWith(/\bProgressLocation\.(Notification|Window)\b/), ['dialogs.ts']);
   });
 
   it('have no input box whose texts are set directly', () => {
@@ -31,7 +31,7 @@ describe('VS Code dialogs and notifications', () => {
   });
 
   it('pass every text through messageText', () => {
-    const code = files.find(({ file }) => file === 'messages.ts')?.code ?? '';
+    const code = files.find(({ file }) => file === 'dialogs.ts')?.code ?? '';
     // Every text that is passed to VS Code must be wrapped in messageText.
     const bare = [
       ...code.matchAll(/\b(?:title|prompt|message|detail|validationMessage)[:=] ?(?!string\b)(\S+)/g),

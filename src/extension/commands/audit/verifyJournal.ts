@@ -7,7 +7,7 @@ import { editorCommandMessages } from '../editorCommandMessages.ts';
 
 /** Verifies the hash chain of each server's audit journal and shows the results. */
 export async function verifyJournal({ poller, services }: ChangeViews): Promise<void> {
-  const journalServers = poller.snapshots.filter(({ isOffered }) => isOffered === true);
+  const journalServers = poller.snapshots.filter(({ supportsChanges }) => supportsChanges === true);
   if (journalServers.length === 0) throw new UserFacingError(editorCommandMessages.noJournalServer());
   for (const { connectionId, connectionName } of journalServers) {
     const intent = services.registry.active.get(connectionId)?.intent;

@@ -145,7 +145,7 @@ async function offerAuthority(
   if (!(await confirmAuthority(addresses.authority, name))) return null;
   const trusted: TrustedNodes = { nodes: target.endpoints, ca: target.ca };
   const known = nodesOfCluster(target.endpoints, endpoints, addresses).filter(
-    ({ isUserEntered: isTyped }) => isTyped,
+    ({ isUserEntered }) => isUserEntered,
   );
   trustAuthority(trusted, known, addresses.authority.pem);
   return {

@@ -45,13 +45,13 @@ function resultLines(setting: ConnectionSetting, result: Outcome): string[] {
       connectionSetupMessages.testTimedOutNextStep(),
     ];
   const explain = (error: Parameters<typeof explainFleetError>[0], clusterName?: string): string => {
-    const {
-      source: who,
-      summary: what,
-      cause: why,
-      nextStep: next,
-    } = explainFleetError(error, { connectionName: setting.name, clusterName });
-    return [`${who}: ${what}`, why, next].filter((part) => part !== null && part !== '').join(' ');
+    const { source, summary, cause, nextStep } = explainFleetError(error, {
+      connectionName: setting.name,
+      clusterName,
+    });
+    return [`${source}: ${summary}`, cause, nextStep]
+      .filter((part) => part !== null && part !== '')
+      .join(' ');
   };
   if (result.state === 'failed') return [explain(result.error)];
   const reached = result.clusters

@@ -70,12 +70,12 @@ async function watch(
     demoCommandMessages.scenarioProgress({
       cluster: plainText(demoClusterName(services, connectionId, first.cluster), 60),
     }),
-    async (report, cancelled) => {
+    async (report, cancellation) => {
       for (let current: ScenarioStatus['playing'] = first; current !== null && !current.isOver; ) {
         const narration = current.said.at(-1)?.text;
         if (narration !== undefined) report(plainText(narration, 200));
-        await waitForNextPoll(cancelled);
-        if (cancelled.isCancellationRequested) {
+        await waitForNextPoll(cancellation);
+        if (cancellation.isCancellationRequested) {
           await postToSimulator(services, connectionId, '/scenario/stop', {});
           return;
         }
@@ -86,10 +86,10 @@ async function watch(
   );
 }
 
-function waitForNextPoll(cancelled: vscode.CancellationToken): Promise<void> {
+function waitForNextPoll(cancellation: vscode.CancellationToken): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(done, pollIntervalMs);
-    const registration = cancelled.onCancellationRequested(done);
+    const registration = cancellation.onCancellationRequested(done);
     function done(): void {
       clearTimeout(timer);
       registration.dispose();

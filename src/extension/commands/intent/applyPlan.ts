@@ -102,20 +102,20 @@ async function showRunProgress(
 }
 
 /** Returns a progress message, such as "1 of 3, VM 141", and the percentage completed. */
-function progressOf(follower: RunFollower): { readonly words: string; readonly share: number } {
+function progressOf(follower: RunFollower): { readonly message: string; readonly percent: number } {
   const items = follower.run?.results ?? [];
   const ended = items.filter(isItemEnded).length;
   const current = items.find(({ status }) => status === 'running');
-  const { failure: trouble, canceling: cancelling } = follower.snapshot();
+  const { failure, canceling } = follower.snapshot();
   const parts = [
     extensionMessages.progressCount({ done: ended, total: items.length }),
     current === undefined ? null : changeLabel(current),
-    cancelling ? intentCommandMessages.canceling() : null,
-    trouble === null ? null : intentCommandMessages.progressUnavailable(),
+    canceling ? intentCommandMessages.canceling() : null,
+    failure === null ? null : intentCommandMessages.progressUnavailable(),
   ];
   return {
-    words: parts.filter((part) => part !== null).join(', '),
-    share: items.length === 0 ? 0 : (100 * ended) / items.length,
+    message: parts.filter((part) => part !== null).join(', '),
+    percent: items.length === 0 ? 0 : (100 * ended) / items.length,
   };
 }
 
@@ -152,7 +152,7 @@ async function reportIfRejected(open: IntentDocument): Promise<boolean> {
   if (rejection === undefined) return false;
   await showFailure(
     open,
-    intentCommandMessages.notApplied({ document: documentLabel(open), reason: rejection.sentence }),
+    intentCommandMessages.notApplied({ document: documentLabel(open), reason: rejection.text }),
     rejection,
   );
   return true;

@@ -29,7 +29,7 @@ import { type RunRequest, startAndTrackRun } from './trackRun.ts';
 /** Runs an operation on guests, with one run per cluster, after prompting for its options and confirmation. */
 export async function runGuestOperation(
   views: ChangeViews,
-  verb: GuestRowOperation,
+  operation: GuestRowOperation,
   guestIds: readonly string[],
 ): Promise<void> {
   const { model } = views.services;
@@ -41,11 +41,11 @@ export async function runGuestOperation(
     const guest = model.guest(id) ?? (resource === undefined ? undefined : missingGuest(resource));
     const clusterId = model.clusterIdOf(id);
     if (guest == null || clusterId === undefined) continue;
-    const rejection = inapplicableReason(verb, guest);
+    const rejection = inapplicableReason(operation, guest);
     if (rejection !== null)
       rejections.push(
         operationCommandMessages.notPossibleFor({
-          operation: operationLabels[verb].title,
+          operation: operationLabels[operation].title,
           guest: changeLabel(guest),
           reason: rejection,
         }),
@@ -65,14 +65,14 @@ export async function runGuestOperation(
     );
   await Promise.all(
     [...byCluster].map(([clusterId, guests]) =>
-      runOnCluster(views, verb, clusterId, inRunOrder(verb, guests)),
+      runOnCluster(views, operation, clusterId, inRunOrder(operation, guests)),
     ),
   );
 }
 
 async function runOnCluster(
   views: ChangeViews,
-  verb: GuestRowOperation,
+  operation: GuestRowOperation,
   clusterId: string,
   guests: readonly Guest[],
 ): Promise<void> {
@@ -80,32 +80,32 @@ async function runOnCluster(
   const entry = model.clusterEntry(clusterId);
   if (entry === undefined) return;
   const name = clusterDisplayName(model, entry);
-  const isHa = isHaOperation(verb);
+  const isHa = isHaOperation(operation);
   const access = await checkClusterAccess(
     views,
     clusterId,
-    operationLabels[verb].title,
+    operationLabels[operation].title,
     isHa ? 'manage_ha' : 'operate_guests',
   );
   const [only, ...others] = guests;
   if (access === null || only === undefined) return;
   const { active, connection, cluster } = access;
-  const { title } = operationLabels[verb];
-  const subjects = guests.map(({ vmid, name }) => ({ verb, vmid, name }));
+  const { title } = operationLabels[operation];
+  const subjects = guests.map(({ vmid, name }) => ({ verb: operation, vmid, name }));
   const prompt: UntypedOptionsPrompt | undefined = isHa
-    ? haOptionPrompts(model, clusterId)[verb]
-    : createOptionsPrompt(verb);
+    ? haOptionPrompts(model, clusterId)[operation]
+    : createOptionsPrompt(operation);
   if (prompt !== undefined) await preflightSteps(access, title, subjects);
   const options =
     prompt === undefined ? {} : await runPrompt(() => prompt(active, [only, ...others]), connection.name);
   if (options === undefined) return;
   const effects = isHa
-    ? haImpact(model, clusterId, { verb, guests, options }, systemClock.now())
+    ? haImpact(model, clusterId, { verb: operation, guests, options }, systemClock.now())
     : // Containers cannot be migrated live.
-      verb === 'migrate'
-      ? { stops: migrationDowntime('migrate_with_ha', guests) }
+      operation === 'migrate'
+      ? { downtime: migrationDowntime('migrate_with_ha', guests) }
       : {};
-  const question = operationConfirmation(verb, guests, name, getProtection(clusterId), effects);
+  const question = operationConfirmation(operation, guests, name, getProtection(clusterId), effects);
   const steps = subjects.map((subject) => ({ ...subject, options }));
   if (question !== null) {
     await preflightSteps(access, title, steps);
@@ -115,10 +115,10 @@ async function runOnCluster(
     connection,
     cluster,
     steps,
-    doing: operationLabels[verb].progressTitle,
+    progressTitle: operationLabels[operation].progressTitle,
     targetLabel:
       guests.length === 1 ? changeLabel(only) : operationCommandMessages.guestCount({ count: guests.length }),
-    isCancellable: guests.length > 1 || operationLabels[verb].isCancellable === true,
+    isCancellable: guests.length > 1 || operationLabels[operation].isCancellable === true,
   };
   await startAndTrackRun(views, {
     ...request,

@@ -60,16 +60,16 @@ interface Section {
 /** Creates, changes or deletes an HA rule after showing its predicted effect. */
 export async function runHaRuleOperation(
   views: ChangeViews,
-  verb: HaRuleOperation,
+  operation: HaRuleOperation,
   argument: unknown,
   all: unknown,
 ): Promise<void> {
   const { model } = views.services;
-  const clusterId = await chooseCluster(views, argument, operationLabels[verb].title);
+  const clusterId = await chooseCluster(views, argument, operationLabels[operation].title);
   const cluster = clusterId === undefined ? undefined : model.cluster(clusterId);
   if (clusterId === undefined || cluster === undefined) return;
   if (cluster.placementModel === 'groups') throw new UserFacingError(haCommandMessages.rulesUnsupported());
-  if (!(await checkPreconditions(views, clusterId, verb))) return;
+  if (!(await checkPreconditions(views, clusterId, operation))) return;
   const rules = [...model.index(clusterId).ids.rule].flatMap((id) => model.rule(id) ?? []);
   const digest = rules[0]?.digest ?? null;
   const toSection = (name: string, draft: RuleDraft): Section => ({
@@ -77,12 +77,12 @@ export async function runHaRuleOperation(
     options: { ...ruleOptions(draft, digest) },
     change: { rule: { name, record: draftToRule(draft, cluster.key, name) } },
   });
-  if (verb === 'create_ha_rule') {
+  if (operation === 'create_ha_rule') {
     const draft = await promptForNewRule(views, clusterId, rowIdsOf(argument, all));
     if (draft === undefined) return;
     const taken = rules.map(({ name }) => name);
     const name = await promptForName('rule', taken, unusedName(draft.kind, taken));
-    if (name !== undefined) await sendSection(views, clusterId, verb, toSection(name, draft));
+    if (name !== undefined) await sendSection(views, clusterId, operation, toSection(name, draft));
     return;
   }
   const rule = await chooseNamed(
@@ -93,16 +93,16 @@ export async function runHaRuleOperation(
   );
   if (rule === undefined) return;
   const { name } = rule;
-  if (verb === 'delete_ha_rule') {
+  if (operation === 'delete_ha_rule') {
     const section = { name, options: { digest }, change: { rule: { name, record: null } } };
-    await sendSection(views, clusterId, verb, section);
+    await sendSection(views, clusterId, operation, section);
     return;
   }
   const current = ruleToDraft(rule);
   if (current === null)
     throw new UserFacingError(haCommandMessages.ruleNotEditable({ name: plainText(name, 60) }));
   const draft = await promptForRuleChange(views, clusterId, current);
-  if (draft !== undefined) await sendSection(views, clusterId, verb, toSection(name, draft));
+  if (draft !== undefined) await sendSection(views, clusterId, operation, toSection(name, draft));
 }
 
 /** @param rows the rows that the command was invoked on. Their guests are preselected. */
@@ -171,15 +171,15 @@ async function promptForRuleChange(
 /** Creates, changes or deletes an HA group after showing its predicted effect. */
 export async function runHaGroupOperation(
   views: ChangeViews,
-  verb: HaGroupOperation,
+  operation: HaGroupOperation,
   argument: unknown,
 ): Promise<void> {
   const { model } = views.services;
-  const clusterId = await chooseCluster(views, argument, operationLabels[verb].title);
+  const clusterId = await chooseCluster(views, argument, operationLabels[operation].title);
   const cluster = clusterId === undefined ? undefined : model.cluster(clusterId);
   if (clusterId === undefined || cluster === undefined) return;
   if (cluster.placementModel === 'rules') throw new UserFacingError(haCommandMessages.groupsUnsupported());
-  if (!(await checkPreconditions(views, clusterId, verb))) return;
+  if (!(await checkPreconditions(views, clusterId, operation))) return;
   const groups = [...model.index(clusterId).ids.group].flatMap((id) => model.group(id) ?? []);
   const digest = groups[0]?.digest ?? null;
   const toSection = (name: string, draft: GroupDraft): Section => ({
@@ -187,7 +187,7 @@ export async function runHaGroupOperation(
     options: { ...groupOptions(draft, digest) },
     change: { group: { name, record: draftToGroup(draft, cluster.key, name) } },
   });
-  if (verb === 'create_ha_group') {
+  if (operation === 'create_ha_group') {
     const nodes = await promptForNodes(model, clusterId, haCommandMessages.selectGroupNodes());
     if (nodes === undefined) return;
     const { prefer, only } = ruleKinds;
@@ -196,34 +196,34 @@ export async function runHaGroupOperation(
     const taken = groups.map(({ name }) => name);
     const name = await promptForName('group', taken, unusedName(`on-${nodes[0]?.name ?? 'nodes'}`, taken));
     const draft = { nodes, isRestricted: kind === 'only', hasFailback: true, comment: '' };
-    if (name !== undefined) await sendSection(views, clusterId, verb, toSection(name, draft));
+    if (name !== undefined) await sendSection(views, clusterId, operation, toSection(name, draft));
     return;
   }
   const invokedOn = model.group(knownRecordId(model, argument) ?? '');
   const group = await chooseNamed(groups, invokedOn, 'group', describeGroup);
   if (group === undefined) return;
   const { name } = group;
-  if (verb === 'delete_ha_group') {
+  if (operation === 'delete_ha_group') {
     const section = { name, options: { digest }, change: { group: { name, record: null } } };
-    await sendSection(views, clusterId, verb, section);
+    await sendSection(views, clusterId, operation, section);
     return;
   }
   const current = groupToDraft(group);
   if (current === null)
     throw new UserFacingError(haCommandMessages.groupIncomplete({ name: plainText(name, 60) }));
   const draft = await promptForGroupChange(views, clusterId, current);
-  if (draft !== undefined) await sendSection(views, clusterId, verb, toSection(name, draft));
+  if (draft !== undefined) await sendSection(views, clusterId, operation, toSection(name, draft));
 }
 
 /** Checks the conditions that do not depend on user input, before the first prompt. */
 async function checkPreconditions(
   views: ChangeViews,
   clusterId: string,
-  verb: HaRuleOperation | HaGroupOperation,
+  operation: HaRuleOperation | HaGroupOperation,
 ): Promise<boolean> {
-  const { title } = operationLabels[verb];
+  const { title } = operationLabels[operation];
   const access = await checkClusterAccess(views, clusterId, title, 'manage_ha');
-  if (access !== null) await preflightSteps(access, title, [{ verb, name: 'unnamed' }]);
+  if (access !== null) await preflightSteps(access, title, [{ verb: operation, name: 'unnamed' }]);
   return access !== null;
 }
 
@@ -267,17 +267,17 @@ async function promptForGroupChange(
 async function sendSection(
   views: ChangeViews,
   clusterId: string,
-  verb: HaRuleOperation | HaGroupOperation,
+  operation: HaRuleOperation | HaGroupOperation,
   { name, options, change }: Section,
 ): Promise<void> {
   const { model } = views.services;
-  const { title, progressTitle: doing } = operationLabels[verb];
+  const { title, progressTitle } = operationLabels[operation];
   const access = await checkClusterAccess(views, clusterId, title, 'manage_ha');
   const entry = model.clusterEntry(clusterId);
   if (access === null || entry === undefined) return;
   const { lines } = previewHaChange(model, clusterId, change, systemClock.now());
   const clusterName = plainText(clusterDisplayName(model, entry), 60);
-  const confirmation = confirmations[verb];
+  const confirmation = confirmations[operation];
   const target = confirmation.label({ name: plainText(name, 60) });
   const button = confirmation.button();
   const question = { title: confirmation.title({ target, cluster: clusterName }), lines };
@@ -285,8 +285,8 @@ async function sendSection(
   await startAndTrackRun(views, {
     connection: access.connection,
     cluster: access.cluster,
-    steps: [{ verb, name, options }],
-    doing,
+    steps: [{ verb: operation, name, options }],
+    progressTitle,
     targetLabel: target,
     isCancellable: false,
   });

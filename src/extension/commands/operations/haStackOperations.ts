@@ -37,10 +37,10 @@ export async function chooseCluster(
 /** Arms HA on a cluster, or disarms it after warning that its guests will be unprotected. */
 export async function runHaStackOperation(
   views: ChangeViews,
-  verb: HaStackOperation,
+  operation: HaStackOperation,
   argument: unknown,
 ): Promise<void> {
-  const { title, progressTitle: doing } = operationLabels[verb];
+  const { title, progressTitle } = operationLabels[operation];
   const { model } = views.services;
   const clusterId = await chooseCluster(views, argument, title);
   const entry = clusterId === undefined ? undefined : model.clusterEntry(clusterId);
@@ -53,8 +53,8 @@ export async function runHaStackOperation(
   if (access === null) return;
   const { connection, cluster } = access;
   let options = {};
-  if (verb === 'disarm_ha') {
-    await preflightSteps(access, title, [{ verb }]);
+  if (operation === 'disarm_ha') {
+    await preflightSteps(access, title, [{ verb: operation }]);
     const modes = Object.entries(disarmModes);
     const chosen = await confirmOnCluster(
       views,
@@ -69,8 +69,8 @@ export async function runHaStackOperation(
   await startAndTrackRun(views, {
     connection,
     cluster,
-    steps: [{ verb, options }],
-    doing,
+    steps: [{ verb: operation, options }],
+    progressTitle,
     targetLabel: haCommandMessages.stackLabel({ cluster: name }),
     isCancellable: false,
   });

@@ -62,22 +62,22 @@ export async function chooseNode(
  */
 export async function runNodeOperation(
   views: ChangeViews,
-  verb: NodeOperation,
+  operation: NodeOperation,
   argument: unknown,
   all: unknown,
 ): Promise<void> {
-  const { title, progressTitle: doing, warning: stops } = operationLabels[verb];
+  const { title, progressTitle, warning } = operationLabels[operation];
   const { model } = views.services;
   const rows = rowIdsOf(argument, all).flatMap((row) => knownRecordId(model, row) ?? []);
   const selected = rows.filter((id) => model.node(id) !== undefined);
-  if (stops !== null && selected.length > 1)
+  if (warning !== null && selected.length > 1)
     throw new UserFacingError(operationCommandMessages.oneNodeAtATime({ operation: title }));
   const chosen = await chooseNode(
     views,
     argument,
     operationCommandMessages.selectNode({ operation: title }),
     title,
-    verb,
+    operation,
   );
   if (chosen === undefined) return;
   const { node, connection, cluster, clusterId } = chosen;
@@ -85,9 +85,9 @@ export async function runNodeOperation(
     model.clusterIdOf(id) === clusterId ? (model.node(id)?.name ?? []) : [],
   );
   const nodes = [...new Set([node, ...others])];
-  if (stops !== null) {
-    await preflightSteps(chosen, title, [{ verb, node, options: {} }]);
-    const effects = nodeShutdownLines(views.services.model, clusterId, node, verb);
+  if (warning !== null) {
+    await preflightSteps(chosen, title, [{ verb: operation, node, options: {} }]);
+    const effects = nodeShutdownLines(views.services.model, clusterId, node, operation);
     const isConfirmed = await requestConfirmation({
       kind: 'typed',
       title: `${title} ${node}`,
@@ -100,9 +100,9 @@ export async function runNodeOperation(
   await startAndTrackRun(views, {
     connection,
     cluster,
-    steps: nodes.map((name) => ({ verb, node: name })),
+    steps: nodes.map((name) => ({ verb: operation, node: name })),
     concurrency: Math.min(nodes.length, maxConcurrentWakes),
-    doing,
+    progressTitle,
     targetLabel:
       nodes.length === 1
         ? operationCommandMessages.nodeLabel({ node })
@@ -135,7 +135,7 @@ export async function drainNode(views: ChangeViews, argument: unknown): Promise<
     operationCommandMessages.drainQuestion({ node }),
     drainLines(plan).join('\n'),
     ...(drainSteps(plan).length + undecided.length === 0 ? [] : [drain]),
-    ...(plan.steps.some(({ verb }) => verb === 'maintenance') ? [terminal] : []),
+    ...(plan.steps.some(({ verb: operation }) => operation === 'maintenance') ? [terminal] : []),
   );
   if (choice === terminal) openMaintenanceTerminal(views.services.model, chosen.clusterId, node, true);
   if (choice !== drain) return;
@@ -156,7 +156,7 @@ export async function drainNode(views: ChangeViews, argument: unknown): Promise<
     cluster,
     steps,
     concurrency: maxConcurrentMigrations,
-    doing: operationCommandMessages.draining(),
+    progressTitle: operationCommandMessages.draining(),
     targetLabel: operationCommandMessages.nodeLabel({ node }),
     isCancellable: true,
     drainNode: plan.node,
@@ -193,7 +193,7 @@ async function offerRetry(
   const choice = await showWarning(
     text,
     retry,
-    ...(plan.steps.some(({ verb }) => verb === 'maintenance') ? [terminal] : []),
+    ...(plan.steps.some(({ verb: operation }) => operation === 'maintenance') ? [terminal] : []),
     ...(text.length > maxNotificationLength ? [all] : []),
   );
   if (choice === retry) await drainNode(views, nodeId);

@@ -26,12 +26,14 @@ export function createOptionsPrompt(
   operation: GuestOperation,
   title = declarationOf(operation).title,
 ): UntypedOptionsPrompt {
-  const { options: takes, defaultOptions: suggested } = declarationOf(operation);
+  const { options, defaultOptions } = declarationOf(operation);
   return async (active, guests) => {
     const [first] = guests;
-    const initial: Readonly<Record<string, unknown>> = { ...suggested?.(first, new Date(systemClock.now())) };
+    const initial: Readonly<Record<string, unknown>> = {
+      ...defaultOptions?.(first, new Date(systemClock.now())),
+    };
     const values: Record<string, unknown> = {};
-    for (const [name, option] of Object.entries(takes)) {
+    for (const [name, option] of Object.entries(options)) {
       if (option.isOptional === true) continue;
       const value = await promptForOption(option, {
         title: `${title}: ${guests.length === 1 ? changeLabel(first) : operationCommandMessages.guestCount({ count: guests.length })}`,

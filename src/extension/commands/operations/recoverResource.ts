@@ -83,7 +83,7 @@ export async function recoverResources(views: ChangeViews, guestIds: readonly st
     connection,
     cluster,
     steps: stillInError.flatMap(({ guest, resource }) => recoverSteps(resource, guest)),
-    doing: haCommandMessages.recovering(),
+    progressTitle: haCommandMessages.recovering(),
     targetLabel,
     isCancellable: found.length > 1,
   });

@@ -58,7 +58,7 @@ export async function returnGuests(views: ChangeViews, argument: unknown): Promi
     cluster,
     steps,
     concurrency: maxConcurrentMigrations,
-    doing: operationCommandMessages.returning(),
+    progressTitle: operationCommandMessages.returning(),
     targetLabel: operationCommandMessages.nodeLabel({ node }),
     isCancellable: true,
   });

@@ -24,7 +24,7 @@ export interface RunRequest {
   readonly steps: readonly OperateStep[];
   readonly concurrency?: number;
   /** The start of the progress title, such as "Shutting down". */
-  readonly doing: string;
+  readonly progressTitle: string;
   /** The rest of the progress title, such as "VM 105 (db-01)". */
   readonly targetLabel: string;
   readonly isCancellable: boolean;
@@ -36,7 +36,7 @@ export interface RunRequest {
 
 /** Starts a run, shows a progress notification until it finishes, and then shows the result. */
 export async function startAndTrackRun(views: ChangeViews, request: RunRequest): Promise<void> {
-  const { connection, cluster, steps, concurrency: atOnce, drainNode, doing, targetLabel } = request;
+  const { connection, cluster, steps, concurrency, drainNode, progressTitle, targetLabel } = request;
   const port = createIntentPort(views.services, connection.id);
   if (port === null)
     throw new UserFacingError(extensionMessages.connectionDisabled({ name: plainText(connection.name, 60) }));
@@ -44,7 +44,7 @@ export async function startAndTrackRun(views: ChangeViews, request: RunRequest):
   const first = await port.operate(cluster, {
     runUuid,
     steps,
-    ...(atOnce === undefined ? {} : { concurrency: atOnce }),
+    ...(concurrency === undefined ? {} : { concurrency }),
     ...(drainNode == null ? {} : { drainNode }),
   });
   const follower = new RunFollower({
@@ -58,7 +58,7 @@ export async function startAndTrackRun(views: ChangeViews, request: RunRequest):
   void views.poller.refresh();
   const task = () => taskOfRun(connection.id, follower.run);
   try {
-    const watched = await watchWithProgress(`${doing} ${targetLabel}`, {
+    const watched = await watchWithProgress(`${progressTitle} ${targetLabel}`, {
       label: targetLabel,
       ended: follower.ended(),
       task,
@@ -72,7 +72,7 @@ export async function startAndTrackRun(views: ChangeViews, request: RunRequest):
     const { run } = follower;
     if (watched !== 'ended' || run === null || run.state !== 'done') return;
     const address = task();
-    const text = operationResultText(run, `${doing} ${targetLabel}`);
+    const text = operationResultText(run, `${progressTitle} ${targetLabel}`);
     if ((await request.report?.(run, text)) === true) return;
     const choice = isRunSuccessful(run)
       ? await showInfo(text)
@@ -83,7 +83,7 @@ export async function startAndTrackRun(views: ChangeViews, request: RunRequest):
   }
 }
 
-function progressOf({ run }: RunFollower): { readonly words: string; readonly share: number } {
+function progressOf({ run }: RunFollower): { readonly message: string; readonly percent: number } {
   const items = run?.results ?? [];
   const ended = items.filter(isItemEnded).length;
   const parts = items.reduce(
@@ -93,7 +93,7 @@ function progressOf({ run }: RunFollower): { readonly words: string; readonly sh
   const count =
     items.length > 1 ? extensionMessages.progressCount({ done: ended, total: items.length }) : null;
   return {
-    words: [count, waitingMessage({ results: items })].filter((part) => part !== null).join('. '),
-    share: items.length === 0 ? 0 : (100 * (ended + parts)) / items.length,
+    message: [count, waitingMessage({ results: items })].filter((part) => part !== null).join('. '),
+    percent: items.length === 0 ? 0 : (100 * (ended + parts)) / items.length,
   };
 }

@@ -25,7 +25,7 @@ export function snapshotOf(argument: unknown): string | undefined {
 /**
  * Opens a diff of a guest's configuration between a snapshot and now, or between two snapshots.
  *
- * @param wanted the snapshot to compare with the current configuration. If omitted, the user picks both sides.
+ * @param snapshotName the snapshot to compare with the current configuration. If omitted, the user picks both sides.
  */
 export async function compareSnapshots(
   { model, registry }: Services,
