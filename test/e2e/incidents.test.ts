@@ -89,22 +89,23 @@ describe('incidents in a 1024x768 window while another connection is failing', f
     await waitUntil('the notification to close', async () => !(await isReported()), waitMs);
   });
 
-  for (const { title, begin, headline: news, facts, explanation: meaning, end } of [
-    persistentIncident,
-    ...incidents,
-  ]) {
+  for (const { title, begin, headline, facts, explanation, end } of [persistentIncident, ...incidents]) {
     it(`shows the condition and impact without a click when ${title}`, async () => {
       const tree = workbench.tree('Clusters');
       await begin(simulator, workbench);
       try {
-        await waitForText('the status bar', () => visibleStatusText(workbench), news);
+        await waitForText('the status bar', () => visibleStatusText(workbench), headline);
         await tree.waitForRow(
           'prod',
           ({ description }) =>
-            news.test(description) ||
-            news.test(alarmMessages.withCluster({ cluster: 'prod', headline: description })),
+            headline.test(description) ||
+            headline.test(alarmMessages.withCluster({ cluster: 'prod', headline: description })),
         );
-        await waitForText('the side bar', () => tree.pane.locator('.message').first().innerText(), meaning);
+        await waitForText(
+          'the side bar',
+          () => tree.pane.locator('.message').first().innerText(),
+          explanation,
+        );
         const name = title.replaceAll(/\W+/g, '-');
         await workbench.screenshot(`incident-${name}`);
         await workbench.page.locator('.statusbar-item[id*="proxbox.quorum"]').click();
@@ -121,7 +122,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
       if (title !== persistentIncident.title)
         await waitUntil(
           'the alarm to end',
-          async () => !news.test(await visibleStatusText(workbench)),
+          async () => !headline.test(await visibleStatusText(workbench)),
           waitMs,
         );
     });

@@ -24,12 +24,12 @@ export function activityRows(
   snapshots: readonly ChangesSnapshot[],
   serverNowMs: (connectionId: string) => number,
 ): ListRow[] {
-  const supported = snapshots.filter(({ isOffered }) => isOffered !== false);
+  const supported = snapshots.filter(({ supportsChanges }) => supportsChanges !== false);
   const runs = supported
-    .flatMap((snapshot) => snapshot.runs.map((run) => ({ picture: snapshot, run })))
+    .flatMap((snapshot) => snapshot.runs.map((run) => ({ snapshot, run })))
     .sort((a, b) => (b.run.created_at ?? 0) - (a.run.created_at ?? 0));
   const entries = supported
-    .flatMap((snapshot) => snapshot.entries.map((entry) => ({ picture: snapshot, entry })))
+    .flatMap((snapshot) => snapshot.entries.map((entry) => ({ snapshot, entry })))
     .sort((a, b) => (b.entry.at ?? 0) - (a.entry.at ?? 0));
   const failures = supported.flatMap(({ connectionId, connectionName, failure }) =>
     failure === null
@@ -53,7 +53,7 @@ export function activityRows(
     return failures.length > 0 ? failures : [messageRow('activity/none', activityMessages.empty())];
   return [
     ...failures,
-    ...runs.map(({ picture: snapshot, run }) => runRow(snapshot, run, serverNowMs(snapshot.connectionId))),
+    ...runs.map(({ snapshot, run }) => runRow(snapshot, run, serverNowMs(snapshot.connectionId))),
     ...(entries.length === 0 ? [] : [journalRow(entries, serverNowMs)]),
   ];
 }
@@ -86,7 +86,7 @@ function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListR
     accessibleLabel: `${label}, ${description}`,
     tooltip: state.explanation,
     contextValue: run.state === 'done' ? 'run' : run.is_paused ? 'run+paused' : 'run+going',
-    isVirtualized: run.state !== 'done',
+    isExpanded: run.state !== 'done',
     open: { command: 'proxbox.intent.openRun', argument: { connectionId, runUuid: run.run_uuid } },
     task: taskOfRun(connectionId, run),
     children: run.results.map((item): ListRow => {
@@ -103,7 +103,7 @@ function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListR
         tooltip: itemMessage === '' ? itemState.explanation : itemMessage,
         contextValue: 'runItem',
         children: [],
-        isVirtualized: false,
+        isExpanded: false,
         task,
         open:
           item.deletion_request_id === null
@@ -130,9 +130,9 @@ function journalRow(
     accessibleLabel: `${activityMessages.journal()}, ${description}`,
     tooltip: activityMessages.journalExplanation(),
     contextValue: 'journal',
-    isVirtualized: false,
+    isExpanded: false,
     open: null,
-    children: entries.map(({ snapshot: { connectionId, clusterNameOf: nameCluster }, entry }): ListRow => {
+    children: entries.map(({ snapshot: { connectionId, clusterNameOf }, entry }): ListRow => {
       const state = journalState(entry);
       const task = taskOfEntry(connectionId, entry);
       const age =
@@ -141,7 +141,7 @@ function journalRow(
           : commonMessages.ago({ age: formatAge(serverNowMs(connectionId) - entry.at * 1000) });
       const label = journalActionLabel({
         ...entry,
-        cluster: entry.cluster && nameCluster(entry.cluster),
+        cluster: entry.cluster && clusterNameOf(entry.cluster),
       });
       const description = [state.label, activityMessages.byActor({ actor: actorName(entry.actor) }), age]
         .filter((part) => part !== '')
@@ -155,7 +155,7 @@ function journalRow(
         tooltip: plainText(entry.message ?? state.explanation, 300),
         contextValue: 'entry',
         children: [],
-        isVirtualized: false,
+        isExpanded: false,
         task,
         open: openLogCommand(task),
       };

@@ -28,7 +28,7 @@ export function addressBanners(model: FleetModel, entry: ClusterEntry, nowMs: nu
       return [];
     if (error.sinceMs !== null && serverMs - error.sinceMs < gracePeriodMs) return [];
     const {
-      summary: what,
+      summary,
       cause: why,
       nextStep: next,
       buttons,
@@ -45,7 +45,7 @@ export function addressBanners(model: FleetModel, entry: ClusterEntry, nowMs: nu
         `endpoint/${endpointId}/standIn`,
         'warn',
         'debug-disconnect',
-        bannerMessages.fallbackUnavailable({ endpoint: endpointLabel, error: what }),
+        bannerMessages.fallbackUnavailable({ endpoint: endpointLabel, error: summary }),
         { why, next, buttons },
       ),
     ];

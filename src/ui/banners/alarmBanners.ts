@@ -31,9 +31,9 @@ export function alarmBanners(
     return dedupeDisabledReasons(
       alarms
         .filter(
-          ({ kind, recordId: about, guests }) =>
+          ({ kind, recordId: subjectId, guests }) =>
             alarmKind(kind).scope === 'cluster' ||
-            about === recordId ||
+            subjectId === recordId ||
             guests.some(({ id }) => id === recordId),
         )
         .map((alarm) => alarmBanner(model, withoutLinkTo(alarm, recordId))),
@@ -73,16 +73,15 @@ function visibleAlarms(model: FleetModel, clusters: readonly ClusterEntry[]): Al
   const split = new Set(
     alarms
       .filter(
-        ({ kind, impact: cost, acknowledged }) =>
-          kind === 'splitView' && cost !== null && acknowledged === null,
+        ({ kind, impact, acknowledged }) => kind === 'splitView' && impact !== null && acknowledged === null,
       )
       .map(({ clusterId }) => clusterId),
   );
-  const isCutOff = ({ kind, clusterId, subject }: Alarm): boolean =>
+  const isInOtherPartition = ({ kind, clusterId, subject }: Alarm): boolean =>
     kind === 'nodeLost' &&
     split.has(clusterId) &&
     model.clusterEntry(clusterId ?? '')?.record.quorum.views.some(({ node }) => node === subject) === true;
-  return alarms.filter((alarm) => !isCutOff(alarm));
+  return alarms.filter((alarm) => !isInOtherPartition(alarm));
 }
 
 /** Removes the buttons that would open the page that is already shown. */
@@ -111,10 +110,10 @@ function dedupeDisabledReasons(banners: readonly Banner[]): Banner[] {
  * @param includeCluster whether to name the cluster; a single-cluster page already has the name in its title.
  */
 export function alarmBanner(model: FleetModel, alarm: Alarm, includeCluster = true): Banner {
-  const { id, tone, icon, sinceMs, explanation: meaning, nextStep, guests, actions, acknowledged } = alarm;
+  const { id, tone, icon, sinceMs, explanation, nextStep, guests, actions, acknowledged } = alarm;
   // The guest that the alarm is about already appears in the headline and has a button.
   const named = guests.filter((guest) => guest.id !== alarm.recordId).slice(0, maxNamedGuests);
-  const by =
+  const acknowledgement =
     acknowledged === null
       ? ''
       : ` ${bannerMessages.acknowledgedBy({ user: acknowledged.by, time: formatTime(acknowledged.atMs) })}`;
@@ -129,7 +128,7 @@ export function alarmBanner(model: FleetModel, alarm: Alarm, includeCluster = tr
     ...(sinceMs === null
       ? {}
       : { timedCondition: timedText((age) => withCluster(headlineWithAge(alarm, age))) }),
-    why: `${meaning}${by}`,
+    why: `${explanation}${acknowledgement}`,
     guests: {
       named: named.map(({ id: guest, label }) => ({ label, action: { kind: 'open', id: guest } })),
       more: named.length === 0 ? 0 : guests.length - named.length,

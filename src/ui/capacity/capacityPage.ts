@@ -12,10 +12,10 @@ import { clusterTable, storageTable } from './capacityTables.ts';
 import { openStoragePage } from './storagePage.ts';
 
 /** Opens the Capacity page for one cluster or for {@link allClusters}, or the storage page for a storage id. */
-export function openCapacityPage(about: string, services: PageServices): PageController | null {
-  return about.startsWith('storage:')
-    ? openStoragePage(about, services)
-    : new CapacityPage(about === '' ? allClusters : about, services);
+export function openCapacityPage(pageKey: string, services: PageServices): PageController | null {
+  return pageKey.startsWith('storage:')
+    ? openStoragePage(pageKey, services)
+    : new CapacityPage(pageKey === '' ? allClusters : pageKey, services);
 }
 
 class CapacityPage extends BasePage implements PageController {

@@ -30,8 +30,8 @@ const scanningIntervalMs = 2_000;
 const metadataWarnRatio = 0.8;
 
 /** Opens the page of a storage, which shows its usage, its growth and the guests that have disks on it. */
-export function openStoragePage(about: string, services: PageServices): PageController {
-  return new StoragePage(about, services);
+export function openStoragePage(storageId: string, services: PageServices): PageController {
+  return new StoragePage(storageId, services);
 }
 
 class StoragePage extends BasePage implements PageController {
@@ -256,6 +256,6 @@ function growthBlock(
 }
 
 function readErrorText(error: FleetError): string {
-  const { summary: what, cause: why } = explainFleetError(error, proxmoxErrorContext);
-  return capacityMessages.loadFailed({ error: joinSentences(what, why) });
+  const { summary, cause } = explainFleetError(error, proxmoxErrorContext);
+  return capacityMessages.loadFailed({ error: joinSentences(summary, cause) });
 }

@@ -31,11 +31,11 @@ export function alarmProblems(alarms: readonly Alarm[], document: HaDocument): P
   return alarms
     .filter(({ kind }) => !reportedByFindings.has(kind))
     .map((alarm) => {
-      const { kind, tone, explanation: meaning, nextStep } = alarm;
+      const { kind, tone, explanation, nextStep } = alarm;
       return {
         code: kind,
         severity: isPersistent(alarm) ? 'information' : tone === 'fail' ? 'error' : 'warning',
-        message: `${staticHeadline(alarm)}. ${meaning}${nextStep === '' ? '' : ` ${commonMessages.nextStep({ step: nextStep })}`}`,
+        message: `${staticHeadline(alarm)}. ${explanation}${nextStep === '' ? '' : ` ${commonMessages.nextStep({ step: nextStep })}`}`,
         range,
         related: [],
       };

@@ -22,7 +22,7 @@ export interface ConsoleTarget {
 
 /** The reason why a console cannot be opened, and the action that would fix it. */
 export interface ConsoleRejection {
-  readonly sentence: string;
+  readonly text: string;
   readonly remedy: OperationRejection['remedy'] | 'start';
 }
 
@@ -54,18 +54,18 @@ export function consoleTarget(model: FleetModel, recordId: string): ConsoleTarge
 export function consoleRejection(
   model: FleetModel,
   { id, cluster }: ConsoleTarget,
-  snapshot: Pick<ChangesSnapshot, 'me' | 'isOffered' | 'connectionName' | 'clusterNameOf'> | undefined,
+  snapshot: Pick<ChangesSnapshot, 'me' | 'supportsChanges' | 'connectionName' | 'clusterNameOf'> | undefined,
 ): ConsoleRejection | null {
   const guest = model.guest(id);
-  if (guest?.template === true) return { sentence: consoleTargetMessages.template(), remedy: null };
-  if (snapshot?.isOffered === true && snapshot.me?.consoles_available === false)
+  if (guest?.template === true) return { text: consoleTargetMessages.template(), remedy: null };
+  if (snapshot?.supportsChanges === true && snapshot.me?.consoles_available === false)
     return {
-      sentence: consoleTargetMessages.unsupported({ connection: snapshot.connectionName }),
+      text: consoleTargetMessages.unsupported({ connection: snapshot.connectionName }),
       remedy: null,
     };
   const rejection = checkWriteAccess(snapshot, cluster, 'open_console');
   if (rejection !== null) return rejection;
   return guest?.status === 'stopped'
-    ? { sentence: consoleTargetMessages.guestNotRunning(), remedy: 'start' }
+    ? { text: consoleTargetMessages.guestNotRunning(), remedy: 'start' }
     : null;
 }

@@ -103,7 +103,7 @@ export class FindingsTable {
     const { id, title, explanation, nextStep, subjects } = finding;
     const state = findingState(finding);
     const open = this.#link(finding, entry);
-    const about = formatNames([...subjects.sids, ...subjects.rules, ...subjects.groups]);
+    const affected = formatNames([...subjects.sids, ...subjects.rules, ...subjects.groups]);
     return {
       id: `${rowPrefix(entry.id)}${id}`,
       tone: state.tone,
@@ -115,10 +115,10 @@ export class FindingsTable {
         severity: { ...stateCell(state), sort: -toneRank[state.tone] },
         next: { text: nextStep },
         why: { text: explanation },
-        about: { text: about },
+        about: { text: affected },
       },
       open,
-      haystack: [title, explanation, nextStep, about, clusterName].join('\n').toLowerCase(),
+      haystack: [title, explanation, nextStep, affected, clusterName].join('\n').toLowerCase(),
     };
   }
 

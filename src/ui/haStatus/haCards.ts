@@ -289,9 +289,9 @@ export function nodesText(model: FleetModel, clusterId: string, context: Cluster
 export function tallyText(tally: Tally, context: Pick<ClusterContext, 'lastKnown'>): string {
   if (context.lastKnown !== null) return haStatusMessages.lastKnownCount({ count: tally.total });
   const notable = tally.categories
-    .filter(({ tone }) => toneRank[tone] >= toneRank.pendingResources)
+    .filter(({ tone }) => toneRank[tone] >= toneRank.busy)
     .slice(0, 3)
-    .map(({ category: word, count }) => `${count} ${word}`);
+    .map(({ category, count }) => `${count} ${category}`);
   return [String(tally.total), ...notable].join(' · ');
 }
 

@@ -111,11 +111,11 @@ export class HaRecordTable {
   }
 
   #metadataOf(clusters: readonly ClusterEntry[]): Pick<TableModel, 'empty' | 'notice' | 'pendingRows'> {
-    const awaited = [...this.#pending].filter((id) => !this.#rows.has(id)).length;
+    const pendingRows = [...this.#pending].filter((id) => !this.#rows.has(id)).length;
     return {
       empty: emptyTableText(this.id, clusters),
       notice: tableNotice(this.#model, this.id, clusters),
-      ...(awaited === 0 ? {} : { pendingRows: awaited }),
+      ...(pendingRows === 0 ? {} : { pendingRows }),
     };
   }
 }

@@ -22,11 +22,11 @@ type PermissionSource = Pick<ChangesPoller, 'snapshot' | 'onDidChange'>;
 
 /** Opens the HA status page for one cluster or for {@link allClusters}. */
 export function openHaStatusPage(
-  about: string,
+  pageKey: string,
   { model }: PageServices,
   permissions: Promise<PermissionSource> | null = null,
 ): PageController {
-  return new HaStatusPage(model, about === '' ? allClusters : about, permissions);
+  return new HaStatusPage(model, pageKey === '' ? allClusters : pageKey, permissions);
 }
 
 /** The HA status page. Only one instance is open at a time, and the user switches clusters within it. */
@@ -68,8 +68,8 @@ class HaStatusPage extends BasePage implements PageController {
     return this.#selected;
   }
 
-  navigateTo(about: string): void {
-    this.#selected = about;
+  navigateTo(pageKey: string): void {
+    this.#selected = pageKey;
     this.changed.fire();
   }
 

@@ -102,7 +102,7 @@ function resourceCells(
 ): Cells | undefined {
   const resource = model.resource(id);
   if (resource === undefined) return undefined;
-  const limits = [
+  const constraints = [
     ...(resource.group === null ? [] : [resource.group]),
     ...model.rulesReferencing(entry.id, resource.sid).map(({ name }) => name),
   ];
@@ -124,7 +124,7 @@ function resourceCells(
             action: { kind: 'reveal', id: model.nodeId(entry.id, resource.node) },
           },
     wanted: config.requestState,
-    limits: { text: limits.length === 0 ? '–' : limits.map(nameText).join(', ') },
+    limits: { text: constraints.length === 0 ? '–' : constraints.map(nameText).join(', ') },
     restarts: config.restarts,
     moves: config.moves,
     failback: config.failback,

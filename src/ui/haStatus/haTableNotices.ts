@@ -80,14 +80,14 @@ export function tableNotice(
     for (const sectionName of tableSections[table]) {
       const section = record.sections[sectionName];
       if (section.state === 'failed') {
-        const why =
+        const errorText =
           section.error === null
             ? sectionStateView(section, '').explanation
             : explainFleetError(section.error, {
                 connectionName: connection.name,
                 clusterName: record.name,
               }).summary;
-        lines.push(haTableMessages.sectionFailed({ cluster: name, error: why }));
+        lines.push(haTableMessages.sectionFailed({ cluster: name, error: errorText }));
       }
       if (section.droppedRows > 0)
         lines.push(haTableMessages.droppedRows({ cluster: name, count: section.droppedRows }));

@@ -48,7 +48,7 @@ export interface PageController extends Disposable {
   /** Fires when the page's content may have changed. */
   readonly onDidChange: Event<void>;
   /** Switches to another subject. Implemented by pages that have only one instance. */
-  navigateTo?(about: string): void;
+  navigateTo?(pageKey: string): void;
   build(nowMs: number): PageContent;
   /** Handles input from one of the page's controls. If it rejects, the error is shown to the user. */
   handle(input: PageInput): void | Promise<void>;
@@ -66,5 +66,5 @@ export interface PageServices {
   readonly copy: (text: string) => Promise<void>;
 }
 
-/** Opens the page that `about` identifies. Returns `null` if `about` is invalid. */
-export type OpenPage = (about: string, services: PageServices) => PageController | null;
+/** Opens the page that a key identifies. Returns `null` if the key is invalid. */
+export type OpenPage = (pageKey: string, services: PageServices) => PageController | null;

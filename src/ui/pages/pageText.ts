@@ -28,7 +28,7 @@ function segmentText(segment: Span): string {
   if ('note' in segment) return ` ${segment.note}`;
   if ('marks' in segment)
     return segment.marks
-      .map(({ event: what, atMs }) => commonMessages.eventAt({ event: what, time: isoTime(atMs) }))
+      .map(({ event, atMs }) => commonMessages.eventAt({ event, time: isoTime(atMs) }))
       .join(', ');
   if ('ratio' in segment) return formatPercent(segment.ratio);
   if ('link' in segment) return segment.link;

@@ -27,9 +27,9 @@ import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionRep
 export function failureReport(
   snapshot: ClusterSnapshot,
   name: string,
-  lost: readonly string[],
+  failedNodes: readonly string[],
 ): PredictionReport {
-  const prediction = whatIf(snapshot, lost);
+  const prediction = whatIf(snapshot, failedNodes);
   const down = downRows(prediction, snapshot);
   const cells = cellsByNode(
     snapshot,
@@ -38,7 +38,7 @@ export function failureReport(
   );
   const nodes = [...snapshot.nodes].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   return {
-    subtitle: subtitleText(lost, plainText(name, 60)),
+    subtitle: subtitleText(failedNodes, plainText(name, 60)),
     verdict: verdictText(prediction),
     reasons: prediction.targets.filter(isShortOfMemory).map(({ node }) => shortOfMemory(plainText(node, 60))),
     columns: nodes.map(({ name: node }) => columnOf(node, snapshot, prediction, cells.get(node))),

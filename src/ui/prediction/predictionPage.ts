@@ -38,8 +38,8 @@ export function predictionPageKey({ clusterId, nodes, mode }: PredictionParams):
 }
 
 /** Opens the What If or Maintenance page. It recalculates its prediction whenever the cluster changes. */
-export function openPredictionPage(about: string, services: PageServices): PageController | null {
-  const params = parsePageParams(about, paramsSchema);
+export function openPredictionPage(pageKey: string, services: PageServices): PageController | null {
+  const params = parsePageParams(pageKey, paramsSchema);
   if (params === null) return null;
   const [clusterId, nodes, mode = 'failure'] = params;
   return new PredictionPage({ clusterId, nodes, mode }, services);
@@ -190,10 +190,10 @@ export function predictionContent(
       section('picture', predictionPageMessages.beforeAndAfter(), {
         kind: 'picture',
         caption: commonMessages.nodes(),
-        columns: columns.map(({ node, isOffline: isLost, state, before, after, load }) => ({
+        columns: columns.map(({ node, isOffline, state, before, after, load }) => ({
           title: node,
           state,
-          isGone: isLost,
+          isGone: isOffline,
           before,
           after,
           note: load,

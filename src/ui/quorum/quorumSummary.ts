@@ -59,9 +59,9 @@ export function summarizeQuorum(
   link: CommandLink = editorCommandLink,
 ): QuorumSummary {
   const alarms = model.alarms.all();
-  const news = model.alarms.prominent().filter((alarm) => !isPersistent(alarm));
-  const [first] = news;
-  const shown = first === undefined ? healthyLabel(model, nowMs) : alarmLabel(model, news, first, nowMs);
+  const active = model.alarms.prominent().filter((alarm) => !isPersistent(alarm));
+  const [first] = active;
+  const shown = first === undefined ? healthyLabel(model, nowMs) : alarmLabel(model, active, first, nowMs);
   return {
     ...shown,
     tooltipMarkdown: tooltip(model, alarms, nowMs, link),
@@ -75,16 +75,19 @@ type Label = Omit<QuorumSummary, 'tooltipMarkdown' | 'visible'>;
 function alarmLabel(model: FleetModel, alarms: readonly Alarm[], mostSevere: Alarm, nowMs: number): Label {
   const { alarm: first, count } = mergeLeadingAlarms(alarms) ?? { alarm: mostSevere, count: 1 };
   const isSingleCluster = primaryClusters(model).length === 1;
-  const news = alarmHeadline(first, nowMs);
+  const timedHeadline = alarmHeadline(first, nowMs);
   const rest = alarms.filter(({ acknowledged }) => acknowledged === null).length - count;
-  const place = isSingleCluster && first.subject !== null ? news : headlineWithCluster(model, first, news);
+  const title =
+    isSingleCluster && first.subject !== null
+      ? timedHeadline
+      : headlineWithCluster(model, first, timedHeadline);
   const isAcknowledged = first.acknowledged !== null;
   // Count acknowledged alarms, so that an acknowledged node failure is not hidden by a minor alarm.
   const acknowledgedCount = isAcknowledged
     ? 0
     : alarms.filter(({ acknowledged }) => acknowledged !== null).length;
   const text = [
-    `${place}${isSingleCluster ? firstGuests(first) : ''}`,
+    `${title}${isSingleCluster ? firstGuests(first) : ''}`,
     ...(rest > 0 ? [statusBarMessages.moreAlarms({ count: rest })] : []),
     ...(acknowledgedCount > 0 ? [statusBarMessages.acknowledgedCount({ count: acknowledgedCount })] : []),
   ].join(' · ');
@@ -112,9 +115,9 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], mostSevere: Ala
 }
 
 /** Lists the first affected guests, " (db-01, web-1, …)", unless the headline already names them. */
-function firstGuests({ impact: cost, guests, namesGuestInHeadline }: Alarm): string {
+function firstGuests({ impact, guests, namesGuestInHeadline }: Alarm): string {
   const names = guests.slice(0, 2).map(({ name }) => name);
-  if (cost === null || names.length === 0 || namesGuestInHeadline === true) return '';
+  if (impact === null || names.length === 0 || namesGuestInHeadline === true) return '';
   return ` (${names.join(', ')}${guests.length > names.length ? ', …' : ''})`;
 }
 
@@ -255,12 +258,12 @@ function tooltip(model: FleetModel, alarms: readonly Alarm[], nowMs: number, lin
 function alarmLines(model: FleetModel, alarms: readonly Alarm[], nowMs: number): string[] {
   if (alarms.length === 0) return [];
   const lines = alarms.slice(0, maxTooltipAlarms).map((alarm) => {
-    const news = escapeMarkdown(headlineWithCluster(model, alarm, alarmHeadline(alarm, nowMs)), 200);
+    const headline = escapeMarkdown(headlineWithCluster(model, alarm, alarmHeadline(alarm, nowMs)), 200);
     const by =
       alarm.acknowledged === null
         ? ''
         : ` *${statusBarMessages.acknowledgedBy({ user: escapeMarkdown(alarm.acknowledged.by, 60) })}*`;
-    return `- **${news}**${by}: ${escapeMarkdown(alarm.explanation, 400)}`;
+    return `- **${headline}**${by}: ${escapeMarkdown(alarm.explanation, 400)}`;
   });
   const more = alarms.length - maxTooltipAlarms;
   return [...lines, ...(more > 0 ? [`- ${statusBarMessages.moreAlarms({ count: more })}`] : []), ''];

@@ -38,8 +38,8 @@ export function failedTasksPageKey(scope: string | null, range: TaskRange = 'nig
 }
 
 /** Opens the Failed Tasks page for all clusters, one cluster or one node. */
-export function openTasksPage(about: string, services: PageServices): PageController | null {
-  const params = parsePageParams(about, paramsSchema);
+export function openTasksPage(pageKey: string, services: PageServices): PageController | null {
+  const params = parsePageParams(pageKey, paramsSchema);
   return params === null ? null : new TasksPage(params[0], params[1], services);
 }
 
@@ -95,8 +95,8 @@ class TasksPage extends BasePage implements PageController {
     return failedTasksPageKey(this.#scope, this.#range);
   }
 
-  navigateTo(about: string): void {
-    const [scope, range] = parsePageParams(about, paramsSchema) ?? [this.#scope, this.#range];
+  navigateTo(pageKey: string): void {
+    const [scope, range] = parsePageParams(pageKey, paramsSchema) ?? [this.#scope, this.#range];
     this.#scope = scope;
     this.#range = range;
     this.#reload();
@@ -175,7 +175,7 @@ class TasksPage extends BasePage implements PageController {
         const response = await fleetConnectionOf(connection)
           .read(routes.failedTasks, {}, query)
           .catch((error: unknown) => toFleetError(error));
-        return { connection, answer: response };
+        return { connection, response };
       }),
     );
   }

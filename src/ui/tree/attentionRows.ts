@@ -22,7 +22,7 @@ export function attentionRow(
   const alarms = model.alarms.forCluster(location.clusterId);
   const records = recordsInRow(model, recordId);
   const isHealthy = !records.some((id) => model.index(location.clusterId).problems.has(id));
-  const alarm = isHealthy ? alarms.find(({ recordId: about }) => records.includes(about)) : undefined;
+  const alarm = isHealthy ? alarms.find(({ recordId: subjectId }) => records.includes(subjectId)) : undefined;
   const rendered = alarm === undefined ? base : withAlarm(base, alarm);
   const next = nextStepsOf(model, recordId, alarms, location);
   if (next === '') return rendered;
@@ -64,7 +64,7 @@ function nextStepsOf(
   { clusterId, nowMs }: MemberLocation,
 ): string {
   const active = leadingAlarms(alarms.filter((alarm) => alarm.acknowledged === null && !isPersistent(alarm)));
-  const alarm = active.find(({ recordId: about }) => rowOf(model, about) === recordId);
+  const alarm = active.find(({ recordId: subjectId }) => rowOf(model, subjectId) === recordId);
   const isCutOff =
     model.outageOf(recordId) !== undefined &&
     active.some(({ kind }) => kind === 'quorumLost' || kind === 'splitView');

@@ -79,8 +79,8 @@ function tallyOfRows(model: FleetModel, clusterId: string, rows: readonly Listed
   for (const { rowId, guestId = rowId } of rows) {
     // Fast path for long lists: most guests add nothing to the state of their HA resource.
     const isPlain = guestId === rowId || toneRank[index.health(guestId)?.state.tone ?? 'calm'] === 0;
-    const judgement = index.health(isPlain ? rowId : primaryRecord(model, rowId));
-    if (judgement !== undefined) tally.add(judgement);
+    const health = index.health(isPlain ? rowId : primaryRecord(model, rowId));
+    if (health !== undefined) tally.add(health);
   }
   return tally;
 }
@@ -134,7 +134,7 @@ function rollUp(
     ? staleFacts
     : tally.categories
         .filter(({ tone }) => toneRank[tone] >= 2)
-        .map(({ category: word, count }) => `${count} ${word}`);
+        .map(({ category, count }) => `${count} ${category}`);
   const worstTone = isOutdated && tally.total > 0 ? 'unknown' : tally.worst;
   const tone =
     (droppedRows > 0 || hidden !== null) && toneRank[worstTone] < toneRank.unknown ? 'unknown' : worstTone;

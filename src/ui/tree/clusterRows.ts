@@ -95,7 +95,7 @@ function clusterFacts(
     cluster.mode === 'standalone'
       ? treeMessages.nodeCount({ count: model.index(clusterId).tallies.node.total })
       : null;
-  const late =
+  const lastUpdate =
     freshness.icon === 'clock' && readAtMs !== null
       ? treeMessages.lastUpdated({ time: formatTime(readAtMs) })
       : null;
@@ -109,7 +109,7 @@ function clusterFacts(
     quorum.label,
     duplicate,
     size,
-    late,
+    lastUpdate,
     persistent === undefined ? tolerance : rowHeadline(persistent, nowMs),
   ];
 }

@@ -154,8 +154,8 @@ class ModelTree implements FleetTree {
   /** Invalidates the subjects of a cluster's alarms, whose rows depend on which alarm is the cluster's headline. */
   #invalidateAlarmSubjects(clusterId: string, rows: Set<string>): void {
     if (!this.#children.has(categoryId(clusterId, 'attention'))) return;
-    for (const { recordId: about } of this.#model.alarms.forCluster(clusterId))
-      if (about !== clusterId) rows.add(attentionId(this.rowOf(about)));
+    for (const { recordId: subjectId } of this.#model.alarms.forCluster(clusterId))
+      if (subjectId !== clusterId) rows.add(attentionId(this.rowOf(subjectId)));
   }
 
   #invalidate(id: string, removed: boolean, rows: Set<string>, parents: Set<string | null>): void {

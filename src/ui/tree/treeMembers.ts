@@ -107,12 +107,12 @@ export class TreeMembers {
     const alarms = model.alarms.forCluster(clusterId);
     const subjects = alarms
       .filter((alarm) => !isPersistent(alarm) && model.state(alarm.recordId) !== undefined)
-      .map(({ recordId: about }) => about);
+      .map(({ recordId: subjectId }) => subjectId);
     const rows = new Set([...model.index(clusterId).problems, ...subjects].map((id) => rowOf(model, id)));
     const problems = [...rows].filter((id) => this.#matches.isShown(id));
     const ranks = new Map<string, number>();
-    for (const [rank, { recordId: about, kind, guests }] of alarms.entries())
-      for (const id of alarmKind(kind).scope === 'guests' ? guests.map((guest) => guest.id) : [about])
+    for (const [rank, { recordId: subjectId, kind, guests }] of alarms.entries())
+      for (const id of alarmKind(kind).scope === 'guests' ? guests.map((guest) => guest.id) : [subjectId])
         if (!ranks.has(rowOf(model, id))) ranks.set(rowOf(model, id), rank);
     // Records affected by another record's alarm are ranked between failures and risks.
     const middleRank = alarms.filter((alarm) => !isRisk(alarm)).length - 0.5;

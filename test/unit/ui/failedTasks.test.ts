@@ -42,7 +42,7 @@ async function open(scope: string | null, reply: object) {
   assert.ok(page);
   page.setVisible?.(true);
   await settle();
-  return { page, asked: queries, bench: fixture };
+  return { page, queries, fixture };
 }
 
 function table(page: PageController): TableModel {
@@ -53,7 +53,7 @@ function table(page: PageController): TableModel {
 
 describe('failed tasks', () => {
   it('are listed with their result and open the task log', async () => {
-    const { page, asked: queries } = await open(null, { tasks: [task] });
+    const { page, queries } = await open(null, { tasks: [task] });
     const [row] = table(page).rows;
     assert.deepEqual(
       [row?.cells.task?.text, row?.cells.result?.text, row?.cells.cluster?.text, row?.cells.took?.text],
@@ -66,7 +66,7 @@ describe('failed tasks', () => {
   });
 
   it('are queried for the selected node, cluster and time range', async () => {
-    const { page, asked: queries } = await open('node:demo.prod/pve2', { tasks: [] });
+    const { page, queries } = await open('node:demo.prod/pve2', { tasks: [] });
     assert.deepEqual([queries[0]?.cluster, queries[0]?.node], ['prod', 'pve2']);
     assert.equal(page.build(builtAtMs).title, failedTaskMessages.nodeTitle({ node: 'pve2' }));
     assert.equal(table(page).empty, failedTaskMessages.empty());
@@ -109,7 +109,7 @@ describe('failed tasks', () => {
   it('are reported as incomplete if a node or server did not respond', async () => {
     const error = { ...buildError({ code: 'nodeUnreachable' }), message: 'pve3 is offline.' };
     const unread = [{ cluster: 'prod', node: 'pve3', error }];
-    const { page, bench: fixture } = await open(null, {
+    const { page, fixture } = await open(null, {
       tasks: [],
       unread,
       cut: [{ cluster: 'prod', node: 'pve1' }],

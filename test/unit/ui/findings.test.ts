@@ -64,17 +64,14 @@ async function startWatch(records: Partial<FleetRecords>, limitMs = 1_800_000) {
     fixture.model.dispose();
     assert.equal(fixture.clock.pendingTimers, 0);
   };
-  return { ...fixture, watch, looks: checks, codes, pass: advance, end: close };
+  return { ...fixture, watch, checks, codes, advance, close };
 }
 
 describe('watching for findings', () => {
   it('checks a cluster after it settles, and again only after a relevant change', async () => {
-    const {
-      looks: checks,
-      codes,
-      end: close,
-      ...fixture
-    } = await startWatch(joinFleets(healthyFleet('prod'), healthyFleet('lab')));
+    const { checks, codes, close, ...fixture } = await startWatch(
+      joinFleets(healthyFleet('prod'), healthyFleet('lab')),
+    );
     assert.deepEqual(codes(), []);
     assert.deepEqual([...checks].sort(), ['cluster:demo.lab', prod]);
     checks.length = 0;
@@ -92,7 +89,7 @@ describe('watching for findings', () => {
   });
 
   it('clears the findings as soon as the data is stale', async () => {
-    const { codes, end: close, ...fixture } = await startWatch({ ...healthyFleet(), rules: [outside] });
+    const { codes, close, ...fixture } = await startWatch({ ...healthyFleet(), rules: [outside] });
     assert.deepEqual(codes(), ['outside-strict-nodes']);
     onlyConnection(fixture).change({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate' } })] });
     assert.equal(codes(), undefined, 'the old findings are cleared immediately');
@@ -105,11 +102,7 @@ describe('watching for findings', () => {
     const disarmed = buildCluster('prod', {
       fencing: buildFencing({ state: 'disarmed', sinceMs: builtAtMs }),
     });
-    const {
-      codes,
-      pass: advance,
-      end: close,
-    } = await startWatch({ ...healthyFleet(), clusters: [disarmed] }, 60_000);
+    const { codes, advance, close } = await startWatch({ ...healthyFleet(), clusters: [disarmed] }, 60_000);
     assert.deepEqual(codes(), []);
     await advance(50_000, { clusters: [disarmed] });
     assert.deepEqual(codes(), []);
@@ -122,25 +115,20 @@ describe('watching for findings', () => {
     const rule = { ...outside, strict: false };
     const fixture = await startWatch({ ...healthyFleet(), rules: [rule] });
     assert.deepEqual(fixture.codes(), []);
-    await fixture.pass(40_000);
+    await fixture.advance(40_000);
     onlyConnection(fixture).change({ resources: [buildResource(102, { node: 'pve2', state: 'migrate' })] });
-    await fixture.pass(40_000);
+    await fixture.advance(40_000);
     assert.deepEqual(fixture.codes(), []);
     onlyConnection(fixture).change({ resources: [buildResource(102, { node: 'pve2' })] });
-    await fixture.pass(50_000);
+    await fixture.advance(50_000);
     assert.deepEqual(fixture.codes(), []);
-    await fixture.pass(20_000);
+    await fixture.advance(20_000);
     assert.deepEqual(fixture.codes(), ['not-on-best-node']);
-    fixture.end();
+    fixture.close();
   });
 
   it('drops the findings of a removed cluster', async () => {
-    const {
-      codes,
-      end: close,
-      model,
-      ...fixture
-    } = await startWatch({ ...healthyFleet(), rules: [outside] });
+    const { codes, close, model, ...fixture } = await startWatch({ ...healthyFleet(), rules: [outside] });
     model.setConnections([]);
     await fixture.clock.advance(3_000);
     assert.equal(codes(), undefined);
@@ -161,7 +149,7 @@ describe('findings on the HA status page', () => {
     const fixture = await startWatch(healthyFleet());
     const { findings } = new HaStatusHarness(fixture.model, prod).whole(builtAtMs).tables;
     assert.deepEqual([findings.rows.length, findings.empty], [0, haTableMessages.noFindings()]);
-    fixture.end();
+    fixture.close();
   });
 
   it('are sorted by severity, each with a next step and a link', async () => {
@@ -187,7 +175,7 @@ describe('findings on the HA status page', () => {
     assert.deepEqual(first.open, { kind: 'open', id: 'guest:demo.prod/101' });
     const [missing] = rows.filter(({ id }) => id.includes('unknown-guest'));
     assert.deepEqual(missing?.open, { kind: 'reveal', id: 'rule:demo.prod/gone' });
-    fixture.end();
+    fixture.close();
   });
 
   it('are patched when they change and removed when the data is stale', async () => {
@@ -213,6 +201,6 @@ describe('findings on the HA status page', () => {
       { upserted: 0, removed: 1, empty: haTableMessages.notChecked() },
       { upserted: 1, removed: 0, empty: haTableMessages.noFindings() },
     ]);
-    fixture.end();
+    fixture.close();
   });
 });

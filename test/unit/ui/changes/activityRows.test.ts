@@ -63,7 +63,7 @@ describe('rows of the Activity view', () => {
   it('keep the last known runs after a failure, and skip servers without write support', () => {
     const rows = rowsOf(
       { runs: [run()], failure: 'prod-api: no answer.' },
-      { connectionId: 'old', isOffered: false, runs: [run()] },
+      { connectionId: 'old', supportsChanges: false, runs: [run()] },
     );
     assert.deepEqual(
       rows.map(({ id }) => id),

@@ -261,19 +261,17 @@ describe('HA status page', () => {
         .whole(builtAtMs)
         .header.cardGroups[0]?.cards.find(({ id }) => id === 'survival');
     const badge = failureToleranceMessages.guestsDownBadge({ count: 1, node: 'pve3' });
-    const stranded = [
-      `vm:109 gpu: ${predictionMessages.ruleAllowsOnly({ rule: 'gpu-host', nodes: 'pve3' })}`,
-    ];
+    const details = [`vm:109 gpu: ${predictionMessages.ruleAllowsOnly({ rule: 'gpu-host', nodes: 'pve3' })}`];
     const label = failureToleranceMessages.notTolerated.message({ failures: 'pve3' });
     model.setFailureTolerance(prod, {
       ...stateView(label, 'warn', 'warning', ''),
       badge,
       shortBadge: badge,
-      details: stranded,
+      details,
     });
     assert.deepEqual(
       [card()?.state.label, card()?.facts.map(({ value }) => value), card()?.buttons?.[0]?.action],
-      [badge, stranded, { kind: 'whatIf', id: prod }],
+      [badge, details, { kind: 'whatIf', id: prod }],
     );
     const unreported = notReportedState(failureToleranceMessages.missingInput());
     model.setFailureTolerance(prod, withUnknownBadge(unreported));
@@ -680,11 +678,11 @@ describe('a long table of the HA status page', () => {
     });
     const view = new HaStatusHarness(model, prod);
     const first = view.whole(builtAtMs);
-    const { rows, pendingRows: awaited } = first.tables.resources;
+    const { rows, pendingRows } = first.tables.resources;
     assert.equal(rows[0]?.id, 'ha:demo.prod/vm:9000');
     assert.equal(rows[1]?.id, 'ha:demo.prod/vm:100');
     assert.ok(first.more && rows.length < 500, 'the first message is short');
-    assert.equal(rows.length + (awaited ?? 0), 2_501);
+    assert.equal(rows.length + (pendingRows ?? 0), 2_501);
     const parts = view.rest(builtAtMs).map(({ tables }) => tables.resources);
     assert.equal(parts.at(-1)?.pendingRows, undefined);
     const all = [...idsOf(rows), ...parts.flatMap((part) => idsOf(part?.upserted))];

@@ -195,7 +195,7 @@ describe('failover countdowns in the UI', () => {
     const { tables } = new HaStatusHarness(fixture.model, 'cluster:c0.prod').whole(builtAtMs);
     const cell = tables.nodes.rows.find(({ id }) => id === nodeId)?.cells.state;
     assert.deepEqual(
-      cell?.marks?.map(({ event: what }) => what),
+      cell?.marks?.map(({ event }) => event),
       [recoveryMessages.fencing(), recoveryMessages.earliestRecovery()],
     );
     assert.deepEqual([cell?.text, cell?.sinceMs], [nodeStateMessages.offline(), undefined]);

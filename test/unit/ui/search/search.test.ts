@@ -190,8 +190,8 @@ describe('search', () => {
       [true, 'It is running.', false],
     );
     const remedy = 'turnOnWrites';
-    const closed = { reason: 'writesOff', sentence: 'Writes to prod are off.', remedy } as const;
+    const closed = { reason: 'writesOff', text: 'Writes to prod are off.', remedy } as const;
     const [hit] = searchFleet(model, 'is:guest', builtAtMs, new Map(), () => closed).hits;
-    assert.deepEqual([hit?.isDisabled, hit?.detail], [false, closed.sentence]);
+    assert.deepEqual([hit?.isDisabled, hit?.detail], [false, closed.text]);
   });
 });

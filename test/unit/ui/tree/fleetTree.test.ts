@@ -194,7 +194,7 @@ describe('clusters tree', () => {
       `103 guest-103 | ${facts(guestStateMessages.running(), 'pve1', notHaManaged)}`,
     ]);
     assert.deepEqual(
-      rows.filter(({ badgeLetter: edge }) => edge !== null),
+      rows.filter(({ badgeLetter }) => badgeLetter !== null),
       [],
     );
     assert.deepEqual([...new Set(rows.slice(1).map(({ tone }) => tone))], ['calm']);
@@ -250,7 +250,7 @@ describe('clusters tree', () => {
       ...state,
       badge,
       shortBadge: badge,
-      stranded: [],
+      details: [],
     });
     const pass = withBadge(
       stateView(failureToleranceMessages.tolerated, 'ok', 'pass', ''),
@@ -382,7 +382,7 @@ describe('clusters tree', () => {
         description,
         messagePattern(id.startsWith('cat:') ? treeMessages.lastKnown : stateMessages.lastKnown),
       );
-    assert.ok(rows.every(({ badgeLetter: edge }) => edge === 'S'));
+    assert.ok(rows.every(({ badgeLetter }) => badgeLetter === 'S'));
   });
 
   it('keeps the rows of an unreachable cluster and shows their age', async () => {

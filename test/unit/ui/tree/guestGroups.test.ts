@@ -67,7 +67,7 @@ function openTree(list: readonly Guest[] = guests()) {
     ids = [];
     return seen.sort();
   };
-  return { ...fixture, tree, branch, groups, announced: changedIds };
+  return { ...fixture, tree, branch, groups, changedIds };
 }
 
 describe('guest groups in the tree', () => {
@@ -88,7 +88,7 @@ describe('guest groups in the tree', () => {
   }
 
   it('update only the Guests branch when the grouping changes', () => {
-    const { tree, branch, groups, announced: changedIds } = openTree();
+    const { tree, branch, groups, changedIds } = openTree();
     groups();
     for (const grouping of ['node', 'state', 'pool', 'none', 'state', 'node'] as const) {
       tree.guestGrouping = grouping;
@@ -121,20 +121,20 @@ describe('guest groups in the tree', () => {
     const fixture = openTree([...guests(), buildGuest(105, { node: 'pve1' })]);
     fixture.tree.guestGrouping = 'state';
     fixture.groups();
-    fixture.announced();
+    fixture.changedIds();
     onlyConnection(fixture).change({ guests: [buildGuest(105, { node: 'pve1', status: 'stopped' })] });
     await fixture.clock.advance(300);
-    assert.deepEqual(fixture.announced(), [
+    assert.deepEqual(fixture.changedIds(), [
       `cat:demo.prod/guests/state/${running}`,
       `cat:demo.prod/guests/state/${stopped}`,
     ]);
     assert.deepEqual(fixture.groups()[stopped], ['102', '105']);
     fixture.tree.guestGrouping = 'pool';
     fixture.groups();
-    fixture.announced();
+    fixture.changedIds();
     onlyConnection(fixture).change({ guests: [buildGuest(105, { node: 'pve1', status: 'running' })] });
     await fixture.clock.advance(300);
-    assert.deepEqual(fixture.announced(), ['guest:demo.prod/105']);
+    assert.deepEqual(fixture.changedIds(), ['guest:demo.prod/105']);
   });
 
   it('follow a guest to another pool and disappear with their last guest', async () => {
