@@ -21,7 +21,6 @@ export const treeTooltipMessages = defineMessages('treeTooltip', {
 
   highAvailability: 'High availability',
   space: 'Space',
-  shared: 'Shared',
   sharedBy: 'Yes ({nodes})',
   resources: 'Resources',
   invalidPriority: 'invalid',
