@@ -32,7 +32,7 @@ export function deletionRows(
   snapshots: readonly ChangesSnapshot[],
   serverNowMs: (connectionId: string) => number,
 ): ListRow[] {
-  const supported = snapshots.filter(({ isOffered }) => isOffered !== false);
+  const supported = snapshots.filter(({ supportsChanges }) => supportsChanges !== false);
   const all = supported.flatMap((snapshot) =>
     snapshot.requests.map((request): GroupedRequest => ({ snapshot, request, group: groupOf(request) })),
   );
@@ -43,16 +43,16 @@ export function deletionRows(
   );
   return [
     ...supported.flatMap(identityRows),
-    ...groups.flatMap(({ id, title, isVirtualized: isOpen }) => {
+    ...groups.flatMap(({ id, title, isExpanded }) => {
       const rows = shown
         .filter(({ group }) => group === id)
         .map((entry) => requestRow(entry, serverNowMs(entry.snapshot.connectionId)));
-      return rows.length === 0 ? [] : [groupRow(id, title, isOpen, rows)];
+      return rows.length === 0 ? [] : [groupRow(id, title, isExpanded, rows)];
     }),
     ...(shown.length === 0 && supported.some(({ readAtMs }) => readAtMs !== null)
       ? [messageRow('deletions/none', approvalViewMessages.empty())]
       : []),
-    ...snapshots.filter(({ isOffered }) => isOffered === false).map(unsupportedServerRow),
+    ...snapshots.filter(({ supportsChanges }) => supportsChanges === false).map(unsupportedServerRow),
   ];
 }
 
@@ -67,7 +67,9 @@ export function pendingDecisionCount(snapshots: readonly ChangesSnapshot[]): num
  */
 export function badgeText(snapshots: readonly ChangesSnapshot[]): string {
   const count = pendingDecisionCount(snapshots);
-  const unknown = snapshots.filter(({ failure, isOffered }) => failure !== null && isOffered !== false);
+  const unknown = snapshots.filter(
+    ({ failure, supportsChanges }) => failure !== null && supportsChanges !== false,
+  );
   return [
     approvalViewMessages.badge({ count }),
     ...unknown.map(({ connectionName }) =>
@@ -84,11 +86,11 @@ interface GroupedRequest {
   readonly group: GroupId;
 }
 
-const groups: readonly { readonly id: GroupId; readonly title: string; readonly isVirtualized: boolean }[] = [
-  { id: 'mine', title: approvalViewMessages.groupMine(), isVirtualized: true },
-  { id: 'others', title: approvalViewMessages.groupOthers(), isVirtualized: true },
-  { id: 'approved', title: approvalViewMessages.groupApproved(), isVirtualized: true },
-  { id: 'closed', title: approvalViewMessages.groupClosed(), isVirtualized: false },
+const groups: readonly { readonly id: GroupId; readonly title: string; readonly isExpanded: boolean }[] = [
+  { id: 'mine', title: approvalViewMessages.groupMine(), isExpanded: true },
+  { id: 'others', title: approvalViewMessages.groupOthers(), isExpanded: true },
+  { id: 'approved', title: approvalViewMessages.groupApproved(), isExpanded: true },
+  { id: 'closed', title: approvalViewMessages.groupClosed(), isExpanded: false },
 ];
 
 function groupOf(request: DeletionRequest): GroupId {
@@ -145,7 +147,7 @@ function identityRows(snapshot: ChangesSnapshot): ListRow[] {
       ].join('\n'),
       contextValue: 'identity',
       children: [],
-      isVirtualized: false,
+      isExpanded: false,
       open: null,
     });
   }
@@ -182,7 +184,7 @@ function unsupportedServerRow({ connectionId, connectionName }: ChangesSnapshot)
   );
 }
 
-function groupRow(id: GroupId, title: string, isOpen: boolean, children: readonly ListRow[]): ListRow {
+function groupRow(id: GroupId, title: string, isExpanded: boolean, children: readonly ListRow[]): ListRow {
   return {
     id: `group/${id}`,
     label: title,
@@ -192,7 +194,7 @@ function groupRow(id: GroupId, title: string, isOpen: boolean, children: readonl
     tooltip: title,
     contextValue: 'group',
     children,
-    isVirtualized: isOpen,
+    isExpanded,
     open: null,
   };
 }
@@ -241,7 +243,7 @@ function requestRow({ snapshot, request }: GroupedRequest, nowMs: number): ListR
       .join('\n'),
     contextValue: contextValueOf(request),
     children: [],
-    isVirtualized: false,
+    isExpanded: false,
     open: { command: 'proxbox.deletion.open', argument: address },
     task: taskOfRequest(snapshot.connectionId, request),
   };

@@ -38,7 +38,7 @@ export class RequestNotifier {
 
   #notificationsFor({
     connectionId,
-    clusterNameOf: nameCluster,
+    clusterNameOf,
     me,
     requests,
     readAtMs,
@@ -65,7 +65,7 @@ export class RequestNotifier {
     });
     const withClusterName = (request: DeletionRequest): DeletionRequest => ({
       ...request,
-      cluster: request.cluster && nameCluster(request.cluster),
+      cluster: request.cluster && clusterNameOf(request.cluster),
     });
     const [first, ...others] = requests.filter(
       (request) => needsMyDecision(request) && !previous.states.has(request.id),

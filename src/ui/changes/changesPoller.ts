@@ -30,7 +30,7 @@ export interface ChangesSnapshot {
   /** The error of the latest poll; `null` if it succeeded. */
   readonly failure: string | null;
   /** Whether the server supports changes; `null` until that is known. */
-  readonly isOffered: boolean | null;
+  readonly supportsChanges: boolean | null;
 }
 
 /** Poll intervals: while a request or run is executing, while a view is visible, and in the background for the badge. */
@@ -71,14 +71,9 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
     );
   }
 
-  protected override async read({
-    id,
-    name,
-    intent,
-    clusterNameOf: nameCluster,
-  }: ChangesConnection): Promise<void> {
+  protected override async read({ id, name, intent, clusterNameOf }: ChangesConnection): Promise<void> {
     const previous = this.cached.get(id);
-    const identity = { connectionId: id, connectionName: name, clusterNameOf: nameCluster };
+    const identity = { connectionId: id, connectionName: name, clusterNameOf };
     try {
       const me = await intent.me();
       if (!me.intent_available) {
@@ -86,7 +81,7 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
           ...identity,
           ...emptySnapshot,
           me,
-          isOffered: false,
+          supportsChanges: false,
           readAtMs: this.clock.now(),
         });
         return;
@@ -126,14 +121,14 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
         entries,
         readAtMs: failures.length === 0 ? this.clock.now() : (previous?.readAtMs ?? null),
         failure: failures[0] ?? null,
-        isOffered: true,
+        supportsChanges: true,
       });
     } catch (error) {
-      const isOffered = isUnsupportedRoute(error) ? false : (previous?.isOffered ?? null);
+      const supportsChanges = isUnsupportedRoute(error) ? false : (previous?.supportsChanges ?? null);
       this.cached.set(id, {
         ...(previous ?? { ...identity, ...emptySnapshot, me: null, readAtMs: null }),
-        isOffered,
-        failure: isOffered === false ? null : formatIntentError(error, name),
+        supportsChanges,
+        failure: supportsChanges === false ? null : formatIntentError(error, name),
       });
     }
   }

@@ -8,6 +8,8 @@ import { requestGuestLabel } from './requestGuestLabel.ts';
 import { requestStateMessages } from './requestStateMessages.ts';
 import { runStateMessages } from './runStateMessages.ts';
 
+/** Display states and permission checks for approval requests. */
+
 /** Returns the state of an approval request from the current user's point of view. */
 export function deletionState(request: DeletionRequest): StateView {
   const messages = actionMessagesOf(request);

@@ -14,7 +14,7 @@ export interface ListRow {
   readonly contextValue: string;
   readonly children: readonly ListRow[];
   /** Whether a row with children is initially expanded. */
-  readonly isVirtualized: boolean;
+  readonly isExpanded: boolean;
   readonly open: { readonly command: string; readonly argument: unknown } | null;
   /** The Proxmox task whose log can be opened from the row. */
   readonly task?: TaskAddress | null;
@@ -38,7 +38,7 @@ export function messageRow(
     tooltip: state?.explanation ?? label,
     contextValue: 'word',
     children: [],
-    isVirtualized: false,
+    isExpanded: false,
     open: null,
   };
 }

@@ -9,6 +9,8 @@ import { requestStateMessages } from './requestStateMessages.ts';
 import { rollbackRequestMessages } from './rollbackRequestMessages.ts';
 import { unknownRequestMessages } from './unknownRequestMessages.ts';
 
+/** Selects the texts and the data loss warning for the action of an approval request. */
+
 /** The texts that depend on the action of an approval request. Every action has a catalog with these keys. */
 export type RequestActionMessages = typeof destroyRequestMessages;
 

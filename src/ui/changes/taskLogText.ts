@@ -48,11 +48,11 @@ export function knownTasks(snapshot: {
   readonly runs: readonly IntentRun[];
   readonly requests: readonly DeletionRequest[];
 }): KnownTask[] {
-  const { connectionId, clusterNameOf: nameCluster } = snapshot;
+  const { connectionId, clusterNameOf } = snapshot;
   const requestTasks = snapshot.requests.flatMap((request) => {
     const address = taskOfRequest(connectionId, request);
     if (address === null) return [];
-    const guest = requestGuestLabel({ ...request, cluster: nameCluster(address.cluster) });
+    const guest = requestGuestLabel({ ...request, cluster: clusterNameOf(address.cluster) });
     return [{ label: actionMessagesOf(request).command({ guest }), address }];
   });
   const runTasks = snapshot.runs.flatMap(({ cluster, results }) =>
@@ -64,7 +64,7 @@ export function knownTasks(snapshot: {
               label: taskLogTextMessages.pickerLabel({
                 operation: operationName(item.op),
                 guest: changeLabel(item),
-                cluster: plainText(nameCluster(cluster), 60),
+                cluster: plainText(clusterNameOf(cluster), 60),
               }),
               address: { connectionId, cluster, upid: item.proxmox_upid },
             },

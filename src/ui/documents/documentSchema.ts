@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { intentDocumentSchema } from '../../contract/intent/intentDocument.ts';
 
+/** Provides the JSON schema of intent documents. */
+
 /** The subset of JSON Schema that completions and hovers use. */
 export interface SchemaNode {
   readonly type?: string;

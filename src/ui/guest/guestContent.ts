@@ -84,7 +84,7 @@ const managedStates = {
 };
 
 function haCard(
-  { managed, summary: sentence, facts, clusterPage, placement }: GuestPageModel['ha'],
+  { managed, summary, facts, clusterPage, placement }: GuestPageModel['ha'],
   operationButtons: readonly ActionButton[],
 ): Card {
   const isExpanded = placement !== 'folded';
@@ -97,7 +97,7 @@ function haCard(
     id: 'ha',
     title: guestPageMessages.haTitle(),
     state: managedStates[managed],
-    text: sentence,
+    text: summary,
     facts,
     buttons: [
       { label: guestPageMessages.clusterHaStatus(), action: clusterPage },
@@ -107,8 +107,8 @@ function haCard(
   };
 }
 
-function notice(sentence: string | null): Block | null {
-  return sentence === null ? null : text([{ quiet: sentence }]);
+function notice(message: string | null): Block | null {
+  return message === null ? null : text([{ quiet: message }]);
 }
 
 function loadBlock({ timeframe, points, notice: noticeText }: GuestPageModel['load']): PageBlock {

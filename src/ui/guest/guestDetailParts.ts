@@ -108,11 +108,11 @@ function loadingNotice(result: GuestDetailResult): string {
 }
 
 function errorNotice(error: FleetError, cachedAtMs: number | null): string {
-  const { summary: what, cause: why, nextStep: next } = explainFleetError(error, proxmoxErrorContext);
+  const { summary, cause, nextStep } = explainFleetError(error, proxmoxErrorContext);
   return joinSentences(
-    guestPageMessages.sectionUnavailable({ reason: what }),
-    why,
-    next,
+    guestPageMessages.sectionUnavailable({ reason: summary }),
+    cause,
+    nextStep,
     ageNotice(cachedAtMs),
   );
 }

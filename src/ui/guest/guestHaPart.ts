@@ -40,13 +40,13 @@ export function guestHaPart(
   const fromDetail = guest?.haManaged === 'notManaged' ? null : (detail?.resource ?? null);
   const resource = (resourceId === undefined ? undefined : model.resource(resourceId)) ?? fromDetail;
   const clusterPage: PageAction = { kind: 'open', id: clusterId ?? 'all' };
-  const where = entry === undefined ? guestPageMessages.itsCluster() : clusterDisplayName(model, entry);
+  const clusterName = entry === undefined ? guestPageMessages.itsCluster() : clusterDisplayName(model, entry);
   const isStale =
     context === undefined || context.lastKnown !== null || staleRecordsOf('ha', context.cluster) !== 'none';
   if (resource !== null) {
     return {
       managed: 'yes',
-      summary: managedSummary(resource, where, isStale, failoverOutlook(model, clusterId, resource)),
+      summary: managedSummary(resource, clusterName, isStale, failoverOutlook(model, clusterId, resource)),
       facts: resourceFacts(facts, resource, isStale),
       clusterPage,
     };
@@ -55,7 +55,7 @@ export function guestHaPart(
     return {
       managed: 'yes',
       summary: joinSentences(
-        guestPageMessages.managedBy({ cluster: where }),
+        guestPageMessages.managedBy({ cluster: clusterName }),
         guestPageMessages.haStatusUnavailable(),
       ),
       facts: [
@@ -145,16 +145,16 @@ function resourceFacts(facts: GuestPageInput, resource: HaResource, isStale: boo
   const { model, entry, nowMs } = facts;
   const clockOffsetMs = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id);
   const markStale = (state: StateView): StateView => (isStale ? lastKnownState(state) : state);
-  const nodeLost = entry !== undefined && model.isOffline(entry.id, resource.node);
+  const isNodeOffline = entry !== undefined && model.isOffline(entry.id, resource.node);
   const nodeShutdown = entry === undefined ? null : model.shutdownOf(entry.id, resource.node);
-  const standstill = inactiveStatusOf(facts.guest);
+  const inactiveStatus = inactiveStatusOf(facts.guest);
   const state = markStale(
     haResourceState(resource, {
       nowMs,
       clockOffsetMs,
-      isNodeOffline: nodeLost,
+      isNodeOffline,
       nodeShutdown,
-      inactiveStatus: standstill,
+      inactiveStatus,
     }),
   );
   const crm = markStale(crmState(resource, { nowMs }));

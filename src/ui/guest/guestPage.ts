@@ -216,7 +216,7 @@ class GuestPage extends BasePage implements PageController {
     const { model } = this.#services;
     const subject = consoleTarget(model, this.about);
     if (subject === null) return null;
-    return consoleRejection(model, subject, this.#poller.snapshot(subject.connectionId))?.sentence ?? null;
+    return consoleRejection(model, subject, this.#poller.snapshot(subject.connectionId))?.text ?? null;
   }
 
   /** Loads the details. A failure also produces a result, which contains the cached parts. */

@@ -56,9 +56,9 @@ export function driftByCluster(report: NetBoxReport, clusters: readonly string[]
     cluster,
     entries: entries.filter((entry) => entry.cluster === cluster),
     questions: report.questions.filter(({ name }) => clusterOf(name) === cluster),
-    gone: report.gone.filter((guest) => guest.cluster === cluster),
+    orphans: report.gone.filter((guest) => guest.cluster === cluster),
     failed: report.failed.filter((object) => object.cluster === cluster || object.cluster === null).length,
-    unread: report.unreadClusters.find((skipReason) => skipReason.cluster === cluster)?.why ?? null,
+    skipReason: report.unreadClusters.find((skipped) => skipped.cluster === cluster)?.why ?? null,
   }));
 }
 

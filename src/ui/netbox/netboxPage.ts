@@ -142,7 +142,7 @@ class NetBoxPage extends BasePage implements PageController {
   }
 
   #clusterBlock(drift: ClusterDrift): PageBlock {
-    const { cluster, entries, questions, orphans: gone, skipReason } = drift;
+    const { cluster, entries, questions, orphans, skipReason } = drift;
     const name = this.#label(`cluster:${cluster}`);
     const title = `${name}: ${clusterDriftState(drift).label}`;
     const omitted = entries.length - maxRows;
@@ -197,7 +197,7 @@ class NetBoxPage extends BasePage implements PageController {
               };
             }),
           },
-      gone.length === 0
+      orphans.length === 0
         ? null
         : {
             kind: 'list',
@@ -207,7 +207,7 @@ class NetBoxPage extends BasePage implements PageController {
               { title: netboxViewMessages.inNetBox() },
               { title: '' },
             ],
-            rows: gone.map((guest) => ({
+            rows: orphans.map((guest) => ({
               cells: [
                 `${guest.vmid} ${plainText(guest.object, 80)}`,
                 guest.isMarked
@@ -220,12 +220,12 @@ class NetBoxPage extends BasePage implements PageController {
     );
   }
 
-  #entryRow({ subject, differences: parts, isNew, url }: DriftEntry): ListRow {
+  #entryRow({ subject, differences, isNew, url }: DriftEntry): ListRow {
     const label = this.#label(subject);
     const isSelected = this.#selected.includes(subject);
     const id = recordOfSubject(this.about, subject);
-    const more = parts.length - maxDifferences;
-    const list = parts.slice(0, maxDifferences).join(' · ');
+    const more = differences.length - maxDifferences;
+    const list = differences.slice(0, maxDifferences).join(' · ');
     return {
       tone: isNew ? 'calm' : 'warn',
       cells: [

@@ -67,7 +67,7 @@ function serverRow(snapshot: NetBoxSnapshot, labels: NetBoxLabels): ListRow {
     tooltip: `${status.explanation}${status.nextStep === null ? '' : ` ${status.nextStep}`}`,
     contextValue: 'netbox+server',
     children: clusters.map((drift) => clusterRow(snapshot, drift, labels)),
-    isVirtualized: true,
+    isExpanded: true,
     open: openPage(connectionId),
   };
 }
@@ -170,7 +170,7 @@ export function clusterDriftState(drift: ClusterDrift): StateView {
 }
 
 function clusterRow({ connectionId }: NetBoxSnapshot, drift: ClusterDrift, labels: NetBoxLabels): ListRow {
-  const { cluster, entries, questions, orphans: gone } = drift;
+  const { cluster, entries, questions, orphans } = drift;
   const count = driftCount(drift);
   const name = plainText(labels.labelOf(connectionId, `cluster:${cluster}`), 60);
   const state = clusterDriftState(drift);
@@ -193,7 +193,7 @@ function clusterRow({ connectionId }: NetBoxSnapshot, drift: ClusterDrift, label
         'netbox+question',
       ),
     ),
-    ...gone.map(({ netboxId, object, vmid, isMarked }) =>
+    ...orphans.map(({ netboxId, object, vmid, isMarked }) =>
       leafRow(
         connectionId,
         `gone/${netboxId}`,
@@ -222,7 +222,7 @@ function clusterRow({ connectionId }: NetBoxSnapshot, drift: ClusterDrift, label
             ),
           ]
         : rows,
-    isVirtualized: false,
+    isExpanded: false,
     open: openPage(connectionId),
   };
 }
@@ -252,7 +252,7 @@ function leafRow(
     tooltip: [label, ...differences.slice(0, 20)].join('\n'),
     contextValue,
     children: [],
-    isVirtualized: false,
+    isExpanded: false,
     open: openPage(connectionId),
   };
 }

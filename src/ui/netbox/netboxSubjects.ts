@@ -1,5 +1,7 @@
 import { toFleetId } from '../../domain/model/fleetIds.ts';
 
+/** Maps the subjects of NetBox reports to fleet records. */
+
 /** Maps the prefix of a NetBox report subject to the kind of fleet record. */
 const recordKinds: Readonly<Record<string, string>> = { cluster: 'cluster', device: 'node', vm: 'guest' };
 

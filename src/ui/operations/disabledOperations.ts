@@ -32,15 +32,15 @@ function disabledCommands(
   model: FleetModel,
   id: string,
 ): { readonly group: string; readonly disabled: readonly DisabledCommand[]; readonly isAll: boolean }[] {
-  const gate = availabilityOf(model, id);
+  const check = availabilityOf(model, id);
   return Object.entries(commandsByRecordKind[id.slice(0, id.indexOf(':'))] ?? {}).map(([group, commands]) => {
     const applicable = commands
-      .map((command) => ({ order: command, rejection: gate(command) }))
+      .map((command) => ({ command, rejection: check(command) }))
       .filter(({ rejection }) => rejection?.reason !== 'unfit');
-    const disabled = applicable.flatMap(({ order: command, rejection }) =>
-      rejection === null ? [] : [{ order: command, refusal: rejection }],
+    const disabled = applicable.flatMap(({ command, rejection }) =>
+      rejection === null ? [] : [{ command, rejection }],
     );
-    return { group, held: disabled, isAll: disabled.length > 0 && disabled.length === applicable.length };
+    return { group, disabled, isAll: disabled.length > 0 && disabled.length === applicable.length };
   });
 }
 

@@ -82,21 +82,21 @@ function applyChange(snapshot: ClusterSnapshot, { rule, group, resources }: HaCh
 
 /** Formats a prediction as lines of text. While HA is disarmed, the moves are deferred until it is armed. */
 export function formatPrediction(
-  { moves, uncertainty: doubt, added, resolved: mended }: ChangePrediction,
+  { moves, uncertainty, added, resolved }: ChangePrediction,
   isDisarmed: boolean,
 ): string[] {
   return [
-    ...(moves.length === 0 && doubt === null ? [haImpactMessages.noMoves()] : []),
+    ...(moves.length === 0 && uncertainty === null ? [haImpactMessages.noMoves()] : []),
     ...(isDisarmed && moves.length > 0 ? [haImpactMessages.onceArmed()] : []),
     ...truncateLines(moves.map(moveLine)),
-    ...(doubt === null ? [] : [doubt]),
+    ...(uncertainty === null ? [] : [uncertainty]),
     ...(added.length === 0 ? [] : ['', haImpactMessages.newFindings({ count: added.length })]),
     ...truncateLines(
       added.map((finding) => `${findingState(finding).label}: ${finding.title}. ${finding.explanation}`),
     ),
-    ...(mended.length === 0
+    ...(resolved.length === 0
       ? []
-      : ['', ...truncateLines(mended.map(({ title }) => haImpactMessages.resolvedFinding({ title })))]),
+      : ['', ...truncateLines(resolved.map(({ title }) => haImpactMessages.resolvedFinding({ title })))]),
   ];
 }
 

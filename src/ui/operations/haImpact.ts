@@ -122,9 +122,9 @@ export function haImpact(
     return { downtime: migrationDowntime(verb, guests) };
   if (options.group !== undefined || options.failback !== undefined) {
     const resources = guests.map((guest) => withSettings(model, clusterId, guest, options));
-    const { lines, hasNoImpact: isQuiet } = previewHaChange(model, clusterId, { resources }, nowMs);
+    const { lines, hasNoImpact } = previewHaChange(model, clusterId, { resources }, nowMs);
     const [first = null, ...sideEffects] = lines;
-    return isQuiet ? {} : { downtime: first, sideEffects };
+    return hasNoImpact ? {} : { downtime: first, sideEffects };
   }
   if (verb !== 'remove_from_ha') return {};
   const sids = guests.map(sidOf);

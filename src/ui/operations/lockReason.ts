@@ -1,5 +1,7 @@
 import { availabilityMessages } from './availabilityMessages.ts';
 
+/** Explains the locks that Proxmox puts on guests. */
+
 /** Explanations for the values of the `lock` setting in a guest's configuration. */
 const reasons: Readonly<Record<string, () => string>> = {
   backup: availabilityMessages.lockBackup,

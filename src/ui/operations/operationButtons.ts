@@ -31,8 +31,8 @@ export function guestButtons(
     inapplicableReason('start', guest) !== null && inapplicableReason('resume', guest) === null;
   const omitted = isPaused ? 'start' : 'resume';
   const operations = guestOperationNames.filter((operation) => {
-    const { hasButton, containerRejection: notForContainers } = declarationOf(operation);
-    const isSupported = guest.kind !== 'lxc' || notForContainers === undefined;
+    const { hasButton, containerRejection } = declarationOf(operation);
+    const isSupported = guest.kind !== 'lxc' || containerRejection === undefined;
     return hasButton === true && isSupported && operation !== omitted;
   });
   const buttons = operations.map((operation) => guestButton(operation, id, guest, location, snapshot));

@@ -112,8 +112,8 @@ export function inapplicableReason(operation: GuestRowOperation, guest: Guest): 
     return availabilityMessages.isContainer();
   if (status === null || status === 'unknown') return null;
   // The state may be a few seconds old and the server checks again, so reject only clear mismatches.
-  const { allowedStates: from, excludedStates: notFrom } = definition;
-  return from?.includes(status) !== false && notFrom?.includes(status) !== true
+  const { allowedStates, excludedStates } = definition;
+  return allowedStates?.includes(status) !== false && excludedStates?.includes(status) !== true
     ? null
     : availabilityMessages.guestStatus({ status });
 }

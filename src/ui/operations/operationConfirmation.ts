@@ -20,10 +20,7 @@ export function operationConfirmation(
   guests: readonly Guest[],
   cluster: string,
   level: ProtectionLevel,
-  {
-    stops: downtime = operationLabels[operation].warning,
-    reported: sideEffects = [] as readonly string[],
-  } = {},
+  { downtime = operationLabels[operation].warning, sideEffects = [] as readonly string[] } = {},
 ): Confirmation | null {
   const { title } = operationLabels[operation];
   if (downtime === null) return null;

@@ -22,7 +22,7 @@ export function optionRows(choices: readonly OptionChoice[]): OptionRow[] {
         blocker === null
           ? `${hasWarning === true ? '$(warning) ' : ''}${detailText}`
           : `$(circle-slash) ${blocker}`,
-      obstacle: blocker,
+      blocker,
     };
   });
 }

@@ -71,7 +71,7 @@ function openDepartures(runs: readonly IntentRun[]): Departure[] {
       const open = (byGuest.get(vmid) ?? []).filter((item) => item.node !== node);
       const returnedAt =
         op === 'migrate' && item.status === 'succeeded'
-          ? open.findIndex((one) => one.node === item.target_node)
+          ? open.findIndex((departure) => departure.node === item.target_node)
           : -1;
       if (returnedAt >= 0) open.length = returnedAt;
       sequence += 1;

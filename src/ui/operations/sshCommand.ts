@@ -1,5 +1,7 @@
 import * as z from 'zod';
 
+/** Builds SSH command lines for node actions that the Proxmox API does not offer. */
+
 /** A node as its cluster reports it. A compromised cluster can report anything, so no value is trusted. */
 export interface SshTarget {
   readonly name: string;

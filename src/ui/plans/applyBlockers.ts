@@ -53,13 +53,13 @@ export type ApplyBlockerCode =
 export interface ApplyBlocker {
   readonly code: ApplyBlockerCode;
   /** A short label for the disabled button. */
-  readonly short: string;
+  readonly label: string;
   /** The full explanation, including what to do next. */
-  readonly sentence: string;
+  readonly text: string;
 }
 
-function createBlocker(code: ApplyBlockerCode, short: string, sentence: string): ApplyBlocker {
-  return { code, short, sentence };
+function createBlocker(code: ApplyBlockerCode, label: string, text: string): ApplyBlocker {
+  return { code, label, text };
 }
 
 /** Returns the reasons why a plan cannot be applied, in the order in which to resolve them. Empty if it can be applied. */

@@ -232,7 +232,7 @@ export class IntentSession implements Disposable {
     const [blocker] = this.blockers();
     const planned = this.#planned;
     if (blocker !== undefined || planned?.plan.plan_hash == null)
-      throw new PlanError(blocker?.sentence ?? applyBlockerMessages.notPlannedText());
+      throw new PlanError(blocker?.text ?? applyBlockerMessages.notPlannedText());
     const { entry, port } = this.#target.server(this.#parsed, planned.clusterId);
     const location = { connectionId: entry.connection.id, runUuid: this.#options.newUuid() };
     const { runUuid } = location;
@@ -268,16 +268,17 @@ export class IntentSession implements Disposable {
    */
   async resume(location: RunLocation): Promise<void> {
     const port = this.#options.portOf(location.connectionId);
-    const first = await port?.run(location.runUuid).catch(() => undefined);
-    if (port === null || first === null || this.#planned !== null || this.#planningSinceMs !== null) return;
-    const key = first?.cluster ?? this.#parsed.cluster ?? '';
+    const initialRun = await port?.run(location.runUuid).catch(() => undefined);
+    if (port === null || initialRun === null || this.#planned !== null || this.#planningSinceMs !== null)
+      return;
+    const key = initialRun?.cluster ?? this.#parsed.cluster ?? '';
     // If several clusters have the same key, the run determines which one the document is for.
     if (this.target() === null) this.#target.choose(location.connectionId);
     this.#startFollowing(
       location,
       clusterNameByKey(this.#options.model, location.connectionId, key),
       port,
-      first ?? null,
+      initialRun ?? null,
     );
   }
 
@@ -341,7 +342,7 @@ export class IntentSession implements Disposable {
     location: RunLocation,
     cluster: string,
     port: IntentPort,
-    first: Awaited<ReturnType<IntentPort['apply']>> | null,
+    initialRun: Awaited<ReturnType<IntentPort['apply']>> | null,
   ): RunFollower {
     this.#follower?.dispose();
     const follower = new RunFollower({
@@ -350,7 +351,7 @@ export class IntentSession implements Disposable {
       port,
       clock: this.#options.clock,
       clockOffsetMs: this.#options.model.clockOffsetMs(location.connectionId),
-      initialRun: first,
+      initialRun,
     });
     this.#runLocation = location;
     this.#follower = follower;
@@ -377,7 +378,7 @@ export class IntentSession implements Disposable {
     if (this.#planned !== null) this.#planned = detectStateChange(this.#planned, this.#options.model);
     const fingerprint = [
       this.candidates().map(({ id }) => id),
-      this.blockers().map(({ short }) => short),
+      this.blockers().map(({ label }) => label),
     ].join('\n');
     if (fingerprint === this.#fleetFingerprint) return;
     this.#fleetFingerprint = fingerprint;

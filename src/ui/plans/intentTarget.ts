@@ -4,6 +4,8 @@ import type { IntentDiagnostic, ParsedIntent } from '../documents/parseIntent.ts
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import { PlanError } from './planError.ts';
 
+/** Determines the cluster and server that an intent document applies to. */
+
 export interface IntentTargetOptions {
   readonly model: FleetModel;
   /** Returns the server API of a connection; `null` if the connection is disabled. */

@@ -36,20 +36,20 @@ export interface RunSnapshot {
  */
 export function runSection(snapshot: RunSnapshot, known: KnownRequests | null): RunSection {
   const { run } = snapshot;
-  const short = shortId(snapshot.uuid) ?? '';
+  const runId = shortId(snapshot.uuid) ?? '';
   const items = run?.results ?? [];
   const ended = items.filter(isItemEnded).length;
   const isDone = run?.state === 'done';
   const startedMs = toLocalMs(snapshot, run?.created_at ?? null);
   const title = [
-    planPageMessages.runId({ id: short }),
+    planPageMessages.runId({ id: runId }),
     run?.actor == null ? null : planPageMessages.startedBy({ user: plainText(run.actor, 60) }),
     startedMs === null ? null : formatTimeWithSeconds(startedMs),
   ]
     .filter((part) => part !== null)
     .join(' · ');
   return {
-    name: short,
+    name: runId,
     title,
     state: sectionState(snapshot, startedMs),
     done: ended,

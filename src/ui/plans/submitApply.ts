@@ -3,6 +3,8 @@ import { type ApplyRequest, type IntentPort, IntentRejectedError } from '../chan
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import { messageOf, PlanError } from './planError.ts';
 
+/** Submits a plan to the server, and handles a lost response. */
+
 /**
  * The result of submitting a plan. If the server cannot be reached to find out, the run counts as started, with an
  * unknown state.

@@ -84,7 +84,7 @@ function planButton({ status, plan }: PlanViewInput, isRunning: boolean): PlanBu
 function applyButton({ blockers }: PlanViewInput, changes: number): PlanButton {
   return {
     label: changeTextMessages.applyButton({ count: changes }),
-    disabledReason: blockers[0]?.short ?? null,
+    disabledReason: blockers[0]?.label ?? null,
   };
 }
 
@@ -274,19 +274,19 @@ function banners(input: PlanViewInput): Banner[] {
       input.plan === null ? input.failure : `${input.failure} ${planPageMessages.previousPlanShown()}`,
     );
   if (run !== null) return list;
-  for (const { code, short, sentence } of input.blockers) {
+  for (const { code, label, text } of input.blockers) {
     if (blockersWithoutBanner.has(code)) continue;
     const why =
       code === 'documentErrors' && input.documentError !== null
-        ? `${planPageMessages.errorAtLine({ line: input.documentError.line, error: input.documentError.message })} ${sentence}`
-        : sentence;
+        ? `${planPageMessages.errorAtLine({ line: input.documentError.line, error: input.documentError.message })} ${text}`
+        : text;
     add(
       `plan/${code}`,
       blockerTones[code] ?? 'warn',
       blockerIcons[code] ?? 'warning',
       code === 'writesDisabled'
         ? planPageMessages.enableWritesToApply()
-        : planPageMessages.cannotApply({ reason: short }),
+        : planPageMessages.cannotApply({ reason: label }),
       why,
       remedyButtons(code, input.clusterId),
     );

@@ -44,7 +44,7 @@ const notRecorded = stateView(
   'question',
   recordedStateMessages.notRecordedExplanation(),
 );
-const notWatched = stateView(
+const notPolled = stateView(
   recordedStateMessages.unknown,
   'unknown',
   'question',
@@ -74,7 +74,7 @@ export function subjectIntervals(
       intervals = overlay(
         intervals,
         span,
-        notWatched,
+        notPolled,
         (interval) => interval.node === node && !outageStates.has(interval.rawState),
       );
   return intervals;
@@ -82,11 +82,11 @@ export function subjectIntervals(
 
 /** Converts intervals to the segments to draw. Times that were not polled or recorded are shown as unknown. */
 export function toSegments(
-  reported: readonly Interval[],
+  recordedIntervals: readonly Interval[],
   { window, completeFromMs, gaps }: Pick<StripInput, 'window' | 'completeFromMs' | 'gaps'>,
 ): StripSegment[] {
-  let intervals = reported;
-  for (const span of gaps) intervals = overlay(intervals, span, notWatched);
+  let intervals = recordedIntervals;
+  for (const span of gaps) intervals = overlay(intervals, span, notPolled);
   if (completeFromMs > window.fromMs)
     intervals = overlay(intervals, { fromMs: window.fromMs, toMs: completeFromMs }, notRecorded);
   return mergeAdjacent(intervals).map(({ fromMs, toMs, state }) => ({

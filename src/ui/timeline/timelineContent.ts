@@ -216,19 +216,17 @@ function bannersOf({ model, snapshot }: TimelineInput, entries: readonly Cluster
         buttons: [],
         sinceMs: null,
       };
-    const {
-      summary: what,
-      cause: why,
-      nextStep: next,
-      buttons,
-    } = explainFleetError(error, { connectionName: name, connectionId });
+    const { summary, cause, nextStep, buttons } = explainFleetError(error, {
+      connectionName: name,
+      connectionId,
+    });
     return {
       id,
       tone: 'unknown',
       icon: 'history',
-      what: timelinePageMessages.loadFailed({ connection: name, reason: what }),
-      why,
-      next,
+      what: timelinePageMessages.loadFailed({ connection: name, reason: summary }),
+      why: cause,
+      next: nextStep,
       buttons,
       sinceMs: null,
     };

@@ -44,14 +44,14 @@ import { guestEvent, haEvent, type ModelFixture, onlyConnection, openModel } fro
 const minute = 60_000;
 const ago = (minutes: number): number => builtAtMs - minutes * minute;
 
-const choice: TimelineFilter = {
+const defaultFilter: TimelineFilter = {
   cluster: 'cluster:demo.prod',
   guest: null,
   kinds: fleetEventKinds,
   range: 'hour',
 };
 
-interface Shown {
+interface PageParts {
   readonly strips: readonly Strip[];
   readonly table: TableModel;
   readonly guests: readonly Choice[];
@@ -59,9 +59,9 @@ interface Shown {
 }
 
 /** Extracts the parts of the page that these tests check. */
-function shownOf(facts: TimelineInput): Shown {
-  const events = new DiffedTable(() => eventTable(facts));
-  const { blocks, choices = [], banners } = timelineContent(facts, events);
+function pagePartsOf(input: TimelineInput): PageParts {
+  const events = new DiffedTable(() => eventTable(input));
+  const { blocks, choices = [], banners } = timelineContent(input, events);
   const parts = blocks.flatMap((block) => (block.kind === 'section' ? block.blocks : []));
   return {
     strips: parts.flatMap((block) => (block.kind === 'strips' ? block.strips : [])),
@@ -72,11 +72,11 @@ function shownOf(facts: TimelineInput): Shown {
 }
 
 /** Returns the page after its events have been loaded. */
-async function pageOf(fixture: ModelFixture, chosen: TimelineFilter = choice): Promise<Shown> {
+async function pageOf(fixture: ModelFixture, filter: TimelineFilter = defaultFilter): Promise<PageParts> {
   const { model } = fixture;
-  const feed = new TimelineFeed(feedSources(model, chosen), () => builtAtMs - rangeMs[chosen.range]);
+  const feed = new TimelineFeed(feedSources(model, filter), () => builtAtMs - rangeMs[filter.range]);
   await feed.refresh();
-  return shownOf({ model, filter: chosen, snapshot: feed.snapshot(), nowMs: builtAtMs });
+  return pagePartsOf({ model, filter, snapshot: feed.snapshot(), nowMs: builtAtMs });
 }
 
 function fixtureWith(
@@ -88,7 +88,7 @@ function fixtureWith(
   return fixture;
 }
 
-const brief = (segments: readonly StripSegment[]): string[] =>
+const summarize = (segments: readonly StripSegment[]): string[] =>
   segments.map(
     ({ label, fromMs, toMs }) => `${label} ${(builtAtMs - fromMs) / minute}-${(builtAtMs - toMs) / minute}`,
   );
@@ -130,7 +130,7 @@ describe('a guest that was destroyed', () => {
 describe('the timeline of a cluster that is not connected', () => {
   it('does not claim that there were no events', async () => {
     assert.equal((await pageOf(fixtureWith([]))).table.empty, timelinePageMessages.noEvents());
-    const { table } = await pageOf(fixtureWith([]), { ...choice, cluster: 'cluster:removed.prod' });
+    const { table } = await pageOf(fixtureWith([]), { ...defaultFilter, cluster: 'cluster:removed.prod' });
     assert.equal(table.empty, timelinePageMessages.noCluster());
   });
 });
@@ -263,7 +263,7 @@ describe('strips', () => {
   const segmentsOf = (input: StripInput) => toSegments(subjectIntervals(input), input);
   const window = { fromMs: ago(60), toMs: builtAtMs };
   const segments = (events: readonly FleetEvent[], overrides: Partial<StripInput> = {}): string[] =>
-    brief(
+    summarize(
       segmentsOf({
         window,
         events,
@@ -397,7 +397,7 @@ describe('timeline page', () => {
         '101 guest-101',
       ],
     );
-    assert.deepEqual(brief(page.strips.find(({ label }) => label === 'pve3')?.segments ?? []), [
+    assert.deepEqual(summarize(page.strips.find(({ label }) => label === 'pve3')?.segments ?? []), [
       `${online} 60-30`,
       `${offline} 30-0`,
     ]);
@@ -431,7 +431,7 @@ describe('timeline page', () => {
     ]);
     const page = await pageOf(fixture);
     const of = (title: string): string[] =>
-      brief(page.strips.find(({ label }) => label === title)?.segments ?? []);
+      summarize(page.strips.find(({ label }) => label === title)?.segments ?? []);
     assert.deepEqual(of('103 guest-103'), [
       `${onNode(guestStateMessages.stopped(), 'pve3')} 60-50`,
       `${runningOn('pve3')} 50-40`,
@@ -449,7 +449,7 @@ describe('timeline page', () => {
 
   describe('when a node goes offline', () => {
     const stripOf = async (fixture: ModelFixture, label: string): Promise<string[]> =>
-      brief((await pageOf(fixture)).strips.find((strip) => strip.label === label)?.segments ?? []);
+      summarize((await pageOf(fixture)).strips.find((strip) => strip.label === label)?.segments ?? []);
 
     it('shows one strip for a recovered guest, with the outage starting at the failure', async () => {
       const fixture = fixtureWith([
@@ -464,7 +464,7 @@ describe('timeline page', () => {
       const page = await pageOf(fixture);
       const strips = page.strips.filter(({ label }) => label.includes('101'));
       assert.equal(strips.length, 1);
-      assert.deepEqual(brief(strips[0]?.segments ?? []), [
+      assert.deepEqual(summarize(strips[0]?.segments ?? []), [
         `${runningOn('pve3')} 60-40`,
         `${downWith('pve3')} 40-38`,
         `${onNode(haResourceStateMessages.awaitingFencing(), 'pve3')} 38-36`,
@@ -519,7 +519,7 @@ describe('timeline page', () => {
       buildEvent({ kind: 'unknown', subject: 'weather', atMs: ago(5) }),
     ]);
     assert.equal((await pageOf(fixture)).table.rows.length, 2, 'kinds from a newer server are shown too');
-    const page = await pageOf(fixture, { ...choice, kinds: ['task'] });
+    const page = await pageOf(fixture, { ...defaultFilter, kinds: ['task'] });
     assert.equal(page.table.rows.length, 0);
     assert.equal(page.strips.find(({ label }) => label === 'pve3')?.segments.length, 2);
   });
@@ -531,7 +531,7 @@ describe('timeline page', () => {
       queries.push(query);
       return buildEvents([]);
     };
-    const page = await pageOf(fixture, { ...choice, guest: 101 });
+    const page = await pageOf(fixture, { ...defaultFilter, guest: 101 });
     assert.deepEqual(
       queries.map(({ cluster, vmid, kinds }) => [cluster, vmid, kinds]),
       [
@@ -554,7 +554,7 @@ describe('timeline page', () => {
       buildEvents([buildEvent({ atMs: ago(20), cluster: 'lab' })], {
         recorded: [{ cluster: 'lab', sinceMs: 0 }],
       });
-    const page = await pageOf(fixture, { ...choice, cluster: allClusters });
+    const page = await pageOf(fixture, { ...defaultFilter, cluster: allClusters });
     assert.deepEqual(
       page.table.rows.map(({ cells }) => cells.cluster?.text),
       ['lab', 'prod'],
@@ -567,14 +567,14 @@ describe('timeline page', () => {
 
   it('keeps the loaded events and shows a banner when a refresh fails', async () => {
     const fixture = fixtureWith([buildEvent({ atMs: ago(30) })]);
-    const feed = new TimelineFeed(feedSources(fixture.model, choice), () => ago(60));
+    const feed = new TimelineFeed(feedSources(fixture.model, defaultFilter), () => ago(60));
     await feed.refresh();
     onlyConnection(fixture).timeline = () =>
       Promise.reject(new ClientError(fleetError('timeout', 'no answer')));
     await feed.refresh();
-    const page = shownOf({
+    const page = pagePartsOf({
       model: fixture.model,
-      filter: choice,
+      filter: defaultFilter,
       snapshot: feed.snapshot(),
       nowMs: builtAtMs,
     });
@@ -612,11 +612,11 @@ describe('timeline page', () => {
       retryAtMs: fixture.clock.now() + 1_000,
     });
     await fixture.clock.advance(10_000);
-    const feed = new TimelineFeed(feedSources(fixture.model, choice), () => ago(60));
+    const feed = new TimelineFeed(feedSources(fixture.model, defaultFilter), () => ago(60));
     await feed.refresh();
-    const page = shownOf({
+    const page = pagePartsOf({
       model: fixture.model,
-      filter: choice,
+      filter: defaultFilter,
       snapshot: feed.snapshot(),
       nowMs: fixture.clock.now(),
     });
@@ -642,7 +642,7 @@ describe('loading events in pages', () => {
   it('loads older pages on demand, without gaps or duplicates', async () => {
     const fixture = openModel({ demo: buildFleet('prod') });
     const queries = paged(fixture);
-    const feed = new TimelineFeed(feedSources(fixture.model, choice), () => ago(60));
+    const feed = new TimelineFeed(feedSources(fixture.model, defaultFilter), () => ago(60));
     await feed.refresh();
     assert.equal(feed.snapshot().events.length, 10);
     assert.equal(feed.snapshot().hasMore, true);
@@ -665,7 +665,7 @@ describe('loading events in pages', () => {
     const fixture = openModel({ demo: buildFleet('prod') });
     const task = buildEvent({ kind: 'task', id: 't', subject: 'task:U', atMs: ago(5), to: null });
     onlyConnection(fixture).timeline = async () => buildEvents([task]);
-    const feed = new TimelineFeed(feedSources(fixture.model, choice), () => ago(60));
+    const feed = new TimelineFeed(feedSources(fixture.model, defaultFilter), () => ago(60));
     await feed.refresh();
     let sinceMs = 0;
     onlyConnection(fixture).timeline = async (query) => {

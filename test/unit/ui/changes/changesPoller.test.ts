@@ -84,7 +84,7 @@ describe('ChangesPoller', () => {
     server.isLive = true;
     poller.connectionsChanged();
     await settle();
-    assert.equal(poller.snapshot('api')?.isOffered, true);
+    assert.equal(poller.snapshot('api')?.supportsChanges, true);
     poller.connectionsChanged();
     await settle();
     assert.equal(server.requestCount, 1);
@@ -98,16 +98,19 @@ describe('ChangesPoller', () => {
     const snapshot = poller.snapshot('api');
     assert.equal(snapshot?.requests.length, 1);
     assert.match(snapshot?.failure ?? '', /^prod-api/);
-    assert.equal(snapshot?.isOffered, true);
+    assert.equal(snapshot?.supportsChanges, true);
   });
 
   it('distinguishes a read-only server from a failing one', async () => {
     server.me = () => Promise.reject(new ServerRejectionError(404, null, 'Not Found'));
     await poller.refresh();
-    assert.deepEqual([poller.snapshot('api')?.isOffered, poller.snapshot('api')?.failure], [false, null]);
+    assert.deepEqual(
+      [poller.snapshot('api')?.supportsChanges, poller.snapshot('api')?.failure],
+      [false, null],
+    );
     server.me = () => Promise.resolve(meWith({ intent_available: false }));
     await poller.refresh();
-    assert.equal(poller.snapshot('api')?.isOffered, false);
+    assert.equal(poller.snapshot('api')?.supportsChanges, false);
   });
 
   it('polls once more when a refresh is requested during a poll', async () => {

@@ -96,7 +96,7 @@ describe('the rows of the Approvals view', () => {
     const rows = deletionRows(
       [
         snapshotWith({ requests: [requestWith()], failure: 'prod-api: no answer.' }),
-        snapshotWith({ connectionId: 'old', connectionName: 'old-api', isOffered: false, me: null }),
+        snapshotWith({ connectionId: 'old', connectionName: 'old-api', supportsChanges: false, me: null }),
       ],
       () => nowMs,
     );

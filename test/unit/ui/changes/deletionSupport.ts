@@ -8,7 +8,7 @@ import type { ChangesSnapshot } from '../../../../src/ui/changes/changesPoller.t
 export const nowMs = Date.UTC(2026, 0, 10, 12);
 
 const may = { allowed: true, code: null, message: null };
-const no = (message: string) => ({ allowed: false, code: 'x', message });
+const denied = (message: string) => ({ allowed: false, code: 'x', message });
 
 /** Builds a request that mira created two hours ago, as the server reports it to tom. */
 export function requestWith(fields: Record<string, unknown> = {}): DeletionRequest {
@@ -40,7 +40,7 @@ export function requestWith(fields: Record<string, unknown> = {}): DeletionReque
       ha: [{ subject: 'rule', id: 'keep-db', effect: 'removed', message: 'Rule keep-db goes with it.' }],
     },
     history: [{ at: nowMs / 1000 - 7_200, actor: 'mira', to_state: 'pending', note: 'decommissioned' }],
-    may: { approve: may, reject: may, execute: no('This request is pending.') },
+    may: { approve: may, reject: may, execute: denied('This request is pending.') },
     ...fields,
   });
 }
@@ -49,9 +49,9 @@ export function requestWith(fields: Record<string, unknown> = {}): DeletionReque
 export function ownRequest(fields: Record<string, unknown> = {}): DeletionRequest {
   return requestWith({
     may: {
-      approve: no('You asked for this, so somebody else decides.'),
+      approve: denied('You asked for this, so somebody else decides.'),
       reject: may,
-      execute: no('This request is pending.'),
+      execute: denied('This request is pending.'),
     },
     ...fields,
   });
@@ -81,7 +81,7 @@ export function snapshotWith(fields: Partial<ChangesSnapshot> = {}): ChangesSnap
     entries: [],
     readAtMs: nowMs,
     failure: null,
-    isOffered: true,
+    supportsChanges: true,
     ...fields,
   };
 }

@@ -33,10 +33,10 @@ describe('IntentSession', () => {
     assert.deepEqual(blockerCodes(), ['notPlanned']);
     await opened.session.createPlan();
     assert.deepEqual(blockerCodes(), []);
-    const [asked] = opened.port.planned as { cluster: string; diffs: { op: string }[] }[];
-    assert.equal(asked?.cluster, 'prod');
+    const [request] = opened.port.planned as { cluster: string; diffs: { op: string }[] }[];
+    assert.equal(request?.cluster, 'prod');
     assert.deepEqual(
-      asked.diffs.map(({ op }) => op),
+      request.diffs.map(({ op }) => op),
       ['create', 'update', 'delete'],
     );
     assert.deepEqual(
@@ -49,7 +49,10 @@ describe('IntentSession', () => {
         .map((format) => format({ count: 1 }))
         .join(', '),
     );
-    assert.deepEqual(page().apply, { label: changeTextMessages.applyButton({ count: 3 }), off: null });
+    assert.deepEqual(page().apply, {
+      label: changeTextMessages.applyButton({ count: 3 }),
+      disabledReason: null,
+    });
   });
 
   it('marks the demo cluster in the plan, confirmation and run if a real cluster has the same name', async () => {
@@ -163,13 +166,13 @@ describe('IntentSession', () => {
     await opened.session.createPlan();
     await opened.clock.advance(299_000);
     assert.ok(!blockerCodes().includes('expired'));
-    let reported = 0;
+    let changeCount = 0;
     opened.session.onDidChange(() => {
-      reported += 1;
+      changeCount += 1;
     });
     await opened.clock.advance(1_000);
     assert.ok(blockerCodes().includes('expired'));
-    assert.ok(reported > 0, 'the expiration fires a change event');
+    assert.ok(changeCount > 0, 'the expiration fires a change event');
     assert.equal(page().expiresAtMs, null);
   });
 
@@ -179,7 +182,7 @@ describe('IntentSession', () => {
     await opened.clock.advance(250);
     assert.deepEqual(blockerCodes(), ['clusterChanged']);
     assert.match(
-      opened.session.blockers()[0]?.sentence ?? '',
+      opened.session.blockers()[0]?.text ?? '',
       messagePattern(applyBlockerMessages.guestChanged, {
         vmid: 101,
         field: 'node',
@@ -203,7 +206,7 @@ describe('IntentSession', () => {
     await opened.clock.advance(250);
     assert.deepEqual(blockerCodes(), ['noQuorum']);
     assert.match(
-      opened.session.blockers()[0]?.sentence ?? '',
+      opened.session.blockers()[0]?.text ?? '',
       messagePattern(applyBlockerMessages.noQuorumWithVotesText, { votes: voteFigures(cluster.quorum) }),
     );
     opened.connection.change({ clusters: [buildCluster()] }, [], opened.clock.now());
@@ -226,7 +229,7 @@ describe('IntentSession', () => {
 
   it('disables Apply when nothing is left to apply, and says what is still pending', async () => {
     const waits = { code: 'waits_for_restart', verdict: 'warning', message: 'cores is saved already.' };
-    for (const [verdict, sentence] of [
+    for (const [verdict, expected] of [
       [wireVerdict(0, 'update', 101, { no_change: true }), applyBlockerMessages.upToDateText()],
       [
         wireVerdict(0, 'update', 101, { no_change: true, findings: [waits] }),
@@ -237,7 +240,7 @@ describe('IntentSession', () => {
       opened.port.planReply = buildPlan({ verdicts: [verdict] });
       await opened.session.createPlan();
       assert.deepEqual(blockerCodes(), ['noChanges']);
-      assert.equal(opened.session.blockers()[0]?.sentence, sentence);
+      assert.equal(opened.session.blockers()[0]?.text, expected);
     }
     assert.equal(
       page().groups[0]?.rows[0]?.summary,
@@ -339,13 +342,13 @@ describe('IntentSession', () => {
   it('blocks planning and applying while a plan is being submitted', async () => {
     await opened.session.createPlan();
     const { port, session } = opened;
-    let takeOver: () => void = () => undefined;
+    let accept: () => void = () => undefined;
     const send = port.apply.bind(port);
-    port.apply = async (cluster, order) => {
+    port.apply = async (cluster, request) => {
       await new Promise<void>((resolve) => {
-        takeOver = resolve;
+        accept = resolve;
       });
-      return send(cluster, order);
+      return send(cluster, request);
     };
     const applying = session.apply();
     await settle();
@@ -355,7 +358,7 @@ describe('IntentSession', () => {
     await assert.rejects(session.apply(), messagePattern(applyBlockerMessages.submittingText));
     await session.createPlan();
     assert.equal(port.planned.length, 1);
-    takeOver();
+    accept();
     await applying;
     assert.deepEqual([port.applied.length, page().run?.total], [1, 3]);
   });
@@ -412,14 +415,14 @@ describe('IntentSession', () => {
   });
 
   describe('after a window reload', () => {
-    const place = { connectionId: 'c0', runUuid: 'run-7' };
+    const location = { connectionId: 'c0', runUuid: 'run-7' };
 
     it('resumes following the run', async () => {
       opened.port.knownRun = buildRun(['succeeded', 'running', 'queued'], { run_uuid: 'run-7' });
-      await opened.session.resume(place);
+      await opened.session.resume(location);
       assert.equal(page().run?.total, 3);
       assert.equal(opened.session.status().kind, 'applied');
-      assert.deepEqual(opened.session.runLocation, place);
+      assert.deepEqual(opened.session.runLocation, location);
       opened.port.handlers?.onRun(
         buildRun(['succeeded', 'succeeded', 'succeeded'], { state: 'done', overall: 'succeeded' }),
       );
@@ -430,16 +433,16 @@ describe('IntentSession', () => {
 
     it('drops an unknown run, but waits for an unreachable server', async () => {
       opened.port.knownRun = null;
-      await opened.session.resume(place);
+      await opened.session.resume(location);
       assert.equal(opened.session.status().kind, 'none');
       opened.port.knownRun = new Error('prod: no answer within 30 s.');
-      await opened.session.resume(place);
+      await opened.session.resume(location);
       assert.equal(opened.session.follower?.isFinished, false);
     });
 
     it('keeps a plan that was created in the meantime', async () => {
       opened.port.knownRun = buildRun(['running']);
-      const resuming = opened.session.resume(place);
+      const resuming = opened.session.resume(location);
       await Promise.all([opened.session.createPlan(), resuming]);
       assert.equal(page().run, null);
       assert.equal(opened.session.status().kind, 'ready');

@@ -122,8 +122,8 @@ export class FakePort implements IntentPort {
     return orThrow(this.planReply);
   }
 
-  async apply(_cluster: string, order: ApplyRequest): Promise<IntentRun> {
-    this.applied.push(order);
+  async apply(_cluster: string, request: ApplyRequest): Promise<IntentRun> {
+    this.applied.push(request);
     return orThrow(this.applyReply);
   }
 

@@ -70,13 +70,13 @@ describe('the impact of an HA operation', () => {
   it('needs confirmation only if a running guest will stop', () => {
     const confirm = (state: string, status: string) => {
       const some = [buildGuest(101, { status })];
-      const order = { verb: 'set_ha_state', guests: some, options: { state } } as const;
+      const request = { verb: 'set_ha_state', guests: some, options: { state } } as const;
       return operationConfirmation(
         'set_ha_state',
         some,
         'prod',
         'open',
-        haImpact(modelWith(), clusterId, order, builtAtMs),
+        haImpact(modelWith(), clusterId, request, builtAtMs),
       );
     };
     const question = confirm('disabled', 'running');
@@ -89,14 +89,14 @@ describe('the impact of an HA operation', () => {
   });
 
   it('includes the downtime of a move', () => {
-    const stops = (verb: 'migrate_with_ha' | 'relocate_with_ha', overrides: Partial<Guest>) => {
-      const order = { verb, guests: [buildGuest(101, overrides)], options: { target: 'pve2' } };
-      return haImpact(modelWith(), clusterId, order, builtAtMs).downtime;
+    const downtimeOf = (verb: 'migrate_with_ha' | 'relocate_with_ha', overrides: Partial<Guest>) => {
+      const request = { verb, guests: [buildGuest(101, overrides)], options: { target: 'pve2' } };
+      return haImpact(modelWith(), clusterId, request, builtAtMs).downtime;
     };
-    assert.equal(stops('migrate_with_ha', {}), null);
-    assert.equal(stops('migrate_with_ha', { kind: 'lxc' }), haImpactMessages.restartsOne());
-    assert.equal(stops('relocate_with_ha', {}), haImpactMessages.restartsOne());
-    assert.equal(stops('relocate_with_ha', { status: 'stopped' }), null);
+    assert.equal(downtimeOf('migrate_with_ha', {}), null);
+    assert.equal(downtimeOf('migrate_with_ha', { kind: 'lxc' }), haImpactMessages.restartsOne());
+    assert.equal(downtimeOf('relocate_with_ha', {}), haImpactMessages.restartsOne());
+    assert.equal(downtimeOf('relocate_with_ha', { status: 'stopped' }), null);
   });
 
   it('includes the moves that a change of group causes', () => {
@@ -105,8 +105,8 @@ describe('the impact of an HA operation', () => {
     });
     const impact = (vmid: number) => {
       const some = guests.filter((guest) => guest.vmid === vmid);
-      const order = { verb: 'change_ha_resource', guests: some, options: { group: 'far' } } as const;
-      return haImpact(model, clusterId, order, builtAtMs).downtime;
+      const request = { verb: 'change_ha_resource', guests: some, options: { group: 'far' } } as const;
+      return haImpact(model, clusterId, request, builtAtMs).downtime;
     };
     assert.equal(impact(101), liveMigration);
     assert.equal(

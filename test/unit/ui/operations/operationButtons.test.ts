@@ -22,7 +22,7 @@ const snapshot = (fields: object = {}): ChangesSnapshot => ({
     connectionId: 'demo',
     connectionName: 'Office',
     clusterNameOf: (key: string) => key,
-    isOffered: true,
+    supportsChanges: true,
     readAtMs: 0,
     failure: null,
   },

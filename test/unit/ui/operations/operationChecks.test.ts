@@ -19,7 +19,7 @@ describe('the checks before an operation', () => {
   const snapshot = (fields: object) => ({
     connectionName: 'Office',
     clusterNameOf: (key: string) => key,
-    isOffered: true,
+    supportsChanges: true,
     me: meSchema.parse({
       ...{ permissions: ['view', 'operate_guests'], writes_enabled: true, writable_clusters: ['lab'] },
       ...fields,
@@ -30,7 +30,7 @@ describe('the checks before an operation', () => {
     assert.equal(checkWriteAccess(snapshot({}), 'lab'), null);
     assert.deepEqual(checkWriteAccess(snapshot({}), 'prod'), {
       reason: 'writesOff',
-      sentence: availabilityMessages.clusterReadOnly({ cluster: 'prod' }),
+      text: availabilityMessages.clusterReadOnly({ cluster: 'prod' }),
       remedy: 'turnOnWrites',
     });
     assert.match(

@@ -29,8 +29,8 @@ describe('the choices for an option', () => {
 
 describe('several guests', () => {
   it('are started in VMID order and stopped in reverse', () => {
-    const order = (verb: 'start' | 'shutdown') =>
-      inRunOrder(verb, [{ vmid: 102 }, { vmid: 110 }, { vmid: 101 }]).map(({ vmid }) => vmid);
+    const order = (operation: 'start' | 'shutdown') =>
+      inRunOrder(operation, [{ vmid: 102 }, { vmid: 110 }, { vmid: 101 }]).map(({ vmid }) => vmid);
     assert.deepEqual(
       [order('start'), order('shutdown')],
       [
@@ -43,15 +43,15 @@ describe('several guests', () => {
 
 describe('the options of an operation', () => {
   it('are validated the same way by the form and the schema', () => {
-    const isTaken = (name: unknown) => operationOptionsSchema('snapshot').safeParse({ name }).success;
+    const isAccepted = (name: unknown) => operationOptionsSchema('snapshot').safeParse({ name }).success;
     for (const name of ['before-upgrade', 'ab'])
-      assert.deepEqual([validateText(snapshot.options.name, name), isTaken(name)], [null, true], name);
+      assert.deepEqual([validateText(snapshot.options.name, name), isAccepted(name)], [null, true], name);
     for (const name of ['a', 'current', '1st', 'two words', 'x'.repeat(41)]) {
       assert.notEqual(validateText(snapshot.options.name, name), null, name);
-      assert.equal(isTaken(name), false, name);
+      assert.equal(isAccepted(name), false, name);
     }
-    const begun = snapshot.defaultOptions?.({ name: null }, new Date(2026, 11, 3, 4, 5));
-    assert.deepEqual(begun, { name: 'before-2026-12-03-0405' });
+    const defaults = snapshot.defaultOptions?.({ name: null }, new Date(2026, 11, 3, 4, 5));
+    assert.deepEqual(defaults, { name: 'before-2026-12-03-0405' });
   });
 
   it('reject unknown keys, invalid values and missing required values', () => {
