@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { rootDir, secondsSince } from './base.mjs';
+import { cacheDir, rootDir, secondsSince } from './base.mjs';
 import { saveDurations, splitByDuration } from './fileDurations.ts';
 import { startOwned } from './processes.ts';
 
@@ -258,6 +258,8 @@ async function runCommand(
     env: {
       PROXBOX_TEST_REPORT: reportFile,
       PROXBOX_SUITE: name,
+      // Tests start many Node processes, which would each strip the types of the same files.
+      NODE_COMPILE_CACHE: path.join(cacheDir, 'compile'),
       NODE_OPTIONS: undefined,
       FORCE_COLOR: undefined,
     },

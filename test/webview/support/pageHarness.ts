@@ -2,12 +2,12 @@ import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build } from 'esbuild';
-import type { Browser, Page } from 'playwright-core';
-import { launchBrowser } from '../../../scripts/lib/browser.ts';
+import { build, type OutputFile } from 'esbuild';
+import type { Page } from 'playwright-core';
 import { waitUntil } from '../../../scripts/lib/processes.ts';
 import type { PageContent } from '../../../src/ui/pages/pageController.ts';
 import { PageDiffer } from '../../../src/ui/pages/pageDiffer.ts';
+import { openSharedBrowserPage } from './sharedBrowser.ts';
 
 /** Loads the webview bundles in a real browser, with a stub for VS Code. */
 
@@ -101,10 +101,15 @@ export interface PageHarness {
   close(): Promise<void>;
 }
 
-/** Opens a page with the real bundle and content security policy. */
-export async function openPage(width = 1280, bundle: 'page' | 'screen' = 'page'): Promise<PageHarness> {
+type BundleName = 'page' | 'screen';
+
+const bundles = new Map<BundleName, readonly OutputFile[]>();
+
+async function bundleFiles(bundle: BundleName): Promise<readonly OutputFile[]> {
+  const cached = bundles.get(bundle);
+  if (cached !== undefined) return cached;
   const entry = bundle === 'page' ? ['index.ts'] : ['screen', 'index.ts'];
-  const result = await build({
+  const { outputFiles } = await build({
     entryPoints: [path.join(root, 'webview', ...entry)],
     bundle: true,
     format: 'esm',
@@ -114,8 +119,14 @@ export async function openPage(width = 1280, bundle: 'page' | 'screen' = 'page')
     write: false,
     logLevel: 'silent',
   });
-  const text = (suffix: string): string =>
-    result.outputFiles.find((file) => file.path.endsWith(suffix))?.text ?? '';
+  bundles.set(bundle, outputFiles);
+  return outputFiles;
+}
+
+/** Opens a page with the real bundle and content security policy. */
+export async function openPage(width = 1280, bundle: BundleName = 'page'): Promise<PageHarness> {
+  const outputFiles = await bundleFiles(bundle);
+  const text = (suffix: string): string => outputFiles.find((file) => file.path.endsWith(suffix))?.text ?? '';
   const nonce = 'testnonce';
   const server = http.createServer((request, response) => {
     const files: Record<string, readonly [string, string]> = {
@@ -135,11 +146,10 @@ export async function openPage(width = 1280, bundle: 'page' | 'screen' = 'page')
     response.end(file?.[1] ?? '');
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const browser: Browser = await launchBrowser();
-  const page = await browser.newPage({ viewport: { width, height: 800 } });
+  const page = await openSharedBrowserPage({ viewport: { width, height: 800 } });
   const errors: string[] = [];
   page.on('pageerror', (error) => errors.push(error.message));
-  await page.exposeFunction('reportFault', (fault: string) => errors.push(fault));
+  await page.exposeFunction('reportPageError', (error: string) => errors.push(error));
   await page.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
   await waitUntil(
     'the page to be ready',
@@ -169,7 +179,7 @@ export async function openPage(width = 1280, bundle: 'page' | 'screen' = 'page')
       );
     },
     async close() {
-      await browser.close();
+      await page.close();
       server.closeAllConnections();
       await new Promise((resolve) => server.close(resolve));
     },
@@ -184,7 +194,7 @@ let state;
 window.acquireVsCodeApi = () => ({
   postMessage: (message) => {
     window.sentMessages.push(message);
-    if (message.type === 'undrawn') window.reportFault('undrawn: ' + message.why);
+    if (message.type === 'undrawn') window.reportPageError('undrawn: ' + message.why);
   },
   getState: () => state,
   setState: (next) => { state = next; window.savedState = next; return next; },
@@ -197,5 +207,5 @@ window.addEventListener('click', (event) => {
   else document.getElementById(link.hash.slice(1))?.scrollIntoView();
   event.preventDefault();
 });
-document.addEventListener('securitypolicyviolation', (event) => window.reportFault('policy: ' + event.violatedDirective + ' ' + event.blockedURI));
+document.addEventListener('securitypolicyviolation', (event) => window.reportPageError('policy: ' + event.violatedDirective + ' ' + event.blockedURI));
 `;
