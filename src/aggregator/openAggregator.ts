@@ -47,7 +47,7 @@ import { demoteStoreOutageLogs, isStoreUnreachable } from './store/storeUnreacha
 export interface OpenAggregatorOptions
   extends Pick<
     AggregatorOptions,
-    'allowedHosts' | 'publicOrigin' | 'fleetWaitMs' | 'stragglerGraceMs' | 'waitAtMostMs'
+    'allowedHosts' | 'publicOrigin' | 'fleetTimeoutMs' | 'stragglerGraceMs' | 'maxWaitMs'
   > {
   readonly config: ResolvedConfig;
   /**
@@ -137,17 +137,17 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     },
     ...historyStorage(config.history, writeSide, clock),
     clock,
-    readClusterTime: () => firstTime(clusters.intent),
+    readClusterTime: () => firstClusterTime(clusters.intent),
     logger,
   });
   const { netbox } = config;
-  const openSyncService = ({ config: netboxConfig, error: fault }: RegisteredNetBox): NetBoxSyncService =>
+  const openSyncService = ({ config: netboxConfig, error }: RegisteredNetBox): NetBoxSyncService =>
     new NetBoxSyncService({
       config: netboxConfig,
       collector,
       openFleet: (onProgress) => fleetAccess(collector, readers, onProgress),
       openClient: () => {
-        if (fault !== null) throw new NetBoxRunError(fault);
+        if (error !== null) throw new NetBoxRunError(error);
         return openNetBox(netboxConfig, (path) => readFileSync(path));
       },
       clock,
@@ -219,7 +219,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
 }
 
 /** Returns the current time of the first cluster that reports it. */
-async function firstTime(clusters: readonly IntentCluster[]): Promise<number | null> {
+async function firstClusterTime(clusters: readonly IntentCluster[]): Promise<number | null> {
   const reported = clusters.map(async ({ api }) => {
     const timeMs = await readClusterTime(api);
     if (timeMs === null) throw new Error('not reported');

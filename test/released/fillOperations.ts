@@ -99,15 +99,15 @@ export async function fillOperations(
     await waitUntil('the rollback to end', hasEnded, deadlineMs);
     return id;
   };
-  const toKept = { ...portableRollback, vmid: 150, snapshot: 'kept' };
+  const rollbackRequest = { ...portableRollback, vmid: 150, snapshot: 'kept' };
   const rollbacks = {
     done: await rollback(
       { ...portableRollback, vmid: 110, node: 'pve2', snapshot: 'base' },
       'approve',
       'execute',
     ),
-    rejected: await rollback(toKept, 'reject'),
-    pending: await rollback(toKept),
+    rejected: await rollback(rollbackRequest, 'reject'),
+    pending: await rollback(rollbackRequest),
     approved: await rollback(portableRollback, 'approve'),
   };
 

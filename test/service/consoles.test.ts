@@ -331,7 +331,7 @@ describe('consoles of guests and nodes', () => {
         onBytes: (bytes) => {
           texts[at] = `${texts[at] ?? ''}${Buffer.from(bytes)}`;
         },
-        onEnd: (why) => ends.push(why),
+        onEnd: (reason) => ends.push(reason),
       });
     assert.equal((await http.request({ method: 'GET', path: '/version', deadlineMs: 5_000 })).status, 200);
     for (const frame of inputFrames('mira\r')) consoles[7]?.send(frame);

@@ -6,9 +6,9 @@ import { describeOnEngines } from './support/engines.ts';
 
 const baseMs = Date.UTC(2026, 0, 1);
 
-function change(lane: string, state: string, atMs: number, over: Partial<StateChange> = {}): StateChange {
+function change(subject: string, state: string, atMs: number, over: Partial<StateChange> = {}): StateChange {
   return {
-    subject: lane,
+    subject,
     kind: 'node',
     state,
     node: null,
@@ -67,13 +67,13 @@ describeOnEngines('timeline', (stores) => {
   it('writes a change once when several aggregators observe it', async () => {
     const location = await stores.next();
     const opened = [await stores.open(location), await stores.open(location), await stores.open(location)];
-    const lanes = Array.from({ length: 40 }, (_, index) => `node:n${index}`);
+    const subjects = Array.from({ length: 40 }, (_, index) => `node:n${index}`);
     await Promise.all(
       opened.map(({ history }, index) =>
         history.apply(
           'prod',
-          (index === 1 ? [...lanes].reverse() : lanes).map((lane) =>
-            change(lane, 'online', baseMs, { isSilent: true }),
+          (index === 1 ? [...subjects].reverse() : subjects).map((subject) =>
+            change(subject, 'online', baseMs, { isSilent: true }),
           ),
         ),
       ),
@@ -84,13 +84,13 @@ describeOnEngines('timeline', (stores) => {
         opened.map(({ history }) =>
           history.apply(
             'prod',
-            lanes.map((lane) => change(lane, state, atMs)),
+            subjects.map((subject) => change(subject, state, atMs)),
           ),
         ),
       );
     }
     const { events } = await opened[0]!.history.page({}, null, 1_000);
-    assert.equal(events.length, 3 * lanes.length);
+    assert.equal(events.length, 3 * subjects.length);
     assert.equal(new Set(events.map(({ id }) => id)).size, events.length);
   });
 
@@ -101,8 +101,8 @@ describeOnEngines('timeline', (stores) => {
       change('quorum', 'notQuorate', baseMs + 10),
       change('quorum', 'quorate', baseMs + 20),
     ]);
-    const [lane] = await history.apply('prod', [change('quorum', 'notQuorate', baseMs + 15)]);
-    assert.deepEqual([lane?.state, lane?.atMs], ['quorate', baseMs + 20]);
+    const [subject] = await history.apply('prod', [change('quorum', 'notQuorate', baseMs + 15)]);
+    assert.deepEqual([subject?.state, subject?.atMs], ['quorate', baseMs + 20]);
     assert.deepEqual((await history.page({}, null, 10)).events.map(brief), [
       'node quorum notQuorate>quorate',
       'node quorum quorate>notQuorate',
@@ -174,7 +174,7 @@ describeOnEngines('timeline', (stores) => {
     await history.prune(baseMs + 5, 1_000);
     assert.equal((await history.page({}, null, 100)).events.length, 15);
     assert.deepEqual(await history.recorded(), [{ cluster: 'prod', sinceMs: baseMs + 5 }]);
-    assert.deepEqual((await history.lastStates('prod')).map(({ subject: lane }) => lane).sort(), [
+    assert.deepEqual((await history.lastStates('prod')).map(({ subject }) => subject).sort(), [
       'began',
       'node:pve1',
     ]);

@@ -120,9 +120,9 @@ export class CachedReader implements ClusterReader, Disposable {
   }
 
   #isValid({ list }: CacheEntry, cached: CachedResult): boolean {
-    const { endpoints, clusterFailure: standingFailure } = this.#reader;
+    const { endpoints, clusterFailure } = this.#reader;
     return (
-      standingFailure === null &&
+      clusterFailure === null &&
       !this.#isStalled(list) &&
       cached.source === endpoints.source &&
       cached.sentAtMs > endpoints.changedAtMs &&
@@ -148,14 +148,14 @@ export class CachedReader implements ClusterReader, Disposable {
   }
 
   #isStalled(list: ClusterList): boolean {
-    const { inFlightMs: underWayMs, typicalMs: usualMs } = this.#reader.timing(list);
-    return underWayMs !== null && underWayMs > Math.max(stalledAfterMs, stalledFactor * (usualMs ?? 0));
+    const { inFlightMs, typicalMs } = this.#reader.timing(list);
+    return inFlightMs !== null && inFlightMs > Math.max(stalledAfterMs, stalledFactor * (typicalMs ?? 0));
   }
 
   #predatesLastWrite(list: ClusterList): boolean {
-    const { inFlightMs: underWayMs } = this.#reader.timing(list);
+    const { inFlightMs } = this.#reader.timing(list);
     return (
-      underWayMs !== null && this.#clock.monotonicMs() - underWayMs <= this.#reader.endpoints.changedAtMs
+      inFlightMs !== null && this.#clock.monotonicMs() - inFlightMs <= this.#reader.endpoints.changedAtMs
     );
   }
 

@@ -75,8 +75,8 @@ export class ClusterMetadata {
           const info = await get(`/nodes/${encodeURIComponent(node)}/certificates/info`).catch(() => null);
           known.push({ node, ...parseNodeCertificates(info) });
         }
-        const expirations = known.flatMap(({ node, presented: offered }) => {
-          const endS = offered?.notafter ?? null;
+        const expirations = known.flatMap(({ node, presented }) => {
+          const endS = presented?.notafter ?? null;
           return endS === null ? [] : [{ node, endMs: endS * 1000 }];
         });
         const [first] = expirations.sort((a, b) => a.endMs - b.endMs);

@@ -114,10 +114,10 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
    * which endpoint is used.
    */
   getWithoutFailover(path: string, deadlineMs?: number): Promise<unknown> {
-    const { slot, wrongClusterError: foreign } = this.#preferred;
-    return foreign === null
+    const { slot, wrongClusterError } = this.#preferred;
+    return wrongClusterError === null
       ? slot.reader.get(path, deadlineMs).then(redactResponse)
-      : Promise.reject(foreign);
+      : Promise.reject(wrongClusterError);
   }
 
   /** Sends a write to the preferred endpoint. It fails over only if the write certainly had no effect. */
@@ -344,8 +344,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
         return isHealthy ? address : null;
       });
       void Promise.all(probes).then((healthy) => {
-        const lastResort =
-          path === null ? others.find(({ isDegraded: isHalfAlive }) => isHalfAlive) : undefined;
+        const lastResort = path === null ? others.find(({ isDegraded }) => isDegraded) : undefined;
         resolve(healthy.find((address) => address !== null) ?? lastResort ?? null);
       });
     });

@@ -168,7 +168,7 @@ export class GuestConfigView<T> implements Disposable {
     const { intervalMs } = this.throttle;
     while (this.#inFlight < inFlightLimit) {
       const next = this.#queue.take(
-        this.#isEnabled ? 'all' : 'asked',
+        this.#isEnabled ? 'all' : 'requested',
         nowMs,
         nowMs >= this.#nextStartMs(intervalMs, nowMs),
       );

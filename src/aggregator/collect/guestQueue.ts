@@ -128,14 +128,14 @@ export class GuestQueue {
    * Returns the next guest to read: requested guests first, then due guests if `which` is `all`. Requests that cannot
    * be attempted now are dropped.
    */
-  take(which: 'asked' | 'all', nowMs: number, mayTakeDue: boolean): QueuedGuest | null {
+  take(which: 'requested' | 'all', nowMs: number, mayTakeDue: boolean): QueuedGuest | null {
     const canStart = (entry: Entry): boolean =>
       !entry.isInFlight && entry.dueMs <= nowMs && this.#canReach(entry, nowMs);
     for (const entry of this.#requested) {
       if (canStart(entry)) return this.#markInFlight(entry);
       if (!entry.isInFlight) this.#requested.delete(entry);
     }
-    if (which === 'asked' || !mayTakeDue) return null;
+    if (which === 'requested' || !mayTakeDue) return null;
     this.#collectDue(nowMs);
     for (const entry of this.#due) if (canStart(entry)) return this.#markInFlight(entry);
     return null;

@@ -19,11 +19,11 @@ export function relay(
   { socket, receive }: PveConsole,
   client: WebSocket,
   clock: Clock,
-  onEnd: (closedBy: 'console' | 'visitor') => void,
+  onEnd: (closedBy: 'console' | 'client') => void,
 ): Disposable {
   let heartbeat: Disposable | null = null;
   let isClosed = false;
-  const end = (closedBy: 'console' | 'visitor'): void => {
+  const end = (closedBy: 'console' | 'client'): void => {
     if (isClosed) return;
     isClosed = true;
     heartbeat?.dispose();
@@ -43,7 +43,7 @@ export function relay(
   client.on('message', (data) => forward(data as Buffer, client, socket));
   receive((bytes) => forward(bytes, socket, client));
   socket.on('close', () => end('console'));
-  client.on('close', () => end('visitor'));
+  client.on('close', () => end('client'));
   for (const side of [socket, client]) side.on('error', () => side.terminate());
   if (socket.readyState !== WebSocket.OPEN) end('console');
   else sendHeartbeat();

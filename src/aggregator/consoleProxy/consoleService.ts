@@ -276,7 +276,7 @@ export class ConsoleService {
           logger.error('could not journal the end of a console session', {
             cluster: cluster.key,
             target,
-            why: reason,
+            reason,
             error,
           });
           return;

@@ -27,9 +27,9 @@ export async function readGuestBackups(
   const found = storages === null ? null : await readBackupsOn(storages, nodes, read, vmid);
   const guestBackups = found?.backups
     .filter((backup) => backup.vmid === vmid)
-    .map(({ storage, timeSeconds: atS, sizeBytes, verification }) => ({
+    .map(({ storage, timeSeconds, sizeBytes, verification }) => ({
       storage,
-      takenS: atS,
+      takenS: timeSeconds,
       sizeBytes,
       verification,
     }))

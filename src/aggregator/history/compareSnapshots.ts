@@ -122,7 +122,7 @@ function earliest(a: number | null, b: number | null): number | null {
 
 function listsOf(
   known: KnownStates,
-  { records, offlineNodes: lostNodes }: Comparison,
+  { records, offlineNodes }: Comparison,
   completeness: Completeness,
 ): ObservedList[] {
   const before = ({ vmid }: Guest): string => known.get(`guest:${vmid}`)?.state ?? '';
@@ -131,7 +131,7 @@ function listsOf(
     { list: 'services', observations: records.resources.map(observeService) },
     {
       list: 'guests',
-      observations: records.guests.map((guest) => observeGuest(guest, lostNodes, before(guest))),
+      observations: records.guests.map((guest) => observeGuest(guest, offlineNodes, before(guest))),
     },
     { list: 'rules', observations: records.rules.map(observeRule) },
     { list: 'groups', observations: records.groups.map(observeGroup) },

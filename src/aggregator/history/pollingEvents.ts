@@ -10,7 +10,7 @@ const minGapMs = 60_000;
 const failuresForLost = 2;
 
 const pollingChange = {
-  lane: 'reading',
+  subject: 'reading',
   kind: 'reading',
   node: null,
   vmid: null,

@@ -53,7 +53,7 @@ export interface ConfiguredKey {
  */
 export function createConfiguredKeys(keys: readonly ConfiguredKey[]): ApiKeyVerifier {
   const stored = keys.map(({ key, ...rest }, index) => ({
-    identity: { id: configuredKeyId(index), issuedBy: null, makers: [], ...rest },
+    identity: { id: configuredKeyId(index), issuedBy: null, issuers: [], ...rest },
     digest: sha256(key),
   }));
   const revoked = new Emitter<string>();

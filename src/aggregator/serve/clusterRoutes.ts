@@ -34,15 +34,15 @@ export function registerClusterRoutes(registrar: RouteRegistrar): void {
   registrar.reference(routes.clusterResources, ['resources'], (responses, _params, { type }) => {
     rejectIfAllFailed(responses, 'resources');
     const allowedTypes: readonly string[] | null = type === undefined ? null : resourceTypesByFilter[type];
-    return flatMapYielding(responses, ({ clusterName, results: readings }) => {
-      const failure = failureOf(readings.resources);
+    return flatMapYielding(responses, ({ clusterName, results }) => {
+      const failure = failureOf(results.resources);
       if (failure !== null) return [{ [clusterName]: [toClusterResourceError(failure.message)] }];
-      const rows = toClusterResources(rowsOf(readings.resources));
+      const rows = toClusterResources(rowsOf(results.resources));
       const filtered =
         allowedTypes === null
           ? rows
           : rows.filter((row) => row.type !== null && allowedTypes.includes(row.type));
-      const malformed = malformedOf(readings.resources);
+      const malformed = malformedOf(results.resources);
       // Mark an incomplete list, so that a missing guest is not mistaken for a deleted one.
       const errorRows = malformed === 0 ? [] : [toClusterResourceError(malformedEntriesText(malformed))];
       return [{ [clusterName]: [...filtered, ...errorRows] }];
@@ -50,10 +50,10 @@ export function registerClusterRoutes(registrar: RouteRegistrar): void {
   });
   registrar.reference(routes.nodes, ['nodes'], (responses) => {
     rejectIfAllFailed(responses, 'nodes');
-    return responses.flatMap(({ clusterName, results: readings }) => {
-      const failure = failureOf(readings.nodes);
+    return responses.flatMap(({ clusterName, results }) => {
+      const failure = failureOf(results.nodes);
       const nodes =
-        failure === null ? toWireNodes(rowsOf(readings.nodes)) : [toWireNodeError(failure.message)];
+        failure === null ? toWireNodes(rowsOf(results.nodes)) : [toWireNodeError(failure.message)];
       return nodes.map((node) => ({ [clusterName]: node }));
     });
   });

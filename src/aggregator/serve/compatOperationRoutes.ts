@@ -174,8 +174,8 @@ function optionsOf(verb: GuestOperation, body: Readonly<Record<string, unknown>>
   };
   if (verb === 'snapshot')
     provided.name ??= `netbox-${new Date().toISOString().slice(0, 19).replaceAll(/[:T]/g, '-')}`;
-  const { options: takes } = guestOperations[verb];
-  return Object.fromEntries(Object.entries(provided).filter(([name]) => Object.hasOwn(takes, name)));
+  const { options: accepted } = guestOperations[verb];
+  return Object.fromEntries(Object.entries(provided).filter(([name]) => Object.hasOwn(accepted, name)));
 }
 
 /** Resolves with the step once it has a Proxmox task ID or has ended without one. */

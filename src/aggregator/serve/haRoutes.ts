@@ -65,19 +65,16 @@ export function registerHaRoutes(registrar: RouteRegistrar): void {
 }
 
 /** Returns the status rows, followed by an error row if the status failed or is incomplete. */
-function statusItems({ clusterName, results: readings }: HaResponse<'haStatus'>): HaStatusItem[] {
-  const rows = rowsOf(readings.haStatus).map((row) => toHaStatusItem(clusterName, row));
-  const reason = incompleteReason(readings.haStatus, sections.haStatus.idKey);
+function statusItems({ clusterName, results }: HaResponse<'haStatus'>): HaStatusItem[] {
+  const rows = rowsOf(results.haStatus).map((row) => toHaStatusItem(clusterName, row));
+  const reason = incompleteReason(results.haStatus, sections.haStatus.idKey);
   return reason === null ? rows : [...rows, toHaStatusErrorItem(clusterName, reason)];
 }
 
 /** If only the status failed, the rows are returned with `null` in their runtime fields. */
-function resources({
-  clusterName,
-  results: readings,
-}: HaResponse<'haStatus' | 'haResources'>): HaWireResource[] {
-  const runtime = runtimeBySid(rowsOf(readings.haStatus));
-  return rowsOf(readings.haResources).map((row) =>
+function resources({ clusterName, results }: HaResponse<'haStatus' | 'haResources'>): HaWireResource[] {
+  const runtime = runtimeBySid(rowsOf(results.haStatus));
+  return rowsOf(results.haResources).map((row) =>
     toHaWireResource(clusterName, row, runtimeOf(runtime, row)),
   );
 }
@@ -86,12 +83,12 @@ function runtimeOf(runtime: ReadonlyMap<string, RawRow>, row: RawRow): RawRow | 
   return typeof row.sid === 'string' ? runtime.get(row.sid) : undefined;
 }
 
-function groups({ clusterName, results: readings }: HaResponse<'haGroups'>): HaWireGroup[] {
-  return rowsOf(readings.haGroups).map((row) => toHaWireGroup(clusterName, row));
+function groups({ clusterName, results }: HaResponse<'haGroups'>): HaWireGroup[] {
+  return rowsOf(results.haGroups).map((row) => toHaWireGroup(clusterName, row));
 }
 
-function rules({ clusterName, results: readings }: HaResponse<'haRules'>): HaWireRule[] {
-  return rowsOf(readings.haRules).map((row) => toHaWireRule(clusterName, row));
+function rules({ clusterName, results }: HaResponse<'haRules'>): HaWireRule[] {
+  return rowsOf(results.haRules).map((row) => toHaWireRule(clusterName, row));
 }
 
 /** The summary section of each list, and the field that identifies its rows. */
@@ -102,12 +99,9 @@ const sections = {
   haRules: { section: 'rules', idKey: 'rule' },
 } as const;
 
-function sectionErrors({
-  clusterName,
-  results: readings,
-}: HaResponse<keyof typeof sections>): HaSectionError[] {
+function sectionErrors({ clusterName, results }: HaResponse<keyof typeof sections>): HaSectionError[] {
   return Object.entries(sections).flatMap(([list, { section, idKey }]) => {
-    const message = incompleteReason(readings[list as keyof typeof sections], idKey);
+    const message = incompleteReason(results[list as keyof typeof sections], idKey);
     return message === null ? [] : [{ cluster_name: clusterName, section, message }];
   });
 }
@@ -146,7 +140,7 @@ function findOrNull<List extends ClusterList, Row>(
   }
   const failures = responses.flatMap((response) => {
     const reason = incompleteReason(response.results[list], sections[list].idKey);
-    return reason === null ? [] : [{ from: response, why: reason }];
+    return reason === null ? [] : [{ from: response, reason }];
   });
   if (failures.length === 0) return null;
   throw unreachableError(failures);

@@ -170,7 +170,11 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   registrar.route(
     operateRoutes.optionChoices,
     translateErrors(async ({ params, query }) =>
-      intent.operate.choices(intent.chooseCluster(params), { ...params, chosen: query }),
+      intent.operate.choices(intent.chooseCluster(params), {
+        ...params,
+        operation: params.verb,
+        chosen: query,
+      }),
     ),
   );
 
@@ -338,12 +342,12 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
 /** Builds the actor from the API key alone. Nothing else in a request affects it. */
 function toActor(identity: KeyIdentity, renew: () => Promise<KeyIdentity | null>): IntentActor {
-  const { actor, id, permissions, issuedBy: madeBy, issuers: makers } = identity;
+  const { actor, id, permissions, issuedBy, issuers } = identity;
   return {
     actor,
     keyId: id,
-    keyIssuer: madeBy,
-    keyIssuers: makers,
+    keyIssuer: issuedBy,
+    keyIssuers: issuers,
     has: (permission) => permissions.some((granted) => granted === permission),
     refresh: async () => {
       const current = await renew();

@@ -105,8 +105,8 @@ class ClusterQuery<List extends ClusterList> {
     this.#clock = clock;
     this.#startedMs = clock.monotonicMs();
     for (const list of lists) {
-      const { slowFailure: slow, inFlightMs: underWayMs } = reader.timing(list);
-      this.#waitedMs.set(list, underWayMs ?? 0);
+      const { slowFailure: slow, inFlightMs } = reader.timing(list);
+      this.#waitedMs.set(list, inFlightMs ?? 0);
       if (slow !== null) this.#slowFailures.set(list, slow);
     }
     // The name comes from the status, so do not wait for it if the status is known to be failing.
@@ -149,8 +149,8 @@ class ClusterQuery<List extends ClusterList> {
   graceMs(unknownMs: number): number {
     const pending = this.#lists.filter((list) => this.#isAwaited(list));
     const graces = pending.map((list) => {
-      const { typicalMs: usualMs } = this.#reader.timing(list);
-      const graceMs = usualMs === null ? unknownMs : Math.max(quickGraceMs, graceFactor * usualMs);
+      const { typicalMs } = this.#reader.timing(list);
+      const graceMs = typicalMs === null ? unknownMs : Math.max(quickGraceMs, graceFactor * typicalMs);
       return graceMs - (this.#waitedMs.get(list) ?? 0);
     });
     return graces.length === 0 ? unknownMs : Math.max(0, ...graces);

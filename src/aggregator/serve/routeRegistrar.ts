@@ -132,12 +132,12 @@ export class RouteRegistrar {
     lists: readonly List[],
     responses: readonly ClusterResponse<List>[],
   ): void {
-    for (const { reader, results: readings } of responses) {
+    for (const { reader, results } of responses) {
       for (const list of lists) {
         const listKey = `${reader.key} ${list}`;
         const known = this.#failing.get(listKey);
         this.#failing.delete(listKey);
-        const error = failureOf(readings[list]);
+        const error = failureOf(results[list]);
         if (error === null) continue;
         this.#failing.set(listKey, error.code);
         this.#options.logger[known === error.code ? 'debug' : 'warn']('could not read a cluster list', {

@@ -9,11 +9,11 @@ type QueriedCluster = Pick<ClusterResponse<ClusterList>, 'reader' | 'clusterName
 export function unreachableError(
   failures: readonly { readonly from: QueriedCluster; readonly reason: string }[],
 ): ReplyError {
-  const reported = failures.map(({ from, reason }) => ({ name: nameOf(from), why: reason }));
+  const reported = failures.map(({ from, reason }) => ({ name: nameOf(from), reason }));
   return ReplyError.application(
     502,
     apiErrorMessages.clustersUnreachable({ clusters: reported.map(({ name }) => name).join(', ') }),
-    reported.map(({ name, why: reason }) => `${name}: ${reason}`).join('; '),
+    reported.map(({ name, reason }) => `${name}: ${reason}`).join('; '),
   );
 }
 
@@ -27,7 +27,7 @@ export function rejectIfAllFailed<List extends ClusterList>(
 ): void {
   const failures = responses.flatMap((from) => {
     const failure = failureOf(from.results[list]);
-    return failure === null ? [] : [{ from, why: failure.message }];
+    return failure === null ? [] : [{ from, reason: failure.message }];
   });
   if (failures.length > 0 && failures.length === responses.length) throw unreachableError(failures);
 }

@@ -186,7 +186,7 @@ async function readStates(
   cluster: string,
   changes: readonly StateChange[],
 ): Promise<StoredStates> {
-  const names = [...new Set(changes.map(({ subject: lane }) => lane))];
+  const names = [...new Set(changes.map(({ subject }) => subject))];
   const known: StoredStates = new Map();
   for (const part of chunks(names, rowsPerStatement)) {
     const rows = await db
@@ -217,7 +217,7 @@ async function insertNewStates(
       .values(part.map((change) => stateRow(cluster, change, null)))
       .onConflict((conflict) => conflict.columns(['cluster', 'lane']).doNothing())
       .execute();
-    for (const [lane, row] of await readStates(db, cluster, part)) known.set(lane, row);
+    for (const [subject, row] of await readStates(db, cluster, part)) known.set(subject, row);
   }
 }
 
@@ -309,23 +309,27 @@ function conditions(where: ExpressionBuilder<StoreSchema, 'timeline_events'>, fi
 }
 
 function stateRow(cluster: string, change: StateChange, before: TimelineLaneRow | null): TimelineLaneRow {
-  const { subject: lane, state, atMs } = change;
+  const { subject, state, atMs } = change;
   return {
     cluster,
-    lane,
+    lane: subject,
     seq: (before?.seq ?? 0) + 1,
     state,
     node: change.node ?? before?.node ?? null,
     at_ms: atMs,
-    seen_at_ms: lane === 'reading' && state === 'read' ? atMs : (before?.seen_at_ms ?? null),
+    seen_at_ms: subject === 'reading' && state === 'read' ? atMs : (before?.seen_at_ms ?? null),
   };
 }
 
-function eventRow(change: StateChange, lane: TimelineLaneRow, before: TimelineLaneRow | undefined): NewEvent {
+function eventRow(
+  change: StateChange,
+  stored: TimelineLaneRow,
+  before: TimelineLaneRow | undefined,
+): NewEvent {
   return {
-    cluster: lane.cluster,
-    lane: lane.lane,
-    seq: lane.seq,
+    cluster: stored.cluster,
+    lane: stored.lane,
+    seq: stored.seq,
     kind: change.kind,
     vmid: change.vmid,
     name: change.name,

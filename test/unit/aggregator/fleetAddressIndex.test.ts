@@ -33,7 +33,7 @@ function open(count: number) {
   return {
     clock,
     calls,
-    books: fleetIndex,
+    fleetIndex,
     records,
     connection,
     find: (address: string) => fleetIndex.search(address, ['prod']),
@@ -42,7 +42,7 @@ function open(count: number) {
 
 describe('guest search by address', () => {
   it('reads up to 100 guests per second and finds each as soon as it is read', async () => {
-    const { clock, calls, books: fleetIndex, find } = open(1_000);
+    const { clock, calls, fleetIndex, find } = open(1_000);
     assert.deepEqual(await find('10.0.'), { hits: [], total: 0, guestsAsked: 1_000, guestsRead: 0 });
     await clock.advance(1_000);
     assert.ok(calls.length > 80 && calls.length <= 104, `${calls.length} in a second`);
@@ -72,7 +72,7 @@ describe('guest search by address', () => {
   });
 
   it('waits for all guests at the throttled rate, up to a timeout', async () => {
-    const { clock, calls, books: fleetIndex } = open(300);
+    const { clock, calls, fleetIndex } = open(300);
     const waits = { short: false, long: false };
     const clusterIndex = fleetIndex.open('prod');
     void clusterIndex?.waitUntilIdle(1_000).then(() => {
@@ -90,7 +90,7 @@ describe('guest search by address', () => {
   });
 
   it('rebuilds the index when the cluster is removed and added again', async () => {
-    const { clock, connection, books: fleetIndex, find } = open(10);
+    const { clock, connection, fleetIndex, find } = open(10);
     await find('10.0.');
     await clock.advance(1_000);
     assert.equal((await find('10.0.')).guestsRead, 10);

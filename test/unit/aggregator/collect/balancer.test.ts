@@ -28,12 +28,12 @@ async function alternate(responses: readonly Lists[], rounds: number) {
     const { quorum, freshness } = cluster.cluster;
     states.push(`${quorum.state}${freshness.error === null ? '' : ' failing'}`);
   }
-  return { cluster, said: states };
+  return { cluster, states };
 }
 
 describe('a load balancer in front of a cluster', () => {
   it('reports both sides of a partition as a stable split', async () => {
-    const { cluster, said: states } = await alternate([seenBy('n1', 1), seenBy('n3', 0)], 8);
+    const { cluster, states } = await alternate([seenBy('n1', 1), seenBy('n3', 0)], 8);
     assert.deepEqual(states, ['quorate', ...new Array<string>(7).fill('split')]);
     assert.deepEqual(cluster.cluster.quorum.views.map(({ node, quorate }) => `${node} ${quorate}`).sort(), [
       'n1 true',
@@ -43,7 +43,7 @@ describe('a load balancer in front of a cluster', () => {
   });
 
   it('reports no split while the nodes agree, or once they agree again', async () => {
-    const { said: states } = await alternate([seenBy('n1', 1), seenBy('n2', 1)], 6);
+    const { states } = await alternate([seenBy('n1', 1), seenBy('n2', 1)], 6);
     assert.deepEqual(new Set(states), new Set(['quorate']));
     const healed = await alternate([seenBy('n1', 1), seenBy('n3', 0)], 4);
     for (const lists of Array.from({ length: 16 }, () => seenBy('n1', 1))) {
@@ -54,10 +54,7 @@ describe('a load balancer in front of a cluster', () => {
   });
 
   it('reports a persistent failure that names both clusters behind it', async () => {
-    const { cluster, said: states } = await alternate(
-      [healthyLists(), healthyLists('OTHER', ['o1', 'o2'])],
-      10,
-    );
+    const { cluster, states } = await alternate([healthyLists(), healthyLists('OTHER', ['o1', 'o2'])], 10);
     assert.deepEqual(new Set(states.slice(3)), new Set(['quorate failing']));
     assert.match(
       cluster.cluster.freshness.error?.message ?? '',
@@ -79,7 +76,7 @@ describe('a load balancer in front of a cluster', () => {
       for (const row of rowsOf(lists['/cluster/resources'])) if (row.type === 'qemu') row.name = name;
       return lists;
     };
-    const { cluster, said: states } = await alternate([site('till-north'), site('till-south')], 8);
+    const { cluster, states } = await alternate([site('till-north'), site('till-south')], 8);
     assert.deepEqual(new Set(states.slice(2)), new Set(['quorate failing']));
     assert.equal(cluster.cluster.freshness.error?.message, collectMessages.alternatingGuests());
     // Five minutes of identical responses.
@@ -101,11 +98,11 @@ describe('a load balancer in front of a cluster', () => {
     };
     const before = named((vmid) => `web-${vmid}`);
     const started = await alternate([before, named(() => undefined), before, named(() => undefined)], 8);
-    assert.deepEqual(new Set(started.said), new Set(['quorate']));
+    assert.deepEqual(new Set(started.states), new Set(['quorate']));
     const recreated = await alternate(
       ['a', 'b', 'c', 'd'].map((name) => named((vmid) => `${name}-${vmid}`)),
       4,
     );
-    assert.deepEqual(new Set(recreated.said), new Set(['quorate']));
+    assert.deepEqual(new Set(recreated.states), new Set(['quorate']));
   });
 });

@@ -8,7 +8,7 @@ const summary = ['haStatus', 'haResources', 'haGroups', 'haRules'] as const;
 const resourcesPath = '/cluster/ha/resources';
 
 /** Creates a cached reader over a cluster that is polled every 5s by default. */
-function cluster({ isPageVisible: isWatched = false, intervalMs = 5_000 } = {}) {
+function cluster({ isWatched = false, intervalMs = 5_000 } = {}) {
   const clock = new FakeClock();
   const proxmox = new FakeProxmox();
   const raw = createReader([proxmox], clock);
@@ -39,7 +39,7 @@ const stateOf = (reading: ListResult | undefined): unknown =>
 
 describe('CachedReader', () => {
   it('serves the last round without a request, including migrated groups', async () => {
-    const { clock, ask, round, calls } = cluster({ isPageVisible: true });
+    const { clock, ask, round, calls } = cluster({ isWatched: true });
     await ask();
     for (let rounds = 0; rounds < 12; rounds += 1) {
       await clock.advance(5_000);
@@ -76,7 +76,7 @@ describe('CachedReader', () => {
   });
 
   it('does not prefetch lists that polling reads', async () => {
-    const { clock, ask, calls } = cluster({ isPageVisible: true });
+    const { clock, ask, calls } = cluster({ isWatched: true });
     await ask([...summary, 'nodes']);
     calls();
     await clock.advance(5_000);
@@ -87,7 +87,7 @@ describe('CachedReader', () => {
   });
 
   it('sends a request when the cache is older than a round or is bypassed', async () => {
-    const { clock, reader, setState } = cluster({ isPageVisible: true });
+    const { clock, reader, setState } = cluster({ isWatched: true });
     const state = async (bypassCache?: boolean) => stateOf(await reader.read('haResources', bypassCache));
     assert.equal(await state(), 'started');
     setState('stopped');
@@ -187,7 +187,7 @@ describe('CachedReader', () => {
   });
 
   it('does not cache while the responding node has no quorum', async () => {
-    const { clock, proxmox, ask, round, calls } = cluster({ isPageVisible: true });
+    const { clock, proxmox, ask, round, calls } = cluster({ isWatched: true });
     await ask();
     for (const row of rowsOf(proxmox.lists['/cluster/status'])) if (row.type === 'cluster') row.quorate = 0;
     await clock.advance(5_000);

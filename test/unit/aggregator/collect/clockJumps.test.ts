@@ -23,12 +23,12 @@ function fleet() {
     await fresh;
     return collector.snapshot().clusters[0]?.freshness;
   };
-  return { clock, proxmox, reader, collector, look: readFreshness };
+  return { clock, proxmox, reader, collector, readFreshness };
 }
 
 describe('after the system clock is set back by an hour, the collector', () => {
   it('does not treat old data as fresh', async () => {
-    const { clock, proxmox, collector, look: readFreshness } = fleet();
+    const { clock, proxmox, collector, readFreshness } = fleet();
     await readFreshness();
     await clock.advance(60_000);
     clock.set(-hourMs);
@@ -39,7 +39,7 @@ describe('after the system clock is set back by an hour, the collector', () => {
   });
 
   it('retries a failed cluster after the normal backoff', async () => {
-    const { clock, proxmox, collector, look: readFreshness } = fleet();
+    const { clock, proxmox, collector, readFreshness } = fleet();
     proxmox.dead = failure('hostNotFound');
     assert.equal((await readFreshness())?.error?.code, 'hostNotFound');
     clock.set(-hourMs);
@@ -113,7 +113,7 @@ describe('durations after the system clock is set back by an hour', () => {
 
 describe('after the machine sleeps, the collector', () => {
   it('does not treat old data as fresh', async () => {
-    const { clock, proxmox, collector, look: readFreshness } = fleet();
+    const { clock, proxmox, collector, readFreshness } = fleet();
     await readFreshness();
     // The monotonic clock stops during sleep.
     clock.set(hourMs);

@@ -10,20 +10,20 @@ describe('two guest configuration views of one cluster', () => {
   it('alternate their reads, so that they share one connection', async () => {
     const clock = new FakeClock();
     const schedule = createSharedReadSchedule();
-    const starts: { readonly who: string; readonly atMs: number }[] = [];
+    const starts: { readonly name: string; readonly atMs: number }[] = [];
     const guests = Array.from({ length: 20 }, (_, index) => ({
       vmid: 101 + index,
       kind: 'qemu' as const,
       node: 'pve1',
     }));
-    const readers = ['ties', 'missed'].map((who) => {
+    const readers = ['resources', 'missed'].map((name) => {
       const reader = new GuestConfigView({
         schedule,
         clock,
         random: () => 0.5,
         changed: () => undefined,
         refreshAfterMs: 3_600_000,
-        read: async () => starts.push({ who, atMs: clock.monotonicMs() }),
+        read: async () => starts.push({ name, atMs: clock.monotonicMs() }),
       });
       reader.setGuests(guests, { online: new Set(['pve1']), isReadable: true });
       return reader;
@@ -34,8 +34,8 @@ describe('two guest configuration views of one cluster', () => {
     const gapsMs = starts.slice(1).map(({ atMs }, index) => atMs - (starts[index]?.atMs ?? 0));
     assert.deepEqual([...new Set(gapsMs)], [20]);
     assert.deepEqual(
-      starts.slice(0, 4).map(({ who }) => who),
-      ['ties', 'missed', 'ties', 'missed'],
+      starts.slice(0, 4).map(({ name }) => name),
+      ['resources', 'missed', 'resources', 'missed'],
     );
     for (const reader of readers) reader.dispose();
   });

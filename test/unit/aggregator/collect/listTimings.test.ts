@@ -7,12 +7,12 @@ import { FakeClock } from '../../../support/fakeClock.ts';
 function guestList() {
   const clock = new FakeClock();
   const times = new ListTimings(clock, 5_000);
-  const call = async (durationMs: number, othersAnswered = true): Promise<number> => {
+  const call = async (durationMs: number, othersResponded = true): Promise<number> => {
     const deadlineMs = times.deadlineMs('resources');
     times.start('resources');
     await clock.advance(Math.min(durationMs, deadlineMs));
     const error = durationMs > deadlineMs ? fleetError('timeout', 'no answer') : null;
-    times.end('resources', { error, isRepresentative: true, othersResponded: othersAnswered });
+    times.end('resources', { error, isRepresentative: true, othersResponded });
     return times.deadlineMs('resources') / 1000;
   };
   return { times, call };

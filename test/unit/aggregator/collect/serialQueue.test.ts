@@ -46,11 +46,11 @@ describe('SerialQueue', () => {
     const queue = new SerialQueue(100, clock);
     const sent: number[] = [];
     const startMs = clock.monotonicMs();
-    const call = (durationMs: number, usualMs: number | null) =>
+    const call = (durationMs: number, typicalMs: number | null) =>
       queue.run(() => {
         sent.push(clock.monotonicMs() - startMs);
         return delay(clock, durationMs);
-      }, usualMs);
+      }, typicalMs);
     const calls = [call(250, 200), call(90, null), call(90, null), call(5_000, 250), call(10, null)];
     await clock.advance(10_000);
     await Promise.all(calls);

@@ -59,7 +59,7 @@ function harness() {
     '/nodes/n1/qemu/105/config?current=1': { name: 'db' },
   };
   const state = {
-    answers: responses,
+    responses,
     /** While set, Proxmox fails to open consoles with this error. */
     rejection: null as HttpFailure | null,
     /** Opening a console waits for this promise. */
@@ -72,7 +72,7 @@ function harness() {
     endpointIds: [1],
     api: {
       get: async (path: string) => {
-        const response = state.answers[path];
+        const response = state.responses[path];
         if (response instanceof Error) throw response;
         return response;
       },
@@ -128,14 +128,14 @@ function harness() {
     }
     return assert.fail('it was opened');
   };
-  return { clock, written, sockets, state, service, refusal: rejection };
+  return { clock, written, sockets, state, service, rejection };
 }
 
 const mira: ConsoleActor = { actor: 'mira', keyId: 'k1' };
 
 describe('opening consoles', () => {
   it('explains that an older Proxmox version does not accept API tokens', async () => {
-    const { state, refusal: rejection, written } = harness();
+    const { state, rejection, written } = harness();
     state.rejection = new HttpFailure(
       'httpError',
       'n1:8006',
@@ -150,7 +150,7 @@ describe('opening consoles', () => {
   });
 
   it("names the privilege that the cluster's token lacks", async () => {
-    const { state, refusal: rejection } = harness();
+    const { state, rejection } = harness();
     const lacking = 'Permission check failed (/vms/201, VM.Console)';
     state.rejection = new HttpFailure('forbidden', 'n1:8006', lacking, { httpStatus: 403 });
     const { reason, detail } = await rejection({ vmid: 201 });
@@ -160,16 +160,16 @@ describe('opening consoles', () => {
   });
 
   it('distinguishes a migrated guest from an unresponsive node', async () => {
-    const { state, refusal: rejection } = harness();
+    const { state, rejection } = harness();
     const path = '/nodes/n1/lxc/201/status/current';
-    state.answers[path] = new HttpFailure(
+    state.responses[path] = new HttpFailure(
       'httpError',
       'n1:8006',
       "Configuration file 'nodes/n1/lxc/201.conf' does not exist",
       { httpStatus: 500 },
     );
     assert.equal((await rejection({ vmid: 201 })).reason, 'guest_moved');
-    state.answers[path] = new HttpFailure('nodeUnreachable', 'n1:8006', 'No route to host', {
+    state.responses[path] = new HttpFailure('nodeUnreachable', 'n1:8006', 'No route to host', {
       httpStatus: 595,
     });
     const { reason, detail } = await rejection({ vmid: 201 });
@@ -180,7 +180,7 @@ describe('opening consoles', () => {
       consoleProxyMessages.nodeUnreachable({ guest, node: 'n1', reason: 'No route to host' }),
     );
     assert.equal((await rejection({ node: 'n2' })).reason, 'node_offline');
-    state.answers['/cluster/resources?type=vm'] = new HttpFailure(
+    state.responses['/cluster/resources?type=vm'] = new HttpFailure(
       'timeout',
       'n1:8006',
       'no answer within 5 s',

@@ -119,7 +119,7 @@ class World {
 }
 
 /** Returns a copy whose objects cannot be reused, but which keeps the values that carry over on purpose. */
-function remembered(records: FleetRecords): FleetRecords {
+function withoutReusableObjects(records: FleetRecords): FleetRecords {
   const copy = structuredClone(records);
   return { ...copy, guests: copy.guests.map((guest) => ({ ...guest, maxDiskBytes: -1 })) };
 }
@@ -173,7 +173,7 @@ describe('reused records', () => {
           metadata: emptyMetadata,
           localResources: { entries: world.localResources, replicas: world.replicas },
         };
-        const rebuilt = buildRecords(parts, context, remembered(records));
+        const rebuilt = buildRecords(parts, context, withoutReusableObjects(records));
         const next = buildRecords(parts, context, records);
         assert.deepEqual(next, rebuilt, `seed ${seed}, round ${round}`);
         const { upserted } = diffRecords(records, next) ?? { upserted: emptyRecords() };
@@ -193,8 +193,8 @@ describe('reused records', () => {
     assert.ok(first);
     const context = {
       key: 'prod',
-      ties: { readings: new Map(), replicas: null },
-      traits: emptyMetadata,
+      localResources: { entries: new Map(), replicas: null },
+      metadata: emptyMetadata,
       endpoints: [],
       views: [],
     } as never;

@@ -367,8 +367,8 @@ describe('proxbox-api HA routes', () => {
         [300, 100],
         [2_000, 0],
       ] as const) {
-        const underWayMs = waitedMs === 0 ? null : waitedMs;
-        hanging.listTiming = { typicalMs: 20, slowFailure: null, inFlightMs: underWayMs };
+        const inFlightMs = waitedMs === 0 ? null : waitedMs;
+        hanging.listTiming = { typicalMs: 20, slowFailure: null, inFlightMs };
         const pending = ask('/proxmox/cluster/ha/status');
         await reachWait();
         await clock.advance(leftMs);
