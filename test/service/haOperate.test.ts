@@ -161,7 +161,7 @@ describe('HA operations on simulated clusters', () => {
     assert.deepEqual(await move('relocate_with_ha', from), [
       'succeeded',
       null,
-      guestOperationMessages.migrated({ target: from }),
+      guestOperationMessages.migrated({ target: String(from) }),
     ]);
     assert.equal(guestNodes.get(1021), from);
     assert.equal(world('prod').guests.get(1021)?.status, 'running');

@@ -198,7 +198,10 @@ describe('guest and node operations on a simulated cluster', () => {
 
   it('backs up a guest to a backup storage', async () => {
     const [storage] = await choicesFor(103, 'backup/storage');
-    assert.match(storage?.detail ?? '', /free$/);
+    assert.match(
+      storage?.detail ?? '',
+      new RegExp(`${messagePattern(guestStepMessages.storageFree).source}$`),
+    );
     const done = await operate('backup', 103, { options: { storage: storage?.value } });
     assert.deepEqual(
       [done.status, done.message],

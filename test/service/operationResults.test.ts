@@ -221,12 +221,12 @@ describe('the result of an operation', () => {
       await admin('/tokens', { action: 'set', id, secret, permissions: [{ path: '/', privileges }] });
       try {
         for (const step of [
-          { operation: 'shutdown', vmid },
-          { operation: 'backup', vmid, options: { storage: 'pbs' } },
+          { verb: 'shutdown', vmid },
+          { verb: 'backup', vmid, options: { storage: 'pbs' } },
           { verb: 'add_to_ha', vmid },
-          { operation: 'reboot_node', node: 'px-02' },
+          { verb: 'reboot_node', node: 'px-02' },
         ])
-          assert.equal(await rejectionOf(step), 'token_lacks_privilege', step.operation);
+          assert.equal(await rejectionOf(step), 'token_lacks_privilege', step.verb);
       } finally {
         await admin('/tokens', { action: 'set', id, secret });
       }

@@ -213,7 +213,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
           : runOf({ simulator, request: send }, steps, { concurrency: 2 });
       const checkedParts = own.map((part) => ({
         vmid: part.vmid,
-        truth: () => part.sent.actualState(part.vmid),
+        actualState: () => part.sent.actualState(part.vmid),
       }));
       return { name, changeRequest, parts: checkedParts, maxTasks: 1 };
     };

@@ -13,7 +13,7 @@ import { enableWrites, type IntentService, startIntentService } from './intentHa
 
 /** db-01 of the simulated cluster `lab`, which is running and has two snapshots. */
 const guest = { vmid: 103, node: 'pve1', kind: 'qemu' };
-const wish = { ...guest, cluster: 'lab', action: 'rollback', snapshot: 'before-upgrade' };
+const newRequest = { ...guest, cluster: 'lab', action: 'rollback', snapshot: 'before-upgrade' };
 const target = { ...guest, action: 'rollback', snapshot: 'before-upgrade' };
 
 describe('rolling back a snapshot with two people', () => {
@@ -39,7 +39,7 @@ describe('rolling back a snapshot with two people', () => {
       ({ state }) => state === 'succeeded' || state === 'failed',
     );
   const approved = async (): Promise<number> => {
-    const filed = await send('mira', 'POST', '', wish);
+    const filed = await send('mira', 'POST', '', newRequest);
     assert.equal(filed.status, 200, filed.text);
     const { id } = filed.body as unknown as DeletionRequest;
     const decided = await send('tom', 'POST', `/${id}/approve`, target);
@@ -49,7 +49,7 @@ describe('rolling back a snapshot with two people', () => {
 
   it('rolls the guest back after approval, and starts it again', async () => {
     world().config.set('cores', '16');
-    const filed = (await send('mira', 'POST', '', wish)).body as unknown as DeletionRequest;
+    const filed = (await send('mira', 'POST', '', newRequest)).body as unknown as DeletionRequest;
     assert.deepEqual(
       [filed.action, filed.snapshot?.name, filed.snapshot?.description, filed.state],
       ['rollback', 'before-upgrade', 'PostgreSQL 16 to 17', 'pending'],
@@ -77,7 +77,7 @@ describe('rolling back a snapshot with two people', () => {
   });
 
   it('is not listed for clients that know only deletions', async () => {
-    await send('mira', 'POST', '', wish);
+    await send('mira', 'POST', '', newRequest);
     const listed = async (query: string) => {
       const { requests } = (await send('tom', 'GET', query)).body as unknown as {
         requests: DeletionRequest[];
@@ -91,7 +91,7 @@ describe('rolling back a snapshot with two people', () => {
   });
 
   it('is rejected for a missing or recreated snapshot, and conflicts with a deletion request', async () => {
-    const missing = await send('mira', 'POST', '', { ...wish, snapshot: 'yesterday' });
+    const missing = await send('mira', 'POST', '', { ...newRequest, snapshot: 'yesterday' });
     assert.match(
       missing.text,
       messagePattern(approvedActionMessages.snapshotMissing, {
@@ -100,7 +100,7 @@ describe('rolling back a snapshot with two people', () => {
         cluster: 'lab',
       }),
     );
-    assert.equal((await send('mira', 'POST', '', { ...wish, snapshot: undefined })).status, 422);
+    assert.equal((await send('mira', 'POST', '', { ...newRequest, snapshot: undefined })).status, 422);
     const id = await approved();
     assert.match(
       (await send('mira', 'POST', '', { ...guest, cluster: 'lab' })).text,
@@ -230,7 +230,7 @@ describe('rolling back a snapshot with two people', () => {
   it('cannot be requested when the token lacks the privilege', async () => {
     await grant('VM.Allocate');
     assert.match(
-      (await send('mira', 'POST', '', wish)).text,
+      (await send('mira', 'POST', '', newRequest)).text,
       patternSequence(
         messagePattern(preflightMessages.privilegeMissing, {
           privileges: 'VM.Snapshot or VM.Snapshot.Rollback',

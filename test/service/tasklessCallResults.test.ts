@@ -37,14 +37,14 @@ describe('the result of every operation on nodes, HA groups, HA rules and the HA
       for (const [label, { cluster, step, prepare, isDone }] of Object.entries(cases)) {
         await prepare();
         const { faults } = service.simulator.world.cluster(cluster).workers;
-        const board = service.simulator.faults.get(cluster);
-        if (fault === 'lostReply') board?.set({ kind: fault });
+        const faultInjector = service.simulator.faults.get(cluster);
+        if (fault === 'lostReply') faultInjector?.set({ kind: fault });
         else if (fault !== null) faults.add({ ...fault, times: 1 });
         const changeRequest = runOf(service, [step], { cluster });
         await service.request('mira', 'POST', changeRequest.route, changeRequest.body);
         await service.opened[0]?.runsEnded();
         const [reported] = (await eventually(changeRequest.results, (found) => found !== null)) ?? [];
-        board?.set({ kind: 'none' });
+        faultInjector?.set({ kind: 'none' });
         assert.deepEqual(faults.list, [], label);
         const desired = isDone() ? 'done' : 'refused';
         if (reported?.outcome !== desired || isDone() !== (fault === null || fault === 'lostReply'))

@@ -16,7 +16,7 @@ export class ChangeRejectedError extends Error {
     extra: Readonly<Record<string, unknown>> = {},
   ) {
     super(`${reason}: ${detail}`);
-    this.name = 'IntentRefusal';
+    this.name = 'ChangeRejectedError';
     this.status = status;
     this.reason = reason;
     this.detail = detail;

@@ -22,12 +22,12 @@ export const changeServiceMessages = defineMessages('changeService', {
   clusterRequired: 'Specify the cluster with `cluster` or `endpoint_id`.',
   clusterUnknown: 'The aggregator has no cluster {cluster}. Available clusters: {available}.',
   endpointUnknown: 'The aggregator has no cluster with endpoint {id}. Available clusters: {available}.',
-  writesDisabled: 'The aggregator is read-only. Enabling write access requires the `admin` permission.',
-  clusterReadOnly: '{cluster} is read-only. Enabling write access requires the `admin` permission.',
+  writesDisabled: 'The aggregator is read-only. Turning on writes requires the `admin` permission.',
+  clusterReadOnly: '{cluster} is read-only. Turning on writes requires the `admin` permission.',
   permissionMissing:
     'Your key lacks the {permission} permission. Ask an administrator for a key that has it.',
   auditLogUnavailable:
-    'The audit log could not be written, so nothing was changed. Contact the administrator of the aggregator.',
+    'The audit journal could not be written, so nothing was changed. Contact the aggregator administrator.',
   orphanedEntry: 'The result of this action was never recorded.',
   orphanedEntryNotDone: 'The result of this action was never recorded. The action was not performed.',
   orphanedEntryDone: 'The result of this action was never recorded. The action was performed.',

@@ -17,7 +17,7 @@ export interface IntentCluster {
   /** The Proxmox users and tokens of its endpoints, as they appear in task ids. */
   readonly users: readonly string[];
   readonly api: ClusterApi;
-  /** Sends DELETE requests. Only `irreversible/` and `operations/sendRemoval.ts` may use it. */
+  /** Sends DELETE requests. Only `irreversible/` and `operations/sendDelete.ts` may use it. */
   readonly destroyer: PveDestroyer;
 }
 

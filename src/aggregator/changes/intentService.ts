@@ -99,7 +99,7 @@ export class IntentService {
       ...shared,
       ...tasks,
       store,
-      isRunning: this.runs,
+      runs: this.runs,
       findActorByKey: options.findActorByKey ?? (() => Promise.resolve(null)),
       approvalBlocker: (cluster, step) => this.deletions.approvalBlocker(cluster, step),
     });

@@ -4,7 +4,7 @@
 export class RunOwnershipLostError extends Error {
   constructor(uuid: string) {
     super(`run ${uuid} was taken over by another process`);
-    this.name = 'RunLost';
+    this.name = 'RunOwnershipLostError';
   }
 }
 
@@ -12,7 +12,7 @@ export class RunOwnershipLostError extends Error {
 export class RunInterruptedError extends Error {
   constructor(what: string) {
     super(`the aggregator stopped following ${what}`);
-    this.name = 'RunInterrupted';
+    this.name = 'RunInterruptedError';
   }
 }
 
@@ -20,7 +20,7 @@ export class RunInterruptedError extends Error {
 export class RunStoreError extends RunInterruptedError {
   constructor(uuid: string, cause: unknown) {
     super(`run ${uuid}, because the store failed`);
-    this.name = 'RunStoreFailure';
+    this.name = 'RunStoreError';
     this.cause = cause;
   }
 }

@@ -77,4 +77,4 @@ export type HaGroupOperationOptions<Name extends HaGroupOperation> = z.output<
   (typeof haGroupOperations)[Name]
 >;
 export type HaRuleOperation = keyof typeof haRuleOperations;
-export type HaRuleOperationOptions<Verb extends HaRuleOperation> = z.output<(typeof haRuleOperations)[Verb]>;
+export type HaRuleOperationOptions<Name extends HaRuleOperation> = z.output<(typeof haRuleOperations)[Name]>;

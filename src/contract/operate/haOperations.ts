@@ -71,6 +71,6 @@ export type HaStackOperationOptions<Name extends HaStackOperation> = z.output<
   (typeof haStackOperations)[Name]
 >;
 
-export type HaResourceOperationOptions<Verb extends HaResourceOperation> = z.output<
-  (typeof haResourceOperations)[Verb]
+export type HaResourceOperationOptions<Name extends HaResourceOperation> = z.output<
+  (typeof haResourceOperations)[Name]
 >;

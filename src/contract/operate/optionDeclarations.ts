@@ -56,9 +56,9 @@ type OptionalKeys<Declared> = {
 }[keyof Declared];
 
 /** The values of an operation's options. */
-export type OptionsOf<Takes> = {
-  readonly [Name in Exclude<keyof Takes, OptionalKeys<Takes>>]: ValueOf<Takes[Name]>;
-} & { readonly [Name in OptionalKeys<Takes>]?: ValueOf<Takes[Name]> | undefined };
+export type OptionsOf<Declared> = {
+  readonly [Name in Exclude<keyof Declared, OptionalKeys<Declared>>]: ValueOf<Declared[Name]>;
+} & { readonly [Name in OptionalKeys<Declared>]?: ValueOf<Declared[Name]> | undefined };
 
 const shortLine = /^[^\p{Cc}\p{Cf}\p{Zl}\p{Zp}]{1,100}$/u;
 

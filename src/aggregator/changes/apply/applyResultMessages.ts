@@ -32,7 +32,7 @@ export const applyResultMessages = defineMessages('applyResult', {
   stillLocked: 'Guest {vmid} is still locked ({lock}).',
 
   changed: 'Changed {keys}.',
-  pendingRestart: '{keys} will take effect at the next start of the guest.',
+  pendingRestart: '{keys} will take effect the next time the guest starts.',
   notChanged: 'Not changed: {keys}.',
   updateFailed: 'Proxmox reported: {error}. Nothing was changed.',
   changeNotVisible:

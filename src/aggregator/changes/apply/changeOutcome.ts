@@ -39,20 +39,17 @@ export function classifySettings(
   };
 }
 
-function keysOf(
-  { params, cleared, resized: grown }: GuestChanges,
-  part: ChangedPart | null,
-): ReadonlySet<string> {
+function keysOf({ params, cleared, resized }: GuestChanges, part: ChangedPart | null): ReadonlySet<string> {
   return new Set([
     ...(part === 'sizes' ? [] : [...Object.keys(params), ...cleared]),
-    ...(part === 'settings' ? [] : grown.keys()),
+    ...(part === 'settings' ? [] : resized.keys()),
   ]);
 }
 
 /**
  * Returns the result of a settings change.
  *
- * @param refusal Proxmox's error; `null` when it accepted the change
+ * @param rejection Proxmox's error; `null` when it accepted the change
  */
 export function settingsResult(
   { applied, pending, missing }: SettingsState,

@@ -34,7 +34,7 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   deletionTargetWithSnapshot: 'deletion of {kind} {vmid} on {node} (snapshot {snapshot})',
   expiredUndecided: 'Request {id} expired before it was approved.',
   expiredUnexecuted: 'Request {id} was approved, but expired before it was executed.',
-  rejectedOnExpiry: 'It was rejected automatically (TTL).',
+  rejectedOnExpiry: 'It was rejected automatically.',
   createNewRequest: 'Create a new request.',
   rejectRequest: 'Reject this request.',
   changedSinceRequest:
@@ -53,28 +53,28 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   vmidReused: 'VMID {vmid} in {cluster} now belongs to another guest.',
   guestRestored: 'Guest {vmid} in {cluster} was rolled back or restored after the request.',
   tagLost:
-    'CT {vmid} in {cluster} no longer has the tag of this request. It was recreated or restored, or the tag was removed.',
+    'CT {vmid} in {cluster} no longer has the tag that this request added. It was recreated or restored, or the tag was removed.',
   quorumUnconfirmed: 'Cannot confirm that {cluster} has quorum.',
   guestLocked: 'Guest {vmid} in {cluster} is locked ({lock}).',
   waitForLock: 'Wait for the lock to be released.',
   haEffectUnknown: 'The effect on HA is unknown.',
 
-  executionExpired: 'Execution was requested at least {minutes} minutes ago. Execute the request again.',
+  executionExpired: 'The execution did not start within {minutes} minutes. Execute the request again.',
   executorKeyRevoked: '{actor} started the execution but no longer has a key that permits it.',
   otherUserCanExecute: 'Another user can execute the request.',
-  resumedAfterRestart: 'Resumed after a restart of the aggregator.',
+  resumedAfterRestart: 'Resumed after the aggregator restarted.',
   stoppedBeforeSending:
     'The aggregator stopped before it sent the request to Proxmox. The request remains approved.',
-  auditLogUnavailable: 'Request {id} was not executed, because the audit log could not be written.',
+  auditLogUnavailable: 'Request {id} was not executed, because the audit journal could not be written.',
   rejectedByProxmox: 'Proxmox rejected the request: {error}.',
   executionFailed:
     'The {action} of guest {vmid} in {cluster} failed. Proxmox reported: {error}. The request remains approved.',
 
   snapshotNeeded:
-    'Snapshot {snapshot} is needed by rollback request {id} from {requester}. Execute or reject that request first.',
+    'Snapshot {snapshot} is required by rollback request {id} from {requester}. Execute or reject that request first.',
   snapshotInUse:
-    'Snapshot {snapshot} is needed by rollback request {id} from {requester}. Wait for the rollback to finish.',
-  snapshotChoiceNeeded: 'is needed by an open rollback request',
+    'Snapshot {snapshot} is required by rollback request {id} from {requester}. Wait for the rollback to finish.',
+  snapshotChoiceNeeded: 'is required by an open rollback request',
   replicationJobRemoved: 'Replication job {id} to {target} will be removed.',
   backupJobRemoved: 'Backup job {id} contains only this guest and will be removed.',
   backupJobReduced: 'Backup job {id} will keep {remaining} of its {total} guests.',

@@ -310,7 +310,7 @@ export class DeletionExecutor {
         ...(auditEntry === null ? {} : { entryId: auditEntry }),
       });
     } catch (error) {
-      this.#options.logger.error('could not write the audit log; nothing was changed', {
+      this.#options.logger.error('could not write the audit journal; nothing was changed', {
         request: id,
         error,
       });
@@ -375,7 +375,7 @@ export class DeletionExecutor {
   #track(record: DeletionRecord, work: Promise<void>): void {
     const tracked = work
       .catch((error: unknown) =>
-        this.#options.logger.error('could not follow an approved request; it will be recovered later', {
+        this.#options.logger.error('could not track an approved request; it will be recovered later', {
           request: record.id,
           error,
         }),

@@ -192,7 +192,7 @@ export class DeletionService {
     await journal
       .complete(entry, { result: 'succeeded', outcome: { deletion_request_id: created.id } })
       .catch((error: unknown) =>
-        logger.error('could not record a new approval request in the audit log', {
+        logger.error('could not record a new approval request in the audit journal', {
           request: created.id,
           error,
         }),
@@ -424,7 +424,7 @@ export class DeletionService {
     try {
       return await this.#options.journal.begin(action);
     } catch (error) {
-      this.#options.logger.error('could not write the audit log; nothing was changed', {
+      this.#options.logger.error('could not write the audit journal; nothing was changed', {
         action: action.action,
         error,
       });

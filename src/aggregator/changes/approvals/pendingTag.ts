@@ -13,7 +13,7 @@ const attempts = 3;
  * Adds or removes the pending-deletion tag and keeps the guest's other tags. The digest makes Proxmox reject the
  * write after a concurrent change, in which case the configuration is read again. Rejects with `HttpFailure`.
  *
- * @param announce called once before the first write; if it rejects, nothing is written
+ * @param beforeWrite called once before the first write; if it rejects, nothing is written
  */
 export async function setPendingTag(
   api: ClusterApi,

@@ -121,7 +121,7 @@ export class PendingTagManager {
     }
     for (const entry of entries)
       await journal.complete(entry, { result }).catch((error: unknown) =>
-        logger.error('could not record a change of the pending-deletion tag in the audit log', {
+        logger.error('could not record a change of the pending-deletion tag in the audit journal', {
           request: record.id,
           error,
         }),

@@ -215,6 +215,6 @@ export class RequestTask {
 export class RequestTakenOverError extends Error {
   constructor(id: number) {
     super(`request ${id} was taken over by another process`);
-    this.name = 'RequestTakenOver';
+    this.name = 'RequestTakenOverError';
   }
 }

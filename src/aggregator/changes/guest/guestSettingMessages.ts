@@ -43,7 +43,7 @@ export const guestSettingMessages = defineMessages('guestSetting', {
   hiddenUserData: 'user data (hidden)',
 
   dnsServerByName:
-    '{server} is a hostname, which the guest cannot resolve without a DNS server. Use its IP address.',
+    '{server} is a host name, which the guest cannot resolve without a DNS server. Use its IP address.',
   invalidDnsServer: '{server} is not a valid DNS server address. Use an IP address such as 10.0.0.53.',
   incompletePublicKey: 'Public key {position} is incomplete. Copy the whole line from its .pub file.',
   invalidIpConfigPart: '{text} is not a valid IP setting. Start it with ip=, gw=, ip6= or gw6=.',

@@ -11,10 +11,10 @@ export function isPublicKey(line: string): boolean {
   let at = 0;
   while (at < blob.length) {
     if (at + 4 > blob.length) return false;
-    const result = at + 4 + blob.readUInt32BE(at);
-    if (result > blob.length) return false;
-    parts.push(blob.subarray(at + 4, result));
-    at = result;
+    const end = at + 4 + blob.readUInt32BE(at);
+    if (end > blob.length) return false;
+    parts.push(blob.subarray(at + 4, end));
+    at = end;
   }
   return parts.length > 1 && parts[0]?.toString('latin1') === type;
 }

@@ -17,6 +17,6 @@ export function resizeCalls(
     path: `${guestPath(node, kind, vmid)}/resize`,
     // Fractional sizes are sent in MiB.
     params: { disk, size: Number.isInteger(sizeGib) ? `${sizeGib}G` : `${Math.ceil(sizeGib * 1024)}M` },
-    standing: { [disk]: config[disk] ?? '' },
+    existingConfig: { [disk]: config[disk] ?? '' },
   }));
 }

@@ -37,7 +37,7 @@ const multiline = new Set(['description', 'ssh-public-keys']);
 export class ForbiddenChangeError extends Error {
   constructor(callType: string) {
     super(guestSettingMessages.forbiddenCall({ call: callType }));
-    this.name = 'ForbiddenChange';
+    this.name = 'ForbiddenChangeError';
   }
 }
 

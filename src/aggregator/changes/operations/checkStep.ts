@@ -156,7 +156,7 @@ async function sharedBlocker(
   const needs = requiredPrivileges(name, subject, options).map(({ privileges, path }) => ({
     privileges,
     paths: [path] as const,
-    what: preflightMessages.forOperation(),
+    purpose: preflightMessages.forOperation(),
   }));
   const [missingPrivilege = null] = await missingPrivilegeFindings(needs, probe);
   return missingPrivilege;

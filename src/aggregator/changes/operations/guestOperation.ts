@@ -58,28 +58,24 @@ export function lockRecoveryHint({ lock }: GuestOperationDeclaration, guest: Gue
 
 /** Returns why an operation does not apply to a guest's type or state, or `null` when it does. */
 export function applicabilityBlocker(
-  {
-    containerRejection: notForContainers,
-    supportsTemplates: isForTemplates,
-    allowedStates: from,
-    excludedStates: notFrom,
-  }: GuestOperationDeclaration,
+  { containerRejection, supportsTemplates, allowedStates, excludedStates }: GuestOperationDeclaration,
   guest: GuestSubject,
 ): StepBlocker | null {
   const { kind, vmid, isTemplate, status } = guest;
-  if (kind === 'lxc' && notForContainers !== undefined)
-    return { code: 'not_for_containers', message: notForContainers };
-  if (isTemplate && isForTemplates !== true)
+  if (kind === 'lxc' && containerRejection !== undefined)
+    return { code: 'not_for_containers', message: containerRejection };
+  if (isTemplate && supportsTemplates !== true)
     return { code: 'guest_is_template', message: guestStepMessages.isTemplate({ vmid }) };
   const isAllowed =
-    status === null || ((from?.includes(status) ?? true) && !(notFrom?.includes(status) ?? false));
+    status === null ||
+    ((allowedStates?.includes(status) ?? true) && !(excludedStates?.includes(status) ?? false));
   return isAllowed
     ? null
     : { code: 'guest_state', message: guestStepMessages.wrongState({ vmid, status: String(status) }) };
 }
 
 function callFor<Declared, Parameter extends string>(
-  { method, isDelete: isRemoval, path, buildParams: own }: GuestCall<Declared, Parameter>,
+  { method, isDelete, path, buildParams }: GuestCall<Declared, Parameter>,
   guest: GuestSubject,
   options: OptionsOf<Declared>,
   extraParams: CallParams<Parameter> | undefined,
@@ -90,10 +86,10 @@ function callFor<Declared, Parameter extends string>(
     .replace('{guest}', guestPath(node, kind, vmid))
     .replace('{node}', `/nodes/${encodeURIComponent(node)}`)
     .replace(/\{(\w+)\}/g, (_part, name: string) => encodeURIComponent(String(given[name])));
-  if (isRemoval === true) return { deletePath: filled };
+  if (isDelete === true) return { deletePath: filled };
   return {
     path: filled,
-    params: { ...own?.(options, guest), ...extraParams },
+    params: { ...buildParams?.(options, guest), ...extraParams },
     ...(method === undefined ? {} : { method }),
   };
 }

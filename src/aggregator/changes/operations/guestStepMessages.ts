@@ -20,7 +20,7 @@ export const guestStepMessages = defineMessages('guestStep', {
   stopBackupUnderHa:
     'Proxmox cannot stop guest {vmid} for a backup, because HA keeps it running. Use snapshot mode, or shut the guest down first.',
 
-  cloneCanceled: 'Check the storages for disks left by the unfinished clone.',
+  cloneCanceled: 'Check storage for disks left behind by the unfinished clone.',
   linkedCloneNeedsTemplate: 'Linked clones require a template, and guest {vmid} is not one.',
   cloneOfRunningContainer:
     'CT {vmid} is running, and Proxmox cannot clone a running container. Shut it down first.',
@@ -49,7 +49,7 @@ export const guestStepMessages = defineMessages('guestStep', {
   snapshotNameReserved: 'Proxmox reserves the snapshot name {name}. Choose another name.',
   containerSnapshotMemory: 'Container snapshots cannot include RAM.',
   snapshotExists: 'Guest {vmid} already has a snapshot named {name}. Choose another name.',
-  snapshotsUnsupported: 'The storage of guest {vmid} does not support snapshots. Create a backup instead.',
+  snapshotsUnsupported: 'The storage used by guest {vmid} does not support snapshots. Create a backup instead.',
   noSnapshots: 'The guest has no snapshots.',
   snapshotTimeUnknown: 'time unknown',
   snapshotAge: '{age} ago',

@@ -27,7 +27,7 @@ export class NodeOfflineError extends Error {
 
   constructor(node: string) {
     super(`node ${node} is offline`);
-    this.name = 'NodeOffline';
+    this.name = 'NodeOfflineError';
     this.node = node;
   }
 }

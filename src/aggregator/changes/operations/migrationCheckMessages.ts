@@ -11,7 +11,7 @@ export const migrationCheckMessages = defineMessages('migrationCheck', {
   mappedDevices:
     'Guest {vmid} cannot be live-migrated because of the mapped device in {devices}. Shut it down first.',
   localImages: 'Guest {vmid} has a local ISO image in {drives}. Eject it first.',
-  canceled: 'A partial copy of the local disks may remain on the target node. Check its storages.',
+  canceled: 'A partial copy of the local disks may remain on the target node. Check its storage.',
   startFailedOnTarget: 'HA could not start the guest on {node}.',
   leftStopped: 'It was running before. Fix the cause, then start it.',
 
@@ -24,8 +24,8 @@ export const migrationCheckMessages = defineMessages('migrationCheck', {
   targetLacksMappedDevice: 'has no mapped device for {names}',
   targetLacksBridge: 'has no bridge {names}',
   targetLacksBridgeForPartner: 'has no bridge {names} for guest {vmid}, which HA would also migrate',
-  targetHasConflictingResource: 'hosts {sids}, which an HA rule keeps separate from this guest',
-  targetPlannedForConflictingGuest: 'is the target of a guest that an HA rule keeps separate from this one',
+  targetHasConflictingResource: 'hosts {sids}, which an HA rule keeps apart from this guest',
+  targetPlannedForConflictingGuest: 'will receive a guest that an HA rule keeps apart from this one',
   targetViolatesNodeAffinity: "is not allowed by the guest's HA node affinity rule",
   targetNotAllowed: 'is not allowed by {source}, so HA would move the guest back',
   targetHasLowerPriority: 'has a lower priority than {node} in {source}, so HA would move the guest back',
@@ -35,7 +35,7 @@ export const migrationCheckMessages = defineMessages('migrationCheck', {
   copiesDisks: 'local disks will be copied',
   memoryUnknown: 'free memory unknown',
   memoryShort: '{size} short of memory',
-  memoryFree: '{size} of memory free afterward',
+  memoryFree: '{size} of memory left',
 
   drainNodeOffline: 'Node {node} is offline, so its guests cannot be migrated. Check its power and network.',
   targetsNotReported: 'Proxmox did not report the possible targets.',

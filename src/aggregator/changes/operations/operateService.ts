@@ -39,7 +39,7 @@ import { VmidAllocator } from './vmidAllocator.ts';
 /** The service behind the `/operate` routes. */
 
 export interface OperateServiceOptions {
-  readonly isRunning: RunEngine;
+  readonly runs: RunEngine;
   readonly store: IntentStore;
   readonly findActorByKey: ActorLookup;
   readonly approvalBlocker: DeletionService['approvalBlocker'];
@@ -80,7 +80,7 @@ export class OperateService {
    * for another request, and 422 for invalid options.
    */
   async start(cluster: IntentCluster, actor: IntentActor, command: OperateCommand): Promise<RunWithItems> {
-    const { isRunning, settings } = this.#options;
+    const { runs, settings } = this.#options;
     const { runUuid, concurrency, drainNode = null } = command;
     requireOneOf(
       actor,
@@ -90,13 +90,13 @@ export class OperateService {
       .update(JSON.stringify(['operate', cluster.key, actor.actor, concurrency, command.steps]))
       .update(drainNode ?? '')
       .digest('hex');
-    const before = await isRunning.findExisting(runUuid, requestHash);
+    const before = await runs.findExisting(runUuid, requestHash);
     if (before !== null) return before;
     requireWrites(await settings(), cluster);
     const steps = command.steps.map(parseStep);
     // A single operation is not sent minutes later, when its user may no longer expect it.
     const canContinue = steps.length > 1 || drainNode !== null;
-    return isRunning.begin(
+    return runs.begin(
       {
         uuid: runUuid,
         cluster,

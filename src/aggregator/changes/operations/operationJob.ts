@@ -45,17 +45,17 @@ const idempotentSearchMs = 30_000;
 const lostRacePattern = /^can't lock file|\bis locked \(|^(?:CT|VM) \d+ (?:already|not) running$/;
 
 /** Verifies an operation by the state of its subject. A task's `OK` is not enough: HA, for one, only queues the request. */
-export class OperationJob<Of extends Subject, Options> implements TaskJob<ChangeResult> {
+export class OperationJob<Target extends Subject, Options> implements TaskJob<ChangeResult> {
   readonly task: TaskQuery | null;
   readonly timeoutMs: number | undefined;
   readonly searchMs: number | undefined;
   readonly stopTask?: (upid: string) => Promise<unknown>;
-  readonly #options: OperationJobOptions<Of, Options>;
-  #firstReached: Of | null = null;
+  readonly #options: OperationJobOptions<Target, Options>;
+  #firstReached: Target | null = null;
   #lastTaskSeenMs: number | null = null;
   #wasOverruled = false;
 
-  constructor(jobOptions: OperationJobOptions<Of, Options>) {
+  constructor(jobOptions: OperationJobOptions<Target, Options>) {
     this.#options = jobOptions;
     const { operation, subject, context } = jobOptions;
     const { node, vmid } = subject;
@@ -172,7 +172,7 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
     );
   }
 
-  #read(): Promise<Of | null> {
+  #read(): Promise<Target | null> {
     const { operation, subject, context } = this.#options;
     return operation.subjectKind.read(context.cluster.api, subject);
   }
@@ -199,7 +199,7 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
   }
 
   /** Reports the progress of the task that does the work. Without such a task, the wait is bounded. */
-  async #isProgressing({ node, vmid }: Of, { taskTypes: types }: Progress): Promise<boolean> {
+  async #isProgressing({ node, vmid }: Target, { taskTypes: types }: Progress): Promise<boolean> {
     const { clock, context } = this.#options;
     const { api } = context.cluster;
     const [task] =

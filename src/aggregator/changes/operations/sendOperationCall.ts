@@ -15,12 +15,8 @@ export type OperationCall =
 type AllowedCall = readonly [path: RegExp, parameters: readonly string[]];
 
 /** Returns the calls that a guest operation declares. DELETE requests are checked by {@link sendDelete}. */
-function guestCalls({
-  isDelete: isRemoval,
-  path,
-  parameters = [],
-}: GuestOperationDeclaration['call']): AllowedCall[] {
-  if (isRemoval === true) return [];
+function guestCalls({ isDelete, path, parameters = [] }: GuestOperationDeclaration['call']): AllowedCall[] {
+  if (isDelete === true) return [];
   return (typeof path === 'string' ? [path] : Object.values(path)).map((candidate) => [
     new RegExp(
       `^${candidate.replace('{guest}', '/nodes/[^/]+/(?:qemu|lxc)/\\d+').replace('{node}', '/nodes/[^/]+')}$`,

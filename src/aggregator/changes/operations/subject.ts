@@ -34,7 +34,7 @@ export interface SubjectKind<Target extends Subject> {
   label(name: SubjectName): string | null;
   /**
    * Reads the subject; `null` when it does not exist. Rejects with `HttpFailure` when it cannot be read, and with
-   * `NodeOffline` when reading it would need a node that `isOffline`.
+   * `NodeOfflineError` when reading it would need a node that `isOffline`.
    */
   read(
     api: ClusterApi,

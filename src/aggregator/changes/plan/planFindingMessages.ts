@@ -6,7 +6,7 @@ export const planFindingMessages = defineMessages('planFinding', {
   quorumUnknown: '{cluster} did not report whether it has quorum. Try again later.',
   duplicateVmid: 'Change {position} of this plan also targets VMID {vmid}. Remove one of them.',
   dependencyUnreadable:
-    'Some data that this change depends on could not be read: {error}. Try again when Proxmox responds.',
+    'Data required for this change could not be read: {error}. Try again when Proxmox responds.',
   noChange: 'The guest already has the desired configuration.',
   permitted: 'Ready to apply.',
   summary: '{create} to create, {update} to update, {remove} to delete after approval',
@@ -52,7 +52,7 @@ export const planFindingMessages = defineMessages('planFinding', {
   cloudInitForContainer:
     'Containers use only the SSH keys from cloud_init. The other settings have no effect.',
   plainTextUserDataPassword:
-    'The user data contains a plain-text password ({paths}). Use a hash or a public key instead.',
+    'The user data contains a plaintext password ({paths}). Use a hash or a public key instead.',
   plainTextRootPassword: 'The root password is sent in plain text. Use a public key instead.',
   userDataNeedsSnippet:
     'Proxmox accepts user data only as a snippet file. Upload it to a snippets storage and specify user=STORAGE:snippets/FILE.',
@@ -61,7 +61,7 @@ export const planFindingMessages = defineMessages('planFinding', {
     'The cloud-init settings have no effect without a cloud-init drive. Add an entry under disks with the key ide0 and the value "STORAGE:cloudinit".',
   snippetUnreadable: 'Cannot check whether {volume} exists on {node}: {error}.',
   snippetsHidden:
-    'Cannot check whether {volume} exists on {node}. The API token sees no snippets on {storage} and may lack Datastore.Allocate.',
+    'Cannot check whether {volume} exists on {node}. The API token cannot see any snippets on {storage} and may lack Datastore.Allocate.',
   snippetInvalid:
     'The user data is not a valid snippet reference. Use user=STORAGE:snippets/FILE, and specify each part only once.',
   snippetMissing: '{volume} does not exist on {node}. The guest will not start without it.',
@@ -87,7 +87,7 @@ export const planFindingMessages = defineMessages('planFinding', {
     '{size} GiB exceeds the {free} GiB free on {storage} ({node}). The disk will be created, but the guest will stop if the storage fills up.',
   storageFull: 'Storage {storage} has {free} GiB free on {node}, but this plan needs {needed} GiB.',
   fileMissing: '{volume} does not exist on {node}.',
-  filesUnreadable: 'Cannot list the files of {storage} on {node}: {error}.',
+  filesUnreadable: 'Cannot list the contents of {storage} on {node}: {error}.',
 
   vmidTaken: 'VMID {vmid} is used by {name} on {node}. Choose another VMID, or change this to an update.',
   unnamedGuest: 'an unnamed guest',
@@ -118,7 +118,7 @@ export const planFindingMessages = defineMessages('planFinding', {
   diskFromTemplate:
     '{disk} is inherited from the template and can only be resized with size_gib. Use another key for a new disk.',
 
-  guestMissing: 'Guest {vmid} was not found. It may have been deleted, or the API token may not see it.',
+  guestMissing: 'Guest {vmid} was not found. It may have been deleted, or it may not be visible to the API token.',
   wrongNode: 'Guest {vmid} is on {actual}, not {node}. Correct or remove the node.',
   guestUnreadable: 'Cannot read guest {vmid}: {error}.',
   configUnreadable: 'Cannot read the configuration of guest {vmid}: {error}.',
@@ -129,7 +129,7 @@ export const planFindingMessages = defineMessages('planFinding', {
   templateDiskFixed: 'The disks of a template cannot be resized. Resize the disks of its clones instead.',
   requiresStop:
     '{keys} can only be changed while the guest is stopped, but it is {status}. Shut it down, then create a new plan.',
-  alreadyPending: '{keys} {count:is|are} already saved and will take effect at the next start of the guest.',
+  alreadyPending: '{keys} {count:is|are} already saved and will take effect the next time the guest starts.',
   haMembershipUnknown: 'Proxmox did not report whether the guest is managed by HA.',
   pendingValue: '{current} ({pending} after the next start)',
   guest: 'Guest {vmid}',

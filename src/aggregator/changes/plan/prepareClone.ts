@@ -210,9 +210,9 @@ export async function prepareClone(
       findings.push(
         blocked('disk_from_template', planFindingMessages.diskFromTemplate({ disk: disk.key }), 'disks'),
       );
-    const { findings: diskProblems, newSizeGib: growsToGib } = planDiskChange(disk, live);
+    const { findings: diskProblems, newSizeGib } = planDiskChange(disk, live);
     findings.push(...diskProblems);
-    if (growsToGib !== null) resized.set(disk.key, growsToGib);
+    if (newSizeGib !== null) resized.set(disk.key, newSizeGib);
   }
   const mergedConfig = { ...config.values, ...after };
   findings.push(

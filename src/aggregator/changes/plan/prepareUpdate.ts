@@ -188,7 +188,7 @@ export async function prepareUpdate(
               method: 'PUT' as const,
               path: `${guestPath(node, kind, payload.vmid)}/config`,
               params: { ...params, ...digest },
-              ...(replacedNics.length === 0 ? {} : { standing: Object.fromEntries(replacedNics) }),
+              ...(replacedNics.length === 0 ? {} : { existingConfig: Object.fromEntries(replacedNics) }),
               ...(cleared.length === 0 ? {} : { cleared }),
             },
           ]),

@@ -12,7 +12,7 @@ import { runEngineMessages } from './runEngineMessages.ts';
 
 /** Executes run items under an audit log entry. */
 
-export interface AuditedItemOptions extends Pick<RunControl, 'patiently' | 'save'> {
+export interface AuditedItemOptions extends Pick<RunControl, 'withStoreRetry' | 'save'> {
   readonly journal: AuditJournal;
   readonly actor: IntentActor;
   readonly cluster: IntentCluster;

@@ -18,5 +18,5 @@ export const runEngineMessages = defineMessages('runEngine', {
   takenOver: 'The run was recovered after an interruption.',
   internalError:
     'An internal error occurred in the aggregator. Check the guest and its tasks before you try again.',
-  auditEntryIncomplete: 'The result could not be written to the audit log.',
+  auditEntryIncomplete: 'The result could not be written to the audit journal.',
 });

@@ -22,11 +22,11 @@ export interface RunControl {
   readonly isCancelled: () => Promise<boolean>;
   /** Whether this process is shutting down. */
   readonly isStopped: () => boolean;
-  /** Renews the lease of the run; rejects with `RunLost` when another process took it over. */
+  /** Renews the lease of the run; rejects with `RunOwnershipLostError` when another process took it over. */
   readonly assertOwnership: () => Promise<void>;
 }
 
-/** Executes one item and returns it finished. Rejects only with `RunLost`, `RunInterrupted` or an internal error. */
+/** Executes one item and returns it finished. Rejects only with `RunOwnershipLostError`, `RunInterruptedError` or an internal error. */
 export type ItemExecutor = (item: RunItemRecord, control: RunControl) => Promise<RunItemRecord>;
 
 /** How the items of one run are executed. */
@@ -89,7 +89,7 @@ export class RunWorker {
     };
   }
 
-  /** Resolves when the run has ended. Rejects with `RunLost` and `RunInterrupted`, but only once no item is in progress here. */
+  /** Resolves when the run has ended. Rejects with `RunOwnershipLostError` and `RunInterruptedError`, but only once no item is in progress here. */
   async run(): Promise<void> {
     const lease = keepLease(this.#run, { ...this.#options, runs: this.#options.store.runs });
     try {

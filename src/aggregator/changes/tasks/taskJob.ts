@@ -64,7 +64,7 @@ export interface TaskJob<Result extends object> {
 /** The cluster of a job, and the callbacks that record its progress. */
 export interface TaskContext {
   readonly cluster: IntentCluster;
-  /** Whether this process is shutting down. The runner then rejects with `RunInterrupted`, and the task continues in Proxmox. */
+  /** Whether this process is shutting down. The runner then rejects with `RunInterruptedError`, and the task continues in Proxmox. */
   readonly isStopped: () => boolean;
   /** Whether a user canceled the run. */
   readonly isCancelled?: () => Promise<boolean>;

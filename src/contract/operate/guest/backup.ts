@@ -13,19 +13,19 @@ export const backup = declareGuestOperation({
   options: {
     storage: {
       type: 'text',
-      means: guestOperationMessages.backupStorageOption(),
+      description: guestOperationMessages.backupStorageOption(),
       isListed: true,
       autoSelectsOnlyChoice: true,
     },
     mode: {
       type: 'word',
-      of: ['snapshot', 'suspend', 'stop'],
-      means: guestOperationMessages.backupModeOption(),
+      values: ['snapshot', 'suspend', 'stop'],
+      description: guestOperationMessages.backupModeOption(),
       isOptional: true,
     },
     protected: {
       type: 'flag',
-      means: guestOperationMessages.backupProtectedOption(),
+      description: guestOperationMessages.backupProtectedOption(),
       isOptional: true,
     },
   },

@@ -13,15 +13,15 @@ export const clone = declareGuestOperation({
   options: {
     name: {
       type: 'text',
-      means: guestOperationMessages.cloneNameOption(),
-      fault: (name) =>
+      description: guestOperationMessages.cloneNameOption(),
+      validate: (name) =>
         /^(?=.{1,253}$)[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?$/.test(name)
           ? null
           : guestOperationMessages.invalidCloneName(),
     },
     linked: {
       type: 'flag',
-      means: guestOperationMessages.cloneLinkedOption(),
+      description: guestOperationMessages.cloneLinkedOption(),
       isOptional: true,
     },
   },

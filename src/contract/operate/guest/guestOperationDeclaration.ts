@@ -42,7 +42,7 @@ export interface GuestCall<Declared, Parameter extends string> {
  * `aggregator/changes/operations`.
  */
 export interface GuestOperationDeclaration<
-  Takes extends OptionDeclarations = OptionDeclarations,
+  Declared extends OptionDeclarations = OptionDeclarations,
   Parameter extends string = string,
 > {
   /** Title of the command and button, such as "Shut Down". */
@@ -56,9 +56,9 @@ export interface GuestOperationDeclaration<
   /** Whether the guest page has a button for the operation. */
   readonly hasButton?: true;
 
-  readonly options: Takes;
+  readonly options: Declared;
   /** Returns the initial values of the form. */
-  defaultOptions?(guest: { readonly name: string | null }, now: Date): Partial<OptionsOf<Takes>>;
+  defaultOptions?(guest: { readonly name: string | null }, now: Date): Partial<OptionsOf<Declared>>;
   /** Why the operation cannot apply to several guests. If set, the user picks one guest from the selection. */
   readonly singleGuestReason?: string;
 
@@ -89,11 +89,11 @@ export interface GuestOperationDeclaration<
   /** Warning about the impact on the guest's users; `null` when there is none, in which case no confirmation is shown. */
   readonly warning: string | null;
   /** Returns the success message, such as "Started." */
-  successMessage(options: OptionsOf<Takes>): string;
+  successMessage(options: OptionsOf<Declared>): string;
   /** Returns the message for a guest that is already in the desired state. Defaults to naming that state. */
-  noOpMessage?(options: OptionsOf<Takes>): string;
+  noOpMessage?(options: OptionsOf<Declared>): string;
 
-  readonly call: GuestCall<Takes, Parameter>;
+  readonly call: GuestCall<Declared, Parameter>;
   /** Whether the task can safely be canceled. */
   readonly isCancellable?: true;
   /** The lock that Proxmox sets during the operation and leaves behind if it is interrupted. */

@@ -12,15 +12,15 @@ export const moveDisk = declareGuestOperation({
   options: {
     disk: {
       type: 'text',
-      means: guestOperationMessages.diskOption(),
+      description: guestOperationMessages.diskOption(),
       isListed: true,
       autoSelectsOnlyChoice: true,
-      fault: (key) => (/^[a-z]{2,10}\d{0,3}$/.test(key) ? null : guestOperationMessages.invalidDiskName()),
+      validate: (key) => (/^[a-z]{2,10}\d{0,3}$/.test(key) ? null : guestOperationMessages.invalidDiskName()),
     },
-    storage: { type: 'text', means: guestOperationMessages.diskStorageOption(), isListed: true },
+    storage: { type: 'text', description: guestOperationMessages.diskStorageOption(), isListed: true },
     keep_original: {
       type: 'flag',
-      means: guestOperationMessages.keepOriginalOption(),
+      description: guestOperationMessages.keepOriginalOption(),
       isOptional: true,
     },
   },

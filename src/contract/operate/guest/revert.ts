@@ -14,8 +14,8 @@ export const revert = declareGuestOperation({
   options: {
     settings: {
       type: 'texts',
-      means: guestOperationMessages.revertSettingsOption(),
-      fault: (key) =>
+      description: guestOperationMessages.revertSettingsOption(),
+      validate: (key) =>
         /^[a-z][a-z0-9_-]{1,39}$/.test(key) ? null : guestOperationMessages.invalidSettingName(),
     },
   },

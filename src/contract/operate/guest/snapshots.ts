@@ -25,17 +25,17 @@ export const snapshot = declareGuestOperation({
   options: {
     name: {
       ...snapshotName,
-      means: guestOperationMessages.newSnapshotNameOption(),
+      description: guestOperationMessages.newSnapshotNameOption(),
     },
     description: {
       type: 'text',
-      means: guestOperationMessages.snapshotDescriptionOption(),
+      description: guestOperationMessages.snapshotDescriptionOption(),
       isOptional: true,
-      fault: (text) => (text.length > 1_000 ? guestOperationMessages.snapshotDescriptionLength() : null),
+      validate: (text) => (text.length > 1_000 ? guestOperationMessages.snapshotDescriptionLength() : null),
     },
     with_memory: {
       type: 'flag',
-      means: guestOperationMessages.snapshotMemoryOption(),
+      description: guestOperationMessages.snapshotMemoryOption(),
       isOptional: true,
     },
   },

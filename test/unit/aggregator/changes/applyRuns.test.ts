@@ -141,7 +141,7 @@ describe('an apply run', () => {
 
   it('makes no further changes once its key is revoked or loses the permission', async () => {
     const responses = [mira, actorNamed('mira', ['view', 'intent_create_vm']), null];
-    const holder = { ...mira, renewed: async () => responses.shift() ?? null };
+    const holder = { ...mira, refresh: async () => responses.shift() ?? null };
     const update = (vmid: number): IntentDiff => ({
       op: 'update',
       kind: 'qemu',

@@ -13,7 +13,7 @@ import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
 const upid = 'UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:';
 const target = { vmid: 105, node: 'pve1', kind: 'qemu' } as const;
-const wish = { ...target, reason: 'decommissioned', runUuid: null };
+const newRequest = { ...target, reason: 'decommissioned', runUuid: null };
 const dayMs = 24 * 3600_000;
 
 describe('deletion requests', () => {
@@ -83,12 +83,12 @@ describe('deletion requests', () => {
       ...values,
     });
   const approved = async (): Promise<void> => {
-    await service.deletions.request(cluster, mira, wish);
+    await service.deletions.request(cluster, mira, newRequest);
     await service.deletions.approve(1, tom, target);
   };
 
   it('destroy the guest after a second person approves and executes them', async () => {
-    const request = await service.deletions.request(cluster, mira, wish);
+    const request = await service.deletions.request(cluster, mira, newRequest);
     assert.deepEqual([request.state, request.requested_by, request.tagged], ['pending', 'mira', 1]);
     assert.equal(
       (cluster.responses.get('/nodes/pve1/qemu/105/config') as { tags: string }).tags,
@@ -125,7 +125,7 @@ describe('deletion requests', () => {
     const both = ['view', 'intent_delete_vm', 'authorize_deletion_request'];
 
     it('cannot be approved by the requester, whatever their permissions', async () => {
-      await service.deletions.request(cluster, actorNamed('mira', both), wish);
+      await service.deletions.request(cluster, actorNamed('mira', both), newRequest);
       await rejected(
         service.deletions.approve(1, actorNamed('mira', both), target),
         403,
@@ -141,7 +141,7 @@ describe('deletion requests', () => {
     });
 
     it('cannot be approved with another key or spelling of the same person', async () => {
-      await service.deletions.request(cluster, actorNamed('mira', both), wish);
+      await service.deletions.request(cluster, actorNamed('mira', both), newRequest);
       await rejected(
         service.deletions.approve(1, { ...actorNamed('Mira ', both), keyId: 'other' }, target),
         403,
@@ -150,7 +150,7 @@ describe('deletion requests', () => {
     });
 
     it('cannot be approved with a key that the requester created or rotated', async () => {
-      await service.deletions.request(cluster, mira, wish);
+      await service.deletions.request(cluster, mira, newRequest);
       for (const issuer of ['mira', 'MIRA ', 'mira\uFE0F', 'm\u3164ira', 'm\u0131ra'])
         await rejected(
           service.deletions.approve(1, { ...tom, keyIssuer: issuer, keyIssuers: [issuer] }, target),
@@ -178,7 +178,7 @@ describe('deletion requests', () => {
     });
 
     it('treat lookalike names as the same person', async () => {
-      await service.deletions.request(cluster, mira, wish);
+      await service.deletions.request(cluster, mira, newRequest);
       for (const name of ['mira\uFE0F', '\u3164mira', 'm\u0131ra', 'mir\u0061\u0301', '\u200bMira'])
         await rejected(
           service.deletions.approve(1, actorNamed(name, both), target),
@@ -189,7 +189,7 @@ describe('deletion requests', () => {
 
     it('can be self-approved when the administrator allows it', async () => {
       settings = settingsWith({ selfApprovalAllowed: true });
-      await service.deletions.request(cluster, actorNamed('mira', both), wish);
+      await service.deletions.request(cluster, actorNamed('mira', both), newRequest);
       assert.equal((await service.deletions.approve(1, actorNamed('mira', both), target)).state, 'approved');
       settings = settingsWith();
       await rejected(service.executor.execute(1, tom, target), 403, 'self_approval_not_allowed');
@@ -197,13 +197,13 @@ describe('deletion requests', () => {
     });
 
     it('need a separate permission for approval', async () => {
-      await service.deletions.request(cluster, mira, wish);
+      await service.deletions.request(cluster, mira, newRequest);
       await rejected(
         service.deletions.approve(1, actorNamed('ann', ['view', 'intent_delete_vm']), target),
         403,
         'permission_missing',
       );
-      await rejected(service.deletions.request(cluster, tom, wish), 403, 'permission_missing');
+      await rejected(service.deletions.request(cluster, tom, newRequest), 403, 'permission_missing');
     });
   });
 
@@ -266,11 +266,11 @@ describe('deletion requests', () => {
 
   it('require write access at every step that changes Proxmox', async () => {
     settings = settingsWith({ writesEnabled: false });
-    await rejected(service.deletions.request(cluster, mira, wish), 403, 'writes_disabled');
+    await rejected(service.deletions.request(cluster, mira, newRequest), 403, 'writes_disabled');
     settings = settingsWith({ allowsWrites: () => false });
-    await rejected(service.deletions.request(cluster, mira, wish), 403, 'endpoint_writes_disabled');
+    await rejected(service.deletions.request(cluster, mira, newRequest), 403, 'endpoint_writes_disabled');
     settings = settingsWith();
-    await service.deletions.request(cluster, mira, wish);
+    await service.deletions.request(cluster, mira, newRequest);
     settings = settingsWith({ writesEnabled: false });
     await rejected(service.deletions.approve(1, tom, target), 403, 'writes_disabled');
     settings = settingsWith();
@@ -290,7 +290,7 @@ describe('deletion requests', () => {
   });
 
   it('require the exact target to be repeated for approval and execution', async () => {
-    await service.deletions.request(cluster, mira, wish);
+    await service.deletions.request(cluster, mira, newRequest);
     for (const invalid of [{ vmid: 106 }, { node: 'pve2' }, { kind: 'lxc' as const }])
       await rejected(service.deletions.approve(1, tom, { ...target, ...invalid }), 409, 'target_mismatch');
     await service.deletions.approve(1, tom, target);
@@ -299,7 +299,7 @@ describe('deletion requests', () => {
   });
 
   it('allow only valid state transitions', async () => {
-    await service.deletions.request(cluster, mira, wish);
+    await service.deletions.request(cluster, mira, newRequest);
     await rejected(service.executor.execute(1, tom, target), 409, 'wrong_state');
     await service.deletions.approve(1, tom, target);
     assert.equal(
@@ -324,13 +324,13 @@ describe('deletion requests', () => {
 
   it('are not created for a protected guest', async () => {
     configure({ protection: 1 });
-    await rejected(service.deletions.request(cluster, mira, wish), 409, 'guest_protected');
+    await rejected(service.deletions.request(cluster, mira, newRequest), 409, 'guest_protected');
   });
 
   it('are limited to one open request per guest', async () => {
-    await service.deletions.request(cluster, mira, wish);
+    await service.deletions.request(cluster, mira, newRequest);
     const rejection = await rejected(
-      service.deletions.request(cluster, mira, wish),
+      service.deletions.request(cluster, mira, newRequest),
       409,
       'already_requested',
     );
@@ -338,7 +338,7 @@ describe('deletion requests', () => {
   });
 
   it('remove only their own tag when they are rejected', async () => {
-    await service.deletions.request(cluster, mira, wish);
+    await service.deletions.request(cluster, mira, newRequest);
     const rejected = await service.deletions.reject(1, tom, 'still needed');
     assert.deepEqual(
       [rejected.state, rejected.reject_reason, rejected.tagged],
@@ -348,12 +348,12 @@ describe('deletion requests', () => {
   });
 
   it('can be withdrawn by the requester', async () => {
-    await service.deletions.request(cluster, mira, wish);
+    await service.deletions.request(cluster, mira, newRequest);
     assert.equal((await service.deletions.reject(1, mira, 'my mistake')).state, 'rejected');
   });
 
   it('expire with the reason TTL', async () => {
-    await service.deletions.request(cluster, mira, wish);
+    await service.deletions.request(cluster, mira, newRequest);
     await clock.advance(7 * dayMs - 1);
     await service.cleanup.runOnce();
     assert.equal(await stateOf(), 'pending');
@@ -366,7 +366,7 @@ describe('deletion requests', () => {
   });
 
   it("do not expire by the aggregator's clock alone", async () => {
-    await service.deletions.request(cluster, mira, wish);
+    await service.deletions.request(cluster, mira, newRequest);
     const correctClock = clock;
     // The aggregator starts with a clock that is 40 days ahead.
     clock = new FakeClock(correctClock.now() + 40 * dayMs);
@@ -383,7 +383,7 @@ describe('deletion requests', () => {
   });
 
   it('also expire when they are approved but not executed', async () => {
-    await service.deletions.request(cluster, mira, wish);
+    await service.deletions.request(cluster, mira, newRequest);
     await clock.advance(6 * dayMs);
     await service.deletions.approve(1, tom, target);
     await clock.advance(7 * dayMs - 1);
@@ -409,7 +409,7 @@ describe('deletion requests', () => {
 
   it('remain valid and report it when the guest cannot be tagged', async () => {
     cluster.onWrite = () => Promise.reject(new HttpFailure('forbidden', 'pve1', 'Permission check failed'));
-    assert.equal((await service.deletions.request(cluster, mira, wish)).tagged, 0);
+    assert.equal((await service.deletions.request(cluster, mira, newRequest)).tagged, 0);
   });
 
   describe('when compared with the live guest', () => {
@@ -470,7 +470,7 @@ describe('deletion requests', () => {
     ];
     for (const [label, change, parts] of since)
       it(`are not approved when it has ${label}`, async () => {
-        await service.deletions.request(cluster, mira, wish);
+        await service.deletions.request(cluster, mira, newRequest);
         change();
         const compared = await service.deletions.compare(1);
         assert.deepEqual([compared.live, compared.material], ['changed', true]);
@@ -482,7 +482,7 @@ describe('deletion requests', () => {
       });
 
     it('are approved when only its notes and tags differ', async () => {
-      await service.deletions.request(cluster, mira, wish);
+      await service.deletions.request(cluster, mira, newRequest);
       configure({ description: 'goes on Friday', tags: 'prod;db;proxbox-pending-deletion;friday' });
       const compared = await service.deletions.compare(1);
       assert.deepEqual([compared.live, compared.material], ['changed', false]);

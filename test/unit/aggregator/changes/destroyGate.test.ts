@@ -50,9 +50,9 @@ describe('the ability to destroy a guest', () => {
 
   it('is not among the calls that guest operations may send', () => {
     const calls = Object.values(guestOperations).map(({ call }: GuestOperationDeclaration) => {
-      const { path, parameters = [], isDelete: isRemoval } = call;
+      const { path, parameters = [], isDelete } = call;
       const paths = typeof path === 'string' ? path : Object.values(path).join(' ');
-      return [isRemoval === true ? 'removes' : '', paths, ...parameters].join(' ').trim();
+      return [isDelete === true ? 'removes' : '', paths, ...parameters].join(' ').trim();
     });
     // When you add an operation, check here that its call cannot destroy, overwrite or roll back a guest.
     assert.deepEqual(calls.sort(), [

@@ -166,7 +166,7 @@ describe('the disks of a plan', () => {
     ]) {
       const { verdict, changes, calls, message } = await planned('update', 'qemu', payload);
       assert.equal(verdict, 'permitted', `${JSON.stringify(payload)} ${message}`);
-      assert.deepEqual(calls, [{ method: 'PUT', path, params, standing: existingConfig }]);
+      assert.deepEqual(calls, [{ method: 'PUT', path, params, existingConfig }]);
       assert.match(changes[0]?.after ?? '', /size=64G/);
     }
     const { calls } = await planned('update', 'qemu', { name: 'db', disk_gb: 64 });

@@ -10,10 +10,10 @@ describe('the final check before a destroy', () => {
   let harness: DeletionHarness;
 
   /** Runs a callback between the claim and the final check. */
-  const onClaim = (happen: () => void): void => {
+  const onClaim = (callback: () => void): void => {
     const begin = harness.journal.begin.bind(harness.journal);
     harness.journal.begin = (action) => {
-      if (action.action === 'deletion_request_execute') happen();
+      if (action.action === 'deletion_request_execute') callback();
       return begin(action);
     };
   };

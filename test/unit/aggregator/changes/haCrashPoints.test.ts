@@ -42,7 +42,7 @@ describe('a process that is killed during HA operations', () => {
   const scenario = (ioCalls: number, isKilledAfter: boolean) =>
     runKilledScenario(
       createWorld(new FakeClock()),
-      { ioCalls, isKilledAfter, rounds: 10, taskPauseMs: 5_000 },
+      { ioCalls, isKilledAfter, rounds: 10, taskPollMs: 5_000 },
       (service) => service.operate.start(service.chooseCluster({ cluster: 'lab' }), mira, command),
     );
 

@@ -61,7 +61,7 @@ export function startProcess(
   owner: string,
   world: World,
   killSwitch: KillSwitch | null = null,
-  taskPauseMs = 1_000,
+  taskPollMs = 1_000,
 ): IntentService {
   const wrap = <T extends object>(inner: T): T => (killSwitch === null ? inner : killSwitch.wrap(inner));
   const store: IntentStore = {
@@ -87,7 +87,7 @@ export function startProcess(
     settings: () => Promise.resolve(settingsWith()),
     clock: world.clock,
     logger: nullLogger,
-    taskPollMs: taskPauseMs,
+    taskPollMs,
     owner,
   });
 }
@@ -97,21 +97,21 @@ interface KilledOptions {
   readonly isKilledAfter: boolean;
   /** Number of cleanup rounds that the second process runs, 15s apart. */
   readonly rounds: number;
-  readonly taskPauseMs?: number;
+  readonly taskPollMs?: number;
 }
 
 /** Starts work in a process that dies after a number of I/O calls, then lets another take over. */
 export async function runKilledScenario(
   world: World,
-  { ioCalls, isKilledAfter, rounds, taskPauseMs }: KilledOptions,
+  { ioCalls, isKilledAfter, rounds, taskPollMs }: KilledOptions,
   begin: (service: IntentService) => Promise<unknown>,
 ): Promise<{ readonly died: boolean; readonly world: World; readonly run: RunWithItems | null }> {
   const { clock, store } = world;
   const killSwitch = new KillSwitch(ioCalls, isKilledAfter);
-  void begin(startProcess('first', world, killSwitch, taskPauseMs)).catch(() => undefined);
+  void begin(startProcess('first', world, killSwitch, taskPollMs)).catch(() => undefined);
   await settle();
   await clock.advance(30_000);
-  const second = startProcess('second', world, null, taskPauseMs);
+  const second = startProcess('second', world, null, taskPollMs);
   for (let round = 0; round < rounds; round += 1) {
     await clock.advance(15_000);
     void second.cleanup.runOnce();

@@ -180,7 +180,7 @@ describe('a plan', () => {
           method: 'POST',
           path: '/nodes/pve1/qemu/9000/clone',
           params: { newid: 140, target: 'pve1', name: 'web-4', full: 1 },
-          standing: { ide2: 'local-lvm:vm-9000-cloudinit,media=cdrom' },
+          existingConfig: { ide2: 'local-lvm:vm-9000-cloudinit,media=cdrom' },
         },
         {
           method: 'PUT',

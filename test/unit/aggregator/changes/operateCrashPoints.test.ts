@@ -10,8 +10,8 @@ import { KillSwitch, runKilledScenario, startProcess, type World } from './killa
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
 const steps = [
-  { operation: 'start', vmid: 105 },
-  { operation: 'shutdown', vmid: 106 },
+  { verb: 'start', vmid: 105 },
+  { verb: 'shutdown', vmid: 106 },
 ] as const;
 const desired = { 105: 'running', 106: 'stopped' } as const;
 

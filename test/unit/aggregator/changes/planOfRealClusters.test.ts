@@ -371,7 +371,7 @@ describe('a plan', () => {
       cluster.set('/nodes/pve1/storage/local/content?content=snippets', []);
       const [change] = await plan(update({ cloud_init: { user_data: 'user=local:snippets/web.yaml' } }));
       assert.deepEqual([change?.verdict, change?.reason], ['warning', 'snippet_unknown']);
-      assert.match(change?.message ?? '', /Datastore\.Allocate/);
+      assert.match(change?.message ?? '', messagePattern(planFindingMessages.snippetsHidden));
     });
 
     it('blocks user data that is not a valid snippet reference', async () => {

@@ -28,10 +28,10 @@ describe('the result of a rollback', () => {
     const { snapshot, node } = live;
     return { ...{ kind, vmid, node, snapshot }, was_running: 1, target: { name: 's' } } as DeletionRecord;
   };
-  const observed = (sinceEndS: number): TaskSuccess => ({
+  const observed = (sinceFinishedS: number): TaskSuccess => ({
     warnings: 0,
-    sinceS: sinceEndS + 5,
-    sinceFinishedS: sinceEndS,
+    sinceS: sinceFinishedS + 5,
+    sinceFinishedS,
   });
 
   it('waits a limited time for the guest to start', async () => {

@@ -41,7 +41,7 @@ describe('a process that is killed during an apply', () => {
   const scenario = (ioCalls: number, isKilledAfter: boolean) =>
     runKilledScenario(
       createWorld(new FakeClock()),
-      { ioCalls, isKilledAfter, rounds: 4, taskPauseMs: 5_000 },
+      { ioCalls, isKilledAfter, rounds: 4, taskPollMs: 5_000 },
       (service) => service.apply.start(service.chooseCluster({ cluster: 'lab' }), mira, command),
     );
 

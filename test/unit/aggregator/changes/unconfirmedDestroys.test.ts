@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
+import { clusterProbeMessages } from '../../../../src/aggregator/changes/probe/clusterProbeMessages.ts';
 import { taskRunnerMessages } from '../../../../src/aggregator/changes/tasks/taskRunnerMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { patternSequence } from '../../../support/patternSequence.ts';
@@ -169,6 +170,6 @@ describe('a guest that the token cannot see', () => {
     harness.cluster.change(105, null);
     const comparison = await harness.service.deletions.compare(1);
     assert.equal(comparison.live, 'unknown');
-    assert.match(comparison.message ?? '', /VM\.Audit/);
+    assert.match(comparison.message ?? '', messagePattern(clusterProbeMessages.guestHidden, { vmid: 105 }));
   });
 });

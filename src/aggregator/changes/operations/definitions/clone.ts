@@ -54,7 +54,7 @@ export const clone = guestOperation(declared, {
       method: 'POST',
       path,
       params: { newid: String(newid) },
-      standing: existingConfig,
+      existingConfig,
     } as const;
     const [missingPrivilege = null] = await privilegeFindings(kind, [call], new ClusterProbe(api));
     return missingPrivilege;

@@ -26,7 +26,7 @@ const satisfyingStates: Readonly<Record<string, readonly string[]>> = {
 
 /** What all operations on an HA resource have in common: the call only edits HA's configuration or queue. */
 const resourceOperation = {
-  on: haResources,
+  subjectKind: haResources,
   taskTypes: [],
   isIdempotent: true,
   progress: ({ haState }: HaResourceSubject) => haProgress(haState),

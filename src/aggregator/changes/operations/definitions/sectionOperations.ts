@@ -68,10 +68,10 @@ export function sectionOperations<Entry extends Commented, Options extends Diges
     hasComment(entry.comment, options.comment ?? '', sent);
   const isGone = ({ entry, isSupported }: Section): boolean => isSupported && entry === null;
   const common = {
-    on: subjectKind,
+    subjectKind: subjectKind,
     taskTypes: [],
     isIdempotent: true,
-    isSo: (section: Section, options: Options, _api: unknown, sent: SentOperation | null) =>
+    isInDesiredState: (section: Section, options: Options, _api: unknown, sent: SentOperation | null) =>
       isWritten(section, options, sent),
     isRecorded: isWritten,
   };
