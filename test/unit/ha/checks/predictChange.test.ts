@@ -17,12 +17,12 @@ function outlook(
 ) {
   const snapshot = pictureWith({ rules: before });
   const input = { snapshot, staleReason: notCurrent, nowMs: builtAtMs, disarmedLimitMs: 60_000 };
-  const { moves, uncertainty: doubt, added, resolved: mended } = predictChange(input, { ...snapshot, rules });
+  const { moves, uncertainty, added, resolved } = predictChange(input, { ...snapshot, rules });
   return {
     moves: moves.map(({ resource: { sid }, to }) => `${sid} ${to}`),
-    doubt,
+    uncertainty,
     added: added.map(({ code }) => code),
-    mended: mended.map(({ code }) => code),
+    resolved: resolved.map(({ code }) => code),
   };
 }
 
@@ -30,7 +30,7 @@ describe('the prediction of an HA configuration change', () => {
   it('lists the moves and the findings after them', () => {
     assert.deepEqual(outlook([strict('db', 'pve3', 'vm:101')]), {
       moves: ['vm:101 pve3'],
-      doubt: null,
+      uncertainty: null,
       added: ['single-node-strict'],
       resolved: [],
     });
@@ -38,7 +38,7 @@ describe('the prediction of an HA configuration change', () => {
 
   it('is empty if the placement already satisfies the change', () => {
     const apart = rule('a', { affinity: 'negative', resources: ['vm:101', 'vm:102'] });
-    assert.deepEqual(outlook([apart]), { moves: [], doubt: null, added: [], resolved: [] });
+    assert.deepEqual(outlook([apart]), { moves: [], uncertainty: null, added: [], resolved: [] });
   });
 
   it('reports rules that HA would ignore', () => {
@@ -48,11 +48,11 @@ describe('the prediction of an HA configuration change', () => {
       rule('t', { affinity: 'positive', resources }),
     ];
     assert.deepEqual(outlook(rules, rules.slice(0, 1)).added, ['rule-infeasible']);
-    assert.deepEqual(outlook(rules.slice(0, 1), rules).mended, ['rule-infeasible']);
+    assert.deepEqual(outlook(rules.slice(0, 1), rules).resolved, ['rule-infeasible']);
   });
 
   it('is unknown for a cluster with stale data', () => {
-    const { moves, doubt } = outlook([strict('db', 'pve3', 'vm:101')], [], 'stale');
-    assert.deepEqual([moves, doubt], [[], predictionMessages.changeEffectUnknown()]);
+    const { moves, uncertainty } = outlook([strict('db', 'pve3', 'vm:101')], [], 'stale');
+    assert.deepEqual([moves, uncertainty], [[], predictionMessages.changeEffectUnknown()]);
   });
 });
