@@ -16,7 +16,7 @@ export interface CountdownMark {
   readonly dueText: string;
 }
 
-/** Formats the time left, such as "Fencing in 18s", or returns the mark's `due` text once the time has passed. */
+/** Formats the time left, such as "Fencing in 18s", or returns the mark's `dueText` once the time has passed. */
 export function countdownText(mark: CountdownMark, nowMs: number): string {
   const leftMs = mark.atMs - nowMs;
   if (leftMs <= 0) return mark.dueText;

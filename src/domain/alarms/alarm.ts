@@ -115,7 +115,7 @@ export function labelMessage({ code, params, label }: StateView): Message {
   return { code, params, text: label };
 }
 
-/** Creates an alarm of a cluster. Unless `about` is set, it is about the cluster as a whole. */
+/** Creates an alarm of a cluster. Unless `recordId` is set, it is about the cluster as a whole. */
 export function clusterAlarm(
   entry: ClusterEntry,
   { condition, impact = null, ...details }: AlarmDetails,

@@ -55,7 +55,7 @@ function storageCondition({ params: { percent, nodes } }: StateView): StateLabel
   return nodes === undefined ? messages.storageUnavailable : messages.storageUnavailableOn.message({ nodes });
 }
 
-/** @param unread the number of running guests whose disk locations are not known yet. */
+/** @param unknownCount the number of running guests whose disk locations are not known yet. */
 function storageImpact(
   storage: ClusterStorage,
   isImminent: boolean,

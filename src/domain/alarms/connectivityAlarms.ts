@@ -44,7 +44,7 @@ export function connectivityAlarms(input: AlarmContext): Alarm[] {
   return isFirstRead ? [] : [unreachableAlarm(input, error, false)];
 }
 
-/** @param isServers whether the connection to the server failed, rather than the server's connection to the cluster. */
+/** @param isServerFailure whether the connection to the server failed, rather than the server's connection to the cluster. */
 function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServerFailure: boolean): Alarm {
   const { entry, context, nowMs } = input;
   const { readAtMs, freshness } = context;

@@ -8,7 +8,7 @@ export const haAlarmMessages = defineMessages('haAlarm', {
   disarmingInModeWithAge: 'HA disarming for {age} ({mode} mode)',
   standby: 'HA on standby',
   disarmedExplanation:
-    'Guests keep running, but HA will not restart a guest if it crashes or its node fails.',
+    'Guests will keep running, but HA will not restart a guest if it crashes or its node fails.',
   noFailover: 'no failover for {count} {count:guest|guests}',
   masterUnresponsive: 'HA master not responding',
   masterUnresponsiveImpact: 'HA actions suspended',

@@ -18,7 +18,7 @@ export const nodeAlarmMessages = defineMessages('nodeAlarm', {
   shuttingDownFreezeExplanation:
     'The node stopped its HA guests ({names}). They will stay down until the node is back.',
   shuttingDownFailoverExplanation:
-    'The node stopped its HA guests ({names}). HA will look for other nodes about a minute after the node goes offline.',
+    'The node stopped its HA guests ({names}). HA will try to restart them on other nodes about a minute after the node goes offline.',
   frozenGuests: '{count} {count:guest|guests} ({names}) will stay down until the node is back.',
   waitForNode: 'Wait for the node to return.',
   waitForHa: 'Wait for HA to recover the guests.',

@@ -10,9 +10,9 @@ export const upkeepAlarmMessages = defineMessages('upkeepAlarm', {
   maxNotBackedUp: 'up to {count} {count:guest|guests} not backed up',
   backupEnded: 'The backup ended at {time} with "{status}".',
   backupIncomplete: 'Some data may be missing from the backup.',
-  anyGuestNotBackedUp: 'Any guest on that node may be missing a new backup.',
+  anyGuestNotBackedUp: 'Some guests on that node may not have been backed up.',
   unlistedGuest: 'The guest is not in the guest list.',
-  guestsMayLackBackup: '{count} {count:guest|guests} may be missing a new backup.',
+  guestsMayLackBackup: '{count} {count:guest|guests} may not have been backed up.',
   guestsLackBackup: '{count} {count:guest has|guests have} no new backup.',
   backupNextStep: 'Check the task log, then run the backup again.',
 
@@ -21,7 +21,7 @@ export const upkeepAlarmMessages = defineMessages('upkeepAlarm', {
   neverReplicated: 'At least one guest has never been replicated.',
   oldestReplica: 'The oldest replica is {age} old.',
   replicationRisk: "If a guest's node fails, data written since the last sync will be lost.",
-  replicationError: 'Proxmox reports: "{error}".',
+  replicationError: 'Proxmox reported: "{error}".',
   replicationNextStep: 'Fix the cause. Proxmox will retry automatically.',
 
   certificate: 'Certificate of {node}',

@@ -22,7 +22,7 @@ export class ClusterTransitions {
   /**
    * Records the conditions that are active now.
    *
-   * @param isJudged whether the data is complete, so that a missing alarm has ended. Alarms in the first complete snapshot
+   * @param isComplete whether the data is complete, so that a missing alarm has ended. Alarms in the first complete snapshot
    * existed before and cause no transition.
    */
   observe(conditions: readonly NotifiableCondition[], isComplete: boolean, nowMs: number): void {

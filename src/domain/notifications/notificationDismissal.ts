@@ -8,7 +8,7 @@ const pollMs = 1_000;
 /**
  * Resolves when a notification should be dismissed: once it no longer applies, or the user has had time to read it.
  *
- * @param isSomebodyThere returns whether the user is active in the window.
+ * @param isUserActive returns whether the user is active in the window.
  */
 export async function waitForDismissal(
   { isRelevant }: Pick<Notification, 'isRelevant'>,

@@ -233,7 +233,7 @@ export class NotificationMonitor implements Disposable {
     for (const group of byConnection.values()) this.#notify('unreachable', { model, ...group });
   }
 
-  /** @param alsoTold transitions of other kinds that the notification also covers. It applies as long as they do. */
+  /** @param covered transitions of other kinds that the notification also covers. It applies as long as they do. */
   #notify(
     transition: TransitionName,
     content: Omit<NotificationContent, 'nowMs'>,

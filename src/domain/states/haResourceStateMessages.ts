@@ -22,9 +22,9 @@ export const haResourceStateMessages = defineMessages('haResourceState', {
   stoppedExplanation: 'The guest is stopped as requested. HA will still relocate it if its node fails.',
   stoppedWithNode: 'Stopped by node shutdown',
   stoppedWithNodeFreezeExplanation:
-    'HA stopped the guest for a reboot or shutdown of its node. The guest will stay down until the node is back.',
+    'HA stopped the guest because its node is rebooting or shutting down. The guest will stay down until the node is back.',
   stoppedWithNodeFailoverExplanation:
-    'HA stopped the guest for a shutdown of its node. HA will look for another node about a minute after the node goes offline.',
+    'HA stopped the guest because its node is shutting down. HA will try to restart it on another node about a minute after the node goes offline.',
   disabled: 'Disabled',
   disabledExplanation: 'The guest is stopped, and HA will not relocate it.',
   ignored: 'Ignored by HA',

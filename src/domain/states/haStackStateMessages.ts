@@ -45,7 +45,7 @@ export const haStackStateMessages = defineMessages('haStackState', {
   disarmedIgnoreExplanation: 'HA will not fence nodes or recover guests. HA is not monitoring any guests.',
   armStateUnsupported: 'Armed status unavailable',
   armStateUnsupportedExplanation:
-    'Only HA manager 5.1.3 and later report whether HA is armed. This does not mean that HA is disarmed.',
+    'The armed status requires pve-ha-manager 5.1.3 or later. This does not mean that HA is disarmed.',
   armStateNotReported: 'The server did not report whether HA is armed.',
 
   lrmActive: 'Active',
@@ -92,5 +92,5 @@ export const haStackStateMessages = defineMessages('haStackState', {
   watchdogStandby: 'Not armed',
   watchdogStandbyExplanation: 'The node will not self-fence if it loses quorum.',
   watchdogReleasedExplanation: "The node's watchdog has been released because HA is disarmed.",
-  watchdogNotReported: 'The watchdog status was not reported. It requires HA manager 5.1.3 or later.',
+  watchdogNotReported: 'The watchdog status was not reported. It requires pve-ha-manager 5.1.3 or later.',
 });

@@ -3,18 +3,18 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** States of a node. */
 export const nodeStateMessages = defineMessages('nodeState', {
   online: 'Online',
-  onlineExplanation: 'The node is in quorum.',
+  onlineExplanation: 'The node is a member of the quorate cluster.',
   membershipNotReported: 'The server did not report whether this node is online.',
   rejoining: 'Online, rejoining HA',
   rejoiningExplanation:
-    'The node is back in quorum. HA will not start or move guests there until the HA manager has detected it.',
+    'The node has rejoined the cluster. HA will not start or move guests there until the HA manager has detected it.',
   rejoiningNextStep: 'Wait about 10s for the HA manager. If this persists, check pve-ha-crm on the master.',
   noLrmStatus: 'Online, no LRM status',
   noLrmStatusExplanation:
-    'The node is in quorum, but it is unknown whether it is running and protecting HA guests.',
+    'The node is online, but it is unknown whether it is running and protecting HA guests.',
   noStatistics: 'No statistics',
   noStatisticsExplanation:
-    'The node is in quorum, but pvestatd is not reporting. It may be stopped, or blocked by a hung storage. The status and load of its guests are stale.',
+    'The node is online, but pvestatd is not reporting. It may be stopped, or blocked by a hung storage. The status and load of its guests are stale.',
   noStatisticsNextStep: 'Check pvestatd and the storages on this node.',
   inMinority: 'Online, without quorum',
   inMinorityExplanation: 'The node is running in a partition that has no quorum.',

@@ -9,7 +9,7 @@ export const placementStateMessages = defineMessages('placementState', {
   ignored: 'Ignored by HA',
   ignoredExplanation:
     'HA cannot satisfy this rule and ignores it when placing guests. The guests keep running.',
-  proxmoxReason: 'Proxmox reports: "{reason}".',
+  proxmoxReason: 'Proxmox reported: "{reason}".',
   ignoredNextStep: 'Change or remove the rule.',
   statusUnknown: 'Status unknown',
   disabledUnknownExplanation: 'The server did not report whether this rule is disabled.',
@@ -31,7 +31,7 @@ export const placementStateMessages = defineMessages('placementState', {
   groupRestrictionUnknownExplanation:
     'The group is active, but the server did not report whether it is restricted.',
 
-  keepSeparate: 'Keep separate',
+  keepSeparate: 'Keep apart',
   keepTogether: 'Keep together',
   onlyNodes: 'Only on {nodes}',
   preferNodes: 'Prefer {nodes}',

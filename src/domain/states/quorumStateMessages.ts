@@ -32,7 +32,7 @@ export const quorumStateMessages = defineMessages('quorumState', {
   split: 'Partitioned',
   splitExplanation:
     'The nodes disagree about quorum, so the network is probably partitioned. The quorate partition is shown.',
-  splitNextStep: 'Compare what each node reports, and check the cluster network.',
+  splitNextStep: 'Compare the status reported by each node, and check the cluster network.',
   standalone: 'Standalone',
   standaloneExplanation: 'Quorum does not apply to a single node.',
   unknown: 'Quorum unknown',

@@ -27,7 +27,7 @@ export interface ErrorContext {
   readonly route?: string | undefined;
 }
 
-/** The description of an error. Every part except `who` consists of whole sentences. */
+/** The description of an error. Every part except `source` consists of whole sentences. */
 export interface ErrorText {
   /** The connection or cluster, optionally with its endpoint: "prod-api", "lab/10.0.0.11:8006". */
   readonly source: string;
@@ -46,7 +46,7 @@ interface ErrorTemplate {
   readonly cause: string | null;
   readonly nextStep: string;
   readonly actions: readonly (readonly [label: string, verb: ConnectionAction])[];
-  /** Whether `who` includes the endpoint. */
+  /** Whether `source` includes the endpoint. */
   readonly includesEndpoint?: boolean;
 }
 

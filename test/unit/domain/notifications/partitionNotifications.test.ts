@@ -56,7 +56,7 @@ describe('network partition notifications', () => {
     [['node'], ['splitView']],
     [['quorum', 'node'], []],
   ] as const) {
-    it(`report ${edges[0] ?? 'nothing'} with ${muted.join(' and ')} turned off`, async () => {
+    it(`report ${transitions[0] ?? 'nothing'} with ${muted.join(' and ')} turned off`, async () => {
       const fixture = await openSplit();
       for (const kind of muted) fixture.off.add(kind);
       fixture.split();
