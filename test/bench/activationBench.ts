@@ -6,12 +6,12 @@ import { ensureVsix } from '../../scripts/lib/vsix.ts';
 import { launchWorkbench, type Workbench } from '../e2e/support/workbench.ts';
 import type { Figure } from './figure.ts';
 
-/** How often the window is loaded; each time starts an extension host of its own. */
+/** The number of window loads. Each starts a new extension host. */
 const rounds = 5;
 
 const connections = [{ id: 'demo', name: 'Demo', kind: 'demo', enabled: true }];
 
-/** The time that the editor lists for an extension among the running ones. */
+/** Returns the activation time that the editor reports in its list of running extensions. */
 async function reportedActivationMs(workbench: Workbench, extension: RegExp): Promise<number> {
   const row = workbench.page
     .locator('.runtime-extensions-editor .extension')
@@ -20,14 +20,13 @@ async function reportedActivationMs(workbench: Workbench, extension: RegExp): Pr
     .filter({ hasText: /\d+ms/ });
   const text = (await row.first().textContent({ timeout: 45_000 })) ?? '';
   const found = /(\d+)ms/.exec(text)?.[1];
-  if (found === undefined) throw new Error(`The editor tells no activation time but "${text}".`);
+  if (found === undefined) throw new Error(`Expected an activation time, but the editor shows "${text}".`);
   return Number(found);
 }
 
 /**
- * Puts a stopwatch around the entry of the installed extension: from before its code is loaded until `activate` has
- * returned. The editor's own figure begins earlier, when it decides to start the extension, and so contains the loading
- * of every other extension that starts in the same moment and comes first.
+ * Instruments the installed extension to measure the time from loading its code until `activate` returns. The
+ * editor's own figure starts earlier and includes the loading of other extensions that start at the same time.
  */
 function timeEntry(dataDir: string, times: string): void {
   const extensions = path.join(dataDir, 'extensions');
@@ -55,7 +54,7 @@ function median(values: readonly number[]): number {
   return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN;
 }
 
-/** Time that the installed extension takes to activate in the real host, with the demo connected. */
+/** Measures the activation time of the installed extension in the real host, with the demo connected. */
 export async function measureActivation(): Promise<Figure[]> {
   const workDir = mkdtempSync(path.join(tmpdir(), 'proxbox-activation-'));
   const dataDir = path.join(workDir, 'data');
@@ -63,7 +62,7 @@ export async function measureActivation(): Promise<Figure[]> {
   await installVsix(dataDir, await ensureVsix());
   timeEntry(dataDir, times);
   const workbench = await launchWorkbench({ dataDir, settings: { 'proxbox.connections': connections } });
-  // The list has the slowest extension first and draws only the rows that fit.
+  // The list is sorted by activation time and renders only the visible rows.
   await workbench.page.setViewportSize({ width: 1280, height: 2400 });
   try {
     const listed: number[] = [];
@@ -83,14 +82,14 @@ export async function measureActivation(): Promise<Figure[]> {
         unit: 'ms',
         goal: 50,
       },
-      { name: 'the same, slowest', value: Math.max(...own), unit: 'ms' },
+      { name: '  slowest', value: Math.max(...own), unit: 'ms' },
       {
         name: 'as the editor lists it, with the extensions that load before it',
         value: median(listed),
         unit: 'ms',
       },
       {
-        name: "the same of the editor's own Git extension, for comparison",
+        name: 'the built-in Git extension, for comparison',
         value: median(builtIn),
         unit: 'ms',
       },

@@ -10,10 +10,10 @@ import type { Figure } from './figure.ts';
 
 const key = 'k'.repeat(32);
 const latencyMs = 20;
-/** Between two requests of somebody who looks now and then, milliseconds. */
+/** The pause between two requests of an occasional client. */
 const pauseMs = 13_000;
 
-/** Simulated clusters in a process of their own, as real ones never take time from the aggregator's. */
+/** Starts simulated clusters in a separate process, because real ones do not use the aggregator's CPU time. */
 async function startClusters(args: readonly string[]): Promise<
   Pick<Simulator, 'clusters'> & {
     admin: (path: string, body?: object) => Promise<unknown>;
@@ -37,7 +37,7 @@ async function startClusters(args: readonly string[]): Promise<
   };
 }
 
-/** The HA summary over ten clusters with fifty HA resources each, every Proxmox call taking 20 ms. */
+/** Measures the HA summary over ten clusters with 50 HA resources each, with 20 ms of latency per Proxmox call. */
 export async function measureAggregator(): Promise<Figure[]> {
   const simulator = await startClusters([
     ...['--clusters', '10', '--nodes', '3', '--guests', '80', '--ha', '50'],
@@ -70,7 +70,7 @@ export async function measureAggregator(): Promise<Figure[]> {
     await reply.json();
     return performance.now() - start;
   };
-  /** Has Proxmox asked, as whoever comes after more than a minute. */
+  /** Bypasses the cache, like a request after more than a minute of inactivity. */
   const summary = (): Promise<number> => timeRequest({ 'cache-control': 'no-cache' });
   try {
     await summary();
@@ -88,7 +88,7 @@ export async function measureAggregator(): Promise<Figure[]> {
     const secondHang = await summary();
     await new Promise((resolve) => setTimeout(resolve, config.callDeadlineMs + 200));
     const hanging = await median(summary);
-    // Its failure stands for 15 s; then it is tried again.
+    // A failure is cached for 15s before the cluster is retried.
     await new Promise((resolve) => setTimeout(resolve, 16_000));
     const triedAgain = await summary();
     return [
@@ -105,31 +105,31 @@ export async function measureAggregator(): Promise<Figure[]> {
         goal: 3 * latencyMs,
       },
       {
-        name: `the same for whoever asks again after ${pauseMs / 1000} s`,
+        name: `  repeated after ${pauseMs / 1000} s`,
         value: afterPause,
         unit: 'ms',
         goal: 3 * latencyMs,
       },
       {
-        name: 'asked of Proxmox with one hanging cluster, once that is known',
+        name: '  uncached, with one cluster known to hang',
         value: hanging,
         unit: 'ms',
         goal: 3 * latencyMs,
       },
       {
-        name: 'the same in the moment that cluster begins to hang',
+        name: '  when that cluster starts to hang',
         value: firstHang,
         unit: 'ms',
         goal: 3 * latencyMs + 450,
       },
       {
-        name: 'the request after that one, before a deadline is over',
+        name: '  next request, before the timeout',
         value: secondHang,
         unit: 'ms',
         goal: 3 * latencyMs,
       },
       {
-        name: 'the same while the hanging cluster is tried again',
+        name: '  while the hanging cluster is retried',
         value: triedAgain,
         unit: 'ms',
         goal: 3 * latencyMs,

@@ -6,15 +6,18 @@ import { loopbackHosts } from '../../src/aggregator/serve/access/sameSite.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
+import { connectionSetupMessages } from '../../src/extension/connections/connectionSetupMessages.ts';
+import { tlsPromptMessages } from '../../src/extension/connections/tlsPromptMessages.ts';
 import { startSimulator } from '../../src/simulator/simulator.ts';
 import { summarizeQuorum } from '../../src/ui/quorum/quorumSummary.ts';
 import { incidents, visibleStatusText } from '../e2e/support/incidents.ts';
 import { launchWorkbench, type Workbench } from '../e2e/support/workbench.ts';
 import { FakeConnection } from '../support/fleetBuilders.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import type { Figure } from './figure.ts';
 import { benchKey } from './size/fleet.ts';
 
-/** For each staged incident: from the moment when the aggregator's records make it an alarm, until a browser shows that. */
+/** Measures, for each staged incident, the time from the alarm in the aggregator's records until the browser shows it. */
 export async function measureAlarms(): Promise<Figure[]> {
   const simulator = await startSimulator({ clusters: ['prod'], calm: true, speed: 5, ownAddresses: true });
   const clusters = simulator.clusters.map(({ name, endpoints, token }) => ({
@@ -34,10 +37,10 @@ export async function measureAlarms(): Promise<Figure[]> {
   try {
     await connect(workbench, await aggregator.app.listen({ host: '127.0.0.1', port: 0 }));
     const figures: Figure[] = [];
-    for (const { title, begin, headline: news, end } of incidents) {
-      const isShown = async (): Promise<boolean> => news.test(await visibleStatusText(workbench));
+    for (const { title, begin, headline, end } of incidents) {
+      const isShown = async (): Promise<boolean> => headline.test(await visibleStatusText(workbench));
       const [knownMs, shownMs] = await Promise.all([
-        timeWhen(title, () => news.test(known())),
+        timeWhen(title, () => headline.test(known())),
         timeWhen(title, isShown),
         begin(simulator, workbench),
       ]);
@@ -59,7 +62,7 @@ export async function measureAlarms(): Promise<Figure[]> {
   }
 }
 
-/** A console that gets every change in the moment it is made. */
+/** Creates a fleet model that receives every change without delay. */
 function inProcessModel(collector: FleetCollector): FleetModel {
   const connection = new FakeConnection();
   connection.store.applySnapshot(collector.snapshot(), Date.now());
@@ -72,11 +75,11 @@ function inProcessModel(collector: FleetCollector): FleetModel {
 async function connect(workbench: Workbench, url: string): Promise<void> {
   await workbench.openViewContainer('Proxbox');
   await workbench.runCommand('Proxbox: Add Connection…');
-  await workbench.choose(/Aggregator server/);
-  await workbench.fillInputBox(/Address of the aggregator/, url);
-  await workbench.choose(/Do not use HTTPS/);
-  await workbench.fillInputBox(/Key of the aggregator/, benchKey);
-  await workbench.fillInputBox(/Name of this connection/, 'Bench');
+  await workbench.choose(messagePattern(connectionSetupMessages.kindAggregator));
+  await workbench.fillInputBox(messagePattern(connectionSetupMessages.aggregatorAddressPrompt), url);
+  await workbench.choose(messagePattern(tlsPromptMessages.useHttp));
+  await workbench.fillInputBox(messagePattern(connectionSetupMessages.keyPrompt), benchKey);
+  await workbench.fillInputBox(messagePattern(connectionSetupMessages.namePrompt), 'Bench');
   await workbench.tree('Clusters').waitForRow('prod');
 }
 

@@ -8,10 +8,10 @@ import { type Simulator, type SimulatorOptions, startSimulator } from '../../src
 import type { Figure } from './figure.ts';
 import { waitForFreshData } from './waitForFreshData.ts';
 
-/** How long healthy clusters are watched for failures, seconds; 600 for the figure in the documents. */
+/** How long healthy clusters are monitored for failures, in seconds. The documented figure uses 600. */
 const watchedS = Number(process.env.BENCH_WATCH_S ?? 30);
 
-/** An aggregator with the defaults of an installation, reading all the time. */
+/** Starts an aggregator with default settings that polls continuously. */
 async function read(simulator: Simulator) {
   const config = {
     clusters: simulator.clusters.map(({ name, token, endpoints }) => ({
@@ -39,7 +39,10 @@ async function read(simulator: Simulator) {
 
 const start = (options: SimulatorOptions): Promise<Simulator> => startSimulator({ calm: true, ...options });
 
-/** What operators see of a cluster whose first address falls silent, and of healthy ones. */
+/**
+ * Measures the failover when a cluster's first address stops responding, and counts false failures of healthy
+ * clusters.
+ */
 export async function measureConnections(): Promise<Figure[]> {
   return [await measureLostAddress(), await measureHealthy()];
 }
@@ -48,7 +51,7 @@ async function measureLostAddress(): Promise<Figure> {
   const simulator = await start({ clusters: ['lab'], listenersPerCluster: 3, ownAddresses: true });
   const { collector, stop } = await read(simulator);
   await waitForFreshData(collector, 0, 0, null);
-  // A round shows its parts as they come, so that the first one is over only when the next begins.
+  // A poll publishes its sections as they arrive, so the first poll is complete only when the next one starts.
   await pause(2_000);
   const answering = await waitForFreshData(collector, 0, systemClock.now(), null);
   simulator.faults.get('lab')?.set({ kind: 'hang', endpoint: 0 });
@@ -57,7 +60,7 @@ async function measureLostAddress(): Promise<Figure> {
   const value = (systemClock.now() - lostMs) / 1000;
   await stop();
   return {
-    name: 'three addresses with pinned certificates, the first falls silent: fresh picture after',
+    name: 'three addresses with pinned certificates, the first stops responding: time to fresh data',
     value,
     unit: 's',
     goal: 12,

@@ -19,7 +19,7 @@ import {
 } from '../support/fleetBuilders.ts';
 import { HaStatusHarness } from '../support/haStatusHarness.ts';
 
-/** A measured figure; `limit` is the most it may be. */
+/** A measured figure and its target. */
 export interface BenchResult {
   readonly name: string;
   readonly value: number;
@@ -43,7 +43,7 @@ function bigFleet(): FleetRecords {
   };
 }
 
-/** One per cent of resources and guests with a new state, another one in every round. */
+/** Changes the state of 1% of the resources and guests, differently in every round. */
 function onePercent(round: number): Partial<FleetRecords> {
   const vmids = Array.from({ length: size / 100 }, (_, index) => 100 + ((index * 97 + round * 31) % size));
   const [state, status] = round % 2 === 0 ? ['migrate', 'paused'] : ['error', 'stopped'];
@@ -70,7 +70,7 @@ function median(values: readonly number[]): number {
   return [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN;
 }
 
-/** View models over 10,000 HA resources and 10,000 guests in one cluster. */
+/** Measures the view models with 10,000 HA resources and 10,000 guests in one cluster. */
 export async function measureConsole(): Promise<BenchResult[]> {
   const clock = new FakeClock(builtAtMs);
   const connection = new FakeConnection(bigFleet());
@@ -123,25 +123,25 @@ export async function measureConsole(): Promise<BenchResult[]> {
   model.dispose();
   if (announced === 0) throw new Error('the tree announced nothing, so nothing was measured');
   return [
-    { name: 'console: model opened, 20,000 objects', value: opening, unit: 'ms' },
-    { name: 'console: tree unfolded, branches cut at 1,000', value: expanding, unit: 'ms' },
-    { name: 'console: 1 % delta taken in by store and model, median', value: median(modelMs), unit: 'ms' },
-    { name: 'console: 1 % delta shown by the tree, median', value: median(treeMs), unit: 'ms', goal: 50 },
+    { name: 'extension: model opened, 20,000 objects', value: opening, unit: 'ms' },
+    { name: 'extension: tree expanded, branches limited to 1,000', value: expanding, unit: 'ms' },
+    { name: 'extension: 1 % delta applied by store and model, median', value: median(modelMs), unit: 'ms' },
+    { name: 'extension: 1 % delta shown by the tree, median', value: median(treeMs), unit: 'ms', goal: 50 },
     {
-      name: 'console: 1 % delta from store to tree, worst',
+      name: 'extension: 1 % delta from store to tree, worst',
       value: Math.max(...modelMs.map((ms, index) => ms + (treeMs[index] ?? 0))),
       unit: 'ms',
     },
-    { name: 'console: HA page with its first rows built, 10,000 resources', value: building, unit: 'ms' },
-    { name: 'console: next thousand rows of the HA page built, worst', value: longestPart, unit: 'ms' },
-    { name: 'console: HA page patch of a 1 % delta, median', value: median(pageMs), unit: 'ms', goal: 50 },
+    { name: 'extension: HA page with its first rows built, 10,000 resources', value: building, unit: 'ms' },
+    { name: 'extension: next thousand rows of the HA page built, worst', value: longestPart, unit: 'ms' },
+    { name: 'extension: HA page patch of a 1 % delta, median', value: median(pageMs), unit: 'ms', goal: 50 },
     {
-      name: 'console: quorum lost, model and every unfolded row',
+      name: 'extension: quorum lost, model and every expanded row',
       value: quorumLost + quorumLostTree,
       unit: 'ms',
     },
-    { name: 'console: filter set on 20,000 objects', value: filtering, unit: 'ms' },
-    { name: 'console: search over 20,000 objects', value: searching, unit: 'ms' },
-    { name: 'console: status bar summary', value: summary, unit: 'ms' },
+    { name: 'extension: filter set on 20,000 objects', value: filtering, unit: 'ms' },
+    { name: 'extension: search over 20,000 objects', value: searching, unit: 'ms' },
+    { name: 'extension: status bar summary', value: summary, unit: 'ms' },
   ];
 }

@@ -1,9 +1,9 @@
 import { createServer, request } from 'node:http';
 
-/** Passes everything on to another server on this machine, and counts what is asked of it. */
+/** Starts a proxy for a local server that counts the requests. */
 export async function startCountingProxy(target: string): Promise<{
   readonly port: number;
-  /** Since the last time this was asked. */
+  /** Returns the counts since the last call. */
   take(): { readonly requests: number; readonly writes: number };
   stop(): void;
 }> {

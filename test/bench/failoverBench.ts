@@ -10,7 +10,7 @@ import { waitForFreshData } from './waitForFreshData.ts';
 
 const quorumPaths = ['/cluster/status', '/cluster/ha/status/current'];
 
-/** Ways in which the node dies that a cluster is read from. `null`: its port refuses connections. */
+/** The ways in which the connected node can fail. `null` means that its port refuses connections. */
 const failureModes: Readonly<Record<string, FailureMode | null>> = {
   'has no power, or hangs': () => 'silent',
   'refuses connections': null,
@@ -19,7 +19,10 @@ const failureModes: Readonly<Record<string, FailureMode | null>> = {
   'is silent about quorum and HA only': (path) => (quorumPaths.includes(path) ? 'silent' : 'usual'),
 };
 
-/** How long a picture is old after the address that a cluster is read from died right after a reading: one cluster per way. */
+/**
+ * Measures how long the data stays stale when the connected node fails right after a poll, with one cluster per
+ * failure mode.
+ */
 export async function measureFailover(): Promise<Figure[]> {
   const clusters = await Promise.all(
     Object.entries(failureModes).map(async ([description, failureMode]) => {
@@ -50,7 +53,7 @@ export async function measureFailover(): Promise<Figure[]> {
   try {
     return await Promise.all(
       clusters.map(async ({ way: description, death: failureMode, nodes }, index): Promise<Figure> => {
-        // The first rounds make connections and learn how long answers take.
+        // The first polls open connections and measure the response times.
         await waitForFreshData(collector, index, 0, null);
         const answering = await waitForFreshData(collector, index, Date.now(), null);
         const failing = answering === 'n1' ? nodes[0] : nodes[1];
@@ -60,7 +63,7 @@ export async function measureFailover(): Promise<Figure[]> {
         else failing.failureMode = failureMode;
         await waitForFreshData(collector, index, diedMs, answering);
         return {
-          name: `one of two addresses ${description}: until the picture is fresh`,
+          name: `one of two addresses ${description}: time to fresh data`,
           value: (performance.now() - startedMs) / 1000,
           unit: 's',
           goal: config.pollIntervalMs / 1000 + 1,

@@ -1,4 +1,4 @@
-/** One figure, with the goal it stands against where there is one. */
+/** One measured figure, with its target if it has one. */
 export interface Figure {
   readonly name: string;
   readonly value: number;

@@ -16,7 +16,7 @@ const nodeCount = 32;
 const resourceCount = 5_000;
 const ruleCount = 200;
 
-/** A large cluster with a third of its rules for nodes, for keeping apart and for keeping together, many of them broken. */
+/** Builds a large cluster with equal numbers of node, anti-affinity and affinity rules, many of them violated. */
 function largeSnapshot(): ClusterSnapshot {
   const names = Array.from({ length: nodeCount }, (_, index) => `pve${index + 1}`);
   const nodeOf = (index: number): string => names[index % nodeCount] ?? '';
@@ -49,7 +49,7 @@ function largeSnapshot(): ClusterSnapshot {
   };
 }
 
-/** Findings of a large cluster, and the document at whose lines they stand. */
+/** Measures the HA checks for a large cluster, and the document that displays their findings. */
 export async function measureFindings(): Promise<Figure[]> {
   const snapshot = largeSnapshot();
   const find = () =>

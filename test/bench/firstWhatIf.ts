@@ -1,4 +1,5 @@
-// Prints how many milliseconds the first question about a large cluster takes in a process that has just read it.
+// Prints the duration, in milliseconds, of the first prediction for a large cluster in a process that has just loaded
+// it.
 import { warmUpPrediction } from '../../src/aggregator/serve/warmUpPrediction.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { Emitter } from '../../src/base/event.ts';

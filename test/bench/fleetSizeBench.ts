@@ -5,15 +5,15 @@ import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import type { Figure } from './figure.ts';
 import { benchKey, startFleet, startMeasured, startServer } from './size/fleet.ts';
 
-/** The size that one aggregator on two cores is made for. */
+/** The fleet size that one aggregator on two cores is designed for. */
 const size = { clusters: 100, nodes: 5, guests: 1_000, ha: 500, latencyMs: 20 };
 
-/** Time for compilers and caches after the console has everything, and the time that is measured, milliseconds. */
+/** The warm-up time after the extension has loaded the fleet, and the duration of the measurement. */
 const warmUpMs = 30_000;
 const windowMs = 40_000;
 
 interface Reply {
-  /** Until the first byte, and from there to the last, milliseconds. */
+  /** The time to the first byte, and from the first byte to the last. */
   readonly waitMs: number;
   readonly bodyMs: number;
   readonly text: string;
@@ -41,7 +41,10 @@ function timeRequest(url: string): Promise<Reply> {
   });
 }
 
-/** 100 clusters with 1,000 guests each, half of them in HA: what they cost an aggregator and a console that takes them in. */
+/**
+ * Measures the resource usage of the aggregator and the extension with 100 clusters of 1,000 guests each, half of
+ * them in HA.
+ */
 export async function measureFleetSize(): Promise<Figure[]> {
   const running: { stop(): Promise<void> }[] = [];
   try {
@@ -63,11 +66,11 @@ export async function measureFleetSize(): Promise<Figure[]> {
       waits.push((await timeRequest(`${server.url}/health`)).waitMs);
       await pause(200);
     }
-    // What a program used is reported once a second, so the time between two tellings counts, not that of this loop.
+    // Usage is reported once per second, so the interval between two reports is used instead of this loop's duration.
     const after = server.usage();
     const reply = await timeRequest(`${server.url}/fleet`);
     const { clusters, guests: known } = fleetSnapshotSchema.parse(JSON.parse(reply.text));
-    // Of the middle cluster: one whose last reading met this large answer reports a second more.
+    // The median is used, because a poll that coincided with this large response reports an extra second.
     const intervals = clusters.map(({ freshness }) => freshness.intervalMs ?? 0).sort((a, b) => a - b);
     const intervalMs = intervals[Math.floor(intervals.length / 2)] ?? Number.NaN;
     const name = `${size.clusters} clusters × ${size.guests.toLocaleString('en')} guests`;
@@ -78,34 +81,34 @@ export async function measureFleetSize(): Promise<Figure[]> {
         unit: 's',
         goal: 1.5,
       },
-      { name: 'the same: pause between rounds', value: intervalMs / 1_000, unit: 's', goal: 5 },
-      { name: 'the same: memory of the aggregator', value: after.memoryMiB, unit: 'MiB', goal: 700 },
+      { name: '  pause between rounds', value: intervalMs / 1_000, unit: 's', goal: 5 },
+      { name: '  memory of the aggregator', value: after.memoryMiB, unit: 'MiB', goal: 700 },
       {
-        name: 'the same: /health, 95 of 100 answers within',
+        name: '  /health, 95th percentile',
         value: waits.sort((a, b) => a - b)[Math.floor(waits.length * 0.95)] ?? Number.NaN,
         unit: 'ms',
         goal: 50,
       },
-      { name: 'the same: GET /fleet, first byte to last', value: reply.bodyMs / 1_000, unit: 's', goal: 1.5 },
+      { name: '  GET /fleet, first byte to last', value: reply.bodyMs / 1_000, unit: 's', goal: 1.5 },
       {
-        name: 'the same: healthy clusters reported as failing',
+        name: '  healthy clusters reported as failing',
         value: clusters.filter(({ freshness }) => freshness.error !== null).length,
         unit: '',
         goal: 0,
       },
       {
-        name: 'the same: configurations of HA guests that were read by then',
+        name: '  configurations of HA guests that were read by then',
         value: known.filter(({ ties: loadedConfigs }) => loadedConfigs !== null).length,
         unit: '',
       },
       {
-        name: 'console taking in that fleet: longest standstill',
+        name: 'extension loading that fleet: longest event loop stall',
         value: Math.max(...ingestion.map(({ stallMs }) => stallMs)),
         unit: 'ms',
         goal: 200,
       },
       {
-        name: 'the same without what other processes took of the time',
+        name: '  CPU time of that stall',
         value: Math.max(...ingestion.map(({ stallCpuMs }) => stallCpuMs)),
         unit: 'ms',
       },

@@ -4,11 +4,11 @@ import type { Figure } from './figure.ts';
 
 const nodes = 5;
 const services = 50;
-/** A run of the simulator ends after so many virtual seconds, so a day is several of them. */
+/** The length of one simulation run in virtual seconds. A day takes several runs. */
 const runS = 10_000;
 const dayS = 24 * 3600;
 
-/** A day of a five-node cluster on the virtual clock, with a node lost now and then. */
+/** Measures the simulation of one day of a five-node cluster with occasional node failures. */
 export async function measureHaEngine(): Promise<Figure[]> {
   const names = Array.from({ length: nodes }, (_, index) => `node${index + 1}`);
   const scenario = readScenario({

@@ -1,5 +1,5 @@
-// Measured numbers of the product: printed as a table and written to bench-results.json. Nothing is asserted here; the
-// machine's own speed is in every figure, so compare figures of one run with each other.
+// Runs the benchmarks, prints the results as a table and writes them to bench-results.json. Nothing is asserted.
+// Every figure depends on the machine's speed, so compare only figures from the same run.
 import { statSync, writeFileSync } from 'node:fs';
 import { measureActivation } from './activationBench.ts';
 import { measureAggregator } from './aggregatorBench.ts';

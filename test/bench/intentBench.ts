@@ -17,7 +17,10 @@ const latencyMs = 20;
 const diffCount = 200;
 const auditRows = 100_000;
 
-/** New guests in the ways that ask Proxmox for something: a disk and an image, an archive, a template. */
+/**
+ * The ways to create a guest that need Proxmox lookups: from a disk and an image, from an archive and from a
+ * template.
+ */
 const creations = [
   {
     kind: 'qemu',
@@ -40,7 +43,7 @@ const creations = [
   { kind: 'qemu', payload: { template_vmid: 293, memory_mib: 2048 } },
 ] as const;
 
-/** Planning, checking the journal and checking a key, over a store in an SQLite file. */
+/** Measures planning, audit log verification and key verification with an SQLite store. */
 export async function measureIntent(): Promise<Figure[]> {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-bench-'));
   try {
@@ -131,7 +134,7 @@ async function measurePlan(file: string): Promise<Figure[]> {
         unit: 'ms',
         goal: 1_000,
       },
-      { name: 'the same: Proxmox calls', value: calls, unit: '' },
+      { name: '  Proxmox calls', value: calls, unit: '' },
     ];
   } finally {
     await aggregator.dispose();
@@ -139,7 +142,7 @@ async function measurePlan(file: string): Promise<Figure[]> {
   }
 }
 
-/** As the console sees them. */
+/** Returns the guests as the extension sees them. */
 async function guestsOf(
   server: string,
 ): Promise<readonly { readonly vmid: number; readonly node: string; readonly kind: string }[]> {
@@ -178,7 +181,7 @@ async function measureStore(file: string): Promise<Figure[]> {
     const start = performance.now();
     const { intact, rows } = await store.audit.verify();
     const verifyMs = performance.now() - start;
-    if (!intact || rows !== auditRows) throw new Error('the journal is not whole');
+    if (!intact || rows !== auditRows) throw new Error('the audit log is not intact');
     return [
       { name: `audit verify of ${auditRows} entries`, value: verifyMs, unit: 'ms', goal: 2_000 },
       ...(await measureKeys(store)),
@@ -208,7 +211,7 @@ async function measureKeys(store: Awaited<ReturnType<typeof openStore>>): Promis
   await each(true);
   const figures = [
     { name: 'key check among 200 keys', value: await each(false), unit: 'ms', goal: 0.1 },
-    { name: 'key check that looks into the store', value: await each(true), unit: 'ms', goal: 0.1 },
+    { name: 'key check with a store lookup', value: await each(true), unit: 'ms', goal: 0.1 },
   ];
   ring.dispose();
   return figures;

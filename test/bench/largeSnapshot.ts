@@ -5,7 +5,7 @@ export const nodeCount = 32;
 export const resourceCount = 5_000;
 export const nodeNames = Array.from({ length: nodeCount }, (_, index) => `pve${index + 1}`);
 
-/** A cluster of many nodes, all of whose guests are HA resources without rules. */
+/** Builds a cluster with many nodes, whose guests are all HA resources without rules. */
 export function largeSnapshot(scheduler: 'basic' | 'static'): ClusterSnapshot {
   const places = Array.from({ length: resourceCount }, (_, index) => ({
     vmid: 100 + index,

@@ -23,7 +23,7 @@ const bodies: Readonly<Record<string, () => string>> = {
   'unknown fields': () => plan(Array.from({ length: 1_000 }, (_, at) => `{${fields(at)}}`).join()),
 };
 
-/** Peak resident memory of a fresh aggregator that refuses one oversized request. Only Linux reports that for another process. */
+/** Measures the peak resident memory of a new aggregator that rejects one oversized request. This works only on Linux. */
 export async function measureLimits(): Promise<Figure[]> {
   if (process.platform !== 'linux') return [];
   // The bundle is measured, because stripping the types of the sources takes more memory than the request.
@@ -58,9 +58,9 @@ async function measureRejection(config: string, what: string, body: string): Pro
     const { length } = await reply.text();
     if (reply.status !== 422) throw new Error(`A request of ${what} was answered with ${reply.status}.`);
     return [
-      { name: `refusing 4 MB of ${what}: peak memory`, value: peakMb(), unit: 'MB', goal: 150 },
-      { name: 'the same: peak memory before the request', value: idle, unit: 'MB' },
-      { name: 'the same: size of the refusal', value: length, unit: 'B' },
+      { name: `rejecting 4 MB of ${what}: peak memory`, value: peakMb(), unit: 'MB', goal: 150 },
+      { name: '  peak memory before the request', value: idle, unit: 'MB' },
+      { name: '  response size', value: length, unit: 'B' },
     ];
   } finally {
     await server.stop();

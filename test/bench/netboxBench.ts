@@ -15,12 +15,13 @@ import type { Figure } from './figure.ts';
 import { measureFollowing } from './netboxFollowBench.ts';
 import { compareWithProxboxApi } from './proxboxApiBench.ts';
 
-/** Nodes of the cluster in which changes are followed. A real NetBox takes minutes to be filled with the guests of more. */
+/** The cluster sizes for measuring change propagation. Filling a real NetBox for a larger cluster takes minutes. */
 const nodeCounts = { real: [32], standIn: [32, 100] };
 
 /**
- * Updates of NetBox. Times need a real one with the plugin (`PROXBOX_TEST_NETBOX`, which is emptied); requests are counted on the stand-in as
- * well. `BENCH_PROXBOX_API` names a Python that has proxbox-api installed: then the same is done with that one, and nothing else.
+ * Measures NetBox syncs. Timings need a real NetBox with the plugin (`PROXBOX_TEST_NETBOX`, which is emptied);
+ * requests are also counted on the stand-in. If `BENCH_PROXBOX_API` names a Python interpreter with proxbox-api
+ * installed, only the comparison with proxbox-api runs.
  */
 export async function measureNetBox(): Promise<Figure[]> {
   const python = process.env.BENCH_PROXBOX_API;
@@ -39,7 +40,7 @@ export async function measureNetBox(): Promise<Figure[]> {
   }
 }
 
-/** @param python see {@link compareWithProxboxApi}. `BENCH_CLUSTERS=edge` names the clusters of the demo that are taken; else all */
+/** Compares the sync with proxbox-api. `BENCH_CLUSTERS=edge` selects demo clusters; the default is all of them. */
 async function measureComparison(python: string): Promise<Figure[]> {
   const clusters = process.env.BENCH_CLUSTERS?.split(',');
   const simulator = await startSimulator({ calm: true, ...(clusters === undefined ? {} : { clusters }) });
@@ -55,7 +56,7 @@ const update = ({ clusters }: Simulator, { url, token }: NetBoxUnderTest): Promi
 
 const requestsOf = ({ requests }: NetBoxReport): number => requests.reads + requests.writes;
 
-/** The clusters of the demo: 3 clusters, 9 nodes, 46 guests, with the plugin's records of them. */
+/** Measures the sync of the demo (3 clusters, 9 nodes, 46 guests), including the plugin's records. */
 async function measureDemo(netbox: NetBoxUnderTest, isReal: boolean): Promise<Figure[]> {
   const simulator = await startSimulator({ calm: true });
   try {
@@ -75,7 +76,7 @@ async function measureDemo(netbox: NetBoxUnderTest, isReal: boolean): Promise<Fi
     const times: Figure[] = [
       { name: 'NetBox, first update of 46 guests', value: first.durationMs / 1000, unit: 's', goal: 25 },
       {
-        name: 'NetBox, the same beside the time that NetBox took for the writes',
+        name: '  excluding the write time of NetBox',
         value: first.durationMs / writingMs,
         unit: '×',
         goal: 1.3,
@@ -109,7 +110,7 @@ async function measureLarge(netbox: NetBoxUnderTest): Promise<Figure[]> {
   }
 }
 
-/** Measures for how long NetBox was busy with writes, however many of them at once. */
+/** Measures how long at least one write to NetBox was in flight. */
 function watchWrites(): { stop(): number } {
   const { send } = NetBoxClient.prototype;
   let inFlight = 0;
@@ -133,10 +134,10 @@ function watchWrites(): { stop(): number } {
   };
 }
 
-/** How often an update is cut off on its way, each time at another write. */
+/** How many times a sync is interrupted, each time at a different write. */
 const kills = 50;
 
-/** Objects too many or too few after an update that was killed and run again, over all tries. */
+/** Counts the duplicate and missing objects after interrupting and repeating a sync, summed over all attempts. */
 async function measureKills(): Promise<Figure> {
   const fleet = fleetOf({
     guests: Object.fromEntries(Array.from({ length: 60 }, (_, index) => [100 + index, {}])),

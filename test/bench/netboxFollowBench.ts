@@ -5,11 +5,11 @@ import type { NetBoxUnderTest } from '../support/netbox/netboxUnderTest.ts';
 import type { Figure } from './figure.ts';
 import { benchKey, startFleet, startServer } from './size/fleet.ts';
 
-/** Renames after one another, at moments that have nothing to do with the ten seconds of Proxmox's lists. */
+/** The number of renames. Their times are not aligned with the 10s update cycle of Proxmox's lists. */
 const renames = 6;
 const apartMs = 3_700;
 
-/** How long a rename in Proxmox takes to NetBox, in one cluster of so many nodes with ten guests each. */
+/** Measures how long a rename in Proxmox takes to reach NetBox, in one cluster with ten guests per node. */
 export async function measureFollowing(
   netbox: NetBoxUnderTest,
   nodeCounts: readonly number[],
@@ -64,7 +64,7 @@ async function measureCluster(netbox: NetBoxUnderTest, nodes: number): Promise<F
           goal: 10,
         },
         {
-          name: 'the same: mean',
+          name: '  mean',
           value: times.reduce((sum, time) => sum + time, 0) / times.length / 1_000,
           unit: 's',
         },

@@ -7,10 +7,10 @@ import { clusterClient } from '../support/clusterClient.ts';
 import type { Figure } from './figure.ts';
 
 const rounds = 20;
-/** A container that HA leaves alone. */
+/** A container that HA does not manage. */
 const guest = { path: '/nodes/pve1/lxc/251', verbs: ['shutdown', 'start'] } as const;
 
-/** From an order to its task in Proxmox: through the aggregator, and as a call made directly. */
+/** Measures the time from requesting an operation to its Proxmox task, through the aggregator and with a direct call. */
 export async function measureOperate(): Promise<Figure[]> {
   const service = await startIntentService();
   const [cluster] = service.simulator.clusters;
@@ -44,9 +44,9 @@ export async function measureOperate(): Promise<Figure[]> {
       );
     }
     return [
-      { name: 'an order to a guest until Proxmox named its task', value: median(through), unit: 'ms' },
+      { name: 'guest operation: time to the Proxmox task', value: median(through), unit: 'ms' },
       {
-        name: 'the same, longer than a direct call',
+        name: '  overhead over a direct call',
         value: median(through) - median(direct),
         unit: 'ms',
         goal: 50,

@@ -13,7 +13,7 @@ import { HaStatusHarness } from '../support/haStatusHarness.ts';
 import { openPage } from '../webview/support/pageHarness.ts';
 import type { Figure } from './figure.ts';
 
-/** Answers the page's wish for more rows as the host does, and notes when the first ones and all of them are drawn. */
+/** A script that answers the page's requests for more rows, and records when the first rows and all rows are rendered. */
 const watching = `
   window.sendNext = () => window.postMessage(parts.shift(), '*');
   const push = sentMessages.push;
@@ -27,7 +27,7 @@ const watching = `
   }).observe(document, { attributes: true, childList: true, subtree: true });
   undefined`;
 
-/** Types and deletes words letter by letter; the rows are there and laid out when the clock stops. */
+/** A script that types and deletes filter terms character by character, timing each keystroke including layout. */
 const typing = `(() => {
   const filter = document.querySelector('#resources input.filter');
   const took = [];
@@ -42,7 +42,7 @@ const typing = `(() => {
   return took.sort((a, b) => a - b)[Math.floor(took.length * 0.95)];
 })()`;
 
-/** The HA page with ten thousand resources in a real browser, timed inside the page. */
+/** Measures the HA status page with 10,000 resources in a real browser. */
 export async function measurePage(): Promise<Figure[]> {
   const model = new FleetModel(new FakeClock(builtAtMs));
   const connection = new FakeConnection({
@@ -57,7 +57,7 @@ export async function measurePage(): Promise<Figure[]> {
     const parts: (HostToPageMessage | null)[] = [];
     do parts.push(host.send(builtAtMs));
     while (parts.at(-1)?.hasMore === true);
-    // Reading seven megabytes of script is the test's own affair, so it is over before the clock starts.
+    // Parsing the 7 MB of test data is not part of the measurement, so it happens first.
     await shown.page.evaluate(`window.parts = ${JSON.stringify(parts)}; undefined`);
     await shown.page.evaluate(watching);
     await shown.page.evaluate('window.startedAt = performance.now(); sendNext();');
@@ -82,7 +82,7 @@ export async function measurePage(): Promise<Figure[]> {
         unit: 'ms',
       },
       {
-        name: `${name}: a keystroke in the filter, 95 of 100 within`,
+        name: `${name}: a keystroke in the filter, 95th percentile`,
         value: await figure(typing),
         unit: 'ms',
         goal: 16,

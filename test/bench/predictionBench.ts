@@ -7,13 +7,13 @@ import { whatIf } from '../../src/ha/prediction/whatIf.ts';
 import type { Figure } from './figure.ts';
 import { largeSnapshot, nodeCount, nodeNames, resourceCount } from './largeSnapshot.ts';
 
-/** Milliseconds of the first question that a new process is asked. */
+/** Returns the duration of the first prediction in a new process, in milliseconds. */
 function firstInProcess(): number {
   const script = fileURLToPath(new URL('firstWhatIf.ts', import.meta.url));
   return Number(execFileSync(process.execPath, [script], { encoding: 'utf8' }));
 }
 
-/** Foresight over a large cluster: one node lost, and each node lost in turn. */
+/** Measures predictions for a large cluster: the failure of one node, and of each node in turn. */
 export async function measurePredictions(): Promise<Figure[]> {
   const names = nodeNames;
   const snapshot = largeSnapshot('basic');
@@ -21,7 +21,7 @@ export async function measurePredictions(): Promise<Figure[]> {
   const time = (lost: readonly string[], reported = snapshot): number => {
     const start = performance.now();
     const { resources } = whatIf(reported, lost);
-    if (resources.length === 0) throw new Error('nothing was foreseen');
+    if (resources.length === 0) throw new Error('nothing was predicted');
     return performance.now() - start;
   };
   const inTurn = (reported: ClusterSnapshot): number =>
@@ -46,7 +46,7 @@ export async function measurePredictions(): Promise<Figure[]> {
       goal: 100,
     },
     {
-      name: 'the same by static load, the first one of a process that has read the cluster',
+      name: '  by static load, first prediction in a new process',
       value: Math.max(...Array.from({ length: 3 }, firstInProcess)),
       unit: 'ms',
       goal: 100,

@@ -14,7 +14,7 @@ import type { Figure } from './figure.ts';
 
 interface MeasuredUpdate {
   readonly seconds: number;
-  /** Requests to NetBox, and those of them that write. */
+  /** The number of requests to NetBox, and how many of them were writes. */
   readonly requests: number;
   readonly writes: number;
 }
@@ -22,10 +22,9 @@ interface MeasuredUpdate {
 const log = (text: string): void => console.error(`  ${text}`);
 
 /**
- * A first and a second update of an empty NetBox, by `sync` and by proxbox-api, which NetBox's plugin has do it: a button there
- * starts a job. Both write into NetBox's own objects and into the records of the plugin.
- *
- * @param python the interpreter that has proxbox-api installed
+ * Measures a first and a second sync into an empty NetBox, once with `sync` and once with proxbox-api through a job
+ * of the NetBox plugin. Both write NetBox's own objects and the plugin's records. `python` is an interpreter with
+ * proxbox-api installed.
  */
 export async function compareWithProxboxApi(
   python: string,
@@ -146,7 +145,7 @@ function callsTo({ url, token }: RealNetBox): Call {
 
 const onThisMachine = { domain: 'localhost', verify_ssl: false };
 
-/** Enters proxbox-api and NetBox itself into the plugin. */
+/** Registers proxbox-api and NetBox itself with the plugin. */
 async function registerServers(
   call: Call,
   { backendPort, netboxPort, token }: { backendPort: number; netboxPort: number; token: string },
@@ -170,7 +169,7 @@ async function registerServers(
   await approve(call, `${plugin}/endpoints/netbox/${id}`);
 }
 
-/** Says that a target is meant, as the plugin asks a person to before it sends credentials there. */
+/** Approves an endpoint, which the plugin requires before it sends credentials there. */
 async function approve(call: Call, endpoint: string): Promise<void> {
   const { target_fingerprint } = await call<{ target_fingerprint: string }>(
     'GET',

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { ensureVsix } from '../../scripts/lib/vsix.ts';
 import type { Figure } from './figure.ts';
 
-/** Sizes of what ships. */
+/** Measures the sizes of the shipped files. */
 export async function measureSizes(): Promise<Figure[]> {
   const vsix = await ensureVsix();
   const root = fileURLToPath(new URL('../../', import.meta.url));

@@ -1,7 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { FleetCollector } from '../../src/aggregator/collector.ts';
 
-/** Resolves with the node that answers once a cluster was read after a moment, by another node than the given one. */
+/**
+ * Waits until a cluster has been polled after `sinceMs` through a node other than `exceptNode`, and returns that
+ * node.
+ */
 export async function waitForFreshData(
   collector: Pick<FleetCollector, 'snapshot'>,
   cluster: number,

@@ -27,13 +27,13 @@ describe('simulator admin routes', () => {
   const errorOf = (result: CallResult): { error: string; issues?: string[] } =>
     result.json() as unknown as { error: string; issues?: string[] };
 
-  it('need the bearer token', async () => {
+  it('require the bearer token', async () => {
     assert.equal((await admin('GET', '/state', undefined, 'wrong')).status, 401);
     assert.equal((await call(`${simulator.admin.url}/state`)).status, 401);
     assert.equal((await admin('GET', '/state')).status, 200);
   });
 
-  it('tell which field of a body is wrong, and take nothing unknown', async () => {
+  it('name the invalid field of a body and reject unknown fields', async () => {
     const bad = await admin('POST', '/clusters/lab/fault', { kind: 'sleepy' });
     assert.equal(bad.status, 400);
     assert.match(errorOf(bad).issues?.[0] ?? '', /^kind: /);
@@ -53,7 +53,7 @@ describe('simulator admin routes', () => {
     assert.equal((await admin('POST', '/clusters/lab/fault', { kind: 'down', endpoint: 4 })).status, 400);
   });
 
-  it('name what does not exist or cannot be done', async () => {
+  it('explain unknown targets and impossible actions', async () => {
     const unknown = await admin('POST', '/clusters/none/fault', { kind: 'down' });
     assert.equal(unknown.status, 404);
     assert.match(errorOf(unknown).error, /There are: lab, prod, edge/);
@@ -66,7 +66,7 @@ describe('simulator admin routes', () => {
     assert.equal((await admin('GET', '/nope')).status, 404);
   });
 
-  it('change the permissions of a token at once, also for what it has just asked', async () => {
+  it("change a token's permissions immediately, even for a request that it has just made", async () => {
     const may = async (privilege: string): Promise<unknown> => {
       const permissions = [{ path: '/', privileges: [privilege] }];
       const set = await admin('POST', '/clusters/lab/tokens', {
@@ -106,7 +106,7 @@ describe('simulator admin routes', () => {
     assert.deepEqual([after.lab?.total, after.lab?.sinceReset, after.lab?.recent.length], [3, 0, 0]);
   });
 
-  it('drive the world: migration, HA state, maintenance, disarm, faults show in the state', async () => {
+  it('reflect migrations, HA states, maintenance, disarming and faults in the state', async () => {
     assert.equal((await admin('POST', '/clusters/lab/guests/102/migrate', { target: 'pve3' })).status, 200);
     assert.equal((await admin('POST', '/clusters/lab/ha/vm:101', { crmState: 'error' })).status, 200);
     assert.equal(
@@ -135,7 +135,7 @@ describe('simulator admin routes', () => {
     assert.equal(JSON.stringify(state).includes(String(simulator.clusters[0]?.password)), false);
   });
 
-  it('reboot a node as its operating system does, and load it', async () => {
+  it('reboot a node cleanly and put it under load', async () => {
     await clock.advance(20_000);
     assert.equal(
       (await admin('POST', '/clusters/prod/nodes/px-04/shutdown', { kind: 'reboot' })).status,
@@ -148,7 +148,7 @@ describe('simulator admin routes', () => {
     assert.equal(world.nodes.get('px-04')?.power, 'booting');
     assert.equal(world.store.managerStatus?.service_status['vm:1020']?.state, 'freeze');
     const busy = [...(world.guestsByNode.get('px-01') ?? [])];
-    assert.ok(busy.length > 0 && busy.every(({ averageCpu: busyness }) => busyness === 1));
+    assert.ok(busy.length > 0 && busy.every(({ averageCpu }) => averageCpu === 1));
     const again = await admin('POST', '/clusters/prod/nodes/px-04/shutdown', { kind: 'reboot' });
     assert.equal(again.status, 409);
     assert.match(String(errorOf(again).error), /px-04/);
@@ -160,7 +160,7 @@ describe('simulator admin routes', () => {
   it('list, play and stop scenarios', async () => {
     interface Scenes {
       scenarios: { id: string; clusters: string[] }[];
-      playing: { id: string; cluster: string; isFinished: boolean; messages: { text: string }[] } | null;
+      playing: { id: string; cluster: string; isOver: boolean; said: { text: string }[] } | null;
     }
     const scenes = async (): Promise<Scenes> => (await admin('GET', '/scenario')).json() as unknown as Scenes;
     const before = await scenes();
@@ -170,15 +170,15 @@ describe('simulator admin routes', () => {
     assert.equal((await admin('POST', '/scenario', { id: 'node-failure', cluster: 'lab' })).status, 200);
     await clock.advance(10_000);
     const { playing } = await scenes();
-    assert.deepEqual([playing?.id, playing?.cluster, playing?.isFinished], ['node-failure', 'lab', false]);
-    assert.match(playing?.messages[0]?.text ?? '', messagePattern(scenarioMessages.powerLost));
+    assert.deepEqual([playing?.id, playing?.cluster, playing?.isOver], ['node-failure', 'lab', false]);
+    assert.match(playing?.said[0]?.text ?? '', messagePattern(scenarioMessages.powerLost));
     const second = await admin('POST', '/scenario', { id: 'split' });
     assert.deepEqual(
       [second.status, errorOf(second).error],
       [409, scenarioMessages.alreadyRunning({ id: 'node-failure' })],
     );
     assert.equal((await admin('POST', '/scenario/stop')).status, 200);
-    assert.equal((await scenes()).playing?.isFinished, true);
+    assert.equal((await scenes()).playing?.isOver, true);
     await clock.advance(60_000);
     for (const node of simulator.world.cluster('lab').world.nodes.values()) assert.equal(node.power, 'on');
   });

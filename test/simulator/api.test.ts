@@ -40,7 +40,7 @@ describe('simulated API over HTTPS', () => {
       body: JSON.stringify(body),
     });
 
-  it('plays three clusters of three releases, each with its own certificate', async () => {
+  it('simulates three clusters of three releases, each with its own certificate', async () => {
     assert.deepEqual(
       simulator.clusters.map(({ name, version, nodes }) => [name, version, nodes.length]),
       [
@@ -60,7 +60,7 @@ describe('simulated API over HTTPS', () => {
     assert.equal(nodes.find((row) => row.node === 'pve1')?.ssl_fingerprint, clusterOf('lab').fingerprint);
   });
 
-  it('answers in the data envelope with the type and headers of the real server', async () => {
+  it('responds with the data envelope, content type and headers of the real server', async () => {
     const result = await get('prod', '/version');
     assert.equal(result.status, 200);
     assert.equal(result.headers['content-type'], 'application/json;charset=UTF-8');
@@ -68,7 +68,7 @@ describe('simulated API over HTTPS', () => {
     assert.equal((result.json().data as { release: string }).release, '9.2');
   });
 
-  it('each listener answers as its own node', async () => {
+  it('responds as a different node on each listener', async () => {
     for (const [endpoint, node] of [
       [0, 'px-01'],
       [1, 'px-02'],
@@ -93,9 +93,9 @@ describe('simulated API over HTTPS', () => {
       ['an invented ticket', { cookie: 'PVEAuthCookie=PVE:root@pam:0::x' }, failed],
     ];
     for (const [what, headers, reason] of wrong) {
-      it(`refuses ${what} with 401 and the reason phrase alone, after three seconds`, async () => {
-        const { result, durationMs: tookMs } = await passTime(clock, getAs('lab', '/version', headers));
-        assert.ok(tookMs >= 3000);
+      it(`rejects ${what} after three seconds with 401 and only a reason phrase`, async () => {
+        const { result, durationMs } = await passTime(clock, getAs('lab', '/version', headers));
+        assert.ok(durationMs >= 3000);
         assert.equal(result.headers.connection, 'close');
         assert.equal(result.status, 401);
         assert.equal(result.reason, reason);
@@ -103,7 +103,7 @@ describe('simulated API over HTTPS', () => {
       });
     }
 
-    it('gives a ticket for user and password, good for two hours', async () => {
+    it('issues a two-hour ticket for a user name and password', async () => {
       const { username, password } = clusterOf('lab');
       const reply = (await login('lab', username, password)).json().data as Record<string, string>;
       assert.equal(reply.username, 'root@pam');
@@ -116,7 +116,7 @@ describe('simulated API over HTTPS', () => {
       assert.equal((await getAs('lab', '/version', cookie)).status, 401);
     });
 
-    it('refuses a wrong password with "authentication failure"', async () => {
+    it('rejects a wrong password with "authentication failure"', async () => {
       const result = await login('lab', 'root@pam', 'nope');
       assert.equal(result.status, 401);
       assert.equal(result.reason, 'authentication failure');
@@ -133,7 +133,7 @@ describe('simulated API over HTTPS', () => {
       assert.deepEqual(Object.keys(result.json().errors as object).sort(), ['password', 'username']);
     });
 
-    it('wants the CSRF header for writes with a ticket', async () => {
+    it('requires the CSRF header for writes with a ticket', async () => {
       const { username, password, url } = clusterOf('lab');
       const reply = (await login('lab', username, password)).json().data as Record<string, string>;
       const cookie = `PVEAuthCookie=${encodeURIComponent(String(reply.ticket))}`;
@@ -153,7 +153,7 @@ describe('simulated API over HTTPS', () => {
       assert.deepEqual([withHeader.status, withHeader.reason], [400, 'Parameter verification failed.']);
     });
 
-    it('a revoked token stops working, tickets can be expired at once', async () => {
+    it('rejects revoked tokens and expired tickets', async () => {
       const created = (
         await admin('/clusters/lab/tokens', { action: 'set', id: 'root@pam!second' })
       ).json() as unknown as { token: string };
@@ -168,7 +168,7 @@ describe('simulated API over HTTPS', () => {
       assert.equal((await getAs('lab', '/version', cookie)).status, 401);
     });
 
-    it('a restricted token gets 403 with the missing privilege, and lists cut to what it may see', async () => {
+    it('gives a restricted token 403 with the missing privilege, and filtered lists', async () => {
       const permissions = [{ path: '/vms/1010', privileges: ['VM.Audit'] }];
       const created = (
         await admin('/clusters/prod/tokens', { action: 'set', id: 'root@pam!narrow', permissions })
@@ -196,7 +196,7 @@ describe('simulated API over HTTPS', () => {
   });
 
   describe('differences between releases', () => {
-    it('8.4 does not know rules, 9 answers groups with an error', async () => {
+    it('8.4 has no rules, and 9 returns an error for groups', async () => {
       const rules = await get('lab', '/cluster/ha/rules');
       assert.deepEqual([rules.status, rules.reason], [501, "Method 'GET /cluster/ha/rules' not implemented"]);
       const groups = await get('prod', '/cluster/ha/groups');
@@ -209,7 +209,7 @@ describe('simulated API over HTTPS', () => {
       assert.equal((await get('prod', '/cluster/ha/rules')).rows().length, 7);
     });
 
-    it('only 9.2 has the fencing row, the watchdog words and the disarm index entries', async () => {
+    it('only 9.2 has the fencing row, the watchdog status and the disarm index entries', async () => {
       for (const [name, has] of [
         ['lab', false],
         ['edge', false],
@@ -230,7 +230,7 @@ describe('simulated API over HTTPS', () => {
       }
     });
 
-    it('groups belong to 8, failback and host memory to 9', async () => {
+    it('groups exist only in 8, and failback and host memory only in 9', async () => {
       const lab = (await get('lab', '/cluster/ha/status/current')).rows().find((row) => row.sid === 'vm:101');
       const prod = (await get('prod', '/cluster/ha/status/current'))
         .rows()
@@ -248,7 +248,7 @@ describe('simulated API over HTTPS', () => {
       );
     });
 
-    it('older servers give the message in the reason phrase only', async () => {
+    it('older servers return the error message only in the reason phrase', async () => {
       const old = await startSimulator({
         clusters: ['old'],
         nodes: 3,
@@ -267,7 +267,7 @@ describe('simulated API over HTTPS', () => {
       await old.close();
     });
 
-    it('the infeasible rule carries its errors, the disabled one its flag', async () => {
+    it('an infeasible rule has errors, and a disabled one has its flag', async () => {
       const rules = (await get('prod', '/cluster/ha/rules')).rows();
       assert.deepEqual(rules.find((row) => row.rule === 'lonely')?.errors, {
         resources: ['rule is ineffective as there are less than two resources'],
@@ -283,7 +283,7 @@ describe('simulated API over HTTPS', () => {
     });
   });
 
-  it('a standalone node has no cluster row, no nodes in the configuration and never used HA', async () => {
+  it('a standalone node has no cluster row, no configured nodes and no HA history', async () => {
     assert.deepEqual((await get('edge', '/cluster/status')).rows(), [
       {
         type: 'node',
@@ -304,7 +304,7 @@ describe('simulated API over HTTPS', () => {
     assert.deepEqual([join.status, join.reason], [424, 'node is not in a cluster, no join info available!']);
   });
 
-  it('votes and link addresses of the configuration are texts; the quorum device is empty until there is one', async () => {
+  it('votes and link addresses are strings, and the quorum device is empty until configured', async () => {
     const nodes = (await get('lab', '/cluster/config/nodes')).rows();
     assert.deepEqual(
       nodes.find((row) => row.node === 'pve1'),
@@ -327,7 +327,7 @@ describe('simulated API over HTTPS', () => {
     await admin('/clusters/lab/qdevice', { state: 'none' });
   });
 
-  it('filters the cluster resources by type and refuses unknown ones', async () => {
+  it('filters cluster resources by type and rejects unknown types', async () => {
     const types = async (query: string): Promise<unknown[]> => [
       ...new Set((await get('prod', `/cluster/resources${query}`)).rows().map((row) => row.type)),
     ];
@@ -342,7 +342,7 @@ describe('simulated API over HTTPS', () => {
     });
   });
 
-  it('guests have configuration, status and series in the forms of their kind', async () => {
+  it('returns the configuration, status and metrics in the format of each guest type', async () => {
     const config = (await get('prod', '/nodes/px-01/qemu/1010/config')).json().data as Record<
       string,
       unknown
@@ -377,7 +377,7 @@ describe('simulated API over HTTPS', () => {
     assert.equal(missing.status, 400);
   });
 
-  it('errors of unknown guests, nodes, tasks and paths are worded as the real ones', async () => {
+  it('returns the real error messages for unknown guests, nodes, tasks and paths', async () => {
     const expectations: [path: string, status: number, reason: string][] = [
       [
         '/nodes/pve1/qemu/999/config',
@@ -407,7 +407,7 @@ describe('simulated API over HTTPS', () => {
     }
   });
 
-  it('lists of groups, nodes and resources come in changing order', async () => {
+  it('varies the order of groups, nodes and resources', async () => {
     const orders = new Set<string>();
     for (let round = 0; round < 12; round += 1) {
       orders.add(
@@ -421,7 +421,7 @@ describe('simulated API over HTTPS', () => {
     assert.ok(orders.size > 1);
   });
 
-  it('every list of the default world is healthy and lifelike', async () => {
+  it('returns healthy and realistic lists for the default world', async () => {
     const resources = (await get('prod', '/cluster/resources')).rows();
     assert.ok(resources.some((row) => row.template === 1));
     assert.ok(resources.some((row) => row.lock === 'backup'));
@@ -442,7 +442,7 @@ describe('simulated API over HTTPS', () => {
     assert.equal((await get('prod', '/cluster/options')).status, 200);
   });
 
-  it('compresses large answers for clients that take it', async () => {
+  it('compresses large responses for clients that accept it', async () => {
     const { url, token } = clusterOf('prod');
     const result = await call(`${url}/api2/json/cluster/resources`, {
       headers: { authorization: `PVEAPIToken=${token}`, 'accept-encoding': 'gzip' },
@@ -460,22 +460,22 @@ describe('simulated API over HTTPS', () => {
       await clock.advance(60_000);
     });
 
-    it('calls for it end with 595 and no body', async () => {
-      const { result, durationMs: tookMs } = await passTime(clock, get('lab', '/nodes/pve3/status'));
+    it('returns 595 without a body for calls to that node', async () => {
+      const { result, durationMs } = await passTime(clock, get('lab', '/nodes/pve3/status'));
       assert.deepEqual([result.status, result.reason, result.body], [595, 'Connection timed out', '']);
-      assert.ok(tookMs >= 30_000);
+      assert.ok(durationMs >= 30_000);
       const later = await passTime(clock, get('lab', '/nodes/pve3/status'));
       assert.equal(later.result.reason, 'No route to host');
       assert.ok(later.durationMs >= 7000);
     });
 
-    it('the rest of the cluster still answers, with the node offline', async () => {
+    it('reports the node as offline on the other nodes', async () => {
       const rows = (await get('lab', '/cluster/status')).rows();
       assert.equal(rows.find((row) => row.name === 'pve3')?.online, 0);
     });
   });
 
-  it('a node without power accepts no connections, and its neighbours calls for a cut-off one time out', async () => {
+  it('accepts no connections on that node, and times out calls to an isolated node', async () => {
     await admin('/clusters/prod/nodes/px-02/power', { on: false });
     await assert.rejects(get('prod', '/version', 1), { code: 'ECONNREFUSED' });
     assert.equal((await get('prod', '/version', 0)).status, 200);

@@ -8,7 +8,7 @@ describe('simulated backups', () => {
   });
   afterEach(() => pve.close());
 
-  it('a backup locks its guest, takes its time and then lies in the storage', async () => {
+  it('lock the guest while they run and then appear on the storage', async () => {
     const upid = String(
       await pve.accepted('POST', '/nodes/pve2/vzdump', {
         vmid: 110,
@@ -31,7 +31,7 @@ describe('simulated backups', () => {
     assert.deepEqual([backup?.notes, backup?.protected, backup?.vmid], ['ci-runner-1 by hand', 1, 110]);
   });
 
-  it('one guest that cannot be backed up leaves the others alone', async () => {
+  it('continue with the other guests if one fails', async () => {
     await pve.admin('/guests/250/lock', { lock: 'snapshot' });
     const upid = String(
       await pve.accepted('POST', '/nodes/pve3/vzdump', { vmid: '111,250', storage: 'nas', mode: 'stop' }),
@@ -42,7 +42,7 @@ describe('simulated backups', () => {
     assert.equal((await pve.guest(250))?.lock, 'snapshot');
   });
 
-  it('a guest of another node is passed over without a word', async () => {
+  it('silently skip a guest on another node', async () => {
     assert.equal(await pve.accepted('POST', '/nodes/pve1/vzdump', { vmid: 110, storage: 'nas' }), 'OK');
   });
 });

@@ -10,14 +10,14 @@ interface Frame {
   changed: Record<string, unknown>;
 }
 
-/** Captures of the release each simulated cluster plays. */
+/** The captures for the release that each cluster simulates. */
 const capturesOf: Record<string, RegExp> = {
   lab: /^(09|19)-/,
   prod: /^(0[1-8]|1[0-35-8]|20)/,
   edge: /^(16|18)-/,
 };
 
-/** Keys that the captures could not show: they were recorded without locks, pools and the statistics of real nodes. */
+/** Real keys that are missing from the captures, which were recorded without locks, pools and node statistics. */
 const unrecordedKeys: Record<string, string[]> = {
   '/cluster/resources': ['lock', 'pool', 'tags', 'cgroup-mode'],
 };
@@ -39,7 +39,7 @@ function checkGrammar(row: Row): void {
   assert.match(text, grammar[String(row.type)] ?? /never/, `status of ${row.id}`);
 }
 
-/** A long life of all clusters: quiet, moving, failing, recovering. */
+/** Runs all clusters through idle periods, migrations, failures and recoveries. */
 async function runLifecycle(probe: WorldProbe, inspect: () => void): Promise<void> {
   const { world } = probe;
   const watch = async (seconds: number): Promise<void> => {
@@ -68,7 +68,7 @@ async function runLifecycle(probe: WorldProbe, inspect: () => void): Promise<voi
 }
 
 describe('simulated payloads', () => {
-  it('every status text follows the grammar of the real one, through failures too', async () => {
+  it('match the real grammar of status texts, also during failures', async () => {
     const probe = new WorldProbe();
     await runLifecycle(probe, () => {
       for (const [cluster, node] of [
@@ -82,14 +82,14 @@ describe('simulated payloads', () => {
     probe.dispose();
   });
 
-  it('rows come in the order quorum, master, fencing, nodes, services', () => {
+  it('list rows in the order quorum, master, fencing, nodes, services', () => {
     const probe = new WorldProbe();
     const order = probe.rows('prod', 'px-01', '/cluster/ha/status/current').map((row) => row.type);
     assert.deepEqual([...new Set(order)], ['quorum', 'master', 'fencing', 'lrm', 'service']);
     probe.dispose();
   });
 
-  describe('compared with recorded answers', () => {
+  describe('compared with recorded responses', () => {
     const files = jsonFilesOrSkip(folder);
     if (files.length === 0) return;
     const framesOf = (pattern: RegExp): Frame[] =>
@@ -135,13 +135,13 @@ describe('simulated payloads', () => {
       const probe = new WorldProbe();
       const recorded = framesOf(/^02-/)[0]?.changed['/cluster/ha/status/manager_status'];
       const ours = probe.get('prod', 'px-01', '/cluster/ha/status/manager_status');
-      // A real manager writes the number of the quorum as text.
+      // A real manager writes the quorum flag as a string.
       const { quorum, ...real } = skeleton(recorded) as { quorum: object };
       assert.deepEqual(skeleton(ours), { ...real, quorum: { ...quorum, quorate: 'string' } });
       probe.dispose();
     });
 
-    it('lab and prod: errors of single calls are the recorded ones', () => {
+    it('lab and prod: individual calls return the recorded errors', () => {
       const probe = new WorldProbe();
       const message = (cluster: string, node: string, path: string): string => {
         try {
@@ -175,7 +175,7 @@ interface Shape {
   readonly types: Map<string, Set<string>>;
 }
 
-/** Row kinds: by type, and nodes and guests also by how much is known of them. */
+/** Classifies a row by its type, and nodes and guests also by how much is known about them. */
 function kindOf(path: string, row: Row): string {
   const known =
     path === '/cluster/resources' || path === '/nodes' ? `${'cpu' in row}/${'maxcpu' in row}` : '';
@@ -212,7 +212,7 @@ function checkShape(shapes: Map<string, Shape>, path: string, row: Row): void {
     return;
   }
   for (const key of shape.required) {
-    // Whether a guest is managed is a matter of the world, not of the form.
+    // Whether a guest is managed depends on the world, not on the format.
     if (key !== 'hastate') assert.ok(key in row, `${row.id ?? row.sid ?? row.rule} lacks ${key} in ${path}`);
   }
   for (const [key, value] of Object.entries(row)) {
@@ -242,7 +242,7 @@ function typeOf(value: unknown): string {
   return value === null ? 'null' : Array.isArray(value) ? 'list' : typeof value;
 }
 
-/** Names and types without the values; entries of maps by name collapse into one. */
+/** Reduces a value to its keys and types. The entries of a map by name are merged into one. */
 function skeleton(value: unknown): unknown {
   if (value === null || typeof value !== 'object') return typeof value;
   const entries = Object.entries(value);

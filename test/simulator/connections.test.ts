@@ -26,7 +26,7 @@ describe('connections to simulated nodes', () => {
     return socket;
   };
 
-  it("shows at each address a certificate of its own, signed by the cluster's authority", async () => {
+  it("present a different certificate at each address, signed by the cluster's CA", async () => {
     const seen = new Set<string>();
     for (const { url, node, fingerprint } of cluster.endpoints) {
       const socket = await handshake(url);
@@ -41,7 +41,7 @@ describe('connections to simulated nodes', () => {
     assert.equal(seen.size, 3);
   });
 
-  it('tells certificates and addresses of all nodes at any of them', async () => {
+  it('report the certificates and addresses of all nodes at any node', async () => {
     const ask = (path: string): Promise<CallResult> =>
       call(`${cluster.url}/api2/json${path}`, { headers: headers() });
     const join = (await ask('/cluster/config/join')).json().data;
@@ -60,7 +60,7 @@ describe('connections to simulated nodes', () => {
     }
   });
 
-  it('closes a connection after five seconds in which nothing happened, unannounced', async () => {
+  it('are closed without notice after five idle seconds', async () => {
     const agent = new Agent({ keepAlive: true, rejectUnauthorized: false });
     const ask = async (): Promise<{ readonly socket: Socket; readonly announced: unknown }> => {
       const [response] = (await once(
@@ -83,7 +83,7 @@ describe('connections to simulated nodes', () => {
     agent.destroy();
   });
 
-  it('keeps a connection on which it passed on an answer with "close" in it', async () => {
+  it('stay open after forwarding a response with "close"', async () => {
     const socket = (await handshake(cluster.url)).setEncoding('latin1');
     const ask = async (): Promise<string> => {
       const path = '/api2/json/cluster/status';
@@ -95,7 +95,7 @@ describe('connections to simulated nodes', () => {
     socket.destroy();
   });
 
-  it('closes a connection on which nothing was ever asked', async () => {
+  it('are closed if no request is ever sent', async () => {
     const socket = await handshake(cluster.url);
     const closed = once(socket.resume(), 'close');
     await clock.advance(5_000);

@@ -16,7 +16,7 @@ interface Offered {
   readonly password?: string;
 }
 
-describe('consoles as a real cluster offers them', () => {
+describe('simulated consoles', () => {
   const clock = new FakeClock();
   let simulator: Simulator;
   let cluster: SimulatedCluster;
@@ -65,7 +65,7 @@ describe('consoles as a real cluster offers them', () => {
     return (JSON.parse(created.body) as { token: string }).token;
   };
 
-  it('lets anybody into a terminal who shows the ticket, and echoes what is typed', async () => {
+  it('accept any terminal client with the ticket and echo its input', async () => {
     const offered = await offer('/nodes/pve1/termproxy');
     assert.match(
       offered.upid,
@@ -88,14 +88,14 @@ describe('consoles as a real cluster offers them', () => {
     assert.equal(task?.status, 'OK');
   });
 
-  it('hangs up on a terminal when the first line is wrong', async () => {
+  it('close a terminal whose first line is wrong', async () => {
     const offered = await offer('/nodes/pve1/termproxy');
     const reader = await new SocketReader(connect(offered, { path: '/nodes/pve1' })).opened();
     reader.socket.send('root@pam:nonsense\n');
     await once(reader.socket, 'close');
   });
 
-  it('shows the screen of a machine to who has the password, and takes keys', async () => {
+  it("show a VM's screen and accept keys with the right password", async () => {
     const offered = await offer(`${guest}/vncproxy`);
     assert.ok(offered.ticket.startsWith(`${offered.password}:PVEVNC:`));
     const viewer = new RfbClient(await new SocketReader(connect(offered)).opened());
@@ -112,19 +112,19 @@ describe('consoles as a real cluster offers them', () => {
     assert.equal((await viewer.requestUpdate(true)).pixels.length, all.pixels.length, 'it starts anew');
   });
 
-  it('refuses a wrong password of the screen', async () => {
+  it('reject a wrong VNC password', async () => {
     const viewer = new RfbClient(await new SocketReader(connect(await offer(`${guest}/vncproxy`))).opened());
     assert.equal(await viewer.authenticate('wrong'), 1);
   });
 
-  it('offers the console of a stopped machine and closes it at once', async () => {
+  it('open for a stopped VM and close immediately', async () => {
     const path = '/nodes/pve1/qemu/100';
     const socket = connect(await offer(`${path}/vncproxy`, 0), { path, endpoint: 0 });
     assert.equal(await statusOf(socket), 101);
     if (socket.readyState !== WebSocket.CLOSED) await once(socket, 'close');
   });
 
-  it('refuses in the words of Proxmox', async () => {
+  it('return the error messages of Proxmox', async () => {
     const auditor = await restricted('VM.Audit');
     const answers = await Promise.all([
       ask(`${guest}/vncproxy`, { token: auditor }),
@@ -147,7 +147,7 @@ describe('consoles as a real cluster offers them', () => {
     );
   });
 
-  it('takes a ticket once, from its owner, for its guest, at the node that gave it', async () => {
+  it('accept a ticket once, and only for its user, guest and node', async () => {
     const offered = await offer(`${guest}/vncproxy`);
     const other = await restricted('VM.Console');
     const wrong: readonly [string, Promise<number>][] = [
@@ -175,7 +175,7 @@ describe('consoles as a real cluster offers them', () => {
     good.close();
   });
 
-  it('waits ten seconds for the visitor, and forgets the ticket after forty', async () => {
+  it('wait ten seconds for a client and expire the ticket after forty', async () => {
     const offered = await offer(`${guest}/termproxy`);
     await clock.advance(12_000);
     assert.equal(await statusOf(connect(offered)), 0);
@@ -185,7 +185,7 @@ describe('consoles as a real cluster offers them', () => {
     assert.equal(await statusOf(connect(offered)), 401);
   });
 
-  it('ends the console when the machine stops', async () => {
+  it('close when the VM stops', async () => {
     const socket = connect(await offer(`${guest}/termproxy`));
     assert.equal(await statusOf(socket), 101);
     await ask(`${guest}/status/stop`);

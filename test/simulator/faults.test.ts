@@ -54,7 +54,7 @@ describe('simulated faults over real sockets', () => {
     assert.equal((await get('/cluster/status')).status, 200);
   });
 
-  it('hang: nothing ever comes', async () => {
+  it('hang: no response is sent', async () => {
     await fault('hang');
     const abort = new AbortController();
     const pending = get('/version', 0, abort.signal);
@@ -73,14 +73,14 @@ describe('simulated faults over real sockets', () => {
     await watched;
   });
 
-  it('slow: the answer comes after the delay', async () => {
+  it('slow: the response is delayed', async () => {
     await fault('slow', { delayMs: 7000, path: '/nodes' });
-    const { result, durationMs: tookMs } = await passTime(clock, get('/nodes'));
+    const { result, durationMs } = await passTime(clock, get('/nodes'));
     assert.equal(result.status, 200);
-    assert.ok(tookMs >= 7000);
+    assert.ok(durationMs >= 7000);
   });
 
-  it('500 and 401: refused with the words of the real server', async () => {
+  it("500 and 401: the response has the real server's message", async () => {
     await fault('500');
     const failed = await get();
     assert.deepEqual([failed.status, failed.reason], [500, 'got timeout']);
@@ -89,14 +89,14 @@ describe('simulated faults over real sockets', () => {
     assert.deepEqual([rejected.status, rejected.reason, rejected.body], [401, 'Authentication failed!', '']);
   });
 
-  it('brokenJson: complete answer, broken content', async () => {
+  it('brokenJson: the response is complete but not valid JSON', async () => {
     await fault('brokenJson');
     const result = await get();
     assert.equal(result.status, 200);
     assert.throws(() => result.json(), SyntaxError);
   });
 
-  it('wrongTypes: the envelope is fine, the values are not', async () => {
+  it('wrongTypes: the envelope is valid but the values are not', async () => {
     await fault('wrongTypes');
     const rows = (await get()).rows();
     assert.ok(Array.isArray(rows));
@@ -106,19 +106,19 @@ describe('simulated faults over real sockets', () => {
     assert.ok(rows.some((row) => typeof row !== 'object'));
   });
 
-  it('halfBody: the connection ends in the middle', async () => {
+  it('halfBody: the connection closes in the middle of the body', async () => {
     await fault('halfBody');
     await assert.rejects(get());
   });
 
-  it('html: a login page of something else', async () => {
+  it('html: the response is an unrelated login page', async () => {
     await fault('html');
     const result = await get();
     assert.equal(result.status, 200);
     assert.match(String(result.headers['content-type']), /^text\/html/);
   });
 
-  it('a fault can hit one endpoint only', async () => {
+  it('a fault can be limited to one endpoint', async () => {
     await fault('down', { endpoint: 0 });
     await assert.rejects(get('/version', 0), { code: 'ECONNREFUSED' });
     assert.equal((await get('/version', 1)).status, 200);

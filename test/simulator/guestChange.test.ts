@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { taskPath, WritingClient } from './support/writingClient.ts';
 
-describe('simulated guests are changed', () => {
+describe('changes to simulated guests', () => {
   let pve: WritingClient;
   beforeEach(async () => {
     pve = await WritingClient.start('lab');
@@ -10,7 +10,7 @@ describe('simulated guests are changed', () => {
 
   const scratch = '/nodes/pve1/qemu/150';
 
-  it('at once while stopped; the digest refuses who has not seen the last change', async () => {
+  it('apply immediately to a stopped guest and are rejected with an outdated digest', async () => {
     const before = await pve.row(`${scratch}/config`);
     const digest = String(before.digest);
     assert.equal(await pve.accepted('PUT', `${scratch}/config`, { cores: 6, tags: 'b;a', digest }), null);
@@ -33,7 +33,7 @@ describe('simulated guests are changed', () => {
     assert.equal((await pve.row('/nodes/pve3/lxc/250/config')).memory, 1024);
   });
 
-  it('a running machine takes tags now and cores at its next start', async () => {
+  it('apply tags immediately and cores at the next start of a running VM', async () => {
     const runner = '/nodes/pve2/qemu/110';
     await pve.accepted('PUT', `${runner}/config`, { cores: 2, tags: 'ci;big', description: 'runner' });
     const current = await pve.row(`${runner}/config?current=1`);
@@ -53,7 +53,7 @@ describe('simulated guests are changed', () => {
     assert.deepEqual([maxcpu, status], [2, 'running']);
   });
 
-  it('POST changes in a task, PUT is done when answered', async () => {
+  it('run as a task with POST and synchronously with PUT', async () => {
     const upid = String(
       await pve.accepted('POST', `${scratch}/config`, { name: 'later', cipassword: 'top-secret' }),
     );
@@ -68,7 +68,7 @@ describe('simulated guests are changed', () => {
     );
   });
 
-  it('disks are added, grown, set aside and freed', async () => {
+  it('add, resize, detach and delete disks', async () => {
     await pve.accepted('PUT', `${scratch}/config`, { scsi1: 'local-zfs:10,discard=on' });
     assert.equal((await pve.row(`${scratch}/config`)).scsi1, 'local-zfs:vm-150-disk-1,discard=on,size=10G');
     const room = async (): Promise<number> =>
@@ -87,7 +87,7 @@ describe('simulated guests are changed', () => {
     assert.equal((await room()) - before, 1024 ** 3);
   });
 
-  it('protection and locks hold', async () => {
+  it('respect protection and locks', async () => {
     await pve.accepted('PUT', `${scratch}/config`, { protection: 1 });
     assert.deepEqual(await pve.rejection('DELETE', scratch), [
       500,
@@ -104,7 +104,7 @@ describe('simulated guests are changed', () => {
     ]);
   });
 
-  it('power: refused where it makes no sense, by HA where HA rules', async () => {
+  it('reject invalid power actions and delegate those of HA guests to HA', async () => {
     assert.equal(
       await pve.runTask('POST', '/nodes/pve1/qemu/900/status/start'),
       "you can't start a vm if it's a template",
@@ -131,7 +131,7 @@ describe('simulated guests are changed', () => {
     );
   });
 
-  it('a task can be stopped, and leaves nothing behind', async () => {
+  it('leave nothing behind when their task is stopped', async () => {
     const upid = String(await pve.accepted('POST', '/nodes/pve1/qemu/900/clone', { newid: 330, full: 1 }));
     const { avail } = await pve.row('/nodes/pve1/storage/nas/status');
     await pve.accepted('DELETE', `/nodes/pve1/tasks/${encodeURIComponent(upid)}`);
@@ -140,7 +140,7 @@ describe('simulated guests are changed', () => {
     assert.ok(Number((await pve.row('/nodes/pve1/storage/nas/status')).avail) > Number(avail));
   });
 
-  it('a device that goes is no longer started from, and a root disk stays', async () => {
+  it('remove a deleted device from the boot order and keep a root disk', async () => {
     assert.equal((await pve.row(`${scratch}/config`)).boot, 'order=scsi0;net0');
     await pve.accepted('PUT', `${scratch}/config`, { delete: 'net0' });
     assert.equal((await pve.row(`${scratch}/config`)).boot, 'order=scsi0');
@@ -155,7 +155,7 @@ describe('simulated guests are changed', () => {
     ]);
   });
 
-  it('a token may not look over a lock, root may', async () => {
+  it('allow only root to skip a lock', async () => {
     await pve.admin('/guests/150/lock', { lock: 'backup' });
     assert.deepEqual(await pve.rejection('PUT', `${scratch}/config`, { cores: 1, skiplock: 1 }), [
       400,
@@ -168,7 +168,7 @@ describe('simulated guests are changed', () => {
     assert.equal((await pve.guest(150))?.lock, undefined);
   });
 
-  it('tasks name the user apart from the token, and others need Sys.Audit to see them', async () => {
+  it('record the user and token of a task separately, and require Sys.Audit for others to see it', async () => {
     const upid = String(await pve.accepted('POST', `${scratch}/config`, { cores: 1 }));
     await pve.taskResult(upid);
     const { user, tokenid } = await pve.taskStatus(upid);
@@ -192,7 +192,7 @@ describe('simulated guests are changed', () => {
     assert.deepEqual(await pve.rows('/cluster/tasks'), []);
   });
 
-  it('disks on a local storage go with a guest that moves', async () => {
+  it('move local disks with a migrated guest', async () => {
     const onNode = async (node: string): Promise<number> =>
       (await pve.rows(`/nodes/${node}/storage/local-zfs/content?vmid=110`)).length;
     assert.deepEqual([await onNode('pve2'), await onNode('pve1')], [1, 0]);
@@ -201,7 +201,7 @@ describe('simulated guests are changed', () => {
     assert.deepEqual([await onNode('pve2'), await onNode('pve1')], [0, 1]);
   });
 
-  it('a node that is cut off does not see guests that were made meanwhile', async () => {
+  it('are not visible on an isolated node', async () => {
     await pve.close();
     pve = await WritingClient.start('lab', { listenersPerCluster: 3 });
     await pve.admin('/nodes/pve3/partition', { isolated: true });

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { taskPath, WritingClient } from './support/writingClient.ts';
 
-describe('simulated guests come and go', () => {
+describe('lifecycle of simulated guests', () => {
   let pve: WritingClient;
   beforeEach(async () => {
     pve = await WritingClient.start('lab');
   });
   afterEach(() => pve.close());
 
-  it('a machine is created by a task that takes its time, locked meanwhile', async () => {
+  it('a VM is created by a task and is locked until the task ends', async () => {
     const upid = String(
       await pve.accepted('POST', '/nodes/pve1/qemu', {
         vmid: 300,
@@ -51,7 +51,7 @@ describe('simulated guests come and go', () => {
     assert.equal(listed?.status, 'OK');
   });
 
-  it('a container is created from a template, its password nowhere to be seen', async () => {
+  it('a container is created from a template without exposing its password', async () => {
     const end = await pve.runTask('POST', '/nodes/pve2/lxc', {
       vmid: 301,
       hostname: 'ct-fresh',
@@ -70,7 +70,7 @@ describe('simulated guests come and go', () => {
     assert.equal(JSON.stringify(config).includes('correct-horse'), false);
   });
 
-  it('a template is cloned: whole with progress and new identifiers, or linked', async () => {
+  it('a template is cloned fully, with progress and new identifiers, or as a linked clone', async () => {
     const upid = String(
       await pve.accepted('POST', '/nodes/pve1/qemu/900/clone', {
         newid: 310,
@@ -101,7 +101,7 @@ describe('simulated guests come and go', () => {
     );
   });
 
-  it('a guest is destroyed with its volumes, and with purge leaves HA', async () => {
+  it('a guest is destroyed with its volumes, and purge removes it from HA', async () => {
     assert.deepEqual(await pve.rejection('DELETE', '/nodes/pve2/qemu/105'), [
       500,
       'unable to remove VM 105 - used in HA resources and purge parameter not set.',
@@ -126,7 +126,7 @@ describe('simulated guests come and go', () => {
     );
   });
 
-  it('running guests are not destroyed', async () => {
+  it('a running guest cannot be destroyed', async () => {
     assert.deepEqual(await pve.rejection('DELETE', '/nodes/pve2/qemu/110'), [
       500,
       'VM 110 is running - destroy failed',
@@ -137,7 +137,7 @@ describe('simulated guests come and go', () => {
     ]);
   });
 
-  it('task logs come in pages', async () => {
+  it('task logs are paginated', async () => {
     const upid = String(await pve.accepted('POST', '/nodes/pve1/qemu/900/clone', { newid: 312, full: 1 }));
     await pve.taskResult(upid);
     const all = await pve.taskLog(upid);
@@ -150,7 +150,7 @@ describe('simulated guests come and go', () => {
     assert.equal(all.at(-1), 'TASK OK');
   });
 
-  it('a clone of a snapshot is as the guest was then, and has none itself', async () => {
+  it('a clone of a snapshot has the configuration of that snapshot and no snapshots', async () => {
     const path = '/nodes/pve1/qemu/103';
     await pve.accepted('PUT', `${path}/config`, { tags: 'later' });
     const request = { newid: 351, full: 1, snapname: 'before-upgrade' };
@@ -165,7 +165,7 @@ describe('simulated guests come and go', () => {
     ]);
   });
 
-  it('a stopped container is copied whole; its source is locked meanwhile', async () => {
+  it('a stopped container is cloned fully and is locked during the clone', async () => {
     assert.deepEqual(await pve.rejection('POST', '/nodes/pve3/lxc/250/clone', { newid: 350, full: 1 }), [
       500,
       'Cannot do full clones on a running container without snapshots',
@@ -185,7 +185,7 @@ describe('simulated guests come and go', () => {
     assert.notEqual(copy.net0, source.net0);
   });
 
-  it('volumes that no configuration names go only when asked for', async () => {
+  it('unreferenced volumes are deleted only on request', async () => {
     await pve.accepted('PUT', '/nodes/pve1/qemu/150/config', { scsi1: 'nas:1' });
     const { volumes, guests } = pve.simulator.world.cluster('lab').world;
     guests.get(150)?.config.delete('scsi1');
@@ -203,7 +203,7 @@ describe('simulated guests come and go', () => {
     assert.equal(volumes.ofGuest(150).length, 0);
   });
 
-  it('cloud-init: a copy of a template has a drive of its own, a new machine gets one where it is asked for', async () => {
+  it('a clone gets its own cloud-init drive, and a new VM gets one on request', async () => {
     assert.equal(await pve.runTask('POST', '/nodes/pve1/qemu/900/clone', { newid: 360, full: 0 }), 'OK');
     await pve.accepted('PUT', '/nodes/pve1/qemu/360/config', {
       ciuser: 'ops',
@@ -226,7 +226,7 @@ describe('simulated guests come and go', () => {
     assert.equal((await pve.rows('/nodes/pve1/storage/local-zfs/content?vmid=361')).length, 0);
   });
 
-  it('content lists name images, templates and disks by kind', async () => {
+  it('content lists filter images, templates and disks by type', async () => {
     const volids = async (path: string): Promise<unknown[]> => (await pve.rows(path)).map((row) => row.volid);
     assert.ok(
       (await volids('/nodes/pve2/storage/local/content?content=iso')).includes(

@@ -22,21 +22,21 @@ describe('simulated calls for HA-managed guests', () => {
   });
   afterEach(() => pve.close());
 
-  it('refuses overrule-shutdown', async () => {
+  it('reject overrule-shutdown', async () => {
     const [status, , errors] = await pve.rejection('POST', `${guest}/status/stop`, {
       'overrule-shutdown': 1,
     });
     assert.deepEqual([status, errors], [400, { 'overrule-shutdown': 'Not applicable for HA resources.' }]);
   });
 
-  it('refuses a backup in stop mode', async () => {
+  it('reject a backup in stop mode', async () => {
     assert.equal(
       await pve.runTask('POST', `/nodes/${node}/vzdump`, { vmid, storage: 'local', mode: 'stop' }),
       'job errors',
     );
   });
 
-  it('accepts a shutdown while HA is frozen and never carries it out', async () => {
+  it('accept a shutdown while HA is frozen but never perform it', async () => {
     await pve.accepted('POST', '/cluster/ha/status/disarm-ha', { 'resource-mode': 'freeze' });
     await pve.seconds(40);
     assert.equal(await pve.runTask('POST', `${guest}/status/shutdown`), 'OK');
@@ -47,7 +47,7 @@ describe('simulated calls for HA-managed guests', () => {
     assert.equal((await pve.row(`${guest}/status/current`)).status, 'running');
   });
 
-  it('goes to error after failed starts and then fails every order', async () => {
+  it('fail once the resource is in the error state after failed starts', async () => {
     await pve.accepted('PUT', `/cluster/ha/resources/vm:${vmid}`, { max_restart: 1, max_relocate: 0 });
     assert.equal(await pve.runTask('POST', `${guest}/status/shutdown`), 'OK');
     await pve.seconds(50);
@@ -68,7 +68,7 @@ describe('simulated calls for HA-managed guests', () => {
       assert.match(await pve.runTask('POST', `${guest}/status/${action}`), /exit code 255$/);
   });
 
-  it('reports ignored before the manager has dropped the resource', async () => {
+  it('report ignored before the manager has dropped the resource', async () => {
     const isInManager = async (): Promise<boolean> =>
       JSON.stringify((await pve.row('/cluster/ha/status/manager_status')).manager_status).includes(
         `"vm:${vmid}"`,
@@ -79,14 +79,14 @@ describe('simulated calls for HA-managed guests', () => {
     assert.deepEqual([(await service())?.state, await isInManager()], ['ignored', false]);
   });
 
-  it("trims a rule's comment and replaces its Latin-1 letters", async () => {
+  it("trim a rule's comment and replace its Latin-1 letters", async () => {
     const rule = { type: 'node-affinity', resources: `vm:${vmid}`, nodes: node, comment: ' Zähler ' };
     await pve.accepted('POST', '/cluster/ha/rules', { rule: 'pin', ...rule });
     assert.equal((await pve.row('/cluster/ha/rules/pin')).comment, 'Z\ufffdhler');
     assert.equal((await pve.rejection('PUT', '/cluster/ha/rules/pin', { ...rule, comment: '5 €' }))[0], 500);
   });
 
-  it("trims a resource's comment and damages it only beyond Latin-1", async () => {
+  it("trim a resource's comment and corrupt only characters beyond Latin-1", async () => {
     const path = `/cluster/ha/resources/vm:${vmid}`;
     for (const [comment, stored] of [
       [' Zähler ', 'Zähler'],

@@ -21,7 +21,7 @@ describe('simulated HA over time', () => {
 
     const since = (condition: () => boolean): Promise<number> => probe.secondsUntil(200, condition);
 
-    it('membership drops it within seconds and the next manager round calls it unknown', async () => {
+    it('it leaves the membership within seconds, and the next manager cycle marks it unknown', async () => {
       const offline = await since(() => probe.resource('prod', 'px-01', 'node/px-05').status === 'offline');
       assert.ok(offline >= 8 && offline <= 9, `offline after ${offline} s`);
       await probe.seconds(11);
@@ -29,7 +29,7 @@ describe('simulated HA over time', () => {
       assert.equal(probe.resource('prod', 'px-01', 'node/px-05').hastate, 'unknown');
     });
 
-    it('its LRM row reads dead after half a minute', async () => {
+    it('its LRM is reported as dead after 30 seconds', async () => {
       const row = (): string => String(probe.haRow('prod', 'px-01', 'lrm:px-05').status);
       const dead = await since(() => row().includes('old timestamp - dead?'));
       assert.ok(dead >= 20 && dead <= 31, `dead after ${dead} s`);
@@ -42,7 +42,7 @@ describe('simulated HA over time', () => {
     it('its services are fenced after a minute and recovered after two', async () => {
       const state = (): unknown => probe.haRow('prod', 'px-01', 'service:vm:1031').crm_state;
       const fenced = await since(() => state() === 'fence');
-      // A minute after the master's last round that saw it, which is up to ten seconds before it was lost.
+      // Fencing starts a minute after the master last saw the node, which is up to ten seconds before it failed.
       assert.ok(fenced >= 50 && fenced <= 75, `fenced after ${fenced} s`);
       assert.equal(probe.nodeStatus('prod')['px-05'], 'fence');
       const recovered = fenced + (await since(() => state() === 'started'));
@@ -66,14 +66,14 @@ describe('simulated HA over time', () => {
       assert.equal(row.node, 'px-05');
     });
 
-    it('keep-apart partners never share a node', async () => {
+    it('resources with anti-affinity never share a node', async () => {
       power('prod', 'px-03', false);
       await probe.seconds(200);
       const nodes = [1001, 1002, 1003].map((vmid) => probe.haRow('prod', 'px-01', `service:vm:${vmid}`).node);
       assert.equal(new Set(nodes).size, 3, nodes.join());
     });
 
-    it('guests without HA keep their last status for five minutes and then are unknown without name and numbers', async () => {
+    it('its non-HA guests keep their last status for five minutes, then become unknown without a name or metrics', async () => {
       await probe.seconds(280);
       const before = probe.resource('prod', 'px-01', 'qemu/1061');
       assert.equal(before.status, 'running');
@@ -97,7 +97,7 @@ describe('simulated HA over time', () => {
       });
     });
 
-    it('its guests without HA start again when it is back', async () => {
+    it('its non-HA guests start again when it is back', async () => {
       await probe.seconds(30);
       power('prod', 'px-05', true);
       await probe.seconds(60);
@@ -107,7 +107,7 @@ describe('simulated HA over time', () => {
     });
   });
 
-  it('a node that dies right after the start is fenced like any other, for its lock was held before', async () => {
+  it('it is fenced normally even right after the simulation starts', async () => {
     await probe.seconds(1);
     power('prod', 'px-05', false);
     const view = (): unknown => probe.nodeStatus('prod')['px-05'];
@@ -116,7 +116,7 @@ describe('simulated HA over time', () => {
     assert.ok(fenced >= 40, `in the fence for ${fenced} s`);
   });
 
-  it('a dead master is replaced after two minutes and the new one waits its own minute before fencing', async () => {
+  it('a failed master is replaced after two minutes, and the new one waits a minute before fencing', async () => {
     await probe.seconds(5);
     power('lab', 'pve2', false);
     const master = (): unknown => probe.haRow('lab', 'pve1', 'master').node;
@@ -128,7 +128,7 @@ describe('simulated HA over time', () => {
     assert.ok(moved >= 170 && moved <= 200, `recovered after ${moved} s`);
   });
 
-  it('a resource returns to its better node by itself, and not with nofailback', async () => {
+  it('a resource fails back to its preferred node unless nofailback is set', async () => {
     await probe.seconds(5);
     power('lab', 'pve1', false);
     await probe.seconds(200);
@@ -140,13 +140,13 @@ describe('simulated HA over time', () => {
     assert.equal(probe.haRow('lab', 'pve2', 'service:vm:103').node, 'pve2');
   });
 
-  describe('when a node is cut off', () => {
+  describe('when a node is isolated', () => {
     beforeEach(async () => {
       await probe.seconds(5);
       isolate('lab', 'pve1', true);
     });
 
-    it('it answers without quorum from what it last saw, and the others go on', async () => {
+    it('it reports its last known state without quorum while the others continue', async () => {
       await probe.seconds(45);
       const minority = probe.rows('lab', 'pve1', '/cluster/ha/status/current');
       assert.deepEqual(minority[0], {
@@ -170,7 +170,7 @@ describe('simulated HA over time', () => {
       assert.deepEqual(seen.map((row) => row.name).sort(), ['pve2', 'pve3']);
     });
 
-    it('its watchdog resets it after a minute, and its rows never move until it is back', async () => {
+    it('its watchdog resets it after a minute, and its rows do not change until it is back', async () => {
       await probe.seconds(65);
       assert.equal(probe.world.cluster('lab').world.nodes.get('pve1')?.power, 'booting');
       await probe.seconds(200);
@@ -183,7 +183,7 @@ describe('simulated HA over time', () => {
     });
   });
 
-  it('without a majority everything stands still, and goes on when the majority is back', async () => {
+  it('HA stops acting without a majority and resumes when the majority is back', async () => {
     await probe.seconds(5);
     power('lab', 'pve2', false);
     power('lab', 'pve3', false);
@@ -202,7 +202,7 @@ describe('simulated HA over time', () => {
     assert.match(String(probe.haRow('lab', 'pve1', 'lrm:pve2').status), /^pve2 \(active, /);
   });
 
-  it('a quorum device lets half of the votes go on', async () => {
+  it('a quorum device keeps half of the nodes quorate', async () => {
     const prod = (run: () => void): void => run();
     prod(() => probe.world.command('prod', (behavior, nowMs) => behavior.setQdevice('connected', nowMs)));
     for (const node of ['px-02', 'px-03', 'px-04', 'px-05']) power('prod', node, false);
@@ -230,12 +230,12 @@ describe('simulated HA over time', () => {
     probe.world.command('prod', (behavior, nowMs) => behavior.setNodeMaintenance('px-04', false, nowMs));
     await probe.seconds(120);
     assert.equal(probe.haRow('prod', 'px-01', 'service:vm:1021').node, 'px-04');
-    // Of a pair that is kept together neither leaves the other, so it stays where it went.
+    // Two resources with positive affinity cannot move separately, so they do not return.
     for (const sid of ['vm:1020', 'ct:2010'])
       assert.equal(probe.haRow('prod', 'px-01', `service:${sid}`).node, service.node);
   });
 
-  it('disarming freezes services and releases every watchdog; nothing is fenced meanwhile', async () => {
+  it('disarming freezes services, releases every watchdog and prevents fencing', async () => {
     await probe.seconds(5);
     probe.world.command('prod', (behavior, nowMs) => behavior.disarm('freeze', nowMs));
     await probe.seconds(8);
@@ -265,7 +265,7 @@ describe('simulated HA over time', () => {
     assert.equal(row.crm_state, 'started');
   });
 
-  it('the only way out of the error state is to ask for disabled', async () => {
+  it('the error state can be left only by requesting disabled', async () => {
     await probe.seconds(5);
     const set = (change: Parameters<ReturnType<typeof behaviourOf>['setHaResource']>[1]): void =>
       probe.world.command('prod', (behavior, nowMs) => behavior.setHaResource('vm:1030', change, nowMs));
@@ -287,7 +287,7 @@ describe('simulated HA over time', () => {
     const migrate = (vmid: number, target: string): void =>
       probe.world.command('prod', (behavior, nowMs) => behavior.migrateGuest(vmid, target, nowMs));
 
-    it('of a managed VM goes started, migrate on the source, started on the target, and never stops the VM', async () => {
+    it('of an HA-managed VM goes from started through migrate to started without stopping the VM', async () => {
       await probe.seconds(5);
       migrate(1021, 'px-05');
       const path = '/cluster/ha/status/current';
@@ -363,7 +363,7 @@ describe('simulated HA over time', () => {
     });
   });
 
-  it('loads wander, and a series ends near the present value', async () => {
+  it('load varies over time, and a metrics series ends near the current value', async () => {
     await probe.seconds(10);
     const first = Number(probe.resource('prod', 'px-01', 'qemu/1010').cpu);
     await probe.seconds(300);
@@ -378,7 +378,7 @@ describe('simulated HA over time', () => {
     assert.ok(probe.clock.now() / 1000 - last.time < 60);
   });
 
-  it('the same seed gives the same course of events', async () => {
+  it('the same seed produces the same events', async () => {
     const other = new WorldProbe();
     await probe.seconds(40);
     await other.seconds(40);

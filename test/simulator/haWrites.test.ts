@@ -14,7 +14,7 @@ interface RecordedCall {
   readonly given?: string;
 }
 
-/** Guests of the recorded cluster: three more than HA resources, so that some can be added. */
+/** The guests of the recorded cluster. Three of them are not HA resources, so that they can be added. */
 const guests = [
   { vmid: 101, type: 'qemu', state: 'started' },
   { vmid: 102, type: 'qemu', state: 'started' },
@@ -57,7 +57,7 @@ function startRecorded(release: '8.4' | '9.2'): Promise<WritingClient> {
   });
 }
 
-describe('simulated HA resources are written to', () => {
+describe('writes to simulated HA resources', () => {
   let pve: WritingClient;
   afterEach(() => pve.close());
 
@@ -78,7 +78,7 @@ describe('simulated HA resources are written to', () => {
           await pve.seconds(10);
         }
         if (given === 'resource in error state') await pve.admin('/ha/vm:103', { crmState: 'error' });
-        // The recorded groups have a name of their own.
+        // The recorded groups have a different name.
         const fields = method === 'POST' && params.group !== undefined ? { ...params, group: 'g1' } : params;
         const result = await pve.send(method, path, fields);
         const label = `${method} ${path} ${JSON.stringify(params)}`;
@@ -92,7 +92,7 @@ describe('simulated HA resources are written to', () => {
     });
   }
 
-  it('the manager takes up an added guest and lets go of a removed one', async () => {
+  it('make the manager add and remove resources', async () => {
     pve = await startRecorded('9.2');
     await pve.accepted('POST', '/cluster/ha/resources', { sid: 'vm:105', state: 'started' });
     await pve.seconds(30);
@@ -108,7 +108,7 @@ describe('simulated HA resources are written to', () => {
     assert.equal((await pve.guest(105))?.hastate, undefined);
   });
 
-  it('purging takes a guest out of the rules that name it, and an empty rule goes', async () => {
+  it('remove a purged guest from its rules and delete rules that become empty', async () => {
     pve = await WritingClient.start('prod');
     await pve.accepted('POST', '/nodes/px-04/lxc/2010/status/stop');
     await pve.accepted('POST', '/nodes/px-03/qemu/1051/status/stop');

@@ -9,7 +9,7 @@ describe('simulated migrations', () => {
   });
   afterEach(() => pve.close());
 
-  it('a running machine moves, keeps running, and is locked meanwhile', async () => {
+  it('a running VM keeps running and is locked during the migration', async () => {
     const request = { target: 'pve1', online: 1, 'with-local-disks': 1 };
     const upid = String(await pve.accepted('POST', '/nodes/pve2/qemu/110/migrate', request));
     assert.match(upid, /:qmigrate:110:/);
@@ -30,7 +30,7 @@ describe('simulated migrations', () => {
     ]);
   });
 
-  it('a cancelled migration leaves the machine running where it was', async () => {
+  it('a canceled migration leaves the VM running on the source', async () => {
     const upid = String(
       await pve.accepted('POST', '/nodes/pve2/qemu/110/migrate', {
         target: 'pve1',
@@ -45,7 +45,7 @@ describe('simulated migrations', () => {
     assert.deepEqual([status, lock], ['running', undefined]);
   });
 
-  it('a container that moves to a node without its bridge ends up there, stopped', async () => {
+  it('a container that moves to a node without its bridge stays stopped there', async () => {
     pve.simulator.world.cluster('lab').world.bridgeNodes.set('vmbr0', ['pve2', 'pve3']);
     const upid = String(
       await pve.accepted('POST', '/nodes/pve3/lxc/250/migrate', { target: 'pve1', restart: 1 }),
@@ -69,7 +69,7 @@ describe('simulated migrations', () => {
     assert.deepEqual([status, lock], ['running', undefined]);
   });
 
-  it('HA relocates a container that cannot start without its bridge, then gives up', async () => {
+  it('HA relocates a container that cannot start without its bridge, then marks it as failed', async () => {
     const { world } = pve.simulator.world.cluster('lab');
     putGuest(world, { vmid: 400, type: 'lxc', node: 'pve1', ha: {} }).config.set(
       'net0',
@@ -100,7 +100,7 @@ describe('simulated migrations', () => {
     assert.equal((await pve.row('/nodes/pve1/lxc/250/status/current')).status, 'running');
   });
 
-  it('HA moves what it manages', async () => {
+  it('HA performs the migration of a guest that it manages', async () => {
     const upid = String(
       await pve.accepted('POST', '/nodes/pve2/qemu/102/migrate', { target: 'pve1', online: 1 }),
     );
@@ -111,7 +111,7 @@ describe('simulated migrations', () => {
     assert.equal((await pve.guest(102))?.node, 'pve1');
   });
 
-  it('the target dies on the way: the machine runs on', async () => {
+  it('a VM keeps running if the target fails during the migration', async () => {
     const upid = String(
       await pve.accepted('POST', '/nodes/pve2/qemu/110/migrate', {
         target: 'pve3',
@@ -124,7 +124,7 @@ describe('simulated migrations', () => {
     assert.equal((await pve.row('/nodes/pve2/qemu/110/status/current')).status, 'running');
   });
 
-  it('a full target takes no local disks, though memory is never looked at', async () => {
+  it('a full target storage rejects local disks, but memory is not checked', async () => {
     await pve.admin('/storages/local-zfs/room', { node: 'pve3', freeBytes: 1024 ** 3 });
     const request = { target: 'pve3', online: 1, 'with-local-disks': 1 };
     const upid = String(await pve.accepted('POST', '/nodes/pve2/qemu/110/migrate', request));
@@ -142,7 +142,7 @@ describe('simulated migrations', () => {
     assert.equal(await pve.runTask('POST', '/nodes/pve1/qemu/150/migrate', { target: 'pve2' }), 'OK');
   });
 
-  it('HA brings a machine back from a node that its group forbids', async () => {
+  it('HA moves a VM back from a node that its group does not allow', async () => {
     await pve.accepted('POST', '/nodes/pve3/qemu/104/migrate', { target: 'pve1', online: 1 });
     const places = new Set<unknown>();
     for (let round = 0; round < 30; round += 1) {
@@ -153,7 +153,7 @@ describe('simulated migrations', () => {
     assert.equal((await pve.guest(104))?.node, 'pve3');
   });
 
-  it('a migration by HA can be cancelled too, and the machine stays where it was', async () => {
+  it('a canceled HA migration leaves the VM on the source', async () => {
     await pve.accepted('POST', '/nodes/pve2/qemu/102/migrate', { target: 'pve1', online: 1 });
     let running: Record<string, unknown> | undefined;
     while (running === undefined) {
@@ -168,7 +168,7 @@ describe('simulated migrations', () => {
     assert.deepEqual([node, status, hastate], ['pve2', 'running', 'started']);
   });
 
-  it('a machine that does not start ends in error, with the reason in its tasks, and comes back', async () => {
+  it('a VM that fails to start enters the error state, logs the reason and can be recovered', async () => {
     const reason = 'start failed: QEMU exited with code 1';
     await pve.admin('/tasks/fault', { kind: 'fail', type: 'qmstart', vmid: 105, error: reason });
     await pve.runTask('POST', '/nodes/pve2/qemu/105/status/start');

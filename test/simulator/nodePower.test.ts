@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { WritingClient } from './support/writingClient.ts';
 
-describe('simulated nodes go down and come back', () => {
+describe('power operations on simulated nodes', () => {
   let pve: WritingClient;
   beforeEach(async () => {
     pve = await WritingClient.start('prod');
@@ -11,7 +11,7 @@ describe('simulated nodes go down and come back', () => {
   const stateOf = async (node: string): Promise<unknown> =>
     (await pve.rows('/nodes')).find((row) => row.node === node)?.status;
 
-  it('a node shuts down in its time and is woken by another', async () => {
+  it('a node shuts down after a delay and can be woken by another node', async () => {
     assert.deepEqual(await pve.rejection('POST', '/nodes/px-04/status', { command: 'sleep' }), [
       400,
       'Parameter verification failed.',
@@ -26,7 +26,7 @@ describe('simulated nodes go down and come back', () => {
     assert.equal(await stateOf('px-04'), 'online');
   });
 
-  it('a node is woken only where its address is known, and never by itself', async () => {
+  it('a node can be woken only by another node and only if its MAC address is configured', async () => {
     await pve.admin('/nodes/px-05/power', { on: false });
     assert.deepEqual(await pve.rejection('POST', '/nodes/px-05/wakeonlan'), [
       500,
@@ -38,7 +38,7 @@ describe('simulated nodes go down and come back', () => {
     ]);
   });
 
-  it('HA is disarmed and armed again; meanwhile guests obey at once', async () => {
+  it('guest operations bypass HA while it is disarmed', async () => {
     const armed = async (): Promise<unknown> =>
       (await pve.rows('/cluster/ha/status/current')).find(({ id }) => id === 'fencing')?.['armed-state'];
     await pve.accepted('POST', '/cluster/ha/status/disarm-ha', { 'resource-mode': 'ignore' });
@@ -54,7 +54,7 @@ describe('simulated nodes go down and come back', () => {
     assert.equal(await armed(), 'armed');
   });
 
-  it('a resource takes along what belongs to it, and stays away from what it must not meet', async () => {
+  it('a migrated resource takes its affinity partners along and respects anti-affinity', async () => {
     assert.deepEqual(await pve.accepted('POST', '/cluster/ha/resources/vm:1001/migrate', { node: 'px-02' }), {
       sid: 'vm:1001',
       'requested-node': 'px-02',

@@ -6,11 +6,11 @@ import { matchWrite } from '../../src/simulator/writes/writeTable.ts';
 
 const kinds = ['qemu', 'lxc'] as const;
 
-describe('the calls of verbs on guests', () => {
+describe('the calls of guest operations', () => {
   for (const verb of guestOperationNames)
-    it(`are played by the simulated clusters: ${verb}`, () => {
+    it(`are supported by the simulator: ${verb}`, () => {
       const declared: GuestOperationDeclaration = guestOperations[verb];
-      const { path, method = 'POST', isDelete: isRemoval, parameters = [] } = declared.call;
+      const { path, method = 'POST', isDelete, parameters = [] } = declared.call;
       const routes = kinds
         .filter((kind) => kind === 'qemu' || declared.containerRejection === undefined)
         .map((kind) => {
@@ -18,11 +18,11 @@ describe('the calls of verbs on guests', () => {
             .replace('{guest}', `/nodes/pve1/${kind}/105`)
             .replace('{node}', '/nodes/pve1')
             .replace(/\{\w+\}/g, 'some');
-          const found = matchWrite(isRemoval === true ? 'DELETE' : method, filled);
+          const found = matchWrite(isDelete === true ? 'DELETE' : method, filled);
           assert.ok(found, filled);
           return found.route;
         });
-      // Some are for one kind of guest only.
+      // Some parameters apply to only one guest type.
       for (const name of parameters)
         assert.ok(
           routes.some(({ rules }) => ruleFor(rules, name) !== undefined),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { operationLab, operationRecordings, RecordingPlayer } from './support/operationLab.ts';
 import { operationSequences } from './support/operationSequences.ts';
 
-describe('verbs as a real cluster plays them', () => {
+describe('simulated operations compared with recordings', () => {
   for (const [title, { guests, steps }] of Object.entries(operationSequences)) {
     it(title, async () => {
       const player = await RecordingPlayer.start(operationLab(guests));
@@ -19,7 +19,7 @@ describe('verbs as a real cluster plays them', () => {
     });
   }
 
-  it('every recording has its place in a scene', () => {
+  it('every recording is part of a sequence', () => {
     const played = new Set(
       Object.values(operationSequences).flatMap(({ steps }) =>
         steps.map((step) => (typeof step === 'string' ? step.replace(/^!|…$/g, '') : '')),

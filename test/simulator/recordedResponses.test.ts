@@ -8,7 +8,7 @@ import { passTime } from './support/passTime.ts';
 import { shapeDifferences, shapeOf } from './support/shape.ts';
 import { standaloneNode, testlab } from './support/testlab.ts';
 
-/** A call to a real cluster and its answer, one row of each kind. */
+/** A recorded call to a real cluster and its response, with one row of each kind. */
 interface Recording {
   readonly scene: 'quiet' | 'writes' | 'freshGuest' | 'lostNode' | 'noQuorum' | 'release8';
   readonly name: string;
@@ -36,14 +36,14 @@ const auditor = [
   'VM.GuestAgent.Audit',
 ];
 
-describe('answers as a real cluster gives them', () => {
+describe('simulated responses compared with recordings', () => {
   const clock = new FakeClock();
   const seen = new Set<string>();
   let simulator: Simulator;
   let lab: SimulatedCluster;
   let lone: SimulatedCluster;
   let auditToken = '';
-  /** Identifiers of tasks, by the recording that started them. */
+  /** The UPIDs of tasks, by the recording that started them. */
   const tasks = new Map<string, string>();
 
   before(async () => {
@@ -60,10 +60,10 @@ describe('answers as a real cluster gives them', () => {
       permissions: [{ path: '/', privileges: auditor }],
     });
     auditToken = String((JSON.parse(created.body) as { token: string }).token);
-    // Something that a token did, for the lists of tasks.
+    // Creates a task with a token, for the task lists.
     await ask(lab, 0, { method: 'POST', path: '/nodes/pve1/qemu/131/status/stop' });
     await ask(lone, 0, { method: 'POST', path: '/nodes/pve4/qemu/101/status/stop' });
-    // A change that waits for the next start of a running machine.
+    // Creates a pending change on a running VM.
     await ask(lab, 0, { method: 'PUT', path: '/nodes/pve1/qemu/130/config', body: { memory: '48' } });
   });
   after(() => simulator.close());
@@ -94,7 +94,7 @@ describe('answers as a real cluster gives them', () => {
     return (await passTime(clock, asked)).result;
   }
 
-  /** Calls that were not made with a good token and a form. */
+  /** Calls that were not made with a valid token and a form body. */
   const specialCalls: Readonly<Record<string, () => CallOptions>> = {
     'no-ticket': () => ({ headers: {} }),
     'bad-token': () => ({ headers: { authorization: 'PVEAPIToken=auditor@pve!read=wrong' } }),
@@ -120,7 +120,7 @@ describe('answers as a real cluster gives them', () => {
       : {};
   };
 
-  /** What had happened between the recorded calls. */
+  /** The events between the recorded calls. */
   const steps: Readonly<Record<string, () => Promise<unknown>>> = {
     'write-delete-running': () => act('POST', '/nodes/pve1/qemu/120/status/start'),
     'write-pending2': () => act('PUT', '/nodes/pve1/qemu/120/config', { cores: '2' }),
@@ -130,11 +130,11 @@ describe('answers as a real cluster gives them', () => {
     'write-ha-del-again': () => act('DELETE', '/cluster/ha/resources/vm:123'),
     'fresh-guest-cluster-resources': async () => {
       const node = simulator.world.cluster('testlab').world.nodes.get('pve1');
-      // Right after the node told the others of its guests, so that the next time is ten seconds off.
+      // Waits until the node has just broadcast its guests, so that the next broadcast is ten seconds away.
       while ((node?.nextStatsAtMs ?? 0) - clock.now() < 9500) await clock.advance(100);
       await act('POST', '/nodes/pve1/qemu', { vmid: '150', name: 'fresh', memory: '32' });
     },
-    // The manager takes up its work.
+    // Waits for the manager to become active.
     'pve8-cluster-ha-status-current': () => clock.advance(60_000),
     'just-started-cluster-resources': () => act('POST', '/nodes/pve1/qemu/150/status/start'),
   };
@@ -143,7 +143,7 @@ describe('answers as a real cluster gives them', () => {
     assert.equal(status, 200, `${path}: ${reason}`);
     await finish(String(parsed().data));
   }
-  /** Lets a task end, by the clock of the simulation. */
+  /** Advances the simulation until a task has ended. */
   async function finish(upid: string): Promise<void> {
     if (!upid.startsWith('UPID:')) return;
     const task = [...simulator.world.clusters.values()]
@@ -198,9 +198,9 @@ describe('answers as a real cluster gives them', () => {
     });
   }
 
-  // A group of its own, because it comes after all others.
+  // A separate suite, so that it runs after all others.
   describe('the table of known differences', () => {
-    it('names none that is gone', () => {
+    it('has no obsolete entries', () => {
       assert.deepEqual(
         knownDifferences.filter(({ difference }) => !seen.has(difference.source)),
         [],
@@ -236,7 +236,7 @@ function differences({ status, reason = 'OK', answer }: Recording, result: CallR
   return [...found, ...shapeDifferences(shapeOf(answer.data), shapeOf(data))];
 }
 
-/** Process numbers differ from call to call. */
+/** Masks process ids, which differ between calls. */
 function normalize(text: string): string {
   return text.replace(/\.tmp\.\d+/g, '.tmp.N');
 }

@@ -4,7 +4,7 @@ import { StorageError, VolumeStore } from '../../src/simulator/world/volumes.ts'
 
 const gib = 1024 ** 3;
 
-describe('room on ZFS', () => {
+describe('space on ZFS', () => {
   const pool = (configuration: SimStorage['configuration']) =>
     new VolumeStore([
       {
@@ -25,7 +25,7 @@ describe('room on ZFS', () => {
     nowMs: 0,
   });
 
-  it('is reserved for the disks of machines, also when they grow', () => {
+  it('is reserved for VM disks, including when they are resized', () => {
     const volumes = pool({});
     assert.throws(() => volumes.allocate('pve1', 'zfs', disk('qemu', 200)), StorageError);
     const created = volumes.allocate('pve1', 'zfs', disk('qemu', 40));
@@ -33,7 +33,7 @@ describe('room on ZFS', () => {
     assert.equal(volumes.freeBytes('pve1', 'zfs'), 60 * gib);
   });
 
-  it('is not reserved where the storage is sparse, nor for containers', () => {
+  it('is not reserved on a sparse storage or for containers', () => {
     for (const [volumes, type] of [
       [pool({ sparse: 1 }), 'qemu'],
       [pool({}), 'lxc'],

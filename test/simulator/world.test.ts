@@ -8,7 +8,7 @@ import { call } from './support/call.ts';
 describe('simulated worlds', () => {
   const clock = new FakeClock();
 
-  it('hostile names are there only when asked for, and reach the API unchanged', async () => {
+  it('hostile names are generated only on request and reach the API unchanged', async () => {
     const plain = await startSimulator({ clock, http: true, clusters: ['lab'] });
     const hostile = await startSimulator({ clock, http: true, clusters: ['lab'], hostileNames: true });
     const names = async ({ clusters: [cluster] }: typeof plain): Promise<string> => {
@@ -21,7 +21,7 @@ describe('simulated worlds', () => {
     await Promise.all([plain.close(), hostile.close()]);
   });
 
-  it('guests move by themselves now and then, unless the world is calm', async () => {
+  it('guests migrate at random unless the world is calm', async () => {
     const live = await startSimulator({ clock, http: true, clusters: ['prod'] });
     const calm = await startSimulator({ clock, http: true, clusters: ['prod'], calm: true });
     await clock.advance(30 * 60_000);
@@ -41,7 +41,7 @@ describe('simulated worlds', () => {
     await Promise.all([live.close(), calm.close()]);
   });
 
-  it('speed divides the delays of the behaviour', async () => {
+  it('the speed factor shortens all delays', async () => {
     const fast = await startSimulator({ clock, http: true, clusters: ['prod'], calm: true, speed: 20 });
     await clock.advance(2000);
     fast.world.command('prod', (behavior, nowMs) => behavior.setNodePower('px-05', false, nowMs));
@@ -52,7 +52,7 @@ describe('simulated worlds', () => {
     await fast.close();
   });
 
-  it('ports count up from the given one: first listeners, admin, further listeners', async () => {
+  it('ports are assigned in order: first listeners, admin, further listeners', async () => {
     const base = await freePortRange();
     const simulator = await startSimulator({
       clock,
@@ -69,14 +69,14 @@ describe('simulated worlds', () => {
     await simulator.close();
   });
 
-  it('a taken port ends the start with a clear error and leaves nothing open', async () => {
+  it('a port that is in use fails the start with a clear error and leaves nothing open', async () => {
     const first = await startSimulator({ clock, http: true, clusters: ['lab'] });
     const port = Number(new URL(first.clusters[0]?.url ?? '').port);
     await assert.rejects(startSimulator({ clock, http: true, clusters: ['lab'], port }), /EADDRINUSE/);
     await first.close();
   });
 
-  it('a large cluster answers once per step from one computed text', async () => {
+  it('a large cluster computes its response once per step', async () => {
     const large = await startSimulator({
       clock,
       http: true,
@@ -98,7 +98,7 @@ describe('simulated worlds', () => {
   });
 });
 
-/** A port after which some more are free. Below those that systems hand out, nobody else takes one meanwhile. */
+/** Finds a range of free ports below the ephemeral range, where the system will not assign them to others. */
 async function freePortRange(count = 5): Promise<number> {
   for (let base = 20_000 + (process.pid % 1_000) * 10; ; base += count) {
     const servers = Array.from({ length: count }, () => createServer());

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { WritingClient } from './support/writingClient.ts';
 
-describe('simulated writes go wrong on demand', () => {
+describe('injected faults of simulated writes', () => {
   let pve: WritingClient;
   beforeEach(async () => {
     pve = await WritingClient.start('lab');
@@ -10,7 +10,7 @@ describe('simulated writes go wrong on demand', () => {
 
   const clone = '/nodes/pve1/qemu/900/clone';
 
-  it('a task fails halfway and cleans up: no guest, no volumes, the error in its status and log', async () => {
+  it('a create task that fails halfway removes the guest and its volumes and logs the error', async () => {
     await pve.admin('/tasks/fault', {
       kind: 'fail',
       type: 'qmclone',
@@ -29,7 +29,7 @@ describe('simulated writes go wrong on demand', () => {
     );
   });
 
-  it('a destroy that fails halfway leaves a guest without disks that says so', async () => {
+  it('a destroy task that fails halfway leaves a marked guest without disks', async () => {
     await pve.admin('/tasks/fault', { kind: 'fail', vmid: 150 });
     const end = await pve.runTask('DELETE', '/nodes/pve1/qemu/150');
     assert.notEqual(end, 'OK');
@@ -37,7 +37,7 @@ describe('simulated writes go wrong on demand', () => {
     assert.deepEqual(Object.keys(await pve.row('/nodes/pve1/qemu/150/config')), ['lock', 'digest']);
   });
 
-  it('a slow task takes as much longer as asked', async () => {
+  it('a slow task is delayed by the requested amount', async () => {
     await pve.admin('/tasks/fault', { kind: 'slow', factor: 100 });
     const upid = String(await pve.accepted('POST', '/nodes/pve1/qemu', { vmid: 301 }));
     await pve.seconds(250);
@@ -56,7 +56,7 @@ describe('simulated writes go wrong on demand', () => {
     assert.equal((await pve.guest(305))?.lock, undefined);
   });
 
-  it('a call is answered with an error although its task goes on, which is listed only once it has ended', async () => {
+  it('a call returns an error while its task continues, and the task is listed only after it ends', async () => {
     await pve.admin('/tasks/fault', { kind: 'unlisted', type: 'qmdestroy', times: 1 });
     const rejected = pve.rejection('DELETE', '/nodes/pve1/qemu/150');
     while (pve.simulator.requests.get('lab')?.counts.total !== 1) await pve.seconds(0);
@@ -75,7 +75,7 @@ describe('simulated writes go wrong on demand', () => {
     assert.equal((await listed('archive'))[0]?.upid, upid);
   });
 
-  it('a change that is taken in part: what a machine refuses waits, a container keeps everything as it was', async () => {
+  it('a partly rejected change stays pending on a VM and is discarded on a container', async () => {
     await pve.admin('/tasks/fault', { kind: 'partly', key: 'net0', error: 'still busy in guest?' });
     const change = { description: 'new card', net0: 'virtio,bridge=vmbr1' };
     const machine = '/nodes/pve2/qemu/110/config';
@@ -95,7 +95,7 @@ describe('simulated writes go wrong on demand', () => {
     assert.equal((await pve.row(container)).digest, digest);
   });
 
-  it('a disk that cannot be made ends a change in the middle: what was written before it waits', async () => {
+  it('a failed disk allocation aborts a change and leaves the earlier settings pending', async () => {
     await pve.admin('/storages/local-zfs/room', { freeBytes: 0 });
     const path = '/nodes/pve1/qemu/150/config';
     const [status] = await pve.rejection('PUT', path, { cores: 7, scsi3: 'local-zfs:4', name: 'other' });
@@ -106,7 +106,7 @@ describe('simulated writes go wrong on demand', () => {
   });
 
   for (const http of [true, false]) {
-    it(`a lost reply over ${http ? 'HTTP' : 'HTTPS'}: the write is done, the caller hears nothing`, async () => {
+    it(`a write over ${http ? 'HTTP' : 'HTTPS'} takes effect although its response is lost`, async () => {
       await pve.close();
       pve = await WritingClient.start('lab', { http });
       await pve.admin('/fault', { kind: 'lostReply' });
@@ -121,8 +121,8 @@ describe('simulated writes go wrong on demand', () => {
     });
   }
 
-  it('a storage without room: seen in every list, and in the words of its kind', async () => {
-    // On a sparse pool a disk takes room as it is written, and needs some to begin with.
+  it('a full storage appears in every list and fails with the error of its type', async () => {
+    // On a sparse pool, a disk allocates space as it is written but needs some initial space.
     const free = 1.5 * 1024 ** 3;
     await pve.admin('/storages/local-zfs/room', { freeBytes: free, node: 'pve1' });
     assert.equal((await pve.row('/nodes/pve1/storage/local-zfs/status')).avail, free);
@@ -156,7 +156,7 @@ describe('simulated writes go wrong on demand', () => {
     );
   });
 
-  it('a node that dies takes its tasks with it', async () => {
+  it('a node failure ends its tasks', async () => {
     const upid = String(await pve.accepted('POST', '/nodes/pve3/qemu', { vmid: 304 }));
     await pve.admin('/nodes/pve3/power', { on: false });
     await pve.seconds(3);
@@ -165,7 +165,7 @@ describe('simulated writes go wrong on demand', () => {
     assert.equal((await pve.guest(304))?.lock, 'create');
   });
 
-  it('admin calls name what does not exist', async () => {
+  it('admin calls name unknown targets', async () => {
     assert.equal((await pve.admin('/storages/attic/room', { freeBytes: 0 })).status, 404);
     assert.equal((await pve.admin('/storages/local/room', { freeBytes: 0, node: 'pve9' })).status, 404);
     assert.equal((await pve.admin('/guests/999/lock', { lock: 'backup' })).status, 404);

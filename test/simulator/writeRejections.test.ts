@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { passTime } from './support/passTime.ts';
 import { WritingClient } from './support/writingClient.ts';
 
-describe('simulated writes are refused as Proxmox refuses them', () => {
+describe('rejections of simulated writes', () => {
   let pve: WritingClient;
   before(async () => {
     pve = await WritingClient.start('lab', { listenersPerCluster: 2 });
@@ -61,13 +61,13 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
     ],
   ];
   for (const [what, fields, errors] of wrong) {
-    it(`${what}: 400 with the reason by field`, async () => {
+    it(`${what}: 400 with an error per field`, async () => {
       assert.deepEqual(await pve.rejection('POST', create, fields), [400, verification, errors]);
       assert.equal(await pve.guest(400), undefined);
     });
   }
 
-  it('what exists, and what does not', async () => {
+  it('objects that already exist or do not exist are named', async () => {
     assert.deepEqual(await pve.rejection('POST', create, { vmid: 201 }), [
       500,
       "unable to create VM 201 - CT 201 already exists on node 'pve2'",
@@ -125,7 +125,7 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
     ]);
   });
 
-  it('an image or a template that is not there ends the task, and nothing stays', async () => {
+  it('a missing image or template fails the task and leaves nothing behind', async () => {
     assert.equal(
       await pve.runTask('POST', create, {
         vmid: 401,
@@ -147,7 +147,7 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
     assert.equal((await pve.rows('/nodes/pve1/storage/nas/content?vmid=401')).length, 0);
   });
 
-  it('a restricted token gets 403 with what it lacks', async () => {
+  it('a restricted token gets 403 with the missing privilege', async () => {
     const asToken = async (permissions: { path: string; privileges: string[] }[]): Promise<void> => {
       const created = await pve.admin('/tokens', { action: 'set', id: 'root@pam!narrow', permissions });
       const { token } = created.json() as unknown as { token: string };
@@ -196,7 +196,7 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
     assert.equal(await pve.runTask('DELETE', '/nodes/pve1/qemu/400'), 'OK');
   });
 
-  it('a write with a ticket needs the CSRF header, with it it is done', async () => {
+  it('a write with a ticket succeeds only with the CSRF header', async () => {
     const { cookie = '', CSRFPreventionToken = '' } = await pve.ticketHeaders();
     pve.headers = { cookie };
     assert.deepEqual(await pve.rejection('PUT', '/nodes/pve1/qemu/150/config', { name: 'y1' }), [
@@ -207,7 +207,7 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
     assert.equal(await pve.accepted('PUT', '/nodes/pve1/qemu/150/config', { name: 'y1' }), null);
   });
 
-  it('a locked guest is left alone', async () => {
+  it('a locked guest cannot be changed', async () => {
     await pve.admin('/guests/150/lock', { lock: 'backup' });
     assert.deepEqual(await pve.rejection('PUT', '/nodes/pve1/qemu/150/config', { cores: 1 }), [
       500,
@@ -224,7 +224,7 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
     await pve.admin('/guests/201/lock', { lock: null });
   });
 
-  it('two tasks on one guest: the second waits ten seconds for its lock', async () => {
+  it("a second task on a guest waits ten seconds for the guest's lock", async () => {
     await pve.admin('/tasks/fault', { kind: 'slow', type: 'qmconfig', factor: 30, times: 1 });
     const first = String(await pve.accepted('POST', '/nodes/pve1/qemu/150/config', { name: 'z1' }));
     const timeout = "can't lock file '/var/lock/qemu-server/lock-150.conf' - got timeout";
@@ -241,7 +241,7 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
     assert.equal(await pve.runTask('POST', '/nodes/pve1/qemu/150/status/stop'), 'OK');
   });
 
-  it('the next free number', async () => {
+  it('nextid returns a free VMID', async () => {
     assert.equal(await pve.data('/cluster/nextid'), '100');
     assert.deepEqual(await pve.rejection('GET', '/cluster/nextid?vmid=101'), [
       400,
@@ -251,7 +251,7 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
     assert.equal(await pve.data('/cluster/nextid?vmid=4711'), '4711');
   });
 
-  it('without quorum each write fails in its own way, and stopping works', async () => {
+  it('without quorum, each write fails with its own error but stopping works', async () => {
     await pve.admin('/nodes/pve2/power', { on: false });
     await pve.admin('/nodes/pve3/power', { on: false });
     await pve.seconds(10);
@@ -274,12 +274,9 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
     assert.match(await pve.runTask('POST', '/nodes/pve1/qemu/150/config', { cores: 1 }), denied);
     assert.match(await pve.runTask('DELETE', '/nodes/pve1/qemu/150'), denied);
     assert.equal(await pve.runTask('POST', '/nodes/pve1/lxc/251/status/stop'), 'OK');
-    const { result, durationMs: tookMs } = await passTime(
-      pve.clock,
-      pve.rejection('DELETE', '/nodes/pve2/qemu/110'),
-    );
+    const { result, durationMs } = await passTime(pve.clock, pve.rejection('DELETE', '/nodes/pve2/qemu/110'));
     assert.deepEqual(result, [595, 'Connection timed out']);
-    assert.ok(tookMs >= 30_000, 'the first call waits for a connection');
+    assert.ok(durationMs >= 30_000, 'the first call waits for a connection');
     assert.deepEqual((await passTime(pve.clock, pve.rejection('DELETE', '/nodes/pve2/qemu/110'))).result, [
       595,
       'No route to host',

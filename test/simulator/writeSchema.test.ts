@@ -13,7 +13,7 @@ interface Schema {
   readonly minimum?: number | string;
   readonly maximum?: number;
   readonly maxLength?: number;
-  /** Options that the value is made of, or the name of a form. */
+  /** The options of a property string, or the name of a format. */
   readonly 'x-pve-format'?: string | Readonly<Record<string, Schema>>;
   readonly 'x-pve-alias'?: string;
   readonly default_key?: number;
@@ -36,14 +36,14 @@ interface Operation {
   };
 }
 
-/** Parameters of things the simulator does not play: restoring, importing, and starting on the far side of a migration. */
+/** Parameters of features that are not simulated: restoring, importing, and the target side of a migration. */
 const notOffered =
   /^(?:archive|restore|import-working-storage|live-restore|migratedfrom|migration_\w+|stateuri|targetstorage|nets-host-mtu|with-conntrack-state)$/;
 
-/** Geometry of a disk, which Proxmox VE 9 no longer takes. */
+/** Disk geometry options, which Proxmox VE 9 no longer accepts. */
 const geometry = /^(?:cyls|heads|secs|trans)$/;
 
-/** Values of an option, and whether Proxmox takes them. */
+/** Yields sample values for an option, each with whether Proxmox accepts it. */
 function* samples({ type, enum: words, minimum, maximum }: Schema): Generator<readonly [string, boolean]> {
   if (words !== undefined) {
     for (const word of words) yield [word, true];
@@ -90,7 +90,7 @@ describe('parameters of simulated writes', () => {
       assert.deepEqual(differences, []);
     });
 
-    it(`are those of the published schema of ${release}, with the same bounds`, () => {
+    it(`match the published schema of ${release}, including the bounds`, () => {
       const { paths } = JSON.parse(readFileSync(file, 'utf8')) as {
         paths: Record<string, Record<string, Operation>>;
       };

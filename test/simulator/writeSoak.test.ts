@@ -18,7 +18,7 @@ const lists = [
   '/nodes/pve2/storage/local-zfs/content',
 ];
 
-/** What must hold whatever was written. */
+/** Asserts the invariants that must hold after any sequence of writes. */
 function checkInvariants(cluster: SimCluster): void {
   for (const guest of cluster.guests.values()) {
     const node = cluster.store.guestNodes.get(guest.vmid) ?? '';
@@ -46,14 +46,14 @@ describe('any mix of simulated writes', () => {
   afterEach(() => pve.close());
 
   for (const seed of [2, 7]) {
-    it(`keeps the world whole and every list readable (seed ${seed})`, async function () {
+    it(`keeps the world consistent and every list readable (seed ${seed})`, async function () {
       this.timeout(60_000);
       const { world } = pve.simulator.world.cluster('lab');
       const random = createRandom(seed);
       const nodes = ['pve1', 'pve2', 'pve3'];
       const rejected = new Set<string>();
       let done = 0;
-      // Calls for a node that is off take their time.
+      // Calls to an offline node are slow to fail.
       const send = async (...call: Parameters<WritingClient['send']>) =>
         (await passTime(pve.clock, pve.send(...call), 1_000)).result;
 

@@ -6,8 +6,9 @@ import { type Clock, systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
 
 /*
- * An aggregator in a process of its own that looks at tasks more often than the product does, for tests that kill it. Its argument
- * is the file of its configuration, and how many times faster its time goes by since when; it prints its address.
+ * Runs an aggregator in a separate process for tests that kill it. It polls tasks more often than usual. Its
+ * arguments are the configuration file, a clock speed factor and the time from which that factor applies. It prints
+ * its address.
  */
 
 const [file = '', factor = 1, since = 0] = process.argv.slice(2);

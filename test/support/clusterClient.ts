@@ -2,7 +2,7 @@ import { systemClock } from '../../src/base/clock.ts';
 import { PveClient } from '../../src/pve/pveClient.ts';
 import type { SimulatedCluster } from '../../src/simulator/simulator.ts';
 
-/** Talks to a simulated cluster directly, past the aggregator. */
+/** Creates a client that talks to a simulated cluster directly, bypassing the aggregator. */
 export function clusterClient({ url, fingerprint, token }: SimulatedCluster): PveClient {
   return new PveClient({
     origin: url,

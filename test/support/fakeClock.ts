@@ -7,7 +7,10 @@ interface Timer {
   readonly callback: () => void;
 }
 
-/** A clock that stands still until a test moves it. Timers fire in time order, ties in order of creation. */
+/**
+ * A clock that advances only when a test moves it. Timers fire in time order, and in creation order if they are due
+ * together.
+ */
 export class FakeClock implements Clock {
   #nowMs: number;
   #order = 0;
@@ -26,12 +29,12 @@ export class FakeClock implements Clock {
     return this.#nowMs;
   }
 
-  /** Somebody sets the machine's time, forward or back; no time passes. */
+  /** Shifts the wall clock forward or back, without any time passing. */
   set(byMs: number): void {
     this.#setByMs += byMs;
   }
 
-  /** Time passes in which nothing runs, as for a machine that sleeps. */
+  /** Advances time without firing timers, as if the machine were suspended. */
   sleep(forMs: number): void {
     this.#nowMs += forMs;
   }
@@ -48,7 +51,7 @@ export class FakeClock implements Clock {
 
   /** Moves time forward, firing due timers and letting promise callbacks run after each of them. */
   async advance(byMs: number): Promise<void> {
-    // What is under way may be about to set a timer.
+    // Pending promise callbacks may be about to set a timer.
     await settle();
     const target = this.#nowMs + byMs;
     for (;;) {
@@ -66,7 +69,7 @@ export class FakeClock implements Clock {
   }
 }
 
-/** Lets promise callbacks that are due run, and those that they make due, to the last. */
+/** Runs all pending promise callbacks, including those that they schedule. */
 export function settle(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);

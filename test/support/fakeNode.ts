@@ -3,12 +3,12 @@ import type { AddressInfo } from 'node:net';
 import { HttpFailure } from '../../src/http/httpFailure.ts';
 import { healthyLists } from '../unit/aggregator/collect/harness.ts';
 
-/** What a node that dies in some way makes of a call: an HTTP status, silence, or the usual answer. */
+/** How a failing node responds to a path: with an HTTP status, not at all, or normally. */
 export type FailureMode = (path: string) => number | 'silent' | 'usual';
 
-/** A node of a healthy cluster over a real socket, until it dies. */
+/** A fake node of a healthy cluster on a real socket, which a test can make fail. */
 export class FakeNode {
-  /** Set, it answers in this way from now on. */
+  /** If set, this determines all further responses. */
   failureMode: FailureMode | null = null;
   readonly #name: string;
   readonly #server: http.Server;
@@ -23,7 +23,7 @@ export class FakeNode {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** Ends the listener and every connection. */
+  /** Closes the listener and all connections. */
   stop(): void {
     this.#server.close();
     this.#server.closeAllConnections();

@@ -32,7 +32,7 @@ import { fleetSchemaVersion } from '../../src/contract/version.ts';
 import type { ConnectionState, ServerCapabilities } from '../../src/domain/store/fleetSource.ts';
 import { FleetStore } from '../../src/domain/store/fleetStore.ts';
 
-/** The moment at which built records were read; the fake clock starts here as well. */
+/** The time at which built records were loaded. The fake clock starts at the same time. */
 export const builtAtMs = Date.UTC(2026, 0, 1);
 
 export function buildQuorum(overrides: Partial<Quorum> = {}): Quorum {
@@ -187,7 +187,7 @@ export function buildNode(name = 'pve1', overrides: Partial<ClusterNode> = {}): 
   };
 }
 
-/** A node that membership reports as gone since `lostSinceMs`. */
+/** A node that has been offline since `lostSinceMs`. */
 export function buildOfflineNode(
   name: string,
   lostSinceMs: number,
@@ -234,7 +234,7 @@ export function buildResource(vmid = 101, overrides: Partial<HaResource> = {}): 
   };
 }
 
-/** A storage that every node has for itself, or all of them share when `node` is `null`. */
+/** A local storage, or a shared one if `node` is `null`. */
 export function buildStorage(name: string, overrides: Partial<ClusterStorage> = {}): ClusterStorage {
   const { cluster = 'prod', node = 'pve1' } = overrides;
   return {
@@ -278,7 +278,7 @@ export function buildGuest(vmid = 101, overrides: Partial<Guest> = {}): Guest {
   };
 }
 
-/** Read, and tied to nothing. */
+/** The local resources of a guest that has none. */
 export function buildLocalResources(overrides: Partial<GuestLocalResources> = {}): GuestLocalResources {
   return {
     readAtMs: builtAtMs,
@@ -314,7 +314,7 @@ export function buildRule(name = 'db-apart', overrides: Partial<HaRule> = {}): H
   };
 }
 
-/** A strict rule that allows its resources only these nodes, none of them better than another. */
+/** A strict rule that restricts its resources to these nodes, all with the same priority. */
 export function buildNodeRule(name: string, nodes: readonly string[], resources: string[]): HaRule {
   return buildRule(name, {
     kind: 'nodeAffinity',
@@ -390,7 +390,7 @@ export function buildDetail(overrides: Partial<GuestDetail> = {}): GuestDetail {
   };
 }
 
-/** An event of `prod`: a node that left the membership. */
+/** An event in which a node of `prod` went offline. */
 export function buildEvent(overrides: Partial<FleetEvent> = {}): FleetEvent {
   const subject = overrides.subject ?? 'node:pve3';
   const atMs = overrides.atMs ?? builtAtMs;
@@ -448,7 +448,7 @@ export function buildFleet(key = 'prod', overrides: ClusterOverrides = {}): Flee
   };
 }
 
-/** Lists of several fleets put together. */
+/** Concatenates the lists of several fleets. */
 export function joinFleets(...fleets: readonly FleetRecords[]): FleetRecords {
   return {
     clusters: fleets.flatMap(({ clusters }) => clusters),
@@ -494,7 +494,7 @@ export function buildDelta(
   };
 }
 
-/** A connection whose store and state a test sets by hand. */
+/** A connection whose store and state are set by the test. */
 export class FakeConnection implements FleetConnection {
   readonly store = new FleetStore();
   readonly #stateChanged = new Emitter<ConnectionState>();
@@ -505,7 +505,7 @@ export class FakeConnection implements FleetConnection {
   refreshes = 0;
   detail: () => Promise<GuestDetail> = async () => buildDetail();
   timeline: (query: EventsQuery) => Promise<FleetEvents> = async () => buildEvents([]);
-  /** What is read by its path; throws for what there is not. */
+  /** Returns the response for a path, and throws for an unknown one. */
   responder: (path: string, query: Readonly<Record<string, string>>) => unknown = (path) => {
     throw new Error(`${path} is not there`);
   };
@@ -515,7 +515,7 @@ export class FakeConnection implements FleetConnection {
     if (records !== null) this.show(records);
   }
 
-  /** Replaces the picture, as a snapshot read at `nowMs` by a server with the same clock. */
+  /** Replaces all records, like a snapshot at `nowMs` from a server with the same clock. */
   show(records: Partial<FleetRecords>, nowMs = builtAtMs): void {
     this.#seq += 1;
     this.store.applySnapshot(buildSnapshot(records, { seq: this.#seq, serverTimeMs: nowMs }), nowMs);
@@ -576,7 +576,7 @@ export class FakeConnection implements FleetConnection {
   }
 }
 
-/** What one node says of quorum. */
+/** The quorum status as one node reports it. */
 export function buildQuorumView(
   node: string,
   quorate: boolean,

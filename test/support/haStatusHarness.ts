@@ -22,7 +22,7 @@ export interface HaStatusChange {
   readonly more: boolean;
 }
 
-/** The HA status page with what its host sends, sorted by table. */
+/** Drives the HA status page's controller and groups the messages that it sends by table. */
 export class HaStatusHarness {
   readonly page: PageController;
   readonly #model: FleetModel;
@@ -40,7 +40,7 @@ export class HaStatusHarness {
     this.page = page;
   }
 
-  /** What a page gets that was opened just now. */
+  /** Returns the content for a page that has just been opened. */
   whole(nowMs: number): FullHaStatus {
     this.#changes.reset();
     const sent = this.send(nowMs);
@@ -53,7 +53,7 @@ export class HaStatusHarness {
     };
   }
 
-  /** What follows; `null` when the page shows it already. */
+  /** Returns the next update; `null` if the page is up to date. */
   next(nowMs: number): HaStatusChange | null {
     const sent = this.send(nowMs);
     if (sent === null) return null;
@@ -63,12 +63,12 @@ export class HaStatusHarness {
     return { tables: Object.fromEntries(tables) as HaStatusChange['tables'], more: sent.hasMore };
   }
 
-  /** The message itself. */
+  /** Returns the next raw message. */
   send(nowMs: number): HostToPageMessage | null {
     return this.#changes.next(this.page.about, this.page.build(nowMs), nowMs);
   }
 
-  /** What the page gets until it has every row, as it asks for them. */
+  /** Returns the updates that the page receives until it has all rows. */
   rest(nowMs: number): HaStatusChange[] {
     const parts: HaStatusChange[] = [];
     for (let part = this.next(nowMs); part !== null; part = part.more ? this.next(nowMs) : null)

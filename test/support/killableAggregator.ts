@@ -3,13 +3,13 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 
-/** An aggregator in a process of its own, which a test may kill. */
+/** An aggregator in a separate process that a test can kill. */
 export interface KillableAggregator {
   readonly child: ChildProcess;
   readonly url: string;
 }
 
-/** Makes one file of the aggregator in a folder: it starts in a fraction of the time that hundreds take. */
+/** Bundles the aggregator into one file in a folder, which starts much faster than the sources. */
 export async function bundleAggregator(folder: string): Promise<void> {
   await build({
     entryPoints: [fileURLToPath(new URL('./aggregatorProcess.ts', import.meta.url))],
@@ -26,9 +26,8 @@ export async function bundleAggregator(folder: string): Promise<void> {
 }
 
 /**
- * Starts what {@link bundleAggregator} made, with `config.json` of the same folder.
- *
- * @param times how many times faster its time goes by since it was `sinceMs`
+ * Starts the result of {@link bundleAggregator} with the `config.json` in the same folder. Its clock runs `times` as
+ * fast from `sinceMs` on.
  */
 export async function startKillable(folder: string, times = 1, sinceMs = 0): Promise<KillableAggregator> {
   const args = [path.join(folder, 'aggregator.mjs'), path.join(folder, 'config.json')];

@@ -1,20 +1,23 @@
 import assert from 'node:assert/strict';
 
 const factor = 32;
-/** Between 32 times and 32 × 32 times; larger texts leave the processor's cache. */
+/**
+ * The allowed factor lies between linear (32) and quadratic (1,024) growth, because larger inputs exceed the CPU
+ * cache.
+ */
 const maxGrowthFactor = 200;
-/** Below this the collection of memory would be compared, microseconds. */
+/** Shorter durations would mostly measure garbage collection. */
 const minMeasurableUs = 200;
 const largest = 32_000;
-/** Some systems count the time of a thread in steps of up to 4,000 µs: runs are counted together until they fill some. */
+/** Some systems count thread time in steps of up to 4,000 µs, so runs are accumulated until they span several steps. */
 const minSampleUs = 10_000;
 
 /**
- * Checks that work on an input 32 times as long takes about 32 times as long, and not 1,024 times. Only the two sizes are
- * compared, by the time that this thread itself was at work, so that neither the speed nor the load of the machine matters.
+ * Asserts that an input 32 times as large takes about 32 times as long, not 1,024 times. It compares only the CPU
+ * time of this thread for the two sizes, so the speed and load of the machine do not matter.
  */
 export function assertLinearTime(what: string, work: (size: number) => void, smallest = 2_000): void {
-  // What is that quick with so many characters cannot hold anybody up.
+  // Work that is this fast for the largest input cannot block anything.
   work(largest);
   const startedMs = performance.now();
   work(largest);
@@ -38,7 +41,7 @@ export function assertLinearTime(what: string, work: (size: number) => void, sma
   );
 }
 
-/** Microseconds that one run takes of this thread, on average. */
+/** Returns the average CPU time of one run on this thread, in microseconds. */
 function cpuTimeUs(work: () => void): number {
   const before = process.threadCpuUsage();
   for (let runs = 1; ; runs += 1) {

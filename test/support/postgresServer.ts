@@ -10,19 +10,22 @@ import { type OwnedProcess, startOwned, waitUntil } from '../../scripts/lib/proc
 
 /** A real PostgreSQL server in a temporary folder, reachable through a socket in that folder. */
 export interface PostgresServer {
-  /** Makes an empty database and gives its connection string. */
+  /** Creates an empty database and returns its connection string. */
   createDatabase(): Promise<string>;
-  /** Ends the server and its connections: `fast` as an update of the package does, `immediate` as a crash. */
+  /** Stops the server and closes its connections: `fast` like a package update, `immediate` like a crash. */
   down(how: 'fast' | 'immediate'): Promise<void>;
-  /** Starts it again; resolves when it answers. */
+  /** Restarts the server and waits until it accepts connections. */
   up(): Promise<void>;
   stop(): Promise<void>;
 }
 
-/** PostgreSQL refuses to run as root; `nobody` owns the folder then. */
+/** PostgreSQL does not run as root, so the user `nobody` runs it instead. */
 const nobody = { uid: 65_534, gid: 65_534 };
 
-/** The folder of the programs, copied where `nobody` cannot enter it: in a checkout in root's home. */
+/**
+ * Returns the folder of the binaries. They are copied if the user `nobody` cannot access them, as in root's home
+ * directory.
+ */
 function reachableByNobody(bin: string, folder: string): string {
   if (isOpenToAll(bin)) return bin;
   const copy = path.join(folder, 'programs');
@@ -70,7 +73,7 @@ export async function startPostgres(): Promise<PostgresServer> {
   };
   const hasEnded = (): boolean => server.child.exitCode !== null || server.child.signalCode !== null;
   const stop = async (): Promise<void> => {
-    // A fast shutdown: connections that tests left open are cut.
+    // A fast shutdown, which closes connections that tests left open.
     if (!hasEnded()) server.child.kill('SIGINT');
     await server.stop();
     rmSync(folder, { recursive: true, force: true });

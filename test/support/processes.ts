@@ -1,4 +1,4 @@
-// Processes for tests: none of them outlives the test run, however it ends.
+// Child processes for tests. None of them outlives the test run, however it ends.
 import path from 'node:path';
 import { rootDir } from '../../scripts/lib/base.mjs';
 import { type OwnedProcess, startOwned } from '../../scripts/lib/processes.ts';
@@ -13,8 +13,8 @@ export interface ReadyProgram {
 }
 
 /**
- * Starts a program of this project (`src/simulator/cli.ts`) and resolves when it prints its line `{"ready":true,…}`.
- * Rejects with its output when it ends before or takes longer than the deadline.
+ * Starts a program of this project, such as `src/simulator/cli.ts`, and waits for its `{"ready":true,…}` line.
+ * Rejects with the program's output if it exits first or misses the deadline.
  */
 export async function startProgram(
   file: string,

@@ -2,7 +2,7 @@ import { buildGuest, type GuestSpec } from '../../src/simulator/world/guestSpec.
 import { moveGuest, type SimCluster, type SimGuest, sidOf } from '../../src/simulator/world/model.ts';
 import { createRandom } from '../../src/simulator/world/random.ts';
 
-/** Puts a small guest into a running simulation, as if it had been there for a while; its disk lies on `nas`. */
+/** Adds a small guest with a disk on `nas` to a running simulation, as if it had existed for a while. */
 export function putGuest(
   cluster: SimCluster,
   spec: Partial<GuestSpec> & Pick<GuestSpec, 'vmid' | 'node'>,

@@ -1,6 +1,6 @@
 import { publicKey } from './publicKey.ts';
 
-/** A small generator with a seed (mulberry32), so that a failure comes again. */
+/** Returns a seeded random number generator (mulberry32), so that failures are reproducible. */
 export function seeded(seed: number): () => number {
   let state = seed;
   return () => {
@@ -11,7 +11,7 @@ export function seeded(seed: number): () => number {
   };
 }
 
-/** What there is in the cluster that documents are made for. */
+/** The contents of the cluster that the documents are generated for. */
 export interface KnownCluster {
   readonly nodes: readonly string[];
   readonly storages: readonly string[];
@@ -30,10 +30,10 @@ export interface KnownGuest {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** How often a value is one that people write by mistake. */
+/** The probability that a value is a typical user mistake. */
 const mistakeRate = 0.03;
 
-/** Makes guests for documents: every field that documents know, mostly right, now and then slightly wrong. */
+/** Generates guests for intent documents, covering every field. Most values are valid, and a few are slightly wrong. */
 export class RandomGuests {
   readonly #random: () => number;
   readonly #known: KnownCluster;
@@ -43,7 +43,7 @@ export class RandomGuests {
     this.#known = known;
   }
 
-  /** @param free a number that no guest has */
+  /** @param free an unused VMID. */
   next(free: number): Fields {
     const chance = this.#random();
     return chance < 0.55 ? this.#create(free) : chance < 0.96 ? this.#update() : this.#delete();
@@ -57,12 +57,12 @@ export class RandomGuests {
     return this.#random() < chance;
   }
 
-  /** One of the right values, or now and then one of the wrong ones. */
+  /** Picks a valid value, or occasionally an invalid one. */
   #value(valid: readonly unknown[], invalid: readonly unknown[] = []): unknown {
     return this.#pick(invalid.length > 0 && this.#maybe(mistakeRate) ? invalid : valid);
   }
 
-  /** Each field by its chance. */
+  /** Includes each field with its probability. */
   #some(fields: Readonly<Record<string, readonly [chance: number, make: () => unknown]>>): Fields {
     return Object.fromEntries(
       Object.entries(fields).flatMap(([name, [chance, make]]) =>
@@ -139,7 +139,7 @@ export class RandomGuests {
     return this.#value(this.#known.storages, ['nowhere', 'with blank']);
   }
 
-  /** @param disks those that the guest has */
+  /** @param disks the keys of the guest's existing disks. */
   #common(kind: 'qemu' | 'lxc', disks: readonly string[]): Fields {
     return this.#some({
       description: [0.2, () => this.#value(['notes', 'two\nlines', 'ümläut: 100 %', ''], ['x'.repeat(8193)])],

@@ -2,13 +2,13 @@ import http from 'node:http';
 import net, { type AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 
-/** An HTTP proxy on loopback, for which every name means this machine. */
+/** An HTTP proxy on loopback that resolves every host name to this machine. */
 export class TunnelProxy {
-  /** `host:port` and the credential of every tunnel that was asked for. */
+  /** The `host:port` and credentials of every requested tunnel. */
   readonly requests: { readonly target: string; readonly authorization: string | undefined }[] = [];
-  /** What it says in place of opening a tunnel. */
+  /** If set, the response that is sent instead of opening a tunnel. */
   rejection: string | null = null;
-  /** Everything that clients sent through tunnels. */
+  /** All data that clients sent through tunnels. */
   tunneledData = '';
   readonly #sockets = new Set<Duplex>();
   readonly #server = http.createServer().on('connect', ({ url = '', headers }, client) => {
@@ -28,7 +28,7 @@ export class TunnelProxy {
     this.#sockets.add(server.on('error', () => client.destroy()));
   });
 
-  /** Resolves with its `host:port`. */
+  /** Starts the proxy and returns its `host:port`. */
   async start(): Promise<string> {
     await new Promise<void>((resolve) => this.#server.listen(0, '127.0.0.1', resolve));
     return `127.0.0.1:${(this.#server.address() as AddressInfo).port}`;

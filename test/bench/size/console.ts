@@ -1,4 +1,4 @@
-// A console without an editor: everything that the extension host runs over a fleet while no page is open.
+// Runs the extension's background work for a fleet without an editor, as if no page were open.
 
 import { systemClock } from '../../../src/base/clock.ts';
 import { nullLogger } from '../../../src/base/logger.ts';

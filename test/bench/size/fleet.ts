@@ -1,4 +1,5 @@
-// A simulated fleet, an aggregator over it and a console, each in a process of its own, so that each is measured alone.
+// Starts a simulated fleet, an aggregator and the extension in separate processes, so that each can be measured
+// alone.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -18,13 +19,13 @@ export interface FleetSize {
   readonly latencyMs: number;
 }
 
-/** A program with what it has used. */
+/** A running program whose resource usage can be read. */
 export interface Measured extends ReadyProgram {
   usage(): Usage;
   usages(): Usage[];
 }
 
-/** Node's options in the unit that runs the aggregator as a service. */
+/** The Node.js options in the aggregator's service unit. */
 const serviceOptions =
   /^Environment=NODE_OPTIONS=(.*)$/m.exec(
     readFileSync(new URL('../../../deploy/proxbox-aggregator.service', import.meta.url), 'utf8'),
@@ -32,7 +33,7 @@ const serviceOptions =
 
 const usageHook = pathToFileURL(path.join(import.meta.dirname, 'usage.ts')).href;
 
-/** @param watched what is told of it: standstills as well, or only what it uses */
+/** Starts a program with usage reporting. `watched` selects whether event loop stalls are reported too. */
 export async function startMeasured(
   file: string,
   args: readonly string[],
@@ -48,14 +49,14 @@ export async function startMeasured(
     ...program,
     usage() {
       const usage = lastUsage(program.process.output());
-      if (usage === null) throw new Error(`${file} has not said what it uses`);
+      if (usage === null) throw new Error(`${file} has not reported its usage`);
       return usage;
     },
     usages: () => usages(program.process.output()),
   };
 }
 
-/** Simulated clusters; what they take is not the aggregator's. */
+/** Starts the simulated clusters in a separate process, so that they do not count toward the aggregator's usage. */
 export async function startFleet(size: FleetSize): Promise<ReadyProgram & Pick<Simulator, 'clusters'>> {
   const program = await startProgram(
     'src/simulator/cli.ts',
@@ -69,7 +70,7 @@ export async function startFleet(size: FleetSize): Promise<ReadyProgram & Pick<S
   return { ...program, clusters: (program.ready as Pick<Simulator, 'clusters'>).clusters };
 }
 
-/** The aggregator's own program over the clusters; its configuration holds secrets and is removed once it was read. */
+/** Starts the aggregator for the clusters. Its configuration contains secrets and is deleted once it has been read. */
 export async function startServer(
   clusters: Simulator['clusters'],
   more: Partial<AggregatorConfigInput> = {},

@@ -1,27 +1,27 @@
-// Loaded into a measured program with --import: tells once a second on standard error what it has used.
+// Loaded into a measured program with --import. Reports the program's resource usage on stderr once per second.
 import { performance } from 'node:perf_hooks';
 
-/** What a process has used since it started, with its longest standstill since it was last reported. */
+/** The resource usage of a process since it started, and its longest event loop stall since the last report. */
 export interface Usage {
-  /** When this was, epoch milliseconds. */
+  /** The time of the report, in epoch milliseconds. */
   readonly atMs: number;
   readonly cpuMs: number;
   readonly memoryMiB: number;
-  /** Longest time in which nothing else could run, milliseconds. */
+  /** The longest event loop stall. */
   readonly stallMs: number;
-  /** CPU time of the main thread within one such standstill: what is left of it on a machine with nothing else to do. */
+  /** The main thread's CPU time within one stall, which is how long the stall would last on an idle machine. */
   readonly stallCpuMs: number;
 }
 
 const mark = 'usage ';
 const sampleIntervalMs = 5;
 
-/** The newest usage in what a program wrote; `null` before the first. */
+/** Returns the latest usage report in a program's output; `null` if there is none. */
 export function lastUsage(output: string): Usage | null {
   return usages(output).at(-1) ?? null;
 }
 
-/** Every usage in what a program wrote. */
+/** Returns all usage reports in a program's output. */
 export function usages(output: string): Usage[] {
   const lines = output.split('\n').slice(0, -1);
   return lines.flatMap((line) =>
@@ -39,7 +39,7 @@ let before = moment();
 let stallMs = 0;
 let stallCpuMs = 0;
 
-/** Forgets standstills until now, such as those of loading the program, and tells when that was, epoch milliseconds. */
+/** Discards the stalls so far, such as those during startup, and returns the current time in epoch milliseconds. */
 export function beginUsage(): number {
   before = moment();
   stallMs = 0;
@@ -48,7 +48,7 @@ export function beginUsage(): number {
 }
 
 const { BENCH_USAGE: watched } = process.env;
-// Looking for standstills costs a hundredth of a core, which would count as the program's own.
+// Detecting stalls takes 1% of a core, which would count toward the program's usage.
 if (watched === 'standstills')
   setInterval(() => {
     const now = moment();

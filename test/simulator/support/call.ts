@@ -5,7 +5,7 @@ export interface CallOptions {
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
-  /** Gives up without an answer. */
+  /** Aborts the call. */
   readonly signal?: AbortSignal;
 }
 
@@ -16,11 +16,11 @@ export interface CallResult {
   readonly body: string;
   /** Parsed body; fails when it is not JSON. */
   json(): { data: unknown } & Record<string, unknown>;
-  /** The rows of a list answer. */
+  /** Returns the rows of a list response. */
   rows(): Record<string, unknown>[];
 }
 
-/** One call on a fresh connection, without judging the certificate. */
+/** Sends one request on a new connection, without verifying the certificate. */
 export function call(url: string, options: CallOptions = {}): Promise<CallResult> {
   return new Promise((resolve, reject) => {
     const send = url.startsWith('https') ? httpsRequest : httpRequest;

@@ -1,4 +1,4 @@
-/** A difference between simulated and recorded answers that stays, as `name place: what`, and why. */
+/** An accepted difference between simulated and recorded responses, in the form `name place: what`, with its reason. */
 export interface KnownDifference {
   readonly difference: RegExp;
   readonly reason: string;

@@ -6,7 +6,7 @@ import { shapeDifferences, shapeOf } from './shape.ts';
 import { testlab } from './testlab.ts';
 import { taskPath, WritingClient } from './writingClient.ts';
 
-/** A verb as a real cluster answered it, and how its task ended. */
+/** An operation recorded on a real cluster, with its response and the result of its task. */
 interface OperationRecording {
   readonly name: string;
   readonly method: string;
@@ -15,10 +15,10 @@ interface OperationRecording {
   readonly body?: Readonly<Record<string, string | number | readonly string[]>>;
   readonly status: number;
   readonly reason?: string;
-  /** Type and subject of the task that it started. */
+  /** The type and target of the task that it started. */
   readonly task?: string;
   readonly end?: string;
-  /** Lines of its log that say what matters. */
+  /** The relevant lines of the task log. */
   readonly log?: readonly string[];
   readonly answer?: { readonly data?: unknown; readonly errors?: unknown; readonly message?: string };
 }
@@ -49,7 +49,7 @@ const guests: readonly GuestSpec[] = [
   { vmid: 900, name: 'tmpl-debian', node: 'pve1', storage: 'shared', template: true },
 ].map((guest): GuestSpec => ({ status: 'stopped', diskGib: 1, memoryGib: 0.5, ...guest }) as GuestSpec);
 
-/** The recorded cluster, with some guests other than usual. */
+/** Returns the recorded cluster with changes to some of its guests. */
 export function operationLab(changes: Readonly<Record<number, Partial<GuestSpec>>> = {}): ClusterSpec {
   const [local, shared] = testlab.storages;
   if (local === undefined || shared === undefined) throw new Error('the recorded cluster has two storages');
@@ -64,7 +64,7 @@ export function operationLab(changes: Readonly<Record<number, Partial<GuestSpec>
   };
 }
 
-/** Plays recorded verbs on a simulated cluster and tells where it answers otherwise. */
+/** Replays recorded operations on a simulated cluster and reports where the responses differ. */
 export class RecordingPlayer {
   readonly pve: WritingClient;
   readonly #tasks = new Map<string, string>();
@@ -82,7 +82,8 @@ export class RecordingPlayer {
   }
 
   /**
-   * @param step name of a recording; `…` behind it leaves its task running, and `!` before it waits for that task's end
+   * @param step the name of a recording. A trailing `…` leaves its task running, and a leading `!` waits for that
+   * task to end.
    */
   async play(step: string): Promise<string[]> {
     const name = step.replace(/^!|…$/g, '');
@@ -128,7 +129,7 @@ export class RecordingPlayer {
     }
   }
 
-  /** Tasks and backups have names of their own here. */
+  /** Replaces the recorded task and backup names with the simulated ones. */
   async #ownPath(name: string, path: string): Promise<string> {
     if (path.includes('/tasks/UPID')) {
       const upid = this.#tasks.get(name.replace(/-delete.*/, '')) ?? this.#tasks.get('qemu-shutdown-default');
@@ -154,7 +155,7 @@ function label(name: string, found: readonly string[]): string[] {
   return found.map((text) => `${name}: ${text}`);
 }
 
-/** A text without what differs from run to run: times, and the numbers of processes. */
+/** Masks times and process ids, which differ between runs. */
 function plain(text: string): string {
   return text
     .replace(/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d /, '')
@@ -176,7 +177,7 @@ function responseDifferences(recording: OperationRecording, result: CallResult):
   if (answer.message !== undefined) compare('message', message, answer.message);
   if (recording.task !== undefined) return found;
   const expected = answer.data ?? null;
-  // Lists were recorded for the rows that matter.
+  // Only the relevant rows of each list were recorded.
   const pairs = Array.isArray(expected)
     ? expected.map((row: Row) => [row, (data as Row[]).find((other) => nameOfRow(other) === nameOfRow(row))])
     : [[expected, data]];
@@ -193,7 +194,7 @@ function responseDifferences(recording: OperationRecording, result: CallResult):
 
 type Row = Readonly<Record<string, unknown>>;
 
-/** Fields whose values are compared, not only their kind. */
+/** The fields whose values are compared, not only their types. */
 const comparedKeys = [
   'status',
   'qmpstatus',
@@ -223,7 +224,7 @@ const comparedKeys = [
   'comigrated-resources',
 ];
 
-/** What a machine reports beside its state depends on its devices; what a configuration holds, on who made it. */
+/** Ignored fields: a VM's metrics depend on its devices, and some configuration keys on how it was created. */
 const ignoredKeys =
   /data\S*(?: \S+)?\.(?:agent|nics|blockstat|tags|pressure\w+|comment|failback|balloon\w*|\w+ \(.*)(?:\.\S+)?: /;
 
@@ -232,7 +233,7 @@ function nameOfRow(row: Row): string {
   return plain(String(row.id ?? row.rule ?? row.volid ?? row.name ?? row.type ?? row.n));
 }
 
-/** Lists of names come in any order, and texts name moments. */
+/** Sorts lists of names and masks the times in texts. */
 function normalize(value: unknown): unknown {
   if (typeof value === 'string') return value.replace(/\w{3} \w{3} +\d+ [\d:]{8} \d{4}/, '…');
   if (Array.isArray(value)) return value.map(normalize).sort();

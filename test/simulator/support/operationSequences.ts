@@ -1,11 +1,11 @@
 import type { GuestSpec } from '../../../src/simulator/world/guestSpec.ts';
 import type { WritingClient } from './writingClient.ts';
 
-/** A recorded verb by its name, or what happened in between. */
+/** The name of a recorded operation, or an action between two recordings. */
 type Step = string | ((pve: WritingClient) => unknown);
 
 interface Sequence {
-  /** Guests that are other than usual. */
+  /** Changes to the default guests. */
   readonly guests?: Readonly<Record<number, Partial<GuestSpec>>>;
   readonly steps: readonly Step[];
 }
@@ -35,16 +35,16 @@ const configure =
       else guest?.config.set(key, value);
     }
   };
-/** A machine in which nothing hears that it is to shut down. */
+/** Configures a VM that ignores shutdown requests. */
 const ignoresShutdown = configure(300, { acpi: '0', agent: null });
-/** A disk in a format that has no snapshots. */
+/** Adds a disk in a format that does not support snapshots. */
 const raw302: readonly Step[] = [
   act('DELETE', '/nodes/pve2/qemu/302'),
   act('POST', '/nodes/pve2/qemu', { vmid: 302, name: 'app-raw', scsi0: 'shared:1' }),
 ];
 const managed = { node: 'pve2', status: 'running', ha: { state: 'started', comment: 'app' } } as const;
 
-/** The recorded verbs in the order in which they make sense, and what was done between them. */
+/** The recorded operations in replay order, with the actions between them. */
 export const operationSequences: Readonly<Record<string, Sequence>> = {
   'a machine is started, reset, paused and put to disk': {
     steps: [

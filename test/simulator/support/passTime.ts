@@ -1,9 +1,9 @@
 import type { FakeClock } from '../../support/fakeClock.ts';
 
-/** Lets time pass until something has happened; answers with it and how long it took by the simulator's clock. */
+/** Advances the simulator's clock until a promise settles, and returns its result and the elapsed simulated time. */
 export async function passTime<T>(
   clock: FakeClock,
-  under: Promise<T>,
+  pending: Promise<T>,
   stepMs = 100,
 ): Promise<{ readonly result: T; readonly durationMs: number }> {
   const startedMs = clock.monotonicMs();
@@ -11,8 +11,8 @@ export async function passTime<T>(
   const end = (): void => {
     isFinished = true;
   };
-  under.then(end, end);
-  // Real sockets need turns of the loop in which no time passes.
+  pending.then(end, end);
+  // Real sockets need event loop turns in which no simulated time passes.
   for (let turn = 1; !isFinished; turn += 1) await clock.advance(turn % 20 === 0 ? stepMs : 0);
-  return { result: await under, durationMs: clock.monotonicMs() - startedMs };
+  return { result: await pending, durationMs: clock.monotonicMs() - startedMs };
 }

@@ -1,4 +1,4 @@
-/** What an answer is made of: the type of a value, or the shapes of its fields; rows of a list are told apart by kind. */
+/** The structure of a response: the type of a value, or the shapes of its fields. List rows are grouped by kind. */
 export type Shape = string | { readonly [field: string]: Shape };
 
 const kinds =
@@ -20,14 +20,14 @@ export function shapeOf(value: unknown): Shape {
   return fields;
 }
 
-/** Keys that are names of things, and therefore differ from cluster to cluster. */
+/** Normalizes keys that are object names, which differ between clusters. */
 function nameOf(key: string): string {
   if (/^(?:vm|ct):\d+$/.test(key)) return '{sid}';
   if (/^[A-Za-z0-9+/]{22}$/.test(key)) return '{uid}';
   return /^pve\d$/.test(key) ? '{node}' : key;
 }
 
-/** Rows of a list can differ in fields by what they tell of: `[qemu running]`, `[node offline]`. */
+/** Returns the kind of a list row, which determines its fields: `[qemu running]`, `[node offline]`. */
 function kindOf(row: unknown): string {
   if (row === null || typeof row !== 'object') return '[]';
   const { type, status } = row as { readonly type?: unknown; readonly status?: unknown };
@@ -43,7 +43,7 @@ function merge(one: Shape | undefined, other: Shape): Shape {
   return merged;
 }
 
-/** How one shape differs from the one it should have, field by field. */
+/** Lists the differences between an actual and an expected shape, field by field. */
 export function shapeDifferences(expected: Shape, found: Shape, at = 'data'): string[] {
   if (typeof expected === 'string' || typeof found === 'string')
     return expected === found ? [] : [`${at}: ${word(found)} in place of ${word(expected)}`];

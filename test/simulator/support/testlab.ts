@@ -10,7 +10,7 @@ const local: StorageSpec = {
   configuration: { path: '/var/lib/vz', 'prune-backups': 'keep-all=1' },
 };
 
-/** The three nodes whose answers were recorded, with the guests that the recordings name. */
+/** The three-node cluster whose responses were recorded, with the guests that the recordings refer to. */
 export const testlab: ClusterSpec = {
   name: 'testlab',
   release: '9.2',
@@ -61,7 +61,7 @@ export const testlab: ClusterSpec = {
   ],
 };
 
-/** The node outside any cluster, before anybody used HA. */
+/** A standalone node on which HA has never been used. */
 export const standaloneNode: ClusterSpec = {
   name: 'pve4',
   release: '8.4',

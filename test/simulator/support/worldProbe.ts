@@ -6,7 +6,7 @@ import { FakeClock } from '../../support/fakeClock.ts';
 
 export type Row = Record<string, unknown>;
 
-/** A calm default world on a clock that tests move, asked without sockets. */
+/** The default world without random activity, on a fake clock and queried without sockets. */
 export class WorldProbe {
   readonly clock = new FakeClock();
   readonly world = new World({
@@ -17,7 +17,7 @@ export class WorldProbe {
     calm: true,
   });
 
-  /** Data of a GET as one node answers it. */
+  /** Returns the data of a GET request to one node. */
   get(cluster: string, node: string, path: string): unknown {
     const url = new URL(path, 'http://node');
     const match = matchRoute('GET', url.pathname);
@@ -57,7 +57,7 @@ export class WorldProbe {
     await this.clock.advance(count * 1000);
   }
 
-  /** Moves time until the condition holds and tells how many seconds it took. */
+  /** Advances time until the condition holds, and returns the elapsed seconds. */
   async secondsUntil(limit: number, condition: () => boolean): Promise<number> {
     for (let passed = 0; passed <= limit; passed += 1) {
       if (condition()) return passed;

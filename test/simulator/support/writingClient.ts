@@ -4,12 +4,12 @@ import { type CallResult, call } from './call.ts';
 
 export type Row = Record<string, unknown>;
 
-/** A simulated cluster written to over real sockets, on a clock the test moves. */
+/** A client that writes to a simulated cluster over real sockets, with a fake clock. */
 export class WritingClient {
   readonly clock: FakeClock;
   readonly simulator: Simulator;
   readonly cluster: string;
-  /** Headers in place of the token's. */
+  /** If set, these headers are sent instead of the token. */
   headers: Record<string, string> | null = null;
 
   constructor(simulator: Simulator, clock: FakeClock, cluster: string) {
@@ -60,7 +60,7 @@ export class WritingClient {
     });
   }
 
-  /** Status, reason and field errors of a call that should be refused. */
+  /** Sends a call that must be rejected, and returns its status, reason and field errors. */
   async rejection(
     method: string,
     path: string,
@@ -85,7 +85,7 @@ export class WritingClient {
     return (await this.data(path)) as Row[];
   }
 
-  /** A write that must be accepted; answers with its data. */
+  /** Sends a write that must be accepted, and returns its data. */
   async accepted(
     method: string,
     path: string,
@@ -97,7 +97,7 @@ export class WritingClient {
     return result.json().data;
   }
 
-  /** Starts a task, lets it run to its end and tells how it ended. */
+  /** Starts a task, runs it to its end and returns its result. */
   async runTask(method: string, path: string, fields: Record<string, string | number> = {}): Promise<string> {
     return this.taskResult(String(await this.accepted(method, path, fields)));
   }
@@ -119,13 +119,13 @@ export class WritingClient {
     return (await this.rows(`${taskPath(upid)}/log?limit=500`)).map((line) => String(line.t));
   }
 
-  /** A guest as the cluster shows it once its node has told the others of it anew. */
+  /** Returns a guest from the cluster resources after its node's next broadcast. */
   async refreshedGuest(vmid: number): Promise<Row | undefined> {
     await this.seconds(11);
     return this.guest(vmid);
   }
 
-  /** A guest as the cluster shows it now: up to ten seconds old. */
+  /** Returns a guest from the cluster resources, which may be up to ten seconds old. */
   async guest(vmid: number): Promise<Row | undefined> {
     return (await this.rows('/cluster/resources?type=vm')).find((row) => row.vmid === vmid);
   }
@@ -134,7 +134,7 @@ export class WritingClient {
     await this.clock.advance(count * 1000);
   }
 
-  /** Headers of a fresh login as root, the CSRF token among them. */
+  /** Logs in as root and returns the headers, including the CSRF token. */
   async ticketHeaders(): Promise<Record<string, string>> {
     const [cluster] = this.simulator.clusters;
     const login = await call(`${cluster?.url}/api2/json/access/ticket`, {

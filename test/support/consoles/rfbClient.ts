@@ -1,7 +1,7 @@
 import { createCipheriv } from 'node:crypto';
 import type { SocketReader } from './socketReader.ts';
 
-/** Somebody who looks at the screen of a machine over RFB, and types. */
+/** A minimal RFB (VNC) client that reads a VM's screen and sends keys. */
 export class RfbClient {
   readonly #reader: SocketReader;
   width = 0;
@@ -12,7 +12,7 @@ export class RfbClient {
     this.#reader = reader;
   }
 
-  /** Logs in. Answers with the server's verdict: 0 is good. */
+  /** Authenticates and returns the server's security result, which is 0 on success. */
   async authenticate(password: string): Promise<number> {
     const { socket } = this.#reader;
     await this.#reader.take(12);
@@ -31,7 +31,7 @@ export class RfbClient {
     return 0;
   }
 
-  /** The dots that differ from the last picture, or all of them. */
+  /** Requests a screen update: either the pixels that changed since the last one, or all of them. */
   async requestUpdate(isIncremental: boolean): Promise<{ readonly top: number; readonly pixels: Buffer }> {
     const request = Buffer.alloc(10);
     request.set([3, isIncremental ? 1 : 0]);

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
 
-/** How a websocket was answered: the status of a refusal, 0 for a connection that closed without one. */
+/** Returns the HTTP status of a WebSocket handshake, or 0 if the connection closed without one. */
 export async function statusOf(socket: WebSocket): Promise<number> {
   return new Promise((resolve) => {
     socket.once('open', () => resolve(101));
@@ -13,7 +13,7 @@ export async function statusOf(socket: WebSocket): Promise<number> {
   });
 }
 
-/** Bytes of a console as they come, read piece by piece. */
+/** Buffers the bytes from a console socket for sequential reading. */
 export class SocketReader {
   readonly socket: WebSocket;
   #bytes = Buffer.alloc(0);
@@ -33,7 +33,7 @@ export class SocketReader {
     return this;
   }
 
-  /** The next bytes, once there are as many. */
+  /** Waits for the next `length` bytes and returns them. */
   async take(length: number): Promise<Buffer> {
     await this.#until(() => this.#bytes.length >= length);
     const taken = this.#bytes.subarray(0, length);
@@ -41,7 +41,7 @@ export class SocketReader {
     return taken;
   }
 
-  /** Everything up to a text and with it, once it came. */
+  /** Waits for a text and returns everything up to and including it. */
   async until(text: string): Promise<string> {
     await this.#until(() => this.#bytes.includes(text));
     return (await this.take(this.#bytes.indexOf(text) + Buffer.byteLength(text))).toString('utf8');
@@ -57,7 +57,7 @@ export class SocketReader {
   }
 }
 
-/** What is typed, as Proxmox's terminal process takes it. */
+/** Encodes input for Proxmox's terminal proxy. */
 export function terminalInput(text: string): string {
   return `0:${Buffer.byteLength(text)}:${text}`;
 }

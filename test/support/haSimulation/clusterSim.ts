@@ -13,18 +13,24 @@ import { SimulatedServices } from './simulatedServices.ts';
 const loopS = 20;
 const longestLoopS = 60;
 const lastSecond = 10_000;
-/** A batch is taken every so many loops; after the last one it goes on for so many seconds. */
+/**
+ * The number of loops between two command batches, and the seconds that the simulation continues after the last
+ * batch.
+ */
 const loopsPerBatch = 5;
 const trailingSeconds = 500;
 
-/** Runs a scenario to its end and answers with everything that happened, in order. */
+/** Runs a scenario to its end and returns all events in order. */
 export function runScenario(scenario: Scenario): HaEvent[] {
   const sim = new ClusterSim(scenario);
   sim.run();
   return sim.events;
 }
 
-/** A cluster with hardware, stores and daemons on a virtual clock of whole seconds; only daemons cost time. */
+/**
+ * A simulated cluster with hardware, stores and daemons, on a virtual clock of whole seconds. Only daemons consume
+ * time.
+ */
 export class ClusterSim implements CommandedCluster {
   readonly events: HaEvent[] = [];
   readonly nodes: ReadonlyMap<string, HostedNode>;
@@ -74,7 +80,7 @@ export class ClusterSim implements CommandedCluster {
     this.events.push({ t: timeS, source, event, ...fields });
   }
 
-  /** Plays to the end; what cannot go on is reported as an error of the hardware. */
+  /** Runs to the end. An aborted run is reported as a hardware error. */
   run(): void {
     try {
       const lengthS = Math.max(loopS, 2 * this.nodes.size);
@@ -86,7 +92,7 @@ export class ClusterSim implements CommandedCluster {
     }
   }
 
-  /** Executes a command by order of somebody. */
+  /** Executes a command on behalf of `source`. */
   execute(command: string, source: string): void {
     executeCommand(this, command, source);
   }
@@ -109,7 +115,7 @@ export class ClusterSim implements CommandedCluster {
     this.#delayUntilS = this.#nowS + seconds;
   }
 
-  /** One round of all daemons and, when it is time, the next batch. False at the end. */
+  /** Runs one cycle of all daemons, and the next batch if it is due. Returns `false` at the end. */
   #loop(lengthS: number): boolean {
     const beginS = this.#nowS;
     for (const node of this.#order) this.#runNode(node);

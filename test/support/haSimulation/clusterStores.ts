@@ -19,7 +19,10 @@ import type { Scenario } from './scenario.ts';
 const defaultCapacity = { maxcpu: 4, maxmem: 4096 * 1024 * 1024 };
 const defaultLoad = { cpu: 2, mem: 2048 * 1024 * 1024 };
 
-/** What the cluster filesystem holds: seen by every node at once. What is written is copied, what is read is never changed. */
+/**
+ * The contents of the cluster file system, which all nodes see at once. Writes are copied, and values that were read
+ * are never mutated.
+ */
 export class ClusterStores {
   readonly queue: string[] = [];
   readonly locks = new ClusterLocks();
@@ -91,7 +94,7 @@ export class ClusterStores {
     this.#services[sid] = config;
   }
 
-  /** Changes some settings of a service; false when it is not configured. */
+  /** Changes some settings of a service. Returns `false` if the service is not configured. */
   changeService(sid: string, changes: Partial<ServiceConfig>): boolean {
     const config = this.service(sid);
     if (config === undefined) return false;
@@ -104,7 +107,7 @@ export class ClusterStores {
     delete this.staticStats[sid];
   }
 
-  /** @throws RoundFailure when the service is not where it is said to be. */
+  /** @throws RoundFailure if the service is not on the source node. */
   moveService(sid: string, from: string, to: string): void {
     if (this.service(sid)?.node !== from) throw new RoundFailure(`${sid} is not on ${from}`);
     this.changeService(sid, { node: to });

@@ -2,17 +2,17 @@ import type { HaEvent } from '../../../src/ha/haEvent.ts';
 import { runScenario } from './clusterSim.ts';
 import type { Scenario } from './scenario.ts';
 
-/** How a run compares with what its scenario expects. */
+/** The result of comparing a run with the expected events of its scenario. */
 export interface Conformance {
-  /** The changes of service state are the same, with time and all fields. */
+  /** Whether the service state changes match, including their times and all fields. */
   readonly isLevel1: boolean;
-  /** Every event is the same, in order. */
+  /** Whether all events match, in order. */
   readonly isLevel2: boolean;
   /** The first difference with its time, as text; `null` when there is none. */
   readonly difference: string | null;
 }
 
-/** Plays a scenario and compares. One that expects nothing agrees with nothing. */
+/** Runs a scenario and compares the events. A scenario without expected events never matches. */
 export function compareRun(scenario: Scenario): Conformance {
   const { expect: expected } = scenario;
   if (expected === null)
@@ -38,7 +38,7 @@ function firstDifference(events: readonly HaEvent[], expected: readonly HaEvent[
   return null;
 }
 
-/** Fields in an order of their own, so that the order in a file says nothing. */
+/** Serializes an event with sorted fields, so that their order in a file does not matter. */
 function textOf(event: HaEvent | undefined): string {
   if (event === undefined) return 'nothing';
   return JSON.stringify(Object.fromEntries(Object.entries(event).sort(([a], [b]) => (a < b ? -1 : 1))));

@@ -16,7 +16,7 @@ import type { Section } from '../../../src/ha/rules/sections.ts';
 import type { ClusterStores } from './clusterStores.ts';
 import type { SimulatedServices } from './simulatedServices.ts';
 
-/** A node of the simulation as its daemons live on it. */
+/** The state of a simulated node that its daemons depend on. */
 export interface SimulatedNode {
   readonly name: string;
   power: boolean;
@@ -24,28 +24,28 @@ export interface SimulatedNode {
   maxcpu: number | null;
   maxmem: number | null;
   version: string | null;
-  /** The cluster filesystem cannot be read or written here. */
+  /** Whether reading and writing the cluster file system fails on this node. */
   cannotReadWrite: boolean;
-  /** The cluster filesystem brings no news here. */
+  /** Whether updating from the cluster file system fails on this node. */
   cannotUpdate: boolean;
 }
 
-/** The whole of the simulation, as far as a daemon touches it. */
+/** The part of the simulation that a daemon uses. */
 export interface SimulatedCluster {
   readonly nodes: ReadonlyMap<string, SimulatedNode>;
   readonly stores: ClusterStores;
   readonly services: SimulatedServices;
   readonly datacenter: Datacenter;
-  /** Hardware clock, seconds. */
+  /** The hardware clock, in seconds. */
   readonly nowS: number;
   emit(timeS: number, source: string, event: string, fields?: HaEventFields): void;
 }
 
-/** Most seconds that the waiting of one iteration may add up to, and what each thing is worth. */
+/** The maximum total sleep per iteration, and the duration of each action, in seconds. */
 const maxSleepS = 300;
 const sleepS = { action: 2, lock: 1, refusedLock: 11, idle: 5 };
 
-/** What one daemon of one node sees of the simulated cluster. */
+/** The environment of one daemon on one node of the simulated cluster. */
 export class DaemonEnvironment implements HaEnvironment {
   readonly node: string;
   readonly #cluster: SimulatedCluster;
@@ -62,7 +62,7 @@ export class DaemonEnvironment implements HaEnvironment {
     this.#clock = clock;
   }
 
-  /** Begins an iteration: waiting is counted anew. */
+  /** Starts an iteration and resets its sleep total. */
   begin(): void {
     this.#sleptS = sleepS.idle;
   }
@@ -225,7 +225,7 @@ export class DaemonEnvironment implements HaEnvironment {
     return this.#cluster.services.transfer(sid, target, mode, this);
   }
 
-  /** Here everything is done at once. */
+  /** Simulated actions complete immediately. */
   isInProgress(): boolean {
     return false;
   }

@@ -2,7 +2,7 @@ import type { Crm } from '../../../src/ha/crm.ts';
 import type { Lrm, ShutdownKind } from '../../../src/ha/lrm.ts';
 import type { DaemonEnvironment, SimulatedNode } from './daemonEnvironment.ts';
 
-/** A node with its daemons and what is going to become of it. */
+/** A simulated node with its daemons and its pending shutdown or restart. */
 export interface HostedNode extends SimulatedNode {
   crm: Crm | null;
   lrm: Lrm | null;

@@ -11,19 +11,19 @@ import {
 import type { Section } from '../../../src/ha/rules/sections.ts';
 import { serviceConfig } from './serviceConfig.ts';
 
-/** Hardware of a node at the beginning. */
+/** The initial hardware state of a node. */
 export interface NodeHardware {
   power: boolean;
   network: boolean;
   maxcpu: number | null;
   maxmem: number | null;
   version: string | null;
-  /** Faults of the cluster filesystem, see the command `cfs`; switching the node on ends them. */
+  /** Faults of the cluster file system (see the `cfs` command). Powering the node on clears them. */
   cannotReadWrite: boolean;
   cannotUpdate: boolean;
 }
 
-/** A cluster, what happens to it, and optionally the events that shall come of it. */
+/** A cluster, the commands to run on it, and optionally the expected events. */
 export interface Scenario {
   readonly name: string;
   readonly hardware: ReadonlyMap<string, NodeHardware>;
@@ -53,8 +53,8 @@ const defaultHardware: NodeHardware = {
 };
 
 /**
- * Reads a scenario from JSON data. What is missing has the defaults of the format; what does not fit is left out, so that
- * one odd field does not cost the scenario.
+ * Parses a scenario from JSON data. Missing fields get the format's defaults. Invalid fields are skipped, so that one
+ * of them does not invalidate the whole scenario.
  */
 export function readScenario(value: unknown): Scenario {
   const fields = fieldsOf(value);

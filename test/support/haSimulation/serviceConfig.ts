@@ -10,7 +10,7 @@ export function serviceConfig(
     const value = properties[name];
     return value === undefined || value === '' ? null : String(value);
   };
-  // What is no number is no limit that anybody set, so Proxmox's default of one stands.
+  // A value that is not a number falls back to Proxmox's default of 1.
   const limit = (name: string): number => {
     const value = Number(text(name) ?? 1);
     return Number.isFinite(value) ? value : 1;

@@ -3,14 +3,14 @@ import type { SimulatedCluster } from './daemonEnvironment.ts';
 import type { HostedNode } from './hostedNode.ts';
 import { serviceConfig } from './serviceConfig.ts';
 
-/** The whole of the simulation, as far as commands touch it. */
+/** The part of the simulation that commands use. */
 export interface CommandedCluster extends SimulatedCluster {
   readonly nodes: ReadonlyMap<string, HostedNode>;
   startCrm(node: HostedNode): void;
   startLrm(node: HostedNode): void;
-  /** Leaves out the next rounds of one kind of daemon on all nodes. */
+  /** Skips the next cycles of one kind of daemon on all nodes. */
   skipRounds(daemon: 'crm' | 'lrm', rounds: number): void;
-  /** Holds back the next batch of commands. */
+  /** Delays the next batch of commands. */
   delay(seconds: number): void;
 }
 
@@ -91,7 +91,7 @@ function executeOnNode(sim: CommandedCluster, node: HostedNode, words: readonly 
   }
 }
 
-/** Whether the first of the two words that an order knows here was given; any other word, or none, ends the run. */
+/** Returns whether an argument is the first of two allowed values. Any other value, or none, aborts the run. */
 function parseChoice(word: string | undefined, first: string, second: string): boolean {
   if (word !== first && word !== second) throw new SimulationAbort(`neither ${first} nor ${second}`);
   return word === first;
@@ -203,7 +203,7 @@ function executeOnService(sim: CommandedCluster, sid: string, words: readonly st
   }
 }
 
-/** Figures given as `name value` pairs; memory is given in MiB. */
+/** Applies statistics given as `name value` pairs, with memory in MiB. */
 function withStats<Stats extends object>(
   stats: Stats | undefined,
   words: readonly string[],

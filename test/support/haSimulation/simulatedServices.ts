@@ -3,16 +3,16 @@ import type { ClusterStores } from './clusterStores.ts';
 
 type Attempt = 'start' | 'move';
 
-/** Digits of a service that fails on purpose, `fa:abcdef`. */
+/** The failures encoded in the digits of a test service's id, `fa:abcdef`. */
 interface Failures {
   readonly starts: number;
   readonly moves: number;
   readonly isUnstoppable: boolean;
-  /** Only on this node; everywhere for `null`. */
+  /** The only node on which the failures occur; `null` for all nodes. */
   readonly node: string | null;
 }
 
-/** Which services run where, and how starting, stopping and moving them goes. */
+/** Tracks which services run on which node, and simulates starting, stopping and moving them. */
 export class SimulatedServices {
   readonly #stores: ClusterStores;
   readonly #running = new Map<string, Set<string>>();
@@ -55,13 +55,13 @@ export class SimulatedServices {
     this.setRunning(sid, env.node, false);
   }
 
-  /** Moves a service; it is started on its target by the local manager there. False when it stays. */
-  transfer(sid: string, target: string, wanted: 'migrate' | 'relocate', env: HaEnvironment): boolean {
+  /** Moves a service, which the target's LRM then starts. Returns `false` if the move fails. */
+  transfer(sid: string, target: string, action: 'migrate' | 'relocate', env: HaEnvironment): boolean {
     if (this.#fails(sid, 'move', env.node)) return false;
     const isRunning = this.isRunning(sid, env.node);
-    let mode = wanted;
+    let mode = action;
     if (mode === 'migrate' && isRunning && sid.startsWith('ct:')) {
-      // Containers cannot move while they run.
+      // Containers do not support live migration.
       env.warn();
       mode = 'relocate';
     }
