@@ -33,7 +33,7 @@ export const webviewMessages = defineMessages('webview', {
   noGrouping: 'None',
   filter: 'Filter',
   filterTable: 'Filter {table}',
-  resort: 'Sort again ({count} {count:row|rows} out of order)',
+  resort: 'Re-sort ({count} {count:row|rows} out of order)',
   loadingRows: 'Loading {count} more {count:row|rows}…',
   noProblems: 'No problems found.',
   noMatches: 'No rows match "{filter}". Press Escape to clear the filter.',

@@ -26,7 +26,7 @@ export const netboxChangeMessages = defineMessages('netboxChange', {
   originAddressEdited: 'edited manually as {address} ({details})',
   originOtherUuid: 'synced from a guest with this VMID and a different UUID',
   originOtherGuest: 'synced from the guest {guest}, which has the same UUID or MAC address',
-  originOtherConfig: 'synced from a cluster that another configuration calls "{cluster}"',
+  originOtherConfig: 'synced from a cluster that another configuration names "{cluster}"',
 
   noValue: 'none',
   tagAdded: 'adds {tag}',

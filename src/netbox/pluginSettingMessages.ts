@@ -15,5 +15,5 @@ export const pluginSettingMessages = defineMessages('pluginSetting', {
   interfaceState: 'Hardware discovery always updates the sync state of interfaces.',
   firewall: "Use a firewall to limit the aggregator's connections.",
   cloud: 'Cloud provisioning is not available.',
-  tuning: 'It tunes proxbox-api and has no effect on the aggregator.',
+  tuning: 'It applies only to proxbox-api and has no effect on the aggregator.',
 });

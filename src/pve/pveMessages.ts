@@ -9,5 +9,5 @@ export const pveMessages = defineMessages('pve', {
   consoleResponseInvalid: 'the console response has an unexpected format',
   consoleTicketRejected: 'the console ticket was rejected',
   consoleClosedEarly: 'the console closed while it was opening',
-  unreadableRuleConflict: 'unreadable conflict description',
+  unreadableRuleConflict: 'conflict details could not be parsed',
 });

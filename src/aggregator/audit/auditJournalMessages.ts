@@ -6,5 +6,5 @@ export const auditJournalMessages = defineMessages('auditJournal', {
   rowsMissing: 'Rows {first} to {last} are missing before row {row}.',
   brokenLink: 'Row {row} does not link to the previous row.',
   rowModified: 'Row {row} was modified.',
-  intactUpTo: 'The journal is intact up to row {row}. Compare it with an export or a backup.',
+  intactUpTo: 'The audit journal is intact up to row {row}. Compare it with an export or a backup.',
 });

@@ -44,9 +44,9 @@ export const consoleProxyMessages = defineMessages('consoleProxy', {
   closedByUser: 'The user closed the console.',
   keyRevoked: 'The API key was revoked.',
   aggregatorStopped: 'The aggregator stopped.',
-  writesDisabled: 'Write access was disabled.',
+  writesDisabled: 'Writes were turned off.',
   canceledWhileOpening:
-    'While the console was opening, the key was revoked, writes were disabled or the aggregator stopped.',
+    'While the console was opening, the key was revoked, writes were turned off or the aggregator stopped.',
   neverConnected: 'The client did not connect in time.',
   sessionEnded: '{reason} The session lasted {duration}.',
 });

@@ -273,7 +273,7 @@ export class ConsoleService {
         return;
       } catch (error) {
         if (this.#isDisposed || clock.monotonicMs() - endedMs > journalRetryLimitMs) {
-          logger.error('could not journal the end of a console session', {
+          logger.error('could not record the end of a console session in the audit journal', {
             cluster: cluster.key,
             target,
             reason,

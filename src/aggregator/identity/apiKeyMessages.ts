@@ -7,5 +7,5 @@ export const apiKeyMessages = defineMessages('apiKey', {
   unknownKey: 'No API key has this ID.',
   alreadyRevoked: 'This API key is already revoked.',
   bootstrapSecretRequired:
-    'Only the administrator of the aggregator can create the first API key. Run "proxbox-aggregator keys bootstrap --config FILE --actor NAME", or send bootstrap_secret from the file named in the startup log.',
+    'Only the aggregator administrator can create the first API key. Run "proxbox-aggregator keys bootstrap --config FILE --actor NAME", or send bootstrap_secret from the file named in the startup log.',
 });

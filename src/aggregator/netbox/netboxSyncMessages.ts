@@ -13,7 +13,7 @@ export const netboxSyncMessages = defineMessages('netboxSync', {
   versionTooOld: 'Version {version} is not supported. The sync requires NetBox {minVersion} or later.',
   versionUnknown: 'The version could not be determined. The sync requires NetBox {minVersion} or later.',
 
-  paginationStuck: 'pagination of {path} does not advance',
+  paginationStuck: 'the list at {path} keeps returning the same page',
   unexpectedList: 'a list has an unexpected format',
   redirected: 'the request was redirected. Configure the URL of NetBox itself',
   redirectedTo: 'the request was redirected to {target}. Configure the URL of NetBox itself',

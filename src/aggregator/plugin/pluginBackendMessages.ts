@@ -20,7 +20,7 @@ export const pluginBackendMessages = defineMessages('pluginBackend', {
   endpointAmbiguous:
     'Use name or proxmox_endpoint_ids to select the registered endpoint that has the node {node}.',
   approvalNeeded:
-    'Proxbox approval request {id} was filed for this deletion. Nothing has been deleted yet. A second person must approve and execute it in the Proxbox extension. NetBox cannot show the outcome.',
+    'Proxbox approval request {id} was created for this deletion. Nothing has been deleted yet. A second person must approve and execute it in the Proxbox extension. NetBox cannot show the outcome.',
   trustHint:
     'If only NetBox has this key, you can accept its approvals by adding "{actor}" to approvals.trustedNetBoxActors in the aggregator configuration.',
   notDeleted: 'Proxbox approval request {id} is in the state {state}. Review it in the Proxbox extension.',

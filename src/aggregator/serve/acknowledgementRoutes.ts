@@ -52,7 +52,7 @@ export function registerAcknowledgementRoutes(
   };
   const reloadIfDue = (): void => {
     if (clock.monotonicMs() - reloadedMs < reloadIntervalMs) return;
-    reload().catch((error: unknown) => logger.warn('could not read the acknowledgements', { error }));
+    reload().catch((error: unknown) => logger.warn('could not read the acknowledgments', { error }));
   };
   const requireCluster = (key: string): void => {
     if (!collector.readers.some((reader) => reader.key === key)) throw unknownCluster();

@@ -35,7 +35,7 @@ export const apiErrorMessages = defineMessages('apiError', {
   tooManyFleetStreamsHint: 'Close a stream, or poll GET /fleet instead.',
   tooManyRunStreamsHint: 'Close a stream, or poll the run instead.',
   tooManyAcknowledgements:
-    'The alarm was not acknowledged because {cluster} has reached the limit of {alarms} acknowledged alarms or {guests} affected guests. Acknowledgements are removed when their alarm ends, or after 30 days.',
+    'The alarm was not acknowledged because {cluster} has reached the limit of {alarms} acknowledged alarms or {guests} affected guests. Acknowledgments are removed when their alarm ends, or after 30 days.',
   consoleUnknown:
     'This console was not found for your API key. A console accepts one connection, shortly after it is opened. Open a new one.',
   websocketRequired: 'This path requires a WebSocket connection.',

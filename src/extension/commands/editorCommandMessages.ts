@@ -3,14 +3,14 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Prompts and results of the general commands: views, rows, predictions, exports and the audit journal. */
 export const editorCommandMessages = defineMessages('editorCommand', {
   selectGuestToOpen: 'Select a guest to open',
-  selectGuestToExplain: 'Select a guest to explain its placement',
+  selectGuestToExplain: 'Select the guest whose placement you want to explain',
   selectGuestToRollBack: 'Select a guest to roll back',
-  selectGuestToCompare: 'Select a guest to compare its snapshots',
+  selectGuestToCompare: 'Select the guest whose snapshots you want to compare',
   selectGuestToRecover: 'Select a guest to recover',
   selectGuestToChange: 'Select a guest to change',
   selectGuestToUnlock: 'Select a guest to unlock',
   selectObjectForProxmox: 'Select a guest or node to open in Proxmox',
-  selectClusterToSummarize: 'Select a cluster to copy its summary',
+  selectClusterToSummarize: 'Select the cluster whose summary you want to copy',
   searchPlaceholder:
     'Search by ID, name, IP address, node or tag. Filters: state:error cluster:lab node:pve2 is:ha is:problem is:down (! negates)',
   nodeUnknown: 'The node cannot be revealed because Proxmox did not report it.',
@@ -39,21 +39,22 @@ export const editorCommandMessages = defineMessages('editorCommand', {
   currentConfigLabel: 'Now',
   currentConfigDescription: 'Current configuration',
 
-  selectFailingNode: 'Select the node that fails. To select several, run What If… on their cluster.',
-  selectFailingNodes: 'Select the nodes that fail',
+  selectFailingNode:
+    'Select a node to simulate its failure. To select several, run What If… on their cluster.',
+  selectFailingNodes: 'Select the nodes whose failure you want to simulate',
   selectMaintenanceNode: 'Select a node to check for maintenance readiness',
   nodesNotLoaded: 'Cannot make a prediction because the nodes of {cluster} have not been loaded yet.',
 
   exportButton: 'Export',
-  selectTimelineCluster: 'Select a cluster to export its timeline',
-  selectTimelineServer: 'Select a server to export its timeline',
+  selectTimelineCluster: 'Select the cluster whose timeline you want to export',
+  selectTimelineServer: 'Select the server whose timeline you want to export',
   noEventTypes: 'There is nothing to export. Select at least one event type.',
   exportTimelineTitle: 'Export Timeline of {name}',
   exportingTimeline: 'Exporting the timeline of {name}',
   timelineSaved: 'The timeline of {name} was saved as {file}.',
 
-  selectJournalToOpen: 'Select a server to open its audit journal',
-  selectJournalToExport: 'Select a server to export its audit journal',
+  selectJournalToOpen: 'Select the server whose audit journal you want to open',
+  selectJournalToExport: 'Select the server whose audit journal you want to export',
   noJournalServer: 'No connected server has an audit journal. Connect to an aggregator that has a store.',
   exportJournalTitle: 'Export Audit Journal of {name}',
   exportingJournal: 'Exporting the audit journal of {name}',

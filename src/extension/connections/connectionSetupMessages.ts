@@ -69,7 +69,7 @@ export const connectionSetupMessages = defineMessages('connectionSetup', {
   tryAgain: 'Try Again',
   back: 'Back',
   saveAnyway: 'Save Anyway',
-  saveAnywayDescription: 'The connection is saved and shows the error',
+  saveAnywayDescription: 'Save the connection despite the error',
   namePrompt: 'Enter a name for this connection.',
   nameRequired: 'Enter a name.',
 });

@@ -29,7 +29,7 @@ export const tlsPromptMessages = defineMessages('tlsPrompt', {
   unverifiedWarning: 'An attacker could intercept the key. The connection will be marked as not verified.',
   disableVerifyButton: 'Turn Off SSL Verification',
   ambiguousNode: '{name} has several nodes, and the affected node is unknown. Edit the connection instead.',
-  enableVerifyQuestion: 'The certificate of {name} is trusted. Verify it from now on?',
+  enableVerifyQuestion: 'The certificate of {name} is trusted. Turn on SSL verification?',
   enableVerifyDetail: 'SSL verification is off, so any server could impersonate this one.',
   enableVerifyButton: 'Turn On SSL Verification',
 

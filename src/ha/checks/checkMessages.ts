@@ -12,12 +12,13 @@ export const checkMessages = defineMessages('haCheck', {
   resourcesOnNode: '{sids} on {node}',
   togetherSplit: 'Current placement: {placements}.',
   togetherSplitTruncated: 'Current placement: {placements}, and {count} more {count:node|nodes}.',
-  togetherSplitStep: 'Migrate one of them to the node of the others. HA will move the rest with it.',
+  togetherSplitStep:
+    'Migrate one of them to the node where the others are running. HA will move the rest with it.',
   affinityBlocked: 'HA will not fix this: {sid} prefers {nodes}, but must be kept apart from {blockers}.',
   relaxConflictingRulesStep: 'Relax one of the conflicting rules.',
 
   notOnBestNodeTitle: '{sid} is on {node} instead of {preferred}',
-  inheritedRuleLabel: 'The rule of a colocated resource',
+  inheritedRuleLabel: 'The rule for a colocated resource',
   bestNodeBlocked:
     '{rule} prefers {preferred}, but a resource that it must be kept apart from is running there.',
   bestNodeNotReached:
@@ -60,7 +61,7 @@ export const checkMessages = defineMessages('haCheck', {
   apartOnTooFewNodes: 'Their node affinity rules list fewer nodes than there are resources to separate.',
   apartOnTooFewNodesStep: 'Add nodes to the node affinity rules, or separate fewer resources.',
   rulesIgnored: 'HA ignores {count:this rule|these rules}.',
-  proxmoxReports: 'Proxmox reports: "{text}"',
+  proxmoxReports: 'Proxmox reported: "{text}"',
   ruleRejectedTitle: 'Rule {rule} is infeasible and is not applied',
   ruleRejectedStep: 'Review the conflict that Proxmox reports and change one of the rules involved.',
 
@@ -92,7 +93,7 @@ export const checkMessages = defineMessages('haCheck', {
   twoVotesStep: 'Set up a quorum device on a third machine.',
   disarmedLongTitle: 'HA has been disarmed for more than {minutes} {minutes:minute|minutes}',
   disarmedLong: 'Fencing and recovery are disabled. If a node fails, its guests will stay down.',
-  disarmedLongStep: 'Arm HA when the maintenance is finished.',
+  disarmedLongStep: 'Arm HA when maintenance is complete.',
 
   notCheckedTitle: 'Checks could not be run',
   partlyCheckedTitle: 'Some checks could not be run',

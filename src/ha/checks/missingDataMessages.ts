@@ -82,7 +82,7 @@ export const missingDataMessages = defineMessages('haMissingData', {
   schedulerMissing:
     'The HA scheduler mode was not reported, so nodes are compared by their number of HA resources.',
   dynamicLoadApproximated:
-    'HA compares nodes by the load at the time of the move. This prediction uses the current, rounded load.',
+    'HA compares nodes by their load at the time of the move. This prediction uses the current, rounded load.',
   nodeSizeMissingStatic:
     'The CPU and memory size of {nodes} was not reported, so nodes are compared by their number of HA resources.',
   nodeSizeMissingDynamic:

@@ -19,7 +19,7 @@ export const localResourceMessages = defineMessages('haLocalResource', {
   fileMayBeAbsent: 'It uses a file on storage {storage} that may not exist on {node}.',
   pathMayBeAbsent: '{path} may not exist on {node}.',
   replicationUnknown: 'It is unknown whether its disk on {storage} is replicated to {node}.',
-  startsFromReplica: 'Its data on {storage} will be from the last replication.',
+  startsFromReplica: 'It will start from the last replica on {storage}.',
   diskOnlyOnSource: 'Its disk on {storage} exists only on {node}.',
   mappingMayBeAbsent: 'Mapping {mapping} ({device}) may have no device on {node}.',
   unmappedDevice: '{device} is passed through from {node} without a resource mapping.',
@@ -37,7 +37,7 @@ export const localResourceMessages = defineMessages('haLocalResource', {
   snapshotCannotMigrate: 'It has a snapshot, which storage {storage} ({type}) cannot migrate.',
   passthroughBlocksLive: '{device} is passed through from its node, which prevents live migration.',
   mappingMustSupportLive:
-    '{device} allows live migration only if mapping {mapping} is marked as capable of it.',
+    '{device} allows live migration only if mapping {mapping} is marked as live-migration capable.',
   copiesChanges: 'Changes to its disks on {storages} since the last replication will be copied to {node}.',
   copiesWhileStopped:
     'Its disks on {storages} will be copied to {node} while it is stopped, which can take a long time.',

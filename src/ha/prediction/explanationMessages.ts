@@ -34,7 +34,7 @@ export const explanationMessages = defineMessages('haExplanation', {
   inMaintenance: '{sid} is still on {node}, which is in maintenance.',
   nodeUnavailable: '{sid} was on {node} when that node became unavailable.',
   alreadyRunning:
-    '{sid} is on {node} because it is already running there. {candidates} are equally eligible, and HA does not move it for load alone.',
+    '{sid} stays on {node} because it is already running there. {candidates} are equally eligible, and HA does not move it for load alone.',
   onlyAvailableNode: '{sid} is on {node} because no other node is available.',
   keptTogether: '{sid} is on {node} because it is kept together with {others}.',
   onlyAllowedNode: '{sid} is on {node}. {rule} allows no other available node.',

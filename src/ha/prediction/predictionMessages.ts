@@ -17,7 +17,7 @@ export const predictionMessages = defineMessages('haPrediction', {
   selfFencedNotRecovered: 'Its node will self-fence, and HA cannot recover it without quorum.',
   selfFencingUnknown: 'It is unknown whether {node} will self-fence.',
   alreadyInRecovery: 'It is already waiting for a new node.',
-  stoppedNotReassigned: 'It is stopped, and no other node will take it over.',
+  stoppedNotReassigned: 'It is stopped, and will not be moved to another node.',
   reassignedStopped: 'Its requested state is not "started", so it will stay stopped on the new node.',
   notMovedInState: 'HA does not move resources in the "{state}" state.',
   leavesMaintenanceNode: 'Its node is in maintenance.',

@@ -29,14 +29,14 @@ export const scenarioMessages = defineMessages('scenario', {
 
   ruleConflictTitle: 'Conflicting Rules',
   ruleConflictDescription:
-    'Adds a rule that keeps together resources that another rule keeps apart. Proxmox ignores both until one is removed.',
+    'Adds a keep-together rule for resources that another rule keeps apart. Proxmox ignores both until one is removed.',
   conflictAdded: 'A new rule keeps {resources} together, although "{rule}" keeps them apart.',
   conflictRemoved: 'The conflicting rule has been removed, and "{rule}" is active again.',
 
   splitTitle: 'Network Partition',
   splitDescription:
     'Isolates a minority that includes the HA master. Its nodes lose quorum and self-fence, and the majority takes over after two minutes.',
-  isolated: 'The network connection of {nodes} has been cut.',
+  isolated: 'The network link to {nodes} is down.',
   selfFencing: 'Nodes with HA resources are self-fencing because they have no quorum.',
   newMaster: '{node} is the new HA master.',
   newUnnamedMaster: 'Another node is the new HA master.',

@@ -60,7 +60,7 @@ export const approvalViewMessages = defineMessages('approvalView', {
 
   rejectManyTitle: 'Reject {count} Requests',
   rejectPrompt:
-    'Enter a reason (3 to 255 characters). It will be shown to {requesters} and recorded in the journal.',
+    'Enter a reason (3 to 255 characters). It will be shown to {requesters} and recorded in the audit journal.',
   rejectedCount: '{count} {count:request|requests} rejected.',
   rejectedSome: '{rejected} of {count} requests rejected.',
 
@@ -76,8 +76,8 @@ export const approvalViewMessages = defineMessages('approvalView', {
   ttlRuleDetail: 'A request expires if it is not approved or executed within this time.',
   days: '{count} {count:day|days}',
   invalidTtl: 'Enter a whole number of days from 1 to {max}.',
-  plaintextRule: 'Warn about plain-text passwords',
-  plaintextRuleDetail: 'Plans show a warning when cloud-init data contains a plain-text password.',
+  plaintextRule: 'Warn about plaintext passwords',
+  plaintextRuleDetail: 'Plans show a warning when cloud-init data contains a plaintext password.',
   on: 'On',
   off: 'Off',
   selfApprovalTitle: 'Allow Self-Approval on {connection}',

@@ -51,9 +51,9 @@ export const changeTextMessages = defineMessages('changeText', {
 
   enableWritesTitle: 'Turn On Writes on {connection}',
   enableWritesPrompt:
-    'All users of this server will be able to make changes in Proxmox, within their permissions. Type {phrase} to continue.',
+    'All users of this server will be able to make changes in Proxmox, subject to their permissions. Type {phrase} to continue.',
   phraseMismatch: 'The text does not match the confirmation phrase.',
   turnOnWrites: 'Turn On Writes…',
   serverIsReadOnly:
-    '{connection} is a read-only server. To make changes, connect to an aggregator that has a database.',
+    '{connection} is a read-only server. To make changes, connect to an aggregator that has a store.',
 });

@@ -21,5 +21,5 @@ export const destroyRequestMessages = defineMessages('destroyRequest', {
   warningsExplanation: 'The guest was destroyed, but some of its data may remain.',
   partial: 'Partially destroyed',
   partialExplanation: 'The disks were deleted, but the guest is still listed.',
-  outcomeUnknown: 'It is not known whether the guest was destroyed.',
+  outcomeUnknown: 'It is unknown whether the guest was destroyed.',
 });

@@ -21,5 +21,5 @@ export const rollbackRequestMessages = defineMessages('rollbackRequest', {
   warningsExplanation: 'The guest was rolled back to the snapshot, but a later step failed.',
   partial: 'Partially rolled back',
   partialExplanation: 'The guest is stopped and locked. Only some of its disks were rolled back.',
-  outcomeUnknown: 'It is not known whether the guest was rolled back.',
+  outcomeUnknown: 'It is unknown whether the guest was rolled back.',
 });

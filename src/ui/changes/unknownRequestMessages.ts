@@ -22,5 +22,5 @@ export const unknownRequestMessages = defineMessages('unknownRequest', {
   partial: 'Partially executed',
   partialExplanation:
     'An action that this version of Proxbox does not recognize was only partially completed.',
-  outcomeUnknown: 'It is not known whether the guest was changed.',
+  outcomeUnknown: 'It is unknown whether the guest was changed.',
 });

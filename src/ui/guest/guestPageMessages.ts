@@ -24,7 +24,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   notManaged: 'Not managed by HA',
   notManagedExplanation: 'HA does not monitor this guest.',
   managementUnknown: 'Unknown',
-  managementUnknownExplanation: 'It is not known whether HA manages this guest.',
+  managementUnknownExplanation: 'It is unknown whether HA manages this guest.',
   explainPlacement: 'Explain Placement',
   clusterHaStatus: 'Cluster HA Status',
   itsCluster: 'its cluster',
@@ -40,7 +40,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   unmanaged:
     'This guest is not managed by HA. If {node} fails, the guest will stay down until it is started manually.',
   clusterUnreachable: 'The cluster is unreachable.',
-  managementNotReported: 'The server does not report this.',
+  managementNotReported: 'The server does not report this information.',
   wasUnmanaged: 'At the last update ({time}), it was not managed by HA.',
   recoveryUnknown: 'It may not be restarted if its node fails.',
   crmState: 'CRM state',

@@ -68,7 +68,7 @@ export const netboxViewMessages = defineMessages('netboxView', {
   orphansTitle: 'Orphaned VMs',
   orphansExplanation:
     'These guests were deleted in Proxmox. An update does not change their virtual machines in NetBox.',
-  cleanUpOrphans: 'Clean Up Orphaned VMs…',
+  cleanUpOrphans: 'Clean Up Deleted Guests…',
   failedTitle: 'Objects that cannot be synced',
   sharedTitle: 'Shared objects (created when needed)',
   notesTitle: 'Notes',

@@ -42,7 +42,7 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
     'By default, {count} HA {count:guest|guests} will be stopped and restarted on other nodes after a minute or two, where HA rules allow it.',
   shutdownPolicy: "The datacenter's HA shutdown policy can change this.",
   noQuorumNow: 'The cluster currently has no quorum.',
-  quorumUnknown: 'It is not known whether the cluster will keep quorum without this node.',
+  quorumUnknown: 'It is unknown whether the cluster will keep quorum without this node.',
   keepsQuorum: 'The cluster will keep quorum.',
   losesQuorum:
     'The cluster will lose quorum ({votes} {votes:vote|votes} left, {needed} needed) and will not accept changes.',

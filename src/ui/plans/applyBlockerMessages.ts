@@ -36,7 +36,7 @@ export const applyBlockerMessages = defineMessages('applyBlocker', {
   upToDateText: 'The cluster already matches the document.',
   notPermitted: 'Not permitted',
   notPermittedText:
-    'The server does not permit this plan. No changes were made. Review its rows, then plan again.',
+    'The server does not permit this plan. No changes were made. Review the listed changes, then plan again.',
   notPlannedText: 'There is no plan yet. Create a plan first.',
   planningText: 'The plan is still being created. Wait for it to finish.',
   documentErrors: 'Document has errors',

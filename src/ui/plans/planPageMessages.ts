@@ -13,7 +13,7 @@ export const planPageMessages = defineMessages('planPage', {
   expiresIn: 'expires in',
   planId: 'Plan {id}',
   quorate: 'Quorate',
-  writesEnabled: 'Writes enabled',
+  writesEnabled: 'Writes on',
   createdBy: 'Created by {user}',
 
   notPlanned: 'Not planned',
@@ -84,7 +84,7 @@ export const planPageMessages = defineMessages('planPage', {
   planningFailed: 'Planning failed.',
   previousPlanShown: 'The previous plan is shown below.',
   cannotApply: 'Cannot apply this plan: {reason}',
-  enableWritesToApply: 'Enable write access to apply this plan.',
+  enableWritesToApply: 'Turn on writes to apply this plan.',
   errorAtLine: 'Line {line}: {error}',
 
   diffTitle: '{guest}: Current ↔ Planned',

@@ -14,7 +14,7 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   concerns: 'Concerns',
   selectMaintenanceNode: 'Node to take out of service',
   selectFailedNodes: 'Failed nodes',
-  notes: 'Unknowns and warnings',
+  notes: 'Caveats and warnings',
   affectedGuests: 'Affected guests',
   noGuestsAffected: 'No running guests will be affected.',
   from: 'From',
@@ -40,7 +40,7 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   unmanagedDown: '{count} {count:guest|guests} without HA will stay down.',
   noResourcesAffected: 'No HA resources will be affected.',
   exact: 'Based on the current cluster state.',
-  approximate: 'This prediction is approximate. See the unknowns below.',
+  approximate: 'This prediction is approximate. See the caveats below.',
 
   ready: '{node} can be taken out of service.',
   readyWithConcerns: '{node} can be taken out of service, but review the concerns first.',

@@ -18,9 +18,9 @@ export const recordedStateMessages = defineMessages('recordedState', {
   requestedExplanation: 'The configured state, which may differ from the actual state.',
 
   online: 'Online',
-  onlineExplanation: 'The node was in quorum.',
+  onlineExplanation: 'The node was a member of the quorate cluster.',
   offline: 'Offline',
-  offlineExplanation: 'The node was not in quorum. It may still have been running.',
+  offlineExplanation: 'The node had left the cluster. It may still have been running.',
   unreachable: 'Unreachable',
   unreachableExplanation:
     'The reporting node had no quorum and could not reach this node, so its actual state is unknown.',

@@ -49,7 +49,8 @@ export const guestStepMessages = defineMessages('guestStep', {
   snapshotNameReserved: 'Proxmox reserves the snapshot name {name}. Choose another name.',
   containerSnapshotMemory: 'Container snapshots cannot include RAM.',
   snapshotExists: 'Guest {vmid} already has a snapshot named {name}. Choose another name.',
-  snapshotsUnsupported: 'The storage used by guest {vmid} does not support snapshots. Create a backup instead.',
+  snapshotsUnsupported:
+    'The storage used by guest {vmid} does not support snapshots. Create a backup instead.',
   noSnapshots: 'The guest has no snapshots.',
   snapshotTimeUnknown: 'time unknown',
   snapshotAge: '{age} ago',

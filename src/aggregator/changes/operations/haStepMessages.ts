@@ -28,7 +28,8 @@ export const haStepMessages = defineMessages('haStep', {
   busy: 'HA is already processing guest {vmid} ({state}) and would discard another request. Wait for it to finish.',
   guestGone: 'Guest {vmid} no longer exists. Remove it from HA.',
 
-  disarmUnsupported: 'HA cannot be disarmed on this cluster. Disarming requires pve-ha-manager 5.1.3 or later.',
+  disarmUnsupported:
+    'HA cannot be disarmed on this cluster. Disarming requires pve-ha-manager 5.1.3 or later.',
   armed: 'HA is armed. It will fence failed nodes and recover their guests.',
   alreadyArmed: 'HA is already armed.',
   disarmed: 'HA is disarmed ({mode}). It will not fence nodes or recover guests until it is armed again.',

@@ -25,7 +25,8 @@ export const operationStepMessages = defineMessages('operationStep', {
   subjectMissing: 'The {operation} operation requires a target (vmid, node or name). Nothing was changed.',
 
   alreadyInState: 'Already {state}.',
-  shutdownOverruled: 'The shutdown was interrupted by a Stop operation. The guest is off, but it did not shut down cleanly.',
+  shutdownOverruled:
+    'The shutdown was interrupted by a Stop operation. The guest is off, but it did not shut down cleanly.',
   taskReportedError: 'However, the task failed.',
   failedPartway: 'The operation failed partway: {error}.',
   canceled: 'Canceled.',

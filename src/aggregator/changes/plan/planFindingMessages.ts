@@ -118,7 +118,8 @@ export const planFindingMessages = defineMessages('planFinding', {
   diskFromTemplate:
     '{disk} is inherited from the template and can only be resized with size_gib. Use another key for a new disk.',
 
-  guestMissing: 'Guest {vmid} was not found. It may have been deleted, or it may not be visible to the API token.',
+  guestMissing:
+    'Guest {vmid} was not found. It may have been deleted, or it may not be visible to the API token.',
   wrongNode: 'Guest {vmid} is on {actual}, not {node}. Correct or remove the node.',
   guestUnreadable: 'Cannot read guest {vmid}: {error}.',
   configUnreadable: 'Cannot read the configuration of guest {vmid}: {error}.',

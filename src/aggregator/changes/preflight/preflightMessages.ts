@@ -5,7 +5,7 @@ export const preflightMessages = defineMessages('preflight', {
   haResourceRemoved: 'The HA resource {sid} will also be removed.',
   haResourceUnchanged: 'The HA resource {sid} is not affected.',
   groupLosesMember: '{sid} will be removed from HA group {group}. The group remains.',
-  ruleIneffective: 'HA rule {rule} will have only {remaining} resource left and no longer have any effect.',
+  ruleIneffective: 'HA rule {rule} will have only {remaining} resource left and will have no effect.',
   ruleReduced: 'HA rule {rule} will keep {remaining} of its {total} resources.',
   emptyRuleRemains:
     'HA rule {rule} will lose its only resource. The rule will remain and apply to the next guest with this VMID. Delete it after the guest.',

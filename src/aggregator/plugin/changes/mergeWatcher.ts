@@ -86,7 +86,7 @@ export class MergeWatcher implements Disposable {
       this.#watches.delete(branchId);
       if (mayBeMerged)
         logger.warn(
-          'the deletions of a NetBox branch were not filed because its apply job was not seen to finish',
+          'no deletion requests were created for a NetBox branch because the end of its apply job was not detected',
           {
             branchId,
           },
@@ -97,7 +97,7 @@ export class MergeWatcher implements Disposable {
     for (const { name, file } of watch.deletions)
       if (lostDeletionSchema.safeParse(job.per_vm_results[name]).success)
         await file(job).catch((error: unknown) =>
-          logger.warn('a deletion from a NetBox branch was not filed', { branchId, name, error }),
+          logger.warn('could not create a deletion request for a NetBox branch', { branchId, name, error }),
         );
   }
 }

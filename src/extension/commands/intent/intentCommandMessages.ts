@@ -3,9 +3,9 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 /** Texts of the commands and CodeLenses for intent documents, runs, write access and approval rules. */
 export const intentCommandMessages = defineMessages('intentCommand', {
   selectDocumentToPlan: 'Select a document to plan',
-  selectDocumentToShow: 'Select a document to show its plan',
-  selectDocumentToApply: 'Select a document to apply its plan',
-  selectDocumentToCancel: 'Select a document to cancel the remaining steps of its run',
+  selectDocumentToShow: 'Select the document whose plan you want to view',
+  selectDocumentToApply: 'Select the document whose plan you want to apply',
+  selectDocumentToCancel: 'Select the document whose remaining steps you want to cancel',
   selectClusterForDocument: 'Select the cluster for the new document',
   selectConnection: 'Several connections include this cluster. Select the one to use for the plan.',
   notAnIntentDocument:
@@ -38,13 +38,13 @@ export const intentCommandMessages = defineMessages('intentCommand', {
   selectRunInView: 'Select a run in the Activity view.',
   noRuns: 'The connected servers have no runs yet.',
   runConnectionDisabled: 'The connection for this run is disabled. Enable it first.',
-  selectTask: 'Select a task to show its log',
+  selectTask: 'Select a task to view its log',
   noTasks: 'No run or deletion has started a Proxmox task yet.',
 
-  selectClusterToEnableWrites: 'Select a cluster to turn on writes',
-  selectClusterToDisableWrites: 'Select a cluster to turn off writes',
+  selectClusterToEnableWrites: 'Select the cluster to turn on writes for',
+  selectClusterToDisableWrites: 'Select the cluster to turn off writes for',
   writesEnabled:
-    'Writes to {cluster} through {name} are turned on. Deletions still require approval by another user.',
+    'Writes are now on for {cluster} on {name}. Deletions still require approval by another user.',
   disableWritesQuestion: 'Turn off writes for {name}?',
   disableWritesDetail: 'Any run in progress will stop before its next change.',
   onlyCluster: 'Only {cluster}',
@@ -52,7 +52,7 @@ export const intentCommandMessages = defineMessages('intentCommand', {
 
   selectClusterToProtect: 'Select a cluster to set its protection level',
   protectionTitle: 'Protection Level for {cluster}',
-  selectProtection: 'Select the confirmation that is required to apply a plan',
+  selectProtection: 'Select the confirmation required to apply a plan',
   protectionOpen: 'Confirm with a single button.',
   protectionGuarded: 'Review the consequences, then confirm.',
   protectionProtected: 'Type the cluster name to confirm.',

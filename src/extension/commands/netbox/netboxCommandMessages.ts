@@ -5,7 +5,7 @@ export const netboxCommandMessages = defineMessages('netboxCommand', {
   connectTitle: 'Connect NetBox',
   addressPrompt: 'Enter the URL that you use to open NetBox in a browser.',
   pinnedCertificate: 'Pinned certificate',
-  pinnedDescription: 'Accept only the certificate in your settings',
+  pinnedDescription: 'Accept only the certificate pinned in your settings',
   verifyDescription: 'The certificate must be trusted',
   skipVerificationDescription: 'An attacker could intercept the token',
   tokenPrompt: 'Enter a NetBox API token. It is kept in secret storage.',

@@ -3,7 +3,7 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 /** Prompts and errors of the commands that change HA resources, rules, groups and the arm state. */
 export const haCommandMessages = defineMessages('haCommand', {
   noHaCluster: 'No cluster with HA is available yet.',
-  disarmUnsupported: 'HA on {cluster} cannot be disarmed. This requires pve-ha-manager 5.1.3 or later.',
+  disarmUnsupported: 'HA on {cluster} cannot be disarmed. Disarming requires pve-ha-manager 5.1.3 or later.',
   disarmTitle: 'Disarm HA on {cluster}',
   stackLabel: 'HA on {cluster}',
 
