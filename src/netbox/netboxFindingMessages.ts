@@ -10,7 +10,7 @@ export const netboxFindingMessages = defineMessages('netboxFinding', {
   settingsUnreadable:
     "The plugin's settings cannot be read, so its device name template and default roles were not applied. {reason}",
   siteUndecided:
-    'The cluster was not created because its site depends on its devices. Resolve all possible device matches in the same run.',
+    'The cluster was not created because its site is taken from its devices, and some device matches are unconfirmed. Confirm or reject all of them in one sync.',
   allOfKind: 'All {kind} objects',
   kindSkipped: 'These objects were skipped. {reason}',
   nodeInterfacesUnreadable: "The node's interfaces could not be read: {reason}",

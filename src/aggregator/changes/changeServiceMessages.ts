@@ -30,7 +30,7 @@ export const changeServiceMessages = defineMessages('changeService', {
     'The audit journal could not be written, so nothing was changed. Contact the aggregator administrator.',
   orphanedEntry: 'The result of this action was never recorded.',
   orphanedEntryNotDone: 'The result of this action was never recorded. The action was not performed.',
-  orphanedEntryDone: 'The result of this action was never recorded. The action was performed.',
+  orphanedEntryDone: 'The action completed, but its result was not recorded at the time.',
   orphanedEntryUnknown: 'The result of this action was never recorded. Check the state of its target.',
   taskLogUnreadable:
     'Cannot read the task log from {cluster}: {error}. The task itself is not affected. Try again later, or open the log in Proxmox.',

@@ -12,7 +12,7 @@ export const recoveryMessages = defineMessages('recovery', {
   restartOverdue: 'HA was expected to restart {count} {count:guest|guests} ({names}) at {time}.',
   storageMayPrevent: 'A problem with storage {storages} may prevent this.',
   notRecoverable: '{name} will not be recovered. {reason}',
-  uncertain: '{name} may not be recovered. {reason}',
+  uncertain: '{name} might not be recovered. {reason}',
   waiting: '{name} is waiting to be recovered. {reason}',
   moreNotRecoverable: '{count} more {count:guest|guests} will not be recovered.',
   notStartedByHa: 'HA will not start {names}.',

@@ -10,9 +10,9 @@ export const upkeepAlarmMessages = defineMessages('upkeepAlarm', {
   maxNotBackedUp: 'up to {count} {count:guest|guests} not backed up',
   backupEnded: 'The backup ended at {time} with "{status}".',
   backupIncomplete: 'Some data may be missing from the backup.',
-  anyGuestNotBackedUp: 'Some guests on that node may not have been backed up.',
+  anyGuestNotBackedUp: 'Some guests on that node might not have been backed up.',
   unlistedGuest: 'The guest is not in the guest list.',
-  guestsMayLackBackup: '{count} {count:guest|guests} may not have been backed up.',
+  guestsMayLackBackup: '{count} {count:guest|guests} might not have been backed up.',
   guestsLackBackup: '{count} {count:guest has|guests have} no new backup.',
   backupNextStep: 'Check the task log, then run the backup again.',
 

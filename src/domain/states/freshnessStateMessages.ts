@@ -11,7 +11,7 @@ export const freshnessStateMessages = defineMessages('freshnessState', {
   lateExplanation: 'The latest update is overdue.',
   stale: 'Stale',
   staleWithAge: 'Stale, updated {age} ago',
-  staleExplanation: 'The data is out of date and may not reflect the current state.',
+  staleExplanation: 'The data is out of date and might not reflect the current state.',
   staleNextStep: 'Refresh, and see the banner for the cause.',
   unreachableSince: 'Unreachable since {time}',
   noResponseYet: 'No response yet',

@@ -20,7 +20,7 @@ export const missingDataMessages = defineMessages('haMissingData', {
   sectionUnsupported: '{section} is not available from this server.',
   sectionFailed: '{section} could not be loaded.',
   sectionNotLoaded: '{section} has not been loaded yet.',
-  sectionStateUnknown: '{section} may not have been loaded.',
+  sectionStateUnknown: '{section} might not have been loaded.',
 
   guestsPart: 'guests',
   loadPart: 'node metrics and tasks',
@@ -54,7 +54,7 @@ export const missingDataMessages = defineMessages('haMissingData', {
   masterUnresponsive:
     'The HA manager is not responding. No guests will be recovered until another node takes over.',
   lrmUnresponsive:
-    'Resources placed on {nodes} may not start, because the local resource manager is not responding.',
+    'Resources placed on {nodes} might not start, because the local resource manager is not responding.',
 
   resourceStateOrNodeMissing: 'The state or node of {count} HA {count:resource|resources} was not reported.',
   resourceStateMissing: 'The state of {count} HA {count:resource|resources} was not reported.',

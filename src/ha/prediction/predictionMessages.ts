@@ -26,7 +26,7 @@ export const predictionMessages = defineMessages('haPrediction', {
   moveBlocked: 'HA will select {node}, but the guest cannot migrate there. {reason}',
   moveUncertain: 'HA will select {node}, but the migration may fail. {reason}',
   startBlocked: 'HA will select {node}, but the guest cannot start there. {reason}',
-  startUncertain: 'HA will select {node}, but the guest may not start there. {reason}',
+  startUncertain: 'HA will select {node}, but the guest might not start there. {reason}',
   firstStartFails: 'It cannot start on {node}. {reason}',
   relocationLimitMissing: 'Its relocation limit was not reported.',
 
@@ -49,8 +49,8 @@ export const predictionMessages = defineMessages('haPrediction', {
   staggeredFencing:
     'Nodes that fail together are fenced a few seconds apart, which can change the placement.',
   configsNotLoaded:
-    'The disks and devices of {count} HA {count:resource|resources} have not been loaded, so {count:it|they} may not run on another node.',
-  startsUncertain: '{count} HA {count:resource|resources} may not run on the node that HA selects.',
+    'The disks and devices of {count} HA {count:resource|resources} have not been loaded, so {count:it|they} might not run on another node.',
+  startsUncertain: '{count} HA {count:resource|resources} might not run on the node that HA selects.',
   changeEffectUnknown: 'The resulting migrations cannot be predicted, because some data has not been loaded.',
   changeCausesEndlessMoves: 'The rules would cause endless migrations.',
 
@@ -67,7 +67,7 @@ export const predictionMessages = defineMessages('haPrediction', {
     '{count} stopped {count:resource is assigned to another node|resources are assigned to other nodes}.',
   timelineStartFails:
     '{count} {count:resource fails to start on its new node|resources fail to start on their new nodes}.',
-  timelineStartUncertain: '{count} {count:resource is|resources are} relocated but may not start.',
+  timelineStartUncertain: '{count} {count:resource is|resources are} relocated but might not start.',
   timelineUnpredictable: 'The outcome for {count} {count:resource|resources} is unknown.',
   timelineNoEligibleNode: '{count} {count:resource has|resources have} no eligible node.',
 });

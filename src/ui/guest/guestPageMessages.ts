@@ -42,7 +42,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   clusterUnreachable: 'The cluster is unreachable.',
   managementNotReported: 'The server does not report this information.',
   wasUnmanaged: 'At the last update ({time}), it was not managed by HA.',
-  recoveryUnknown: 'It may not be restarted if its node fails.',
+  recoveryUnknown: 'It might not be restarted if its node fails.',
   crmState: 'CRM state',
   requestState: 'Requested state',
   maxRestart: 'Max restart',
@@ -92,7 +92,7 @@ export const guestPageMessages = defineMessages('guestPage', {
 
   backupTitle: 'Backup and replication',
   lastBackup: 'Last backup',
-  backupsIncomplete: 'The API token may not have access to all backups, or a storage did not respond.',
+  backupsIncomplete: 'The API token might not have access to all backups, or a storage did not respond.',
   newerBackupPossible: 'A newer backup may exist.',
   backupAgeOnStorage: '{age} on {storage}',
   backupTimeUnknown: 'Unknown time',

@@ -14,7 +14,7 @@ export const operationStepMessages = defineMessages('operationStep', {
   subjectGone: 'Cannot find {subject} in {cluster}.',
   renamed: 'The name of {subject} in {cluster} is now {name}, not {expected}.',
   nameRemoved: 'The name of {subject} in {cluster} is no longer {expected}.',
-  confirmIdentity: 'Check that it is the guest you meant.',
+  confirmIdentity: 'Verify that this is the correct guest.',
   subjectUnreadable: 'Cannot read {subject} in {cluster}: {error}.',
   clusterUnreachable: '{cluster} is unreachable: {error}.',
   nodeUnknown: '{cluster} has no node {node}.',

@@ -119,7 +119,7 @@ export const planFindingMessages = defineMessages('planFinding', {
     '{disk} is inherited from the template and can only be resized with size_gib. Use another key for a new disk.',
 
   guestMissing:
-    'Guest {vmid} was not found. It may have been deleted, or it may not be visible to the API token.',
+    'Guest {vmid} was not found. It may have been deleted, or it might not be visible to the API token.',
   wrongNode: 'Guest {vmid} is on {actual}, not {node}. Correct or remove the node.',
   guestUnreadable: 'Cannot read guest {vmid}: {error}.',
   configUnreadable: 'Cannot read the configuration of guest {vmid}: {error}.',
