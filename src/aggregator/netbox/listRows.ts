@@ -61,9 +61,9 @@ export function statusOf(error: unknown): number | null {
 }
 
 /** Resolves with `null` if the route does not exist (404) or the token cannot view it (403). */
-export async function ifAvailable<T>(reading: Promise<T>): Promise<T | null> {
+export async function ifAvailable<T>(request: Promise<T>): Promise<T | null> {
   try {
-    return await reading;
+    return await request;
   } catch (error) {
     if (statusOf(error) === 403 || statusOf(error) === 404) return null;
     throw error;

@@ -56,7 +56,7 @@ export class PluginChanges implements Disposable {
   /** Plans a branch. A change that cannot be resolved gets a blocking verdict. */
   plan(diffs: readonly IntentDiff[], branchId: number | null, actor: IntentActor): Promise<PlanReply> {
     return this.#withResolver(async (resolver) => {
-      const { byCluster, refused: rejected } = await resolveAll(resolver, diffs, { branchId, runUuid: null });
+      const { byCluster, rejected } = await resolveAll(resolver, diffs, { branchId, runUuid: null });
       const verdicts: PlanVerdict[] = [];
       const reject = (
         { diff, index }: Indexed<{ readonly diff: IntentDiff }>,
@@ -110,7 +110,7 @@ export class PluginChanges implements Disposable {
   apply(request: ApplyRequest, waits: boolean, actor: IntentActor): Promise<IntentRun> {
     return this.#withResolver(async (resolver) => {
       const origin = { branchId: request.branch_id ?? null, runUuid: request.run_uuid };
-      const { byCluster, refused: rejected } = await resolveAll(resolver, request.diffs, origin);
+      const { byCluster, rejected } = await resolveAll(resolver, request.diffs, origin);
       if (rejected[0] !== undefined) throw rejected[0].rejection;
       const runs = await Promise.all(
         [...byCluster].map(async ([cluster, changes]) => {
@@ -245,5 +245,5 @@ async function resolveAll(resolver: GuestResolver, diffs: readonly IntentDiff[],
     else if (result !== undefined)
       byCluster.set(result.cluster, [...(byCluster.get(result.cluster) ?? []), { ...result, index }]);
   }
-  return { byCluster, refused: rejected };
+  return { byCluster, rejected };
 }

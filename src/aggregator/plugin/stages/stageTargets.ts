@@ -22,10 +22,10 @@ export async function stageTargets(
   });
   const endpoints = await plugin.endpoints.list();
   const clusters = await plugin.endpoints.clustersById();
-  const chosen = new Set(
+  const selected = new Set(
     [...(idsOf(query.proxmox_endpoint_ids) ?? clusters.keys())].flatMap((id) => clusters.get(id) ?? []),
   );
-  if (chosen.size === 0) throw ReplyError.application(422, syncStageMessages.noEndpoint());
+  if (selected.size === 0) throw ReplyError.application(422, syncStageMessages.noEndpoint());
   const registered = new Map<string, number | null>();
   const sites = { ...netbox.sites };
   for (const { id, fields } of endpoints) {
@@ -35,7 +35,7 @@ export async function stageTargets(
     registered.set(cluster, registered.has(cluster) ? null : netboxIdOf(String(fields.name)));
     if (typeof fields.site_slug === 'string' && fields.site_slug !== '') sites[cluster] = fields.site_slug;
   }
-  return [...chosen].map((cluster) => ({
+  return [...selected].map((cluster) => ({
     cluster,
     registered,
     branch: query.netbox_branch_schema_id || null,

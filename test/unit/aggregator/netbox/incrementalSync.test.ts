@@ -43,7 +43,7 @@ describe('a guest that a user stops in Proxmox', () => {
       },
       watch: () => toDisposable(() => undefined),
       onDidChange: changed.event,
-      paths: (key: string) => ({ key, get }),
+      apiClient: (key: string) => ({ key, get }),
     } as unknown as FleetCollector;
     const { url, token } = netbox;
     const config = { ...netboxConfigSchema.parse({ url, token, followChanges: true }), token };
