@@ -93,7 +93,10 @@ class GuestPage extends BasePage implements PageController {
   }
 
   build(nowMs: number): PageContent {
-    const extras = { isExplained: this.#isExplained, more: { facts: this.#facts, backups: this.#backups } };
+    const extras = {
+      isExplained: this.#isExplained,
+      extraFacts: { facts: this.#facts, backups: this.#backups },
+    };
     const view = this.#view.build(this.#detail.value ?? { state: 'reading' }, this.#timeframe, nowMs, extras);
     const content = guestContent(
       view,
