@@ -61,7 +61,7 @@ describe('rolling back a snapshot with two people', () => {
       [
         ['data', approvedActionMessages.dataLost()],
         ['state', approvedActionMessages.runningWillRestart()],
-        ['setting', 'cores: 16 becomes 4.'],
+        ['setting', approvedActionMessages.settingChanges({ key: 'cores', current: 16, restored: 4 })],
       ],
     );
     assert.equal((await send('mira', 'POST', `/${filed.id}/approve`, target)).status, 403, 'one person');

@@ -8,7 +8,7 @@ import type { Outcome } from '../../contract/intent/outcome.ts';
  */
 export type ObservedState = 'all' | 'waiting' | 'part' | 'none' | 'unclear';
 
-/** What Proxmox reported about the call. `nothing`: the response was lost, and there is no task for it. */
+/** Proxmox's result for the call. `well`: success. `nothing`: the response was lost, and there is no task for it. */
 export type ReportedResult = 'well' | 'warnings' | 'error' | 'nothing';
 
 /** Determines the outcome of a change in Proxmox. All outcomes are derived here. */
@@ -28,7 +28,7 @@ export function deriveOutcome(observed: ObservedState, reported: ReportedResult)
   }
 }
 
-/** The result of a change: its outcome, and the corresponding published status. */
+/** The result of a change: its outcome, and the corresponding proxbox-api status. */
 export interface ChangeResult {
   /** `null` if the step was skipped. */
   readonly outcome: Outcome | null;

@@ -15,7 +15,7 @@ export interface IntentActor {
   refresh(): Promise<IntentActor | null>;
 }
 
-/** Ends the name under which the `keys` command records the operating system's user as the issuer of a key. */
+/** Suffix of the issuer name that the `keys` command records after the operating system's user name. */
 export const serverActorSuffix = ' on the machine';
 
 /** Returns whether an actor currently has a key with one of these permissions. */

@@ -15,7 +15,7 @@ export interface SettingsState {
   readonly missing: readonly string[];
 }
 
-/** What a call changes: settings, or the size of a disk. */
+/** The part of a guest that a call changes: its settings, or the size of a disk. */
 export type ChangedPart = 'settings' | 'sizes';
 
 /**

@@ -7,7 +7,7 @@ import type { RunItemRecord } from '../../store/runRepository.ts';
 import { guestChanges } from '../guest/guestChanges.ts';
 import { type PreparedCall, settingsOf } from '../guest/preparedChange.ts';
 
-/** Stores what a change is about to do, so that another process can verify it after a crash. */
+/** Records a change before it is sent, so that another process can verify it after a crash. */
 
 const schema = z.object({
   payload: guestPayloadSchema,
@@ -23,7 +23,7 @@ export interface RecordedChange {
   readonly path: string | null;
   /** Settings that the change sends. For a new guest, they are sent after its creation. */
   readonly keys: readonly string[];
-  /** Further settings that the change sends, whose values contain a secret. */
+  /** Keys of additional settings whose values contain a secret, and so are not recorded and cannot be verified. */
   readonly hidden: readonly string[];
 }
 

@@ -49,7 +49,7 @@ export async function recoverRun(uuid: string, options: RecoverRunOptions): Prom
   const work = cluster === null ? null : options.continuationOf(run, cluster);
   if (work !== null)
     return options.runs.activate(uuid, { ...work, recoverItem: finishOrRequeue(run, options) });
-  // Another aggregator may have the cluster, or this one may get it once it has started completely.
+  // The cluster may be configured on another aggregator, or become available here once startup has finished.
   if (run.key_id !== null && options.clock.now() - (run.active_at_ms ?? 0) < maxInterruptionMs) return;
   const finishedItem: ItemExecutor = (item, control) => finishInterrupted(item, run, control, options);
   return options.runs.activate(uuid, { recoverItem: finishedItem, executeItem: finishedItem });
@@ -128,7 +128,7 @@ async function interruptedItemResult(
     await save(current);
   };
   const { taskRunner } = options;
-  // A run of an earlier release sends nothing at all, not even a request to stop a task.
+  // For a run started by an earlier release, recovery sends nothing, not even a request to stop a task.
   const cancellation = keyId === null ? {} : { isCancelled };
   const recorded = parseRecordedChange(item);
   const finishedItem =

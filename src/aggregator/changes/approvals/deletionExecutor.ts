@@ -115,15 +115,15 @@ export class DeletionExecutor {
    * Resumes an execution that a stopped aggregator did not send, once no temporary blocker remains. Any other blocker
    * ends the execution and leaves the request approved, with the reason.
    */
-  async resumeExecution(waiting: DeletionRecord): Promise<void> {
+  async resumeExecution(record: DeletionRecord): Promise<void> {
     const { store, clock, requests, settings } = this.#options;
-    const { id, executed_by: actor, executed_at_ms: requestedAtMs, error: reason } = waiting;
+    const { id, executed_by: actor, executed_at_ms: requestedAtMs, error: reason } = record;
     if (actor === null || requestedAtMs === null || this.#sending.has(id)) return;
     const nowMs = clock.now();
     if (nowMs - requestedAtMs >= resumeWindowMs) {
       const expiredText = `${reason === null ? '' : `${reason} `}${approvalRequestMessages.executionExpired({ minutes: resumeWindowMs / 60_000 })}`;
       await store.change(
-        waiting,
+        record,
         { ...resetToApproved, error: expiredText, updated_at_ms: nowMs },
         systemEntry(expiredText),
       );
@@ -131,18 +131,18 @@ export class DeletionExecutor {
     }
     let cluster: IntentCluster;
     try {
-      cluster = requests.clusterOf(waiting);
+      cluster = requests.clusterOf(record);
       const currentSettings = await settings();
       requireWrites(currentSettings, cluster);
-      const { allowed, code, message } = hasApproval(waiting, currentSettings);
+      const { allowed, code, message } = hasApproval(record, currentSettings);
       if (!allowed)
         throw new ChangeRejectedError(
           403,
           code ?? 'not_authorized',
           message ?? approvalRequestMessages.notApproved(),
         );
-      const action = actionOf(waiting);
-      if (!(await this.#options.hasAnyPermission(actor, [action.permission(waiting.kind), decidePermission])))
+      const action = actionOf(record);
+      if (!(await this.#options.hasAnyPermission(actor, [action.permission(record.kind), decidePermission])))
         throw new ChangeRejectedError(
           403,
           'key_revoked',
@@ -152,14 +152,14 @@ export class DeletionExecutor {
             approvalRequestMessages.otherUserCanExecute(),
           ].join(' '),
         );
-      await checkBeforeExecution(waiting, cluster, requests.guests);
+      await checkBeforeExecution(record, cluster, requests.guests);
     } catch (error) {
       if (!(error instanceof ChangeRejectedError)) throw error;
-      return this.#leaveApproved(waiting, error, true);
+      return this.#leaveApproved(record, error, true);
     }
     try {
       const execution = { actor, keyId: null, requestedAtMs, mayWait: true };
-      await this.#claimAndSend(waiting, cluster, execution, (entry) =>
+      await this.#claimAndSend(record, cluster, execution, (entry) =>
         systemEntry(approvalRequestMessages.resumedAfterRestart(), entry),
       );
     } catch (error) {

@@ -392,11 +392,11 @@ export class DeletionService {
 
   /** Throws the 409 for a request that was changed concurrently. */
   async throwConflict(id: number): Promise<never> {
-    const now = await this.find(id);
+    const current = await this.find(id);
     throw new ChangeRejectedError(
       409,
       'wrong_state',
-      approvalRequestMessages.concurrentChange({ id, state: now.state }),
+      approvalRequestMessages.concurrentChange({ id, state: current.state }),
     );
   }
 

@@ -11,7 +11,10 @@ import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';
 import { isVmidFree } from '../probe/vmidAvailability.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 
-/** Records the state of a guest for an approval request, and compares recorded states. */
+/**
+ * Records the state of a guest for an approval request, and compares recorded states. "Snapshot" here means such a
+ * record, not a Proxmox snapshot.
+ */
 
 /** The current state of a guest. */
 export interface LiveGuest {

@@ -11,8 +11,9 @@ import { approvalRequestMessages } from './approvalRequestMessages.ts';
 const personalPermissions: readonly Permission[] = ['operate_nodes', 'manage_ha', 'open_console', 'admin'];
 
 /**
- * Returns whether a key belongs to a NetBox whose own two-person approval is accepted. Permissions alone never decide this,
- * because "all permissions" for a colleague would turn the two-person rule off: the key must also be named for the purpose.
+ * Returns whether a key belongs to a NetBox whose own two-person approval is accepted. The `netbox_plugin` permission
+ * alone is not enough, because granting a colleague all permissions would then bypass the two-person rule. The actor
+ * must also be listed as trusted or, by default, have "netbox" in its name.
  */
 export function isTrustedNetBox(actor: IntentActor, { trustedNetBoxActors }: IntentSettings): boolean {
   if (!actor.has('netbox_plugin')) return false;

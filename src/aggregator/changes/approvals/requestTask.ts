@@ -95,7 +95,10 @@ export class RequestTask {
       : this.unconfirmed(dispatch.failure.message);
   }
 
-  /** Describes a call that may have reached Proxmox. Its age is ignored, since another process's clock may have recorded it. */
+  /**
+   * Returns the state of a call that may have reached Proxmox. The call's age is ignored, because another process
+   * with a different clock may have recorded it.
+   */
   unconfirmed(reason: string): Dispatch {
     const sentMs = this.#record.destroy_sent_at_ms ?? this.#options.clock.now();
     return { state: 'lost', reason, sent: { sentMs, earlierTasks: null } };
@@ -149,14 +152,14 @@ export class RequestTask {
     }
     const { message } = call;
     if (call.state !== 'unknown') {
-      // A destroy can fail after everything was removed, so the guest decides.
+      // A destroy can fail after everything was removed, so the result is derived from the guest's state.
       const live = await this.#readGuest();
       const kind: FailureEvidence['kind'] =
         call.state === 'failed' ? 'task_failed' : call.state === 'abandoned' ? 'task_lost' : 'no_task';
       if (live !== 'unreadable') return action.failureResult(record, live, { kind, message }, this.#cluster);
       if (!hasTimedOut) return 'pending';
     }
-    // The node did not respond, but the rest of the cluster still knows whether the guest exists.
+    // The node did not respond, but the other nodes can still report whether the guest exists.
     const isGone = await isVmidFree(this.#cluster.api, record.vmid).catch(() => null);
     if (isGone === null) return 'retry';
     return isGone

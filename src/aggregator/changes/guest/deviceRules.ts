@@ -62,7 +62,7 @@ export function deviceFindings({ kind, payload }: Pick<ParsedDiff, 'kind' | 'pay
         guestSettingMessages.optionIgnored({ key, option: truncated(name) }),
         field,
       );
-    const given = new Set<string>();
+    const seenNames = new Set<string>();
     for (const [index, part] of value.split(',').entries()) {
       const equals = part.indexOf('=');
       const name = equals > 0 ? part.slice(0, equals) : part;
@@ -101,9 +101,9 @@ export function deviceFindings({ kind, payload }: Pick<ParsedDiff, 'kind' | 'pay
           field,
         );
       for (const option of optionsSetBy(name, equals > 0, field)) {
-        if (given.has(option))
+        if (seenNames.has(option))
           blocked('device_option_unknown', guestSettingMessages.duplicateOption({ key, option }), field);
-        given.add(option);
+        seenNames.add(option);
       }
     }
   };

@@ -59,13 +59,13 @@ const addressKeywords: Readonly<Record<string, readonly string[]>> = {
 
 /** Returns messages for the unknown and duplicate parts of an `ipconfig0`. */
 function ipConfigProblems(text: string): string[] {
-  const given = new Set<string>();
+  const seenNames = new Set<string>();
   return text.split(',').flatMap((part) => {
     if (part.trim() === '') return [];
     const [, name] = /^(ip6?|gw6?)=./.exec(part) ?? [];
     if (name === undefined) return [guestSettingMessages.invalidIpConfigPart({ text: part.slice(0, 60) })];
-    if (given.has(name)) return [guestSettingMessages.duplicate({ key: name })];
-    given.add(name);
+    if (seenNames.has(name)) return [guestSettingMessages.duplicate({ key: name })];
+    seenNames.add(name);
     return [];
   });
 }

@@ -4,7 +4,7 @@ import { type ClusterApi, guestPath } from '../intentCluster.ts';
  * Rolls a guest back to a snapshot, which discards all data written since. Returns the task's UPID. It is called only
  * for approved requests.
  *
- * @param isStarted whether to start the guest afterward; Proxmox stops it for the rollback and otherwise leaves it
+ * @param shouldStart whether to start the guest afterward; Proxmox stops it for the rollback and otherwise leaves it
  * off
  */
 export function sendRollback(

@@ -30,7 +30,7 @@ export interface ParsedStep {
   /** `undefined` if they are not chosen yet, in which case checks that depend on them are skipped. */
   readonly options: unknown;
   readonly subject: SubjectName;
-  /** The name that the subject must have; `null` if any will do. */
+  /** The name that the subject must have; `null` to skip this check. */
   readonly expectedName: string | null;
 }
 

@@ -2,12 +2,15 @@ import type { OperateStep } from '../../../contract/operate/operateRoutes.ts';
 
 /** Chooses the default concurrency of a run. */
 
-/** These only edit HA's configuration and then wait for its rounds, which handle all resources together. */
+/**
+ * Operations that only edit the HA configuration and then wait for the HA manager, which handles all resources in one
+ * round.
+ */
 const waitingForHa: ReadonlySet<string> = new Set(['add_to_ha', 'remove_from_ha']);
 
 const haConcurrency = 10;
 
-/** Returns how many steps run at a time if the request does not say. */
+/** Returns the number of concurrent steps for a request that does not specify one. */
 export function defaultConcurrency(steps: readonly OperateStep[]): number {
   const areIndependent =
     steps.every(({ verb: operation }) => waitingForHa.has(operation)) &&

@@ -56,7 +56,7 @@ export async function planDrain(api: ClusterApi, node: string, clock: Clock): Pr
         target: null,
         reason: found ?? migrationCheckMessages.targetsNotReported(),
       };
-    // A lock is temporary, so it is no reason to shut the guest down.
+    // A lock is temporary, so it does not justify shutting the guest down.
     if (found.lock !== null) {
       const action = found.lock === 'migrate' ? 'migrating' : 'undecided';
       return { vmid, name, kind, verb: action, target: null, reason: found.blocker?.message ?? null };

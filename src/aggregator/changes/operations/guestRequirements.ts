@@ -18,7 +18,7 @@ export function guestRequirements(
   { kind, status }: Pick<GuestSubject, 'kind' | 'status'>,
   { live, next }: GuestState,
 ): GuestRequirements {
-  // Only a live migration arrives without applying the pending changes.
+  // Pending changes take effect on the target, except in a live migration.
   const onTarget = kind === 'qemu' && status !== 'stopped' ? live : next;
   const bridges = Object.entries(onTarget).flatMap(([key, value]) =>
     /^net\d+$/.test(key) ? (parsePropertyString(value).pairs.get('bridge') ?? []) : [],

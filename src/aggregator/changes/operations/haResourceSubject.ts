@@ -18,7 +18,7 @@ export interface HaResourceSubject extends Subject {
   readonly entry: PveHaResource | null;
   /** The state that HA reports, such as `started`, `error` or `migrate`; `null` before HA has picked the resource up. */
   readonly haState: string | null;
-  /** Whether the HA manager still has it in its own state. */
+  /** Whether the HA manager still tracks the resource. */
   readonly isInManager: boolean;
   readonly isTemplate: boolean;
   /** Whether the guest's node is offline, so that the guest itself cannot be queried. */

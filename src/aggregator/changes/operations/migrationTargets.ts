@@ -160,7 +160,10 @@ function formatMissing(format: MessageFormat<'names'>, names: readonly string[])
   return names.length === 0 ? null : format({ names: [...new Set(names)].join(', ') });
 }
 
-/** A storage that the token cannot see is listed on no node, so only those listed on the source are checked. */
+/**
+ * Returns the guest's storages that the target lacks. Only those listed on the source node are checked, because
+ * storages that the token cannot see are not listed anywhere.
+ */
 function missingStorages(
   needs: GuestRequirements,
   { storages }: ClusterFacts,

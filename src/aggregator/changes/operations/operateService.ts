@@ -94,7 +94,7 @@ export class OperateService {
     if (before !== null) return before;
     requireWrites(await settings(), cluster);
     const steps = command.steps.map(parseStep);
-    // A single operation is not sent minutes later, when its user may no longer expect it.
+    // A single operation is not resumed after an interruption, because the user may no longer expect it to run.
     const canContinue = steps.length > 1 || drainNode !== null;
     return runs.begin(
       {

@@ -29,11 +29,17 @@ export interface OperateWorkOptions {
 
 const otherRunReason = 'migrating_in_other_run';
 
-/** Failures that any drain or bulk run waits for. */
+/** Failure reasons that every drain or bulk run retries. */
 const temporary = new Set([otherRunReason, 'journal_unavailable']);
-/** Failures that an interrupted run waits for, since what stopped the aggregator may have hit the cluster too. */
+/**
+ * Failure reasons that an interrupted run also retries, because the outage that stopped the aggregator may have
+ * affected the cluster.
+ */
 const clusterWide = new Set(['no_quorum', 'writes_disabled', 'endpoint_writes_disabled']);
-/** The same, but they may concern one node only. Once a user resumes the run despite them, they fail their steps. */
+/**
+ * Like the cluster-wide reasons, but possibly limited to one node. After a user resumes the paused run, they fail the
+ * step instead.
+ */
 const perNode = new Set(['cluster_unreachable', 'node_offline']);
 
 /** Returns how the steps of a `POST /operate` run are executed. */
@@ -64,7 +70,10 @@ export function operateWork(options: OperateWorkOptions): RunWork {
   };
 }
 
-/** Proxmox accepts two requests to migrate one guest, especially under HA, and both runs would report the move as theirs. */
+/**
+ * Allows only one migration per guest at a time. Proxmox accepts two concurrent requests, especially under HA, and
+ * both runs would report the same move.
+ */
 function oneMigrationAtATime(
   executeItem: ItemExecutor,
   { cluster, claims, clock, drainNode, canContinue }: OperateWorkOptions,
@@ -87,7 +96,7 @@ function oneMigrationAtATime(
   };
 }
 
-/** A drain neither moves nor shuts down a guest that has left the node since the plan was made. */
+/** Skips the steps of a drain whose guest has left the node since the plan was made. */
 function onlyOnNode(node: string, { cluster, clock, executeStep }: OperateWorkOptions): ItemExecutor {
   return async (item, control) => {
     if (item.vmid === null) return executeStep(item, control);

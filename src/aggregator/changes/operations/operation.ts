@@ -12,7 +12,7 @@ export interface StepBlocker {
   readonly message: string;
 }
 
-/** What the choices for an option depend on besides the subject. */
+/** The inputs, other than the subject, for listing the choices of an option. */
 export interface ChoiceContext {
   readonly api: ClusterApi;
   /** Options that were chosen before this one. */
@@ -22,13 +22,13 @@ export interface ChoiceContext {
 
 /** The details of an operation after its call was sent. */
 export interface SentOperation {
-  /** Seconds since the call, at the moment it is read. */
+  /** Seconds since the call was sent, recomputed on each access. */
   readonly sinceS: number;
   /** The run state of the guest before the call; `null` if it is not known. */
   readonly statusBefore: string | null;
   /** The VMID that was reserved for the call, if any. */
   readonly newVmid: number | null;
-  /** Whether Proxmox reported success for this very call. */
+  /** Whether Proxmox reported success for this call, as opposed to a task that was looked up afterward. */
   readonly isConfirmed: boolean;
 }
 
@@ -39,13 +39,16 @@ export interface CallContext {
   reserveVmid(): Promise<number>;
 }
 
-/** The source of an accepted operation's progress. */
+/** Identifies the tasks that report the progress of an accepted operation. */
 export interface Progress {
   /** Types of the tasks that do the work, whether the call or HA starts them. */
   readonly taskTypes: readonly string[];
 }
 
-/** An operation. The task runner sends and follows all of them alike; this is what differs. Methods reject with `HttpFailure`. */
+/**
+ * The operation-specific logic that the task runner needs to send and verify a call. Methods reject with
+ * `HttpFailure`.
+ */
 export interface Operation<Target extends Subject, Options> {
   readonly subjectKind: SubjectKind<Target>;
   /** The message for success: "Started." */
@@ -86,7 +89,7 @@ export interface Operation<Target extends Subject, Options> {
   progress?(subject: Target, api: ClusterApi): Progress | null | Promise<Progress | null>;
   /** Whether another operation has interrupted its task and is about to reach the same state. */
   isOverruled?(subject: Target, api: ClusterApi): Promise<boolean>;
-  /** Whether the intended state is safe to rely on yet. `first` is the subject when that state was first seen. */
+  /** Whether the intended state is stable yet. `first` is the subject as it was when that state was first seen. */
   isSettled?(subject: Target, first: Target, options: Options): boolean;
   /** Why the intended state will not be reached any more; `null` while it may be. */
   findFailure?(
@@ -99,7 +102,7 @@ export interface Operation<Target extends Subject, Options> {
   recoveryHint?(subject: Target, options: Options, sent: SentOperation): string | null;
   /** Whether the intended state is that the subject no longer exists. */
   readonly succeedsWhenGone?: boolean;
-  /** Whether it leaves no state to check, so that its task alone decides. */
+  /** Whether the operation leaves no state to check, so that only the result of its task counts. */
   readonly isVerifiedByTask?: boolean;
   /** Whether a second, identical call has no further effect. Such a step is sent again if a restart left no trace of it. */
   readonly isIdempotent?: boolean;

@@ -41,10 +41,13 @@ const maxQueuedMs = 15 * 60_000;
 /** How long after an interrupted idempotent call its task may still appear before the step counts as not sent. */
 const idempotentSearchMs = 30_000;
 
-/** Errors of a task that ended before it changed anything, because another task got there first. */
+/** Errors of a task that failed before it changed anything, because of a concurrent task. */
 const lostRacePattern = /^can't lock file|\bis locked \(|^(?:CT|VM) \d+ (?:already|not) running$/;
 
-/** Verifies an operation by the state of its subject. A task's `OK` is not enough: HA, for one, only queues the request. */
+/**
+ * Verifies an operation by the state of its subject. A task's `OK` is not enough, because for an HA guest the task
+ * only queues the request.
+ */
 export class OperationJob<Target extends Subject, Options> implements TaskJob<ChangeResult> {
   readonly task: TaskQuery | null;
   readonly timeoutMs: number | undefined;
@@ -161,7 +164,8 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     if (call.state !== 'unknown') return call.state === 'ok';
     // A recovery has already waited during its search.
     if (isRecovery && isRecorded === false) return false;
-    // Without a task, only a state that the user asked for is worth waiting for; a new snapshot or clone could be anyone's.
+    // Without a task, wait only for idempotent operations. A new snapshot or clone could have been created by another
+    // user.
     return call.isTaskMissing !== true || operation.isIdempotent === true;
   }
 
@@ -207,7 +211,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
         ? []
         : await listRunningTasks(api, { node, vmid, types }).catch(() => []);
     if (task !== undefined || this.#lastTaskSeenMs === null) this.#lastTaskSeenMs = clock.monotonicMs();
-    // A step with a task of its own keeps that id: clients of the published routes follow it.
+    // A step that has its own task keeps that UPID, because proxbox-api clients follow it.
     if (task !== undefined && this.task === null)
       await context.onTask(task.upid, await taskProgress(api, task.upid));
     return clock.monotonicMs() - this.#lastTaskSeenMs < maxQueuedMs;

@@ -61,7 +61,7 @@ export function unsuccessfulResult(
   switch (call.state) {
     case 'failed':
     case 'abandoned':
-      // If another task's lock was the reason, that lock is not ours to remove.
+      // If another task's lock caused the failure, do not advise removing that lock.
       if (recoveryHint !== null && !/\bis locked \(/.test(call.message))
         return failedResult(
           `${operationStepMessages.failedPartway({ error: call.message })} ${state}`,

@@ -7,8 +7,8 @@ import type { ClusterApi } from '../intentCluster.ts';
 const guestRow = z.object({ vmid: pveNumber.pipe(z.number()), name: pveText, status: pveText });
 
 /**
- * Lists the guests on a node that are not stopped; `null` when that cannot be read. The node itself is asked, because the cluster's
- * resource list is up to 10 seconds old.
+ * Lists the guests on a node that are not stopped; `null` when they cannot be read. It queries the node directly,
+ * because the cluster's resource list can be 10s old.
  */
 export async function readRemainingGuests(api: ClusterApi, node: string): Promise<RemainingGuests> {
   const read = async (kind: 'qemu' | 'lxc'): Promise<RemainingGuests> => {

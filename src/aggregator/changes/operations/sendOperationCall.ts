@@ -17,9 +17,9 @@ type AllowedCall = readonly [path: RegExp, parameters: readonly string[]];
 /** Returns the calls that a guest operation declares. DELETE requests are checked by {@link sendDelete}. */
 function guestCalls({ isDelete, path, parameters = [] }: GuestOperationDeclaration['call']): AllowedCall[] {
   if (isDelete === true) return [];
-  return (typeof path === 'string' ? [path] : Object.values(path)).map((candidate) => [
+  return (typeof path === 'string' ? [path] : Object.values(path)).map((template) => [
     new RegExp(
-      `^${candidate.replace('{guest}', '/nodes/[^/]+/(?:qemu|lxc)/\\d+').replace('{node}', '/nodes/[^/]+')}$`,
+      `^${template.replace('{guest}', '/nodes/[^/]+/(?:qemu|lxc)/\\d+').replace('{node}', '/nodes/[^/]+')}$`,
     ),
     parameters,
   ]);

@@ -41,6 +41,6 @@ export interface SubjectKind<Target extends Subject> {
     name: SubjectName,
     isOffline?: (node: string) => Promise<boolean>,
   ): Promise<Target | null>;
-  /** Reads what the shared preconditions need to know about it. Rejects with `HttpFailure`. */
+  /** Reads the subject's inputs to the shared preconditions. Rejects with `HttpFailure`. */
   conditions?(subject: Target, api: ClusterApi): Promise<Omit<OperationConditions, 'isQuorate'>>;
 }

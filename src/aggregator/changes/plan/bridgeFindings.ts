@@ -42,7 +42,7 @@ export async function bridgeFindings(
  * Warns about interfaces that a clone inherits on bridges that its node lacks. Proxmox creates the clone anyway.
  *
  * @param config the configuration that the clone inherits
- * @param own the settings from the payload, which are checked separately
+ * @param overrides the settings from the payload, which are checked separately
  */
 export async function inheritedBridgeFindings(
   config: PveParams,

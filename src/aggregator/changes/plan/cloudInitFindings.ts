@@ -84,15 +84,15 @@ export async function snippetFindings(
   const findings: PlanFinding[] = [];
   const field = 'cloud_init.user_data';
   const unknown = (message: string): PlanFinding => warning('snippet_unknown', message, field);
-  const given = new Set<string>();
+  const seenNames = new Set<string>();
   for (const part of (cloudInitParams(settings).cicustom ?? '').split(',')) {
     const [, use = '', volid, storage] = snippet.exec(part) ?? [];
     // The message does not quote the text, because misplaced user data may contain secrets.
-    if (volid === undefined || storage === undefined || given.has(use)) {
+    if (volid === undefined || storage === undefined || seenNames.has(use)) {
       findings.push(blocked('snippet_invalid', planFindingMessages.snippetInvalid(), field));
       break;
     }
-    given.add(use);
+    seenNames.add(use);
     try {
       const files = await probe.storageFiles(node, storage, 'snippets');
       if (files.length === 0)

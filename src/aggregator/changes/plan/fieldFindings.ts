@@ -18,7 +18,7 @@ const commonFields: readonly Field[] = [
 /** Fields that carry values in NetBox's representation. */
 const netBoxFields: readonly Field[] = ['cpu_total', 'notes_title', 'netbox_name', 'netbox_tags'];
 
-/** Further fields that take effect, by guest type and kind of change. */
+/** Additional fields that take effect, by guest type and kind of change. `make` creates a guest from scratch. */
 const effectiveFields: Readonly<Record<ParsedDiff['kind'], Readonly<Record<ChangeMode, readonly Field[]>>>> =
   {
     qemu: {

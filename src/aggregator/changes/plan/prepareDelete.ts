@@ -17,7 +17,7 @@ import { findGuest } from './prepareUpdate.ts';
 /**
  * Checks a deletion. It prepares no calls, because applying a deletion only creates an approval request.
  *
- * @param open the guest's open request, if any
+ * @param openRequest the guest's open request, if any
  */
 export async function prepareDelete(
   diff: ParsedDiff,

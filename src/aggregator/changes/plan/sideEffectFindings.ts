@@ -29,7 +29,7 @@ const cloudInitKeys = /^(?:name|ciuser|sshkeys|cicustom|ipconfig\d+|searchdomain
 /** Options of a network device that Proxmox changes by removing the device from a running guest and adding a new one. */
 const repluggedOptions = { qemu: ['model', 'macaddr', 'queues', 'mtu'], lxc: ['hwaddr', 'name'] } as const;
 
-/** Warns about what Proxmox does beyond saving the settings of a change. */
+/** Returns warnings about the effects of an update beyond saving the settings. */
 export async function sideEffectFindings(update: ConfigUpdate): Promise<PlanFinding[]> {
   const changed = [...Object.keys(update.params), ...update.cleared];
   if (changed.length === 0) return [];

@@ -124,7 +124,8 @@ export class RunEngine {
   }
 
   /**
-   * Takes over a run whose lease has ended, unless another process is faster. Resolves when this process stops working on it.
+   * Takes over a run whose lease has expired, unless another process claims it first. Resolves when this process
+   * stops working on the run.
    */
   async activate(uuid: string, work: RunWork): Promise<void> {
     const { store, clock, owner } = this.#options;

@@ -38,7 +38,7 @@ export interface RunWork {
   readonly blocker?: () => Promise<string | null>;
   /** Whether an item that failed before anything was sent waits and is tried again. */
   readonly shouldRetry?: (failed: RunItemRecord, hasTimedOut: boolean) => boolean;
-  /** Returns what to record about the whole run once every item has finished. */
+  /** Returns the final result to store for the run, once every item has finished. */
   readonly conclude?: () => Promise<{ readonly remaining_json: string | null; readonly isComplete: boolean }>;
 }
 
@@ -64,7 +64,7 @@ export class RunWorker {
   readonly #control: RunControl;
   /** The waiting message that was last stored for each item. */
   readonly #waitMessages = new Map<number, string>();
-  /** Whether waiting has made the run pause once. */
+  /** Whether the run has already been paused once for waiting too long. */
   #hasTimedOut = false;
   #failure: unknown = null;
 

@@ -12,7 +12,7 @@ export interface CloneTarget {
   readonly vmid: number;
 }
 
-/** A clone names the volumes it creates at the beginning of its log. */
+/** Maximum number of log lines to read. A clone task logs its new volumes first. */
 const logLines = 200;
 
 /**

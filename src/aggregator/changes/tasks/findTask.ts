@@ -9,7 +9,7 @@ import { parseUpid } from './upid.ts';
 
 /** The data recorded right before a call is sent. */
 export interface SentCall {
-  /** By the aggregator's clock. */
+  /** When the call was sent, by the aggregator's clock. */
   readonly sentMs: number;
   /** The matching tasks that already existed; `null` if they are not known. */
   readonly earlierTasks: readonly string[] | null;
@@ -72,12 +72,16 @@ export async function findTaskCandidates(
   }
   return {
     upids: candidates.map(({ upid }) => upid),
-    // Such a task would be ours if the node's clock was set forward since.
+    // A task that seems to have ended before the call could still be the call's, if the node's clock was set forward
+    // since.
     uncertainty: recent.length > 0 ? taskRunnerMessages.similarTaskEnded() : null,
   };
 }
 
-/** Proxmox completes a login name that has no realm, and some realms ignore case. */
+/**
+ * Returns whether one of the users started the task. Proxmox appends the realm to a login name without one, and some
+ * realms ignore case.
+ */
 function isUserAmong(upid: string, users: readonly string[]): boolean {
   const owner = parseUpid(upid).user.toLowerCase();
   return users

@@ -9,7 +9,7 @@ import { taskPath } from './upid.ts';
 /** Polls a Proxmox task until it ends. */
 
 /**
- * How a Proxmox task ended. `abandoned`: its worker died, so Proxmox does not know how far it got. `unknown`: it could not be
+ * How a Proxmox task ended. `abandoned`: its worker died, so its progress is unknown. `unknown`: it could not be
  * followed to its end.
  */
 export type TaskResult =
@@ -27,7 +27,10 @@ export interface FollowOptions {
   readonly onPoll?: (progress: number | null) => Promise<void>;
 }
 
-/** Polls a task until it ends. The task continues without us, so an unreachable node is polled again until the timeout. */
+/**
+ * Polls a task until it ends. An unreachable node is retried until the timeout, because the task may still be
+ * running.
+ */
 export async function followTask(api: ClusterApi, upid: string, options: FollowOptions): Promise<TaskResult> {
   const { clock } = options;
   let lastResponseMs = clock.monotonicMs();

@@ -77,7 +77,7 @@ export interface TaskContext {
 }
 
 /**
- * How long Proxmox may hold a call before it starts the task. Its lists keep answering while the workers that change guests wait
- * for a hanging storage, and a queued call is still carried out after the caller has disconnected.
+ * Maximum delay between a call and the start of its task. Proxmox keeps serving reads while its write workers are
+ * blocked by a hung storage, and it executes a queued call even after the caller has disconnected.
  */
 export const maxStartDelayMs = 10 * 60_000;

@@ -30,7 +30,7 @@ export interface TaskRunnerOptions {
 type Job = TaskJob<object>;
 type Unconfirmed = Extract<Dispatch, { state: 'lost' | 'interrupted' }>;
 
-/** The outcome of one search: the adopted task, or why its absence proves nothing. */
+/** The result of one search: the task that was attributed to the call, or the reason why finding none is inconclusive. */
 interface Adoption {
   readonly upid: string | null;
   readonly uncertainty: string | null;
@@ -38,7 +38,7 @@ interface Adoption {
 
 const pollsAfterLostReply = 4;
 
-/** After a restart no user is waiting, and the search may take minutes. */
+/** Slows down polling after a restart, when no user is waiting and the search may take minutes. */
 const slowPollFactor = 5;
 
 /**
@@ -211,7 +211,7 @@ export class TaskRunner {
         await this.#heartbeat(context);
         if (isCancelled || job.stopTask === undefined || (await context.isCancelled?.()) !== true) return;
         isCancelled = true;
-        // The task's own end shows whether it was stopped in time.
+        // The task's exit status shows whether it was stopped in time.
         await orNull(job.stopTask(upid));
       },
     });

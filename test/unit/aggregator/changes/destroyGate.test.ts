@@ -43,7 +43,7 @@ describe('the ability to destroy a guest', () => {
       [
         'aggregator/changes/irreversible/destroyLxc.ts',
         'aggregator/changes/irreversible/destroyQemu.ts',
-        'aggregator/changes/operations/sendRemoval.ts',
+        'aggregator/changes/operations/sendDelete.ts',
       ],
     );
   });
@@ -159,7 +159,7 @@ describe('the ability to destroy a guest', () => {
       'aggregator/changes/approvals/actions/destroyGuest.ts',
       'aggregator/changes/irreversible/destroyLxc.ts',
       'aggregator/changes/irreversible/destroyQemu.ts',
-      'aggregator/changes/operations/sendRemoval.ts',
+      'aggregator/changes/operations/sendDelete.ts',
     ]);
     assert.deepEqual(
       filesWith(/\b(destroyGuest|rollBackGuest)\b/, (file) => !file.startsWith('simulator/')),
@@ -183,7 +183,7 @@ describe('the ability to destroy a guest', () => {
       [
         'aggregator/changes/guest/sendChange.ts',
         'aggregator/changes/irreversible/sendRollback.ts',
-        'aggregator/changes/operations/sendVerb.ts',
+        'aggregator/changes/operations/sendOperationCall.ts',
         'aggregator/collect/endpointSet.ts',
         'aggregator/createReaders.ts',
       ],

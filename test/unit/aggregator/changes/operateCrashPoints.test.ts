@@ -69,7 +69,7 @@ describe('a process that is killed during guest operations', () => {
           `${where}: an audit log entry is still open`,
         );
         const rows = cluster.responses.get('/cluster/resources') as { vmid?: number; status?: string }[];
-        for (const { vmid, operation } of steps) {
+        for (const { vmid, verb: operation } of steps) {
           const sent = cluster.writes.filter(({ path }) => path.includes(`/qemu/${vmid}/`)).length;
           assert.ok(sent <= 1, `${where}: ${operation} was sent ${sent} times`);
           const item = run?.items.find((item) => item.vmid === vmid);

@@ -108,9 +108,9 @@ export const destroyGuest: GuardedAction = {
     if (evidence.kind === 'task_failed' && !earlyFailurePattern.test(reason)) {
       const disks = await checkRemainingVolumes(api, live);
       if (disks === null) return unknown(approvedActionMessages.disksUnknown());
-      const { gone, remaining } = disks;
-      const params = { error: reason, vmid, node, deleted: gone.join(', ') };
-      if (gone.length > 0)
+      const { deleted, remaining } = disks;
+      const params = { error: reason, vmid, node, deleted: deleted.join(', ') };
+      if (deleted.length > 0)
         return {
           outcome: deriveOutcome('part', 'error'),
           message:

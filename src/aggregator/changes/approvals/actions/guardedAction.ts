@@ -18,7 +18,7 @@ export interface ApprovalBlocker {
   readonly message: string;
 }
 
-/** What is known about an unsuccessful call, apart from the state of the guest. */
+/** The evidence about an unsuccessful call, apart from the state of the guest. */
 export type FailureEvidence =
   /** The task failed. */
   | { readonly kind: 'task_failed'; readonly message: string }
@@ -30,7 +30,7 @@ export type FailureEvidence =
 /** Details of a task that succeeded. */
 export interface TaskSuccess {
   readonly warnings: number;
-  /** Seconds since the call, at the moment it is read. */
+  /** Seconds since the call was sent, recomputed on each access. */
   readonly sinceS: number;
   /** Seconds since the task was seen to have finished. */
   readonly sinceFinishedS: number;

@@ -10,7 +10,7 @@ const contentRow = z.object({ volid: z.string().min(1) });
 
 /** The configured disks of a guest after a failed destroy, split by whether they still exist. */
 export interface RemainingVolumes {
-  readonly gone: readonly string[];
+  readonly deleted: readonly string[];
   readonly remaining: readonly string[];
 }
 
@@ -42,5 +42,5 @@ export async function checkRemainingVolumes(
   }
   const keys = (exists: boolean): string[] =>
     disks.filter(({ volid }) => found.has(volid) === exists).map(({ key }) => key);
-  return { gone: keys(false), remaining: keys(true) };
+  return { deleted: keys(false), remaining: keys(true) };
 }

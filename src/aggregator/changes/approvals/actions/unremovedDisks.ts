@@ -6,7 +6,7 @@ import { taskPath } from '../../tasks/upid.ts';
 
 /** Finds the disks that a destroy task could not remove. */
 
-/** A destroy writes a few lines for each disk. */
+/** Maximum number of log lines to read. A destroy task logs only a few per disk. */
 const logLines = 1_000;
 
 /**

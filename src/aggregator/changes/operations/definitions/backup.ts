@@ -6,7 +6,7 @@ import { listStorages } from '../storageChoices.ts';
 
 /** The live checks of the backup operation. */
 
-/** The log of a backup begins with its command line. */
+/** Number of log lines to search for the vzdump command line, which comes first. */
 const commandLines = 5;
 
 export const backup = guestOperation(declared, {

@@ -24,7 +24,7 @@ const satisfyingStates: Readonly<Record<string, readonly string[]>> = {
   ignored: ['ignored', 'ignore'],
 };
 
-/** What all operations on an HA resource have in common: the call only edits HA's configuration or queue. */
+/** Shared properties of all HA resource operations, whose calls only edit HA's configuration or command queue. */
 const resourceOperation = {
   subjectKind: haResources,
   taskTypes: [],
@@ -32,7 +32,10 @@ const resourceOperation = {
   progress: ({ haState }: HaResourceSubject) => haProgress(haState),
 } as const;
 
-/** After the manager has dropped a resource, its node may still carry out the last command for one more round. */
+/**
+ * Returns whether the node's LRM has finished a round since `first` was read. After the HA manager drops a resource,
+ * the LRM may still execute its last command for one more round.
+ */
 function hasLrmReleased({ ha, node, isNodeDown }: HaResourceSubject, first: HaResourceSubject): boolean {
   const roundAt = ha.lrmTimes.get(node) ?? null;
   return isNodeDown || disarmedOf(ha) !== null || roundAt === null || roundAt !== first.ha.lrmTimes.get(node);

@@ -24,7 +24,7 @@ export const migrate = guestOperation(declared, {
 
   async findFailure(guest, { target }, api, sent) {
     const failure = await findMoveFailure(guest, await readHaState(guest, api), target, api, sent);
-    // Clients of the published routes follow a migration by the id of its first task.
+    // proxbox-api clients follow a migration by the UPID of its first task.
     return failure === null ? null : { ...failure, upid: null };
   },
 

@@ -85,7 +85,10 @@ function listTargets(api: ClusterApi, { node, kind }: GuestSubject, disk?: Disk)
   return listStorages(api, node, kind === 'lxc' ? 'rootdir' : 'images', disk?.sizeBytes);
 }
 
-/** Proxmox deletes the original without checking who else uses it. */
+/**
+ * Returns whether a disk is marked as shared or owned by another guest. Proxmox deletes the source volume without
+ * checking this.
+ */
 function isShared({ volume, isMarkedShared }: Disk, vmid: number): boolean {
   const owner = /(?:vm|base|subvol)-(\d+)-[^/]*$/.exec(volume)?.[1];
   return isMarkedShared || (owner !== undefined && Number(owner) !== vmid);

@@ -8,7 +8,7 @@ import type { OperationCall } from '../sendOperationCall.ts';
 
 type NodePowerOperation = Operation<NodeSubject, Readonly<Record<string, never>>>;
 
-/** Generous, because a node shuts its guests down first and may test its memory when it boots. */
+/** The timeout is long because a node first shuts down its guests, and may test its memory when it boots. */
 const timeoutMs = 15 * 60_000;
 
 function call({ node }: NodeSubject, path: string, params: PveParams = {}): OperationCall {

@@ -20,7 +20,7 @@ import type { Operation, SentOperation } from '../operation.ts';
 const isRunning = ({ status }: GuestSubject): boolean => status === 'running';
 const isStopped = ({ status }: GuestSubject): boolean => status === 'stopped';
 
-/** HA reads a stop request in its next round; two rounds are allowed for. */
+/** Maximum time until the HA manager reads a stop request: two of its rounds. */
 const haCommandDelayS = 20;
 
 /** The shutdown timeout that a node uses for its guests. The API's default for HA guests is only 60s. */
@@ -69,7 +69,7 @@ async function hasHaFinished(
   return !isHaWorking(state) && state !== 'error' && state !== (isRunning(guest) ? 'stopped' : 'started');
 }
 
-/** An HA guest that is off while HA is starting it would be running again in a moment. */
+/** Returns whether a guest is stopped and will stay stopped, which is not the case while HA is starting it. */
 async function staysStopped(
   guest: GuestSubject,
   api: ClusterApi,
@@ -129,7 +129,7 @@ export const stop = guestOperation(declared.stop, {
   ...throughHa,
   isInDesiredState: (guest, _options, api, sent) => staysStopped(guest, api, sent),
   blocker: (guest) => (isStopped(guest) ? null : applicabilityBlocker(declared.stop, guest)),
-  // Versions before 8.2 do not know the parameter, and Proxmox refuses it for HA guests.
+  // Versions before 8.2 do not support the parameter, and Proxmox rejects it for HA guests.
   extraParams: async (guest, _options, { api }) =>
     guest.isManaged !== true && (await isShuttingDown(guest, api)) ? { 'overrule-shutdown': 1 } : {},
 });
