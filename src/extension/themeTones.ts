@@ -1,7 +1,10 @@
 import * as vscode from 'vscode';
 import type { Tone } from '../contract/stateView.ts';
 
-/** The theme color of each tone's icon. `calm` uses the text color. */
+/**
+ * The theme color of each tone's icon. `calm` (normal) uses the text color, and `held` means paused or in
+ * maintenance.
+ */
 const toneTokens: Readonly<Record<Tone, string | null>> = {
   fail: 'charts.red',
   unknown: 'descriptionForeground',

@@ -19,7 +19,7 @@ export interface Datacenter {
   readonly shutdownPolicy: string | null;
 }
 
-/** Capacity of a node as far as known. */
+/** The capacity of a node. A value is `null` if it is unknown. */
 export interface NodeCapacity {
   readonly maxcpu: number | null;
   readonly maxmem: number | null;
@@ -74,7 +74,7 @@ export interface HaEnvironment extends LoadMetrics {
   writeLrm(record: LrmRecord): void;
   /** Returns a live view of the configuration. Callers that need a stable version must copy it. */
   readServices(): Readonly<Record<string, ServiceConfig>>;
-  /** Works even while the record cannot be read. */
+  /** Sets the requested state. It works even while the manager record cannot be read. */
   setServiceState(sid: string, state: string): void;
   setServiceFailback(sid: string, failback: boolean): void;
   removeServiceGroup(sid: string): void;

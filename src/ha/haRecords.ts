@@ -19,7 +19,7 @@ export const serviceStates = [
 ] as const;
 export type ServiceState = (typeof serviceStates)[number];
 
-/** The manager's view of a node; a node without entry is `unknown`. */
+/** The state of a node in the manager record. A node without an entry is `unknown`. */
 export type NodeView = 'online' | 'maintenance' | 'unknown' | 'fence' | 'gone';
 
 /** The mode of a local resource manager (LRM). */

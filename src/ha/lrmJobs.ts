@@ -62,7 +62,7 @@ export class JobQueue {
     this.#jobs.set(sid, { sid, state: 'stopped', uid: null, target: null, timeout: null });
   }
 
-  /** Forgets retries of services without a record. */
+  /** Removes the retry counts of services that no longer have a record. */
   forget(records: StoredManagerRecord['service_status']): void {
     for (const sid of this.#retries.keys()) if (records[sid] === undefined) this.#retries.delete(sid);
   }

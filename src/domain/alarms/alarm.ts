@@ -13,8 +13,8 @@ export function isRisk({ kind }: Pick<Alarm, 'kind'>): boolean {
 }
 
 /**
- * Whether an alarm describes the cluster's configuration rather than an event. Such alarms never lead a row or the
- * status bar.
+ * Whether an alarm describes the cluster's configuration rather than an event. Such alarms are never the headline of
+ * a row or the status bar.
  */
 export function isPersistent({ kind }: Pick<Alarm, 'kind'>): boolean {
   return alarmKind(kind).isPersistent === true;

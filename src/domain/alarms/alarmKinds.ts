@@ -1,4 +1,8 @@
-/** Kinds of notifications. Each has its own setting, `proxbox.notifications.<kind>`. */
+/**
+ * Kinds of notifications. Each has its own setting, `proxbox.notifications.<kind>`. `margin` is for a cluster without
+ * spare votes, `reading` for an unreachable cluster, `deletion` for approval requests, and `start` for the startup
+ * summary.
+ */
 export const notificationKinds = [
   'quorum',
   'margin',
@@ -24,17 +28,23 @@ export interface NotificationRule {
 
 /** The properties of an alarm kind. All flags default to `false`. */
 export interface AlarmKindDefinition {
-  /** Nothing is lost yet: it matters only once something else fails. */
+  /** The alarm has no impact yet, and matters only if something else fails. */
   readonly isRisk?: boolean;
-  /** It describes the cluster's set-up, not an event. It is listed, but never leads a row or the status bar. */
+  /**
+   * The alarm describes the cluster's configuration, not an event. It is listed, but never shown in a row or the
+   * status bar.
+   */
   readonly isPersistent?: boolean;
-  /** It starts as a warning. Turning critical makes it a new alarm, which an earlier acknowledgement does not cover. */
+  /**
+   * The alarm starts as a warning. When it turns critical, it becomes a new alarm that an earlier acknowledgement
+   * does not cover.
+   */
   readonly escalates?: boolean;
   /** Proxmox reports no start time, so the time it was first seen is shown. */
   readonly isTimedLocally?: boolean;
-  /** As a warning, it turns the status bar yellow. */
+  /** The alarm turns the status bar yellow even if it is only a warning. */
   readonly isUrgentWarning?: boolean;
-  /** Its guests are down. */
+  /** The alarm's guests are down. */
   readonly hasGuestsDown?: boolean;
   /** `cluster`: it affects every guest. `guests`: it applies to each of its guests separately. Default: its subject only. */
   readonly scope?: 'cluster' | 'guests';
@@ -44,10 +54,13 @@ export interface AlarmKindDefinition {
 
 const guestDown = { isTimedLocally: true, hasGuestsDown: true, scope: 'guests' } as const;
 
-/** Every kind of alarm, in the order in which all screens list them: most severe first. */
+/**
+ * Every kind of alarm in display order, most severe first. The keys are part of the alarm ids that acknowledgements
+ * store, so they must not change.
+ */
 const definitions = {
   quorumLost: { isTimedLocally: true, scope: 'cluster', notification: { kind: 'quorum', settleMs: 2_000 } },
-  // What happens to the guests is known only once the node behind the split counts as lost.
+  // A network partition. The effect on guests is known only once the isolated nodes are reported as offline.
   splitView: { isTimedLocally: true, scope: 'cluster', notification: { kind: 'quorum', settleMs: 15_000 } },
   nodeLost: { hasGuestsDown: true, notification: { kind: 'node', settleMs: 5_000 } },
   nodeFailing: { isTimedLocally: true, notification: { kind: 'node', settleMs: 15_000 } },
@@ -58,7 +71,9 @@ const definitions = {
   },
   resourceError: { ...guestDown, notification: { kind: 'resource', settleMs: 2_000 } },
   resourceStuck: { ...guestDown, notification: { kind: 'resource', settleMs: 0 } },
+  // A guest is paused by a storage error or an internal error.
   guestHalted: { ...guestDown, notification: { kind: 'resource', settleMs: 2_000 } },
+  // A guest is stopped although it should be running.
   guestOff: { ...guestDown, notification: { kind: 'resource', settleMs: 60_000 } },
   plannedOutage: { escalates: true, hasGuestsDown: true },
   storageFull: {
@@ -66,26 +81,37 @@ const definitions = {
     isUrgentWarning: true,
     notification: { kind: 'capacity', settleMs: 15_000 },
   },
+  // A storage is unavailable.
   storageAway: { isUrgentWarning: true, notification: { kind: 'capacity', settleMs: 15_000 } },
+  // A node is out of memory or CPU.
   nodeExhausted: { escalates: true, notification: { kind: 'capacity', settleMs: 0 } },
+  // An online node reports no statistics or no LRM status.
   nodeSilent: {},
+  // Part of the HA status could not be loaded.
   partUnread: {},
   backupFailed: { isUrgentWarning: true, notification: { kind: 'backup', settleMs: 5_000 } },
   replicationFailed: { isUrgentWarning: true, notification: { kind: 'backup', settleMs: 5_000 } },
+  // HA is disarmed or on standby.
   haOff: { isRisk: true, isUrgentWarning: true, notification: { kind: 'disarmed', settleMs: 2_000 } },
+  // The HA master is not responding.
   managerSilent: { isRisk: true, notification: { kind: 'manager', settleMs: 15_000 } },
+  // The quorum device is disconnected.
   deviceLost: {
     isRisk: true,
     isUrgentWarning: true,
     notification: { kind: 'quorumDevice', settleMs: 5_000 },
   },
+  // The cluster has no spare votes.
   marginGone: { isRisk: true, isUrgentWarning: true, notification: { kind: 'margin', settleMs: 5_000 } },
+  // A node has a warning, such as clock drift or a blocked drain.
   nodeTrouble: { isRisk: true },
+  // A node's certificate has expired or will expire soon.
   certificateEnds: { isRisk: true, escalates: true },
   ruleBroken: { isRisk: true },
   backupWarned: { isRisk: true, isPersistent: true },
   guestPaused: { isRisk: true, isPersistent: true, scope: 'guests' },
   finding: { isRisk: true, isPersistent: true },
+  // The cluster cannot tolerate a node failure.
   noSpare: { isRisk: true, isPersistent: true },
   connection: { isRisk: true, isUrgentWarning: true, scope: 'cluster' },
 } as const satisfies Record<string, AlarmKindDefinition>;

@@ -36,8 +36,8 @@ export function headlineWithAge(alarm: Alarm, age: string): string {
 }
 
 /**
- * Returns the first alarm and those that belong to it. Nodes of one cluster that are offline together count as one
- * outage.
+ * Returns the first alarm together with its related alarms. Nodes of one cluster that are offline together count as
+ * one outage.
  */
 export function leadingAlarms(alarms: readonly Alarm[]): readonly Alarm[] {
   const [first] = alarms;

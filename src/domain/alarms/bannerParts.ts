@@ -6,6 +6,8 @@ import { explainFleetError } from '../text/errorText.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { connectivityAlarmMessages } from './connectivityAlarmMessages.ts';
 
+/** Builders for the banners and buttons that pages show for errors and alarms. */
+
 /** The route that a server must provide for its clusters to be loaded. */
 export const haSummaryRoute = 'GET /proxmox/cluster/ha/summary';
 

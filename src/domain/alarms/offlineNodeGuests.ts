@@ -64,7 +64,7 @@ export function offlineNodeGuests(
     unmanaged: remaining.filter(({ isManaged }) => !isManaged).map(({ name }) => name),
     unknownCount: sum('unknownCount'),
     moved: { all: sum('all'), running: sum('running'), starting: starting.length },
-    // Only the latest time holds for all nodes.
+    // Use the latest recovery time, because it is the only one by which all nodes are recovered.
     recoveryAtMs: recoveries.length === 0 ? null : Math.max(...recoveries),
   };
 }

@@ -25,7 +25,7 @@ export function alarmSummary(model: FleetModel): string {
   if (first === undefined) return '';
   const isSameOutage = ({ kind, clusterId }: Alarm): boolean =>
     kind === 'nodeLost' && clusterId === first.clusterId;
-  // Next to a mere risk, a failed connection is worth mentioning, because it may hide something worse.
+  // If the first alarm is only a risk, also list failed connections, because they may hide a more severe problem.
   const isWorthListing = (alarm: Alarm): boolean =>
     !isRisk(alarm) || (isRisk(first) && alarm.kind === 'connection');
   const otherAlarms = others.filter((alarm) => isWorthListing(alarm) && !isSameOutage(alarm));

@@ -123,15 +123,15 @@ export class NotificationMonitor implements Disposable {
   }
 
   /**
-   * Reports a network partition and the offline nodes behind it as one notification, because they have one cause. The
-   * partition is not reported if its nodes already were. Anything left over is reported like any other transition.
+   * Reports a network partition and its offline nodes as one notification, because they have one cause. The partition
+   * is not reported if its nodes already were. The remaining transitions are reported as usual.
    */
   #notifyPartition(clusterId: string, cluster: ClusterTransitions, elapsedMs: number): void {
     const { model } = this.#options;
     const entry = model.clusterEntry(clusterId);
     const [split] = cluster.unreported('splitView');
     const offline = cluster.active('nodeLost');
-    // Without an impact, the partitions are unknown and the alarm says nothing about guests.
+    // An alarm without an impact does not identify the partitions or the affected guests.
     if (entry === undefined || split === undefined || split.alarm.impact === null || offline.length === 0)
       return;
     const unreported = cluster.unreported('nodeLost');
@@ -233,7 +233,10 @@ export class NotificationMonitor implements Disposable {
     for (const group of byConnection.values()) this.#notify('unreachable', { model, ...group });
   }
 
-  /** @param covered transitions of other kinds that the notification also covers. It applies as long as they do. */
+  /**
+   * @param covered transitions of other kinds that the notification also covers. It stays relevant while any of them
+   * is active.
+   */
   #notify(
     transition: TransitionName,
     content: Omit<NotificationContent, 'nowMs'>,

@@ -8,11 +8,13 @@ import {
 } from '../alarms/alarmKinds.ts';
 import type { TaskAddress } from '../model/taskAddress.ts';
 
-/** Notifications about the later course of an alarm. */
+/** Follow-up notifications for an alarm that has already been reported. */
 const followUps = {
   quorumRegained: { kind: 'quorum', settleMs: 5_000 },
-  // HA places resources a round or two after fencing, and the notification says how many run again.
+  // HA has finished recovering a node's guests. The delay lets HA place them, which takes a round or two after
+  // fencing.
   nodeFenced: { kind: 'node', settleMs: 20_000 },
+  // A reminder that HA has been disarmed for too long.
   disarmedLong: { kind: 'disarmed', settleMs: 0 },
 } as const satisfies Record<string, NotificationRule>;
 

@@ -16,7 +16,10 @@ export interface GuestContext {
   readonly stopReason?: keyof typeof unexpectedStopStates | null;
 }
 
-/** States of guests that are stopped although no user or task stopped them. */
+/**
+ * States of guests that are stopped although no user or task stopped them: after running (`wentOff`), or since their
+ * node booted (`notStarted`).
+ */
 export const unexpectedStopStates = {
   wentOff: stateView(
     guestStateMessages.stoppedUnexpectedly,

@@ -3,8 +3,8 @@ import { type ConnectionStatus, classifyAge, type DataAge, dataAge } from './fre
 
 /**
  * Classifies the age of the quorum status, which can be newer than the rest of the data because other lists may fail
- * independently. A loss of quorum counts from the section that was loaded last, because either may have reported it.
- * A healthy quorum counts only from the section that reported it.
+ * independently. A loss of quorum takes the age of the most recently loaded section, because either may have reported
+ * it. A healthy quorum takes the age of the section that reported it.
  */
 export function quorumAge(cluster: Cluster, connection: ConnectionStatus, nowMs: number): DataAge {
   const { quorum, sections } = cluster;

@@ -29,7 +29,7 @@ export function votesText({ votes, expectedVotes }: Quorum): string {
     : messages.votesOfExpected({ votes, expected: expectedVotes });
 }
 
-/** Formats the votes for a table: "3 of 5, 3 required". Figures that were not reported are omitted. */
+/** Formats the votes for a table: "3 of 5, 3 required". Counts that were not reported are omitted. */
 export function voteFigures({ votes, expectedVotes, neededVotes }: Quorum): string {
   if (votes === null) return messages.figuresUnknown();
   const present =
@@ -88,7 +88,7 @@ export function quorumState(quorum: Quorum, { freshness }: LoadHistory): StateVi
   }
 }
 
-/** Sets the label to the short label followed by the votes, and the parameters to the reported figures. */
+/** Sets the label to the short label followed by the votes, and the parameters to the reported counts. */
 function withVotes(state: StateView, quorum: Quorum): StateView {
   const { votes, expectedVotes, margin } = quorum;
   return {
@@ -137,7 +137,7 @@ function quorateState({ margin, votes, expectedVotes }: Quorum): StateView {
 
 /** Returns the last known quorum state, with the votes but without the margin. Its tone is never healthy. */
 export function lastQuorumState(quorum: Quorum, cluster: LoadHistory): StateView {
-  // The figures are meaningless if the cluster has never been loaded.
+  // The vote counts are meaningless if the cluster has never been loaded.
   if (cluster.freshness.lastSuccessMs === null) return quorumState({ ...quorum, state: 'unknown' }, cluster);
   const state = quorumState(quorum, cluster);
   return lastKnownState(quorum.state === 'quorate' ? withVotes(state, quorum) : state);

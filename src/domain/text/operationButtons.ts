@@ -5,7 +5,7 @@ import { operationLabels } from './operationLabels.ts';
 
 /**
  * Creates a button that runs an operation on records. Its label ends in an ellipsis if the operation asks for
- * confirmation.
+ * confirmation. `off` is the reason why the button is disabled, or `null` if it is enabled.
  */
 export function operationButton(
   verb: OperationName,

@@ -8,7 +8,11 @@ import { extensionMessages } from '../extensionMessages.ts';
 
 /** The extension's command IDs, and helpers to register commands and read their arguments. */
 
-/** Every command in package.json. A unit test checks that the two lists match. */
+/**
+ * Every command in package.json. A unit test checks that the two lists match. The `deletion` commands apply to all
+ * approval requests, the `off` commands explain why an action is unavailable, and the `Ticked` commands are menu
+ * items with a check mark.
+ */
 export const commandIds = [
   'proxbox.connection.add',
   'proxbox.connection.edit',

@@ -3,7 +3,10 @@ import { type ConnectionDraft, type DraftNode, draftNode } from './connectionDra
 import { isEndpoint } from './endpointAddress.ts';
 import type { ProbedEndpoint } from './probeConnection.ts';
 
-/** Matches the addresses that the user entered with a cluster's nodes, and applies a way of trusting them. */
+/**
+ * Matches the addresses that the user entered with a cluster's nodes, and trusts those nodes by CA or by pinned
+ * certificate.
+ */
 
 /** A node of the cluster and the address at which it is reached. */
 export interface ClusterNode {

@@ -15,7 +15,7 @@ const storedRunsSchema = z.record(
   z.object({ connectionId: z.string(), runUuid: z.string(), isGoing: z.boolean().default(false) }),
 );
 
-/** `isGoing` is `true` until a window has seen the run finish. */
+/** `isGoing` means "in progress" and is a stored key. It is `true` until a window has seen the run finish. */
 type StoredRun = RunLocation & { readonly isGoing: boolean };
 type Runs = Readonly<Record<string, StoredRun>>;
 
@@ -54,12 +54,12 @@ export class DocumentRunStore {
   /** Records a document's run, or removes it when a new plan replaces it. */
   record({ uri, session }: IntentDocument): void {
     const documentKey = uri.toString();
-    const { runLocation: runPlace, plan, follower } = session;
+    const { runLocation, plan, follower } = session;
     const recorded = this.#recorded.get(documentKey);
     const run =
-      runPlace === null
+      runLocation === null
         ? null
-        : { ...runPlace, isGoing: follower?.uuid !== runPlace.runUuid || !follower.isFinished };
+        : { ...runLocation, isGoing: follower?.uuid !== runLocation.runUuid || !follower.isFinished };
     // A finished run must not be marked as in progress again while it is being reloaded.
     const isUnchanged =
       recorded?.runUuid === run?.runUuid && (recorded?.isGoing !== true || run?.isGoing === true);

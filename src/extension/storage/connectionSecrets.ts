@@ -53,7 +53,7 @@ export class ConnectionSecrets {
       : { state: 'found', secret };
   }
 
-  /** Has the log redact a secret that is only being tested. */
+  /** Registers a secret for redaction from the log without storing it, for example during a connection test. */
   registerForRedaction(secret: ConnectionSecret): void {
     this.#known.add(secret);
   }

@@ -1,7 +1,10 @@
 import type { Message, MessageParams } from '../../base/messageCatalog.ts';
 import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 
-/** The kinds of problem that the HA configuration checks report. */
+/**
+ * The kinds of problem that the HA configuration checks report. `apart-together` is a violated negative affinity
+ * rule, `together-split` a violated positive one, and `disarmed-long` means that HA has been disarmed for too long.
+ */
 export const findingCodes = [
   'outside-strict-nodes',
   'apart-together',

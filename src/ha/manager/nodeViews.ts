@@ -4,7 +4,7 @@ import { isOfflineFor } from './managerState.ts';
 
 /** Tracks the HA manager's state of each node. */
 
-/** How long a node that left the cluster is remembered, seconds. */
+/** How long a node that left the cluster stays in the record, in seconds. */
 const forgetAfterS = 3600;
 
 /** Updates the manager's state of every node from the cluster membership. */

@@ -11,6 +11,7 @@ import { demoConnectionId, postToSimulator, querySimulator } from './simulatorAd
 
 /** The Run Scenario command of the demo. */
 
+/** The simulator's response. `playing` is the current scenario, `isOver` means finished, and `said` is its narration so far. */
 const scenarioStatusSchema = z.object({
   scenarios: z.array(
     z.object({ id: z.string(), title: z.string(), description: z.string(), clusters: z.array(z.string()) }),

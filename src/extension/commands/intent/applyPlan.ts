@@ -97,7 +97,7 @@ async function showRunProgress(
   );
   // Show any new approval requests and activity immediately.
   void vscode.commands.executeCommand('proxbox.deletion.refresh');
-  // Report a result only if the run was seen to finish. Otherwise the page continues to track it.
+  // Report a result only if the run finished while it was being watched. Otherwise the page continues to track it.
   if (watched === 'ended' && follower.run?.state === 'done') await showRunResult(workbench, open, follower);
 }
 

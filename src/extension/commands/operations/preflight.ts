@@ -5,8 +5,9 @@ import type { ClusterAccess } from './clusterAccess.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 
 /**
- * Has the aggregator check the steps before the user is prompted, and throws its reason if all of them would be rejected. The run
- * checks each step again, so a failed preflight request (for example, to an older aggregator) is ignored.
+ * Asks the aggregator to validate the steps before the user is prompted, and throws its reason if all of them would
+ * be rejected. The run checks each step again, so a failed preflight request (for example, to an older aggregator) is
+ * ignored.
  *
  * @param title the operation's title, such as "Shut Down".
  */
