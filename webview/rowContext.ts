@@ -6,7 +6,7 @@ export interface RowContextOptions {
   readonly hasGuest?: boolean;
   /** The record's node is known. */
   readonly hasNode?: boolean;
-  /** Operations that the menu omits. */
+  /** Space-separated tags of the menu items that are hidden (not applicable) or disabled. */
   readonly unfit?: string | undefined;
   /** Hides VS Code's Cut, Copy and Paste, which do not apply to a row. */
   readonly rowsOnly?: boolean;

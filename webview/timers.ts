@@ -68,7 +68,7 @@ export function countdown(untilMs: number): TemplateResult {
 }
 
 /**
- * Renders a countdown to the next deadline. If `about` is given, screen readers announce each deadline when it is
+ * Renders a countdown to the next deadline. If a subject is given, screen readers announce each deadline when it is
  * reached.
  */
 export function deadlineTimer(marks: readonly CountdownMark[], about = ''): TemplateResult {

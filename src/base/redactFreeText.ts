@@ -9,7 +9,7 @@ const placeholder = '[redacted]';
 /** Every form of a secret contains one of these, so most comments need no further search. */
 const mayHoldSecret = /[=:|$_-]|bearer|basic/i;
 
-/** The value after `password=` and the like, as in QEMU `args`. A switch is not a secret. */
+/** The value after `password=` and similar names, as in QEMU `args`. Boolean values such as `on` are not secrets. */
 const settingValue = /(?!(?:on|off|yes|no|[01])\b)(?!\[redacted)[^\s,;]+/y;
 
 /** The content of a QEMU secret object. */

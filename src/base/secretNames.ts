@@ -43,7 +43,7 @@ export function classifySecretSuffix(name: string): 'name' | 'word' | null {
   return endsInWord.test(name) ? 'word' : null;
 }
 
-/** Regular expressions need memory for each character that they may backtrack over. */
+/** The maximum length of a searched text. It limits the memory that regular expressions need for backtracking. */
 const maxTextLength = 1_000_000;
 
 /** Truncates a text to the length that is searched for secrets, so that unsearched text is never passed on. */
@@ -67,7 +67,7 @@ export interface Setting {
 /**
  * Replaces the values of settings in a text (`name=value`, `name: value`, `"name": "value"`) in a single pass.
  *
- * @param patternOf returns a sticky pattern for a setting's value, or `null` to keep the value.
+ * @param valuePatternFor returns a sticky pattern for a setting's value, or `null` to keep the value.
  */
 export function replaceValues(
   text: string,

@@ -65,8 +65,7 @@ function codeOf(status: number, text: string, waitS: number | null): FleetErrorC
   if (status === 403) return 'forbidden';
   if (status === 404) return 'notOffered';
   if (status !== 429) return 'httpError';
-  // Our aggregator checks the key before the lockout, so this key is wrong. A correct key would be accepted
-  // immediately.
+  // Our aggregator checks the key before it applies the lockout, so this response means that the key is wrong.
   if (ownLockout.test(text)) return 'unauthorized';
   return /failed/i.test(text) || (waitS ?? 0) > maxRateLimitS ? 'lockedOut' : 'rateLimited';
 }

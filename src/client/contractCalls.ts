@@ -24,7 +24,7 @@ export class ServerRejectionError extends Error {
   }
 }
 
-/** Timeouts for database reads, and for requests that make many Proxmox calls. Milliseconds. */
+/** Timeouts in milliseconds: the short one for database reads, the long one for requests that make many Proxmox calls. */
 const shortDeadlineMs = 15_000;
 export const longDeadlineMs = 60_000;
 

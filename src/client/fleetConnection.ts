@@ -72,7 +72,10 @@ const heartbeatTimeoutMs = 30_000;
 const lingerMs = 5_000;
 const requestDeadlineMs = 15_000;
 const backoff = { baseMs: 1_000, maxMs: 60_000 };
-/** For a server that was live and now responds like a different program, such as a proxy in front of it. */
+/**
+ * The backoff for a server that was live and now returns unexpected responses, for example from a proxy in front of
+ * it.
+ */
 const slowBackoff = { baseMs: 8_000, maxMs: 300_000 };
 
 /** Failures that halt a first attempt, but are treated as temporary if the server was live before. */

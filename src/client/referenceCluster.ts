@@ -17,7 +17,7 @@ import { type ReferenceParts, rowsIn, toSection } from './referenceParts.ts';
  * Builds a cluster record from proxbox-api responses. Votes and the quorum device are unknown, and quorum comes from
  * the HA quorum row.
  *
- * @param known the previous record, which supplies the parts that failed to load.
+ * @param previous the previous record, which supplies the parts that failed to load.
  */
 export function toCluster(
   name: string,

@@ -67,7 +67,7 @@ export function toResources(
 /**
  * Builds a cluster's guests.
  *
- * @param haKnown whether the HA rows were loaded. Without them, a guest cannot be reported as unmanaged.
+ * @param isHaListComplete whether the HA rows were loaded. Without them, a guest cannot be reported as unmanaged.
  */
 export function toGuests(
   cluster: string,

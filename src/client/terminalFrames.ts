@@ -3,7 +3,7 @@
 /** Maximum payload of an input frame, in bytes. Pasted text is split into several frames. */
 const maxPayloadBytes = 4_096;
 
-/** Keeps the connection open after half a minute without input. */
+/** The frame that keeps an idle connection open. Send it after 30 seconds without input. */
 export const keepAliveFrame: Uint8Array = Buffer.from('2');
 
 /** Encodes keyboard input as frames. */

@@ -25,7 +25,7 @@ export interface HttpConnectionOptions {
   readonly idleMs?: number;
   /**
    * Whether the server keeps a connection open despite a forwarded `Connection: close`. See {@link
-   * ignoringPassedOnClose}.
+   * ignoreForwardedClose}.
    */
   readonly forwardsConnectionClose?: boolean;
   /** Defaults to the environment of this process. */
@@ -110,7 +110,7 @@ export class HttpConnection implements Disposable {
       pipelining: 1,
       keepAliveTimeout: options.idleMs ?? defaultIdleMs,
       keepAliveMaxTimeout: options.idleMs ?? defaultIdleMs,
-      // Deadlines are set per request; a stream has none but its heartbeats.
+      // Timeouts are set per request. Streams have no timeout and rely on heartbeats.
       headersTimeout: 0,
       bodyTimeout: 0,
     });
@@ -141,8 +141,8 @@ export class HttpConnection implements Disposable {
       },
       signal,
     );
-    // The pool reclaims a connection after one event loop turn, or two if the server closed it. An earlier request
-    // would open another connection.
+    // The pool reclaims a connection after one event loop turn, or two if the server closed it. Wait for that, or the
+    // caller's next request would open another connection.
     await nextTurn();
     await nextTurn();
     return new BufferedReply(head(reply), chunks);
@@ -253,7 +253,7 @@ export class HttpConnection implements Disposable {
       if (reply.statusCode !== 408) return reply;
     } catch (error) {
       if (signal.aborted || first.hasStarted) throw error;
-      // A new connection is also idle while this process is too busy to send on it.
+      // If this process was too busy to send in time, the server may have closed even a new connection as idle.
       const cameLate = performance.now() - sentMs > (this.#options.idleMs ?? defaultIdleMs);
       const wasClosed =
         cameLate && toHttpFailure(error, this.endpoint, this.#options.trust).code === 'connectionReset';
@@ -275,7 +275,10 @@ export class HttpConnection implements Disposable {
   }
 }
 
-/** This is a class because V8 keeps object literals with their own getters until the next full garbage collection. */
+/**
+ * A buffered response. It is a class because V8 retains object literals with getters until the next full garbage
+ * collection.
+ */
 class BufferedReply implements RawReply {
   readonly status: number;
   readonly statusText: string;

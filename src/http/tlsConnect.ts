@@ -183,8 +183,8 @@ function lazy<T>(make: () => T): () => T {
 }
 
 function verifyPin(socket: tls.TLSSocket, fingerprint: string): CertificateRejectedError | null {
-  // Node returns it only once. Reading the other fields takes a quarter as long as the handshake, so that is done
-  // only on a mismatch.
+  // Node returns the peer certificate only once. Reading its other fields takes a quarter as long as the handshake,
+  // so they are read only on a mismatch.
   const certificate = socket.getPeerX509Certificate();
   if (certificate?.fingerprint256 === fingerprint) return null;
   return new CertificateRejectedError(

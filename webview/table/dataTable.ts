@@ -32,9 +32,9 @@ export interface DataTableOptions {
 }
 
 /**
- * Rows are keyed by ID and patched in place. Their order is frozen while the pointer or focus is inside, and long
- * tables are virtualized. Keyboard: arrows, Home, End, Page Up, Page Down, Enter, Space, `/` to filter and Escape to
- * clear the filter.
+ * A table whose rows are keyed by ID and patched in place. Their order is frozen while the pointer or focus is
+ * inside, and long tables are virtualized. Keyboard: arrows, Home, End, Page Up, Page Down, Enter, Space, `/` to
+ * filter and Escape to clear the filter.
  */
 export class DataTable {
   readonly #root: HTMLElement;
@@ -159,7 +159,7 @@ export class DataTable {
     if (this.#rows.size > virtualizationThreshold) this.#widths.lock();
   }
 
-  /** @param isScrolled whether only the scroll position has changed. */
+  /** @param isScrollOnly whether only the scroll position has changed. */
   #drawBody(isScrolled: boolean): void {
     const body = this.#root.querySelector('tbody');
     const columns = this.#model?.columns;

@@ -11,12 +11,12 @@ export class RowSlots {
    * Returns the slot of each row.
    *
    * @param focusedId the ID of the focused row.
-   * @param isScrolled whether these rows belong to the same list as in the previous call.
+   * @param isScrollOnly whether these rows belong to the same list as in the previous call.
    */
   assign(ids: readonly string[], focusedId: string | null, isScrolled: boolean): ReadonlyMap<string, number> {
     const staying = new Set(isScrolled ? [...ids, focusedId] : [focusedId]);
     const free = [...this.#slots].flatMap(([id, slot]) => (staying.has(id) ? [] : [slot]));
-    // Slots that leave at one end enter at the other, outermost first.
+    // When scrolling, slots freed at one end of the viewport are reused at the other end, outermost first.
     if (isScrolled) free.reverse();
     const slotOf = (id: string): number | undefined => (staying.has(id) ? this.#slots.get(id) : undefined);
     this.#slots = new Map(ids.map((id) => [id, slotOf(id) ?? free.shift() ?? this.#next++]));

@@ -30,7 +30,7 @@ export type Confirmation =
       readonly mismatchMessage: string;
     };
 
-/** The phrase that the published API requires to enable writes. */
+/** The confirmation phrase that proxbox-api requires to enable writes. */
 export const enableWritesPhrase = 'allow-edit-and-add-actions';
 
 const maxListedChanges = 12;
@@ -38,7 +38,7 @@ const maxListedChanges = 12;
 /**
  * Returns the confirmation for applying a plan, according to the cluster's protection level.
  *
- * @param shownName the display name, which distinguishes clusters with the same key. The user types only the key.
+ * @param displayName the name that distinguishes clusters with the same key. The user types only the key.
  */
 export function applyConfirmation(
   plan: PlanReply,

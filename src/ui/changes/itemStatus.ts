@@ -23,7 +23,7 @@ export interface ItemStatus {
  * Returns the current status of a run item. An item that requires approval continues as a request after the run has
  * finished, so the request's state takes precedence.
  *
- * @param known the requests of the run's server; `null` until they are loaded
+ * @param polled the requests of the run's server; `null` until they are loaded
  * @param sinceMs the item's start, in local time
  */
 export function itemStatus(

@@ -59,7 +59,7 @@ export function itemLabel(item: ItemSubject): string {
 /**
  * Formats the result of a run of operations. For several subjects, it gives the counts and the first failure.
  *
- * @param doing the purpose of the run, such as "Draining node pve3"
+ * @param activity the purpose of the run, such as "Draining node pve3"
  */
 export function operationResultText({ results }: Pick<IntentRun, 'results'>, activity: string): string {
   const [first] = results;

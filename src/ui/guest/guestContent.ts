@@ -15,7 +15,7 @@ import { guestPageMessages } from './guestPageMessages.ts';
  * Lays out the guest page: cards for HA, status, network and backups, followed by load, snapshots, tasks and
  * configuration.
  *
- * @param noConsole why the console cannot be opened; `null` if it can
+ * @param consoleDisabledReason why the console cannot be opened; `null` if it can
  * @param revert the button that reverts pending configuration changes
  */
 export function guestContent(

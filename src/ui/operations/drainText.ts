@@ -67,7 +67,7 @@ export function undecidedSteps({ steps }: Pick<DrainPlan, 'steps'>): DrainStep[]
 /**
  * Converts a drain plan into the steps of a run.
  *
- * @param down the undecided guests that the user chose to shut down. The others keep running.
+ * @param vmidsToShutDown the undecided guests that the user chose to shut down. The others keep running.
  */
 export function drainSteps(
   { steps }: Pick<DrainPlan, 'steps'>,

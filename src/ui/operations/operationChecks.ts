@@ -16,7 +16,7 @@ import { availabilityMessages } from './availabilityMessages.ts';
 
 /** Client-side checks of whether an operation can run: permissions, privileges, quorum and the guest's state. */
 
-/** Why an operation is disabled. `unfit` means that it does not apply to the target, so waiting will not help. */
+/** Why an operation is disabled. `unfit` means "not applicable" to the target, so waiting will not help. */
 export type DisabledReason =
   | 'notPermitted'
   | 'writesOff'

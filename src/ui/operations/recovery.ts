@@ -30,7 +30,7 @@ export function failedTask(tasks: readonly GuestTask[]): GuestTask | null {
 /**
  * Explains why there is nothing to recover.
  *
- * @param called the selected HA resources that have no guest
+ * @param resources the selected HA resources that have no guest
  */
 export function nothingToRecoverText(resources: readonly HaResource[]): string {
   const inError = resources.find(({ state }) => state === 'error');

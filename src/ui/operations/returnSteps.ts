@@ -67,7 +67,7 @@ function openDepartures(runs: readonly IntentRun[]): Departure[] {
       const { vmid, op } = item;
       const node = run.drain_node ?? item.node;
       if (vmid === null || node === null || !mayHaveHappened(run, item)) continue;
-      // The guest was on this node when the step began, so an earlier departure from it is over.
+      // The guest was on this node when the step started, so it had already returned from any earlier departure.
       const open = (byGuest.get(vmid) ?? []).filter((item) => item.node !== node);
       const returnedAt =
         op === 'migrate' && item.status === 'succeeded'

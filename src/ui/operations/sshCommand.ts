@@ -14,7 +14,7 @@ const hostName = /^(?=.{1,253}$)[a-z\d](?:[a-z\d-]*[a-z\d])?(?:\.[a-z\d](?:[a-z\
  * Returns the `ssh` command line that runs a command on a node, or `null` if a value is not safe to type into a shell.
  * It uses the node's address where there is one, because a node's bare name rarely resolves on a workstation.
  *
- * @param words the command and its arguments. Each must have the form of a host name, which no shell interprets.
+ * @param args the command and its arguments. Each must have the form of a host name, which no shell interprets.
  */
 export function sshCommand({ name, ip }: SshTarget, args: readonly string[]): string | null {
   if (![name, ...args].every((arg) => hostName.test(arg))) return null;

@@ -22,7 +22,7 @@ export interface TableSource {
 export interface LiveTable {
   readonly kind: 'liveTable';
   readonly id: string;
-  /** Identifies the table's subject. The table is rebuilt in full when it changes. */
+  /** A key for the table's contents, such as the selected cluster. The table is rebuilt in full when the key changes. */
   readonly about: string;
   readonly source: TableSource;
 }
@@ -43,7 +43,10 @@ export interface PageContent extends PageHead {
 
 /** An open page. After each change, the host calls `build` and sends the differences to the webview. */
 export interface PageController extends Disposable {
-  /** Identifies what the page shows. The editor stores it across reloads, and equal pages have equal values. */
+  /**
+   * The page key, which identifies what the page shows. VS Code stores it across reloads, and equal pages have equal
+   * keys.
+   */
   readonly about: string;
   /** Fires when the page's content may have changed. */
   readonly onDidChange: Event<void>;

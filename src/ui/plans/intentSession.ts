@@ -126,7 +126,7 @@ export class IntentSession implements Disposable {
     return planned === null ? this.target() : (this.#options.model.clusterEntry(planned.clusterId) ?? null);
   }
 
-  /** Returns the name of that cluster, even if it is not connected. */
+  /** Returns the name of the plan's cluster, or else the document's, even if that cluster is not connected. */
   subjectName(): string | null {
     const entry = this.subject();
     if (entry !== null) return clusterDisplayName(this.#options.model, entry);

@@ -32,7 +32,7 @@ export interface RunSnapshot {
 /**
  * Builds the run section of the page.
  *
- * @param known the server's approval requests, which track the run's deletions
+ * @param requests the server's approval requests, which track the run's deletions
  */
 export function runSection(snapshot: RunSnapshot, known: KnownRequests | null): RunSection {
   const { run } = snapshot;

@@ -71,7 +71,10 @@ export function summarizeQuorum(
 
 type Label = Omit<QuorumSummary, 'tooltipMarkdown' | 'visible'>;
 
-/** The editor truncates an item at two fifths of the window width, so the headline comes first and the rest is short. */
+/**
+ * Builds the label for active alarms. The headline comes first, because VS Code truncates a status bar item at 40% of
+ * the window width.
+ */
 function alarmLabel(model: FleetModel, alarms: readonly Alarm[], mostSevere: Alarm, nowMs: number): Label {
   const { alarm: first, count } = mergeLeadingAlarms(alarms) ?? { alarm: mostSevere, count: 1 };
   const isSingleCluster = primaryClusters(model).length === 1;

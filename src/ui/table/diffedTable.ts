@@ -22,7 +22,10 @@ export class DiffedTable implements TableSource {
     return table;
   }
 
-  /** Removed rows no longer match the query, so the patch marks them to be removed without notice. */
+  /**
+   * Returns the changes since the last call. Removed rows only stopped matching the query, so they are not shown as
+   * deleted.
+   */
   patch(): TablePatch | null {
     const before = { rows: this.#rows, metadataJson: this.#metadataJson };
     const table = this.#build();

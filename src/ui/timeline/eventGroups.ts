@@ -37,7 +37,7 @@ const stateChangingTask =
  * Groups events by node or guest.
  *
  * @param events oldest first
- * @param isOfGuests whether to nest the guests that went down with a node under that node's group
+ * @param nestGuests whether to nest the guests that went down with a node under that node's group
  */
 export function groupEvents(events: readonly FeedEvent[], nestGuests: boolean): EventGroup[] {
   const drafts: Draft[] = [];

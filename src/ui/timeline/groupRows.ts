@@ -55,7 +55,8 @@ function summaryOf({ events, guests }: EventGroup, isUnexpected: (item: FeedEven
   const [{ event: first }] = events;
   const states = events.filter(({ event }) => isStateEvent(event));
   const run = states.filter(({ event }) => event.kind === 'guest');
-  // The guest's own run state is used, unless HA has not finished with it.
+  // Prefer the guest's power state. If HA has not finished recovering the guest, the HA state is used as the end
+  // state.
   const lead = run.length > 0 ? run : states;
   const start = (lead[0] ?? events[0]).event;
   const last = (lead.at(-1) ?? events[0]).event;

@@ -1,7 +1,7 @@
 import { startedButStoppedState } from '../../domain/states/haResourceStates.ts';
 import type { Interval } from './strips.ts';
 
-/** Merges a guest's HA history and its run state history into one strip. */
+/** Merges a guest's HA history and its power state history into one strip. */
 
 /** HA states that do not indicate whether the guest is running. */
 const passiveHaStates: ReadonlySet<string> = new Set([
@@ -17,8 +17,8 @@ const passiveHaStates: ReadonlySet<string> = new Set([
 const outageStates: ReadonlySet<string> = new Set(['fence', 'recovery']);
 
 /**
- * Merges the two histories. HA keeps reporting a guest as started until its offline node is fenced, so the run state
- * takes precedence unless HA is acting on the guest.
+ * Merges the two histories. HA keeps reporting a guest as started until its offline node is fenced, so the power
+ * state takes precedence unless HA is acting on the guest.
  */
 export function mergeGuestIntervals(ha: readonly Interval[], run: readonly Interval[]): Interval[] {
   const boundaries = [...new Set([...ha, ...run].flatMap(({ fromMs, toMs }) => [fromMs, toMs]))].sort(

@@ -64,7 +64,7 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
   const isStale = context === undefined || context.lastKnown === 'stale' || context.lastKnown === 'neverRead';
   const gaps = [
     ...gapSpans(eventsOf('reading'), window),
-    // The server cannot record the time since the extension itself stopped receiving updates.
+    // The time since the extension last received an update also counts as a gap.
     ...(isStale ? [{ fromMs: context?.readAtMs ?? window.fromMs, toMs: window.toMs }] : []),
   ];
   const completeFromMs = Math.min(

@@ -35,8 +35,8 @@ export function pairedIds(id: string): string[] {
 }
 
 /**
- * The guest states that each HA state already conveys. The state of a started resource itself shows that its guest is
- * not running.
+ * The guest states that each HA state already implies. `started` includes a stopped guest, because the resource's own
+ * state reports that mismatch.
  */
 const impliedStatuses: Readonly<Record<string, readonly string[]>> = {
   started: [guestStateMessages.running.code, guestStateMessages.stopped.code],

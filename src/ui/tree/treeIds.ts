@@ -35,7 +35,7 @@ export function moreId(branchId: string): string {
   return `row:${branchId.slice('cat:'.length)}/more`;
 }
 
-/** Returns the branch that a {@link moreId} row belongs to, or `null` for other rows. */
+/** Returns the branch that a "more" row belongs to, or `null` for other rows. */
 export function branchOfMore(rowId: string): string | null {
   return rowId.endsWith('/more') ? `cat:${rowId.slice('row:'.length, -'/more'.length)}` : null;
 }
