@@ -56,7 +56,10 @@ export const netboxConfigSchema = z
     caFile: z.string().min(1).optional(),
     /** Site slug by cluster name. A cluster without an entry gets a default site. */
     sites: z.record(z.string(), z.string().min(1)).default({}),
-    /** Slug of the tenant for the new objects of a cluster. Default: that of its plugin endpoint, else that of the NetBox cluster. */
+    /**
+     * Tenant slug for new objects, by cluster name. Defaults to the tenant of the cluster's plugin endpoint, then to
+     * that of the NetBox cluster.
+     */
     tenants: z.record(z.string(), z.string().min(1).max(100)).default({}),
     /** Name or route distinguisher of the VRF for a cluster (`prod`) or one of its VLANs (`prod/20`); `null` for the global table. */
     vrfs: z.record(z.string(), z.string().min(1).max(100).nullable()).default({}),

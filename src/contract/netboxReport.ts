@@ -81,6 +81,7 @@ export const netboxReportSchema = z.object({
   /** Objects that could not be read or written, each with the reason. `cluster` is `null` for shared objects. */
   failed: lenientRows(z.object({ object: z.string(), cluster: lenientText, why: z.string() })),
   questions: lenientRows(netboxQuestionSchema),
+  /** Orphaned VMs: NetBox VMs whose guests no longer exist. */
   gone: lenientRows(netboxOrphanSchema),
   /** Identifies exactly these orphaned VMs for a sweep. `null` if there are none. */
   sweepCode: lenientText,

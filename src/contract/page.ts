@@ -21,6 +21,7 @@ import type { StateView, Tone } from './stateView.ts';
 export type Span =
   | string
   | { readonly strong: string }
+  /** De-emphasized text. */
   | { readonly quiet: string }
   | { readonly code: string }
   /** An icon, a label and a live elapsed time. */
@@ -29,7 +30,10 @@ export type Span =
   | { readonly badge: string; readonly tone: Tone }
   /** A live elapsed time. */
   | { readonly sinceMs: number }
-  /** A countdown to the next of these deadlines. Screen readers announce each one when it is reached. */
+  /**
+   * A countdown to the next of these deadlines. Screen readers announce each one when it is reached. `about`
+   * identifies their subject.
+   */
   | { readonly marks: readonly CountdownMark[]; readonly about: string }
   /** A live countdown. Like all times here, it is in epoch milliseconds on the extension's clock. */
   | { readonly untilMs: number }

@@ -82,8 +82,11 @@ export interface Banner {
   readonly id: string;
   readonly tone: Tone;
   readonly icon: string;
+  /** The statement: the condition that the banner reports. */
   readonly what: string;
+  /** The reason for the condition. */
   readonly why: string | null;
+  /** The suggested next step. */
   readonly next: string | null;
   readonly buttons: readonly ActionButton[];
   /** Start time of the elapsed-time label. */

@@ -1,7 +1,10 @@
 import type { MessageParams } from '../base/messageCatalog.ts';
 import type { TimedText } from './timedText.ts';
 
-/** The severities of a state. Each has its own color. */
+/**
+ * The severities of a state, each with its own color. `held`: deliberately paused or restricted, such as maintenance.
+ * `calm`: neutral information. `off`: stopped or disabled.
+ */
 export const tones = ['fail', 'unknown', 'warn', 'held', 'busy', 'ok', 'calm', 'off'] as const;
 export type Tone = (typeof tones)[number];
 

@@ -174,7 +174,7 @@ class ScannedList<Name extends PveListName> implements PveList<Name> {
  * a response that the scanner cannot handle.
  *
  * @param chunks the raw response.
- * @param before see {@link readPveList}, which also accepts the result.
+ * @param previous see {@link readPveList}, which also accepts the result.
  */
 export function scanPveList<Name extends PveListName>(
   name: Name,
@@ -202,7 +202,7 @@ function withRedactedText(row: RowValues, at: number): RowValues {
  * Parses the `data` of a list response once for all consumers. Returns `null` if it is not a list.
  *
  * @param data the response data, or the result of {@link scanPveList}.
- * @param before the previous result for this list. Unchanged rows keep their object identity.
+ * @param previous the previous result for this list. Unchanged rows keep their object identity.
  */
 export function readPveList<Name extends PveListName>(
   name: Name,

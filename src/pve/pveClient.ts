@@ -67,7 +67,7 @@ export interface PveWriter extends PveReader {
  */
 export const sendDestroy: unique symbol = Symbol('sendDestroy');
 
-/** Can destroy guests. Only the two modules that are allowed to do so receive it. */
+/** Sends DELETE requests, which can destroy guests. Only the modules that are allowed to send them may use it. */
 export interface PveDestroyer {
   /** Returns the `data` of a DELETE. See {@link PveWriter.write}. */
   [sendDestroy](path: string): Promise<unknown>;

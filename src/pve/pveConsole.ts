@@ -68,8 +68,8 @@ export function parseConsoleTicket(data: unknown, endpoint: string): ConsoleTick
 }
 
 /**
- * Connects to a console on the host that created it, because other hosts do not know it. That host has just
- * responded, so a failure here is attributed to the target node.
+ * Connects to a console through the host that created it, because it exists only there. That host has just responded,
+ * so a failure here is attributed to the target node.
  */
 export async function joinConsole(
   { path, proxy }: ConsoleOptions,

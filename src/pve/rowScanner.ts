@@ -109,7 +109,7 @@ export class RowScanner {
    * and fall back to `JSON.parse`.
    *
    * @param chunks the raw response.
-   * @param take receives the values of each row. The array is reused.
+   * @param onRow receives the values of each row. The array is reused.
    */
   read(chunks: readonly Buffer[], take: (values: RowValues) => void): boolean {
     const body = joined(chunks);

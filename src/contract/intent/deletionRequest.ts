@@ -114,6 +114,7 @@ export const deletionRequestSchema = z.object({
   tagged: z.boolean().nullable().catch(null).default(null),
   metadata_snapshot: guestSnapshotSchema.nullable().catch(null).default(null),
   history: lenientRows(deletionHistorySchema),
+  /** The actions that the calling key may perform on this request now. */
   may: z
     .object({
       approve: actionPermissionSchema,
@@ -212,8 +213,9 @@ export const deletionComparisonSchema = z.object({
    */
   live: openEnum(['same', 'changed', 'replaced', 'gone']),
   message: lenientText,
+  /** The differing settings. `when_asked` is the value at the time of the request. */
   changes: lenientRows(z.object({ key: z.string(), when_asked: lenientText, now: lenientText })),
-  /** Additive: whether the guest changed so much that the request can no longer be approved. */
+  /** Additive: whether the changes are significant enough that the request can no longer be approved. */
   material: z.boolean().nullable().catch(null).default(null),
   status: lenientText,
   node: lenientText,

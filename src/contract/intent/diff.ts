@@ -9,15 +9,15 @@ import { intentValidationMessages } from './intentValidationMessages.ts';
 export const intentOps = ['create', 'update', 'delete'] as const;
 export type IntentOp = (typeof intentOps)[number];
 
-/** `firewall` is part of the published contract. It is parsed only so that it can be rejected with a specific error. */
+/** `firewall` is part of the proxbox-api contract. It is parsed only so that it can be rejected with a specific error. */
 const wireKind = z.enum(['qemu', 'lxc', 'virtualmachine', 'firewall']);
 
 const vmidOrNull = z.number().int().nullable().optional();
 const textOrNull = z.string().max(255).nullable().optional();
 
 /**
- * One requested change. The apply route takes `payload`; the `proxmox_…` fields are the plan route's published short
- * form. Unknown fields are rejected with their path, whereas proxbox-api ignores them.
+ * One requested change. The apply route takes `payload`; the `proxmox_…` fields are the short form of proxbox-api's
+ * plan route. Unknown fields are rejected with their path, whereas proxbox-api ignores them.
  */
 export const intentDiffSchema = z.strictObject({
   op: z.enum(intentOps),

@@ -13,7 +13,7 @@ export const meSchema = z.object({
   permissions: lenientRows(permissionSchema),
   /** Whether the aggregator has a store, which all changes require. Defaults to false. */
   intent_available: z.boolean().catch(false).default(false),
-  /** Whether the aggregator enforces that requester and approver differ. Defaults to false. */
+  /** Whether the aggregator enforces the two-person rule: requester and approver must differ. Defaults to false. */
   four_eyes: z.boolean().catch(false).default(false),
   /** Whether the administrator allows users to approve their own requests. */
   self_approval_allowed: lenientFlag,

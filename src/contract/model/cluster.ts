@@ -85,7 +85,10 @@ export const haMasterSchema = z.object({
 });
 export type HaMaster = z.infer<typeof haMasterSchema>;
 
-/** The fencing row (HA manager 5.1.3 and newer); `notOffered` on older servers, which is not the same as disarmed. */
+/**
+ * The fencing row (HA manager 5.1.3 and newer). `notOffered`: an older version that does not report it, which is not
+ * the same as disarmed.
+ */
 export const haFencingSchema = z.object({
   state: openEnum(['armed', 'standby', 'disarming', 'disarmed', 'notOffered']),
   resourceMode: openEnum(['freeze', 'ignore']).nullable().default(null),
@@ -98,8 +101,8 @@ export const haFencingSchema = z.object({
 export type HaFencing = z.infer<typeof haFencingSchema>;
 
 /**
- * The load state of one section of a cluster's data: loaded, unsupported by this Proxmox version, failing, or not
- * loaded yet.
+ * The load state of one section of a cluster's data: `read` (loaded), `notOffered` (unsupported by this Proxmox
+ * version), `movedToRules` (groups were migrated to rules), `failed`, or `never` (not loaded yet).
  */
 export const sectionSchema = z.object({
   state: openEnum(['read', 'notOffered', 'movedToRules', 'failed', 'never']),
@@ -192,7 +195,7 @@ export const clusterSchema = z.object({
   missingPrivileges: z.array(z.string()).catch([]).default([]),
   /** Backups that failed or had warnings. `null` until the task list has been loaded. */
   failedBackups: z.array(failedBackupSchema).nullable().catch(null).default(null),
-  /** Guests that stopped without a task that requested it. */
+  /** Unexpected stops: guests that stopped without a task that requested it. */
   unaskedStops: lenientRows(unexpectedStopSchema),
   /** VMIDs of guests that should have started at boot and are off, although they were not stopped since. */
   missedStarts: z.array(z.number()).catch([]).default([]),

@@ -18,7 +18,10 @@ export const failedBackupSchema = z.object({
     .nullable()
     .catch(null)
     .default(null),
-  /** True if the job aborted before it logged its guests. `guests` then covers every job that it could have been. */
+  /**
+   * True if the job aborted before it logged its guests. `guests` then includes the guests of every matching backup
+   * job, so fewer may be affected.
+   */
   mayBeFewer: z.boolean().catch(false).default(false),
 });
 export type FailedBackup = z.infer<typeof failedBackupSchema>;

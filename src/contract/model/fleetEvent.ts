@@ -105,7 +105,10 @@ export const fleetEventsExportQuerySchema = z.strictObject({ ...filters, format:
 /** Body of `GET /fleet/events`, newest first. */
 export const fleetEventsSchema = z.object({
   serverTimeMs: z.number(),
-  /** `memory`: there is no store, so the timeline is lost on restart and holds at most `maxRows` events. */
+  /**
+   * Where the events are stored. `memory`: there is no store, so the timeline is lost on restart and holds at most
+   * `maxRows` events.
+   */
   kept: openEnum(['store', 'memory']),
   /** The retention limits. */
   retentionDays: lenientNumber,

@@ -32,6 +32,7 @@ export const guestReplicationSchema = z.object({
   id: z.string(),
   target: z.string(),
   schedule: lenientText,
+  /** Whether the job is disabled. */
   isOff: z.boolean().catch(false),
   lastSyncS: lenientNumber,
   nextSyncS: lenientNumber,
@@ -59,6 +60,7 @@ export const guestFactsSchema = z.object({
   /** The host name and operating system that the guest reports. */
   hostName: lenientText,
   osName: lenientText,
+  /** Why the data reported by the guest (`nics`, `agent`, `hostName`, `osName`) could not be loaded. */
   insideError: nullableError,
   replications: lenientRows(guestReplicationSchema).nullable().catch(null),
   replicationError: nullableError,

@@ -18,8 +18,8 @@ export const guestSearchSchema = z.object({
   /** The total number of matches, including those omitted from `hits`. */
   total: z.number().catch(0),
   /**
-   * The number of guests to search, and how many of them are indexed. Indexing continues while requests keep
-   * arriving.
+   * The total number of guests to search (`guestsAsked`), and how many of them are indexed (`guestsRead`). Indexing
+   * continues while requests keep arriving.
    */
   guestsAsked: z.number().catch(0),
   guestsRead: z.number().catch(0),

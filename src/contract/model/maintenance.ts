@@ -59,7 +59,7 @@ export const maintenanceReadinessSchema = z.object({
       neededVotes: lenientNumber,
       /** How many more voters can fail then. */
       marginAfter: lenientNumber,
-      /** `null`: not known. */
+      /** Whether the cluster keeps quorum; `null` if unknown. */
       holds: lenientFlag,
     })
     .catch({ votesBefore: null, votesAfter: null, neededVotes: null, marginAfter: null, holds: null }),

@@ -11,6 +11,7 @@ export const hiddenParts = ['guests', 'load', 'storages', 'pools', 'ha', 'tasks'
  * shorter list, which does not mean that the objects do not exist.
  */
 export const missingPrivilegeSchema = z.object({
+  /** The kind of data that is hidden. */
   part: openEnum(hiddenParts),
   /** `some`: the credential has the privilege on only some of the objects. */
   extent: openEnum(['all', 'some']),

@@ -46,7 +46,10 @@ export const storageDetailSchema = z.object({
   growthError: nullableError,
   /** The guests with disks on this storage, and the total size of those disks. */
   guests: lenientRows(z.object({ vmid: z.number(), sizeBytes: lenientNumber })),
-  /** The number of guests that could have disks here, and how many of their configurations have been loaded so far. */
+  /**
+   * The number of guests that could have disks here (`guestsAsked`), and how many of their configurations have been
+   * loaded so far (`guestsRead`).
+   */
   guestsAsked: z.number().catch(0),
   guestsRead: z.number().catch(0),
 });

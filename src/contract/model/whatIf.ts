@@ -45,6 +45,7 @@ export type TargetNode = z.infer<typeof targetNodeSchema>;
 /** Response of `POST /fleet/what-if`: the predicted effect of node failures. Times are seconds after the failure. */
 export const whatIfSchema = z.object({
   cluster: z.string(),
+  /** Names of the failed nodes. */
   lost: z.array(z.string()).catch([]).default([]),
   /** True if HA uses the basic or static scheduler and every input was reported. */
   isExact: z.boolean().catch(false).default(false),
@@ -55,7 +56,7 @@ export const whatIfSchema = z.object({
       votesBefore: lenientNumber,
       votesAfter: lenientNumber,
       neededVotes: lenientNumber,
-      /** `null`: not known. */
+      /** Whether the cluster keeps quorum; `null` if unknown. */
       holds: lenientFlag,
     })
     .catch({ votesBefore: null, votesAfter: null, neededVotes: null, holds: null }),

@@ -29,6 +29,7 @@ export interface TextListOption extends BaseOption, TextValidation {
   readonly type: 'texts';
 }
 
+/** An option that takes one of a fixed set of values. */
 export interface EnumOption extends BaseOption {
   readonly type: 'word';
   readonly values: readonly string[];

@@ -39,7 +39,7 @@ export const clusterStatusSchema = z.object({
   error: lenientText,
   /** The cluster's name in the configuration. This and the following fields exist since proxbox-api 0.0.30. */
   endpoint_name: lenientText,
-  /** The id that `endpoint_ids` takes. */
+  /** The ID to use in the `endpoint_ids` selector. */
   db_endpoint_id: lenientNumber,
   endpoint_source: lenientText,
   /** The host if it is a name. An address goes in `ip_address`. */

@@ -108,7 +108,7 @@ export interface Operation<Target extends Subject, Options> {
   readonly isIdempotent?: boolean;
   /** Whether its task can be stopped without harm. */
   readonly isCancellable?: boolean;
-  /** What a stopped task may leave behind, as a whole sentence. */
+  /** Describes the possible leftovers of a canceled task, as a whole sentence. */
   readonly cancelHint?: string;
   /** Lists the possible values of options that are chosen from a list. */
   readonly choices?: Readonly<

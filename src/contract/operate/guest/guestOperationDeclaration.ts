@@ -74,7 +74,10 @@ export interface GuestOperationDeclaration<
   readonly containerRejection?: string;
   /** Guest locks that the operation ignores. */
   readonly ignoredLocks?: 'any' | 'suspended';
-  /** `never`: works without quorum. `ofHa`: needs quorum only for a guest that HA controls. Defaults to always. */
+  /**
+   * `never`: works without quorum. `ofHa`: needs quorum only for a guest that HA manages. By default, quorum is
+   * always needed.
+   */
   readonly needsQuorum?: 'never' | 'ofHa';
   /**
    * Proxmox forwards the operation to HA for an HA guest, so it fails while HA is frozen or the guest is in the error
