@@ -18,7 +18,7 @@ export class ServerRejectionError extends Error {
 
   constructor(status: number, reason: string | null, message: string) {
     super(message);
-    this.name = 'RefusedByServer';
+    this.name = 'ServerRejectionError';
     this.status = status;
     this.reason = reason;
   }

@@ -28,7 +28,7 @@ export class NetBoxRejectionError extends Error {
 
   constructor(status: number, body: unknown) {
     super(formatRejection(status, body));
-    this.name = 'NetBoxRefusal';
+    this.name = 'NetBoxRejectionError';
     this.status = status;
     this.body = body;
   }

@@ -56,7 +56,7 @@ export class IntentRejectedError extends Error {
 
   constructor(message: string, reason: string | null) {
     super(message);
-    this.name = 'IntentRefused';
+    this.name = 'IntentRejectedError';
     this.reason = reason;
   }
 }

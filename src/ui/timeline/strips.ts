@@ -161,7 +161,7 @@ function overlay(
     if (middle.toMs <= middle.fromMs || interval.state === null || !appliesTo(interval)) return [interval];
     return [
       { ...interval, toMs: middle.fromMs },
-      { ...middle, state, word: '' },
+      { ...middle, state, rawState: '' },
       { ...interval, fromMs: middle.toMs },
     ].filter(({ fromMs, toMs }) => toMs > fromMs);
   });
