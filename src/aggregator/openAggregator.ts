@@ -277,8 +277,8 @@ async function openWriteSide(
     clock,
     logger,
   });
-  // Over the network, the first caller would gain control of the server. There, only the command line can create the
-  // first key.
+  // On a network listener, the first caller could gain control of the server, so only the command line can create the
+  // first key in that case.
   const isOffered = !hasConfiguredKeys && !ring.isConfigured && allowedHosts !== null;
   const folder =
     config.store?.kind === 'sqlite' ? path.dirname(path.resolve(config.store.file)) : stateFolder;

@@ -32,7 +32,7 @@ const knownSecretMaskers = new WeakMap<
  * Removes secrets by field name and by format, and masks other occurrences of the values it finds. Everything written
  * to the audit journal or to a JSON column passes through this function.
  *
- * @param known secrets from the configuration, which are masked wherever they appear.
+ * @param knownSecrets secrets from the configuration, which are masked wherever they appear.
  */
 export function scrub<T>(value: T, known: readonly string[] = []): T {
   const literals = new Set<string>();

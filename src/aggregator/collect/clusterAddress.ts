@@ -93,7 +93,7 @@ export class ClusterAddress<Reader extends PveReader> {
     return this.#failingPath !== null && this.#view?.quorate != null;
   }
 
-  /** Whether the address may be probed. A failing address is skipped during its backoff. */
+  /** Whether the address is due for a probe. A failing address is not due until its backoff ends. */
   get shouldMark(): boolean {
     return this.#error === null || this.#nextProbeMs <= this.#clock.monotonicMs();
   }

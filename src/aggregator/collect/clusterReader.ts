@@ -166,7 +166,7 @@ export class PveClusterReader implements ClusterReader {
   }
 
   /**
-   * @param othersGotReplies whether another list got a response in the meantime, in which case only this list is
+   * @param othersResponded whether another list got a response in the meantime, in which case only this list is
    * failing.
    */
   #toFailure(

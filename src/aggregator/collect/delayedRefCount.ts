@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
 
-/** How long it stays active after the last release, so that a page reload does not stop and restart everything. */
+/** The delay between the last release and deactivation, so that a page reload does not stop and restart polling. */
 const releaseDelayMs = 10_000;
 
 /** A reference count that becomes inactive a short time after its last release. */

@@ -42,7 +42,10 @@ export function dueSections(context: RoundContext): SectionName[] {
   return due;
 }
 
-/** Migrated groups return only through a node that still runs Proxmox VE 8, and they matter once a resource names one. */
+/**
+ * Whether HA groups may exist although they were migrated to rules. Only a node that still runs Proxmox VE 8 reports
+ * them, and they matter only if a resource refers to one.
+ */
 function mayHaveGroupsAgain({ parts, hasEndpointChanged }: RoundContext): boolean {
   return hasEndpointChanged || parts.haResources?.some(({ group }) => group !== null) === true;
 }

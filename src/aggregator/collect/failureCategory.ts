@@ -4,7 +4,7 @@ import { isMigratedToRules, isNotImplemented } from '../../pve/pveClient.ts';
 /**
  * What a failed request implies about the address it was sent to.
  * - `works`: Proxmox responded, although with an error.
- * - `elsewhere`: the request was proxied to a node, which can take 30s to time out. This implies nothing.
+ * - `elsewhere`: the request was proxied to a node, which can take 30s to time out. The address may be healthy.
  * - `refused`: the credential was rejected.
  * - `call`: this request fails at this address, but may work at another.
  * - `address`: the address is unreachable.

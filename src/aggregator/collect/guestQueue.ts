@@ -49,7 +49,7 @@ export class GuestQueue {
   #nextScanMs = Number.POSITIVE_INFINITY;
   /** Entries that requests are waiting for, in request order. */
   readonly #requested = new Set<Entry>();
-  /** Backoffs by node name. The empty name stands for the whole cluster. */
+  /** Backoffs by node name. The empty string is the key for the whole cluster. */
   readonly #backoffs = new Map<string, Backoff>();
   #online: ReadonlySet<string> = new Set();
   #isReadable = false;
@@ -125,7 +125,7 @@ export class GuestQueue {
   }
 
   /**
-   * Returns the next guest to read: requested guests first, then due guests if `which` is `all`. Requests that cannot
+   * Returns the next guest to read: requested guests first, then due guests if `mode` is `all`. Requests that cannot
    * be attempted now are dropped.
    */
   take(which: 'requested' | 'all', nowMs: number, mayTakeDue: boolean): QueuedGuest | null {

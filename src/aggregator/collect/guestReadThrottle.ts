@@ -1,4 +1,5 @@
 /** Rate limits for reading guest configurations. */
+
 /** The minimum interval between two background reads in one cluster. */
 const defaultClusterIntervalMs = 40;
 

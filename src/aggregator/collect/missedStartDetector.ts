@@ -15,9 +15,9 @@ import type { PlacedGuest } from './guestQueue.ts';
 const bootGraceS = 10 * 60;
 
 /**
- * A missed guest is rechecked often, because its setting may have been changed. Any other guest can only become
- * missed after it runs or its node reboots, which triggers a recheck. The longer interval covers changes that
- * happened while polling was off.
+ * How often a guest is rechecked, depending on whether it missed its start. One that did is rechecked often, because
+ * its `onboot` setting may have been changed. Any other guest can miss a start only after it runs or its node
+ * reboots, which triggers a recheck. The longer interval covers changes that happened while polling was off.
  */
 const refreshAfterMs = { missed: 30 * 60_000, fine: 6 * 60 * 60_000 };
 
@@ -48,7 +48,7 @@ export class MissedStartDetector {
     });
   }
 
-  /** The VMIDs of the missed guests, in ascending order. */
+  /** The VMIDs of the guests that missed their start, in ascending order. */
   get list(): readonly number[] {
     return [...this.#view.entries]
       .flatMap(([vmid, { value }]) => (value ? [vmid] : []))

@@ -30,7 +30,7 @@ export class SerialQueue {
   }
 
   /**
-   * Runs a request when it is next in line.
+   * Runs a request after the previous one has settled, or after the maximum wait for it.
    *
    * @param typicalMs the typical duration of the request, if known.
    */

@@ -16,6 +16,7 @@ const backupMarginMs = 60_000;
 
 interface Stop extends UnexpectedStop {
   readonly node: string | null;
+  /** When the guest was last seen running, or `null` if that is unknown. */
   readonly afterMs: number | null;
   /** When the guest was first seen running. */
   readonly ranSinceMs: number;

@@ -1,4 +1,5 @@
 /** Helpers for mapping database rows to API responses. */
+
 /** Returns the columns of a row that appear unchanged in a response. */
 export function pick<Row extends object, const Name extends keyof Row>(
   row: Row,

@@ -32,6 +32,7 @@ export interface KeysTable {
   /** When the secret was last replaced. */
   rotated_at_ms: number | null;
   rotated_by: string | null;
+  /** A JSON array of the rotations before the last one, oldest first. */
   earlier_rotations_json: string | null;
   /** Approximate, because it is written only every few minutes. */
   last_used_at_ms: number | null;
@@ -118,6 +119,7 @@ export interface IntentRunsTable extends LeaseColumns {
   /** Distinguishes a retried request from a different request with the same `run_uuid`. */
   request_hash: string;
   state: (typeof runStates)[number];
+  /** The overall result, or `null` until the run has ended. */
   overall: (typeof overallResults)[number] | null;
   cancel_requested: Generated<Flag>;
   /** Whether the run is currently starting no new items. */
@@ -203,6 +205,7 @@ export interface DeletionRequestsTable extends LeaseColumns {
   expires_at_ms: number;
   requested_by: Fixed<string>;
   reason: Fixed<string | null>;
+  /** The approver. */
   authorizer: string | null;
   approved_at_ms: number | null;
   reject_reason: string | null;
@@ -220,10 +223,11 @@ export interface DeletionRequestsTable extends LeaseColumns {
   error: string | null;
   outcome: Outcome | null;
   warning: string | null;
+  /** Whether the guest has the pending-deletion tag. `null` if that is unknown. */
   tagged: Flag | null;
   /** The state of the guest when the request was created. */
   snapshot_json: Fixed<string>;
-  /** The state of the guest that the approver saw. It must be unchanged at execution. */
+  /** A fingerprint of the guest's state at approval. It must be unchanged at execution. */
   approved_material: string | null;
   /** The execution's entry in the audit journal. */
   audit_entry_id: string | null;
@@ -241,11 +245,11 @@ export interface DeletionHistoryTable {
   note: string | null;
   /** The step's entry in the audit journal. */
   audit_entry_id: string | null;
-  /** Who issued the API key that was used for this step. */
+  /** The issuer of the API key that was used for this step. */
   key_made_by: string | null;
 }
 
-/** The last known state of each timeline subject. The `lane` column holds the subject. */
+/** The last known state of each timeline subject, such as a node or a guest. "Lane" is the stored name for a subject. */
 export interface TimelineLanesTable {
   cluster: string;
   lane: string;
@@ -254,7 +258,7 @@ export interface TimelineLanesTable {
   state: string;
   node: string | null;
   at_ms: number;
-  /** For the subject `reading`: when any aggregator last read the cluster successfully. */
+  /** For the subject `reading` (the polling status): when any aggregator last polled the cluster successfully. */
   seen_at_ms: number | null;
 }
 
@@ -263,12 +267,14 @@ export interface TimelineEventsTable {
   /** The insertion order, for paging. */
   id: Generated<number>;
   cluster: string;
+  /** The subject of the event. */
   lane: string;
   seq: number;
   kind: FleetEventKind;
   vmid: number | null;
   name: string | null;
   at_ms: number;
+  /** When the previous state was last observed, which is the earliest possible time of the event. */
   after_ms: number | null;
   end_ms: number | null;
   from_state: string | null;
@@ -323,6 +329,7 @@ export interface StoreSchema {
   timeline_lanes: TimelineLanesTable;
   timeline_events: TimelineEventsTable;
   plugin_endpoints: PluginEndpointsTable;
+  /** One row that the health check overwrites with random data to test whether the store accepts writes. */
   write_probe: { id: number; filler: string };
   acknowledgements: AcknowledgementsTable;
 }

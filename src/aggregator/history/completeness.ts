@@ -46,6 +46,7 @@ export function completenessOf(cluster: Cluster): Completeness {
   };
 }
 
+/** Downgrades complete status rows to partial if the resource configuration is incomplete. */
 function withConfiguration(rows: ListCompleteness, configuration: ListCompleteness): ListCompleteness {
   return rows === 'whole' && configuration !== 'whole' ? 'partial' : rows;
 }

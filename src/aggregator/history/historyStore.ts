@@ -14,7 +14,7 @@ export interface LastState {
   readonly node: string | null;
   /** When the subject entered this state, in epoch milliseconds. */
   readonly atMs: number;
-  /** For the subject `reading`: when any aggregator last read the cluster successfully. */
+  /** For the subject `reading` (the polling status): when any aggregator last polled the cluster successfully. */
   readonly seenAtMs: number | null;
 }
 

@@ -76,6 +76,7 @@ export function observeNode(node: ClusterNode, completeness: Completeness): Obse
   };
 }
 
+/** Returns the stored state code. `unseen` means that a node without quorum reports this node as offline. */
 function nodeState(node: ClusterNode, completeness: Completeness): string {
   if (node.online === null) return '';
   if (completeness.isQuorate !== true) return node.online ? 'online' : 'unseen';
@@ -96,7 +97,10 @@ export function observeLrm({ name, lrm }: ClusterNode, completeness: Completenes
   };
 }
 
-/** Observes the requested state of an HA resource. The node is omitted, so a migration does not count as a change. */
+/**
+ * Observes the requested state of an HA resource, which is stored under the subject `wanted:<sid>`. The node is
+ * omitted, so a migration does not count as a change.
+ */
 export function observeRequestedState(resource: HaResource, completeness: Completeness): Observation {
   const { sid, requestState, vmid, name } = resource;
   const requested = requestState === 'enabled' ? 'started' : requestState;
@@ -143,8 +147,9 @@ function isOff(state: string): boolean {
 }
 
 /**
- * Observes the definition of an HA rule. The text is stored and compared with later observations, so rewording it would record a
- * change of every rule after an upgrade.
+ * Observes the definition of an HA rule. The text is stored and compared with later observations, so rewording it
+ * would record a change of every rule after an upgrade. In that text, "not told" means that Proxmox did not report
+ * the value.
  */
 export function observeRule(rule: HaRule): Observation {
   const constraint =

@@ -1,7 +1,10 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { LastState, StateChange } from './historyStore.ts';
 
-/** Timeline events about the aggregator's own polling of a cluster. */
+/**
+ * Timeline events about the aggregator's own polling of a cluster. The stored subject `reading` holds the polling
+ * status, and `began` holds the time at which recording started.
+ */
 
 /** Shorter gaps are not reported. They result from a restart or a long poll interval. */
 const minGapMs = 60_000;
@@ -22,7 +25,7 @@ const pollingChange = {
  * Returns events that mark gaps in the timeline: `lost` when rounds fail, and `paused` when the cluster was not
  * polled for a while. They do not describe the cluster itself.
  *
- * @param lastGoodMs the last successful poll by any aggregator before this round.
+ * @param previousSuccessMs the last successful poll by any aggregator before this round.
  */
 export function pollingEvents(
   known: LastState | undefined,

@@ -7,7 +7,9 @@ import type { KnownLocalResources } from './localResourceRecords.ts';
 
 /** Slowly changing cluster data that is read in the background. Fields are `null` until they have been read. */
 export interface KnownMetadata {
+  /** The privileges that the credential lacks for reading the whole cluster. */
   readonly missingRights: readonly MissingPrivilege[] | null;
+  /** The privileges that the credential lacks for operations. */
   readonly missingPrivileges: readonly string[];
   readonly certificates: {
     /** The fingerprint of the cluster's CA. */

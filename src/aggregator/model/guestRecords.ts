@@ -123,7 +123,7 @@ function createResources(
  * Resolves a resource setting from its status row and its configuration. It is unknown if either value is malformed.
  * If it is unset, Proxmox's default applies (see the resource options of `ha-manager`).
  *
- * @param unset the default, or `null` if the configuration was not read.
+ * @param defaultValue the default, or `null` if the configuration was not read.
  */
 function settingOf<T>(reported: readonly (T | null | undefined)[], unset: T | null): T | null {
   if (reported.includes(null)) return null;

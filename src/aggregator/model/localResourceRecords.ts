@@ -51,8 +51,8 @@ const sharedByRows = new WeakMap<readonly PveStorageRow[], ReadonlyMap<string, b
 const noneShared: ReadonlyMap<string, boolean | null> = new Map();
 
 /**
- * Returns whether each storage is shared. One row that says otherwise is enough for `false`. Cached per array of
- * rows.
+ * Returns whether each storage is shared. A storage counts as not shared if any node reports it that way. Cached per
+ * array of rows.
  */
 export function sharedStorages(rows: readonly PveStorageRow[] | null): ReadonlyMap<string, boolean | null> {
   if (rows === null) return noneShared;

@@ -68,6 +68,7 @@ export interface ComparisonOptions {
 /** A cluster that a comparison skipped, with the reason. */
 export interface UnreadCluster {
   readonly cluster: string;
+  /** The reason. The field name is part of the API's report format. */
   readonly why: string;
 }
 

@@ -13,7 +13,7 @@ import { ifAvailable, listRowsByIds, relationId } from './listRows.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { pluginRuleMessages } from './pluginRuleMessages.ts';
 
-/** The metadata keys that say where a VM is. NetBox checks their values against each other. */
+/** The metadata keys that set a VM's placement. NetBox checks their values against each other. */
 export const placementFields: readonly string[] = ['cluster', 'device', 'site'];
 
 /** The NetBox data that placement metadata is checked against. */

@@ -2,8 +2,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { createContext, Script } from 'node:vm';
 
 /**
- * Timeout of one attempt. A name may use half of it as CPU time. After a few slow names, the rest get less, so that a
- * bad pattern cannot stall the aggregator.
+ * The timeout of one matching attempt. A name is skipped as too slow once it has used half of that in CPU time. After
+ * a few slow names, the shorter timeout applies, so that a bad pattern cannot stall the aggregator.
  */
 const firstBudgetMs = 200;
 const laterBudgetMs = 20;

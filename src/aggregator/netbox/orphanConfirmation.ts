@@ -22,8 +22,8 @@ export async function confirmOrphans(
 }
 
 /**
- * Returns a code that identifies exactly these orphans, their state and their deletion previews, or `null` if there
- * are none.
+ * Returns the code with which a user confirms a sweep (marking or deleting orphaned VMs). It identifies exactly these
+ * orphans, their state and their deletion previews. `null` if there are none.
  */
 export function sweepCodeOf(orphans: readonly OrphanedVm[]): string | null {
   if (orphans.length === 0) return null;

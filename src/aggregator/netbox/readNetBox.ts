@@ -31,6 +31,7 @@ import { queryChunks } from './queryChunks.ts';
 import { readDependents } from './readDependents.ts';
 
 /** Reads the NetBox objects that a comparison needs, with as few requests as possible. */
+
 type Filter = readonly (readonly [string, string | number])[];
 
 /** With more new addresses than this, all prefixes are read at once instead of per address. */
@@ -272,7 +273,7 @@ export async function readGuests(
 }
 
 /**
- * Matches the objects read so far as if every question were answered with yes, so that adoption previews are
+ * Matches the objects read so far as if the user had confirmed every adoption, so that adoption previews are
  * complete.
  */
 export function tentativeMatches(

@@ -12,7 +12,7 @@ export interface ResolvedNetBox extends Omit<NetBoxConfig, 'token' | 'tokenEnv'>
 /**
  * Resolves the token of a NetBox configuration.
  *
- * @param variable returns an environment variable, and reports a missing one under the given configuration path
+ * @param readVariable returns an environment variable, and reports a missing one under the given configuration path
  */
 export function resolveNetBox(
   { token, tokenEnv, ...rest }: NetBoxConfig,

@@ -89,7 +89,7 @@ export function isActiveAddedCluster({ isAdded, fields }: PluginRecord): boolean
   return isAdded && fields.enabled !== false;
 }
 
-/** Converts such a record to a cluster configuration. */
+/** Converts the record of an added cluster to a cluster configuration. */
 export function toCluster(
   { cluster, fields }: PluginRecord,
   secrets: EndpointSecrets | null,

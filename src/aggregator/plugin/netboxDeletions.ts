@@ -127,7 +127,10 @@ export class NetBoxDeletions {
   }
 }
 
-/** Returns the actor that represents NetBox's approver, as distinct from its requester. */
+/**
+ * Returns the actor that represents NetBox's approver, as distinct from its requester. The stored suffix "approved
+ * there" means "approved in NetBox".
+ */
 function approverOf(actor: IntentActor): IntentActor {
   return { ...actor, actor: `${actor.actor} - approved there`, has: (permission) => actor.has(permission) };
 }

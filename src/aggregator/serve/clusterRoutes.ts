@@ -15,7 +15,7 @@ import { failureOf, malformedEntriesText, malformedOf, rowsOf } from './queryClu
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import { rejectIfAllFailed } from './unreachableClusters.ts';
 
-/** Never returned in practice, because all Proxmox versions have a cluster status. */
+/** The error for a missing cluster status. It is never returned in practice, because all Proxmox versions have one. */
 const noStatus = fleetError('notOffered', apiErrorMessages.noClusterStatus());
 
 /**

@@ -29,7 +29,7 @@ import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import type { RunEventStreams } from './stream/runEventStreams.ts';
 
-/** Handles the requests of NetBox's plugin, which name their guest through NetBox. */
+/** Handles requests from the NetBox plugin, which identify guests by their NetBox IDs. */
 interface PluginChanges {
   plan(diffs: readonly IntentDiff[], branchId: number | null, actor: IntentActor): Promise<PlanReply>;
   apply(request: ApplyRequest, waits: boolean, actor: IntentActor): Promise<IntentRun>;
@@ -78,10 +78,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
         throw error instanceof ChangeRejectedError ? toReplyError(error) : error;
       }
     };
-  /**
-   * Returns the plugin's handler if the request comes from the plugin. A request that names its cluster by key does
-   * not.
-   */
+  /** Returns the plugin's handler for a request from the NetBox plugin, unless the request selects its cluster by key. */
   const pluginFor = (choice: ClusterChoice, request: FastifyRequest): PluginChanges | undefined =>
     isPluginKey(identityOf(request)) && (choice.endpoint_id !== undefined || choice.cluster === undefined)
       ? options.pluginChanges

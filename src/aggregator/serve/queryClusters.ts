@@ -143,7 +143,7 @@ class ClusterQuery<List extends ClusterList> {
   }
 
   /**
-   * Returns how long to wait for this cluster after another has responded. `unknownMs` applies if it has never
+   * Returns how long to wait for this cluster after another has responded. `defaultMs` applies if it has never
    * responded.
    */
   graceMs(unknownMs: number): number {

@@ -53,7 +53,7 @@ export type DeletionStore = ReturnType<typeof deletionRepository>;
 /**
  * Creates the repository for a database.
  *
- * @param clean removes secrets from user-entered reasons, which anyone with `view` can read.
+ * @param scrub removes secrets from user-entered reasons, which anyone with `view` can read.
  */
 export function deletionRepository(db: Kysely<StoreSchema>, clean: (text: string) => string) {
   const cleaned = <Text extends string | null | undefined>(text: Text) =>

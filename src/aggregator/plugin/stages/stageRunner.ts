@@ -81,8 +81,8 @@ export class StageRunner implements Disposable {
   readonly #jobLock: JobLock<JobState>;
   readonly #orphanTracker = new OrphanTracker();
   /**
-   * The first cluster of the last full update. Cleared when a job starts the same way, and restored if that job is a
-   * full update too.
+   * The first cluster of the last full update. It is cleared when a job starts with the same cluster and stage, and
+   * restored if that job turns out to be a full update too.
    */
   #fullUpdateFirstCluster: string | null = null;
   #wroteAtMs: number | null = null;

@@ -43,7 +43,7 @@ export async function stageTargets(
     job: query.run_id || null,
     netbox: {
       ...netbox,
-      // The request already contains them.
+      // The request already contains the overwrite flags and sync modes.
       readsSyncOptions: false,
       parsesMetadata: query.parse_description_metadata === 'true',
       overwrite: overwritesOf(netbox.overwrite, query),
