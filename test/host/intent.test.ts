@@ -324,8 +324,8 @@ describe('intent documents in a real extension host', () => {
   });
 
   it('open only one page per request', async () => {
-    const { poller: desk } = await parts.write.load();
-    const [request] = desk.snapshot('intent')?.requests ?? [];
+    const { poller } = await parts.write.load();
+    const [request] = poller.snapshot('intent')?.requests ?? [];
     assert.ok(request);
     const address = { connectionId: 'intent', requestId: request.id };
     await Promise.all([1, 2, 3].map(() => vscode.commands.executeCommand('proxbox.deletion.open', address)));
@@ -348,10 +348,10 @@ describe('intent documents in a real extension host', () => {
     }));
     const { plan_hash: planHash } = await intent.plan('lab', diffs);
     await intent.apply('lab', { runUuid: 'two-deletions', diffs, planHash: planHash ?? '' });
-    const { poller: desk } = await parts.write.load();
+    const { poller } = await parts.write.load();
     const requests = () =>
-      (desk.snapshot('intent')?.requests ?? []).filter(({ vmid }) => vmid === 110 || vmid === 111);
-    const watched = desk.watch();
+      (poller.snapshot('intent')?.requests ?? []).filter(({ vmid }) => vmid === 110 || vmid === 111);
+    const watched = poller.watch();
     await eventually('two requests', () => (requests().length === 2 ? true : undefined), requests);
     watched.dispose();
     const rows = requests().map(({ id }) => ({ id: `request/intent/${id}` }));

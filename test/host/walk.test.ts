@@ -223,8 +223,8 @@ describe("an operator's day", function () {
     );
     const line = 'the upgrade broke the search';
     await runCommand('proxbox.guest.rollBack', guest(103), { picks: [snapshot], line });
-    const { poller: desk } = await parts.write.load();
-    const requestId = desk.snapshot('mira')?.requests[0]?.id;
+    const { poller } = await parts.write.load();
+    const requestId = poller.snapshot('mira')?.requests[0]?.id;
     const decide = (decision: 'approve' | 'execute', connectionId: string, typed: string) =>
       runCommand(`proxbox.deletion.${decision}`, { connectionId, requestId }, { typed });
     assert.match(

@@ -121,7 +121,7 @@ describe('capacity, task and guest pages in a browser', function () {
 
   const open = async (name: string): Promise<PageController> => {
     const [openKind, about] = pages[name] ?? assert.fail(name);
-    const bench = openModel({
+    const fixture = openModel({
       demo: {
         ...buildFleet('prod'),
         storages,
@@ -129,9 +129,9 @@ describe('capacity, task and guest pages in a browser', function () {
         guests: [buildGuest(101, { name: 'db' })],
       },
     });
-    onlyConnection(bench).responder = (path) => answers[path] ?? assert.fail(path);
-    onlyConnection(bench).detail = async () => buildDetail({ vmid: 101 });
-    const { model, clock } = bench;
+    onlyConnection(fixture).responder = (path) => answers[path] ?? assert.fail(path);
+    onlyConnection(fixture).detail = async () => buildDetail({ vmid: 101 });
+    const { model, clock } = fixture;
     const page = openKind(about, { model, clock, run: async () => undefined, copy: async () => undefined });
     assert.ok(page);
     page.setVisible?.(true);

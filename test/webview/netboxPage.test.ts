@@ -9,23 +9,23 @@ const hostile = '<img src=x onerror="window.hacked=1">';
 describe('NetBox differences page in a browser', function () {
   this.timeout(60_000);
   let shown: PageHarness;
-  let bench: PageFixture;
+  let fixture: PageFixture;
 
   before(async () => {
     shown = await openPage();
-    bench = await openFixture(() => ({
+    fixture = await openFixture(() => ({
       ...differenceOfAllKinds,
       remarks: [hostile],
       failed: [{ object: hostile, cluster: null, why: hostile }],
     }));
   });
   after(async () => {
-    bench.dispose();
+    fixture.dispose();
     await shown.close();
   });
 
   it('sends the selected object and the object to adopt', async () => {
-    await shown.show(bench.page.build(bench.nowMs), bench.nowMs);
+    await shown.show(fixture.page.build(fixture.nowMs), fixture.nowMs);
     const row = shown.page.getByRole('row', { name: /105 web-1/ });
     await row.getByText(netboxViewMessages.select()).click();
     const last = async () => (await shown.sent()).at(-1);
@@ -43,7 +43,7 @@ describe('NetBox differences page in a browser', function () {
 
   for (const theme of Object.keys(themes) as ThemeName[])
     it(`is accessible in ${theme} at every width`, async () => {
-      await shown.show(bench.page.build(bench.nowMs), bench.nowMs);
+      await shown.show(fixture.page.build(fixture.nowMs), fixture.nowMs);
       await assertLayoutAndAccessibility(shown, 'netbox', theme);
     });
 });

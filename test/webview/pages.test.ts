@@ -90,9 +90,14 @@ describe('HA status page', function () {
   };
   /** Answers the page's requests for more rows until it has all of them. */
   const answerMore = async (): Promise<void> => {
-    const asked = () => shown.page.evaluate('sentMessages.filter(({ type }) => type === "more").length');
+    const requestCount = () =>
+      shown.page.evaluate('sentMessages.filter(({ type }) => type === "more").length');
     for (let more = true, answered = 0; more; answered += 1) {
-      await waitUntil('the page to ask for more rows', async () => Number(await asked()) > answered, 10_000);
+      await waitUntil(
+        'the page to ask for more rows',
+        async () => Number(await requestCount()) > answered,
+        10_000,
+      );
       const part = host.send(builtAtMs);
       await shown.post(part);
       more = part?.hasMore === true;

@@ -28,16 +28,16 @@ describe('VM screen page', () => {
     server = null;
     await post({ type: 'opened', title: '101 web-1 · lab', password: given, hasTerminal: true });
     await harness.page.evaluate(takeSent);
-    const picture = new TextScreen();
+    const framebuffer = new TextScreen();
     const shell = new SimulatedTerminal(
       { hostname: 'web-1', requiresLogin: true, upSinceMs: 0, now: () => 0 },
-      (text) => picture.write(text),
+      (text) => framebuffer.write(text),
       () => undefined,
     );
     server = new RfbServer({
       name: 'web-1',
       password,
-      screen: picture,
+      screen: framebuffer,
       input: shell,
       onReset: () => {
         resets += 1;

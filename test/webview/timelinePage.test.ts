@@ -104,13 +104,16 @@ describe('timeline page in a browser', function () {
     next: string | null = null,
   ): Promise<void> => {
     const chosen = { ...choice, ...over };
-    const bench = openModel({ demo: buildFleet('prod') });
-    onlyConnection(bench).timeline = async () => buildEvents(events, { next });
-    const feed = new TimelineFeed(feedSources(bench.model, chosen), () => builtAtMs - rangeMs[chosen.range]);
+    const fixture = openModel({ demo: buildFleet('prod') });
+    onlyConnection(fixture).timeline = async () => buildEvents(events, { next });
+    const feed = new TimelineFeed(
+      feedSources(fixture.model, chosen),
+      () => builtAtMs - rangeMs[chosen.range],
+    );
     await feed.refresh();
-    facts = { model: bench.model, filter: chosen, snapshot: feed.snapshot(), nowMs: builtAtMs };
+    facts = { model: fixture.model, filter: chosen, snapshot: feed.snapshot(), nowMs: builtAtMs };
     await shown.show(timelineContent(facts, table), builtAtMs);
-    bench.model.dispose();
+    fixture.model.dispose();
   };
   const input = (name: string, value = '') => ({ type: 'action', action: { kind: 'input', name, value } });
   const changes = (): Promise<string[]> => shown.page.locator('tbody td:nth-of-type(2)').allInnerTexts();

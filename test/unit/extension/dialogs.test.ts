@@ -30,16 +30,16 @@ describe('VS Code dialogs and notifications', () => {
     }
   });
 
-  it('pass every text through messageText', () => {
+  it('pass every text through escapeEditorMessage', () => {
     const code = files.find(({ file }) => file === 'dialogs.ts')?.code ?? '';
-    // Every text that is passed to VS Code must be wrapped in messageText.
+    // Every text that is passed to VS Code must be wrapped in escapeEditorMessage.
     const bare = [
       ...code.matchAll(/\b(?:title|prompt|message|detail|validationMessage)[:=] ?(?!string\b)(\S+)/g),
     ]
       .map(([, value]) => value ?? '')
-      .filter((value) => !value.startsWith('messageText('));
+      .filter((value) => !value.startsWith('escapeEditorMessage('));
     assert.deepEqual(bare, []);
     for (const [call] of code.matchAll(/window\.show\w+Message\(\s*\S+/g))
-      assert.match(call, /messageText\($|messageText\(\w/);
+      assert.match(call, /escapeEditorMessage\($|escapeEditorMessage\(\w/);
   });
 });

@@ -68,7 +68,7 @@ describe('DocumentRunStore', () => {
     const { open } = document('a.yaml', 'run-a');
     window.record(open);
     assert.equal(await openWindow().restore(open), true);
-    Object.assign(open.session, { follower: { uuid: 'run-a', isOver: true } });
+    Object.assign(open.session, { follower: { uuid: 'run-a', isFinished: true } });
     window.record(open);
     assert.equal(await openWindow().restore(open), false);
   });

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { productVersion } from '../../../src/base/productVersion.ts';
 import { connectionUrl } from '../../../src/client/connectionUrl.ts';
 import { aggregatorConfigSchema } from '../../../src/contract/aggregatorConfig.ts';
+import { netboxContractMessages } from '../../../src/contract/netboxContractMessages.ts';
 import { notificationKinds } from '../../../src/domain/alarms/alarmKinds.ts';
 import { operationLabels } from '../../../src/domain/text/operationLabels.ts';
 import {
@@ -29,6 +30,7 @@ import {
 import { parseNetBoxSetting, toNetBoxInput } from '../../../src/extension/settings/netboxSetting.ts';
 import { settingMessages } from '../../../src/extension/settings/settingMessages.ts';
 import { guestGroupingLabels, guestGroupings } from '../../../src/ui/tree/guestGrouping.ts';
+import { inOrder } from '../../support/expectedTexts.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 
 const manifest = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8')) as {
@@ -71,7 +73,7 @@ describe('NetBox setting', () => {
     assert.equal(parseNetBoxSetting({}), null);
     assert.match(JSON.stringify(parseNetBoxSetting({ host: 'a', overwrite: { vm_nmae: true } })), /vm_nmae/);
     assert.deepEqual(parseNetBoxSetting({ host: 'a:b:c' }), {
-      fault: `host: ${settingMessages.invalidHost()}`,
+      validationError: `host: ${settingMessages.invalidHost()}`,
     });
     assert.ok(
       JSON.stringify(parseNetBoxSetting({ host: 'https://a' })).includes(
@@ -79,7 +81,10 @@ describe('NetBox setting', () => {
       ),
     );
     const pinned = { host: 'a', useHttps: false, fingerprint: Array(32).fill('AB').join(':') };
-    assert.match(JSON.stringify(parseNetBoxSetting(pinned)), /fingerprint: .* only be pinned with https/);
+    assert.match(
+      JSON.stringify(parseNetBoxSetting(pinned)),
+      inOrder(`fingerprint: ${netboxContractMessages.pinRequiresHttps()}`),
+    );
   });
 });
 
@@ -420,7 +425,7 @@ describe('typed addresses', () => {
     it(`reject "${typed}" with a message`, () => assert.ok('validationError' in parseTypedAddress(typed)));
   }
   it('distinguish an invalid port from an invalid address', () => {
-    const errorFor = (typed: string) => Reflect.get(parseTypedAddress(typed), 'fault');
+    const errorFor = (typed: string) => Reflect.get(parseTypedAddress(typed), 'validationError');
     assert.equal(errorFor('pve1:99999'), connectionSetupMessages.portOutOfRange());
     assert.equal(errorFor('a b'), connectionSetupMessages.addressInvalid());
   });
