@@ -18,7 +18,7 @@ export class AddressMatching {
   readonly #actual: ActualObjects;
   readonly #matching: MatchResults;
   readonly #vrfs: VrfSelector;
-  /** VRF of each wanted address that is created or moved to a VRF. */
+  /** The VRF of each desired address that is created or moved to a VRF. */
   readonly #selectedVrfs = new Map<string, VrfId>();
   /** Labels of the interfaces that get an address in this plan, by VRF and host. */
   readonly #assignees = new Map<string, string>();

@@ -4,6 +4,7 @@ import type { NetBoxKind } from './kinds.ts';
 import { MultiMap } from './multiMap.ts';
 
 /** The desired state of NetBox, and the update policy of each field. */
+
 /** A reference to another object in the same plan, by key. It is written as that object's NetBox ID. */
 export interface Ref {
   readonly ref: string;
@@ -90,7 +91,7 @@ export interface DesiredObject {
   readonly mustExist: boolean;
 }
 
-/** A finding about an object, whether or not the object is written. */
+/** A finding about an object, which is reported whether or not the object is written. */
 export interface Remark extends Message {
   readonly cluster: string | null;
   readonly label: string;

@@ -12,6 +12,8 @@ import { ownsField, recordedOwnership } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
 
+/** Compares and assigns the untagged VLANs of interfaces. */
+
 /** Each interface kind with its owner field and the owner's kind. */
 const interfaceKinds = [
   ['vmInterface', 'virtual_machine', 'vm'],

@@ -8,6 +8,7 @@ import { isListNeeded } from './nestedObjects.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
 
 /** Decides which further NetBox objects a comparison has to read. */
+
 /**
  * Returns the IDs of the NetBox clusters that are synced, are linked by the plugin, or have the name of a desired
  * cluster.

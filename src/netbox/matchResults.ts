@@ -5,7 +5,7 @@ import type { Match, MatchOptions } from './match.ts';
 import type { Ownership } from './ownershipRecord.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
 
-/** The matches made so far, as the searches for later kinds use them. `Matching` documents the members. */
+/** Read access to the matches made so far, for the matchers of later kinds. `Matching` documents the members. */
 export interface MatchResults {
   readonly options: MatchOptions;
   readonly subjects: SubjectMatching;

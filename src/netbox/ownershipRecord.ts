@@ -12,7 +12,7 @@ export type Origin = 'created' | 'adopted' | 'linked';
 /** The values that the sync owns on one object. Stored in a hidden custom field, in the same request as those values. */
 export interface Ownership {
   readonly origin: Origin;
-  /** Fingerprints of the values that the sync wrote. A field is the sync's as long as it still holds that value. */
+  /** Fingerprints of the values that the sync wrote. The sync owns a field as long as it still holds that value. */
   readonly fields: Readonly<Record<string, Scalar>>;
   /** Slugs of the Proxmox tags that the sync added. */
   readonly tags?: readonly string[];

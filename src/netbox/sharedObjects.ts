@@ -31,7 +31,7 @@ export const orphanTagFields = {
 /** The custom field that records which Proxmox object a NetBox object represents. */
 export const sourceInfoField = 'proxbox';
 export const vmidField = 'proxmox_vm_id';
-/** Custom field that records what the sync owns of an object, see `Ownership`. */
+/** The custom field that records which of an object's values the sync owns. See `Ownership`. */
 export const ownershipField = 'proxbox_owned';
 /** Custom field in which release 0.2.0 recorded the VLAN that it set. It is only read. */
 export const legacyVlanField = 'proxbox_vlan';

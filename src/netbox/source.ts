@@ -1,6 +1,7 @@
 import type { FleetRecords } from '../contract/model/fleet.ts';
 
 /** The Proxmox data from which the desired NetBox objects are built. */
+
 /** A disk in a guest's configuration. CD-ROM and cloud-init drives are excluded. */
 export interface GuestDisk {
   /** Configuration key: `scsi0`, `rootfs`, … */
@@ -48,7 +49,10 @@ export interface CloudInit {
   readonly ipConfig: string | null;
 }
 
-/** A guest's configuration and agent data, which the fleet's records do not contain. */
+/**
+ * A guest's configuration and agent data, which the fleet's records do not contain. Its disks, interfaces and
+ * addresses are called its parts.
+ */
 export interface GuestParts {
   /** The configured name, or `null`. Proxmox's lists show a new name a few seconds later. */
   readonly name: string | null;

@@ -43,9 +43,9 @@ export interface Displaced {
 }
 
 /**
- * Matches clusters, nodes and guests by mappings, then source info and links, then moved guests, then likely matches.
- * Each step runs for all objects of a kind before the next, so that a weak match never claims an object that has a
- * stronger one.
+ * Matches clusters, nodes and guests (the subjects of a plan) by mappings, then source info and links, then moved
+ * guests, then likely matches. Each step runs for all objects of a kind before the next, so that a weak match never
+ * claims an object that has a stronger one.
  */
 export class SubjectMatching {
   readonly identities: Identities;

@@ -4,8 +4,8 @@ import type { Matching } from './matching.ts';
 import { defaultTagColor, tagDescription, tagKey } from './sharedObjects.ts';
 
 /*
- * NetBox does not show who chose a tag's color. Each cluster therefore records the colors that its tags had in
- * Proxmox.
+ * NetBox does not record whether the sync or a user chose a tag's color. Each cluster therefore records the colors
+ * that its tags had in Proxmox.
  */
 
 /** Updates a tag's color if NetBox still has the color that a cluster recorded, and that cluster now has the new one. */

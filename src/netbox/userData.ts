@@ -13,7 +13,7 @@ import { isBlank, ownsField } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
 import { customFieldNames, isSyncTag } from './sharedObjects.ts';
 
-/** Fields in which a user may have stored something on a part. */
+/** The fields of each kind of part that can contain user data. */
 const userFields: Partial<Record<NetBoxKind, readonly string[]>> = {
   disk: ['description', 'owner'],
   vmInterface: [

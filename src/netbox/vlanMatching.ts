@@ -24,7 +24,7 @@ export class VlanMatching {
   readonly #desired: DesiredObjects;
   readonly #actual: ActualObjects;
   readonly #matching: Matching;
-  /** Keys of the VLANs that this plan makes, by site, tenant and number. */
+  /** Keys of the VLANs that this plan creates, by site, tenant and VID. */
   readonly #created = new Map<string, string>();
   readonly #aliases = new Map<string, string>();
 
@@ -120,7 +120,7 @@ export class VlanMatching {
     }
   }
 
-  /** A site's row has its direct region or group, but only the number of that one's ancestors. */
+  /** A site's row contains its direct region or site group, but only the number of further ancestors. */
   #parentScopeMatch(siteId: number | null, field: 'region' | 'group', scope: unknown): ScopeMatch | null {
     if (siteId === null) return null;
     const site = this.#actual.get('site', siteId);

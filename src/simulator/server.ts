@@ -22,7 +22,7 @@ const apiPrefix = '/api2/json';
 const gzipFromBytes = 1024;
 const defaultSlowMs = 5000;
 
-/** What the listeners of one cluster share. */
+/** The services and settings that all listeners of one cluster share. */
 export interface ClusterServices extends ApiServices {
   readonly faults: FaultRegistry;
   readonly requests: RequestLog;
@@ -75,7 +75,7 @@ export class NodeListener {
     return `${this.#certificate === null ? 'http' : 'https'}://${this.#host}:${this.#port}`;
   }
 
-  /** 0 until it listens. */
+  /** The port, or 0 before the listener has started. */
   get port(): number {
     return this.#port;
   }
@@ -233,8 +233,7 @@ export class NodeListener {
     response.setHeader('Pragma', 'no-cache');
     if (reply.status !== 200) response.setHeader('Connection', 'close');
     else response.setHeader('Connection', reply.isProxied ? ['close', 'Keep-Alive'] : 'Keep-Alive');
-    if (payload.length > 0 && reply.contentType !== '')
-      response.setHeader('Content-Type', reply.contentType);
+    if (payload.length > 0 && reply.contentType !== '') response.setHeader('Content-Type', reply.contentType);
     const acceptsGzip = /\bgzip\b/.test(String(request.headers['accept-encoding'] ?? ''));
     if (acceptsGzip && payload.length > gzipFromBytes) {
       payload = gzipSync(payload, { level: 1 });

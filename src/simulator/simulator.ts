@@ -46,7 +46,7 @@ export interface SimulatorOptions {
   readonly ha?: number;
   /** Proxmox versions, assigned to the generated clusters in turn. */
   readonly releases?: readonly ReleaseName[];
-  /** Clusters built from these descriptions instead. */
+  /** Explicit cluster specifications, which replace the default and generated clusters. */
   readonly specs?: readonly ClusterSpec[];
   /** Adds guests whose names test a client's escaping. */
   readonly hostileNames?: boolean;
@@ -252,7 +252,7 @@ function specsFor(options: SimulatorOptions): readonly ClusterSpec[] {
   return options.ownAddresses === true ? specs.map(withOwnAddresses) : specs;
 }
 
-/** `127.<1 and up>.<cluster>.<node>`. */
+/** Assigns each node a loopback address of the form `127.<1 and up>.<cluster>.<node>`. */
 function withOwnAddresses(spec: ClusterSpec, index: number): ClusterSpec {
   const network = `127.${1 + Math.floor(index / 250)}.${index % 250}`;
   return { ...spec, nodes: spec.nodes.map((node, at) => ({ ...node, ip: `${network}.${at + 1}` })) };

@@ -4,7 +4,10 @@ import { scenarios } from '../scenario/scenarios.ts';
 import { WorldCommandError } from '../world/behavior.ts';
 import { AdminError, type AdminRoute, emptyBody, post, route } from './adminRoute.ts';
 
-/** Admin routes that list, start and stop scenarios. */
+/**
+ * Admin routes that list, start and stop scenarios. `playing` in their responses is the current or most recent
+ * scenario.
+ */
 export const scenarioRoutes: readonly AdminRoute[] = [
   route('GET', '/scenario', ({ scenario, world }) => ({
     scenarios: scenarios.map(({ id, title, description, isApplicable }) => ({

@@ -28,6 +28,7 @@ export const writeFaultRoutes: readonly AdminRoute[] = [
     live(services, at).workers.faults.clear();
     return { ok: true };
   }),
+  // Sets the free space of a storage.
   post(
     '/clusters/{name}/storages/{storage}/room',
     z.strictObject({

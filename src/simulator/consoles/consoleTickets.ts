@@ -7,7 +7,7 @@ const connectTimeoutMs = 10_000;
 const ticketLifetimeMs = 40_000;
 const firstPort = 5900;
 
-/** The console type: a terminal, or a VM's screen. */
+/** The console type. `picture` is a VM's graphical (VNC) console. */
 export type ConsoleKind = 'terminal' | 'picture';
 
 /** A requested console that is waiting for a WebSocket or has one. */

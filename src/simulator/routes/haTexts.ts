@@ -2,6 +2,8 @@ import type { ServiceRecord } from '../../ha/haRecords.ts';
 import type { ClusterView } from '../world/clusterView.ts';
 import type { HaResource, LrmStatus, ManagerStatus } from '../world/model.ts';
 
+/** The status texts of `/cluster/ha/status/current`, worded as Proxmox words them. */
+
 const futureToleranceSeconds = 2;
 
 /** Local time as Perl prints it: `Mon May  4 08:00:20 2026`. */

@@ -22,13 +22,13 @@ export interface RouteContext {
 /** The `data` of a response, with its sibling fields. */
 export interface RouteReply {
   readonly data: unknown;
-  /** Number of rows there would be without a limit. */
+  /** The number of rows before the limit is applied. */
   readonly total?: number;
 }
 
 export interface Route {
   readonly method: 'GET';
-  /** Path below `/api2/json`, with `{name}` for parameters. `{node}` makes the call go to that node. */
+  /** The path below `/api2/json`, with `{name}` for parameters. A call with `{node}` is proxied to that node. */
   readonly template: string;
   /** Path and privilege the caller needs; `{name}` in the path is filled in. */
   readonly privilege?: readonly [path: string, privilege: string];

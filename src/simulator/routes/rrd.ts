@@ -6,7 +6,7 @@ import { smoothNoise } from '../world/random.ts';
 export const timeframes = ['hour', 'day', 'week', 'month', 'year'] as const;
 export type Timeframe = (typeof timeframes)[number];
 
-/** Seconds per point and number of points of the round robin archives. */
+/** The seconds per point and the number of points of each RRD archive. `old` is Proxmox VE 8, and `new` is 9. */
 const archives: Readonly<
   Record<'old' | 'new', Readonly<Record<Timeframe, readonly [seconds: number, points: number]>>>
 > = {

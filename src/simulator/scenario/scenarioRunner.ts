@@ -9,8 +9,9 @@ import { scenarios } from './scenarios.ts';
 export interface ScenarioState {
   readonly id: ScenarioId;
   readonly cluster: string;
-  /** The progress messages so far, newest last. */
+  /** The progress messages so far, newest last. The key is part of the admin API. */
   readonly said: readonly { readonly atMs: number; readonly text: string }[];
+  /** Whether the scenario has finished or was stopped. */
   readonly isOver: boolean;
 }
 
@@ -114,7 +115,7 @@ export class ScenarioRunner {
       : wait.condition() || elapsedSeconds >= wait.timeoutSeconds;
   }
 
-  /** Larger clusters come first, because they show more. */
+  /** Returns the named cluster, or all clusters. Larger ones come first, because they demonstrate a scenario better. */
   #clusters(name: string | undefined): SimCluster[] {
     return [...this.#world.clusters.values()]
       .map(({ world }) => world)

@@ -19,14 +19,14 @@ export interface WorldBehavior {
   setNodeIsolated(node: string, isolated: boolean, nowMs: number): void;
   /** Enables or disables HA maintenance mode for a node. */
   setNodeMaintenance(node: string, enabled: boolean, nowMs: number): void;
-  /** Sets how busy the guests of a node are on average, as a share of their cores. */
+  /** Sets the average CPU usage of a node's guests, as a fraction of their cores. */
   setNodeLoad(node: string, share: number, nowMs: number): void;
   setQdevice(state: QdeviceState, nowMs: number): void;
   /** Moves a guest; HA-managed guests go through the HA stack as on a real cluster. */
   migrateGuest(vmid: number, target: string, nowMs: number): void;
   /** Whether a guest has work in progress that no API call started. */
   isBusy(vmid: number): boolean;
-  /** Cancels such work by its task. Returns false if there is none. */
+  /** Cancels the guest job that runs as this task. Returns false if there is none. */
   cancelTask(upid: string, nowMs: number): boolean;
   /** Queues a move for the HA manager, which performs it later or drops it. */
   queueHaMove(command: 'migrate' | 'relocate', sid: string, target: string): void;

@@ -4,7 +4,7 @@ import type { GuestSpec } from './guestSpec.ts';
 import type { HaGroup, HaRule } from './model.ts';
 import type { ReleaseName } from './release.ts';
 
-/** How large a generated fleet is; every number is per cluster. */
+/** The size of a generated fleet. All counts are per cluster. */
 export interface WorldSize {
   readonly clusterNames: readonly string[];
   readonly nodes: number;

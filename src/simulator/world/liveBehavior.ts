@@ -24,7 +24,7 @@ import { SpontaneousMoves } from './spontaneousMoves.ts';
 export interface LiveBehaviorOptions {
   readonly cluster: SimCluster;
   readonly random: Random;
-  /** Faults that hit the tasks of guests. */
+  /** Injected faults that apply to guest tasks. */
   readonly faults: TaskFaults;
   /** Migrates a random guest every few minutes. */
   readonly spontaneousMoves: boolean;

@@ -6,7 +6,7 @@ import { storageOf } from './volumes.ts';
 
 /** A guest's volume on a storage that only its own node can access. */
 export interface LocalVolume {
-  /** Key of the configuration that names it. */
+  /** The configuration key that refers to the volume. */
   readonly key: string;
   readonly volid: string;
   readonly sizeBytes: number;

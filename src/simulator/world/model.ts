@@ -22,7 +22,7 @@ export interface ManagerStatus extends Omit<ManagerRecord, 'node_request'> {
 /** The status file of one node's local resource manager, with its own key names; `timestamp` in seconds. */
 export type LrmStatus = Required<LrmRecord>;
 
-/** A section of the HA resources file: only what is set. */
+/** A section of the HA resources file. Options that are not set are absent. */
 export interface HaResource {
   readonly sid: string;
   state?: RequestState;
@@ -92,6 +92,7 @@ export interface SimNode {
   readonly memoryBytes: number;
   readonly rootBytes: number;
   readonly cpuModel: string;
+  /** The seed of the node's simulated load curve. */
   readonly loadKey: number;
   power: NodePower;
   /** Isolated from the other nodes, whether or not it is running. */
@@ -104,7 +105,7 @@ export interface SimNode {
   bootedAtMs: number;
   /** When a booting node will be up. */
   readyAtMs: number;
-  /** What the node last saw of the cluster file system; null while it is in the main partition. */
+  /** The node's last copy of the cluster file system; null while the node is in the main partition. */
   frozen: ClusterStore | null;
   /** CPU share 0..1, refreshed with the node's statistics. */
   cpu: number;
@@ -149,7 +150,7 @@ export interface SimGuest {
   onboot: boolean;
   description: string | null;
   osType: string;
-  /** Share of its cores the guest uses on average. */
+  /** The guest's average CPU usage, as a fraction of its cores. */
   averageCpu: number;
   readonly loadKey: number;
   readonly createdAtMs: number;
@@ -304,7 +305,7 @@ export function sidOf(guest: Pick<SimGuest, 'type' | 'vmid'>): string {
   return `${guest.type === 'qemu' ? 'vm' : 'ct'}:${guest.vmid}`;
 }
 
-/** The guest a service id names, if it exists. */
+/** Returns the guest with this HA service ID, if it exists. */
 export function guestOfSid(cluster: SimCluster, sid: string): SimGuest | undefined {
   const guest = cluster.guests.get(Number(sid.slice(sid.indexOf(':') + 1)));
   return guest !== undefined && sidOf(guest) === sid ? guest : undefined;

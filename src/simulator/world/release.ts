@@ -81,7 +81,7 @@ const releases: Readonly<Record<ReleaseName, Release>> = {
   },
 };
 
-/** The facts about one release. */
+/** Returns the version numbers and API features of a release. */
 export function releaseOf(name: ReleaseName): Release {
   return releases[name];
 }

@@ -51,7 +51,7 @@ export function snapshotRows(guest: SimGuest): Record<string, unknown>[] {
   ];
 }
 
-/** The configuration that a snapshot holds, as `GET …/config?snapshot=` gives it. */
+/** Returns a snapshot's configuration in the format of `GET …/config?snapshot=`. */
 export function snapshotConfig(guest: SimGuest, name: string): Record<string, unknown> {
   const found = guest.snapshots.get(name);
   if (found === undefined) throw new PveError(500, `snapshot '${name}' does not exist\n`);

@@ -4,10 +4,10 @@ export interface SimStorage {
   readonly type: string;
   readonly content: string;
   readonly shared: boolean;
-  /** Nodes that have it; all of them when null. */
+  /** The nodes on which the storage is available; null for all nodes. */
   readonly nodes: readonly string[] | null;
   readonly totalBytes: number;
-  /** Used part by node name; a shared storage has one entry under the empty name. */
+  /** Used space by node name. A shared storage has one entry, whose key is the empty string. */
   readonly usedBytes: Map<string, number>;
   /** Further keys of the storage configuration (path, pool, server …). */
   readonly configuration: Record<string, string | number>;

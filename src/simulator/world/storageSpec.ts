@@ -17,7 +17,7 @@ export interface StorageSpec {
   readonly type: string;
   readonly content: string;
   readonly shared?: boolean;
-  /** Nodes that have it; all of them when absent. */
+  /** The nodes on which the storage is available. Defaults to all nodes. */
   readonly nodes?: readonly string[];
   readonly totalGib: number;
   /** On every node that has the storage. */
@@ -90,7 +90,7 @@ function formatOfFile(content: FileSpec['content'], name: string): string {
   return content === 'iso' ? 'iso' : templateFormat(name);
 }
 
-/** `tgz`, `txz` or `tzst`, as content lists call them. */
+/** Returns a template's format as content lists report it: `tgz`, `txz` or `tzst`. */
 function templateFormat(name: string): string {
   return { gz: 'tgz', xz: 'txz', zst: 'tzst' }[/\.tar\.(gz|xz|zst)$/.exec(name)?.[1] ?? 'gz'] ?? 'tgz';
 }

@@ -88,12 +88,12 @@ export function warn(task: Task, text: string): void {
   task.warnings += 1;
 }
 
-/** Time of day as migrations and backups write it into their logs. */
+/** Formats a time as in migration and backup logs. */
 export function logStamp(nowMs: number): string {
   return new Date(nowMs).toISOString().slice(0, 19).replace('T', ' ');
 }
 
-/** How long a task has run, `00:01:05`. */
+/** Formats a task's elapsed time as `00:01:05`. */
 export function runTime({ starttime }: Task, nowMs: number): string {
   const seconds = Math.max(0, Math.round(nowMs / 1000 - starttime));
   return [seconds / 3600, (seconds / 60) % 60, seconds % 60]

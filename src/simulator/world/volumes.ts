@@ -17,11 +17,11 @@ export interface Volume {
   /** `storage:name`. */
   readonly volid: string;
   readonly storage: string;
-  /** Node that has it; empty for a shared storage. */
+  /** The node that stores the volume; empty on a shared storage. */
   readonly node: string;
   readonly content: VolumeContent;
   readonly format: string;
-  /** Guest it belongs to; null for files. */
+  /** The owning guest; null for ISO images and templates. */
   readonly vmid: number | null;
   /** Seconds since the epoch. */
   readonly ctime: number;
@@ -207,7 +207,7 @@ function isThin({ type, configuration }: SimStorage, content: VolumeContent): bo
   );
 }
 
-/** `local` of `local:iso/debian.iso`. */
+/** Returns the storage name of a volume ID: `local` for `local:iso/debian.iso`. */
 export function storageOf(volid: string): string {
   return volid.slice(0, Math.max(0, volid.indexOf(':')));
 }

@@ -12,7 +12,7 @@ import { type Task, warn } from './tasks.ts';
 
 /** A step of a task, which runs once a fraction of the task's duration has passed. An exception fails the task. */
 export interface Stage {
-  /** 0 is the start of the task, and 1 its end. */
+  /** The fraction of the task's duration at which the step runs, from 0 (start) to 1 (end). */
   readonly share: number;
   run(task: Task, nowMs: number): void;
 }
@@ -103,7 +103,7 @@ export class Workers {
     return task;
   }
 
-  /** True while a task works on the guest. */
+  /** Whether a task holds the guest's lock, or HA is working on the guest. */
   holds(vmid: number): boolean {
     return (
       this.#isBusyElsewhere(vmid) ||
@@ -113,7 +113,7 @@ export class Workers {
     );
   }
 
-  /** Tasks of a type that work on a guest now. */
+  /** Returns the running tasks of a type for a guest. */
   running(type: string, vmid: number): Task[] {
     return [...this.#running.values()]
       .filter((work) => work.type === type && work.holds.includes(vmid))

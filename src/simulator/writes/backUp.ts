@@ -143,7 +143,7 @@ function requireBackupStorage({ view }: WriteContext, name: string): void {
 
 /** The backup of one guest within a job. Its failure does not affect the other guests. */
 class GuestBackup {
-  /** Why it failed. */
+  /** The error message if the backup failed. */
   error: string | null = null;
   readonly durationMs: number;
   readonly #context: WriteContext;

@@ -30,7 +30,7 @@ const lockNames = 'backup clone create migrate rollback snapshot snapshot-delete
 const cpuUnits = integer(1, 262_144);
 const description = text({ maxLength: 8192 });
 
-/** What a VM's configuration may hold (API schema of `/nodes/{node}/qemu`). */
+/** Validation rules for a VM's configuration, from the API schema of `/nodes/{node}/qemu`. */
 export const qemuConfigRules: Rules = {
   acpi: flag,
   affinity: text(),
@@ -129,7 +129,7 @@ export const qemuConfigRules: Rules = {
   watchdog: text(),
 };
 
-/** What a container's configuration may hold (API schema of `/nodes/{node}/lxc`). */
+/** Validation rules for a container's configuration, from the API schema of `/nodes/{node}/lxc`. */
 export const lxcConfigRules: Rules = {
   arch: allowedValues('amd64', 'i386', 'arm64', 'armhf', 'riscv32', 'riscv64'),
   cmode: allowedValues('shell', 'console', 'tty'),

@@ -2,6 +2,8 @@ import { isIP } from 'node:net';
 import { type Rule, text } from '../parameters.ts';
 import { parseOptions } from '../world/propertyString.ts';
 
+/** Validation rules for Proxmox's named parameter formats, with Proxmox's error messages. */
+
 const label = '[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?';
 const dnsName = new RegExp(`^(?:${label}\\.)*${label}$`);
 

@@ -3,7 +3,7 @@ import { type SimGuest, sidOf } from '../world/model.ts';
 import type { Task } from '../world/tasks.ts';
 import { guestTypeLabel, type WriteContext } from './writeContext.ts';
 
-/** Starts a guest through HA: the task only sets the requested state, which the manager follows later. */
+/** Starts a guest through HA. The task only sets the requested state, which the HA manager applies later. */
 export function requestHaStart(context: WriteContext, guest: SimGuest): string {
   return request(context, guest, 'hastart', (task, nowMs) => {
     const sid = sidOf(guest);
@@ -14,8 +14,8 @@ export function requestHaStart(context: WriteContext, guest: SimGuest): string {
 }
 
 /**
- * Stops a guest through HA: the task only queues a command. The manager sets the requested state when it follows the command, so
- * nothing changes while the resource is frozen. HA powers the guest off after `timeoutS`.
+ * Stops a guest through HA. The task only queues a command. The HA manager sets the requested state when it processes
+ * the command, so nothing changes while the resource is frozen. HA powers the guest off after `timeoutS`.
  */
 export function requestHaStop(context: WriteContext, guest: SimGuest, timeoutS: number): string {
   return request(context, guest, 'hastop', (task) => {

@@ -116,7 +116,10 @@ export function migrateGuest(context: WriteContext): string {
   });
 }
 
-/** Reads `shared`, `local:shared,fast:shared` or `1`, which keeps every storage. */
+/**
+ * Parses the target storage mapping: `shared`, `local:shared,fast:shared`, or `1` for the same storages as on the
+ * source.
+ */
 function storageMap(context: WriteContext, type: GuestType): Migration['storageFor'] {
   const list = context.params.targetstorage ?? context.params['target-storage'] ?? '1';
   const pairs = new Map<string, string>();

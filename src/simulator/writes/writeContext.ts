@@ -29,7 +29,7 @@ export interface WriteRoute {
   handle(context: WriteContext): unknown;
 }
 
-/** One of the privileges, or all of them, on a path in which `{name}` is filled in. */
+/** The privileges required on a path. `{name}` in the path is replaced by that path parameter. */
 export interface PrivilegeCheck {
   readonly path: string;
   readonly privileges: readonly string[];
