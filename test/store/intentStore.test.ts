@@ -172,10 +172,10 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
     assert.equal(await one.runs.saveItem(owned('one'), running, event), true);
     assert.equal(await one.runs.change(owned('one'), { lease_expires_at_ms: 6_000 }), true);
     assert.deepEqual(await two.runs.abandoned(5_999), []);
-    assert.equal(await two.runs.activate('r-1', 'two', 5_999, 9_000), false);
+    assert.equal(await two.runs.takeOver('r-1', 'two', 5_999, 9_000), false);
     assert.deepEqual(await two.runs.abandoned(6_000), ['r-1']);
     const taken = await Promise.all(
-      ['two', 'three', 'four'].map((owner) => two.runs.activate('r-1', owner, 6_000, 9_000)),
+      ['two', 'three', 'four'].map((owner) => two.runs.takeOver('r-1', owner, 6_000, 9_000)),
     );
     assert.equal(taken.filter(Boolean).length, 1);
     assert.equal(await one.runs.saveItem(owned('one'), running, event), false);

@@ -34,8 +34,8 @@ describeOnEngines('the lease of a process that died before the clock was set bac
     await begin('ahead', nowMs + dayMs);
     await begin('alive', nowMs + 30_000);
     assert.deepEqual(await runs.abandoned(nowMs), ['ahead']);
-    assert.equal(await runs.activate('ahead', 'two', nowMs, nowMs + 30_000), true);
-    assert.equal(await runs.activate('alive', 'two', nowMs, nowMs + 30_000), false);
+    assert.equal(await runs.takeOver('ahead', 'two', nowMs, nowMs + 30_000), true);
+    assert.equal(await runs.takeOver('alive', 'two', nowMs, nowMs + 30_000), false);
     const work = { state: 'executing', lease_owner: 'dead' } as const;
     await deletions.create(request({ ...work, vmid: 105, lease_expires_at_ms: nowMs + dayMs }), firstStep);
     await deletions.create(request({ ...work, vmid: 106, lease_expires_at_ms: nowMs + 120_000 }), firstStep);

@@ -133,10 +133,10 @@ function attributeToNode(node: string, error: FleetError): FleetError {
  * Reads a guest's tasks from all nodes, because tasks stay on the node that ran them. Offline nodes are skipped
  * without an error, unless the guest is on one.
  */
-async function readTasks(nodes: NodeCalls, vmid: number, getGuestPart: string): Promise<Part> {
+async function readTasks(nodes: NodeCalls, vmid: number, guestNode: string): Promise<Part> {
   const path = `/tasks?vmid=${vmid}&source=all&limit=${taskLimit}`;
   const parts = await Promise.all(
-    [...new Set([getGuestPart, ...nodes.online])].map((node) => nodes.get(node, path)),
+    [...new Set([guestNode, ...nodes.online])].map((node) => nodes.get(node, path)),
   );
   return {
     data: parts.flatMap(({ data }) => (Array.isArray(data) ? data : [])),

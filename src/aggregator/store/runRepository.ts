@@ -198,7 +198,7 @@ export function runRepository(db: Kysely<StoreSchema>) {
     },
 
     /** Takes over a run whose lease has expired. Returns `false` if another process was first. */
-    async activate(uuid: string, owner: string, nowMs: number, leaseUntilMs: number): Promise<boolean> {
+    async takeOver(uuid: string, owner: string, nowMs: number, leaseUntilMs: number): Promise<boolean> {
       const { numUpdatedRows } = await db
         .updateTable('intent_runs')
         .set({ lease_owner: owner, lease_expires_at_ms: leaseUntilMs })

@@ -48,11 +48,11 @@ export async function recoverRun(uuid: string, options: RecoverRunOptions): Prom
   const cluster = options.clusterOf(run.cluster);
   const work = cluster === null ? null : options.continuationOf(run, cluster);
   if (work !== null)
-    return options.runs.activate(uuid, { ...work, recoverItem: finishOrRequeue(run, options) });
+    return options.runs.takeOver(uuid, { ...work, recoverItem: finishOrRequeue(run, options) });
   // The cluster may be configured on another aggregator, or become available here once startup has finished.
   if (run.key_id !== null && options.clock.now() - (run.active_at_ms ?? 0) < maxInterruptionMs) return;
   const finishedItem: ItemExecutor = (item, control) => finishInterrupted(item, run, control, options);
-  return options.runs.activate(uuid, { recoverItem: finishedItem, executeItem: finishedItem });
+  return options.runs.takeOver(uuid, { recoverItem: finishedItem, executeItem: finishedItem });
 }
 
 function finishOrRequeue(run: RunRecord, options: RecoverRunOptions): ItemExecutor {

@@ -127,11 +127,11 @@ export class RunEngine {
    * Takes over a run whose lease has expired, unless another process claims it first. Resolves when this process
    * stops working on the run.
    */
-  async activate(uuid: string, work: RunWork): Promise<void> {
+  async takeOver(uuid: string, work: RunWork): Promise<void> {
     const { store, clock, owner } = this.#options;
     if (this.#running.has(uuid)) return;
     const ownRun = { run_uuid: uuid, lease_owner: `${owner}/${randomUUID()}` };
-    if (!(await store.runs.activate(uuid, ownRun.lease_owner, clock.now(), clock.now() + leaseMs))) return;
+    if (!(await store.runs.takeOver(uuid, ownRun.lease_owner, clock.now(), clock.now() + leaseMs))) return;
     await renewLease(ownRun, { runs: store.runs, clock });
     const found = await store.runs.find(uuid);
     if (found?.run.lease_owner === ownRun.lease_owner) await this.#start(found, work);

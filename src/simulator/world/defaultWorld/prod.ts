@@ -14,7 +14,7 @@ export function prodSpec(): ClusterSpec {
     vlan: 20,
     pool: 'shop',
     storage: 'ceph-vm',
-    busyness: 0.45,
+    averageCpu: 0.45,
     ha: { state: 'started', comment: 'customer portal' },
   }));
   return {
