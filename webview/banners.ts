@@ -18,8 +18,8 @@ export function renderBanners(
   toggle: () => void,
 ): TemplateResult | typeof nothing {
   if (banners.length === 0) return nothing;
-  const failing = banners.findLastIndex(({ tone }) => tone === 'fail') + 1;
-  const visibleCount = Math.min(Math.max(failing, minVisibleBanners), maxVisibleBanners);
+  const criticalCount = banners.findLastIndex(({ tone }) => tone === 'fail') + 1;
+  const visibleCount = Math.min(Math.max(criticalCount, minVisibleBanners), maxVisibleBanners);
   const hidden = banners.length - visibleCount;
   const hasAlarms = banners.some(({ guests }) => guests !== undefined);
   return html`<section class="banners" aria-label=${hasAlarms ? webviewMessages.alarms() : webviewMessages.messages()}>
@@ -37,7 +37,7 @@ function renderBanner({
   tone,
   icon,
   what,
-  timedCondition: timedWhat,
+  timedCondition,
   sinceMs,
   why,
   guests,
@@ -50,7 +50,7 @@ function renderBanner({
   );
   return html`<div class="banner edge-${tone}">
     ${toneIcon(icon, tone)}
-    <p><strong>${sinceMs === null ? what : withAge(timedWhat ?? defaultTimedText(what), stopwatch(sinceMs))}</strong>
+    <p><strong>${sinceMs === null ? what : withAge(timedCondition ?? defaultTimedText(what), stopwatch(sinceMs))}</strong>
       ${why === null ? nothing : html`<span>${why}</span>`}
       ${links.length === 0 ? nothing : html`<span>${webviewMessages.guestsLabel()} ${links}${guests?.more ? webviewMessages.moreGuests({ count: guests.more }) : ''}</span>`}
       ${next === null ? nothing : html`<span class="next">${next}</span>`}</p>

@@ -7,7 +7,7 @@ import { renderCards, renderFacts } from './cards.ts';
 import { heading } from './heading.ts';
 import { sendAction } from './host.ts';
 import { renderLine } from './line.ts';
-import { chartKey, PercentChart } from './percentChart.ts';
+import { percentChartLegend, PercentChart } from './percentChart.ts';
 import { rowContext } from './rowContext.ts';
 import { chartLegend, StripChart } from './stripChart.ts';
 import { TableElement } from './table/tableElement.ts';
@@ -41,7 +41,7 @@ export function renderBlock(block: Block | TableChange, level = 2): TemplateResu
     case 'facts':
       return renderFacts(block.facts);
     case 'chart':
-      return html`${chartKey(block)}<percent-chart aria-hidden="true" .block=${block}></percent-chart>`;
+      return html`${percentChartLegend(block)}<percent-chart aria-hidden="true" .block=${block}></percent-chart>`;
     case 'choices':
       return renderChoices(block);
     case 'picture':
@@ -70,12 +70,12 @@ export function renderChoices({ name, legend, form, options }: ChoicesBlock): Te
       <select id=${`choice-${name}`} name=${name} @change=${({ target }: Event) => {
         if (target instanceof HTMLSelectElement) choose(target.value);
       }}>${options.map(
-        ({ value, label, isSelected: isChosen }) =>
-          html`<option value=${value} .selected=${live(isChosen)}>${label}</option>`,
+        ({ value, label, isSelected }) =>
+          html`<option value=${value} .selected=${live(isSelected)}>${label}</option>`,
       )}</select></span>`;
   return html`<fieldset class="choices"><legend>${legend}</legend>${options.map(
-    ({ value, label, isSelected: isChosen }) =>
-      html`<label><input type=${form === 'one' ? 'radio' : 'checkbox'} name=${name} .checked=${live(isChosen)}
+    ({ value, label, isSelected }) =>
+      html`<label><input type=${form === 'one' ? 'radio' : 'checkbox'} name=${name} .checked=${live(isSelected)}
         @change=${() => choose(value)}>${label}</label>`,
   )}</fieldset>`;
 }

@@ -15,10 +15,10 @@ export function renderButtons(buttons: readonly ActionButton[]): TemplateResult[
 
 /** Renders a button, followed by the reason if it is disabled. */
 function renderButton(
-  { label, off = null, isPrimary: isMain, isDanger, isExpanded, action }: ActionButton,
+  { label, off = null, isPrimary, isDanger, isExpanded, action }: ActionButton,
   isReasonShownElsewhere: boolean,
 ): TemplateResult {
-  return html`<span class="action" title=${off ?? nothing}><vscode-button class=${isDanger === true ? 'danger' : nothing} appearance=${isMain === true || isDanger === true ? 'primary' : 'secondary'} ?disabled=${off !== null}
+  return html`<span class="action" title=${off ?? nothing}><vscode-button class=${isDanger === true ? 'danger' : nothing} appearance=${isPrimary === true || isDanger === true ? 'primary' : 'secondary'} ?disabled=${off !== null}
     aria-expanded=${isExpanded ?? nothing} aria-label=${off === null ? label : webviewMessages.disabledButton({ label, reason: off })} @click=${({
       detail: clicks,
     }: MouseEvent) => {

@@ -20,7 +20,7 @@ function formatAxisTime(timeS: number): string {
 const colors = ['--vscode-charts-blue', '--vscode-charts-purple'];
 
 /** Renders the chart's legend. */
-export function chartKey({ series }: ChartBlock): TemplateResult {
+export function percentChartLegend({ series }: ChartBlock): TemplateResult {
   return html`<p class="legend" aria-hidden="true">${series.map(
     ({ label }, index) => html`<span class="key"><span class="line line-${index}"></span>${label}</span>`,
   )}</p>`;

@@ -9,7 +9,7 @@ export interface RowContextOptions {
   /** Space-separated tags of the menu items that are hidden (not applicable) or disabled. */
   readonly unfit?: string | undefined;
   /** Hides VS Code's Cut, Copy and Paste, which do not apply to a row. */
-  readonly rowsOnly?: boolean;
+  readonly hideDefaultItems?: boolean;
 }
 
 /**
@@ -26,7 +26,7 @@ export function rowContext(rowId: string, options: RowContextOptions): string {
     hasGuest: options.hasGuest === true,
     hasNode: options.hasNode === true,
     unfit: options.unfit ?? '',
-    preventDefaultContextMenuItems: options.rowsOnly === true,
+    preventDefaultContextMenuItems: options.hideDefaultItems === true,
   });
 }
 

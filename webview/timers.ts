@@ -20,7 +20,7 @@ function hostNow(): number {
 class TickingText extends HTMLElement {
   #read = (): string => '';
   /** The texts to announce when they are reached, and the subject to announce before them. */
-  due: { readonly about: string; readonly words: readonly string[] } | null = null;
+  due: { readonly subject: string; readonly texts: readonly string[] } | null = null;
 
   set read(read: () => string) {
     this.#read = read;
@@ -31,9 +31,9 @@ class TickingText extends HTMLElement {
   refresh(): string | null {
     const text = this.#read();
     if (text === this.textContent) return null;
-    const shouldAnnounce = this.textContent !== '' && this.due?.words.includes(text) === true;
+    const shouldAnnounce = this.textContent !== '' && this.due?.texts.includes(text) === true;
     this.textContent = text;
-    return shouldAnnounce ? `${this.due?.about}: ${text}.` : null;
+    return shouldAnnounce ? `${this.due?.subject}: ${text}.` : null;
   }
 }
 customElements.define('ticking-text', TickingText);
@@ -71,12 +71,12 @@ export function countdown(untilMs: number): TemplateResult {
  * Renders a countdown to the next deadline. If a subject is given, screen readers announce each deadline when it is
  * reached.
  */
-export function deadlineTimer(marks: readonly CountdownMark[], about = ''): TemplateResult {
+export function deadlineTimer(marks: readonly CountdownMark[], subject = ''): TemplateResult {
   const next = (): string => {
     const now = hostNow();
     const mark = nextMark(marks, now);
     return mark === undefined ? '' : countdownText(mark, now);
   };
-  const due = about === '' ? null : { about, words: marks.map((mark) => mark.dueText) };
+  const due = subject === '' ? null : { about: subject, words: marks.map((mark) => mark.dueText) };
   return html`<ticking-text role="timer" aria-live="off" .due=${due} .read=${next}></ticking-text>`;
 }

@@ -15,7 +15,7 @@ export class Emitter<T> implements Disposable {
     this.#onListenerError =
       onListenerError ??
       ((error) => {
-        queueMicrotaskOrThrow(error);
+        rethrowAsync(error);
       });
   }
 
@@ -43,7 +43,7 @@ export class Emitter<T> implements Disposable {
   }
 }
 
-function queueMicrotaskOrThrow(error: unknown): void {
+function rethrowAsync(error: unknown): void {
   void Promise.resolve().then(() => {
     throw error;
   });

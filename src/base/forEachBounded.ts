@@ -8,13 +8,13 @@ export async function forEachBounded<T>(
   work: (item: T) => Promise<void>,
 ): Promise<void> {
   const iterator = items[Symbol.iterator]();
-  let isFailed = false;
+  let hasFailed = false;
   const runWorker = async (): Promise<void> => {
-    for (let next = iterator.next(); next.done !== true && !isFailed; next = iterator.next()) {
+    for (let next = iterator.next(); next.done !== true && !hasFailed; next = iterator.next()) {
       try {
         await work(next.value);
       } catch (error) {
-        isFailed = true;
+        hasFailed = true;
         throw error;
       }
     }

@@ -25,7 +25,7 @@ export function formatDuration(durationMs: number): string {
   const largest = units.findIndex(([count]) => count > 0);
   const shown = largest === -1 ? units.slice(-1) : units.slice(largest, largest + 2);
   return shown
-    .filter(([count], at) => at === 0 || count > 0)
+    .filter(([count], index) => index === 0 || count > 0)
     .map(([count, unit]) => `${count}${unit}`)
     .join(' ');
 }

@@ -20,22 +20,22 @@ export function toDisposable(release: () => void): Disposable {
  * that a late asynchronous start cannot leak.
  */
 export class DisposableStore implements Disposable {
-  readonly #owned: Disposable[] = [];
+  readonly #disposables: Disposable[] = [];
   #disposed = false;
 
   get isDisposed(): boolean {
     return this.#disposed;
   }
 
-  add<T extends Disposable>(owned: T): T {
-    if (this.#disposed) owned.dispose();
-    else this.#owned.push(owned);
-    return owned;
+  add<T extends Disposable>(disposable: T): T {
+    if (this.#disposed) disposable.dispose();
+    else this.#disposables.push(disposable);
+    return disposable;
   }
 
   dispose(): void {
     if (this.#disposed) return;
     this.#disposed = true;
-    for (const owned of this.#owned.splice(0).reverse()) owned.dispose();
+    for (const disposable of this.#disposables.splice(0).reverse()) disposable.dispose();
   }
 }

@@ -7,7 +7,7 @@ export interface Logger {
   error(message: string, data?: Readonly<Record<string, unknown>>): void;
 }
 
-const silent = (): void => undefined;
+const noop = (): void => undefined;
 
 /** A logger that writes nothing. */
-export const nullLogger: Logger = { trace: silent, debug: silent, info: silent, warn: silent, error: silent };
+export const nullLogger: Logger = { trace: noop, debug: noop, info: noop, warn: noop, error: noop };

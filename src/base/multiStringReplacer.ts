@@ -10,14 +10,14 @@ export class MultiStringReplacer {
   /** For each state, the length of the longest pattern that it ends with, or 0. */
   readonly #matchLength: number[] = [0];
 
-  constructor(texts: Iterable<string>) {
+  constructor(patterns: Iterable<string>) {
     const states: {
       readonly state: number;
       readonly parent: number;
       readonly codeUnit: number;
       readonly depth: number;
     }[] = [];
-    for (const text of texts) {
+    for (const text of patterns) {
       let state = 0;
       for (let at = 0; at < text.length; at += 1) {
         const codeUnit = text.charCodeAt(at);

@@ -51,7 +51,7 @@ const randomLooking = new RegExp(`${notRedacted}(?=[^\\s"',;]{0,100}\\d)[^\\s"',
 const option = /(?<![\w.-])(--?[a-z][\w.-]*)['"]?[ \t]+/gi;
 const optionValue = new RegExp(`${notRedacted}(?!--|<hidden>)(?:${quotedValue}|\\S+)`, 'y');
 
-function withoutOptionValues(text: string): string {
+function redactOptionValues(text: string): string {
   let result = '';
   let copiedUpTo = 0;
   for (const { 0: head, 1: name = '', index } of text.matchAll(option)) {
@@ -64,7 +64,7 @@ function withoutOptionValues(text: string): string {
   return result + text.slice(copiedUpTo);
 }
 
-function patternOf({ name, isQuoted, separator }: Setting): RegExp | null {
+function valuePatternFor({ name, isQuoted, separator }: Setting): RegExp | null {
   if (separator === '=') return isSecretName(name) ? afterEquals : null;
   const certainty = classifySecretSuffix(name);
   if (certainty === null) return null;
@@ -81,7 +81,7 @@ export function redactText(text: string): string {
     (result, [pattern, replacement]) => result.replace(pattern, replacement),
     truncateForSearch(text),
   );
-  return replaceValues(withoutOptionValues(withoutKnownFormats), patternOf, '[redacted]');
+  return replaceValues(redactOptionValues(withoutKnownFormats), valuePatternFor, '[redacted]');
 }
 
 /** Returns a deep copy of plain data, with the values of secret keys and the secrets inside strings redacted. */

@@ -7,7 +7,7 @@ import { classifySecretSuffix, isSecretSetting, replaceValues } from './secretNa
 const placeholder = '[redacted]';
 
 /** Every form of a secret contains one of these, so most comments need no further search. */
-const mayHoldSecret = /[=:|$_-]|bearer|basic/i;
+const secretHintPattern = /[=:|$_-]|bearer|basic/i;
 
 /** The value after `password=` and similar names, as in QEMU `args`. Boolean values such as `on` are not secrets. */
 const settingValue = /(?!(?:on|off|yes|no|[01])\b)(?!\[redacted)[^\s,;]+/y;
@@ -38,7 +38,7 @@ export function redactSettings(value: string): string {
 
 /** Removes secrets from a text that a person wrote: notes, a description or a comment. */
 export function redactFreeText(text: string): string {
-  if (!mayHoldSecret.test(text)) return text;
+  if (!secretHintPattern.test(text)) return text;
   return redactSettings(text)
     .replace(secretPatterns, placeholder)
     .replace(restOfValue, placeholder)
@@ -55,15 +55,15 @@ export function redactFreeText(text: string): string {
  */
 export function restoreRedacted(sent: string, stored: string | null | undefined): string | null {
   if (stored == null || !isRedacted(sent) || sent.trim() === stored.trim()) return sent;
-  const shown = redactFreeText(stored);
-  if (shown === stored) return sent;
-  if (sent.trim() === shown.trim()) return stored;
-  const [storedLines, shownLines] = [stored.split('\n'), shown.split('\n')];
+  const redacted = redactFreeText(stored);
+  if (redacted === stored) return sent;
+  if (sent.trim() === redacted.trim()) return stored;
+  const [storedLines, redactedLines] = [stored.split('\n'), redacted.split('\n')];
   // If a secret spans several lines, the lines cannot be matched up.
-  if (storedLines.length !== shownLines.length) return null;
+  if (storedLines.length !== redactedLines.length) return null;
   const lines = sent.split('\n').map((line) => {
     if (!isRedacted(line)) return line;
-    const [original, ...others] = new Set(storedLines.filter((_, at) => shownLines[at] === line));
+    const [original, ...others] = new Set(storedLines.filter((_, index) => redactedLines[index] === line));
     return others.length === 0 ? original : undefined;
   });
   return lines.includes(undefined) ? null : lines.join('\n');

@@ -71,7 +71,7 @@ export interface Setting {
  */
 export function replaceValues(
   text: string,
-  patternOf: (setting: Setting) => RegExp | null,
+  valuePatternFor: (setting: Setting) => RegExp | null,
   replacement: string,
 ): string {
   let result = '';
@@ -79,12 +79,12 @@ export function replaceValues(
   setting.lastIndex = 0;
   for (let found = setting.exec(text); found !== null; found = setting.exec(text)) {
     const [, name = '', quote = '', separator] = found;
-    const value = patternOf({ name, isQuoted: quote !== '', separator: separator === '=' ? '=' : ':' });
+    const value = valuePatternFor({ name, isQuoted: quote !== '', separator: separator === '=' ? '=' : ':' });
     if (value === null) continue;
-    const begin = setting.lastIndex;
-    value.lastIndex = begin;
+    const valueStart = setting.lastIndex;
+    value.lastIndex = valueStart;
     if (value.exec(text) === null) continue;
-    result += text.slice(copiedUpTo, begin) + replacement;
+    result += text.slice(copiedUpTo, valueStart) + replacement;
     copiedUpTo = value.lastIndex;
     setting.lastIndex = copiedUpTo;
   }

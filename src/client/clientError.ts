@@ -40,38 +40,38 @@ export function toFleetError(error: unknown): FleetError {
 const maxRateLimitS = 60;
 
 /** Returns the error for an HTTP response, or `null` if its status is 200. */
-export function replyFailure(
+export function errorFromResponse(
   reply: Omit<HttpReply, 'body'> & { readonly body?: string },
   endpoint: string,
 ): FleetError | null {
   const { status } = reply;
   if (status === 200) return null;
   const body = parseBody(reply.body ?? '');
-  const text = replyText(body) ?? `HTTP ${status}`;
+  const text = errorBodyText(body) ?? `HTTP ${status}`;
   const details = { httpStatus: status, endpoint, retryAfterS: retryAfterS(reply.headers) };
   if (status >= 300 && status < 400)
     return fleetError('redirected', httpMessages.redirected({ status }), details);
   if (status === 400 && isPlainHttpOnTlsPort(reply.body ?? ''))
     return fleetError('plainToTlsPort', httpMessages.httpsExpected(), details);
   return fleetError(
-    isForwardedError(body) ? 'httpError' : codeOf(status, text, details.retryAfterS),
+    isForwardedError(body) ? 'httpError' : errorCodeFor(status, text, details.retryAfterS),
     text,
     details,
   );
 }
 
-function codeOf(status: number, text: string, waitS: number | null): FleetErrorCode {
+function errorCodeFor(status: number, text: string, waitS: number | null): FleetErrorCode {
   if (status === 401) return 'unauthorized';
   if (status === 403) return 'forbidden';
   if (status === 404) return 'notOffered';
   if (status !== 429) return 'httpError';
   // Our aggregator checks the key before it applies the lockout, so this response means that the key is wrong.
-  if (ownLockout.test(text)) return 'unauthorized';
+  if (aggregatorLockoutPattern.test(text)) return 'unauthorized';
   return /failed/i.test(text) || (waitS ?? 0) > maxRateLimitS ? 'lockedOut' : 'rateLimited';
 }
 
 /** The message that every release of our aggregator sends after too many wrong keys. */
-const ownLockout = /^Too many failed attempts\. Try again in \d+ s\.$/;
+const aggregatorLockoutPattern = /^Too many failed attempts\. Try again in \d+ s\.$/;
 
 /**
  * Returns whether the status comes from Proxmox rather than from the server itself. proxbox-api forwards 401, 403 and
@@ -87,7 +87,7 @@ function isPlainHttpOnTlsPort(body: string): boolean {
 }
 
 /** Combines the `message` and `detail` of a JSON error body. */
-function replyText(body: Readonly<Record<string, unknown>> | null): string | null {
+function errorBodyText(body: Readonly<Record<string, unknown>> | null): string | null {
   if (body === null) return null;
   const message = typeof body.message === 'string' ? body.message : null;
   const { detail } = body;

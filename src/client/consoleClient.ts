@@ -9,14 +9,14 @@ import { routePath } from '../contract/routes.ts';
 import { toFleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
 import { contractCalls, longDeadlineMs, ServerRejectionError } from './contractCalls.ts';
-import type { HttpClient, SocketEnd } from './httpClient.ts';
+import type { HttpClient, SocketCloseEvent } from './httpClient.ts';
 
 /** Opens guest and node consoles through the aggregator. */
 
 export interface ConsoleListeners {
   readonly onBytes: (bytes: Uint8Array) => void;
   /** Called once with the reason when the console ends, but not after {@link ConsoleSession.close}. */
-  readonly onEnd: (why: string) => void;
+  readonly onEnd: (reason: string) => void;
 }
 
 /** An open guest or node console. */
@@ -58,7 +58,7 @@ export function createConsoleClient(client: () => Promise<HttpClient>): ConsoleC
       const socket = await http
         .openSocket(routePath(consoleRoutes.console.path, { console_id }), consoleProtocol, {
           onBytes: (bytes) => emit(({ onBytes }) => onBytes(bytes)),
-          onEnd: (end) => emit(({ onEnd }) => onEnd(reasonOf(end))),
+          onEnd: (end) => emit(({ onEnd }) => onEnd(closeReason(end))),
         })
         .catch((error: unknown) => {
           // The preceding request succeeded, so the most likely cause is a proxy.
@@ -84,7 +84,7 @@ export function createConsoleClient(client: () => Promise<HttpClient>): ConsoleC
   };
 }
 
-function reasonOf({ code, reason }: SocketEnd): string {
+function closeReason({ code, reason }: SocketCloseEvent): string {
   if (reason !== '') return reason;
   return code === consoleCloseCodes.ended
     ? clientMessages.consoleClosed()

@@ -2,7 +2,7 @@ import type * as z from 'zod';
 import { plainText } from '../base/text.ts';
 import { type Route, routePath } from '../contract/routes.ts';
 import { httpMessages } from '../http/httpMessages.ts';
-import { ClientError, fleetError, replyFailure, toFleetError } from './clientError.ts';
+import { ClientError, fleetError, errorFromResponse, toFleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
 import type { HttpClient, HttpReply } from './httpClient.ts';
 
@@ -30,7 +30,7 @@ export const longDeadlineMs = 60_000;
 
 type AnyRoute = Route<z.ZodType, z.ZodType, z.ZodType, z.ZodType>;
 
-interface Call {
+interface CallOptions {
   readonly params?: Readonly<Record<string, string | number>>;
   readonly query?: Readonly<Record<string, string | number | undefined>>;
   readonly body?: unknown;
@@ -46,10 +46,10 @@ export function isUnsupportedRoute(error: unknown): boolean {
 /** Calls the routes of the HTTP contract. See {@link contractCalls}. */
 interface ContractCalls {
   /** Returns the raw response body. */
-  callText(route: AnyRoute, options: Call): Promise<string>;
+  callText(route: AnyRoute, options: CallOptions): Promise<string>;
   call<Reply extends z.ZodType>(
     route: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
-    options?: Call,
+    options?: CallOptions,
   ): Promise<z.output<Reply>>;
 }
 
@@ -60,27 +60,27 @@ interface ContractCalls {
  * @param client returns the current HTTP client, which is replaced after a key change or a restart.
  */
 export function contractCalls(client: () => Promise<HttpClient>): ContractCalls {
-  const callText = async (route: AnyRoute, options: Call): Promise<string> => {
+  const callText = async (route: AnyRoute, options: CallOptions): Promise<string> => {
     if (route.method === 'DELETE') throw new Error('this client does not support DELETE routes');
     const http = await client();
     const reply = await http.request({
       method: route.method,
       path: routePath(route.path, options.params),
-      query: textsOf(options.query),
+      query: toQueryParams(options.query),
       deadlineMs: options.deadlineMs ?? shortDeadlineMs,
       ...(options.body === undefined ? {} : { body: JSON.stringify(options.body) }),
     });
-    if (reply.status < 200 || reply.status > 299) throw rejectionOf(reply);
+    if (reply.status < 200 || reply.status > 299) throw toRequestError(reply);
     return reply.body;
   };
   const call = async <Reply extends z.ZodType>(
     route: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
-    options: Call = {},
+    options: CallOptions = {},
   ): Promise<z.output<Reply>> => parse(route.reply, await callText(route, options));
   return { call, callText };
 }
 
-function textsOf(query: Call['query'] = {}): Record<string, string> {
+function toQueryParams(query: CallOptions['query'] = {}): Record<string, string> {
   return Object.fromEntries(
     Object.entries(query).flatMap(([name, value]) =>
       value === undefined || value === '' ? [] : [[name, String(value)]],
@@ -105,12 +105,12 @@ export function parse<Schema extends z.ZodType>(schema: Schema, text: string): z
  * Converts an error response to a rejection with a message, or to a `ClientError` for a missing route or a server
  * problem.
  */
-function rejectionOf(reply: HttpReply): Error {
+function toRequestError(reply: HttpReply): Error {
   const { status, body } = reply;
   const errorBody = parseErrorBody(body);
   if (errorBody !== null && status >= 400 && status !== 401 && status !== 429)
     return new ServerRejectionError(status, errorBody.reason, plainText(errorBody.detail, 600));
-  const failure = replyFailure(reply, '');
+  const failure = errorFromResponse(reply, '');
   return new ClientError(
     failure ?? fleetError('unexpectedShape', clientMessages.unexpectedStatus({ status })),
   );
@@ -137,8 +137,8 @@ function parseErrorBody(body: string): { readonly reason: string | null; readonl
   const issues = detail.flatMap((problem: unknown): string[] => {
     if (typeof problem !== 'object' || problem === null) return [];
     const { loc, msg } = problem as Readonly<Record<string, unknown>>;
-    const at = Array.isArray(loc) ? loc.slice(1).join('.') : '';
-    return typeof msg === 'string' ? [at === '' ? msg : `${at}: ${msg}`] : [];
+    const fieldPath = Array.isArray(loc) ? loc.slice(1).join('.') : '';
+    return typeof msg === 'string' ? [fieldPath === '' ? msg : `${fieldPath}: ${msg}`] : [];
   });
   return issues.length === 0 ? null : { reason: 'request_invalid', detail: issues.join('; ') };
 }

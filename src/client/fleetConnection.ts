@@ -25,14 +25,14 @@ import { formatEventId, snapshotHeader, snapshotInParts } from '../contract/stre
 import { fleetSchemaVersion } from '../contract/version.ts';
 import type { ConnectionState, ServerCapabilities } from '../domain/store/fleetSource.ts';
 import { FleetStore } from '../domain/store/fleetStore.ts';
-import { ClientError, fleetError, replyFailure, toFleetError } from './clientError.ts';
+import { ClientError, fleetError, errorFromResponse, toFleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
 import type { FleetConnection } from './connection.ts';
 import { EventStreamParser, type StreamEvent } from './eventStream.ts';
 import type { HttpClient } from './httpClient.ts';
 import { readRoute } from './readRoute.ts';
-import { ReferenceEndpoints } from './referenceEndpoints.ts';
-import { pollReference, referenceGuestDetail } from './referencePolling.ts';
+import { ProxboxApiEndpoints } from './referenceEndpoints.ts';
+import { pollProxboxApi, proxboxApiGuestDetail } from './referencePolling.ts';
 import { maxRetryAfterS } from './retryAfter.ts';
 import { type EventsFilter, type EventsQuery, exportEvents, readEvents } from './timelineClient.ts';
 
@@ -52,7 +52,7 @@ export interface FleetConnectionOptions {
 }
 
 /** Failures that do not resolve on their own. Retrying a wrong key would lock out everyone at this address. */
-const haltingCodes: ReadonlySet<FleetErrorCode> = new Set([
+const fatalErrorCodes: ReadonlySet<FleetErrorCode> = new Set([
   'unauthorized',
   'tlsUntrusted',
   'tlsFingerprintMismatch',
@@ -94,7 +94,7 @@ class StreamedConnection implements FleetConnection {
   readonly store = new FleetStore();
   readonly #options: FleetConnectionOptions;
   /** Used only for servers without a stream. */
-  readonly #endpoints = new ReferenceEndpoints();
+  readonly #endpoints = new ProxboxApiEndpoints();
   readonly #stateChanged = new Emitter<ConnectionState>();
   readonly onDidChangeState = this.#stateChanged.event;
   #state: ConnectionState = { kind: 'idle' };
@@ -154,7 +154,7 @@ class StreamedConnection implements FleetConnection {
       path: routes.fleetRefresh.path,
       deadlineMs: requestDeadlineMs,
     });
-    const failure = replyFailure(reply, '');
+    const failure = errorFromResponse(reply, '');
     if (failure !== null) throw new ClientError(failure);
   }
 
@@ -168,7 +168,7 @@ class StreamedConnection implements FleetConnection {
   async guestDetail(cluster: string, vmid: number, timeframe: LoadTimeframe): Promise<GuestDetail> {
     const client = await this.#options.client();
     if (this.#capabilities?.fleet === false)
-      return referenceGuestDetail(this.store, cluster, vmid, timeframe, this.#options.clock);
+      return proxboxApiGuestDetail(this.store, cluster, vmid, timeframe, this.#options.clock);
     return readRoute(client, routes.guestDetail, { cluster, vmid }, { timeframe });
   }
 
@@ -282,14 +282,14 @@ class StreamedConnection implements FleetConnection {
       this.#receivePart(data);
     } else if (event.event === 'delta') {
       const parsed = fleetDeltaSchema.safeParse(data);
-      const isNext =
+      const isInSequence =
         parsed.success &&
         this.store.applyDelta(
           parsed.data,
           this.#isReplaying ? null : nowMs,
           unreadableIds(data, 'upserted', parsed.data.upserted),
         );
-      if (!isNext) this.#resync();
+      if (!isInSequence) this.#resync();
       // The last cluster that the snapshot was waiting for has been removed.
       else if (this.#needsSnapshot && this.store.isComplete) this.#completeSnapshot();
     } else if (event.event === 'heartbeat') {
@@ -307,7 +307,7 @@ class StreamedConnection implements FleetConnection {
 
   #receiveSnapshot(data: unknown, generation: number, nowMs: number): void {
     const parsed = fleetSnapshotSchema.safeParse(data);
-    if (!this.#canRead(parsed.data, generation)) return;
+    if (!this.#checkSnapshotVersion(parsed.data, generation)) return;
     this.#capabilities = { version: parsed.data.aggregatorVersion, fleet: true, ha: true };
     this.store.applySnapshot(parsed.data, nowMs, unreadableIds(data, null, parsed.data));
     this.#completeSnapshot();
@@ -315,7 +315,7 @@ class StreamedConnection implements FleetConnection {
 
   #receiveBegin(data: unknown, generation: number, nowMs: number): void {
     const parsed = fleetBeginSchema.safeParse(data);
-    if (!this.#canRead(parsed.data, generation)) return;
+    if (!this.#checkSnapshotVersion(parsed.data, generation)) return;
     this.#capabilities = { version: parsed.data.aggregatorVersion, fleet: true, ha: true };
     // The stream cannot be resumed from the middle of a snapshot.
     this.#needsSnapshot = true;
@@ -326,8 +326,8 @@ class StreamedConnection implements FleetConnection {
 
   #receivePart(data: unknown): void {
     const parsed = fleetPartSchema.safeParse(data);
-    const isNext = parsed.success && parsed.data.epoch === this.store.position?.epoch;
-    if (!isNext || this.store.isComplete) {
+    const isInSequence = parsed.success && parsed.data.epoch === this.store.position?.epoch;
+    if (!isInSequence || this.store.isComplete) {
       this.#resync();
       return;
     }
@@ -336,7 +336,7 @@ class StreamedConnection implements FleetConnection {
   }
 
   /** Returns whether a snapshot has a supported format and version. Fails the connection if it does not. */
-  #canRead<Head extends { readonly schemaVersion: number }>(
+  #checkSnapshotVersion<Head extends { readonly schemaVersion: number }>(
     head: Head | undefined,
     generation: number,
   ): head is Head {
@@ -366,7 +366,7 @@ class StreamedConnection implements FleetConnection {
     this.#timer = null;
     try {
       const client = await this.#options.client();
-      const result = await pollReference(client, this.#endpoints, this.store, this.#options.clock);
+      const result = await pollProxboxApi(client, this.#endpoints, this.store, this.#options.clock);
       if (generation !== this.#generation) return;
       this.#capabilities = result.capabilities;
       this.store.applySnapshot(result.snapshot, this.#options.clock.now());
@@ -402,7 +402,7 @@ class StreamedConnection implements FleetConnection {
     const isTransient = this.#wasLive && transientCodes.has(reported.code);
     const failure = withStartTime(isTransient ? asTransient(reported) : reported, this.#state, nowMs);
     this.#failures += 1;
-    if (!isTransient && haltingCodes.has(failure.code)) {
+    if (!isTransient && fatalErrorCodes.has(failure.code)) {
       this.#options.logger.warn('the connection was halted', {
         code: failure.code,
         message: failure.message,
@@ -410,11 +410,11 @@ class StreamedConnection implements FleetConnection {
       this.#setState({ kind: 'halted', error: failure });
       return;
     }
-    const ownDelayMs = backoffDelayMs(this.#failures, {
+    const backoffMs = backoffDelayMs(this.#failures, {
       ...(isTransient ? slowBackoff : backoff),
       random: this.#options.random,
     });
-    const delayMs = Math.max(ownDelayMs, Math.min(failure.retryAfterS ?? 0, maxRetryAfterS) * 1000);
+    const delayMs = Math.max(backoffMs, Math.min(failure.retryAfterS ?? 0, maxRetryAfterS) * 1000);
     this.#setState({ kind: 'waiting', error: failure, retryAtMs: nowMs + delayMs });
     this.#timer = this.#options.clock.setTimeout(() => this.#connect(), delayMs);
   }
@@ -433,8 +433,8 @@ function asTransient(error: FleetError): FleetError {
 }
 
 /** Keeps the original start time if the same failure continues. */
-function withStartTime(error: FleetError, before: ConnectionState, nowMs: number): FleetError {
-  const known = before.kind === 'waiting' || before.kind === 'halted' ? before.error : null;
+function withStartTime(error: FleetError, previousState: ConnectionState, nowMs: number): FleetError {
+  const known = previousState.kind === 'waiting' || previousState.kind === 'halted' ? previousState.error : null;
   return { ...error, sinceMs: known?.code === error.code ? known.sinceMs : nowMs };
 }
 

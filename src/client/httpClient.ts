@@ -29,7 +29,7 @@ export interface StreamHandlers {
 }
 
 /** A WebSocket's close code and reason. The code is 1006 if the connection broke. */
-export interface SocketEnd {
+export interface SocketCloseEvent {
   readonly code: number;
   readonly reason: string;
 }
@@ -37,7 +37,7 @@ export interface SocketEnd {
 /** WebSocket callbacks. `onEnd` is called exactly once after the socket has opened. */
 export interface SocketHandlers {
   readonly onBytes: (bytes: Uint8Array) => void;
-  readonly onEnd: (end: SocketEnd) => void;
+  readonly onEnd: (end: SocketCloseEvent) => void;
 }
 
 /** An open WebSocket. Disposing closes it. */

@@ -6,21 +6,21 @@ const time = String.raw`(?<hour>[01]\d|2[0-3]):(?<minute>[0-5]\d):(?<second>[0-5
 const month = `(?<month>${months.join('|')})`;
 
 /** `Fri, 02 Jan 2026 10:00:00 GMT`, `Friday, 02-Jan-26 10:00:00 GMT` and `Fri Jan  2 10:00:00 2026`. */
-const forms = [
+const dateFormats = [
   String.raw`^[A-Za-z]{3}, (?<day>\d\d?) ${month} (?<year>\d{4}) ${time} (?:GMT|UTC|\+0000)$`,
   String.raw`^[A-Za-z]{6,9}, (?<day>\d\d)-${month}-(?<year>\d\d) ${time} GMT$`,
   String.raw`^[A-Za-z]{3} ${month} {1,2}(?<day>\d\d?) ${time} (?<year>\d{4})$`,
-].map((form) => new RegExp(form));
+].map((pattern) => new RegExp(pattern));
 
 /**
  * Parses any of the three HTTP date formats (RFC 9110, 5.6.7) to epoch milliseconds, or returns `null`. All three are
  * in UTC, including the one without a zone, which `Date.parse` would treat as local time.
  */
 export function parseHttpDate(text: string): number | null {
-  const parts = forms.map((form) => form.exec(text.trim())?.groups).find((groups) => groups !== undefined);
+  const parts = dateFormats.map((pattern) => pattern.exec(text.trim())?.groups).find((groups) => groups !== undefined);
   if (parts === undefined) return null;
   const year = Number(parts.year);
   const century = year >= 100 ? 0 : year < 70 ? 2000 : 1900;
-  const clock = [parts.day, parts.hour, parts.minute, parts.second].map(Number);
-  return Date.UTC(century + year, months.indexOf(parts.month ?? ''), ...clock);
+  const dayAndTime = [parts.day, parts.hour, parts.minute, parts.second].map(Number);
+  return Date.UTC(century + year, months.indexOf(parts.month ?? ''), ...dayAndTime);
 }

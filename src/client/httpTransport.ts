@@ -8,7 +8,7 @@ import { HttpFailure } from '../http/httpFailure.ts';
 import { httpMessages } from '../http/httpMessages.ts';
 import type { ProxyVariables } from '../http/proxySettings.ts';
 import { normalizeFingerprint, type TlsTrust } from '../http/tlsConnect.ts';
-import { ClientError, fleetError, replyFailure, toFleetError } from './clientError.ts';
+import { ClientError, fleetError, errorFromResponse, toFleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
 import type { HttpClient, HttpReply, HttpRequest, StreamHandlers } from './httpClient.ts';
 import { withDate } from './retryAfter.ts';
@@ -42,7 +42,7 @@ const streamOpenDeadlineMs = 10_000;
 export function createHttpTransport(options: HttpTransportOptions): HttpClient {
   const http = new HttpConnection({
     origin: options.baseUrl,
-    trust: trustOf(options.tls),
+    trust: toTlsTrust(options.tls),
     proxy: options.proxy,
     maxSockets: 6,
     maxBodyBytes,
@@ -51,7 +51,7 @@ export function createHttpTransport(options: HttpTransportOptions): HttpClient {
   let requestNumber = 0;
 
   /** A reset on plain HTTP can mean that the port expects TLS. This probes it once, without sending the key. */
-  const explain = async (error: unknown): Promise<ClientError> => {
+  const diagnose = async (error: unknown): Promise<ClientError> => {
     const failure = toFleetError(error);
     if (secure || failure.code !== 'connectionReset') return new ClientError(failure);
     return new ClientError(
@@ -84,9 +84,9 @@ export function createHttpTransport(options: HttpTransportOptions): HttpClient {
         log(`${status} ${body.length} B`);
         return { status, headers: withDate(headers, options.clock.now()), contentType, body };
       } catch (error) {
-        const explained = await explain(error);
-        log(explained.fleetError.code);
-        throw explained;
+        const diagnosed = await diagnose(error);
+        log(diagnosed.fleetError.code);
+        throw diagnosed;
       }
     },
     async openSocket(path, protocol, handlers) {
@@ -94,10 +94,10 @@ export function createHttpTransport(options: HttpTransportOptions): HttpClient {
         const headers = { [apiKeyHeader]: await options.apiKey() };
         return await http.openSocket({ path, protocol, headers, deadlineMs: streamOpenDeadlineMs }, handlers);
       } catch (error) {
-        throw await explain(error);
+        throw await diagnose(error);
       }
     },
-    stream: (path, headers, handlers) => openStream(http, options, path, headers, handlers, explain),
+    stream: (path, headers, handlers) => openStream(http, options, path, headers, handlers, diagnose),
     dispose: () => http.dispose(),
   };
 }
@@ -108,7 +108,7 @@ function openStream(
   path: string,
   headers: Readonly<Record<string, string>>,
   handlers: StreamHandlers,
-  explain: (error: unknown) => Promise<ClientError>,
+  diagnose: (error: unknown) => Promise<ClientError>,
 ): Disposable {
   let inner: Disposable | null = null;
   let disposed = false;
@@ -146,10 +146,10 @@ function openStream(
         },
         onEnd(failure) {
           if (errorReply !== null) {
-            const error = replyFailure({ ...errorReply, body: errorBody }, http.endpoint);
+            const error = errorFromResponse({ ...errorReply, body: errorBody }, http.endpoint);
             end(error === null ? null : new ClientError(error));
           } else if (failure === null) end(null);
-          else void explain(failure).then(end);
+          else void diagnose(failure).then(end);
         },
       },
     );
@@ -164,7 +164,7 @@ function openStream(
 }
 
 /** A pinned fingerprint takes precedence, because it is the strictest setting. */
-function trustOf(tls: HttpTransportOptions['tls']): TlsTrust {
+function toTlsTrust(tls: HttpTransportOptions['tls']): TlsTrust {
   if (tls.fingerprint !== null) return { mode: 'pinned', fingerprint: normalizeFingerprint(tls.fingerprint) };
   if (!tls.verify) return { mode: 'notVerified' };
   if (tls.caFile === null) return { mode: 'verified' };

@@ -154,13 +154,13 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
         body: { run_uuid: runUuid, diffs, plan_hash: planHash },
         deadlineMs: longDeadlineMs,
       }),
-    operate: (cluster, { runUuid, steps, concurrency: atOnce, drainNode }) =>
+    operate: (cluster, { runUuid, steps, concurrency: maxConcurrent, drainNode }) =>
       call(operateRoutes.operate, {
         body: {
           cluster,
           run_uuid: runUuid,
           steps: [...steps],
-          ...(atOnce === undefined ? {} : { at_once: atOnce }),
+          ...(maxConcurrent === undefined ? {} : { at_once: maxConcurrent }),
           ...(drainNode === undefined ? {} : { drain_node: drainNode }),
         },
       }),
@@ -185,7 +185,7 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
     cancelRun: (runUuid) => call(intentRoutes.cancelRun, { params: { run_uuid: runUuid } }),
     pauseRun: (runUuid) => call(intentRoutes.pauseRun, { params: { run_uuid: runUuid } }),
     resumeRun: (runUuid) => call(intentRoutes.resumeRun, { params: { run_uuid: runUuid } }),
-    followRun: (runUuid, afterId, listeners) => follow(client, runUuid, afterId, listeners),
+    followRun: (runUuid, afterId, listeners) => followRunEvents(client, runUuid, afterId, listeners),
     async deletionRequests({ states, ...query }) {
       const { requests, next_before: nextBefore } = await call(intentRoutes.deletionRequests, {
         query: { ...query, state: states?.join(',') },
@@ -215,17 +215,17 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
   };
 }
 
-function follow(
+function followRunEvents(
   client: () => Promise<HttpClient>,
   runUuid: string,
   afterId: string,
   { onRun, onItem, onEnd, onId }: RunListeners,
 ): Disposable {
   let inner: Disposable | null = null;
-  let isEnded = false;
+  let hasEnded = false;
   const end = (error: unknown): void => {
-    if (isEnded) return;
-    isEnded = true;
+    if (hasEnded) return;
+    hasEnded = true;
     inner?.dispose();
     onEnd(error);
   };
@@ -241,7 +241,7 @@ function follow(
   });
   client().then(
     (http) => {
-      if (isEnded) return;
+      if (hasEnded) return;
       inner = http.stream(
         routePath(intentRoutes.runEvents.path, { run_uuid: runUuid }),
         afterId === '' ? {} : { 'last-event-id': afterId },
@@ -262,7 +262,7 @@ function follow(
   );
   return {
     dispose() {
-      isEnded = true;
+      hasEnded = true;
       inner?.dispose();
     },
   };

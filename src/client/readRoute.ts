@@ -1,6 +1,6 @@
 import type * as z from 'zod';
 import { type Route, routePath } from '../contract/routes.ts';
-import { ClientError, replyFailure } from './clientError.ts';
+import { ClientError, errorFromResponse } from './clientError.ts';
 import { parse } from './contractCalls.ts';
 import type { HttpClient } from './httpClient.ts';
 
@@ -17,7 +17,7 @@ export async function readText(
   deadlineMs = readDeadlineMs,
 ): Promise<string> {
   const reply = await client.request({ method: 'GET', path, query, deadlineMs });
-  const failure = replyFailure(reply, '');
+  const failure = errorFromResponse(reply, '');
   if (failure !== null) throw new ClientError(failure);
   return reply.body;
 }

@@ -10,8 +10,8 @@ import type {
 import { sectionNames } from '../contract/model/sectionNames.ts';
 import type { HaStatusItem } from '../contract/wire/ha.ts';
 import { parseHaStatusText } from '../contract/wire/haStatusText.ts';
-import { timestampStates } from './referenceNodes.ts';
-import { type ReferenceParts, rowsIn, toSection } from './referenceParts.ts';
+import { badTimestampStates } from './referenceNodes.ts';
+import { type ProxboxApiSections, rowsOrEmpty, toSection } from './referenceParts.ts';
 
 /**
  * Builds a cluster record from proxbox-api responses. Votes and the quorum device are unknown, and quorum comes from
@@ -21,26 +21,26 @@ import { type ReferenceParts, rowsIn, toSection } from './referenceParts.ts';
  */
 export function toCluster(
   name: string,
-  parts: ReferenceParts,
-  known: Cluster | undefined,
+  parts: ProxboxApiSections,
+  previous: Cluster | undefined,
   nowMs: number,
 ): Cluster {
   const { status, haStatus } = parts;
   const sectionOf = (section: SectionName): Section => {
     if (section === 'configNodes' || section === 'qdevice' || section === 'managerStatus')
       return { state: 'notOffered', readAtMs: nowMs, error: null, droppedRows: 0 };
-    return toSection(parts[section], known?.sections[section], nowMs);
+    return toSection(parts[section], previous?.sections[section], nowMs);
   };
   const sections = Object.fromEntries(
     sectionNames.map((section) => [section, sectionOf(section)]),
   ) as Cluster['sections'];
-  const mode = modeOf(parts, known);
-  const ha = rowsIn(haStatus);
+  const mode = modeOf(parts, previous);
+  const ha = rowsOrEmpty(haStatus);
   const isHaComplete = haStatus.state === 'read' && haStatus.dropped === 0;
   const isHaFailed = haStatus.state === 'failed';
   const fencing = toFencing(
     ha.find((row) => row.type === 'fencing'),
-    known,
+    previous,
     nowMs,
   );
   return {
@@ -50,26 +50,26 @@ export function toCluster(
     mode,
     pveVersion: null,
     pveMajor: null,
-    configVersion: status.state === 'read' ? status.value.version : (known?.configVersion ?? null),
+    configVersion: status.state === 'read' ? status.value.version : (previous?.configVersion ?? null),
     freshness: freshnessOf(
       haStatus.state === 'notOffered' ? sections.status : sections.haStatus,
-      known,
+      previous,
       nowMs,
     ),
     sections,
     quorum: parts.isAmbiguous
       ? unreportedQuorum
       : isHaFailed
-        ? (known?.quorum ?? unreportedQuorum)
+        ? (previous?.quorum ?? unreportedQuorum)
         : quorumOf(ha, mode),
     master: isHaFailed
-      ? (known?.master ?? unreportedMaster)
+      ? (previous?.master ?? unreportedMaster)
       : toMaster(
           ha.find((row) => row.type === 'master'),
           isHaComplete,
         ),
     fencing: isHaFailed
-      ? (known?.fencing ?? { ...fencing, state: 'unknown' })
+      ? (previous?.fencing ?? { ...fencing, state: 'unknown' })
       : haStatus.state === 'read' && !isHaComplete && fencing.state === 'notOffered'
         ? { ...fencing, state: 'unknown' }
         : fencing,
@@ -90,20 +90,20 @@ export function toCluster(
 }
 
 /** One unexpected response does not turn a known cluster into a standalone node. */
-function modeOf({ status }: ReferenceParts, known: Cluster | undefined): Cluster['mode'] {
-  if (status.state !== 'read') return known?.mode ?? 'undefined';
+function modeOf({ status }: ProxboxApiSections, previous: Cluster | undefined): Cluster['mode'] {
+  if (status.state !== 'read') return previous?.mode ?? 'undefined';
   const { mode, node_list } = status.value;
   if (mode === 'cluster') return 'cluster';
   if (mode !== 'standalone' || node_list.length !== 1 || status.dropped > 0) return 'undefined';
-  return known?.mode === 'cluster' ? 'undefined' : 'standalone';
+  return previous?.mode === 'cluster' ? 'undefined' : 'standalone';
 }
 
 /**
  * Freshness follows the HA status, or the cluster status on servers without HA routes, because health cannot be
  * evaluated without it.
  */
-function freshnessOf(section: Section, known: Cluster | undefined, nowMs: number): Cluster['freshness'] {
-  const before = known?.freshness;
+function freshnessOf(section: Section, previous: Cluster | undefined, nowMs: number): Cluster['freshness'] {
+  const before = previous?.freshness;
   return section.state === 'failed'
     ? {
         lastSuccessMs: before?.lastSuccessMs ?? null,
@@ -161,7 +161,7 @@ function toMaster(row: HaStatusItem | undefined, isComplete: boolean): HaMaster 
   const method = /(static|dynamic) load CRS/.exec(text?.suffix ?? '')?.[1];
   return {
     node: row.node,
-    state: keyword === 'active' || keyword === 'idle' ? keyword : (timestampStates.get(keyword) ?? 'unknown'),
+    state: keyword === 'active' || keyword === 'idle' ? keyword : (badTimestampStates.get(keyword) ?? 'unknown'),
     scheduler: method === 'static' || method === 'dynamic' ? method : text === null ? 'unknown' : 'basic',
     timestampS: row.timestamp,
     rawStatus: row.status,
@@ -169,18 +169,18 @@ function toMaster(row: HaStatusItem | undefined, isComplete: boolean): HaMaster 
 }
 
 /** proxbox-api omits the armed state, but the row's status text starts with it. */
-function toFencing(row: HaStatusItem | undefined, known: Cluster | undefined, nowMs: number): HaFencing {
+function toFencing(row: HaStatusItem | undefined, previous: Cluster | undefined, nowMs: number): HaFencing {
   if (row === undefined)
     return { state: 'notOffered', resourceMode: null, rawStatus: null, sinceMs: null, lastArmedMs: null };
   const keyword = row.armed_state ?? /^\w+/.exec(row.status ?? '')?.[0] ?? '';
   const state =
-    (['armed', 'standby', 'disarming', 'disarmed'] as const).find((known) => known === keyword) ?? 'unknown';
+    (['armed', 'standby', 'disarming', 'disarmed'] as const).find((previous) => previous === keyword) ?? 'unknown';
   const mode = row.resource_mode ?? /resource mode: (\w+)/.exec(row.status ?? '')?.[1] ?? null;
   return {
     state,
     resourceMode: mode === 'freeze' || mode === 'ignore' ? mode : mode === null ? null : 'unknown',
     rawStatus: row.status,
-    sinceMs: state === 'disarmed' || state === 'disarming' ? (known?.fencing.sinceMs ?? nowMs) : null,
-    lastArmedMs: state === 'disarmed' || state === 'disarming' ? lastArmedMs(known) : null,
+    sinceMs: state === 'disarmed' || state === 'disarming' ? (previous?.fencing.sinceMs ?? nowMs) : null,
+    lastArmedMs: state === 'disarmed' || state === 'disarming' ? lastArmedMs(previous) : null,
   };
 }

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientText, parseRows } from '../contract/lenient.ts';
 import type { FleetError, FleetErrorCode } from '../contract/model/fleetError.ts';
 import { routes } from '../contract/routes.ts';
-import { ClientError, replyFailure, toFleetError } from './clientError.ts';
+import { ClientError, errorFromResponse, toFleetError } from './clientError.ts';
 import type { HttpClient, HttpReply } from './httpClient.ts';
 
 /** Works around proxbox-api failing a whole request when one of its endpoints is down. */
@@ -32,7 +32,7 @@ export interface FailingEndpoint {
  * fails entirely if one of them does. This class identifies the failing ones, so that polls can select the others by
  * ID, and retries them in the background.
  */
-export class ReferenceEndpoints {
+export class ProxboxApiEndpoints {
   readonly #failing = new Map<number, FleetError>();
   #names: ReadonlyMap<number, string | null> = new Map();
   readonly #clusters = new Map<number, string>();
@@ -45,7 +45,7 @@ export class ReferenceEndpoints {
   }
 
   /** Whether at least one endpoint is working. */
-  get hasUsable(): boolean {
+  get hasWorkingEndpoint(): boolean {
     return this.#failing.size === 0 || this.#failing.size < this.#names.size;
   }
 
@@ -86,15 +86,15 @@ export class ReferenceEndpoints {
     return this.#probe(client, () => true);
   }
 
-  async #probe(client: HttpClient, isDue: (id: number) => boolean): Promise<void> {
-    const listed = await client.request({ method: 'GET', path: endpointsPath, deadlineMs });
-    const failure = replyFailure(listed, '');
+  async #probe(client: HttpClient, shouldProbe: (id: number) => boolean): Promise<void> {
+    const response = await client.request({ method: 'GET', path: endpointsPath, deadlineMs });
+    const failure = errorFromResponse(response, '');
     if (failure !== null) throw new ClientError(failure);
-    const { rows } = parseRows(endpointSchema, parseJson(listed));
+    const { rows } = parseRows(endpointSchema, parseJson(response));
     const enabled = rows.filter((row) => row.enabled !== false);
-    const waiting = enabled.map(({ id }) => id).filter(isDue);
+    const queue = enabled.map(({ id }) => id).filter(shouldProbe);
     const tryNext = async (): Promise<void> => {
-      for (let id = waiting.shift(); id !== undefined; id = waiting.shift()) await this.#probeOne(client, id);
+      for (let id = queue.shift(); id !== undefined; id = queue.shift()) await this.#probeOne(client, id);
     };
     await Promise.all(Array.from({ length: concurrency }, tryNext));
     this.#names = new Map(enabled.map(({ id, name }) => [id, name]));
@@ -106,15 +106,15 @@ export class ReferenceEndpoints {
     const query = { proxmox_endpoint_ids: String(id) };
     try {
       const reply = await client.request({ method: 'GET', path, query, deadlineMs });
-      const failure = replyFailure(reply, '');
+      const failure = errorFromResponse(reply, '');
       if (failure !== null) throw new ClientError(failure);
       this.#failing.delete(id);
       this.recordClusters(parseJson(reply));
     } catch (error) {
       const failure = toFleetError(error);
       // An error without an HTTP status is not the endpoint's, unless the server timed out waiting for it.
-      const isOfEndpoint = failure.httpStatus !== null || failure.code === 'timeout';
-      if (!isOfEndpoint || rejectionCodes.has(failure.code)) throw error;
+      const isEndpointError = failure.httpStatus !== null || failure.code === 'timeout';
+      if (!isEndpointError || rejectionCodes.has(failure.code)) throw error;
       this.#failing.set(id, toClusterError(failure));
     }
   }

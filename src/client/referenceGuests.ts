@@ -2,7 +2,7 @@ import type { Guest } from '../contract/model/guest.ts';
 import type { HaResource } from '../contract/model/placement.ts';
 import type { ClusterResource } from '../contract/wire/cluster.ts';
 import type { FleetStore } from '../domain/store/fleetStore.ts';
-import { type ReferenceParts, rowsIn } from './referenceParts.ts';
+import { type ProxboxApiSections, rowsOrEmpty } from './referenceParts.ts';
 
 /**
  * Builds a cluster's HA resources by joining the status rows with the configuration. If the configuration failed to
@@ -10,15 +10,15 @@ import { type ReferenceParts, rowsIn } from './referenceParts.ts';
  */
 export function toResources(
   cluster: string,
-  parts: ReferenceParts,
+  parts: ProxboxApiSections,
   store: FleetStore,
   nowMs: number,
 ): HaResource[] {
-  const ha = rowsIn(parts.haStatus);
-  const config = rowsIn(parts.haResources);
-  const rows = rowsIn(parts.resources);
+  const ha = rowsOrEmpty(parts.haStatus);
+  const config = rowsOrEmpty(parts.haResources);
+  const rows = rowsOrEmpty(parts.resources);
   const isConfigReported = parts.haResources.state === 'read';
-  const lastKnown = isConfigReported
+  const previousSids = isConfigReported
     ? []
     : [...store.idsOf(cluster, 'resources')].flatMap((id) => store.list('resources').get(id)?.sid ?? []);
   const names = new Map(rows.map((row) => [row.vmid, row.name]));
@@ -26,15 +26,15 @@ export function toResources(
     ha.flatMap((row) => (row.type === 'service' && row.sid !== null ? [[row.sid, row]] : [])),
   );
   const configured = new Map(config.flatMap((row) => (row.sid === null ? [] : [[row.sid, row]])));
-  return [...new Set([...services.keys(), ...configured.keys(), ...lastKnown])].map((sid): HaResource => {
+  return [...new Set([...services.keys(), ...configured.keys(), ...previousSids])].map((sid): HaResource => {
     const row = services.get(sid);
     const entry = configured.get(sid);
     const [kind = '', number = ''] = sid.split(':');
     const vmid = /^\d+$/.test(number) ? Number(number) : null;
     const id = `ha:${cluster}/${sid}`;
-    const known = store.list('resources').get(id);
+    const previous = store.list('resources').get(id);
     const state = row?.state ?? null;
-    const last = isConfigReported ? undefined : known;
+    const fallback = isConfigReported ? undefined : previous;
     return {
       id,
       cluster,
@@ -44,22 +44,22 @@ export function toResources(
       name:
         vmid === null
           ? null
-          : (names.get(vmid) ?? (parts.resources.state === 'failed' ? known?.name : null) ?? null),
+          : (names.get(vmid) ?? (parts.resources.state === 'failed' ? previous?.name : null) ?? null),
       requestState: row?.request_state ?? entry?.request_state ?? entry?.state ?? null,
       crmState: row?.crm_state ?? entry?.crm_state ?? null,
       state,
       rawStatus: row?.status ?? null,
       node: row?.node === '---' ? null : (row?.node ?? entry?.node ?? null),
-      group: entry?.group ?? last?.group ?? null,
+      group: entry?.group ?? fallback?.group ?? null,
       // proxbox-api drops zeros in the resource rows but keeps them in the status rows.
-      maxRestart: row?.max_restart ?? entry?.max_restart ?? last?.maxRestart ?? null,
-      maxRelocate: row?.max_relocate ?? entry?.max_relocate ?? last?.maxRelocate ?? null,
-      failback: row?.failback ?? entry?.failback ?? last?.failback ?? null,
-      comment: entry?.comment ?? last?.comment ?? null,
+      maxRestart: row?.max_restart ?? entry?.max_restart ?? fallback?.maxRestart ?? null,
+      maxRelocate: row?.max_relocate ?? entry?.max_relocate ?? fallback?.maxRelocate ?? null,
+      failback: row?.failback ?? entry?.failback ?? fallback?.failback ?? null,
+      comment: entry?.comment ?? fallback?.comment ?? null,
       target: null,
       maintenanceNode: null,
-      configured: isConfigReported ? entry !== undefined : (known?.configured ?? null),
-      stateSinceMs: known !== undefined && known.state === state ? known.stateSinceMs : nowMs,
+      configured: isConfigReported ? entry !== undefined : (previous?.configured ?? null),
+      stateSinceMs: previous !== undefined && previous.state === state ? previous.stateSinceMs : nowMs,
     };
   });
 }
@@ -73,7 +73,7 @@ export function toGuests(
   cluster: string,
   rows: readonly ClusterResource[],
   resources: readonly HaResource[],
-  haKnown: boolean,
+  isHaListComplete: boolean,
 ): Guest[] {
   const managed = new Set(resources.map((resource) => resource.vmid));
   return rows.flatMap((row): Guest[] => {
@@ -89,7 +89,7 @@ export function toGuests(
         node: row.node,
         status: row.status,
         haManaged:
-          managed.has(row.vmid) || row.hastate !== null ? 'managed' : haKnown ? 'notManaged' : 'unknown',
+          managed.has(row.vmid) || row.hastate !== null ? 'managed' : isHaListComplete ? 'notManaged' : 'unknown',
         haState: row.hastate,
         template: row.template === true || row.template === 1,
         lock: typeof row.lock === 'string' ? row.lock : null,

@@ -2,12 +2,12 @@ import type { ClusterNode, Lrm } from '../contract/model/node.ts';
 import type { HaStatusItem } from '../contract/wire/ha.ts';
 import { parseHaStatusText } from '../contract/wire/haStatusText.ts';
 import type { FleetStore } from '../domain/store/fleetStore.ts';
-import { type ReferenceParts, rowsIn } from './referenceParts.ts';
+import { type ProxboxApiSections, rowsOrEmpty } from './referenceParts.ts';
 
 /** Converts proxbox-api responses to node records. */
 
 /** The texts with which Proxmox marks a master or LRM status whose timestamp is too old or in the future. */
-export const timestampStates: ReadonlyMap<string, 'silent' | 'clockDrift'> = new Map([
+export const badTimestampStates: ReadonlyMap<string, 'silent' | 'clockDrift'> = new Map([
   ['old timestamp - dead?', 'silent'],
   ['detected time drift!', 'clockDrift'],
 ]);
@@ -23,7 +23,7 @@ const lrmStates: ReadonlyMap<string, Lrm['state']> = new Map<string, Lrm['state'
   ['shutdown mode', 'shuttingDown'],
   ['disarm mode', 'disarmed'],
   ['unable to read lrm status', 'unreadable'],
-  ...timestampStates,
+  ...badTimestampStates,
 ]);
 
 function toLrm(row: HaStatusItem | undefined): Lrm | null {
@@ -47,22 +47,22 @@ function toLrm(row: HaStatusItem | undefined): Lrm | null {
  */
 export function toNodes(
   cluster: string,
-  parts: ReferenceParts,
+  parts: ProxboxApiSections,
   store: FleetStore,
   nowMs: number,
 ): ClusterNode[] {
   const { status, haStatus, resources } = parts;
   if (status.state !== 'read') return [];
-  const rows = rowsIn(resources);
-  const ha = rowsIn(haStatus);
+  const rows = rowsOrEmpty(resources);
+  const ha = rowsOrEmpty(haStatus);
   const metrics = new Map(rows.filter((row) => row.type === 'node').map((row) => [row.node, row]));
   const readMs = store.list('clusters').get(`cluster:${cluster}`)?.sections.status.readAtMs ?? null;
   return status.value.node_list.flatMap((member): ClusterNode[] => {
     if (member.name === null) return [];
     const row = metrics.get(member.name);
     const id = `node:${cluster}/${member.name}`;
-    const known = store.list('nodes').get(id);
-    const last = resources.state === 'failed' ? known : undefined;
+    const previous = store.list('nodes').get(id);
+    const fallback = resources.state === 'failed' ? previous : undefined;
     return [
       {
         id,
@@ -72,11 +72,11 @@ export function toNodes(
         ip: member.ip === '' ? null : member.ip,
         online: member.online,
         local: member.local,
-        status: row?.status ?? last?.status ?? null,
-        haState: row?.hastate ?? last?.haState ?? null,
+        status: row?.status ?? fallback?.status ?? null,
+        haState: row?.hastate ?? fallback?.haState ?? null,
         lrm:
           haStatus.state === 'failed'
-            ? (known?.lrm ?? null)
+            ? (previous?.lrm ?? null)
             : toLrm(ha.find((item) => item.type === 'lrm' && item.node === member.name)),
         cpuRatio: row?.cpu ?? null,
         maxCpu: row?.maxcpu ?? null,
@@ -88,9 +88,9 @@ export function toNodes(
         votes: null,
         level: member.level,
         sslFingerprint: null,
-        lostSinceMs: member.online === false ? (known?.lostSinceMs ?? nowMs) : null,
+        lostSinceMs: member.online === false ? (previous?.lostSinceMs ?? nowMs) : null,
         lastOnlineMs:
-          member.online === false ? (known?.online === true ? readMs : (known?.lastOnlineMs ?? null)) : null,
+          member.online === false ? (previous?.online === true ? readMs : (previous?.lastOnlineMs ?? null)) : null,
         storages: null,
       },
     ];
@@ -102,12 +102,12 @@ export function toNodes(
  * possible, because the guests of a node that has since failed would otherwise look healthy.
  */
 export function lastKnownNodes(
-  known: readonly ClusterNode[],
-  { resources }: ReferenceParts,
+  previous: readonly ClusterNode[],
+  { resources }: ProxboxApiSections,
   nowMs: number,
 ): ClusterNode[] {
-  const rows = new Map(rowsIn(resources).flatMap((row) => (row.type === 'node' ? [[row.node, row]] : [])));
-  return known.map((node) => {
+  const rows = new Map(rowsOrEmpty(resources).flatMap((row) => (row.type === 'node' ? [[row.node, row]] : [])));
+  return previous.map((node) => {
     const row = rows.get(node.name);
     if (row === undefined) return node;
     return {

@@ -4,12 +4,12 @@ import type { ClusterResource, ClusterStatus } from '../contract/wire/cluster.ts
 import type { HaStatusItem, HaWireGroup, HaWireResource, HaWireRule } from '../contract/wire/ha.ts';
 import { fleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
-import type { ReferenceResponses, RouteResult, SummaryLists } from './referenceResponses.ts';
+import type { ProxboxApiResponses, RouteResult, SummaryLists } from './referenceResponses.ts';
 
 /** Splits proxbox-api responses by cluster and section. */
 
 /** The proxbox-api data of one cluster, by section. */
-export interface ReferenceParts {
+export interface ProxboxApiSections {
   readonly status: RouteResult<ClusterStatus>;
   readonly resources: RouteResult<readonly ClusterResource[]>;
   readonly haStatus: RouteResult<readonly HaStatusItem[]>;
@@ -21,7 +21,7 @@ export interface ReferenceParts {
 }
 
 /** Returns the names of all clusters that appear in any response. */
-export function namesIn({ summary, status, resources }: ReferenceResponses): Set<string> {
+export function clusterNamesIn({ summary, status, resources }: ProxboxApiResponses): Set<string> {
   const names = new Set<string>();
   const add = (name: string | null): void => {
     if (name !== null) names.add(name);
@@ -39,10 +39,10 @@ export function namesIn({ summary, status, resources }: ReferenceResponses): Set
  * Extracts the rows of one cluster. proxbox-api identifies clusters only by name, so all sections fail if the name is
  * not unique.
  */
-export function partsOf(name: string, responses: ReferenceResponses): ReferenceParts {
+export function sectionsOfCluster(name: string, responses: ProxboxApiResponses): ProxboxApiSections {
   if (isAmbiguous(name, responses)) {
-    const why = clientMessages.ambiguousCluster({ name });
-    return { ...failedParts(fleetError('unexpectedShape', why)), isAmbiguous: true };
+    const message = clientMessages.ambiguousCluster({ name });
+    return { ...failedSections(fleetError('unexpectedShape', message)), isAmbiguous: true };
   }
   const haStatus = haStatusOf(name, responses.summary);
   return {
@@ -57,7 +57,7 @@ export function partsOf(name: string, responses: ReferenceResponses): ReferenceP
 }
 
 /** Returns sections that have all failed with the same error. */
-export function failedParts(error: FleetError): ReferenceParts {
+export function failedSections(error: FleetError): ProxboxApiSections {
   const part = { state: 'failed', error } as const;
   return {
     status: part,
@@ -70,7 +70,7 @@ export function failedParts(error: FleetError): ReferenceParts {
   };
 }
 
-function isAmbiguous(name: string, { summary, status, resources }: ReferenceResponses): boolean {
+function isAmbiguous(name: string, { summary, status, resources }: ProxboxApiResponses): boolean {
   const counts = [
     status.state === 'read' ? status.value.filter((row) => row.name === name).length : 0,
     resources.state === 'read' ? resources.value.filter((entry) => Object.hasOwn(entry, name)).length : 0,
@@ -82,49 +82,49 @@ function isAmbiguous(name: string, { summary, status, resources }: ReferenceResp
   return counts.some((count) => count > 1);
 }
 
-function statusOf(name: string, status: ReferenceResponses['status']): RouteResult<ClusterStatus> {
+function statusOf(name: string, status: ProxboxApiResponses['status']): RouteResult<ClusterStatus> {
   if (status.state !== 'read') return status;
   const row = status.value.find((candidate) => candidate.name === name);
   if (row === undefined) return failed('internal', clientMessages.statusMissing());
   if (row.error !== null) return failed('internal', row.error);
   // proxbox-api reports this mode if the credential cannot read the status.
   if (row.mode === 'restricted') return failed('forbidden', clientMessages.statusForbidden());
-  const nameless = row.node_list.filter((member) => member.name === null).length;
-  return { state: 'read', value: row, dropped: status.dropped + nameless };
+  const unnamedCount = row.node_list.filter((member) => member.name === null).length;
+  return { state: 'read', value: row, dropped: status.dropped + unnamedCount };
 }
 
 function resourcesOf(
   name: string,
-  resources: ReferenceResponses['resources'],
+  resources: ProxboxApiResponses['resources'],
 ): RouteResult<readonly ClusterResource[]> {
   if (resources.state !== 'read') return resources;
-  const own = resources.value.flatMap((entry) => (Object.hasOwn(entry, name) ? (entry[name] ?? []) : []))[0];
-  if (own === undefined) return failed('internal', clientMessages.guestsMissing());
-  for (const row of own.rows) {
+  const clusterRows = resources.value.flatMap((entry) => (Object.hasOwn(entry, name) ? (entry[name] ?? []) : []))[0];
+  if (clusterRows === undefined) return failed('internal', clientMessages.guestsMissing());
+  for (const row of clusterRows.rows) {
     if (row.type !== null) continue;
     if (typeof row.error === 'string') return failed('internal', row.error);
     if (row.status?.startsWith('error: ')) return failed('internal', row.status.slice('error: '.length));
   }
-  const unnamed = own.rows.filter(
+  const unnamed = clusterRows.rows.filter(
     ({ type, vmid }) => type === null || ((type === 'qemu' || type === 'lxc') && vmid === null),
   ).length;
-  return { state: 'read', value: own.rows, dropped: resources.dropped + own.dropped + unnamed };
+  return { state: 'read', value: clusterRows.rows, dropped: resources.dropped + clusterRows.dropped + unnamed };
 }
 
 function haStatusOf(
   name: string,
-  summary: ReferenceResponses['summary'],
+  summary: ProxboxApiResponses['summary'],
 ): RouteResult<readonly HaStatusItem[]> {
   if (summary.state !== 'read') return summary;
   const problem = sectionError('status', name, summary.value);
   if (problem !== null) return failed('internal', problem);
   const rows = rowsOf(summary.value.status?.rows ?? [], name);
-  const bad = rows.find((row) => row.type === null && row.status?.startsWith('error: ') === true);
-  if (bad?.status) return failed('internal', bad.status.slice('error: '.length));
+  const errorRow = rows.find((row) => row.type === null && row.status?.startsWith('error: ') === true);
+  if (errorRow?.status) return failed('internal', errorRow.status.slice('error: '.length));
   // Proxmox always returns a quorum row, so an empty list means that the request failed.
   if (rows.length === 0) return failed('internal', clientMessages.haStatusMissing());
-  const unclear = rows.filter((row) => row.type === null).length;
-  return { state: 'read', value: rows, dropped: (summary.value.status?.dropped ?? 0) + unclear };
+  const untypedCount = rows.filter((row) => row.type === null).length;
+  return { state: 'read', value: rows, dropped: (summary.value.status?.dropped ?? 0) + untypedCount };
 }
 
 type HaListName = 'resources' | 'groups' | 'rules';
@@ -134,7 +134,7 @@ type HaRow<List extends HaListName> = NonNullable<SummaryLists[List]>['rows'][nu
 function haListOf<List extends HaListName>(
   list: List,
   name: string,
-  summary: ReferenceResponses['summary'],
+  summary: ProxboxApiResponses['summary'],
   haStatus: RouteResult<unknown>,
 ): RouteResult<readonly HaRow<List>[]> {
   if (summary.state !== 'read') return summary;
@@ -176,22 +176,22 @@ function failed(code: 'internal' | 'unexpectedShape' | 'forbidden', message: str
  * Converts a result to a cluster section. A failing section keeps its last read time and the time when it started
  * failing.
  */
-export function toSection(part: RouteResult<unknown>, known: Section | undefined, nowMs: number): Section {
+export function toSection(part: RouteResult<unknown>, previous: Section | undefined, nowMs: number): Section {
   if (part.state === 'read')
     return { state: 'read', readAtMs: nowMs, error: null, droppedRows: part.dropped };
   if (part.state === 'notOffered')
     return { state: 'notOffered', readAtMs: nowMs, error: null, droppedRows: 0 };
-  const before = known?.state === 'failed' ? known.error : null;
-  const sinceMs = before?.code === part.error.code ? (before.sinceMs ?? nowMs) : nowMs;
+  const previousError = previous?.state === 'failed' ? previous.error : null;
+  const sinceMs = previousError?.code === part.error.code ? (previousError.sinceMs ?? nowMs) : nowMs;
   return {
     state: 'failed',
-    readAtMs: known?.readAtMs ?? null,
+    readAtMs: previous?.readAtMs ?? null,
     error: { ...part.error, sinceMs },
-    droppedRows: known?.droppedRows ?? 0,
+    droppedRows: previous?.droppedRows ?? 0,
   };
 }
 
 /** Returns a section's rows, or none if it was not loaded. */
-export function rowsIn<T>(part: RouteResult<readonly T[]>): readonly T[] {
+export function rowsOrEmpty<T>(part: RouteResult<readonly T[]>): readonly T[] {
   return part.state === 'read' ? part.value : [];
 }

@@ -10,7 +10,7 @@ export function toGroups(name: string, groups: readonly HaWireGroup[]): HaGroup[
         id: `group:${name}/${group.group}`,
         cluster: name,
         name: group.group,
-        nodes: prioritized(group.nodes),
+        nodes: parseNodePriorities(group.nodes),
         restricted: group.restricted ?? false,
         nofailback: group.nofailback ?? false,
         comment: group.comment,
@@ -42,7 +42,7 @@ export function toRules(name: string, rules: readonly HaWireRule[]): HaRule[] {
             : rule.affinity === 'positive' || rule.type === 'node-affinity'
               ? 'positive'
               : 'unknown',
-        nodes: prioritized(rule.nodes),
+        nodes: parseNodePriorities(rule.nodes),
         resources: (rule.resources ?? '').split(',').filter((sid) => sid !== ''),
         // Proxmox reports the flag only if it is set.
         strict: rule.type === 'node-affinity' ? (rule.strict ?? false) : null,
@@ -58,7 +58,7 @@ export function toRules(name: string, rules: readonly HaWireRule[]): HaRule[] {
   });
 }
 
-function prioritized(text: string | null): PrioritizedNode[] {
+function parseNodePriorities(text: string | null): PrioritizedNode[] {
   return (text ?? '')
     .split(',')
     .filter((part) => part !== '')

@@ -8,18 +8,18 @@ import type { ServerCapabilities } from '../domain/store/fleetSource.ts';
 import type { FleetStore } from '../domain/store/fleetStore.ts';
 import { looksLikeHtml } from '../http/html.ts';
 import { httpMessages } from '../http/httpMessages.ts';
-import { ClientError, fleetError, replyFailure, toFleetError } from './clientError.ts';
+import { ClientError, fleetError, errorFromResponse, toFleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
 import type { HttpClient } from './httpClient.ts';
-import { type FailingEndpoint, type ReferenceEndpoints, rejectionCodes } from './referenceEndpoints.ts';
+import { type FailingEndpoint, type ProxboxApiEndpoints, rejectionCodes } from './referenceEndpoints.ts';
 import {
-  type ReferenceResponses,
+  type ProxboxApiResponses,
   type RouteResult,
   readResources,
   readStatus,
   readSummary,
 } from './referenceResponses.ts';
-import { referenceToFleet } from './referenceToFleet.ts';
+import { proxboxApiToFleet } from './referenceToFleet.ts';
 
 const deadlineMs = 15_000;
 
@@ -33,9 +33,9 @@ export interface PollResult {
  * provides quorum and HA, and one broken cluster, which makes some routes of older servers fail, does not hide the
  * others. The connection fails only if every request fails or the key is rejected.
  */
-export async function pollReference(
+export async function pollProxboxApi(
   client: HttpClient,
-  endpoints: ReferenceEndpoints,
+  endpoints: ProxboxApiEndpoints,
   store: FleetStore,
   clock: Clock,
 ): Promise<PollResult> {
@@ -49,7 +49,7 @@ export async function pollReference(
   const { summary } = responses;
   const parsedVersion = routes.version.reply.safeParse(version.state === 'read' ? version.value : null);
   return {
-    snapshot: referenceToFleet(responses, failing, store, clock.now()),
+    snapshot: proxboxApiToFleet(responses, failing, store, clock.now()),
     capabilities: {
       version: parsedVersion.success ? parsedVersion.data.version : null,
       fleet: false,
@@ -58,14 +58,14 @@ export async function pollReference(
   };
 }
 
-interface Round {
-  readonly responses: ReferenceResponses;
+interface PollRound {
+  readonly responses: ProxboxApiResponses;
   /** The failing endpoints that the responses exclude. */
   readonly failing: readonly FailingEndpoint[];
 }
 
 /** Requests everything, and retries once without the endpoints that make the server fail. */
-async function readAll(client: HttpClient, endpoints: ReferenceEndpoints): Promise<Round> {
+async function readAll(client: HttpClient, endpoints: ProxboxApiEndpoints): Promise<PollRound> {
   // Runs in the background, so that the poll does not wait for failing endpoints.
   void endpoints.probeFailing(client);
   const first = await readOnce(client, endpoints);
@@ -85,26 +85,26 @@ async function readAll(client: HttpClient, endpoints: ReferenceEndpoints): Promi
   return second;
 }
 
-async function readOnce(client: HttpClient, endpoints: ReferenceEndpoints): Promise<Round> {
+async function readOnce(client: HttpClient, endpoints: ProxboxApiEndpoints): Promise<PollRound> {
   const { query, failing } = endpoints;
-  if (!endpoints.hasUsable) {
+  if (!endpoints.hasWorkingEndpoint) {
     const none = { state: 'read', value: [], dropped: 0 } as const;
     return { responses: { summary: readSummary({ status: [] }), status: none, resources: none }, failing };
   }
-  const readOrigins = (body: unknown): ReturnType<typeof readStatus> => {
+  const readStatusAndRecordClusters = (body: unknown): ReturnType<typeof readStatus> => {
     endpoints.recordClusters(body);
     return readStatus(body);
   };
   const [summary, status, resources] = await Promise.all([
     fetchRoute(client, { path: routes.haSummary.path, query }, readSummary),
-    fetchRoute(client, { path: routes.clusterStatus.path, query }, readOrigins),
+    fetchRoute(client, { path: routes.clusterStatus.path, query }, readStatusAndRecordClusters),
     fetchRoute(client, { path: routes.clusterResources.path, query }, readResources),
   ]);
   return { responses: { summary, status, resources }, failing };
 }
 
 /** Returns the error if nothing can be shown, or `null` if any request succeeded. */
-function failureOf({ summary, status, resources }: ReferenceResponses): FleetError | null {
+function failureOf({ summary, status, resources }: ProxboxApiResponses): FleetError | null {
   const responses: readonly RouteResult<unknown>[] = [summary, status, resources];
   const errors = responses.flatMap((response) => (response.state === 'failed' ? [response.error] : []));
   const rejection = errors.find(({ code }) => rejectionCodes.has(code));
@@ -117,7 +117,7 @@ function failureOf({ summary, status, resources }: ReferenceResponses): FleetErr
  * Builds guest details from the stored records, for a server without guest routes. The other parts are marked as
  * `notOffered`.
  */
-export function referenceGuestDetail(
+export function proxboxApiGuestDetail(
   store: FleetStore,
   cluster: string,
   vmid: number,
@@ -176,7 +176,7 @@ async function get(client: HttpClient, { path, query }: RouteRequest): Promise<u
     ...(query === undefined ? {} : { query }),
     deadlineMs,
   });
-  const failure = replyFailure(reply, '');
+  const failure = errorFromResponse(reply, '');
   if (failure !== null) throw new ClientError(failure);
   try {
     return JSON.parse(reply.body);

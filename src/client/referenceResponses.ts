@@ -22,20 +22,20 @@ export type RouteResult<T> =
 
 /** The lists of the HA summary. A list is `null` if the server does not provide it. */
 export type SummaryLists = {
-  readonly [List in keyof typeof summaryRows]: ParsedRows<z.infer<(typeof summaryRows)[List]>> | null;
+  readonly [List in keyof typeof summaryRowSchemas]: ParsedRows<z.infer<(typeof summaryRowSchemas)[List]>> | null;
 };
 
 /** Resource rows by cluster name. */
 export type ResourceEntry = Readonly<Record<string, ParsedRows<z.infer<typeof clusterResourceSchema>>>>;
 
 /** The results of the three proxbox-api routes. Each can fail independently. */
-export interface ReferenceResponses {
+export interface ProxboxApiResponses {
   readonly summary: RouteResult<SummaryLists>;
   readonly status: RouteResult<readonly ClusterStatus[]>;
   readonly resources: RouteResult<readonly ResourceEntry[]>;
 }
 
-const summaryRows = {
+const summaryRowSchemas = {
   status: haStatusItemSchema,
   groups: haWireGroupSchema,
   resources: haWireResourceSchema,
@@ -45,9 +45,9 @@ const summaryRows = {
 
 /** Parses the body of the HA summary. */
 export function readSummary(body: unknown): RouteResult<SummaryLists> {
-  if (!isMap(body) || !Array.isArray(body.status)) return unexpected(clientMessages.invalidHaSummary());
+  if (!isMap(body) || !Array.isArray(body.status)) return invalidResponse(clientMessages.invalidHaSummary());
   const lists = Object.fromEntries(
-    Object.entries(summaryRows).map(([list, schema]) => [
+    Object.entries(summaryRowSchemas).map(([list, schema]) => [
       list,
       body[list] === undefined || body[list] === null
         ? null
@@ -59,14 +59,14 @@ export function readSummary(body: unknown): RouteResult<SummaryLists> {
 
 /** Parses the body of the cluster status. */
 export function readStatus(body: unknown): RouteResult<readonly ClusterStatus[]> {
-  if (!Array.isArray(body)) return unexpected(clientMessages.invalidClusterStatus());
+  if (!Array.isArray(body)) return invalidResponse(clientMessages.invalidClusterStatus());
   const { rows, dropped } = parseRows(clusterStatusSchema, body);
   return { state: 'read', value: rows, dropped };
 }
 
 /** Parses the body of the cluster resources, which has one map per cluster. */
 export function readResources(body: unknown): RouteResult<readonly ResourceEntry[]> {
-  if (!Array.isArray(body)) return unexpected(clientMessages.invalidClusterResources());
+  if (!Array.isArray(body)) return invalidResponse(clientMessages.invalidClusterResources());
   const entries = body.filter(isMap);
   return {
     state: 'read',
@@ -79,7 +79,7 @@ export function readResources(body: unknown): RouteResult<readonly ResourceEntry
   };
 }
 
-function unexpected(message: string): RouteResult<never> {
+function invalidResponse(message: string): RouteResult<never> {
   return {
     state: 'failed',
     error: fleetError('unexpectedShape', message),

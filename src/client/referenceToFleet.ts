@@ -8,9 +8,9 @@ import { toCluster } from './referenceCluster.ts';
 import type { FailingEndpoint } from './referenceEndpoints.ts';
 import { toGuests, toResources } from './referenceGuests.ts';
 import { lastKnownNodes, toNodes } from './referenceNodes.ts';
-import { failedParts, namesIn, partsOf, rowsIn } from './referenceParts.ts';
+import { failedSections, clusterNamesIn, sectionsOfCluster, rowsOrEmpty } from './referenceParts.ts';
 import { toGroups, toRules } from './referencePlacement.ts';
-import type { ReferenceResponses } from './referenceResponses.ts';
+import type { ProxboxApiResponses } from './referenceResponses.ts';
 
 /**
  * Converts proxbox-api responses to fleet records. Votes and the quorum device are `null`, because proxbox-api does
@@ -19,8 +19,8 @@ import type { ReferenceResponses } from './referenceResponses.ts';
  *
  * @param failingEndpoints the endpoints that the responses exclude, because the server cannot log in to them.
  */
-export function referenceToFleet(
-  responses: ReferenceResponses,
+export function proxboxApiToFleet(
+  responses: ProxboxApiResponses,
   failingEndpoints: readonly FailingEndpoint[],
   store: FleetStore,
   nowMs: number,
@@ -30,37 +30,37 @@ export function referenceToFleet(
   const failing = failingClusters(failingEndpoints, names, store);
   for (const name of new Set([...names, ...failing.keys()])) {
     const error = failing.get(name);
-    const parts = error === undefined ? partsOf(name, responses) : failedParts(error);
-    const known = store.list('clusters').get(`cluster:${name}`);
+    const parts = error === undefined ? sectionsOfCluster(name, responses) : failedSections(error);
+    const previous = store.list('clusters').get(`cluster:${name}`);
     const resources =
       parts.haStatus.state === 'failed'
-        ? knownOf(store, name, 'resources')
+        ? storedRecords(store, name, 'resources')
         : toResources(name, parts, store, nowMs);
     records.resources.push(...resources);
     records.nodes.push(
       ...(parts.status.state === 'read'
         ? toNodes(name, parts, store, nowMs)
-        : lastKnownNodes(knownOf(store, name, 'nodes'), parts, nowMs)),
+        : lastKnownNodes(storedRecords(store, name, 'nodes'), parts, nowMs)),
     );
     const guests =
       parts.resources.state === 'read'
-        ? toGuests(name, rowsIn(parts.resources), resources, isHaComplete(parts))
-        : knownOf(store, name, 'guests');
+        ? toGuests(name, rowsOrEmpty(parts.resources), resources, isHaComplete(parts))
+        : storedRecords(store, name, 'guests');
     records.guests.push(...guests);
     const isListComplete = parts.resources.state === 'read' && parts.resources.dropped === 0;
     records.clusters.push({
-      ...toCluster(name, parts, known, nowMs),
-      missingRights: isListComplete ? rightShownMissing(resources, guests) : (known?.missingRights ?? null),
+      ...toCluster(name, parts, previous, nowMs),
+      missingRights: isListComplete ? rightShownMissing(resources, guests) : (previous?.missingRights ?? null),
     });
     records.groups.push(
       ...(parts.haGroups.state === 'failed'
-        ? knownOf(store, name, 'groups')
-        : toGroups(name, rowsIn(parts.haGroups))),
+        ? storedRecords(store, name, 'groups')
+        : toGroups(name, rowsOrEmpty(parts.haGroups))),
     );
     records.rules.push(
       ...(parts.haRules.state === 'failed'
-        ? knownOf(store, name, 'rules')
-        : toRules(name, rowsIn(parts.haRules))),
+        ? storedRecords(store, name, 'rules')
+        : toRules(name, rowsOrEmpty(parts.haRules))),
     );
   }
   const position = store.position;
@@ -75,8 +75,8 @@ export function referenceToFleet(
 }
 
 /** A cluster that appears in no response is removed only if all requests succeeded. */
-function clusterNames(responses: ReferenceResponses, store: FleetStore): Set<string> {
-  const names = namesIn(responses);
+function clusterNames(responses: ProxboxApiResponses, store: FleetStore): Set<string> {
+  const names = clusterNamesIn(responses);
   const isComplete = Object.values(responses).every(({ state }) => state !== 'failed');
   if (!isComplete) for (const { key } of store.list('clusters').values()) names.add(key);
   return names;
@@ -93,23 +93,23 @@ function failingClusters(
 ): ReadonlyMap<string, FleetError> {
   const failing = new Map<string, FleetError>();
   const identified = new Set(endpoints.map(({ cluster }) => cluster));
-  const unmentioned = [...store.list('clusters').values()].flatMap(({ key }) =>
+  const unreportedClusters = [...store.list('clusters').values()].flatMap(({ key }) =>
     reported.has(key) || identified.has(key) ? [] : [key],
   );
   for (const { id, name, cluster, error } of endpoints) {
-    const found = cluster ?? unmentioned.shift() ?? name;
-    failing.set(reported.has(found) || failing.has(found) ? `${found} (endpoint ${id})` : found, error);
+    const clusterName = cluster ?? unreportedClusters.shift() ?? name;
+    failing.set(reported.has(clusterName) || failing.has(clusterName) ? `${clusterName} (endpoint ${id})` : clusterName, error);
   }
   return failing;
 }
 
 /** Returns whether the HA lists are complete, so that a guest missing from them is certainly unmanaged. */
-function isHaComplete({ haStatus, haResources }: ReturnType<typeof partsOf>): boolean {
+function isHaComplete({ haStatus, haResources }: ReturnType<typeof sectionsOfCluster>): boolean {
   return [haStatus, haResources].every((part) => part.state === 'read' && part.dropped === 0);
 }
 
 /** Returns a cluster's stored records from one list. */
-function knownOf<List extends MemberListName>(
+function storedRecords<List extends MemberListName>(
   store: FleetStore,
   name: string,
   list: List,

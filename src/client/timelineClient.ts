@@ -33,7 +33,7 @@ export async function readEvents(client: HttpClient, query: EventsQuery): Promis
     routes.fleetEvents,
     {},
     {
-      ...filterTexts(query),
+      ...toQueryParams(query),
       ...(limit === undefined ? {} : { limit: String(limit) }),
       ...(before === undefined ? {} : { before }),
     },
@@ -49,12 +49,12 @@ export function exportEvents(
   return readText(
     client,
     routes.fleetEventsExport.path,
-    { ...filterTexts(filter), format },
+    { ...toQueryParams(filter), format },
     exportDeadlineMs,
   );
 }
 
-function filterTexts(filter: EventsFilter): Record<string, string> {
+function toQueryParams(filter: EventsFilter): Record<string, string> {
   const { cluster, vmid, kinds, sinceMs, untilMs } = filter;
   return {
     ...(cluster === undefined ? {} : { cluster }),

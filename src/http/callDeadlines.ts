@@ -39,20 +39,20 @@ export class CallDeadlines {
     const abort = new AbortController();
     if (this.#stallTimer === null) this.#scheduleStallCheck();
     const startedMs = this.#clock.monotonicMs();
-    const stalledBeforeMs = this.#totalMs();
-    let latestMs: number | null = null;
-    let countedMs = 0;
+    const stalledBeforeMs = this.#totalStalledMs();
+    let hardDeadlineMs: number | null = null;
+    let compensatedMs = 0;
     const check = (): void => {
       const nowMs = this.#clock.monotonicMs();
-      latestMs ??= nowMs + Math.max(limitMs, catchUpMs);
-      const stalledMs = this.#totalMs() - stalledBeforeMs;
-      if (stalledMs <= countedMs || nowMs >= latestMs) {
+      hardDeadlineMs ??= nowMs + Math.max(limitMs, catchUpMs);
+      const stalledMs = this.#totalStalledMs() - stalledBeforeMs;
+      if (stalledMs <= compensatedMs || nowMs >= hardDeadlineMs) {
         abort.abort();
         return;
       }
-      countedMs = stalledMs;
-      const leftMs = limitMs + stalledMs - (nowMs - startedMs);
-      timer = this.#clock.setTimeout(check, Math.min(Math.max(leftMs, catchUpMs), latestMs - nowMs));
+      compensatedMs = stalledMs;
+      const remainingMs = limitMs + stalledMs - (nowMs - startedMs);
+      timer = this.#clock.setTimeout(check, Math.min(Math.max(remainingMs, catchUpMs), hardDeadlineMs - nowMs));
     };
     let timer = this.#clock.setTimeout(check, limitMs);
     let isOpen = true;
@@ -73,13 +73,13 @@ export class CallDeadlines {
   #scheduleStallCheck(): void {
     this.#checkedAtMs = this.#clock.monotonicMs();
     this.#stallTimer = this.#clock.setTimeout(() => {
-      this.#stalledMs = this.#totalMs();
+      this.#stalledMs = this.#totalStalledMs();
       this.#scheduleStallCheck();
     }, checkIntervalMs);
   }
 
   /** Returns the total stall time, including a stall that may have just ended. */
-  #totalMs(): number {
+  #totalStalledMs(): number {
     const lateMs = this.#clock.monotonicMs() - this.#checkedAtMs - checkIntervalMs;
     return this.#stalledMs + (lateMs > stallThresholdMs ? lateMs : 0);
   }

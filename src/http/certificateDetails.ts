@@ -7,15 +7,15 @@ import { httpMessages } from './httpMessages.ts';
 export function certificateDetails(certificate: tls.PeerCertificate): PresentedCertificate | null {
   if (certificate.fingerprint256 === undefined) return null;
   return {
-    subject: nameText(certificate.subject),
-    issuer: nameText(certificate.issuer),
+    subject: distinguishedNameText(certificate.subject),
+    issuer: distinguishedNameText(certificate.issuer),
     validFrom: certificate.valid_from,
     validTo: certificate.valid_to,
     fingerprint256: certificate.fingerprint256,
   };
 }
 
-function nameText(name: tls.Certificate | undefined): string {
+function distinguishedNameText(name: tls.Certificate | undefined): string {
   const common = name?.CN ?? name?.O ?? name?.OU;
   return Array.isArray(common) ? common.join(', ') : (common ?? httpMessages.unnamedCertificate());
 }
@@ -27,7 +27,7 @@ export interface ParsedCertificate {
   readonly details: PresentedCertificate;
   /** The certificate's host names, without wildcards. */
   readonly names: readonly string[];
-  isSignedBy(authorityPem: string): boolean;
+  isSignedBy(caPem: string): boolean;
 }
 
 /** Parses the first certificate in a PEM text. Returns `null` if there is none. */
@@ -42,8 +42,8 @@ export function readCertificate(pem: string): ParsedCertificate | null {
   return {
     pem: certificate.toString(),
     details: {
-      subject: nameText(subject),
-      issuer: nameText(issuer),
+      subject: distinguishedNameText(subject),
+      issuer: distinguishedNameText(issuer),
       validFrom: certificate.validFrom,
       validTo: certificate.validTo,
       fingerprint256: certificate.fingerprint256,
@@ -51,9 +51,9 @@ export function readCertificate(pem: string): ParsedCertificate | null {
     names: (certificate.subjectAltName ?? '')
       .split(', ')
       .flatMap((name) => (/^DNS:[^*"]+$/.test(name) ? [name.slice('DNS:'.length)] : [])),
-    isSignedBy(authorityPem) {
-      const authority = new X509Certificate(authorityPem);
-      return certificate.checkIssued(authority) && certificate.verify(authority.publicKey);
+    isSignedBy(caPem) {
+      const ca = new X509Certificate(caPem);
+      return certificate.checkIssued(ca) && certificate.verify(ca.publicKey);
     },
   };
 }

@@ -145,7 +145,7 @@ export class HttpConnection implements Disposable {
     // caller's next request would open another connection.
     await nextTurn();
     await nextTurn();
-    return new BufferedReply(head(reply), chunks);
+    return new BufferedReply(toReplyHead(reply), chunks);
   }
 
   /** Streams a response until either side ends it. Disposing ends the stream without calling `onEnd`. */
@@ -172,7 +172,7 @@ export class HttpConnection implements Disposable {
         signal: AbortSignal.any([abort.signal, openDeadline.signal]),
       });
       openDeadline.dispose();
-      if (!ended) handlers.onOpen(head(reply));
+      if (!ended) handlers.onOpen(toReplyHead(reply));
       const decoder = new TextDecoder();
       for await (const chunk of reply.body) {
         if (ended) return;
@@ -299,13 +299,13 @@ class BufferedReply implements RawReply {
   }
 }
 
-interface Head {
+interface UndiciHead {
   readonly statusCode: number;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   readonly statusText?: string;
 }
 
-function head(reply: Head): ReplyHead {
+function toReplyHead(reply: UndiciHead): ReplyHead {
   const headers = Object.fromEntries(
     Object.entries(reply.headers).map(([name, value]) => [
       name,

@@ -7,16 +7,16 @@ import net from 'node:net';
 export type ProxyVariables = Readonly<Record<string, string | undefined>>;
 
 /** A host whose DNS lookup takes longer than this goes through the proxy. Milliseconds. */
-const lookupMs = 1_000;
+const lookupTimeoutMs = 1_000;
 
 /** Loopback, private, shared (used by VPNs) and link-local addresses. */
-const privateNetworks = networksOf([
+const privateNetworks = parseNetworks([
   ...['127.0.0.0/8', '10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10', '169.254.0.0/16'],
   ...['::1', 'fc00::/7', 'fe80::/10'],
 ]);
 
 /** Returns the configured proxy, or `null` if there is none. */
-export function proxyOf(variables: ProxyVariables): string | null {
+export function configuredProxy(variables: ProxyVariables): string | null {
   return (variables.HTTPS_PROXY || variables.https_proxy)?.trim() || null;
 }
 
@@ -26,24 +26,24 @@ export function proxyOf(variables: ProxyVariables): string | null {
  *
  * @param host a name or an address, without brackets.
  */
-export async function isReachedDirectly(
+export async function bypassesProxy(
   host: string,
   port: number,
   variables: ProxyVariables,
 ): Promise<boolean> {
   const entries = (variables.NO_PROXY || variables.no_proxy || '').toLowerCase().split(/[\s,]+/);
-  const exempt = entries.flatMap((entry) => forPort(entry, port) ?? []);
+  const exempt = entries.flatMap((entry) => hostForPort(entry, port) ?? []);
   if (exempt.some((entry) => entry === '*' || isInDomain(host.toLowerCase(), entry))) return true;
-  const networks = [privateNetworks, networksOf(exempt)];
-  const addresses = net.isIP(host) === 0 ? await addressesOf(host) : [host];
+  const networks = [privateNetworks, parseNetworks(exempt)];
+  const addresses = net.isIP(host) === 0 ? await resolveAddresses(host) : [host];
   return addresses.some((address) => networks.some((list) => list.check(address, familyOf(address))));
 }
 
 /** Returns a `NO_PROXY` entry without its port, or `null` if it is for a different port. */
-function forPort(entry: string, port: number): string | null {
-  const [, host = entry, only] =
+function hostForPort(entry: string, port: number): string | null {
+  const [, host = entry, entryPort] =
     /^\[([^\]]+)\](?::(\d+))?$/.exec(entry) ?? /^([^:]+):(\d+)$/.exec(entry) ?? [];
-  return only === undefined || Number(only) === port ? host : null;
+  return entryPort === undefined || Number(entryPort) === port ? host : null;
 }
 
 function isInDomain(host: string, entry: string): boolean {
@@ -52,7 +52,7 @@ function isInDomain(host: string, entry: string): boolean {
 }
 
 /** Builds a list from the entries that are addresses or networks. */
-function networksOf(entries: readonly string[]): net.BlockList {
+function parseNetworks(entries: readonly string[]): net.BlockList {
   const list = new net.BlockList();
   for (const entry of entries) {
     const [, address = '', prefix] = /^([^/]+)(?:\/(\d+))?$/.exec(entry) ?? [];
@@ -72,11 +72,11 @@ function familyOf(address: string): net.IPVersion {
  * Resolves a host name. The result is empty if the lookup fails, as in networks where only the proxy resolves
  * internet names.
  */
-function addressesOf(name: string): Promise<readonly string[]> {
+function resolveAddresses(name: string): Promise<readonly string[]> {
   return new Promise((resolve) => {
-    const limit = setTimeout(() => resolve([]), lookupMs);
+    const timer = setTimeout(() => resolve([]), lookupTimeoutMs);
     dns.lookup(name, { all: true }, (error, found) => {
-      clearTimeout(limit);
+      clearTimeout(timer);
       resolve(error === null ? found.map(({ address }) => address) : []);
     });
   });

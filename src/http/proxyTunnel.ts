@@ -12,7 +12,7 @@ export class ProxyConnectionError extends Error {}
  * Timeout for connecting to the proxy, and again for the direct attempt. Both must fit in the shortest request
  * deadline. Milliseconds.
  */
-const connectMs = 1_400;
+const connectTimeoutMs = 1_400;
 
 /** Maximum size of the proxy's response, in bytes. */
 const maxHeaderBytes = 16 * 1024;
@@ -24,7 +24,7 @@ const maxHeaderBytes = 16 * 1024;
  * @param proxy `http://user:password@host:port`. The scheme and the credentials are optional.
  * @param timeoutMs the time limit for the proxy's response.
  */
-export async function connectThrough(
+export async function connectViaProxy(
   proxy: string,
   host: string,
   port: number,
@@ -39,7 +39,7 @@ export async function connectThrough(
         )
       : httpMessages.proxyInvalidUrl();
   if (typeof tunnel !== 'string') return tunnel;
-  return connected(host, port).catch((error: unknown) => {
+  return connectTcp(host, port).catch((error: unknown) => {
     throw new ProxyConnectionError(
       httpMessages.proxyAndDirectFailed({ proxyError: tunnel, code: errorCodeOf(error) }),
     );
@@ -48,14 +48,14 @@ export async function connectThrough(
 
 /** Returns the tunnel, or the reason why the proxy did not open it. Rejects if the proxy is unreachable. */
 async function openTunnel(proxy: URL, target: string, timeoutMs: number): Promise<net.Socket | string> {
-  const socket = await connected(proxy.hostname.replace(/^\[|\]$/g, ''), Number(proxy.port) || 80);
+  const socket = await connectTcp(proxy.hostname.replace(/^\[|\]$/g, ''), Number(proxy.port) || 80);
   const lines = [`CONNECT ${target} HTTP/1.1`, `Host: ${target}`];
   if (proxy.username !== '') {
     const credential = Buffer.from(`${percentDecoded(proxy.username)}:${percentDecoded(proxy.password)}`);
     lines.push(`Proxy-Authorization: Basic ${credential.toString('base64')}`);
   }
   socket.write(`${lines.join('\r\n')}\r\n\r\n`);
-  const rejection = rejectionIn(await headOf(socket, timeoutMs), proxy.host);
+  const rejection = proxyErrorText(await readResponseHead(socket, timeoutMs), proxy.host);
   if (rejection === null) return socket;
   socket.destroy();
   return rejection;
@@ -65,34 +65,34 @@ async function openTunnel(proxy: URL, target: string, timeoutMs: number): Promis
  * Reads the proxy's response up to the first blank line, the end of the stream or a timeout. No data follows it,
  * because the client sends first in TLS.
  */
-function headOf(socket: net.Socket, timeoutMs: number): Promise<string> {
+function readResponseHead(socket: net.Socket, timeoutMs: number): Promise<string> {
   return new Promise((resolve) => {
     let head = '';
     const end = (): void => {
-      clearTimeout(limit);
-      socket.off('data', take).off('close', end).pause();
+      clearTimeout(timer);
+      socket.off('data', onData).off('close', end).pause();
       resolve(head);
     };
-    const take = (chunk: Buffer): void => {
+    const onData = (chunk: Buffer): void => {
       head += chunk.toString('latin1');
       if (head.includes('\r\n\r\n') || head.length > maxHeaderBytes) end();
     };
-    const limit = setTimeout(end, timeoutMs).unref();
-    socket.on('data', take).once('close', end);
+    const timer = setTimeout(end, timeoutMs).unref();
+    socket.on('data', onData).once('close', end);
   });
 }
 
-function rejectionIn(head: string, proxy: string): string | null {
+function proxyErrorText(head: string, proxy: string): string | null {
   const status = /^HTTP\/1\.[01] (\d{3})/.exec(head)?.[1];
   if (status === undefined || !head.includes('\r\n\r\n')) return httpMessages.proxyInvalidResponse({ proxy });
   if (status === '407') return httpMessages.proxyRequiresLogin({ proxy });
   return status.startsWith('2') ? null : httpMessages.proxyRejected({ proxy, status });
 }
 
-function connected(host: string, port: number): Promise<net.Socket> {
+function connectTcp(host: string, port: number): Promise<net.Socket> {
   return new Promise((resolve, reject) => {
     const socket = net.connect({ host, port });
-    whenOpen(socket, 'connect', connectMs, (error) => (error === null ? resolve(socket) : reject(error)));
+    whenOpen(socket, 'connect', connectTimeoutMs, (error) => (error === null ? resolve(socket) : reject(error)));
   });
 }
 

@@ -6,8 +6,8 @@ import { certificateDetails } from './certificateDetails.ts';
 import { createClientContext } from './clientContext.ts';
 import type { PresentedCertificate } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
-import { isReachedDirectly, type ProxyVariables, proxyOf } from './proxySettings.ts';
-import { connectThrough } from './proxyTunnel.ts';
+import { bypassesProxy, type ProxyVariables, configuredProxy } from './proxySettings.ts';
+import { connectViaProxy } from './proxyTunnel.ts';
 import { whenOpen } from './whenOpen.ts';
 
 /** Opens TLS connections and verifies the server's certificate. */
@@ -60,10 +60,10 @@ export function createConnector(
   connectTimeoutMs: number,
   variables: ProxyVariables = process.env,
 ): buildConnector.connector {
-  const proxy = proxyOf(variables);
+  const proxy = configuredProxy(variables);
   const verifiers = verifiersOf(trust);
   /** The verifier that last succeeded is tried first. */
-  let first = 0;
+  let preferredIndex = 0;
   /** A certificate that all verifiers rejected. For a while, only the first verifier is tried on it. */
   let lastRejected: { readonly fingerprint: string; readonly untilMs: number } | null = null;
   return (options, callback) => {
@@ -96,13 +96,13 @@ export function createConnector(
       };
       if (proxy === null) connectOver(null);
       else
-        isReachedDirectly(host, port, variables)
-          .then((isDirect) => (isDirect ? null : connectThrough(proxy, host, port, connectTimeoutMs)))
+        bypassesProxy(host, port, variables)
+          .then((isDirect) => (isDirect ? null : connectViaProxy(proxy, host, port, connectTimeoutMs)))
           .then(connectOver)
           .catch((error: Error) => done(error, null));
     };
     const attempt = (tried: number, rejection: CertificateRejectedError | null): void => {
-      const index = (first + tried) % verifiers.length;
+      const index = (preferredIndex + tried) % verifiers.length;
       const verifier = verifiers[index];
       if (verifier === undefined || tried === verifiers.length) {
         callback(
@@ -121,19 +121,19 @@ export function createConnector(
           callback(error, null);
           return;
         }
-        const why = verifier.verify(socket);
-        if (why === null) {
-          first = index;
+        const verifyError = verifier.verify(socket);
+        if (verifyError === null) {
+          preferredIndex = index;
           callback(null, socket);
           return;
         }
         socket.destroy();
-        const fingerprint = why.certificate?.fingerprint256 ?? '';
-        const isKnown = lastRejected?.fingerprint === fingerprint && performance.now() < lastRejected.untilMs;
+        const fingerprint = verifyError.certificate?.fingerprint256 ?? '';
+        const wasRecentlyRejected = lastRejected?.fingerprint === fingerprint && performance.now() < lastRejected.untilMs;
         if (tried + 1 === verifiers.length)
           lastRejected = { fingerprint, untilMs: performance.now() + 60_000 };
         // The first error is reported, because it concerns the configured CA.
-        attempt(isKnown ? verifiers.length : tried + 1, rejection ?? why);
+        attempt(wasRecentlyRejected ? verifiers.length : tried + 1, rejection ?? verifyError);
       });
     };
     attempt(0, null);
@@ -150,7 +150,7 @@ interface Verifier {
 }
 
 const nodeContext = lazy(() => createClientContext());
-const verified: readonly Verifier[] = [
+const defaultVerifiers: readonly Verifier[] = [
   { context: nodeContext, verify: verifyAuthorized },
   { context: systemContext, verify: verifyAuthorized },
 ];
@@ -162,22 +162,22 @@ function verifiersOf(trust: TlsTrust): readonly Verifier[] {
     case 'pinned':
       return [{ context: nodeContext, verify: (socket) => verifyPin(socket, trust.fingerprint) }];
     case 'customCa':
-      return [{ context: contextOf(trust.caPem), verify: verifyAuthorized }];
+      return [{ context: lazyCaContext(trust.caPem), verify: verifyAuthorized }];
     case 'clusterCa':
-      return [{ context: contextOf(trust.caPem), verify: verifyClusterNode }, ...verified];
+      return [{ context: lazyCaContext(trust.caPem), verify: verifyClusterNode }, ...defaultVerifiers];
     case 'verified':
-      return verified;
+      return defaultVerifiers;
   }
 }
 
-function contextOf(caPem: string): () => tls.SecureContext {
+function lazyCaContext(caPem: string): () => tls.SecureContext {
   return lazy(() => createClientContext({ ca: caPem }));
 }
 
-function lazy<T>(make: () => T): () => T {
+function lazy<T>(create: () => T): () => T {
   let cached: { readonly value: T } | null = null;
   return () => {
-    cached ??= { value: make() };
+    cached ??= { value: create() };
     return cached.value;
   };
 }

@@ -35,9 +35,9 @@ export function openWebSocket(options: WebSocketRequest): Promise<WebSocket> {
     handshakeTimeout: options.deadlineMs,
     maxPayload: options.maxMessageBytes,
     perMessageDeflate: false,
-    createConnection: ((_options: unknown, opened: (error: Error | null, stream?: Duplex) => void) => {
+    createConnection: ((_options: unknown, onConnect: (error: Error | null, stream?: Duplex) => void) => {
       connect({ hostname: url.hostname, protocol: url.protocol, port }, (error, stream) =>
-        error === null ? opened(null, stream) : opened(error),
+        error === null ? onConnect(null, stream) : onConnect(error),
       );
     }) as unknown as typeof import('node:net').createConnection,
   });

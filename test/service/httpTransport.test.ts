@@ -4,7 +4,7 @@ import https from 'node:https';
 import net, { type AddressInfo } from 'node:net';
 import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
-import { ClientError, replyFailure, toFleetError } from '../../src/client/clientError.ts';
+import { ClientError, errorFromResponse, toFleetError } from '../../src/client/clientError.ts';
 import { createHttpTransport } from '../../src/client/httpTransport.ts';
 import type { FleetErrorCode } from '../../src/contract/model/fleetError.ts';
 import { HttpConnection } from '../../src/http/httpConnection.ts';
@@ -98,7 +98,7 @@ describe('requests to an aggregator', () => {
       const streamEnd = await new Promise((onEnd) =>
         client.stream('/fleet/stream', {}, { onOpen: () => undefined, onText: () => undefined, onEnd }),
       );
-      return [replyFailure(reply, '')?.retryAfterS, toFleetError(streamEnd).retryAfterS];
+      return [errorFromResponse(reply, '')?.retryAfterS, toFleetError(streamEnd).retryAfterS];
     };
     try {
       assert.deepEqual(await waits(), [90, 90]);

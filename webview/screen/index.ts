@@ -34,42 +34,42 @@ const button = (label: string, onClick: () => void): HTMLButtonElement => {
   element.addEventListener('click', onClick);
   return element;
 };
-const reset = button('Ctrl+Alt+Del', () => {
+const ctrlAltDelButton = button('Ctrl+Alt+Del', () => {
   rfb?.sendCtrlAltDel();
   rfb?.focus();
 });
-const fit = button(screenMessages.fitToWindow(), () => {
+const fitButton = button(screenMessages.fitToWindow(), () => {
   isFitted = !isFitted;
   host.setState({ isFitted });
-  showFit();
+  applyScaling();
   rfb?.focus();
 });
-const terminal = button(screenMessages.openTerminal(), () => send({ type: 'openTerminal' }));
-const reopen = button(screenMessages.reconnect(), () => send({ type: 'reopen' }));
-bar.append(title, status, reset, fit, terminal, reopen);
+const terminalButton = button(screenMessages.openTerminal(), () => send({ type: 'openTerminal' }));
+const reconnectButton = button(screenMessages.reconnect(), () => send({ type: 'reopen' }));
+bar.append(title, status, ctrlAltDelButton, fitButton, terminalButton, reconnectButton);
 main.append(bar, screen);
 
-function showFit(): void {
-  fit.setAttribute('aria-pressed', String(isFitted));
+function applyScaling(): void {
+  fitButton.setAttribute('aria-pressed', String(isFitted));
   if (rfb !== null) rfb.scaleViewport = isFitted;
 }
 
 /** Updates the status text and the buttons. The text is empty while the screen is connected. */
 function setStatus(text: string, state: 'connecting' | 'connected' | 'closed'): void {
   status.textContent = text;
-  reset.disabled = state !== 'connected';
-  reopen.hidden = state !== 'closed';
+  ctrlAltDelButton.disabled = state !== 'connected';
+  reconnectButton.hidden = state !== 'closed';
 }
 
-function begin({
+function startViewer({
   title: name,
   password,
   hasTerminal,
 }: Extract<HostToScreenMessage, { type: 'opened' }>): void {
-  end();
+  stopViewer();
   loginError = null;
   title.textContent = name;
-  terminal.hidden = !hasTerminal;
+  terminalButton.hidden = !hasTerminal;
   setStatus(screenMessages.connecting(), 'connecting');
   // Copy the bytes, because noVNC reuses its buffer after the call.
   const hostChannel = new HostChannel((bytes) => send({ type: 'bytes', bytes: bytes.slice() }));
@@ -93,10 +93,10 @@ function begin({
   });
   channel = hostChannel;
   rfb = viewer;
-  showFit();
+  applyScaling();
 }
 
-function end(): void {
+function stopViewer(): void {
   const viewer = rfb;
   rfb = null;
   viewer?.disconnect();
@@ -107,7 +107,7 @@ function end(): void {
 window.addEventListener('message', ({ data }: MessageEvent<HostToScreenMessage | null>) => {
   switch (data?.type) {
     case 'opened':
-      begin(data);
+      startViewer(data);
       return;
     case 'bytes':
       channel?.receive(data.bytes);
@@ -116,12 +116,12 @@ window.addEventListener('message', ({ data }: MessageEvent<HostToScreenMessage |
       setStatus(screenMessages.opening(), 'connecting');
       return;
     case 'ended':
-      end();
+      stopViewer();
       setStatus(loginError ?? data.why, 'closed');
   }
 });
 
-showFit();
+applyScaling();
 setStatus(screenMessages.opening(), 'connecting');
-terminal.hidden = true;
+terminalButton.hidden = true;
 send({ type: 'ready' });

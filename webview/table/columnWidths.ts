@@ -33,9 +33,9 @@ export class ColumnWidths {
       this.#isMeasureScheduled = true;
       return;
     }
-    for (const [index, head] of this.#heads().entries()) {
+    for (const [index, cell] of this.#headerCells().entries()) {
       const widthPx = this.#widthsPx[index] ?? 0;
-      head.style.width = widthPx === 0 ? '' : `${widthPx}px`;
+      cell.style.width = widthPx === 0 ? '' : `${widthPx}px`;
     }
     table.classList.add('held');
   }
@@ -44,19 +44,19 @@ export class ColumnWidths {
   release(): void {
     this.#widthsPx = null;
     this.#root.querySelector('table.held')?.classList.remove('held');
-    for (const head of this.#heads()) head.style.width = '';
+    for (const cell of this.#headerCells()) cell.style.width = '';
   }
 
   #measure(): void {
     this.#isMeasureScheduled = false;
-    const heads = this.#heads();
-    if (heads.length === 0) return;
-    this.#widthsPx = heads.map(({ offsetWidth }) => offsetWidth);
+    const headerCells = this.#headerCells();
+    if (headerCells.length === 0) return;
+    this.#widthsPx = headerCells.map(({ offsetWidth }) => offsetWidth);
     this.lock();
     this.#onDidMeasure();
   }
 
-  #heads(): HTMLElement[] {
+  #headerCells(): HTMLElement[] {
     return [...this.#root.querySelectorAll<HTMLElement>('thead th')];
   }
 }

@@ -91,7 +91,7 @@ export class DataTable {
     );
     root.addEventListener('keydown', (event) => this.#onKey(event));
     const onScroll = (): void => {
-      if (this.#window.hasMoved()) this.#drawBody(true);
+      if (this.#window.syncScrollPosition()) this.#drawBody(true);
     };
     root.addEventListener('scroll', onScroll, { capture: true, passive: true });
   }
@@ -160,12 +160,12 @@ export class DataTable {
   }
 
   /** @param isScrollOnly whether only the scroll position has changed. */
-  #drawBody(isScrolled: boolean): void {
+  #drawBody(isScrollOnly: boolean): void {
     const body = this.#root.querySelector('tbody');
     const columns = this.#model?.columns;
     if (body === null || columns === undefined) return;
     const { from, to, beforePx, afterPx } = this.#window.visibleRange();
-    const shown = this.#drawItems(columns, this.#items.slice(from, to), from, isScrolled);
+    const shown = this.#drawItems(columns, this.#items.slice(from, to), from, isScrollOnly);
     render(html`${spacer(beforePx, columns.length)}${shown}${spacer(afterPx, columns.length)}`, body);
   }
 
@@ -173,15 +173,15 @@ export class DataTable {
     columns: TableModel['columns'],
     items: readonly Item[],
     offset: number,
-    isScrolled: boolean,
+    isScrollOnly: boolean,
   ): TemplateResult {
     const tabStopId = this.#active !== null && this.#indexOf(this.#active) >= 0 ? this.#active : null;
     const focused = this.#root.querySelector('tbody :focus')?.closest<HTMLElement>('tr')?.dataset.id ?? null;
     const ids = items.map((item) => itemId(item));
-    const slots = this.#slots.assign(ids, focused, isScrolled);
+    const slots = this.#slots.assign(ids, focused, isScrollOnly);
     const slotOf = (item: Item): number | undefined => slots.get(itemId(item));
-    return html`${repeat(items, slotOf, (item, at) => {
-      const index = offset + at;
+    return html`${repeat(items, slotOf, (item, visibleIndex) => {
+      const index = offset + visibleIndex;
       const isTabStop = tabStopId === null ? index === 0 : itemId(item) === tabStopId;
       const position = { index, tabIndex: isTabStop ? 0 : -1 };
       if (item.kind === 'group')
@@ -270,8 +270,8 @@ export class DataTable {
     if (ids.length === 0) return;
     for (const id of ids) this.#changed.add(id);
     setTimeout(() => {
-      const ended = ids.filter((id) => this.#changed.delete(id));
-      if (ended.length > 0) this.draw();
+      const expired = ids.filter((id) => this.#changed.delete(id));
+      if (expired.length > 0) this.draw();
     }, highlightDurationMs);
   }
 
@@ -280,9 +280,9 @@ export class DataTable {
     if (ids.length === 0) return;
     for (const id of ids) this.#deleted.add(id);
     setTimeout(() => {
-      const ended = ids.filter((id) => this.#deleted.delete(id));
-      if (ended.length === 0) return;
-      for (const id of ended) this.#rows.delete(id);
+      const expired = ids.filter((id) => this.#deleted.delete(id));
+      if (expired.length === 0) return;
+      for (const id of expired) this.#rows.delete(id);
       this.#refreshOrder();
       this.draw();
     }, deletedRowDurationMs);
@@ -343,7 +343,7 @@ export class DataTable {
     const item = this.#items[index];
     const isOpen = this.#isOpen(item);
     const page = 15;
-    const steps: Readonly<Record<string, number>> = {
+    const targetIndexByKey: Readonly<Record<string, number>> = {
       ArrowDown: index + 1,
       ArrowUp: index - 1,
       Home: 0,
@@ -351,7 +351,7 @@ export class DataTable {
       PageDown: index + page,
       PageUp: index - page,
     };
-    const target = steps[event.key];
+    const target = targetIndexByKey[event.key];
     if (target !== undefined) {
       event.preventDefault();
       const next = this.#items[Math.max(0, Math.min(this.#items.length - 1, target))];

@@ -13,12 +13,12 @@ export class RowSlots {
    * @param focusedId the ID of the focused row.
    * @param isScrollOnly whether these rows belong to the same list as in the previous call.
    */
-  assign(ids: readonly string[], focusedId: string | null, isScrolled: boolean): ReadonlyMap<string, number> {
-    const staying = new Set(isScrolled ? [...ids, focusedId] : [focusedId]);
-    const free = [...this.#slots].flatMap(([id, slot]) => (staying.has(id) ? [] : [slot]));
+  assign(ids: readonly string[], focusedId: string | null, isScrollOnly: boolean): ReadonlyMap<string, number> {
+    const retained = new Set(isScrollOnly ? [...ids, focusedId] : [focusedId]);
+    const free = [...this.#slots].flatMap(([id, slot]) => (retained.has(id) ? [] : [slot]));
     // When scrolling, slots freed at one end of the viewport are reused at the other end, outermost first.
-    if (isScrolled) free.reverse();
-    const slotOf = (id: string): number | undefined => (staying.has(id) ? this.#slots.get(id) : undefined);
+    if (isScrollOnly) free.reverse();
+    const slotOf = (id: string): number | undefined => (retained.has(id) ? this.#slots.get(id) : undefined);
     this.#slots = new Map(ids.map((id) => [id, slotOf(id) ?? free.shift() ?? this.#next++]));
     return this.#slots;
   }

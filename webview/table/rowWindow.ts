@@ -63,7 +63,7 @@ export class RowWindow {
   }
 
   /** Reads the scroll position. Returns whether the visible rows changed. */
-  hasMoved(): boolean {
+  syncScrollPosition(): boolean {
     const first = Math.floor((this.#scroller()?.scrollTop ?? 0) / this.#rowPx);
     if (!this.isVirtualized || first === this.#first) return false;
     this.#first = first;
@@ -74,9 +74,9 @@ export class RowWindow {
   scrollTo(index: number): void {
     const scroller = this.#scroller();
     if (!this.isVirtualized || scroller === null) return;
-    const highestPx = index * this.#rowPx;
-    const lowestPx = highestPx + this.#rowPx + minRowHeightPx - scroller.clientHeight;
-    scroller.scrollTop = Math.max(lowestPx, Math.min(highestPx, scroller.scrollTop));
-    this.hasMoved();
+    const maxScrollPx = index * this.#rowPx;
+    const minScrollPx = maxScrollPx + this.#rowPx + minRowHeightPx - scroller.clientHeight;
+    scroller.scrollTop = Math.max(minScrollPx, Math.min(maxScrollPx, scroller.scrollTop));
+    this.syncScrollPosition();
   }
 }

@@ -77,9 +77,9 @@ export function tableFrame(model: TableModel, frameState: FrameState, actions: F
             <table role=${canExpand ? 'treegrid' : virtual ? 'grid' : 'table'} aria-rowcount=${virtual ? items.length + 1 : nothing}>
               <caption class="sr">${model.title}</caption>
               <thead><tr aria-rowindex=${virtual ? 1 : nothing} @keydown=${onHeaderKeyDown}>${model.columns.map(
-                (column, at) => html`<th scope="col" class="p${column.priority} ${column.align ?? ''}"
+                (column, index) => html`<th scope="col" class="p${column.priority} ${column.align ?? ''}"
                   aria-sort=${layout.sort === column.id ? (layout.descending ? 'descending' : 'ascending') : 'none'}>
-                  <button class="sort" tabindex=${at === 0 ? 0 : -1} @click=${() => actions.sortBy(column.id)}>${column.title}${
+                  <button class="sort" tabindex=${index === 0 ? 0 : -1} @click=${() => actions.sortBy(column.id)}>${column.title}${
                     layout.sort === column.id
                       ? html`<span class="codicon codicon-${layout.descending ? 'chevron-down' : 'chevron-up'}" aria-hidden="true"></span>`
                       : nothing

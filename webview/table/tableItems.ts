@@ -47,7 +47,7 @@ export function itemId(item: Item | undefined): string | null {
 /** The sorted top-level rows, and the child rows by parent ID. */
 export interface OrderedRows {
   readonly rows: readonly TableRow[];
-  readonly steps: ReadonlyMap<string, readonly TableRow[]>;
+  readonly childrenByParent: ReadonlyMap<string, readonly TableRow[]>;
   /** Number of top-level rows that have a problem. */
   readonly problems: number;
 }
@@ -56,11 +56,11 @@ export interface OrderedRows {
 export function orderedRows(order: readonly string[], byId: ReadonlyMap<string, TableRow>): OrderedRows {
   const all = order.flatMap((id) => byId.get(id) ?? []);
   const rows = all.filter(({ partOf }) => partOf === undefined);
-  const steps = Map.groupBy(
+  const childrenByParent = Map.groupBy(
     all.filter(({ partOf }) => partOf !== undefined),
     ({ partOf = '' }) => partOf,
   );
-  return { rows, steps, problems: rows.filter(({ problem }) => problem).length };
+  return { rows, childrenByParent, problems: rows.filter(({ problem }) => problem).length };
 }
 
 /**
@@ -70,29 +70,29 @@ export function orderedRows(order: readonly string[], byId: ReadonlyMap<string, 
  * @param toggled IDs of the rows and groups that the user expanded or collapsed.
  */
 export function visibleItems(
-  { rows, steps, problems }: OrderedRows,
+  { rows, childrenByParent, problems }: OrderedRows,
   layout: TableLayout,
   toggled: ReadonlySet<string>,
 ): readonly Item[] {
-  const words = layout.filter
+  const terms = layout.filter
     .toLowerCase()
     .split(/\s+/)
-    .filter((word) => word !== '');
+    .filter((term) => term !== '');
   const problemsOnly = layout.problems === true && problems > 0;
-  const matches = (row: TableRow): boolean => words.every((word) => row.haystack.includes(word));
-  const isFound = (row: TableRow): boolean => matches(row) || (steps.get(row.id)?.some(isFound) ?? false);
+  const matches = (row: TableRow): boolean => terms.every((term) => row.haystack.includes(term));
+  const hasMatch = (row: TableRow): boolean => matches(row) || (childrenByParent.get(row.id)?.some(hasMatch) ?? false);
   const items: Item[] = [];
   const add = (row: TableRow, depth: number): void => {
-    const children = steps.get(row.id);
+    const children = childrenByParent.get(row.id);
     if (children === undefined) {
       items.push({ kind: 'row', row, depth, isExpanded: null });
       return;
     }
-    const shown = !matches(row) ? children.filter(isFound) : toggled.has(row.id) ? children : [];
+    const shown = !matches(row) ? children.filter(hasMatch) : toggled.has(row.id) ? children : [];
     items.push({ kind: 'row', row, depth, isExpanded: shown.length > 0 });
-    for (const step of shown) add(step, depth + 1);
+    for (const child of shown) add(child, depth + 1);
   };
-  const found = rows.filter((row) => (!problemsOnly || row.problem) && isFound(row));
+  const found = rows.filter((row) => (!problemsOnly || row.problem) && hasMatch(row));
   const { group } = layout;
   if (group === null) {
     for (const row of found) add(row, 0);

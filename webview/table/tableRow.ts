@@ -68,7 +68,7 @@ export function tableRow(
           hasGuest: row.about === undefined ? row.open?.kind === 'open' : /^(ha|guest):/.test(about),
           hasNode: isOnNode(row),
           unfit: row.unfit,
-          rowsOnly: true,
+          hideDefaultItems: true,
         });
   return html`<tr class=${classes} data-id=${row.id} data-vscode-context=${context} aria-rowindex=${position.index + 2} tabindex=${position.tabIndex}
       aria-expanded=${isExpanded ?? nothing} aria-level=${depth > 0 ? depth + 1 : nothing}
@@ -82,7 +82,7 @@ export function tableRow(
           }${
             row.open === undefined
               ? renderCell(cell)
-              : html`<a href="#" tabindex="-1" @click=${(event: Event) => openFrom(event, row, actions)}>${renderCell(cell)}</a>`
+              : html`<a href="#" tabindex="-1" @click=${(event: Event) => onLinkClick(event, row, actions)}>${renderCell(cell)}</a>`
           }${deleted ? html` <span class="word">${webviewMessages.removed()}</span>` : nothing}${position.isWide ? nothing : secondLine(columns, row)}</th>`
         : html`<td class=${classNames}>${renderCell(cell, row.cells[columns[0]?.id ?? '']?.text)}</td>`;
     })}
@@ -111,7 +111,7 @@ function twistie({ id }: TableRow, isOpen: boolean, actions: RowActions): Templa
   return html`<span class="twistie" aria-hidden="true" @click=${toggle} @dblclick=${(event: Event) => event.stopPropagation()}>${arrow(isOpen)}</span>`;
 }
 
-function openFrom(event: Event, row: TableRow, actions: RowActions): void {
+function onLinkClick(event: Event, row: TableRow, actions: RowActions): void {
   event.preventDefault();
   event.stopPropagation();
   actions.open(row);

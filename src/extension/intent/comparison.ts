@@ -10,7 +10,7 @@ import type { IntentDocument } from './intentDocument.ts';
 export async function openComparison({ uri, session }: IntentDocument, index: number): Promise<void> {
   const verdict = session.verdict(index);
   if (verdict === undefined) return;
-  const { title } = planDiff(verdict, session.subjectName() ?? '');
+  const { title } = planDiff(verdict, session.plannedClusterName() ?? '');
   // The URI includes the plan's hash, so that the diff of an older plan never shows the text of a newer one.
   const side = (name: 'now' | 'after'): vscode.Uri =>
     vscode.Uri.from({
@@ -46,6 +46,6 @@ export function comparedText(
   const session = documents.find(uri.query)?.session;
   const verdict = session?.plan?.plan_hash === hash ? session?.verdict(Number(index)) : undefined;
   if (session === undefined || verdict === undefined) return `# ${virtualDocumentMessages.planExpired()}\n`;
-  const diff = planDiff(verdict, session.subjectName() ?? '');
+  const diff = planDiff(verdict, session.plannedClusterName() ?? '');
   return name?.endsWith(' now.conf') === true ? diff.now : diff.after;
 }

@@ -121,7 +121,7 @@ export class IntentDocumentManager implements Disposable {
     return {
       session: open.session,
       compare: (index) => openComparison(open, index),
-      goTo: (index) => goToChange(open, index),
+      revealChange: (index) => goToChange(open, index),
       release: () => {
         this.#shown.delete(documentKey);
         this.#release(documentKey);

@@ -42,7 +42,7 @@ export class IntentWorkbench implements Disposable {
     const readyDocuments = this.documents.sessions.filter(
       (open) =>
         open.session.status().kind === 'ready' &&
-        open.session.subject()?.connection.id === connectionId &&
+        open.session.plannedCluster()?.connection.id === connectionId &&
         this.documents.isShown(open),
     );
     await Promise.all(readyDocuments.map(({ session }) => session.createPlan()));

@@ -4,9 +4,9 @@ import type { Event } from '../../base/event.ts';
 import { formatDuration } from '../../base/format.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import {
-  longWatchButtons,
-  longWatchText,
-  watchLimitMs,
+  waitPromptButtons,
+  stillRunningText,
+  promptAfterMs,
   watchWithPrompt,
 } from '../../ui/changes/longWatch.ts';
 import { runStateMessages } from '../../ui/changes/runStateMessages.ts';
@@ -36,7 +36,7 @@ export function watchWithProgress(title: string, work: WatchedTask): Promise<'en
   const { label, ended, task, progress } = work;
   return watchWithPrompt({
     clock: systemClock,
-    limitMs: watchLimitMs,
+    limitMs: promptAfterMs,
     ended,
     showProgress: (until) =>
       withProgressNotification(
@@ -58,8 +58,8 @@ export function watchWithProgress(title: string, work: WatchedTask): Promise<'en
       ),
     prompt: (watchedMs) =>
       showWarning(
-        longWatchText(label, formatDuration(watchedMs)),
-        ...longWatchButtons.filter((button) => button !== runStateMessages.openTaskLog() || task() !== null),
+        stillRunningText(label, formatDuration(watchedMs)),
+        ...waitPromptButtons.filter((button) => button !== runStateMessages.openTaskLog() || task() !== null),
       ),
     openLog: async () => {
       const address = task();

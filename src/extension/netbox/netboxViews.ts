@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import { ToggledSubscription } from '../../base/toggledSubscription.ts';
-import { updateNetBoxNotes } from '../../ui/netbox/netboxNotes.ts';
+import { updateNetBoxStatuses } from '../../ui/netbox/netboxNotes.ts';
 import { NetBoxPoller } from '../../ui/netbox/netboxPoller.ts';
 import { netboxRows } from '../../ui/netbox/netboxRows.ts';
 import { subjectLabel } from '../../ui/netbox/subjectLabel.ts';
@@ -76,7 +76,7 @@ export class NetBoxViews implements Disposable {
 
   #render(): void {
     const { snapshots } = this.poller;
-    updateNetBoxNotes(this.services.model, snapshots);
+    updateNetBoxStatuses(this.services.model, snapshots);
     this.#problems.show(snapshots);
     this.view.refresh();
     void vscode.commands.executeCommand('setContext', 'proxbox.netboxKept', snapshots.length > 0);

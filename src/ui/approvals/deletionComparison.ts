@@ -83,10 +83,10 @@ export function comparisonTexts(
   const config = request.metadata_snapshot?.config ?? {};
   const changed = new Map(comparison.changes.map((change) => [change.key, change]));
   const keys = [...new Set([...Object.keys(config), ...changed.keys()])].sort();
-  const configLines = (pick: 'when_asked' | 'now'): string[] =>
+  const configLines = (side: 'when_asked' | 'now'): string[] =>
     keys.flatMap((key) => {
       const change = changed.get(key);
-      const value = change === undefined ? (config[key] ?? null) : change[pick];
+      const value = change === undefined ? (config[key] ?? null) : change[side];
       return value === null ? [] : [`${plainText(key, 60)}: ${plainText(value, 2_000)}`];
     });
   const header = `# ${requestGuestLabel(request)}`;

@@ -2,7 +2,7 @@ import { formatAge } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { DeletionComparison, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import { disksOf, disksText } from '../changes/disksText.ts';
-import { haChanges, haText } from '../changes/planText.ts';
+import { haChanges, haConsequenceText } from '../changes/planText.ts';
 import type { ComparisonResult } from './deletionComparison.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 
@@ -61,6 +61,6 @@ function backupLine(backup: DeletionComparison['last_backup'], serverNowMs: numb
 export function haImpactLines(request: DeletionRequest): string[] {
   const snapshot = request.metadata_snapshot;
   if (snapshot === null) return [requestPageMessages.haNotReported()];
-  const lines = haChanges(snapshot).map(haText);
+  const lines = haChanges(snapshot).map(haConsequenceText);
   return lines.length === 0 ? [requestPageMessages.noHaImpact()] : lines;
 }

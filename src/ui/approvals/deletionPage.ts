@@ -10,7 +10,7 @@ import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
-import { allowanceOf, deletionState } from '../changes/deletionStates.ts';
+import { permissionFor, deletionState } from '../changes/deletionStates.ts';
 import { formatIntentError } from '../changes/intentErrors.ts';
 import { actionMessagesOf } from '../changes/requestActions.ts';
 import { requestGuestLabel, withClusterDisplayName } from '../changes/requestGuestLabel.ts';
@@ -277,7 +277,7 @@ function decisionButtons(request: DeletionRequest): (ActionButton | null)[] {
   const isPending = request.state === 'pending';
   const isOpen = isPending || request.state === 'approved';
   const button = (name: 'approve' | 'reject' | 'execute', label: string): ActionButton =>
-    pageButton(name, label, disabledReason(allowanceOf(request, name)));
+    pageButton(name, label, disabledReason(permissionFor(request, name)));
   return [
     isPending ? { ...button('approve', requestPageMessages.approve()), isPrimary: true } : null,
     isOpen ? button('reject', requestPageMessages.reject()) : null,
@@ -301,9 +301,9 @@ function shutDownButton({ request, runningGuest }: DeletionPageInput): ActionBut
     : null;
 }
 
-function disabledReason(allowance: ActionPermission | undefined): string | null {
-  if (allowance === undefined) return requestPageMessages.permissionNotReported();
-  return allowance.allowed ? null : plainText(allowance.message ?? requestPageMessages.notAllowed(), 200);
+function disabledReason(permission: ActionPermission | undefined): string | null {
+  if (permission === undefined) return requestPageMessages.permissionNotReported();
+  return permission.allowed ? null : plainText(permission.message ?? requestPageMessages.notAllowed(), 200);
 }
 
 function fourEyesState(me: Me | null): StateView {

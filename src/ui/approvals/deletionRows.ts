@@ -4,7 +4,7 @@ import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
-import { allowanceOf, deletionState, needsMyDecision } from '../changes/deletionStates.ts';
+import { permissionFor, deletionState, needsMyDecision } from '../changes/deletionStates.ts';
 import { type ListRow, messageRow } from '../changes/listRow.ts';
 import { changeLabel } from '../changes/planText.ts';
 import { actionMessagesOf, withSnapshot } from '../changes/requestActions.ts';
@@ -67,12 +67,12 @@ export function pendingDecisionCount(snapshots: readonly ChangesSnapshot[]): num
  */
 export function badgeText(snapshots: readonly ChangesSnapshot[]): string {
   const count = pendingDecisionCount(snapshots);
-  const unknown = snapshots.filter(
+  const unavailable = snapshots.filter(
     ({ failure, supportsChanges }) => failure !== null && supportsChanges !== false,
   );
   return [
     approvalViewMessages.badge({ count }),
-    ...unknown.map(({ connectionName }) =>
+    ...unavailable.map(({ connectionName }) =>
       approvalViewMessages.serverUnavailable({ connection: plainText(connectionName, 60) }),
     ),
   ].join('; ');
@@ -261,6 +261,6 @@ export function timeLeft(request: DeletionRequest, nowMs: number): string | null
 
 function contextValueOf(request: DeletionRequest): string {
   const actions = ['approve', 'reject', 'execute'] as const;
-  const allowed = actions.filter((action) => allowanceOf(request, action)?.allowed === true);
+  const allowed = actions.filter((action) => permissionFor(request, action)?.allowed === true);
   return ['deletion', request.state, ...allowed].join('+');
 }

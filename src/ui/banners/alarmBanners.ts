@@ -70,7 +70,7 @@ function visibleAlarms(model: FleetModel, clusters: readonly ClusterEntry[]): Al
   const alarms = model.alarms.all().filter(({ clusterId }) => clusterId !== null && shown.has(clusterId));
   // A partition alarm with known sides already covers the nodes in the other partition, whose guests are still
   // running.
-  const split = new Set(
+  const partitionedClusterIds = new Set(
     alarms
       .filter(
         ({ kind, impact, acknowledged }) => kind === 'splitView' && impact !== null && acknowledged === null,
@@ -79,7 +79,7 @@ function visibleAlarms(model: FleetModel, clusters: readonly ClusterEntry[]): Al
   );
   const isInOtherPartition = ({ kind, clusterId, subject }: Alarm): boolean =>
     kind === 'nodeLost' &&
-    split.has(clusterId) &&
+    partitionedClusterIds.has(clusterId) &&
     model.clusterEntry(clusterId ?? '')?.record.quorum.views.some(({ node }) => node === subject) === true;
   return alarms.filter((alarm) => !isInOtherPartition(alarm));
 }
@@ -182,7 +182,7 @@ function persistentAlarmsBanner(
           : bannerMessages.warningList({ warnings }),
       next: null,
       sinceMs: null,
-      buttons: buttons.filter(({ label }, at) => buttons.findIndex((other) => other.label === label) === at),
+      buttons: buttons.filter(({ label }, index) => buttons.findIndex((other) => other.label === label) === index),
     },
   ];
 }

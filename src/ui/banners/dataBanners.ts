@@ -16,7 +16,7 @@ import { bannerMessages } from './bannerMessages.ts';
 
 /** Returns banners for cluster addresses whose certificate was rejected or is not verified. */
 export function transportBanners(entry: ClusterEntry): Banner[] {
-  const hasServer = entry.connection.kind === 'aggregator';
+  const isOnAggregator = entry.connection.kind === 'aggregator';
   return entry.record.endpoints.flatMap((endpoint) => {
     const endpointLabel = `${nameText(entry.record.name)}/${nameText(endpoint.node ?? endpoint.url.replace(/^https?:\/\//, ''))}`;
     const banners: Banner[] = [];
@@ -31,7 +31,7 @@ export function transportBanners(entry: ClusterEntry): Banner[] {
         connectionName: entry.connection.name,
         clusterName: entry.record.name,
         connectionId: entry.connection.id,
-        isOnAggregator: hasServer,
+        isOnAggregator,
       });
       banners.push(
         banner(
@@ -58,8 +58,8 @@ export function transportBanners(entry: ClusterEntry): Banner[] {
           bannerMessages.certificateNotVerified({ endpoint: endpointLabel }),
           {
             why: bannerMessages.nodeImpersonationRisk(),
-            next: hasServer ? bannerMessages.configureFingerprint() : bannerMessages.pinOrVerify(),
-            buttons: hasServer
+            next: isOnAggregator ? bannerMessages.configureFingerprint() : bannerMessages.pinOrVerify(),
+            buttons: isOnAggregator
               ? []
               : [
                   connectionButton(

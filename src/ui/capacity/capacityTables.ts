@@ -74,15 +74,15 @@ function clusterRow(model: FleetModel, entry: ClusterEntry, nowMs: number): Tabl
 }
 
 /** Returns a cell for free space. The sort key is negated because tables sort in descending order by default. */
-function freeCell(share: Usage | null): Cell {
-  const text = freeCapacityText(share);
-  return share === null || text === null
+function freeCell(usage: Usage | null): Cell {
+  const text = freeCapacityText(usage);
+  return usage === null || text === null
     ? unknownCell(capacityMessages.valueNotReported())
-    : { text: formatBytes(share.max - share.used), hint: text, sort: share.used - share.max };
+    : { text: formatBytes(usage.max - usage.used), hint: text, sort: usage.used - usage.max };
 }
 
-function usageCell(share: Usage | null, hint: string | null): Cell {
-  return ratioCell(share === null ? null : ratioOf(share), hint);
+function usageCell(usage: Usage | null, hint: string | null): Cell {
+  return ratioCell(usage === null ? null : ratioOf(usage), hint);
 }
 
 /** Builds the table of storages, fullest first. */

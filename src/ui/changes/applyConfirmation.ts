@@ -8,7 +8,7 @@ import {
   countsSummary,
   countVerdicts,
   haChanges,
-  haText,
+  haConsequenceText,
   shortId,
 } from './planText.ts';
 
@@ -98,7 +98,7 @@ function changeLines(plan: PlanReply): string[] {
         ? [`    ${plainText(verdict.message, 200)}`]
         : []),
       ...haChanges(verdict).map(
-        (consequence) => `    ${changeTextMessages.haConsequence({ consequence: haText(consequence) })}`,
+        (consequence) => `    ${changeTextMessages.haConsequence({ consequence: haConsequenceText(consequence) })}`,
       ),
     ]);
   if (verdicts.length > maxListedChanges)

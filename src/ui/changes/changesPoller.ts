@@ -90,13 +90,13 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
       const failures: string[] = [];
       const rowsOrPrevious = async <Row>(
         request: Promise<Page<Row>>,
-        known: readonly Row[] = [],
+        previousRows: readonly Row[] = [],
       ): Promise<readonly Row[]> =>
         request.then(
           (page) => page.rows,
           (error: unknown) => {
             failures.push(formatIntentError(error, name));
-            return known;
+            return previousRows;
           },
         );
       // Older servers support only deletions and reject the `action` filter.

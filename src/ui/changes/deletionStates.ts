@@ -121,7 +121,7 @@ export function needsMyDecision(request: DeletionRequest): boolean {
  * Returns whether the current user may perform an action on a request; `undefined` if the server did not report it.
  * The server accepts a repeated approval or rejection as a no-op, so neither is offered.
  */
-export function allowanceOf(
+export function permissionFor(
   request: DeletionRequest,
   action: 'approve' | 'reject' | 'execute',
 ): ActionPermission | undefined {

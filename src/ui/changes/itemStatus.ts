@@ -8,7 +8,7 @@ import { runItemState } from './runStates.ts';
 /** Combines a run item with its approval request to get the item's current status. */
 
 /** The last polled approval requests of a server. They are stale if `failure` is set. */
-export type KnownRequests = Pick<ChangesSnapshot, 'requests' | 'failure'>;
+export type PolledRequests = Pick<ChangesSnapshot, 'requests' | 'failure'>;
 
 /** The current status of one item of a run. */
 export interface ItemStatus {
@@ -28,15 +28,15 @@ export interface ItemStatus {
  */
 export function itemStatus(
   item: RunItem,
-  known: KnownRequests | null,
+  polled: PolledRequests | null,
   sinceMs: number | null = null,
 ): ItemStatus {
-  const request = known?.requests.find(({ id }) => id === item.deletion_request_id);
-  if (known === null || request === undefined)
+  const request = polled?.requests.find(({ id }) => id === item.deletion_request_id);
+  if (polled === null || request === undefined)
     return { state: runItemState(item, sinceMs), message: item.message, upid: item.proxmox_upid };
   const state = deletionState(request);
   return {
-    state: known.failure === null ? state : lastKnownState(state),
+    state: polled.failure === null ? state : lastKnownState(state),
     message: request.error ?? request.warning,
     upid: request.upid,
   };

@@ -5,17 +5,17 @@ import { runStateMessages } from './runStateMessages.ts';
 /** Shows the progress of a long operation and periodically asks the user whether to keep waiting. */
 
 /** Time after which the user is asked whether to keep waiting. */
-export const watchLimitMs = 120_000;
+export const promptAfterMs = 120_000;
 
 /** The labels of the prompt's buttons. */
-export const longWatchButtons = [
+export const waitPromptButtons = [
   runStateMessages.keepWaiting(),
   runStateMessages.stopWatching(),
   runStateMessages.openTaskLog(),
 ] as const;
-export type LongWatchButton = (typeof longWatchButtons)[number];
+export type WaitPromptButton = (typeof waitPromptButtons)[number];
 
-export interface LongWatchOptions {
+export interface WaitPromptOptions {
   readonly clock: Clock;
   readonly limitMs: number;
   /** Resolves when the operation has finished or can no longer be observed. */
@@ -23,7 +23,7 @@ export interface LongWatchOptions {
   /** Shows the progress until the promise resolves. */
   readonly showProgress: (until: Promise<unknown>) => PromiseLike<unknown>;
   /** Shows the prompt. Resolves with `undefined` if the user dismisses it. */
-  readonly prompt: (watchedMs: number) => PromiseLike<LongWatchButton | undefined>;
+  readonly prompt: (watchedMs: number) => PromiseLike<WaitPromptButton | undefined>;
   readonly openLog: () => PromiseLike<unknown>;
 }
 
@@ -32,7 +32,7 @@ export interface LongWatchOptions {
  * passes. The progress stays visible, because the editor hides prompts after a few seconds and a dismissed prompt
  * must not stop the watch. `stopped` means that the outcome is unknown.
  */
-export async function watchWithPrompt(options: LongWatchOptions): Promise<'ended' | 'stopped'> {
+export async function watchWithPrompt(options: WaitPromptOptions): Promise<'ended' | 'stopped'> {
   const { clock, limitMs, ended, showProgress, prompt, openLog } = options;
   const startedMs = clock.monotonicMs();
   let isFinished = false;
@@ -59,6 +59,6 @@ export async function watchWithPrompt(options: LongWatchOptions): Promise<'ended
 }
 
 /** Formats the prompt for an operation that is still running after the given duration. */
-export function longWatchText(subject: string, duration: string): string {
+export function stillRunningText(subject: string, duration: string): string {
   return runStateMessages.stillRunning({ subject, duration });
 }

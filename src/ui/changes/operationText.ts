@@ -5,7 +5,7 @@ import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 import { changeLabel } from './planText.ts';
 import { runStateMessages } from './runStateMessages.ts';
-import { isItemEnded, isItemSuccessful, runItemState } from './runStates.ts';
+import { isItemFinished, isItemSuccessful, runItemState } from './runStates.ts';
 
 /** Formats the titles and results of runs that consist of operations. */
 
@@ -66,7 +66,7 @@ export function operationResultText({ results }: Pick<IntentRun, 'results'>, act
   if (results.length === 1 && first !== undefined) return itemResultText(first);
   const succeeded = results.filter(isItemSuccessful).length;
   const failed = results.find(
-    (item) => isItemEnded(item) && !isItemSuccessful(item) && item.status !== 'cancelled',
+    (item) => isItemFinished(item) && !isItemSuccessful(item) && item.status !== 'cancelled',
   );
   const last = results.at(-1);
   // Several steps on one guest are reported as one operation.

@@ -37,7 +37,7 @@ export function changeText({ key, before, after }: PlanChange): string {
 }
 
 /** Returns the server's description of an HA consequence, or a fallback if it sent none. */
-export function haText(consequence: HaConsequence): string {
+export function haConsequenceText(consequence: HaConsequence): string {
   return plainText(
     consequence.message === ''
       ? changeTextMessages.haEffect({ id: consequence.id, effect: consequence.effect })

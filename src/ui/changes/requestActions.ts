@@ -4,7 +4,7 @@ import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 import { destroyRequestMessages } from './destroyRequestMessages.ts';
 import { disksOf, disksText } from './disksText.ts';
-import { haChanges, haText } from './planText.ts';
+import { haChanges, haConsequenceText } from './planText.ts';
 import { requestStateMessages } from './requestStateMessages.ts';
 import { rollbackRequestMessages } from './rollbackRequestMessages.ts';
 import { unknownRequestMessages } from './unknownRequestMessages.ts';
@@ -36,7 +36,7 @@ export function dataLossWarning(request: DeletionRequest, serverNowMs: number): 
           ? requestStateMessages.guestDeleted()
           : requestStateMessages.disksDeleted({ disks: disksText(disks) }),
         ...haChanges({ ha: guest?.ha ?? [] }).map((consequence) =>
-          changeTextMessages.haConsequence({ consequence: haText(consequence) }),
+          changeTextMessages.haConsequence({ consequence: haConsequenceText(consequence) }),
         ),
       ].join(' ');
     }

@@ -14,7 +14,7 @@ export function runItemState(
   sinceMs: number | null = null,
 ): StateView {
   const outcome = outcomeState(item.outcome);
-  if (outcome !== null && isItemEnded(item)) return outcome;
+  if (outcome !== null && isItemFinished(item)) return outcome;
   switch (item.status) {
     case 'queued':
       return stateView(
@@ -137,7 +137,7 @@ export function isRunSuccessful({ results }: Pick<IntentRun, 'results'>): boolea
 }
 
 /** Whether an item has a final status. */
-export function isItemEnded(item: Pick<RunItem, 'status'>): boolean {
+export function isItemFinished(item: Pick<RunItem, 'status'>): boolean {
   return item.status !== 'queued' && item.status !== 'running' && item.status !== 'unknown';
 }
 
@@ -204,7 +204,7 @@ export function runState(run: IntentRun, sinceMs: number | null = null): StateVi
 }
 
 function activeRunState(run: IntentRun, sinceMs: number | null): StateView {
-  const progress = { done: run.results.filter(isItemEnded).length, total: run.results.length };
+  const progress = { done: run.results.filter(isItemFinished).length, total: run.results.length };
   if (run.is_paused)
     return stateView(
       runStateMessages.runPaused.message(progress),

@@ -13,7 +13,7 @@ import { taskLogTextMessages } from './taskLogTextMessages.ts';
 /** Finds the Proxmox tasks of runs and approval requests, and formats their logs as documents. */
 
 /** An entry of the task picker. */
-export interface KnownTask {
+export interface TaskPickItem {
   readonly label: string;
   readonly address: TaskAddress;
 }
@@ -42,12 +42,12 @@ export function taskOfRun(connectionId: string, run: IntentRun | null): TaskAddr
 }
 
 /** Returns the tasks of all runs and requests, newest first. */
-export function knownTasks(snapshot: {
+export function taskPickItems(snapshot: {
   readonly connectionId: string;
   readonly clusterNameOf: (key: string) => string;
   readonly runs: readonly IntentRun[];
   readonly requests: readonly DeletionRequest[];
-}): KnownTask[] {
+}): TaskPickItem[] {
   const { connectionId, clusterNameOf } = snapshot;
   const requestTasks = snapshot.requests.flatMap((request) => {
     const address = taskOfRequest(connectionId, request);
@@ -56,7 +56,7 @@ export function knownTasks(snapshot: {
     return [{ label: actionMessagesOf(request).command({ guest }), address }];
   });
   const runTasks = snapshot.runs.flatMap(({ cluster, results }) =>
-    results.flatMap((item): KnownTask[] =>
+    results.flatMap((item): TaskPickItem[] =>
       cluster === null || item.proxmox_upid === null
         ? []
         : [
@@ -116,7 +116,7 @@ function statusText({ state, exit_status: exitStatus }: TaskLog): string {
 }
 
 /** Parses the start time from a task's UPID. Returns 0 if it has none, which sorts the task last. */
-function startedAtS({ address }: KnownTask): number {
+function startedAtS({ address }: TaskPickItem): number {
   const seconds = Number.parseInt(address.upid.split(':')[4] ?? '', 16);
   return Number.isFinite(seconds) ? seconds : 0;
 }

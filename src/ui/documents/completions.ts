@@ -103,9 +103,9 @@ function yamlCompletions(
   if (location === null) return [];
   const { path } = location;
   if (isValue) return valueCompletions(path, source.value, schema, fleet, range, space);
-  const owner = path.slice(0, -1);
-  const existingKeys = ownerKeys(source.value, owner);
-  const keys = fieldsAt(schema, owner, source.value)
+  const parent = path.slice(0, -1);
+  const existingKeys = keysAt(source.value, parent);
+  const keys = fieldsAt(schema, parent, source.value)
     .filter(({ key }) => !existingKeys.has(key))
     .map((field): IntentCompletion => {
       // The editor repeats only the line's leading whitespace, so lines after "- " need extra indentation.
@@ -122,7 +122,7 @@ function yamlCompletions(
       };
     });
   // The caret is at the start of a list entry that is a scalar rather than a mapping.
-  return keys.length > 0 ? keys : valueCompletions(owner, source.value, schema, fleet, range, space);
+  return keys.length > 0 ? keys : valueCompletions(parent, source.value, schema, fleet, range, space);
 }
 
 /** Returns the snippet for a new key. Lists and mappings continue on an indented line. */
@@ -142,14 +142,14 @@ function valueCompletions(
   range: SourceRange,
   space: string,
 ): IntentCompletion[] {
-  const known = fleetSuggestions(path, root, fleet);
-  if (known !== null)
-    return known.map(({ value, detail }) => toCompletion('fact', value, detail, '', range, space));
+  const suggestion = fleetSuggestions(path, root, fleet);
+  if (suggestion !== null)
+    return suggestion.map(({ value, detail }) => toCompletion('fact', value, detail, '', range, space));
   const key = path.at(-1);
-  const owner = typeof key === 'string' ? path.slice(0, -1) : path;
+  const parent = typeof key === 'string' ? path.slice(0, -1) : path;
   const variants =
     typeof key === 'string'
-      ? fieldsAt(schema, owner, withoutCaret(root, path)).flatMap((field) =>
+      ? fieldsAt(schema, parent, withoutCaret(root, path)).flatMap((field) =>
           field.key === key ? [field.schema] : [],
         )
       : schemasAt(schema, path, root);
@@ -188,7 +188,7 @@ function fleetSuggestions(
   const guests = (): readonly GuestSuggestion[] =>
     cluster === null
       ? []
-      : fleet.guests(cluster).filter((known) => kind === null || known.kind === null || known.kind === kind);
+      : fleet.guests(cluster).filter((suggestion) => kind === null || suggestion.kind === null || suggestion.kind === kind);
   switch (path[2]) {
     case 'node':
       return cluster === null ? [] : fleet.nodes(cluster);
@@ -205,9 +205,9 @@ function jsonCompletions(text: string, offset: number, fleet: CompletionSource):
   const source = parseSource(text, 'json');
   const location = source.at(offset);
   if (location?.part !== 'value') return [];
-  const known = fleetSuggestions(location.path, source.value, fleet) ?? [];
+  const suggestion = fleetSuggestions(location.path, source.value, fleet) ?? [];
   const quoted = location.path.at(-1) === 'cluster' || location.path.at(-1) === 'node';
-  return known.map(({ value, detail }) => ({
+  return suggestion.map(({ value, detail }) => ({
     ...toCompletion('fact', value, detail, '', location.range, ''),
     insert: quoted ? JSON.stringify(value) : value,
   }));
@@ -222,14 +222,14 @@ function withoutCaret(root: unknown, path: SourcePath): unknown {
   return copy;
 }
 
-function ownerKeys(root: unknown, path: SourcePath): ReadonlySet<string> {
-  let owner = root;
+function keysAt(root: unknown, path: SourcePath): ReadonlySet<string> {
+  let parent = root;
   for (const step of path)
-    owner =
-      typeof owner === 'object' && owner !== null
-        ? (owner as Readonly<Record<string | number, unknown>>)[step]
+    parent =
+      typeof parent === 'object' && parent !== null
+        ? (parent as Readonly<Record<string | number, unknown>>)[step]
         : undefined;
-  return new Set(typeof owner === 'object' && owner !== null ? Object.keys(owner) : []);
+  return new Set(typeof parent === 'object' && parent !== null ? Object.keys(parent) : []);
 }
 
 function guestAt(root: unknown, index: string | number | undefined): unknown {
@@ -238,8 +238,8 @@ function guestAt(root: unknown, index: string | number | undefined): unknown {
   return typeof index === 'number' ? (root.guests[index] as unknown) : undefined;
 }
 
-function stringAt(owner: unknown, key: string): string | null {
-  if (typeof owner !== 'object' || owner === null) return null;
-  const value = (owner as Readonly<Record<string, unknown>>)[key];
+function stringAt(parent: unknown, key: string): string | null {
+  if (typeof parent !== 'object' || parent === null) return null;
+  const value = (parent as Readonly<Record<string, unknown>>)[key];
   return typeof value === 'string' && value !== caretPlaceholder ? value : null;
 }

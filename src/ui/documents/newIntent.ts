@@ -38,12 +38,12 @@ export function newIntentDefaults(cluster: string, entry: ClusterEntry | undefin
       (ties?.storages ?? []).filter(({ use }) => use === 'disk').map(({ name }) => name),
     ),
   );
-  const [changed, ...others] = guests
+  const [toUpdate, ...others] = guests
     .filter(({ template, kind }) => !template && (kind === 'qemu' || kind === 'lxc'))
     .sort((a, b) => a.vmid - b.vmid);
   // Prefer a stopped guest, because a running one cannot be destroyed.
-  const removed = others.find(({ status }) => status === 'stopped') ?? others[0];
-  const examples = [changed, removed]
+  const toDelete = others.find(({ status }) => status === 'stopped') ?? others[0];
+  const examples = [toUpdate, toDelete]
     .filter((guest) => guest !== undefined)
     .map(({ kind, vmid: number, name }) => ({ kind, vmid: number, name }));
   return {
@@ -68,7 +68,7 @@ const placeholderGuest: ExampleGuest = { kind: 'qemu', vmid: 105, name: null };
 
 /** Returns a new document that creates one guest and shows the other operations as comments. */
 export function newIntentText({ cluster, node, vmid, storage, examples }: NewIntentDefaults): string {
-  const [changed = placeholderGuest, removed = changed] = examples;
+  const [toUpdate = placeholderGuest, toDelete = toUpdate] = examples;
   const vmidWithName = ({ vmid: number, name }: ExampleGuest): string =>
     name === null ? String(number) : `${number} # ${plainText(name, 60)}`;
   return `# ${intentEditorMessages.newDocumentComment()}
@@ -87,14 +87,14 @@ guests:
 
   # ${intentEditorMessages.updateComment()}
   # - op: update
-  #   kind: ${changed.kind}
-  #   vmid: ${vmidWithName(changed)}
+  #   kind: ${toUpdate.kind}
+  #   vmid: ${vmidWithName(toUpdate)}
   #   tags: [web]
 
   # ${intentEditorMessages.deleteComment()}
   # - op: delete
-  #   kind: ${removed.kind}
-  #   vmid: ${vmidWithName(removed)}
+  #   kind: ${toDelete.kind}
+  #   vmid: ${vmidWithName(toDelete)}
   #   reason: decommissioned
 `;
 }

@@ -63,8 +63,8 @@ export function parseIntent(text: string, language: IntentLanguage): ParsedInten
   // After a syntax error the parsed data is unreliable and would cause false schema errors.
   if (!parsed.success && findings.length === 0) findings.push(...schemaDiagnostics(parsed.error, source));
   findings.push(...duplicateVmids(source));
-  const usable = parsed.success && findings.every(({ severity }) => severity !== 'error');
-  return { document: usable ? parsed.data : null, cluster, findings, source };
+  const isValid = parsed.success && findings.every(({ severity }) => severity !== 'error');
+  return { document: isValid ? parsed.data : null, cluster, findings, source };
 }
 
 function schemaDiagnostics(error: z.ZodError, source: SourceTree): IntentDiagnostic[] {
@@ -88,14 +88,14 @@ function schemaDiagnostic(
 
 /** Reports guests that appear twice, because the result would depend on the order of their entries. */
 function duplicateVmids(source: SourceTree): IntentDiagnostic[] {
-  const first = new Map<number, number>();
+  const firstIndexByVmid = new Map<number, number>();
   const findings: IntentDiagnostic[] = [];
   for (const [index, guest] of guestsOf(source.value).entries()) {
     const vmid = typeof guest === 'object' && guest !== null && 'vmid' in guest ? guest.vmid : undefined;
     if (typeof vmid !== 'number') continue;
-    const earlier = first.get(vmid);
+    const earlier = firstIndexByVmid.get(vmid);
     if (earlier === undefined) {
-      first.set(vmid, index);
+      firstIndexByVmid.set(vmid, index);
       continue;
     }
     const path = ['guests', index, 'vmid'];

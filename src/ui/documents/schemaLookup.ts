@@ -34,10 +34,10 @@ export function fieldsAt(root: SchemaNode, path: SourcePath, value: unknown): Sc
   for (const variant of schemasAt(root, path, value))
     for (const [key, schema] of Object.entries(variant.properties ?? {})) {
       const required = variant.required?.includes(key) === true;
-      const known = fields.get(key);
-      if (known === undefined) fields.set(key, { key, schema, required });
-      else if (known.schema.const !== undefined && schema.const !== undefined)
-        fields.set(key, { ...known, schema: { ...known.schema, ...mergeConstants(known.schema, schema) } });
+      const existing = fields.get(key);
+      if (existing === undefined) fields.set(key, { key, schema, required });
+      else if (existing.schema.const !== undefined && schema.const !== undefined)
+        fields.set(key, { ...existing, schema: { ...existing.schema, ...mergeConstants(existing.schema, schema) } });
     }
   return [...fields.values()].sort((a, b) => Number(b.required) - Number(a.required));
 }
@@ -77,8 +77,8 @@ function mergeConstants(left: SchemaNode, right: SchemaNode): Pick<SchemaNode, '
 }
 
 function childOf(variant: SchemaNode, key: string): SchemaNode | undefined {
-  const own = variant.properties;
-  if (own !== undefined && Object.hasOwn(own, key)) return own[key];
+  const properties = variant.properties;
+  if (properties !== undefined && Object.hasOwn(properties, key)) return properties[key];
   return typeof variant.additionalProperties === 'object' ? variant.additionalProperties : undefined;
 }
 

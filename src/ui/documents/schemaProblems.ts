@@ -115,10 +115,10 @@ function unitHint(field: string | number | undefined, value: unknown): string | 
     : null;
 }
 
-function unknownKeyText(key: string, owner: unknown): string {
+function unknownKeyText(key: string, parent: unknown): string {
   const name = plainText(key, 60);
   if (/passw/i.test(key)) return intentEditorMessages.passwordKey({ key: name });
-  const op = typeof owner === 'object' && owner !== null && 'op' in owner ? owner.op : undefined;
+  const op = typeof parent === 'object' && parent !== null && 'op' in parent ? parent.op : undefined;
   return typeof op === 'string'
     ? intentEditorMessages.unknownKeyForOperation({ key: name, op: plainText(op, 20) })
     : intentEditorMessages.unknownKey({ key: name });

@@ -98,19 +98,19 @@ export function dataProtectionFacts(
   nowMs: number,
   clockOffsetMs: number,
 ): Fact[] {
-  const agoText = (seconds: number): string =>
+  const formatAgo = (seconds: number): string =>
     commonMessages.ago({ age: formatAge(nowMs - seconds * 1000 - clockOffsetMs) });
   return [
     backups.value === null
       ? { label: guestPageMessages.lastBackup(), value: unavailableText(backups.error) }
-      : backupFact(backups.value, agoText),
+      : backupFact(backups.value, formatAgo),
     ...(facts.value === null
       ? [{ label: guestPageMessages.replication(), value: unavailableText(facts.error) }]
-      : replicationFacts(facts.value, agoText)),
+      : replicationFacts(facts.value, formatAgo)),
   ];
 }
 
-function backupFact({ backups, hasAllBackups }: GuestBackups, agoText: (seconds: number) => string): Fact {
+function backupFact({ backups, hasAllBackups }: GuestBackups, formatAgo: (seconds: number) => string): Fact {
   const label = guestPageMessages.lastBackup();
   const [newest] = backups ?? [];
   const hint = guestPageMessages.backupsIncomplete();
@@ -122,7 +122,7 @@ function backupFact({ backups, hasAllBackups }: GuestBackups, agoText: (seconds:
   const { storage, takenS, sizeBytes, verification } = newest;
   const parts = [
     guestPageMessages.backupAgeOnStorage({
-      age: takenS === null ? guestPageMessages.backupTimeUnknown() : agoText(takenS),
+      age: takenS === null ? guestPageMessages.backupTimeUnknown() : formatAgo(takenS),
       storage: nameText(storage),
     }),
     sizeBytes === null ? null : formatBytes(sizeBytes),
@@ -148,7 +148,7 @@ const corruptBackup = stateView(
 
 function replicationFacts(
   { replications, replicationError }: GuestFacts,
-  agoText: (seconds: number) => string,
+  formatAgo: (seconds: number) => string,
 ): Fact[] {
   const label = guestPageMessages.replication();
   if (replications === null)
@@ -160,7 +160,7 @@ function replicationFacts(
     ];
   if (replications.length === 0) return [{ label, value: commonMessages.none() }];
   return replications.map((job) => {
-    const state = replicationState(job, agoText);
+    const state = replicationState(job, formatAgo);
     return {
       label: guestPageMessages.replicationTo({ target: nameText(job.target) }),
       value: state.label,
@@ -169,9 +169,9 @@ function replicationFacts(
   });
 }
 
-function replicationState(job: GuestReplication, agoText: (seconds: number) => string): StateView {
+function replicationState(job: GuestReplication, formatAgo: (seconds: number) => string): StateView {
   const { isOff, lastSyncS, failures, error } = job;
-  const lastSync = lastSyncS === null ? guestPageMessages.never() : agoText(lastSyncS);
+  const lastSync = lastSyncS === null ? guestPageMessages.never() : formatAgo(lastSyncS);
   if (isOff)
     return stateView(
       guestPageMessages.replicationDisabled.message({ lastSync }),

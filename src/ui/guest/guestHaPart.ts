@@ -14,7 +14,7 @@ import { lastKnownState, notReportedState } from '../../domain/states/states.ts'
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { resourceConfigCells } from '../haStatus/resourceConfigCells.ts';
-import { failoverOutlook } from '../prediction/failoverOutlook.ts';
+import { failoverPredictionText } from '../prediction/failoverOutlook.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { notListedText, proxmoxErrorContext } from './guestDetailParts.ts';
 import type { GuestPageModel } from './guestModel.ts';
@@ -46,7 +46,7 @@ export function guestHaPart(
   if (resource !== null) {
     return {
       managed: 'yes',
-      summary: managedSummary(resource, clusterName, isStale, failoverOutlook(model, clusterId, resource)),
+      summary: managedSummary(resource, clusterName, isStale, failoverPredictionText(model, clusterId, resource)),
       facts: resourceFacts(facts, resource, isStale),
       clusterPage,
     };
@@ -79,10 +79,10 @@ export function guestHaPart(
   const notManaged = guest?.haManaged === 'notManaged';
   if (notManaged && !isOutdated(context) && incompleteReason(context) === null) {
     const node = guest.node === null ? guestPageMessages.itsNode() : nameText(guest.node);
-    const isNodeLost = entry !== undefined && model.isOffline(entry.id, guest.node);
+    const isGuestNodeOffline = entry !== undefined && model.isOffline(entry.id, guest.node);
     return {
       managed: 'no',
-      summary: isNodeLost
+      summary: isGuestNodeOffline
         ? guestPageMessages.unmanagedNodeOffline({ node })
         : guestPageMessages.unmanaged({ node }),
       facts: [],
@@ -158,7 +158,7 @@ function resourceFacts(facts: GuestPageInput, resource: HaResource, isStale: boo
     }),
   );
   const crm = markStale(crmState(resource, { nowMs }));
-  const { requestState, restarts, moves, failback } = resourceConfigCells(model, entry?.id ?? null, resource);
+  const { requestState, maxRestart: restarts, maxRelocate: moves, failback } = resourceConfigCells(model, entry?.id ?? null, resource);
   return [
     { label: commonMessages.state(), value: state.label, state },
     { label: guestPageMessages.crmState(), value: crm.label, state: crm },
@@ -196,8 +196,8 @@ function placementFacts(facts: GuestPageInput, resource: HaResource): Fact[] {
     });
   }
   if (placementModel === 'groups') return list;
-  const known = entry === undefined ? [] : model.rulesReferencing(entry.id, resource.sid);
-  const rules: readonly HaRule[] = known.length > 0 ? known : (detail?.rules ?? []);
+  const modelRules = entry === undefined ? [] : model.rulesReferencing(entry.id, resource.sid);
+  const rules: readonly HaRule[] = modelRules.length > 0 ? modelRules : (detail?.rules ?? []);
   const state = sections?.haRules.state;
   const none =
     state === 'read'

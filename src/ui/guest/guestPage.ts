@@ -48,7 +48,7 @@ class GuestPage extends BasePage implements PageController {
   readonly #facts: PagePoller<GuestFacts>;
   readonly #backups: PagePoller<GuestBackups>;
   #timeframe: LoadTimeframe = 'hour';
-  #isExplained = false;
+  #isPlacementExpanded = false;
   /** The UUID and state of the server's latest run at the last check. */
   #lastRun = '';
   /** The guest's status at the last check; `null` before the first one. */
@@ -94,7 +94,7 @@ class GuestPage extends BasePage implements PageController {
 
   build(nowMs: number): PageContent {
     const extras = {
-      isExplained: this.#isExplained,
+      isExplained: this.#isPlacementExpanded,
       extraFacts: { facts: this.#facts, backups: this.#backups },
     };
     const view = this.#view.build(this.#detail.value ?? { state: 'reading' }, this.#timeframe, nowMs, extras);
@@ -115,7 +115,7 @@ class GuestPage extends BasePage implements PageController {
 
   handle({ name, value }: PageInput): void | Promise<void> {
     if (name === 'placement') {
-      this.#isExplained = value === 'unfold';
+      this.#isPlacementExpanded = value === 'unfold';
       this.changed.fire();
     }
     if (name === 'timeframe') {
@@ -217,9 +217,9 @@ class GuestPage extends BasePage implements PageController {
 
   #consoleDisabledReason(): string | null {
     const { model } = this.#services;
-    const subject = consoleTarget(model, this.about);
-    if (subject === null) return null;
-    return consoleRejection(model, subject, this.#poller.snapshot(subject.connectionId))?.text ?? null;
+    const target = consoleTarget(model, this.about);
+    if (target === null) return null;
+    return consoleRejection(model, target, this.#poller.snapshot(target.connectionId))?.text ?? null;
   }
 
   /** Loads the details. A failure also produces a result, which contains the cached parts. */

@@ -39,7 +39,7 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
     context === undefined ||
     context.lastKnown !== null ||
     staleRecordsOf('guest', context.cluster) !== 'none';
-  const run = healthState ?? guestState(guest, { isNodeOffline: false });
+  const powerState = healthState ?? guestState(guest, { isNodeOffline: false });
   // Cached details are older than the metrics in the guest list.
   const cachedAtMs = cachedAt(input.result, 'status');
   const current = cachedAtMs === null ? status : null;
@@ -52,7 +52,7 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
   const isLastKnown = isStale || (entry !== undefined && model.isOffline(entry.id, guest.node));
   const uptime = uptimeText(status?.uptimeS ?? null, guest.status);
   return {
-    state: isStale ? lastKnownState(run) : run,
+    state: isStale ? lastKnownState(powerState) : powerState,
     facts: [
       {
         label: guestPageMessages.lock(),

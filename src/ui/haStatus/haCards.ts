@@ -46,11 +46,11 @@ export function cardGroup(
     mode: modeBadge(entry.record.mode),
     cards: [
       quorumCard(context),
-      attentionCard(model, entry, context, nowMs),
+      alarmsCard(model, entry, context, nowMs),
       ...(entry.record.mode === 'cluster'
         ? [failureToleranceCard(context, entry.id, model.failureTolerance(entry.id))]
         : []),
-      stackCard(model, entry, context),
+      haStackCard(model, entry, context),
       managerCard(context),
       clusterCard(model, entry, context),
     ],
@@ -77,10 +77,10 @@ export function compactCardGroup(group: CardGroup): CardGroup {
 function clusterCard(model: FleetModel, entry: ClusterEntry, context: ClusterContext): ClusterCard {
   const { record, connection } = entry;
   const { cpu, memory, storage } = clusterCapacity(model, entry.id);
-  const answering = record.endpoints.find(({ state }) => state === 'answering');
-  const source = answering === undefined ? null : (answering.node ?? answering.url);
+  const activeEndpoint = record.endpoints.find(({ state }) => state === 'answering');
+  const source = activeEndpoint === undefined ? null : (activeEndpoint.node ?? activeEndpoint.url);
   const mode = modeBadge(record.mode);
-  const transport = connection.tls ?? answering?.tls ?? null;
+  const transport = connection.tls ?? activeEndpoint?.tls ?? null;
   return {
     id: 'cluster',
     title: commonMessages.cluster(),
@@ -206,16 +206,16 @@ export const schedulerLabels = {
 
 function managerCard(context: ClusterContext): ClusterCard {
   const { master } = context.cluster;
-  const used = master.state === 'active' || master.state === 'silent' || master.state === 'clockDrift';
+  const isHaInUse = master.state === 'active' || master.state === 'silent' || master.state === 'clockDrift';
   return {
     id: 'manager',
     title: haStatusMessages.manager(),
     state: withLabel(context.master, context.master.shortLabel),
-    facts: used ? [{ label: haStatusMessages.scheduling(), value: schedulerLabels[master.scheduler] }] : [],
+    facts: isHaInUse ? [{ label: haStatusMessages.scheduling(), value: schedulerLabels[master.scheduler] }] : [],
   };
 }
 
-function stackCard(model: FleetModel, entry: ClusterEntry, context: ClusterContext): ClusterCard {
+function haStackCard(model: FleetModel, entry: ClusterEntry, context: ClusterContext): ClusterCard {
   const { tallies } = model.index(entry.id);
   const { sections } = entry.record;
   const count = (kind: MemberKind, section: keyof typeof sections): string => {
@@ -241,7 +241,7 @@ function stackCard(model: FleetModel, entry: ClusterEntry, context: ClusterConte
 }
 
 /** Lists a cluster's alarms, most severe first. */
-function attentionCard(
+function alarmsCard(
   model: FleetModel,
   entry: ClusterEntry,
   context: ClusterContext,

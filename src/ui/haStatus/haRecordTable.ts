@@ -40,7 +40,7 @@ export class HaRecordTable {
     const table = this.id;
     this.#rows.clear();
     this.#pending.clear();
-    for (const id of this.#worstFirst(clusters)) this.#pending.add(id);
+    for (const id of this.#idsBySeverity(clusters)) this.#pending.add(id);
     const { upserted } = this.#build(new Map(clusters.map((entry) => [entry.id, entry])), initialRowCount);
     const metadata = this.#metadataOf(clusters);
     this.#metadataJson = JSON.stringify(metadata);
@@ -97,7 +97,7 @@ export class HaRecordTable {
   }
 
   /** Returns the table's record ids with problems first, and otherwise in display order. */
-  #worstFirst(clusters: readonly ClusterEntry[]): string[] {
+  #idsBySeverity(clusters: readonly ClusterEntry[]): string[] {
     const model = this.#model;
     const rankOf = (state: StateView | undefined): number => toneRank[state?.tone ?? 'unknown'];
     return clusters

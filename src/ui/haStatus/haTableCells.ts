@@ -125,8 +125,8 @@ function resourceCells(
           },
     wanted: config.requestState,
     limits: { text: constraints.length === 0 ? '–' : constraints.map(nameText).join(', ') },
-    restarts: config.restarts,
-    moves: config.moves,
+    restarts: config.maxRestart,
+    moves: config.maxRelocate,
     failback: config.failback,
     comment: { text: resource.comment === null ? '' : plainText(resource.comment, 120) },
   };

@@ -11,8 +11,8 @@ import { haTableMessages } from './haTableMessages.ts';
 /** The configuration of an HA resource, formatted for its table row, its guest page and its tooltip. */
 export interface ResourceConfigCells {
   readonly requestState: Cell;
-  readonly restarts: Cell;
-  readonly moves: Cell;
+  readonly maxRestart: Cell;
+  readonly maxRelocate: Cell;
   readonly failback: Cell;
 }
 
@@ -28,8 +28,8 @@ export function resourceConfigCells(
 ): ResourceConfigCells {
   return {
     requestState: requestStateCell(resource),
-    restarts: countCell(resource.maxRestart),
-    moves: countCell(resource.maxRelocate),
+    maxRestart: countCell(resource.maxRestart),
+    maxRelocate: countCell(resource.maxRelocate),
     failback: failbackCell(model, clusterId, resource),
   };
 }

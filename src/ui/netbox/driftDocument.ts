@@ -19,7 +19,7 @@ const maxProblems = 200;
  */
 export function driftDocument(
   host: string,
-  difference: NetBoxReport,
+  report: NetBoxReport,
   labelOf: (subject: string) => string,
 ): DriftDocument {
   const lines = [`# ${netboxViewMessages.reportHeader({ host })}`];
@@ -28,7 +28,7 @@ export function driftDocument(
     if (problems.length < maxProblems) problems.push({ line: lines.length, message });
     lines.push(text);
   };
-  for (const { cluster, entries, questions, orphans, skipReason } of driftByCluster(difference, [])) {
+  for (const { cluster, entries, questions, orphans, skipReason } of driftByCluster(report, [])) {
     const name = plainText(labelOf(`cluster:${cluster}`), 60);
     lines.push(
       '',

@@ -27,9 +27,9 @@ function valueText(value: string): string {
 export function changesBySubject({ changes }: NetBoxReport): ReadonlyMap<string | null, NetBoxChange[]> {
   const bySubject = new Map<string | null, NetBoxChange[]>();
   for (const change of changes) {
-    const known = bySubject.get(change.subject);
-    if (known === undefined) bySubject.set(change.subject, [change]);
-    else known.push(change);
+    const existing = bySubject.get(change.subject);
+    if (existing === undefined) bySubject.set(change.subject, [change]);
+    else existing.push(change);
   }
   return bySubject;
 }

@@ -6,9 +6,9 @@ import { netboxViewMessages } from './netboxViewMessages.ts';
 
 /** Returns the NetBox attributes for the page of a cluster, node or guest. Empty if no server syncs it to NetBox. */
 export function netboxFacts(model: FleetModel, id: string): Fact[] {
-  const note = model.netbox(id);
-  if (note === undefined) return [];
-  const { object, drift } = note;
+  const status = model.netbox(id);
+  if (status === undefined) return [];
+  const { object, drift } = status;
   const attributes = [
     [netboxViewMessages.site(), object?.site],
     [netboxViewMessages.tenant(), object?.tenant],

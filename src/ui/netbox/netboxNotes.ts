@@ -8,24 +8,24 @@ import { recordOfSubject } from './netboxSubjects.ts';
  * Stores the NetBox object and differences of each cluster, node and guest in the model, for the tree, pages and
  * menus.
  */
-export function updateNetBoxNotes(model: FleetModel, snapshots: readonly NetBoxSnapshot[]): void {
-  const known = new Map(snapshots.map((snapshot) => [snapshot.connectionId, snapshot]));
+export function updateNetBoxStatuses(model: FleetModel, snapshots: readonly NetBoxSnapshot[]): void {
+  const snapshotsById = new Map(snapshots.map((snapshot) => [snapshot.connectionId, snapshot]));
   for (const { id: connectionId } of model.connections)
-    model.setNetBox(connectionId, notesOf(known.get(connectionId)));
+    model.setNetBox(connectionId, statusesOf(snapshotsById.get(connectionId)));
 }
 
-function notesOf(snapshot: NetBoxSnapshot | undefined): ReadonlyMap<string, NetBoxStatus> {
-  const notes = new Map<string, NetBoxStatus>();
-  if (snapshot === undefined) return notes;
+function statusesOf(snapshot: NetBoxSnapshot | undefined): ReadonlyMap<string, NetBoxStatus> {
+  const statuses = new Map<string, NetBoxStatus>();
+  if (snapshot === undefined) return statuses;
   const { connectionId, objects, difference } = snapshot;
   for (const object of objects) {
     const id = recordOfSubject(connectionId, object.subject);
-    if (id !== null) notes.set(id, { object, drift: [] });
+    if (id !== null) statuses.set(id, { object, drift: [] });
   }
   for (const [subject, changes] of difference === null ? [] : changesBySubject(difference)) {
     const id = subject === null ? null : recordOfSubject(connectionId, subject);
     if (id === null) continue;
-    notes.set(id, { object: notes.get(id)?.object ?? null, drift: changes.flatMap(describeDrift) });
+    statuses.set(id, { object: statuses.get(id)?.object ?? null, drift: changes.flatMap(describeDrift) });
   }
-  return notes;
+  return statuses;
 }

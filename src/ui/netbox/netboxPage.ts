@@ -60,8 +60,8 @@ class NetBoxPage extends BasePage implements PageController {
             difference,
             this.#services.model.clustersOf(this.about).map(({ record }) => record.key),
           );
-    const known = new Set(clusters.flatMap(({ entries }) => entries.map(({ subject }) => subject)));
-    this.#selected = this.#selected.filter((subject) => known.has(subject));
+    const driftedSubjects = new Set(clusters.flatMap(({ entries }) => entries.map(({ subject }) => subject)));
+    this.#selected = this.#selected.filter((subject) => driftedSubjects.has(subject));
     const status = netboxStatus(snapshot);
     const count = clusters.reduce((sum, drift) => sum + driftCount(drift), 0);
     const busyReason = state.running === null ? null : netboxViewMessages.updateInProgress();
@@ -81,7 +81,7 @@ class NetBoxPage extends BasePage implements PageController {
             hasSelection
               ? netboxViewMessages.updateSelected({ count: this.#selected.length })
               : netboxViewMessages.update(),
-            busyReason ?? (known.size === 0 ? netboxViewMessages.noDifferences() : null),
+            busyReason ?? (driftedSubjects.size === 0 ? netboxViewMessages.noDifferences() : null),
           ),
           isPrimary: true,
         },
@@ -191,7 +191,7 @@ class NetBoxPage extends BasePage implements PageController {
                   ).trim(),
                   withSeparators([
                     ...netboxLink(url, label),
-                    input(netboxViewMessages.adopt(), label, 'adopt', subject),
+                    inputLink(netboxViewMessages.adopt(), label, 'adopt', subject),
                   ]),
                 ],
               };
@@ -232,7 +232,7 @@ class NetBoxPage extends BasePage implements PageController {
         isSelected ? [{ strong: label }, ` ${netboxViewMessages.selected()}`] : label,
         more > 0 ? commonMessages.listAndMore({ list, count: more }) : list,
         withSeparators([
-          input(
+          inputLink(
             isSelected ? netboxViewMessages.deselect() : netboxViewMessages.select(),
             label,
             'choose',
@@ -294,13 +294,13 @@ function withSeparators(parts: readonly Span[]): Span[] {
   return parts.flatMap((label, index) => (index === 0 ? [label] : [' · ', label]));
 }
 
-function input(label: string, about: string, name: string, value: string): Span {
+function inputLink(label: string, about: string, name: string, value: string): Span {
   return link(label, about, { kind: 'input', name, value });
 }
 
 /** Links to a NetBox object by its URL, which also works for objects that have no record in the fleet. */
 function netboxLink(url: string | null, about: string): Span[] {
-  return url === null ? [] : [input('NetBox', about, 'open', url)];
+  return url === null ? [] : [inputLink('NetBox', about, 'open', url)];
 }
 
 const notConfiguredContent: PageContent = {

@@ -153,7 +153,7 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot>
     const isExpired =
       nowMs - history.comparedAtMs >
       (history.comparisonFailure === null ? comparisonTtlMs : comparisonRetryMs);
-    const shouldCompare = this.isPageVisible && state.running === null && failure === null;
+    const shouldCompare = this.hasWatchers && state.running === null && failure === null;
     if (shouldCompare && (isUpdated || isExpired)) void this.compare(id);
   }
 

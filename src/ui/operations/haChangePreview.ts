@@ -56,7 +56,7 @@ export function previewHaChange(
 }
 
 function applyChange(snapshot: ClusterSnapshot, { rule, group, resources }: HaChange): ClusterSnapshot {
-  const replaced = <T extends { readonly name: string }>(
+  const replaceByName = <T extends { readonly name: string }>(
     list: readonly T[],
     replacement: { readonly name: string; readonly record: T | null } | undefined,
   ): readonly T[] =>
@@ -68,8 +68,8 @@ function applyChange(snapshot: ClusterSnapshot, { rule, group, resources }: HaCh
         ];
   return {
     ...snapshot,
-    rules: replaced(snapshot.rules, rule),
-    groups: replaced(snapshot.groups, group),
+    rules: replaceByName(snapshot.rules, rule),
+    groups: replaceByName(snapshot.groups, group),
     resources:
       resources === undefined
         ? snapshot.resources

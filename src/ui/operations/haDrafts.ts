@@ -133,11 +133,11 @@ export function nodesText(nodes: HaGroupOptions['nodes']): string {
 }
 
 /** Parses nodes and their priorities. Returns an error message if the input is invalid. */
-export function parseNodes(text: string, known: readonly string[]): HaGroupOptions['nodes'] | string {
+export function parseNodes(text: string, nodeNames: readonly string[]): HaGroupOptions['nodes'] | string {
   const nodes: HaGroupOptions['nodes'] = [];
   for (const part of text.split(/[,;\s]+/).filter((item) => item !== '')) {
     const [name = '', priority, ...rest] = part.split(':');
-    if (!known.includes(name)) return haImpactMessages.unknownNode({ node: name, nodes: known.join(', ') });
+    if (!nodeNames.includes(name)) return haImpactMessages.unknownNode({ node: name, nodes: nodeNames.join(', ') });
     if (rest.length > 0 || (priority !== undefined && !/^\d{1,3}$/.test(priority)))
       return haImpactMessages.invalidPriority({ entry: part, node: name });
     if (nodes.some((item) => item.name === name)) return haImpactMessages.duplicateNode({ node: name });

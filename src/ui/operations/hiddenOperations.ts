@@ -23,8 +23,8 @@ export function hiddenGuestOperations(guest: Guest): OperationName[] {
  * listed.
  */
 export function hiddenResourceOperations(resource: HaResource, guest: Guest | undefined): OperationName[] {
-  const known = guest ?? missingGuest(resource);
-  return known === null ? [...guestOperationNames] : hiddenGuestOperations(known);
+  const resolved = guest ?? missingGuest(resource);
+  return resolved === null ? [...guestOperationNames] : hiddenGuestOperations(resolved);
 }
 
 /** Returns the operations that do not apply to a node. */

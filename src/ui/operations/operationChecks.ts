@@ -122,7 +122,7 @@ export function inapplicableReason(operation: GuestRowOperation, guest: Guest): 
 export interface GuestLocation
   extends Pick<Cluster, 'quorum'>,
     Partial<Pick<Cluster, 'fencing' | 'missingPrivileges'>> {
-  readonly isNodeLost: boolean;
+  readonly isNodeOffline: boolean;
 }
 
 /** The rejection for operations that require quorum. */
@@ -152,7 +152,7 @@ export function checkGuestPreconditions(
   guest: Guest,
   location: GuestLocation,
 ): OperationRejection | null {
-  const { quorum, fencing, isNodeLost } = location;
+  const { quorum, fencing, isNodeOffline } = location;
   const inapplicable = inapplicableReason(operation, guest);
   if (inapplicable !== null) return rejection('unfit', inapplicable);
   const { lock, haManaged, haState } = guest;
@@ -161,7 +161,7 @@ export function checkGuestPreconditions(
     isQuorate: quorum.state === 'notQuorate' ? false : null,
     disarmed: isDisarmed ? { state: fencing.state, mode: fencing.resourceMode } : null,
     guest: {
-      offlineNode: isNodeLost ? (guest.node ?? '') : null,
+      offlineNode: isNodeOffline ? (guest.node ?? '') : null,
       lock,
       isHaManaged: haManaged === 'managed',
       haState,

@@ -5,7 +5,7 @@ import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
 /** Works out from the run history which guests to move back to a node after a drain. */
 
 /** The last polled state of a cluster's guests. */
-export interface KnownGuests {
+export interface PolledGuests {
   /** Server time of the poll. Steps that ended later may not be reflected yet. */
   readonly asOfS: number;
   find(vmid: number): Pick<Guest, 'node' | 'status'> | undefined;
@@ -32,7 +32,7 @@ export function returnSteps(
   runs: readonly IntentRun[],
   cluster: string,
   node: string,
-  guests: KnownGuests | null = null,
+  guests: PolledGuests | null = null,
 ): OperateStep[] {
   const isStillAway = ({ vmid, item }: Departure): boolean => {
     if (guests === null || (item.ended_at ?? 0) > guests.asOfS) return true;

@@ -5,7 +5,7 @@ import { type GuestRowOperation, isHaOperation } from './operationChecks.ts';
  * Sorts guests in the order of Proxmox's bulk actions: by ascending VMID, or descending when stopping them, because
  * guests that others depend on are usually created first.
  */
-export function inRunOrder<T extends { readonly vmid: number }>(
+export function sortForRun<T extends { readonly vmid: number }>(
   operation: GuestRowOperation,
   guests: readonly T[],
 ): T[] {

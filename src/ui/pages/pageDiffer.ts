@@ -17,19 +17,19 @@ export class PageDiffer {
 
   /** Returns the update that makes the webview show this content, or `null` if it already does. */
   next(about: string, { blocks, ...head }: PageContent, nowMs: number): HostToPageMessage | null {
-    const headText = JSON.stringify([about, head]);
-    const isHeadSame = headText === this.#head;
+    const headJson = JSON.stringify([about, head]);
+    const isHeadUnchanged = headJson === this.#head;
     const previous = this.#blocks;
-    this.#head = headText;
+    this.#head = headJson;
     this.#blocks = new Map();
     const changes = blocks.map((block) => this.#changeOf(block, previous.get(block.id)));
-    const isOrderSame = [...previous.keys()].join('\n') === [...this.#blocks.keys()].join('\n');
-    if (isHeadSame && isOrderSame && changes.every(({ kind }) => kind === 'same')) return null;
+    const isOrderUnchanged = [...previous.keys()].join('\n') === [...this.#blocks.keys()].join('\n');
+    if (isHeadUnchanged && isOrderUnchanged && changes.every(({ kind }) => kind === 'same')) return null;
     return {
       type: 'show',
       nowMs,
       about,
-      head: isHeadSame ? null : head,
+      head: isHeadUnchanged ? null : head,
       blocks: changes,
       hasMore: blocks.some((block) => block.kind === 'liveTable' && block.source.hasMore()),
     };

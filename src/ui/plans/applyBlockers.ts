@@ -126,16 +126,16 @@ function clusterBlockers(
   plan: PlanReply,
   { clusterKnown, lastKnown, quorum }: ApplyConditions,
 ): ApplyBlocker[] {
-  const found = plan.blockers.map(serverBlocker);
+  const blockers = plan.blockers.map(serverBlocker);
   if (plan.quorum.quorate === false || lastKnown === 'noQuorum')
-    found.unshift(createBlocker('noQuorum', applyBlockerMessages.noQuorum(), noQuorumText(quorum)));
+    blockers.unshift(createBlocker('noQuorum', applyBlockerMessages.noQuorum(), noQuorumText(quorum)));
   const quorumUnknown = createBlocker(
     'quorumUnknown',
     applyBlockerMessages.quorumUnknown(),
     applyBlockerMessages.quorumUnknownText(),
   );
   if (!clusterKnown)
-    found.push(
+    blockers.push(
       createBlocker(
         'notConnected',
         applyBlockerMessages.notConnected(),
@@ -143,11 +143,11 @@ function clusterBlockers(
       ),
     );
   else if (lastKnown === 'stale' || lastKnown === 'neverRead')
-    found.push(createBlocker('stale', applyBlockerMessages.stale(), applyBlockerMessages.staleText()));
-  else if (lastKnown === 'quorumUnknown') found.push(quorumUnknown);
-  if (plan.quorum.quorate === null && found.every(({ code }) => code !== 'noQuorum'))
-    found.push(quorumUnknown);
-  return found;
+    blockers.push(createBlocker('stale', applyBlockerMessages.stale(), applyBlockerMessages.staleText()));
+  else if (lastKnown === 'quorumUnknown') blockers.push(quorumUnknown);
+  if (plan.quorum.quorate === null && blockers.every(({ code }) => code !== 'noQuorum'))
+    blockers.push(quorumUnknown);
+  return blockers;
 }
 
 function missingIdBlocker(plan: PlanReply): ApplyBlocker | null {

@@ -6,7 +6,7 @@ import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import { clusterDisplayName, clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import type { IntentPort } from '../changes/intentPort.ts';
-import type { KnownRequests } from '../changes/itemStatus.ts';
+import type { PolledRequests } from '../changes/itemStatus.ts';
 import type { IntentLanguage } from '../documents/intentFile.ts';
 import { type IntentDiagnostic, type ParsedIntent, parseIntent } from '../documents/parseIntent.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
@@ -45,7 +45,7 @@ export class IntentSession implements Disposable {
   readonly #target: IntentTarget;
   #text = '';
   #parsed: ParsedIntent;
-  #planned: StoredPlan | null = null;
+  #storedPlan: StoredPlan | null = null;
   #planningSinceMs: number | null = null;
   #failure: string | null = null;
   #follower: RunFollower | null = null;
@@ -83,7 +83,7 @@ export class IntentSession implements Disposable {
   }
 
   get plan(): PlanReply | null {
-    return this.#planned?.plan ?? null;
+    return this.#storedPlan?.plan ?? null;
   }
 
   get follower(): RunFollower | null {
@@ -97,7 +97,7 @@ export class IntentSession implements Disposable {
 
   /** Returns the verdict for the change at an index of the plan. */
   verdict(index: number): PlanVerdict | undefined {
-    return this.#planned?.plan.verdicts.find((verdict) => verdict.index === index);
+    return this.#storedPlan?.plan.verdicts.find((verdict) => verdict.index === index);
   }
 
   setText(text: string): void {
@@ -121,16 +121,16 @@ export class IntentSession implements Disposable {
    * Returns the cluster of the plan or run, even if the document now names a different one. Without a plan, returns
    * the document's cluster. Returns `null` if the cluster is not connected.
    */
-  subject(): ClusterEntry | null {
-    const planned = this.#planned;
+  plannedCluster(): ClusterEntry | null {
+    const planned = this.#storedPlan;
     return planned === null ? this.target() : (this.#options.model.clusterEntry(planned.clusterId) ?? null);
   }
 
   /** Returns the name of the plan's cluster, or else the document's, even if that cluster is not connected. */
-  subjectName(): string | null {
-    const entry = this.subject();
+  plannedClusterName(): string | null {
+    const entry = this.plannedCluster();
     if (entry !== null) return clusterDisplayName(this.#options.model, entry);
-    return this.#planned?.document.cluster ?? this.#parsed.cluster;
+    return this.#storedPlan?.document.cluster ?? this.#parsed.cluster;
   }
 
   chooseConnection(connectionId: string): void {
@@ -140,13 +140,13 @@ export class IntentSession implements Disposable {
 
   /** Returns the document's errors and the plan's verdicts as diagnostics. */
   findings(): IntentDiagnostic[] {
-    const planned = this.#planned;
-    const own = [...this.#parsed.findings];
-    if (own.length === 0 && this.candidates().length === 0 && this.#options.model.clusters().length > 0)
-      own.push(this.#target.unknownCluster(this.#parsed));
-    if (planned === null || planned.usage !== 'none') return own;
+    const planned = this.#storedPlan;
+    const diagnostics = [...this.#parsed.findings];
+    if (diagnostics.length === 0 && this.candidates().length === 0 && this.#options.model.clusters().length > 0)
+      diagnostics.push(this.#target.unknownCluster(this.#parsed));
+    if (planned === null || planned.usage !== 'none') return diagnostics;
     return [
-      ...own,
+      ...diagnostics,
       ...planDiagnostics({ plan: planned.plan, guests: planned.document.guests }, this.#parsed.source),
     ];
   }
@@ -192,10 +192,10 @@ export class IntentSession implements Disposable {
 
   /** Returns the reasons why the plan cannot be applied, in the order in which to resolve them. */
   blockers(): ApplyBlocker[] {
-    const clusterId = this.#planned?.clusterId ?? this.target()?.id;
+    const clusterId = this.#storedPlan?.clusterId ?? this.target()?.id;
     const { model } = this.#options;
     return applyBlockers({
-      plan: this.#planned?.plan ?? null,
+      plan: this.#storedPlan?.plan ?? null,
       status: this.status(),
       trusted: this.#options.isTrusted(),
       clusterKnown: clusterId !== undefined && model.cluster(clusterId) !== undefined,
@@ -208,9 +208,9 @@ export class IntentSession implements Disposable {
   status(): PlanStatus {
     const isIdle = this.#planningSinceMs === null && this.#failure === null;
     // A run that was resumed after a reload has no plan.
-    if (this.#planned === null && this.#follower !== null && isIdle) return { kind: 'applied' };
+    if (this.#storedPlan === null && this.#follower !== null && isIdle) return { kind: 'applied' };
     return planStatus({
-      planned: this.#planned,
+      planned: this.#storedPlan,
       planningSinceMs: this.#planningSinceMs,
       failure: this.#failure,
       document: this.#parsed.document,
@@ -220,7 +220,7 @@ export class IntentSession implements Disposable {
 
   /** Returns the time until the plan expires; `null` if it has no known expiration. */
   validForMs(): number | null {
-    const end = this.#planned?.expiresAtMs ?? null;
+    const end = this.#storedPlan?.expiresAtMs ?? null;
     return end === null ? null : Math.max(0, end - this.#options.clock.now());
   }
 
@@ -230,7 +230,7 @@ export class IntentSession implements Disposable {
    */
   async apply(): Promise<RunFollower> {
     const [blocker] = this.blockers();
-    const planned = this.#planned;
+    const planned = this.#storedPlan;
     if (blocker !== undefined || planned?.plan.plan_hash == null)
       throw new PlanError(blocker?.text ?? applyBlockerMessages.notPlannedText());
     const { entry, port } = this.#target.server(this.#parsed, planned.clusterId);
@@ -241,19 +241,19 @@ export class IntentSession implements Disposable {
       diffs: documentToDiffs(planned.document),
       planHash: planned.plan.plan_hash,
     };
-    this.#planned = { ...planned, usage: 'sending' };
+    this.#storedPlan = { ...planned, usage: 'sending' };
     // Record the run before sending it, so that it can be found after a window reload.
     this.#runLocation = location;
     this.#changed.fire();
     const result = await submitApply(port, planned.document.cluster, request);
     if (result.kind !== 'begun') {
       const hasStateChanged = result.kind === 'refused' && result.error.reason === 'plan_state_moved';
-      this.#planned = hasStateChanged ? { ...planned, stateChange: result.error.message } : planned;
+      this.#storedPlan = hasStateChanged ? { ...planned, stateChange: result.error.message } : planned;
       this.#runLocation = null;
       this.#changed.fire();
       throw result.error;
     }
-    this.#planned = { ...planned, usage: 'applied' };
+    this.#storedPlan = { ...planned, usage: 'applied' };
     return this.#startFollowing(
       location,
       clusterDisplayName(this.#options.model, entry),
@@ -269,7 +269,7 @@ export class IntentSession implements Disposable {
   async resume(location: RunLocation): Promise<void> {
     const port = this.#options.portOf(location.connectionId);
     const initialRun = await port?.run(location.runUuid).catch(() => undefined);
-    if (port === null || initialRun === null || this.#planned !== null || this.#planningSinceMs !== null)
+    if (port === null || initialRun === null || this.#storedPlan !== null || this.#planningSinceMs !== null)
       return;
     const key = initialRun?.cluster ?? this.#parsed.cluster ?? '';
     // If several clusters have the same key, the run determines which one the document is for.
@@ -287,13 +287,13 @@ export class IntentSession implements Disposable {
    *
    * @param requests the approval requests of its server, if loaded
    */
-  view(requests: KnownRequests | null = null): PlanView {
-    const planned = this.#planned;
+  view(requests: PolledRequests | null = null): PlanView {
+    const planned = this.#storedPlan;
     const [documentError] = this.#parsed.findings;
     return toPlanView({
       fileName: this.#options.fileName,
-      cluster: this.subjectName(),
-      clusterId: this.subject()?.id ?? null,
+      cluster: this.plannedClusterName(),
+      clusterId: this.plannedCluster()?.id ?? null,
       plan: planned?.plan ?? null,
       status: this.status(),
       failure: this.#failure,
@@ -319,7 +319,7 @@ export class IntentSession implements Disposable {
 
   /** Locates the plan's guests in the current text. The result is cached per plan and text. */
   #currentLocations(): ReturnType<typeof locateGuests> {
-    const planned = this.#planned;
+    const planned = this.#storedPlan;
     if (planned === null) return new Map();
     if (this.#locations?.planned !== planned || this.#locations.parsed !== this.#parsed)
       this.#locations = {
@@ -335,7 +335,7 @@ export class IntentSession implements Disposable {
    * plan.
    */
   get #isRunning(): boolean {
-    return this.#planned?.usage === 'sending' || (this.#follower !== null && !this.#follower.isFinished);
+    return this.#storedPlan?.usage === 'sending' || (this.#follower !== null && !this.#follower.isFinished);
   }
 
   #startFollowing(
@@ -365,8 +365,8 @@ export class IntentSession implements Disposable {
     this.#follower?.dispose();
     this.#follower = null;
     this.#runLocation = null;
-    this.#planned = storePlan(plan, document, entry, model, clock.now());
-    const { expiresAtMs } = this.#planned;
+    this.#storedPlan = storePlan(plan, document, entry, model, clock.now());
+    const { expiresAtMs } = this.#storedPlan;
     this.#expiry?.dispose();
     this.#expiry =
       expiresAtMs === null
@@ -375,7 +375,7 @@ export class IntentSession implements Disposable {
   }
 
   #onFleetChange(): void {
-    if (this.#planned !== null) this.#planned = detectStateChange(this.#planned, this.#options.model);
+    if (this.#storedPlan !== null) this.#storedPlan = detectStateChange(this.#storedPlan, this.#options.model);
     const fingerprint = [
       this.candidates().map(({ id }) => id),
       this.blockers().map(({ label }) => label),

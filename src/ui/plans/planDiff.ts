@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { PlanVerdict } from '../../contract/intent/plan.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { changeLabel, haChanges, haText } from '../changes/planText.ts';
+import { changeLabel, haChanges, haConsequenceText } from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { planPageMessages } from './planPageMessages.ts';
 
@@ -36,7 +36,7 @@ export function planDiff(verdict: PlanVerdict, cluster: string): PlanDiff {
   else if (verdict.no_change) after.push(`# ${runStateMessages.noChange()}`);
   else after.push(...side('after'));
   const consequences = haChanges(verdict).map(
-    (consequence) => `# ${changeTextMessages.haConsequence({ consequence: haText(consequence) })}`,
+    (consequence) => `# ${changeTextMessages.haConsequence({ consequence: haConsequenceText(consequence) })}`,
   );
   if (consequences.length > 0) after.push('', ...consequences);
   return {

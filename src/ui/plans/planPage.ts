@@ -8,7 +8,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import type { IntentPort } from '../changes/intentPort.ts';
-import { itemStatus, type KnownRequests } from '../changes/itemStatus.ts';
+import { itemStatus, type PolledRequests } from '../changes/itemStatus.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import type { IntentSession } from './intentSession.ts';
 import { planContent } from './planContent.ts';
@@ -26,7 +26,7 @@ export interface PlannedDocument {
   /** Opens the diff of the change at an index of the plan. */
   compare(index: number): Promise<void>;
   /** Reveals the source line of a change. */
-  goTo(index: number): Promise<void>;
+  revealChange(index: number): Promise<void>;
   /** Called when the page is closed. */
   release(): void;
 }
@@ -72,7 +72,7 @@ export function openPlanPage(
 /** The data source of a page: a document's plan, or a run without a document. */
 interface PageSource {
   readonly onDidChange: Event<void>;
-  view(requests: KnownRequests | null): PlanView;
+  view(requests: PolledRequests | null): PlanView;
   /** Returns the IDs of the connection and the cluster, if known. */
   location(): { readonly connectionId: string | undefined; readonly clusterId: string | undefined };
   run(): IntentRun | null;
@@ -87,26 +87,26 @@ class PlanPage implements PageController {
   readonly #services: PageServices;
   readonly #source: PageSource;
   readonly #poller: RequestSource;
-  readonly #owned = new DisposableStore();
-  readonly #changed = this.#owned.add(new Emitter<void>());
+  readonly #disposables = new DisposableStore();
+  readonly #changed = this.#disposables.add(new Emitter<void>());
   readonly onDidChange = this.#changed.event;
   /** Polls approval requests more often while the page shows any. */
-  readonly #need: ToggledSubscription;
+  readonly #pollSubscription: ToggledSubscription;
   #isVisible = false;
 
-  constructor(about: string, services: PageServices, subject: PageSource, poller: RequestSource) {
+  constructor(about: string, services: PageServices, source: PageSource, poller: RequestSource) {
     this.about = about;
     this.#services = services;
-    this.#source = subject;
+    this.#source = source;
     this.#poller = poller;
-    this.#need = this.#owned.add(new ToggledSubscription(() => poller.watch()));
-    this.#owned.add(
-      subject.onDidChange(() => {
-        this.#updateDataNeed();
+    this.#pollSubscription = this.#disposables.add(new ToggledSubscription(() => poller.watch()));
+    this.#disposables.add(
+      source.onDidChange(() => {
+        this.#updatePolling();
         this.#changed.fire();
       }),
     );
-    this.#owned.add(
+    this.#disposables.add(
       poller.onDidChange(() => {
         if (this.#hasRequests()) this.#changed.fire();
       }),
@@ -119,18 +119,18 @@ class PlanPage implements PageController {
 
   setVisible(isVisible: boolean): void {
     this.#isVisible = isVisible;
-    this.#updateDataNeed();
+    this.#updatePolling();
   }
 
-  #updateDataNeed(): void {
-    this.#need.set(this.#isVisible && this.#hasRequests());
+  #updatePolling(): void {
+    this.#pollSubscription.set(this.#isVisible && this.#hasRequests());
   }
 
   #hasRequests(): boolean {
     return this.#source.run()?.results.some((item) => item.deletion_request_id !== null) === true;
   }
 
-  #requests(): KnownRequests | null {
+  #requests(): PolledRequests | null {
     const { connectionId } = this.#source.location();
     return connectionId === undefined ? null : (this.#poller.snapshot(connectionId) ?? null);
   }
@@ -146,7 +146,7 @@ class PlanPage implements PageController {
       case 'openGuest': {
         const vmid = this.#source.vmidOf(index);
         if (clusterId !== undefined && vmid !== null)
-          await run('proxbox.guest.open', knownGuest(model, clusterId, vmid));
+          await run('proxbox.guest.open', requireGuestId(model, clusterId, vmid));
         return;
       }
       case 'openRequest':
@@ -167,12 +167,12 @@ class PlanPage implements PageController {
   }
 
   dispose(): void {
-    this.#owned.dispose();
+    this.#disposables.dispose();
     this.#source.dispose();
   }
 }
 
-function knownGuest(model: FleetModel, clusterId: string, vmid: number): string {
+function requireGuestId(model: FleetModel, clusterId: string, vmid: number): string {
   const guestId = model.guestId(clusterId, vmid);
   if (model.guest(guestId) !== undefined) return guestId;
   throw new PlanError(
@@ -189,8 +189,8 @@ function planSource(about: string, { run }: PageServices, document: PlannedDocum
     onDidChange: session.onDidChange,
     view: (requests) => session.view(requests),
     location: () => ({
-      connectionId: session.runLocation?.connectionId ?? session.subject()?.connection.id,
-      clusterId: session.subject()?.id,
+      connectionId: session.runLocation?.connectionId ?? session.plannedCluster()?.connection.id,
+      clusterId: session.plannedCluster()?.id,
     }),
     run: () => session.follower?.run ?? null,
     vmidOf: (index) => session.verdict(index)?.vmid ?? null,
@@ -198,7 +198,7 @@ function planSource(about: string, { run }: PageServices, document: PlannedDocum
       if (name === 'planAgain') await run('proxbox.intent.plan', about);
       if (name === 'apply' || name === 'cancelRest') await run(`proxbox.intent.${name}`, about);
       if (name === 'openDiff') await document.compare(Number(value));
-      if (name === 'goToLine') await document.goTo(Number(value));
+      if (name === 'goToLine') await document.revealChange(Number(value));
     },
     dispose: () => document.release(),
   };

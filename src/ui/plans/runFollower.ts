@@ -32,7 +32,7 @@ export class RunFollower implements Disposable {
   #run: IntentRun | null;
   #failure: string | null = null;
   #canceling = false;
-  #following: Disposable | null = null;
+  #subscription: Disposable | null = null;
   #retry: Disposable | null = null;
   #attempts = 0;
   #disposed = false;
@@ -97,7 +97,7 @@ export class RunFollower implements Disposable {
 
   dispose(): void {
     this.#disposed = true;
-    this.#following?.dispose();
+    this.#subscription?.dispose();
     this.#retry?.dispose();
     this.#changed.fire();
     this.#changed.dispose();
@@ -106,8 +106,8 @@ export class RunFollower implements Disposable {
   #follow(): void {
     if (this.#disposed || this.isFinished) return;
     const { port, uuid, clock } = this.#options;
-    this.#following?.dispose();
-    this.#following = port.followRun(uuid, {
+    this.#subscription?.dispose();
+    this.#subscription = port.followRun(uuid, {
       onRun: (run) => this.#setRun(run),
       onItem: (item) => this.#setItem(item),
       onEnd: (failure) => {
@@ -129,8 +129,8 @@ export class RunFollower implements Disposable {
 
   #setItem(item: RunItem): void {
     if (this.#disposed || this.#run === null) return;
-    const known = this.#run.results.some(({ index }) => index === item.index);
-    const results = known
+    const exists = this.#run.results.some(({ index }) => index === item.index);
+    const results = exists
       ? this.#run.results.map((old) => (old.index === item.index ? item : old))
       : [...this.#run.results, item];
     this.#run = { ...this.#run, results };
@@ -141,8 +141,8 @@ export class RunFollower implements Disposable {
     this.#failure = null;
     this.#attempts = 0;
     if (this.isFinished) {
-      this.#following?.dispose();
-      this.#following = null;
+      this.#subscription?.dispose();
+      this.#subscription = null;
       this.#retry?.dispose();
     }
     this.#changed.fire();

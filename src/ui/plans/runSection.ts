@@ -4,10 +4,10 @@ import { plainText } from '../../base/text.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { lastKnownState, notReportedState, stateText, withLabel } from '../../domain/states/states.ts';
-import { itemStatus, type KnownRequests } from '../changes/itemStatus.ts';
+import { itemStatus, type PolledRequests } from '../changes/itemStatus.ts';
 import { changeLabel, shortId } from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
-import { isItemEnded, isItemSuccessful, runItemState, runState } from '../changes/runStates.ts';
+import { isItemFinished, isItemSuccessful, runItemState, runState } from '../changes/runStates.ts';
 import { planPageMessages } from './planPageMessages.ts';
 import { operationState, verdictState } from './planStates.ts';
 import type { PlanRow, PlanRowRun, RunSection } from './planView.ts';
@@ -34,11 +34,11 @@ export interface RunSnapshot {
  *
  * @param requests the server's approval requests, which track the run's deletions
  */
-export function runSection(snapshot: RunSnapshot, known: KnownRequests | null): RunSection {
+export function runSection(snapshot: RunSnapshot, requests: PolledRequests | null): RunSection {
   const { run } = snapshot;
   const runId = shortId(snapshot.uuid) ?? '';
   const items = run?.results ?? [];
-  const ended = items.filter(isItemEnded).length;
+  const ended = items.filter(isItemFinished).length;
   const isDone = run?.state === 'done';
   const startedMs = toLocalMs(snapshot, run?.created_at ?? null);
   const title = [
@@ -65,7 +65,7 @@ export function runSection(snapshot: RunSnapshot, known: KnownRequests | null): 
               ? null
               : planPageMessages.nothingToCancel(),
         },
-    report: runReport(snapshot, known),
+    report: runReport(snapshot, requests),
   };
 }
 
@@ -73,18 +73,18 @@ export function runSection(snapshot: RunSnapshot, known: KnownRequests | null): 
 export function runResultText(run: IntentRun): string {
   const requested = run.results.filter(({ status }) => status === 'delete-pending-approval').length;
   const failed = run.results.find(
-    (item) => isItemEnded(item) && !isItemSuccessful(item) && item.status !== 'cancelled',
+    (item) => isItemFinished(item) && !isItemSuccessful(item) && item.status !== 'cancelled',
   );
-  const warned = run.results.find(({ outcome }) => outcome === 'done_with_warnings');
+  const withWarnings = run.results.find(({ outcome }) => outcome === 'done_with_warnings');
   const waiting = run.results.filter(({ outcome }) => outcome === 'waits_for_restart').length;
-  const open = run.results.filter((item) => item.status === 'outcome_unknown' && item !== failed).length;
+  const unknownCount = run.results.filter((item) => item.status === 'outcome_unknown' && item !== failed).length;
   const cancelled = run.results.filter(({ status }) => status === 'cancelled').length;
   return [
     overallResultText(run),
     failed === undefined ? null : itemResultText(failed),
-    warned === undefined ? null : itemResultText(warned),
+    withWarnings === undefined ? null : itemResultText(withWarnings),
     waiting === 0 ? null : planPageMessages.pendingRestart({ count: waiting }),
-    open === 0 ? null : planPageMessages.moreOutcomesUnknown({ count: open }),
+    unknownCount === 0 ? null : planPageMessages.moreOutcomesUnknown({ count: unknownCount }),
     cancelled === 0 ? null : runStateMessages.stepsCanceled({ count: cancelled }),
     requested === 0 ? null : planPageMessages.deletionsRequested({ count: requested }),
   ]
@@ -112,11 +112,11 @@ function overallResultText({ overall, results }: IntentRun): string {
 }
 
 /** Returns the result of an item for its row. */
-export function itemResult(item: RunItem, snapshot: RunSnapshot, known: KnownRequests | null): PlanRowRun {
-  const { state, message, upid } = itemStatus(item, known, toLocalMs(snapshot, item.started_at));
+export function itemResult(item: RunItem, snapshot: RunSnapshot, requests: PolledRequests | null): PlanRowRun {
+  const { state, message, upid } = itemStatus(item, requests, toLocalMs(snapshot, item.started_at));
   return {
     state:
-      snapshot.failure !== null && !isItemEnded(item) ? lastKnownState(state) : withDuration(state, item),
+      snapshot.failure !== null && !isItemFinished(item) ? lastKnownState(state) : withDuration(state, item),
     message: message === null ? '' : plainText(message),
     ratio: item.status === 'running' ? item.progress : null,
     upid,
@@ -125,7 +125,7 @@ export function itemResult(item: RunItem, snapshot: RunSnapshot, known: KnownReq
 }
 
 /** Builds the row for an item of a run whose plan is not available. */
-export function itemRow(item: RunItem, snapshot: RunSnapshot, known: KnownRequests | null): PlanRow {
+export function itemRow(item: RunItem, snapshot: RunSnapshot, requests: PolledRequests | null): PlanRow {
   return {
     index: item.index,
     label: changeLabel(item),
@@ -136,7 +136,7 @@ export function itemRow(item: RunItem, snapshot: RunSnapshot, known: KnownReques
     notes: [],
     line: null,
     diff: false,
-    run: itemResult(item, snapshot, known),
+    run: itemResult(item, snapshot, requests),
   };
 }
 
@@ -170,7 +170,7 @@ function toLocalMs({ clockOffsetMs }: RunSnapshot, serverS: number | null): numb
 }
 
 /** Formats the whole run as Markdown. */
-function runReport(snapshot: RunSnapshot, known: KnownRequests | null): string {
+function runReport(snapshot: RunSnapshot, requests: PolledRequests | null): string {
   const { run } = snapshot;
   if (run === null)
     return `${planPageMessages.reportEmpty({ id: snapshot.uuid, cluster: snapshot.cluster })}\n`;
@@ -197,7 +197,7 @@ function runReport(snapshot: RunSnapshot, known: KnownRequests | null): string {
     `| ${columns.join(' | ')} |`,
     '| --- | --- | --- | --- | --- |',
     ...run.results.map((item) => {
-      const { state, message, upid } = itemStatus(item, known);
+      const { state, message, upid } = itemStatus(item, requests);
       const cells = [
         changeLabel(item),
         operationState(item.op).label,
@@ -205,12 +205,12 @@ function runReport(snapshot: RunSnapshot, known: KnownRequests | null): string {
         message ?? '',
         upid ?? '',
       ];
-      return `| ${cells.map(cell).join(' | ')} |`;
+      return `| ${cells.map(escapeTableCell).join(' | ')} |`;
     }),
   ];
   return `${lines.join('\n')}\n`;
 }
 
-function cell(text: string): string {
+function escapeTableCell(text: string): string {
   return plainText(text).replaceAll('|', '\\|');
 }

@@ -3,7 +3,7 @@ import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import type { ActionButton, Banner } from '../../contract/panels.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import type { KnownRequests } from '../changes/itemStatus.ts';
+import type { PolledRequests } from '../changes/itemStatus.ts';
 import {
   changeLabel,
   changeText,
@@ -11,7 +11,7 @@ import {
   countsText,
   countVerdicts,
   haChanges,
-  haText,
+  haConsequenceText,
   shortId,
 } from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
@@ -45,7 +45,7 @@ export interface PlanViewInput {
   readonly lineOf: (index: number) => number | null;
   readonly run: RunSnapshot | null;
   /** The approval requests of the run's server; `null` until they are loaded. */
-  readonly requests: KnownRequests | null;
+  readonly requests: PolledRequests | null;
 }
 
 /** Returns the view model of the run if there is one, and of the plan otherwise. */
@@ -161,15 +161,15 @@ function runGroups(input: PlanViewInput, run: RunSnapshot): PlanGroup[] {
 }
 
 function planRow(verdict: PlanVerdict, { lineOf }: PlanViewInput): PlanRow {
-  const isWarnedUpdate =
+  const isUpdateWithWarning =
     verdict.verdict === 'warning' && verdict.op === 'update' && verdict.changes.length > 0;
   const notes = [
-    ...(isWarnedUpdate ? [changesText(verdict)] : []),
+    ...(isUpdateWithWarning ? [changesText(verdict)] : []),
     ...verdict.findings
       .filter(({ message }) => message !== verdict.message)
       .map(({ message }) => plainText(message)),
     ...haChanges(verdict).map((consequence) =>
-      changeTextMessages.haConsequence({ consequence: haText(consequence) }),
+      changeTextMessages.haConsequence({ consequence: haConsequenceText(consequence) }),
     ),
   ];
   return {

@@ -39,7 +39,7 @@ export abstract class ServerPoller<
     this.#connections = connections;
     this.poller = new Poller(clock, async () => {
       await this.#readAll();
-      return this.intervalMs(this.isPageVisible);
+      return this.intervalMs(this.hasWatchers);
     });
   }
 
@@ -88,13 +88,13 @@ export abstract class ServerPoller<
   /** Returns the delay until the next poll. */
   protected abstract intervalMs(isWatched: boolean): number;
 
-  protected get isPageVisible(): boolean {
+  protected get hasWatchers(): boolean {
     return this.#watchers > 0;
   }
 
   /** Restarts the timer. Call this when the interval may have changed. */
   protected reschedule(): void {
-    this.poller.start(this.intervalMs(this.isPageVisible));
+    this.poller.start(this.intervalMs(this.hasWatchers));
   }
 
   protected emitChange(): void {

@@ -25,32 +25,32 @@ const offlineNodeFormats: typeof onlineNodeFormats = {
  * Describes what HA will do with a started resource if its node fails, or now that the node is offline. Uncertain
  * predictions are marked as such.
  */
-export function failoverOutlook(model: FleetModel, clusterId: string | null, resource: HaResource): string {
+export function failoverPredictionText(model: FleetModel, clusterId: string | null, resource: HaResource): string {
   const snapshot = clusterId === null ? null : snapshotForPrediction(model, clusterId);
   const { node } = resource;
   if (snapshot === null || node === null) return placementViewMessages.failoverUnknown();
   const prediction = whatIf(snapshot, [node]);
   const predicted = prediction.resources.find(({ sid }) => sid === resource.sid);
   const name = plainText(node, 60);
-  const why = plainText(predicted?.why ?? '', 200);
+  const reason = plainText(predicted?.why ?? '', 200);
   const isOffline = clusterId !== null && model.outageOf(model.nodeId(clusterId, node)) !== undefined;
   const formats = isOffline ? offlineNodeFormats : onlineNodeFormats;
   switch (predicted?.fate) {
     case 'recovers': {
       const format = prediction.isExact ? formats.restart : formats.probableRestart;
       const target = plainText(predicted.to ?? placementViewMessages.anotherNode(), 60);
-      return joinSentences(format({ node: name, target }), why);
+      return joinSentences(format({ node: name, target }), reason);
     }
     case 'stuck':
-      return joinSentences(formats.stuck({ node: name }), why);
+      return joinSentences(formats.stuck({ node: name }), reason);
     case 'fails':
     case 'down':
     case 'waits':
-      return joinSentences(formats.down({ node: name }), why);
+      return joinSentences(formats.down({ node: name }), reason);
     default:
       return joinSentences(
         formats.unknown({ node: name }),
-        why || plainText(prediction.unknowns[0] ?? '', 200),
+        reason || plainText(prediction.unknowns[0] ?? '', 200),
       );
   }
 }

@@ -14,7 +14,7 @@ import {
   type NodeCells,
   outcomeRow,
   targetState,
-  worstFirst,
+  sortBySeverity,
 } from './placementDiagram.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
 import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionReport.ts';
@@ -30,7 +30,7 @@ export function failureReport(
   failedNodes: readonly string[],
 ): PredictionReport {
   const prediction = whatIf(snapshot, failedNodes);
-  const down = downRows(prediction, snapshot);
+  const down = unmanagedGuestRows(prediction, snapshot);
   const cells = cellsByNode(
     snapshot,
     new Map(prediction.resources.map((predicted) => [predicted.sid, predicted])),
@@ -41,8 +41,8 @@ export function failureReport(
     subtitle: subtitleText(failedNodes, plainText(name, 60)),
     verdict: verdictText(prediction),
     reasons: prediction.targets.filter(isShortOfMemory).map(({ node }) => shortOfMemory(plainText(node, 60))),
-    columns: nodes.map(({ name: node }) => columnOf(node, snapshot, prediction, cells.get(node))),
-    outcomes: worstFirst([...prediction.resources.map(outcomeRow), ...down]),
+    columns: nodes.map(({ name: node }) => nodeColumn(node, snapshot, prediction, cells.get(node))),
+    outcomes: sortBySeverity([...prediction.resources.map(outcomeRow), ...down]),
     timeline: prediction.timeline.map(({ atS, text }) =>
       atS === 0
         ? plainText(text, 200)
@@ -85,26 +85,26 @@ function quorumText({ holds, votesAfter, neededVotes }: WhatIf['quorum']): strin
     : predictionPageMessages.quorumLostWithVotes(params);
 }
 
-function columnOf(
+function nodeColumn(
   node: string,
   snapshot: ClusterSnapshot,
   prediction: WhatIf,
   cells: NodeCells | undefined,
 ): NodeColumn {
-  const isLost = prediction.lost.includes(node);
-  const isReset = prediction.resets.some((reset) => reset.node === node);
+  const hasFailed = prediction.lost.includes(node);
+  const willSelfFence = prediction.resets.some((reset) => reset.node === node);
   const target = prediction.targets.find((candidate) => candidate.node === node);
   return {
     node,
-    isOffline: isLost,
-    state: isLost
+    isOffline: hasFailed,
+    state: hasFailed
       ? stateView(
           predictionPageMessages.nodeFailed,
           'fail',
           'debug-disconnect',
           predictionPageMessages.nodeFailedExplanation(),
         )
-      : isReset
+      : willSelfFence
         ? stateView(
             predictionPageMessages.nodeSelfFences,
             'fail',
@@ -119,7 +119,7 @@ function columnOf(
 }
 
 /** Returns the rows for guests on failed nodes that HA does not manage. */
-function downRows({ unmanaged }: WhatIf, { resources }: ClusterSnapshot): GuestOutcome[] {
+function unmanagedGuestRows({ unmanaged }: WhatIf, { resources }: ClusterSnapshot): GuestOutcome[] {
   // The only HA resources in this list are those in the `ignored` state.
   const configured = new Set(resources.map(({ sid }) => sid));
   return unmanaged.map(({ vmid, name, node, kind }) => {

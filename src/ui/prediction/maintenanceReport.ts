@@ -13,7 +13,7 @@ import {
   type NodeCells,
   outcomeRow,
   targetState,
-  worstFirst,
+  sortBySeverity,
 } from './placementDiagram.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
 import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionReport.ts';
@@ -26,7 +26,7 @@ import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionRep
  */
 export function maintenanceReport(snapshot: ClusterSnapshot, name: string, node: string): PredictionReport {
   const prediction = maintenanceReadiness(snapshot, node);
-  const staying = stayingRows(prediction);
+  const staying = remainingGuestRows(prediction);
   const cells = cellsByNode(
     snapshot,
     new Map(prediction.resources.map((predicted) => [predicted.sid, predicted])),
@@ -40,8 +40,8 @@ export function maintenanceReport(snapshot: ClusterSnapshot, name: string, node:
     }),
     verdict: maintenanceVerdict(prediction),
     reasons: prediction.reasons.map((reason) => plainText(reason, 300)),
-    columns: names.map((member) => columnOf(member, snapshot, prediction, cells.get(member))),
-    outcomes: worstFirst([...prediction.resources.map(outcomeRow), ...staying]),
+    columns: names.map((member) => nodeColumn(member, snapshot, prediction, cells.get(member))),
+    outcomes: sortBySeverity([...prediction.resources.map(outcomeRow), ...staying]),
     timeline: [],
     notes: [...prediction.unknowns, ...prediction.brokenRules].map((text) => plainText(text, 200)),
   };
@@ -108,24 +108,24 @@ function votesText({
   return `${quorum} ${marginAfter > 0 ? predictionPageMessages.votesToSpare({ count: marginAfter }) : predictionPageMessages.noVotesToSpare()}`;
 }
 
-function columnOf(
+function nodeColumn(
   node: string,
   snapshot: ClusterSnapshot,
   prediction: MaintenanceReadiness,
   cells: NodeCells = { before: [], after: [] },
 ): NodeColumn {
-  const isLeaving = node === prediction.node;
+  const isMaintenanceNode = node === prediction.node;
   const target = prediction.targets.find((candidate) => candidate.node === node);
   return {
     node,
-    isOffline: isLeaving,
-    state: isLeaving ? leavingState(prediction.drain) : targetState(node, snapshot, target),
+    isOffline: isMaintenanceNode,
+    state: isMaintenanceNode ? maintenanceNodeState(prediction.drain) : targetState(node, snapshot, target),
     ...cells,
     load: loadText(target),
   };
 }
 
-function leavingState({ state }: DrainProgress): StateView {
+function maintenanceNodeState({ state }: DrainProgress): StateView {
   switch (state) {
     case 'inUse':
       return stateView(
@@ -168,7 +168,7 @@ function leavingState({ state }: DrainProgress): StateView {
 }
 
 /** Returns the rows for running guests that HA will not move, and that will stop when the node is powered off. */
-function stayingRows({ staying, node }: MaintenanceReadiness): GuestOutcome[] {
+function remainingGuestRows({ staying, node }: MaintenanceReadiness): GuestOutcome[] {
   return staying.map(({ sid, name, why }) => {
     const reason = plainText(why ?? '', 200);
     return {

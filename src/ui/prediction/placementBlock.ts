@@ -9,7 +9,7 @@ import type { PlacementView } from './placementViewTypes.ts';
  * node.
  */
 export function placementBlock(view: PlacementView): PageBlock {
-  const { answer, movement, outlook, facts, rules, nodes, notes } = view;
+  const { summary: answer, movement, moveConditions: outlook, facts, rules, nodes, notes } = view;
   return section(
     'placement',
     placementViewMessages.title(),
@@ -43,7 +43,7 @@ export function placementBlock(view: PlacementView): PageBlock {
             { title: placementViewMessages.haResources(), isTitleRequired: true },
             { title: commonMessages.reason() },
           ],
-          rows: nodes.map(({ node, state, priority, resources, why }) => ({
+          rows: nodes.map(({ node, state, priority, resources, reason: why }) => ({
             cells: [node, [{ state }], priority, resources, why],
           })),
         }),

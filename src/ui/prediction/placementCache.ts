@@ -57,14 +57,14 @@ export class PlacementCache {
 function fingerprintOf(model: FleetModel, clusterId: string, sid: string): string {
   const cluster = model.cluster(clusterId);
   const guest = model.guest(model.guestId(clusterId, Number(sid.split(':')[1])) ?? '');
-  const isByLoad = cluster?.master.scheduler !== 'basic';
+  const isLoadBased = cluster?.master.scheduler !== 'basic';
   return JSON.stringify([
     cluster?.mode,
     cluster?.quorum.state,
     cluster?.fencing.state,
     cluster?.master.scheduler,
     guest === undefined ? null : guestPlacementFields(guest),
-    isByLoad ? sizesOf(model, clusterId) : null,
+    isLoadBased ? sizesOf(model, clusterId) : null,
     cluster?.freshness.consecutiveFailures,
     Object.values(cluster?.sections ?? {}).map(({ state }) => state),
   ]);

@@ -79,9 +79,9 @@ export function cellsByNode(
     nodes.set(node, cells);
     cells[side].push(lazyCell);
   };
-  const isDown = new Set(down.map(({ id }) => id));
+  const downIds = new Set(down.map(({ id }) => id));
   for (const { sid, name, node, configured } of resources) {
-    if (configured === false || isDown.has(sid)) continue;
+    if (configured === false || downIds.has(sid)) continue;
     const predicted = outcomes.get(sid);
     const cell = (): GuestCell => ({
       id: sid,
@@ -137,12 +137,12 @@ export function outcomeRow(predicted: ResourceOutcome): GuestOutcome {
     from: predicted.from ?? commonMessages.notReported(),
     to: predicted.to ?? commonMessages.none(),
     state,
-    why: state.explanation,
+    reason: state.explanation,
   };
 }
 
 /** Sorts rows so that those that need attention come first, then by id. */
-export function worstFirst(rows: readonly GuestOutcome[]): GuestOutcome[] {
+export function sortBySeverity(rows: readonly GuestOutcome[]): GuestOutcome[] {
   const rank = ({ state }: GuestOutcome): number => (state.tone === 'busy' ? 0 : toneRank[state.tone]);
   return [...rows].sort((a, b) => rank(b) - rank(a) || compareNatural(a.id, b.id));
 }

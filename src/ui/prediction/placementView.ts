@@ -18,9 +18,9 @@ import type { PlacementView } from './placementViewTypes.ts';
 export function placementView(snapshot: ClusterSnapshot, sid: string): PlacementView {
   const prediction = explainPlacement(snapshot, sid);
   return {
-    answer: sanitize(prediction.answer),
+    summary: sanitize(prediction.answer),
     movement: movementState(prediction),
-    outlook: prediction.outlook.map(sanitize),
+    moveConditions: prediction.outlook.map(sanitize),
     facts: factsOf(prediction),
     rules: prediction.rules.map((rule) => ({
       name: (rule.kind === 'group' ? placementViewMessages.groupName : placementViewMessages.ruleName)({

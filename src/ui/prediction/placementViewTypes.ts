@@ -4,11 +4,11 @@ import type { StateView } from '../../contract/stateView.ts';
 /** The formatted explanation of an HA resource's placement, as shown on the guest page. */
 export interface PlacementView {
   /** A one-sentence summary. */
-  readonly answer: string;
+  readonly summary: string;
   /** Whether HA will move the resource. */
   readonly movement: StateView;
   /** The conditions under which HA will move it, one sentence each. */
-  readonly outlook: readonly string[];
+  readonly moveConditions: readonly string[];
   readonly facts: readonly Fact[];
   readonly rules: readonly { readonly name: string; readonly state: StateView; readonly text: string }[];
   readonly nodes: readonly {
@@ -16,7 +16,7 @@ export interface PlacementView {
     readonly state: StateView;
     readonly priority: string;
     readonly resources: string;
-    readonly why: string;
+    readonly reason: string;
   }[];
   /** Unknowns, one sentence each. */
   readonly notes: readonly string[];

@@ -30,7 +30,7 @@ export interface GuestOutcome {
   readonly from: string;
   readonly to: string;
   readonly state: StateView;
-  readonly why: string;
+  readonly reason: string;
 }
 
 /** The predicted effects of a node failure or of taking a node out of service. */

@@ -15,21 +15,21 @@ import { statusBarMessages } from './statusBarMessages.ts';
 export function clusterState(model: FleetModel, context: ClusterContext, clusterId: string): StateView {
   const base = worstState(freshnessIfNoteworthy(context), context.quorum);
   const [alarm] = model.alarms.forCluster(clusterId);
-  const [unread] = context.lastKnown === null ? describeMissingSections(context.cluster) : [];
+  const [missingDataText] = context.lastKnown === null ? describeMissingSections(context.cluster) : [];
   if (alarm !== undefined && alarm.acknowledged === null)
     return {
       ...base,
       tone: alarm.tone,
       icon: rollUpIcon(alarm.tone) ?? alarm.icon,
-      explanation: `${staticHeadline(alarm)}. ${alarm.explanation}${unread === undefined ? '' : ` ${unread}`}`,
+      explanation: `${staticHeadline(alarm)}. ${alarm.explanation}${missingDataText === undefined ? '' : ` ${missingDataText}`}`,
       nextStep: alarm.nextStep,
     };
-  if (unread === undefined || toneRank.unknown <= toneRank[base.tone]) return base;
+  if (missingDataText === undefined || toneRank.unknown <= toneRank[base.tone]) return base;
   return {
     ...base,
     tone: 'unknown',
     icon: 'question',
-    explanation: `${base.explanation} ${unread}`,
+    explanation: `${base.explanation} ${missingDataText}`,
     nextStep: statusBarMessages.incompleteDataNextStep(),
   };
 }

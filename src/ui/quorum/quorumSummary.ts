@@ -90,7 +90,7 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], mostSevere: Ala
     ? 0
     : alarms.filter(({ acknowledged }) => acknowledged !== null).length;
   const text = [
-    `${title}${isSingleCluster ? firstGuests(first) : ''}`,
+    `${title}${isSingleCluster ? affectedGuestsSuffix(first) : ''}`,
     ...(rest > 0 ? [statusBarMessages.moreAlarms({ count: rest })] : []),
     ...(acknowledgedCount > 0 ? [statusBarMessages.acknowledgedCount({ count: acknowledgedCount })] : []),
   ].join(' · ');
@@ -118,7 +118,7 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], mostSevere: Ala
 }
 
 /** Lists the first affected guests, " (db-01, web-1, …)", unless the headline already names them. */
-function firstGuests({ impact, guests, namesGuestInHeadline }: Alarm): string {
+function affectedGuestsSuffix({ impact, guests, namesGuestInHeadline }: Alarm): string {
   const names = guests.slice(0, 2).map(({ name }) => name);
   if (impact === null || names.length === 0 || namesGuestInHeadline === true) return '';
   return ` (${names.join(', ')}${guests.length > names.length ? ', …' : ''})`;
@@ -262,11 +262,11 @@ function alarmLines(model: FleetModel, alarms: readonly Alarm[], nowMs: number):
   if (alarms.length === 0) return [];
   const lines = alarms.slice(0, maxTooltipAlarms).map((alarm) => {
     const headline = escapeMarkdown(headlineWithCluster(model, alarm, alarmHeadline(alarm, nowMs)), 200);
-    const by =
+    const acknowledgedBy =
       alarm.acknowledged === null
         ? ''
         : ` *${statusBarMessages.acknowledgedBy({ user: escapeMarkdown(alarm.acknowledged.by, 60) })}*`;
-    return `- **${headline}**${by}: ${escapeMarkdown(alarm.explanation, 400)}`;
+    return `- **${headline}**${acknowledgedBy}: ${escapeMarkdown(alarm.explanation, 400)}`;
   });
   const more = alarms.length - maxTooltipAlarms;
   return [...lines, ...(more > 0 ? [`- ${statusBarMessages.moreAlarms({ count: more })}`] : []), ''];

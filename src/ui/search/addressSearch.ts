@@ -67,7 +67,7 @@ export class AddressSearch implements Disposable {
   get hint(): string | null {
     const responses = [...this.#responses.values()];
     const sum = (part: 'guestsRead' | 'guestsAsked'): number =>
-      responses.reduce((all, each) => all + each[part], 0);
+      responses.reduce((subtotal, response) => subtotal + response[part], 0);
     const [read, total] = [sum('guestsRead'), sum('guestsAsked')];
     if (this.#target === null) return null;
     if (!this.#hasResponded) return searchMessages.searchingAddress();

@@ -9,7 +9,7 @@ import type { OperationRejection } from '../operations/operationChecks.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { escapeIcons } from '../text/markdown.ts';
-import { haystackOf } from '../tree/treeFilter.ts';
+import { searchTextOf } from '../tree/treeFilter.ts';
 import { treeMessages } from '../tree/treeMessages.ts';
 import type { RowTarget } from '../tree/treeRow.ts';
 import { searchMessages } from './searchMessages.ts';
@@ -41,7 +41,7 @@ export interface SearchResult {
   readonly hint: string | null;
 }
 
-const hitLimit = 200;
+const maxHits = 200;
 const filterExamples = 'state: cluster: node: tag: pool: is:ha is:problem is:down is:stopped';
 const knownKeys = ['state', 'cluster', 'node', 'is', 'tag', 'pool'] as const;
 type SearchKey = (typeof knownKeys)[number];
@@ -90,7 +90,7 @@ export function searchFleet(
   const words = terms.filter(({ key, negated }) => key === null && !negated).map(({ value }) => value);
   const found: Match[] = [];
   for (const entry of model.clusters()) {
-    const clusterCandidate = candidateOfCluster(model, entry, nowMs);
+    const clusterCandidate = clusterToCandidate(model, entry, nowMs);
     if (clusterCandidate !== undefined && matches(clusterCandidate, terms))
       found.push({
         id: entry.id,
@@ -103,7 +103,7 @@ export function searchFleet(
     for (const kind of memberKinds) {
       for (const id of terms.length === 0 ? index.problems : index.ids[kind]) {
         if (!id.startsWith(`${kind}:`)) continue;
-        const candidate = candidateOf(model, entry, kind, id, {
+        const candidate = memberToCandidate(model, entry, kind, id, {
           address: addresses.get(id),
           isDown: down.has(id),
         });
@@ -125,7 +125,7 @@ export function searchFleet(
   results.sort((a, b) => sortRank(a) - sortRank(b) || b.severity - a.severity || (a.id < b.id ? -1 : 1));
   return {
     hits: results
-      .slice(0, hitLimit)
+      .slice(0, maxHits)
       .flatMap(({ id, entry }) => toHit(model, entry, id, nowMs, addresses.get(id)) ?? [])
       .map((hit) => withRejection(hit, rejectionFor(hit.id))),
     total: results.length,
@@ -171,7 +171,7 @@ function downGuestIds(model: FleetModel, clusterId: string): ReadonlySet<string>
 
 /** Returns a final line for truncated or empty results. An empty list alone would look like a search in progress. */
 function hintFor(total: number, isEmptyQuery: boolean): string | null {
-  if (total > hitLimit) return searchMessages.moreResults({ count: total - hitLimit });
+  if (total > maxHits) return searchMessages.moreResults({ count: total - maxHits });
   if (total > 0) return null;
   return isEmptyQuery ? searchMessages.noProblems() : searchMessages.noResults({ filters: filterExamples });
 }
@@ -180,7 +180,7 @@ interface Candidate {
   readonly kind: MemberKind | 'cluster';
   /** Identifiers in lowercase: VMID, name and service id. */
   readonly names: readonly string[];
-  readonly haystack: string;
+  readonly searchText: string;
   /** The displayed state and Proxmox's own state values, in lowercase. */
   readonly states: readonly string[];
   readonly cluster: readonly string[];
@@ -191,7 +191,7 @@ interface Candidate {
   readonly severity: number;
 }
 
-function candidateOfCluster(model: FleetModel, entry: ClusterEntry, nowMs: number): Candidate | undefined {
+function clusterToCandidate(model: FleetModel, entry: ClusterEntry, nowMs: number): Candidate | undefined {
   const context = model.context(entry.id, nowMs);
   if (context === undefined) return undefined;
   const state = clusterState(model, context, entry.id);
@@ -200,7 +200,7 @@ function candidateOfCluster(model: FleetModel, entry: ClusterEntry, nowMs: numbe
   return {
     kind: 'cluster',
     names: [name],
-    haystack: `${name}\n${entry.connection.name.toLowerCase()}`,
+    searchText: `${name}\n${entry.connection.name.toLowerCase()}`,
     states: [state.label.toLowerCase(), context.quorum.label.toLowerCase()],
     cluster: clusterTerms(entry),
     node: null,
@@ -211,7 +211,7 @@ function candidateOfCluster(model: FleetModel, entry: ClusterEntry, nowMs: numbe
   };
 }
 
-function candidateOf(
+function memberToCandidate(
   model: FleetModel,
   entry: ClusterEntry,
   kind: MemberKind,
@@ -244,7 +244,7 @@ function candidateOf(
     names: [named?.name ?? null, sid, vmid === null ? null : String(vmid), address ?? null]
       .filter((name) => name !== null)
       .map((name) => name.toLowerCase()),
-    haystack: address === undefined ? haystackOf(model, id) : `${haystackOf(model, id)}\n${address}`,
+    searchText: address === undefined ? searchTextOf(model, id) : `${searchTextOf(model, id)}\n${address}`,
     states: [base.label, resource?.state, resource?.crmState, status, node?.haState, node?.status]
       .filter((word) => word !== null && word !== undefined)
       .map((word) => word.toLowerCase()),
@@ -272,7 +272,7 @@ function matches(candidate: Candidate, terms: readonly SearchTerm[]): boolean {
 function matchesTerm(candidate: Candidate, { key, value }: SearchTerm): boolean {
   switch (key) {
     case null:
-      return candidate.haystack.includes(value);
+      return candidate.searchText.includes(value);
     case 'state':
       return candidate.states.some((state) => state.includes(value));
     case 'cluster':

@@ -18,7 +18,7 @@ export class DiffedTable implements TableSource {
 
   full(): TableModel {
     const table = this.#build();
-    this.#remember(table);
+    this.#saveBaseline(table);
     return table;
   }
 
@@ -29,7 +29,7 @@ export class DiffedTable implements TableSource {
   patch(): TablePatch | null {
     const before = { rows: this.#rows, metadataJson: this.#metadataJson };
     const table = this.#build();
-    this.#remember(table);
+    this.#saveBaseline(table);
     const upserted = table.rows.filter((row) => {
       const previous = before.rows.get(row.id);
       return previous === undefined || !sameTableRow(previous, row);
@@ -40,7 +40,7 @@ export class DiffedTable implements TableSource {
     return { upserted, removed, deferRemoval: true, empty: table.empty, notice: table.notice };
   }
 
-  #remember({ rows, empty, notice }: TableModel): void {
+  #saveBaseline({ rows, empty, notice }: TableModel): void {
     this.#rows = new Map(rows.map((row) => [row.id, row]));
     this.#metadataJson = JSON.stringify([empty, notice]);
   }

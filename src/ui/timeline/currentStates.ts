@@ -28,9 +28,9 @@ export function currentState(model: FleetModel, entry: ClusterEntry, subject: st
     const id = model.guestId(entry.id, Number(subject.slice('guest:'.length)));
     const guest = model.guest(id);
     if (guest === undefined) return null;
-    const loss = guest.node === null ? undefined : model.outageOf(model.nodeId(entry.id, guest.node));
-    if (loss === undefined) return currentGuestState(subject, guest);
-    return loss.runningGuests.has(id)
+    const outage = guest.node === null ? undefined : model.outageOf(model.nodeId(entry.id, guest.node));
+    if (outage === undefined) return currentGuestState(subject, guest);
+    return outage.runningGuests.has(id)
       ? { kind: 'guest', subject, state: 'nodeLost', node: guest.node }
       : null;
   }

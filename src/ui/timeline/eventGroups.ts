@@ -57,10 +57,10 @@ export function groupEvents(events: readonly FeedEvent[], nestGuests: boolean): 
       draft.inTransition.add(event.subject);
     else draft.inTransition.delete(event.subject);
   }
-  const groups = drafts.flatMap(({ events: own }): EventGroup[] =>
-    own.some(({ event }) => isStateEvent(event))
-      ? [{ events: own, guests: [] }]
-      : own.map((item) => ({ events: [item], guests: [] })),
+  const groups = drafts.flatMap(({ events: draftEvents }): EventGroup[] =>
+    draftEvents.some(({ event }) => isStateEvent(event))
+      ? [{ events: draftEvents, guests: [] }]
+      : draftEvents.map((item) => ({ events: [item], guests: [] })),
   );
   return nestGuests ? nestGuestGroups(groups) : groups;
 }
@@ -90,27 +90,27 @@ export function isStateEvent({ subject }: FleetEvent): boolean {
 
 /** Moves the groups of guests that went down with a node under that node's group. */
 function nestGuestGroups(groups: readonly EventGroup[]): EventGroup[] {
-  const losses = new Map<string, { readonly group: EventGroup; readonly guests: EventGroup[] }[]>();
+  const outages = new Map<string, { readonly group: EventGroup; readonly guests: EventGroup[] }[]>();
   for (const group of groups) {
-    const lost = group.events.find(
+    const failureEvent = group.events.find(
       ({ event }) => event.subject.startsWith('node:') && transitionalStates.has(event.to),
     );
-    if (lost === undefined) continue;
-    const key = `${lost.connectionId}.${lost.event.cluster}.${lost.event.node}`;
-    losses.set(key, [...(losses.get(key) ?? []), { group, guests: [] }]);
+    if (failureEvent === undefined) continue;
+    const key = `${failureEvent.connectionId}.${failureEvent.event.cluster}.${failureEvent.event.node}`;
+    outages.set(key, [...(outages.get(key) ?? []), { group, guests: [] }]);
   }
   const rest = groups.filter((group) => {
-    const lost = group.events.find(({ event }) => event.vmid !== null && lostWithNode.has(event.to));
-    if (lost === undefined) return true;
-    const { connectionId, event } = lost;
-    const loss = losses
+    const failureEvent = group.events.find(({ event }) => event.vmid !== null && nodeFailureStates.has(event.to));
+    if (failureEvent === undefined) return true;
+    const { connectionId, event } = failureEvent;
+    const outage = outages
       .get(`${connectionId}.${event.cluster}.${event.node}`)
-      ?.findLast((each) => each.group.events[0].event.atMs <= event.atMs);
-    loss?.guests.push(group);
-    return loss === undefined;
+      ?.findLast((candidate) => candidate.group.events[0].event.atMs <= event.atMs);
+    outage?.guests.push(group);
+    return outage === undefined;
   });
-  const guestsOf = new Map([...losses.values()].flat().map(({ group, guests }) => [group, guests]));
+  const guestsOf = new Map([...outages.values()].flat().map(({ group, guests }) => [group, guests]));
   return rest.map((group) => ({ ...group, guests: guestsOf.get(group) ?? [] }));
 }
 
-const lostWithNode: ReadonlySet<string | null> = new Set(['nodeLost', 'fence']);
+const nodeFailureStates: ReadonlySet<string | null> = new Set(['nodeLost', 'fence']);

@@ -11,15 +11,15 @@ export function recordOfEvent(
   entry: ClusterEntry,
   { kind, subject, vmid, node }: Pick<FleetEvent, 'kind' | 'subject' | 'vmid' | 'node'>,
 ): string | null {
-  const known = (recordId: string): string | null => {
+  const existingId = (recordId: string): string | null => {
     const id = toFleetId(entry.connection.id, recordId);
     return model.record(id) === undefined ? null : id;
   };
   const inCluster = (name: string): string => `${entry.record.key}/${name}`;
-  if (kind === 'service') return known(`ha:${inCluster(subject.replace(/^wanted:/, ''))}`);
-  if (vmid !== null) return known(`guest:${inCluster(String(vmid))}`);
-  if (kind === 'rule') return known(subject.replace(':', `:${entry.record.key}/`));
+  if (kind === 'service') return existingId(`ha:${inCluster(subject.replace(/^wanted:/, ''))}`);
+  if (vmid !== null) return existingId(`guest:${inCluster(String(vmid))}`);
+  if (kind === 'rule') return existingId(subject.replace(':', `:${entry.record.key}/`));
   if ((kind === 'node' || kind === 'fencing' || kind === 'task') && node !== null)
-    return known(`node:${inCluster(node)}`);
+    return existingId(`node:${inCluster(node)}`);
   return entry.id;
 }

@@ -40,12 +40,12 @@ export function eventTable({ model, filter, snapshot, nowMs }: TimelineInput): T
   const byKey = new Map(
     entries.map((entry) => [`${entry.connection.id}.${entry.record.key}`, entry] as const),
   );
-  const isEveryKind = filter.kinds.length === fleetEventKinds.length;
+  const areAllKindsSelected = filter.kinds.length === fleetEventKinds.length;
   const shown = snapshot.events.filter(
     ({ connectionId, event }) =>
       byKey.has(`${connectionId}.${event.cluster}`) &&
       // Kinds from a newer server have no checkbox, so they are shown only while all kinds are selected.
-      (event.kind === 'unknown' ? isEveryKind : filter.kinds.includes(event.kind)),
+      (event.kind === 'unknown' ? areAllKindsSelected : filter.kinds.includes(event.kind)),
   );
   const wasRequested = requestedStops(snapshot.events, nowMs);
   /** If the token cannot see all tasks, a hidden task may have requested the stop. */
@@ -107,15 +107,15 @@ function formerNames(events: readonly FeedEvent[]): (item: FeedEvent) => string 
   const guestEvents = new Map<string, FeedEvent['event'][]>();
   for (const item of events.toSorted((a, b) => a.event.atMs - b.event.atMs)) {
     if (item.event.kind !== 'guest') continue;
-    const known = guestEvents.get(keyOf(item));
-    if (known === undefined) guestEvents.set(keyOf(item), [item.event]);
-    else known.push(item.event);
+    const existing = guestEvents.get(keyOf(item));
+    if (existing === undefined) guestEvents.set(keyOf(item), [item.event]);
+    else existing.push(item.event);
   }
   return (item) => {
-    const own = guestEvents.get(keyOf(item)) ?? [];
-    const end = own.findIndex(({ to, atMs }) => to === 'removed' && atMs >= item.event.atMs);
+    const history = guestEvents.get(keyOf(item)) ?? [];
+    const end = history.findIndex(({ to, atMs }) => to === 'removed' && atMs >= item.event.atMs);
     // A removal that was detected after a server restart has no name.
-    return end === -1 ? null : (own[end]?.name ?? own[end - 1]?.name ?? null);
+    return end === -1 ? null : (history[end]?.name ?? history[end - 1]?.name ?? null);
   };
 }
 

@@ -11,10 +11,10 @@ import { timelinePageMessages } from './timelinePageMessages.ts';
 /** Formats groups of timeline events as expandable table rows. */
 
 /** Returns the context for the row of an event, given the IDs of the row and its parent. */
-export type ContextOf = (item: FeedEvent, id: string, partOf: string | null) => RowContext;
+export type RowContextFactory = (item: FeedEvent, id: string, partOf: string | null) => RowContext;
 
 /** Returns a summary row for a group, followed by its child rows. A single event needs no summary. */
-export function groupRows(group: EventGroup, contextOf: ContextOf, partOf: string | null = null): TableRow[] {
+export function groupRows(group: EventGroup, contextOf: RowContextFactory, partOf: string | null = null): TableRow[] {
   const [first, ...others] = group.events;
   const id = `event:${first.connectionId}.${first.event.id}`;
   if (others.length === 0 && group.guests.length === 0)
@@ -54,12 +54,12 @@ const unresolvedStates: ReadonlySet<string | null> = new Set(['fence', 'recovery
 function summaryOf({ events, guests }: EventGroup, isUnexpected: (item: FeedEvent) => boolean): Summary {
   const [{ event: first }] = events;
   const states = events.filter(({ event }) => isStateEvent(event));
-  const run = states.filter(({ event }) => event.kind === 'guest');
+  const powerEvents = states.filter(({ event }) => event.kind === 'guest');
   // Prefer the guest's power state. If HA has not finished recovering the guest, the HA state is used as the end
   // state.
-  const lead = run.length > 0 ? run : states;
-  const start = (lead[0] ?? events[0]).event;
-  const last = (lead.at(-1) ?? events[0]).event;
+  const primaryEvents = powerEvents.length > 0 ? powerEvents : states;
+  const start = (primaryEvents[0] ?? events[0]).event;
+  const last = (primaryEvents.at(-1) ?? events[0]).event;
   const ha = states.findLast(({ event }) => event.kind === 'service')?.event;
   const end = ha !== undefined && unresolvedStates.has(ha.to) ? ha : last;
   const before = stateBefore(start);
@@ -70,7 +70,7 @@ function summaryOf({ events, guests }: EventGroup, isUnexpected: (item: FeedEven
     (down !== undefined &&
       (first.vmid === null
         ? !isPlanned(events)
-        : states.some((item) => isLoss(item.event) || isUnexpected(item))));
+        : states.some((item) => isNodeFailure(item.event) || isUnexpected(item))));
   const after = stateAfter(end);
   const state = isUnplanned && !isProblemTone(after.tone) ? asPastOutage(after) : after;
   const change =
@@ -101,7 +101,7 @@ function asPastOutage(state: StateView): StateView {
 }
 
 /** Whether a guest went down with its node. Older servers report this only for HA guests. */
-function isLoss({ to }: FleetEvent): boolean {
+function isNodeFailure({ to }: FleetEvent): boolean {
   return to === 'nodeLost' || to === 'fence';
 }
 

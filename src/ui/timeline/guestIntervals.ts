@@ -20,30 +20,30 @@ const outageStates: ReadonlySet<string> = new Set(['fence', 'recovery']);
  * Merges the two histories. HA keeps reporting a guest as started until its offline node is fenced, so the power
  * state takes precedence unless HA is acting on the guest.
  */
-export function mergeGuestIntervals(ha: readonly Interval[], run: readonly Interval[]): Interval[] {
-  const boundaries = [...new Set([...ha, ...run].flatMap(({ fromMs, toMs }) => [fromMs, toMs]))].sort(
+export function mergeGuestIntervals(ha: readonly Interval[], power: readonly Interval[]): Interval[] {
+  const boundaries = [...new Set([...ha, ...power].flatMap(({ fromMs, toMs }) => [fromMs, toMs]))].sort(
     (a, b) => a - b,
   );
-  const at = (intervals: readonly Interval[], ms: number): Interval | undefined =>
+  const intervalAt = (intervals: readonly Interval[], ms: number): Interval | undefined =>
     intervals.find(({ fromMs, toMs }) => fromMs <= ms && ms < toMs);
   return boundaries.slice(0, -1).flatMap((fromMs, index) => {
     const toMs = boundaries[index + 1] ?? fromMs;
-    const shown = pickInterval(at(ha, fromMs), at(run, fromMs), toMs - fromMs);
+    const shown = pickInterval(intervalAt(ha, fromMs), intervalAt(power, fromMs), toMs - fromMs);
     return shown === undefined ? [] : [{ ...shown, fromMs, toMs }];
   });
 }
 
 function pickInterval(
   ha: Interval | undefined,
-  run: Interval | undefined,
+  power: Interval | undefined,
   durationMs: number,
 ): Interval | undefined {
-  if (ha === undefined || ha.state === null) return run;
-  if (run === undefined || run.state === null) return ha;
+  if (ha === undefined || ha.state === null) return power;
+  if (power === undefined || power.state === null) return ha;
   if (outageStates.has(ha.rawState)) return { ...ha, state: { ...ha.state, tone: 'fail' } };
   if (!passiveHaStates.has(ha.rawState)) return ha;
-  if (run.rawState === '') return ha;
-  if (ha.rawState === 'started' && run.rawState === 'stopped')
-    return { ...run, state: startedButStoppedState(0, durationMs) };
-  return run;
+  if (power.rawState === '') return ha;
+  if (ha.rawState === 'started' && power.rawState === 'stopped')
+    return { ...power, state: startedButStoppedState(0, durationMs) };
+  return power;
 }

@@ -11,7 +11,7 @@ import {
   gapSpans,
   type Interval,
   type Span,
-  spansIn,
+  matchingSpans,
   stripText,
   subjectIntervals,
   toSegments,
@@ -74,8 +74,8 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
       snapshot.recordedFromMs.get(`${connection.id}.${record.key}`) ?? Number.POSITIVE_INFINITY,
     ),
   );
-  const spansWhere = (subject: string, isIn: (state: string) => boolean): Span[] =>
-    spansIn(eventsOf(subject), currentState(model, entry, subject), window, isIn);
+  const spansWhere = (subject: string, predicate: (state: string) => boolean): Span[] =>
+    matchingSpans(eventsOf(subject), currentState(model, entry, subject), window, predicate);
   // Without quorum, HA data is stale. An offline node does not report its guests.
   const gapsWithoutQuorum = [...gaps, ...spansWhere('quorum', (state) => state === 'notQuorate')];
   const offlineSpans = new Map(
@@ -119,7 +119,7 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
   );
   const guestStrips = (vmid === null ? guestsOf(model, entry, bySubject) : [vmid]).map((number) => {
     const sid = sidOf(model, entry, number, bySubject);
-    const run = intervalsOf(`guest:${number}`);
+    const powerIntervals = intervalsOf(`guest:${number}`);
     const name =
       model.guest(model.guestId(entry.id, number))?.name ??
       [...eventsOf(`guest:${number}`), ...(sid === null ? [] : eventsOf(sid))].findLast(
@@ -129,7 +129,7 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
     return toStrip(
       `guest:${number}`,
       name === null ? String(number) : `${number} ${nameText(name)}`,
-      sid === null ? run : mergeGuestIntervals(intervalsOf(sid), run),
+      sid === null ? powerIntervals : mergeGuestIntervals(intervalsOf(sid), powerIntervals),
       vmid === null ? { kind: 'input', name: 'guest', value: String(number) } : null,
     );
   });
@@ -150,7 +150,7 @@ function clusterSubjects(
 ): string[] {
   if (vmid !== null) return ['quorum'];
   const isSingleCluster = entries.length === 1;
-  const single = ['quorum', 'quorumDevice', 'master', 'arming'].filter(
+  const clusterWide = ['quorum', 'quorumDevice', 'master', 'arming'].filter(
     (subject) =>
       events.has(subject) ||
       subject === 'quorum' ||
@@ -163,7 +163,7 @@ function clusterSubjects(
       })
     : [];
   const withEvents = [...events.keys()].filter((subject) => subject.startsWith('node:'));
-  return [...single, ...[...new Set([...nodes, ...withEvents])].sort(compareNatural)];
+  return [...clusterWide, ...[...new Set([...nodes, ...withEvents])].sort(compareNatural)];
 }
 
 /** Returns the guests that have events, and those whose node has been offline since before the time range. */

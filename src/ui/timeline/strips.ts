@@ -214,20 +214,20 @@ export function gapSpans(events: readonly FleetEvent[], window: Span): Span[] {
 }
 
 /** Returns the spans in which a subject's state matched a predicate, given its events, oldest first. */
-export function spansIn(
+export function matchingSpans(
   events: readonly FleetEvent[],
   current: RecordedState | null,
   window: Span,
-  isIn: (state: string) => boolean,
+  predicate: (state: string) => boolean,
 ): Span[] {
   const spans: Span[] = [];
   let state = events[0] === undefined ? (current?.state ?? '') : (events[0].from ?? '');
   let fromMs = window.fromMs;
   for (const event of events) {
-    if (isIn(state)) spans.push({ fromMs, toMs: event.atMs });
+    if (predicate(state)) spans.push({ fromMs, toMs: event.atMs });
     fromMs = event.atMs;
     state = event.to ?? '';
   }
-  if (isIn(state)) spans.push({ fromMs, toMs: window.toMs });
+  if (predicate(state)) spans.push({ fromMs, toMs: window.toMs });
   return spans.map((span) => clip(span, window)).filter((span) => span.toMs > span.fromMs);
 }

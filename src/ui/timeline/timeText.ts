@@ -11,18 +11,18 @@ export function formatTimestamp(epochMs: number, nowMs: number): string {
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 const dayMs = 24 * hourMs;
-const steps = [1, 2, 5, 10, 15, 30].map((minutes) => minutes * minuteMs);
-const longSteps = [1, 2, 3, 6, 12].map((hours) => hours * hourMs);
-const days = [1, 2, 5, 7].map((count) => count * dayMs);
+const minuteSteps = [1, 2, 5, 10, 15, 30].map((minutes) => minutes * minuteMs);
+const hourSteps = [1, 2, 3, 6, 12].map((hours) => hours * hourMs);
+const daySteps = [1, 2, 5, 7].map((count) => count * dayMs);
 
 /** Returns the ticks for a time axis, at round times that divide it into at most eight steps. */
-export function axisMarks(fromMs: number, toMs: number): { readonly atMs: number; readonly label: string }[] {
+export function axisTicks(fromMs: number, toMs: number): { readonly atMs: number; readonly label: string }[] {
   const spanMs = toMs - fromMs;
-  const stepMs = [...steps, ...longSteps, ...days].find((step) => spanMs / step <= 8) ?? 30 * dayMs;
+  const stepMs = [...minuteSteps, ...hourSteps, ...daySteps].find((step) => spanMs / step <= 8) ?? 30 * dayMs;
   // Ticks are aligned to local midnight.
   const midnight = new Date(fromMs);
   midnight.setHours(0, 0, 0, 0);
-  const marks: { atMs: number; label: string }[] = [];
+  const ticks: { atMs: number; label: string }[] = [];
   // Step by calendar days, because some days have 23 or 25 hours.
   const next = (atMs: number): number => {
     if (stepMs < dayMs) return atMs + stepMs;
@@ -31,12 +31,12 @@ export function axisMarks(fromMs: number, toMs: number): { readonly atMs: number
   };
   for (let atMs = midnight.getTime(); atMs <= toMs; atMs = next(atMs)) {
     if (atMs < fromMs) continue;
-    marks.push({ atMs, label: stepMs >= dayMs ? formatDay(atMs) : markText(atMs) });
+    ticks.push({ atMs, label: stepMs >= dayMs ? formatDay(atMs) : tickLabel(atMs) });
   }
-  return marks;
+  return ticks;
 }
 
-function markText(atMs: number): string {
+function tickLabel(atMs: number): string {
   const date = new Date(atMs);
   return date.getHours() === 0 && date.getMinutes() === 0 ? formatDay(atMs) : formatTime(atMs);
 }

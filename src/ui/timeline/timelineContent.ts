@@ -25,7 +25,7 @@ import {
   timelineRanges,
 } from './timelineFilter.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
-import { axisMarks, formatTimestamp } from './timeText.ts';
+import { axisTicks, formatTimestamp } from './timeText.ts';
 
 /** Lays out the timeline page. */
 
@@ -63,7 +63,7 @@ export function timelineContent(input: TimelineInput, events: TableSource): Page
     title: timelinePageMessages.title(),
     subtitle,
     state: [{ state: freshnessOf(input, entries) }],
-    choices: [clusterDropdown(model, filter.cluster), guestChoice(input, entries), rangeChoice(filter)],
+    choices: [clusterDropdown(model, filter.cluster), guestDropdown(input, entries), rangeDropdown(filter)],
     buttons: [
       pageButton('export', timelinePageMessages.export()),
       pageButton('refresh', commonMessages.refresh()),
@@ -86,7 +86,7 @@ export function timelineContent(input: TimelineInput, events: TableSource): Page
       section(
         'states',
         timelinePageMessages.statesTitle(),
-        { kind: 'strips', ...window, marks: axisMarks(window.fromMs, window.toMs), strips },
+        { kind: 'strips', ...window, marks: axisTicks(window.fromMs, window.toMs), strips },
         recordedFromMs === null
           ? null
           : text([
@@ -153,7 +153,7 @@ function freshnessOf({ model, filter, nowMs }: TimelineInput, entries: readonly 
 }
 
 /** Lists the guests that have events. The selected guest stays in the list even if it has none. */
-function guestChoice(input: TimelineInput, entries: readonly ClusterEntry[]): ChoicesBlock {
+function guestDropdown(input: TimelineInput, entries: readonly ClusterEntry[]): ChoicesBlock {
   const selected = input.filter.guest === null ? '' : String(input.filter.guest);
   const guests = guestsOf(input, entries);
   const isMissing = selected !== '' && !guests.some(({ value }) => value === selected);
@@ -164,7 +164,7 @@ function guestChoice(input: TimelineInput, entries: readonly ClusterEntry[]): Ch
   ]);
 }
 
-function rangeChoice({ range }: TimelineFilter): ChoicesBlock {
+function rangeDropdown({ range }: TimelineFilter): ChoicesBlock {
   return dropdown(
     'range',
     commonMessages.timeRange(),
@@ -185,9 +185,9 @@ function guestsOf(
   return [...names]
     .sort(([a], [b]) => a - b)
     .map(([vmid, name]) => {
-      const known =
+      const resolvedName =
         name ?? (only === undefined ? null : (model.guest(model.guestId(only.id, vmid))?.name ?? null));
-      return { value: String(vmid), label: known === null ? String(vmid) : `${vmid} ${nameText(known)}` };
+      return { value: String(vmid), label: resolvedName === null ? String(vmid) : `${vmid} ${nameText(resolvedName)}` };
     });
 }
 

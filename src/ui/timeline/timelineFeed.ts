@@ -58,7 +58,7 @@ export class TimelineFeed {
   readonly #cursors: readonly Cursor[];
   readonly #sinceMs: () => number;
   readonly #events = new Map<string, FeedEvent>();
-  readonly #recorded = new Map<string, number>();
+  readonly #recordedFromMs = new Map<string, number>();
   readonly #errors = new Map<string, FleetError>();
   readonly #notices = new Map<string, string>();
   #running: Promise<void> | null = null;
@@ -87,16 +87,16 @@ export class TimelineFeed {
     const sinceMs = this.#sinceMs();
     const complete = new Map<string, number>();
     for (const { source, hasStarted, next, oldestMs } of this.#cursors) {
-      const known = complete.get(source.connectionId) ?? sinceMs;
-      const own = !hasStarted ? Infinity : next === null ? sinceMs : oldestMs;
-      complete.set(source.connectionId, Math.max(known, own));
+      const previousFromMs = complete.get(source.connectionId) ?? sinceMs;
+      const cursorFromMs = !hasStarted ? Infinity : next === null ? sinceMs : oldestMs;
+      complete.set(source.connectionId, Math.max(previousFromMs, cursorFromMs));
     }
     return {
       events: [...this.#events.values()]
         .filter(({ event }) => event.atMs >= sinceMs)
         .sort((a, b) => a.event.atMs - b.event.atMs),
       completeFromMs: complete,
-      recordedFromMs: this.#recorded,
+      recordedFromMs: this.#recordedFromMs,
       errors: this.#errors,
       notices: this.#notices,
       hasMore: this.#events.size < maxEvents && this.#cursors.some(({ next }) => next !== null),
@@ -162,21 +162,21 @@ export class TimelineFeed {
     const reply = await source.read({ ...query, limit: pageSize, ...overrides });
     const { connectionId } = source;
     for (const event of reply.events)
-      this.#events.set(`${connectionId} ${event.id}`, { connectionId, event: onLocalClock(event, source) });
+      this.#events.set(`${connectionId} ${event.id}`, { connectionId, event: withLocalTimes(event, source) });
     for (const { cluster, sinceMs } of reply.recorded)
-      this.#recorded.set(`${connectionId}.${cluster}`, source.toLocalTime(sinceMs));
+      this.#recordedFromMs.set(`${connectionId}.${cluster}`, source.toLocalTime(sinceMs));
     if (reply.notice === null) this.#notices.delete(connectionId);
     else this.#notices.set(connectionId, reply.notice);
     return reply;
   }
 }
 
-function onLocalClock(event: FleetEvent, { toLocalTime }: FeedSource): FleetEvent {
-  const orNull = (ms: number | null): number | null => (ms === null ? null : toLocalTime(ms));
+function withLocalTimes(event: FleetEvent, { toLocalTime }: FeedSource): FleetEvent {
+  const toLocalOrNull = (ms: number | null): number | null => (ms === null ? null : toLocalTime(ms));
   return {
     ...event,
     atMs: toLocalTime(event.atMs),
-    afterMs: orNull(event.afterMs),
-    endMs: orNull(event.endMs),
+    afterMs: toLocalOrNull(event.afterMs),
+    endMs: toLocalOrNull(event.endMs),
   };
 }

@@ -65,11 +65,11 @@ function nextStepsOf(
 ): string {
   const active = leadingAlarms(alarms.filter((alarm) => alarm.acknowledged === null && !isPersistent(alarm)));
   const alarm = active.find(({ recordId: subjectId }) => rowOf(model, subjectId) === recordId);
-  const isCutOff =
+  const isPartitioned =
     model.outageOf(recordId) !== undefined &&
     active.some(({ kind }) => kind === 'quorumLost' || kind === 'splitView');
   const entry = model.clusterEntry(clusterId);
-  if (entry === undefined || (alarm === undefined && !isCutOff)) return '';
+  if (entry === undefined || (alarm === undefined && !isPartitioned)) return '';
   const failover = failoverOf(model, entry, recordId);
   const step = alarm?.nextStep ?? model.state(recordId)?.nextStep ?? null;
   return rowDescription([...(failover === null ? [] : failoverCountdowns(failover, nowMs)), step]);

@@ -30,7 +30,7 @@ export function branchRow(
   const clusterName = clusterDisplayName(model, entry);
   const { kind } = categories[name];
   if (kind === null) {
-    const count = String(members.attention(clusterId).length);
+    const count = String(members.attentionIds(clusterId).length);
     return categoryRow(id, categories[name].label, [count], 'calm', null, 'expanded', isStale, clusterName);
   }
   if (group !== null) {
@@ -48,7 +48,7 @@ export function branchRow(
       clusterName,
     );
   }
-  const rows = members.listed(clusterId, name);
+  const rows = members.allRows(clusterId, name);
   const index = model.index(clusterId);
   const tally =
     kind === 'guest' || kind === 'ha'
@@ -98,8 +98,8 @@ function titleOf(
   const isPartial = rows.length > 0 && rows.length < index.ids[kind].size;
   if (kind !== 'guest')
     return { label: isPartial && kind === 'ha' ? treeMessages.otherHaResources() : label, extra: [] };
-  const isWithoutHa = (link: IndexedFields | undefined) =>
-    link?.template === true || link?.haManaged === 'notManaged';
+  const isWithoutHa = (fields: IndexedFields | undefined) =>
+    fields?.template === true || fields?.haManaged === 'notManaged';
   if (isPartial && rows.every(({ rowId }) => isWithoutHa(index.fields(rowId))))
     return { label: treeMessages.guestsWithoutHa(), extra: [] };
   const { notManaged, unknown } = index.guestCounts;

@@ -34,7 +34,7 @@ export function clusterRow(
   if (context === undefined) return undefined;
   const state = clusterState(model, context, entry.id);
   const isStale = context.lastKnown === 'stale';
-  const isUnread = isStale || context.lastKnown === 'neverRead';
+  const hasNoLiveData = isStale || context.lastKnown === 'neverRead';
   const { kind } = entry.connection;
   // Tokens and certificates of clusters behind an aggregator are configured on the server.
   const remedies = kind === 'aggregator' ? '' : remedyTags(clusterRejection(entry.record));
@@ -48,7 +48,7 @@ export function clusterRow(
       icon: state.icon,
       tone: state.tone,
       isStale,
-      contextValue: `cluster${isUnread ? '+stale' : ''}${context.lastKnown === 'noQuorum' ? '+noQuorum' : ''}${remedies}${kind === 'demo' ? '+demo' : ''}${hiddenTreeTags([...(context.lastKnown === null ? hiddenClusterOperations(entry.record) : []), ...disabledTags(model, entry.id)])}`,
+      contextValue: `cluster${hasNoLiveData ? '+stale' : ''}${context.lastKnown === 'noQuorum' ? '+noQuorum' : ''}${remedies}${kind === 'demo' ? '+demo' : ''}${hiddenTreeTags([...(context.lastKnown === null ? hiddenClusterOperations(entry.record) : []), ...disabledTags(model, entry.id)])}`,
       collapsible,
       kindLabel: commonMessages.cluster(),
       clusterName: null,
@@ -73,7 +73,7 @@ function clusterFacts(
 ): RowFact[] {
   const { freshness, quorum, cluster, lastKnown, readAtMs } = context;
   const alarms = model.alarms.forCluster(clusterId);
-  const active = alarms.filter((each) => !isPersistent(each));
+  const active = alarms.filter((candidate) => !isPersistent(candidate));
   const { alarm, count } = mergeLeadingAlarms(active) ?? {};
   const { label, sinceMs } = freshness;
   const freshnessFact =

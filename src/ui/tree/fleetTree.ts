@@ -182,7 +182,7 @@ class ModelTree implements FleetTree {
       rows.add(group);
       parents.add(group);
     }
-    for (const each of [id, ...pairedIds(id)]) rows.add(each).add(attentionId(each));
+    for (const recordId of [id, ...pairedIds(id)]) rows.add(recordId).add(attentionId(recordId));
     for (const name of [...categoriesAffectedBy(id), 'attention' as const]) {
       rows.add(categoryId(clusterId, name));
       parents.add(categoryId(clusterId, name));

@@ -38,7 +38,7 @@ export interface MemberLocation {
   readonly clusterId: string;
   readonly nowMs: number;
   /** Whether the row is in a combined list of guests with and without HA, where both are labeled as guests. */
-  readonly isAmongGuests: boolean;
+  readonly isInGuestList: boolean;
 }
 
 /** Renders the row of a record. Returns `undefined` if the record no longer exists. */
@@ -93,10 +93,10 @@ function nodeRow(model: FleetModel, id: string, location: MemberLocation): Rende
   const resources = model.index(location.clusterId).resourcesOn(node.name).size;
   const isMaster = entry.record.master.node === node.name && entry.record.master.state === 'active';
   // In the Nodes category, show only the state. The duration and the next steps appear under "Needs Attention".
-  const isListed = location.rowId === id;
-  const failover = isListed ? null : failoverOf(model, entry, id);
+  const isInNodesCategory = location.rowId === id;
+  const failover = isInNodesCategory ? null : failoverOf(model, entry, id);
   const steps = failover === null ? [] : countdownFacts(failover, location.nowMs);
-  const status = isListed
+  const status = isInNodesCategory
     ? nodeRowLabel(node, state)
     : {
         text: stateText(state, location.nowMs, isOffline ? 'stopwatch' : 'age'),
@@ -107,17 +107,17 @@ function nodeRow(model: FleetModel, id: string, location: MemberLocation): Rende
       ? null
       : lrmState(node.lrm, { latestReportS: null, clockOffsetMs: 0, pendingResources: null, haUsed: true })
           .label;
-  const hasHa =
-    resources > 0 && !(isOffline && isListed) ? treeMessages.haResourceCount({ count: resources }) : null;
+  const haCountText =
+    resources > 0 && !(isOffline && isInNodesCategory) ? treeMessages.haResourceCount({ count: resources }) : null;
   const load =
     node.cpuRatio === null ? null : treeMessages.cpuUsage({ percent: formatPercent(node.cpuRatio) });
   const isNormal = state.tone === 'calm' && state.icon === 'server';
   const facts = isNormal
-    ? [isMaster ? treeMessages.master() : null, lrm ?? nodeStateMessages.online(), hasHa, load]
-    : [status, ...steps, isMaster && !isOffline && !model.isStale(id) ? treeMessages.master() : null, hasHa];
+    ? [isMaster ? treeMessages.master() : null, lrm ?? nodeStateMessages.online(), haCountText, load]
+    : [status, ...steps, isMaster && !isOffline && !model.isStale(id) ? treeMessages.master() : null, haCountText];
   const maintenanceTag = isInMaintenance(node) === true ? '+maintenance' : '';
   return {
-    isTimed: !isListed && state.sinceMs !== null,
+    isTimed: !isInNodesCategory && state.sinceMs !== null,
     hasCountdown: failover !== null && isCountdownActive(failover, location.nowMs),
     row: toRow({
       ...base.parts,
@@ -148,13 +148,13 @@ function resourceRow(model: FleetModel, id: string, location: MemberLocation): R
   if (resource === undefined || state === undefined || base === undefined) return undefined;
   const requested = requestedStateOf(resource);
   const differs = differsFromRequested(resource) === true && state.tone !== 'busy' && requested !== null;
-  const labelNamesNode = resource.state === 'migrate' || resource.state === 'relocate';
+  const labelIncludesNode = resource.state === 'migrate' || resource.state === 'relocate';
   const guestId = resource.vmid === null ? null : model.guestId(location.clusterId, resource.vmid);
   const guest = model.guestOf(id);
-  const asGuest = location.isAmongGuests && guestInRow(model, id) !== undefined ? guest : undefined;
+  const asGuest = location.isInGuestList && guestInRow(model, id) !== undefined ? guest : undefined;
   const label = location.rowId === id ? state.label : stateText(state, location.nowMs);
   const ha = asGuest === undefined ? label : treeMessages.haState({ state: label });
-  const added = additionalGuestState(model, id)?.label ?? null;
+  const additionalLabel = additionalGuestState(model, id)?.label ?? null;
   const guestState = asGuest === undefined ? undefined : model.state(guestId ?? '');
   return {
     isTimed: state.sinceMs !== null,
@@ -163,8 +163,8 @@ function resourceRow(model: FleetModel, id: string, location: MemberLocation): R
       ...(guestState?.tone === 'calm' && base.state.tone === 'calm' ? { icon: guestState.icon } : {}),
       label: asGuest === undefined ? resourceLabel(resource) : guestLabel(asGuest),
       facts: [
-        ...(primary === id ? [ha, added] : [added, ha]),
-        resource.node === null || (labelNamesNode && state.tone === 'busy') ? null : nameText(resource.node),
+        ...(primary === id ? [ha, additionalLabel] : [additionalLabel, ha]),
+        resource.node === null || (labelIncludesNode && state.tone === 'busy') ? null : nameText(resource.node),
         differs ? treeMessages.requestedState({ state: nameText(requested) }) : null,
       ],
       contextValue: `ha${resource.state === 'error' ? '+error' : ''}${guest?.lock == null ? '' : '+locked'}${base.demo}${hiddenTreeTags([...hiddenResourceOperations(resource, guest), ...disabledTags(model, id)])}`,

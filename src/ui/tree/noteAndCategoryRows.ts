@@ -3,7 +3,7 @@ import type { RowTarget, TreeRow } from './treeRow.ts';
 import { toRow } from './treeRowParts.ts';
 
 /** Creates a placeholder row, such as "loading", "empty", "not supported", "failed" or "more". */
-export function noteRow(
+export function placeholderRow(
   id: string,
   options: {
     readonly label: string;

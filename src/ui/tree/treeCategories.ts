@@ -5,7 +5,7 @@ import type { MissingPrivilege } from '../../contract/model/missingPrivilege.ts'
 import type { ClusterIndex } from '../../domain/model/clusterIndex.ts';
 import type { MemberKind } from '../../domain/model/health.ts';
 import { describeMissingPrivilege, missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
-import { noteRow } from './noteAndCategoryRows.ts';
+import { placeholderRow } from './noteAndCategoryRows.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { TreeRow } from './treeRow.ts';
 
@@ -95,10 +95,10 @@ export function placementCategories(cluster: Cluster, index: ClusterIndex): read
 }
 
 /** The kinds of placeholder row in a category. The kind is part of the row's id. */
-export type NoteKind = 'reading' | 'empty' | 'hidden' | 'notOffered' | 'failed' | 'notUnderstood' | 'notRead';
+export type PlaceholderKind = 'reading' | 'empty' | 'hidden' | 'notOffered' | 'failed' | 'notUnderstood' | 'notRead';
 
 /** Returns the kind of placeholder row at the top of a category, or `null` if none is needed. */
-export function noteOf(cluster: Cluster, name: CategoryName, memberCount: number): NoteKind | null {
+export function placeholderKindOf(cluster: Cluster, name: CategoryName, memberCount: number): PlaceholderKind | null {
   if (name === 'attention') return null;
   const { state } = cluster.sections[categories[name].section];
   if (state === 'failed') return 'failed';
@@ -144,20 +144,20 @@ function failureLabel(cluster: Cluster, name: CategoryName, lastReadMs: number |
 }
 
 /** Renders a category's placeholder row. */
-export function renderNote(
+export function renderPlaceholder(
   id: string,
-  kind: NoteKind,
+  kind: PlaceholderKind,
   cluster: Cluster,
   name: CategoryName,
-  toConsoleTime: (serverMs: number) => number,
+  toLocalTime: (serverMs: number) => number,
 ): TreeRow {
   const category = categories[name];
   const clusterName = cluster.name;
   switch (kind) {
     case 'reading':
-      return noteRow(id, { label: category.loading, tone: 'busy', icon: 'sync', clusterName });
+      return placeholderRow(id, { label: category.loading, tone: 'busy', icon: 'sync', clusterName });
     case 'empty':
-      return noteRow(id, {
+      return placeholderRow(id, {
         label: category.empty,
         tone: 'off',
         icon: 'dash',
@@ -166,7 +166,7 @@ export function renderNote(
       });
     case 'hidden': {
       const privilege = missingPrivilegeIn(cluster, name);
-      return noteRow(id, {
+      return placeholderRow(id, {
         label: privilege === null ? category.empty : describeMissingPrivilege(privilege),
         tone: 'unknown',
         icon: 'key',
@@ -175,7 +175,7 @@ export function renderNote(
       });
     }
     case 'notOffered':
-      return noteRow(id, {
+      return placeholderRow(id, {
         label: treeMessages.categoryNotSupported({ category: category.label }),
         tone: 'off',
         icon: 'circle-slash',
@@ -184,8 +184,8 @@ export function renderNote(
       });
     case 'failed': {
       const { readAtMs } = cluster.sections[category.section];
-      return noteRow(id, {
-        label: failureLabel(cluster, name, readAtMs === null ? null : toConsoleTime(readAtMs)),
+      return placeholderRow(id, {
+        label: failureLabel(cluster, name, readAtMs === null ? null : toLocalTime(readAtMs)),
         tone: 'unknown',
         icon: 'debug-disconnect',
         clusterName,
@@ -193,7 +193,7 @@ export function renderNote(
       });
     }
     case 'notUnderstood':
-      return noteRow(id, {
+      return placeholderRow(id, {
         label: treeMessages.categoryDroppedRows({
           category: category.label,
           count: droppedRowCount(cluster, name),
@@ -204,7 +204,7 @@ export function renderNote(
         contextValue: 'row+retry',
       });
     case 'notRead':
-      return noteRow(id, {
+      return placeholderRow(id, {
         label: treeMessages.categoryNotReported({ category: category.label }),
         tone: 'unknown',
         icon: 'question',

@@ -31,21 +31,21 @@ export function filterMessage(filter: TreeFilter, shown: number, total: number):
 }
 
 /** Returns the searchable text of a record, in lowercase. */
-export function haystackOf(model: FleetModel, id: string): string {
+export function searchTextOf(model: FleetModel, id: string): string {
   const record = model.record(id);
   const clusterId = model.clusterIdOf(id);
   const cluster = clusterId === undefined ? undefined : model.cluster(clusterId);
   if (record === undefined) return '';
-  const words: (string | null)[] = [cluster?.name ?? null];
-  if ('name' in record) words.push(record.name);
-  if ('sid' in record) words.push(record.sid);
-  else if ('vmid' in record) words.push(sidOf(record));
-  if ('node' in record) words.push(record.node);
-  if ('tags' in record) words.push(...record.tags);
-  if ('pool' in record) words.push(record.pool);
-  if ('comment' in record) words.push(record.comment);
-  return words
-    .filter((word) => word !== null && word !== '')
+  const terms: (string | null)[] = [cluster?.name ?? null];
+  if ('name' in record) terms.push(record.name);
+  if ('sid' in record) terms.push(record.sid);
+  else if ('vmid' in record) terms.push(sidOf(record));
+  if ('node' in record) terms.push(record.node);
+  if ('tags' in record) terms.push(...record.tags);
+  if ('pool' in record) terms.push(record.pool);
+  if ('comment' in record) terms.push(record.comment);
+  return terms
+    .filter((term) => term !== null && term !== '')
     .join('\n')
     .toLowerCase();
 }
@@ -55,7 +55,7 @@ export function matchesFilter(
   model: FleetModel,
   id: string,
   filter: TreeFilter,
-  words: readonly string[],
+  terms: readonly string[],
 ): boolean {
   if (id.startsWith('guest:')) {
     const guest = model.guest(id);
@@ -64,12 +64,12 @@ export function matchesFilter(
     if (filter.haOnly && guest.haManaged !== 'managed') return false;
   }
   const records = recordsInRow(model, id);
-  const isProblem = (each: string): boolean =>
-    toneRank[model.health(each)?.state.tone ?? 'calm'] >= toneRank.warn;
+  const isProblem = (recordId: string): boolean =>
+    toneRank[model.health(recordId)?.state.tone ?? 'calm'] >= toneRank.warn;
   if (filter.problemsOnly && !records.some(isProblem)) return false;
-  if (words.length === 0) return true;
-  const haystack = records.map((each) => haystackOf(model, each)).join('\n');
-  return words.every((word) => haystack.includes(word));
+  if (terms.length === 0) return true;
+  const searchText = records.map((recordId) => searchTextOf(model, recordId)).join('\n');
+  return terms.every((term) => searchText.includes(term));
 }
 
 /** Splits a filter's text into lowercase search terms. */
@@ -77,5 +77,5 @@ export function filterTerms(filter: TreeFilter): string[] {
   return filter.text
     .toLowerCase()
     .split(/\s+/)
-    .filter((word) => word !== '');
+    .filter((term) => term !== '');
 }

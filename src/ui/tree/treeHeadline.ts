@@ -28,7 +28,7 @@ export function treeMessage(model: FleetModel, matches: TreeMatches, members: Tr
   if (matches.isFiltering) {
     const total = clusters.reduce(
       (sum, { id }) =>
-        sum + categoryNames.reduce((inner, name) => inner + members.listed(id, name).length, 0),
+        sum + categoryNames.reduce((inner, name) => inner + members.allRows(id, name).length, 0),
       0,
     );
     parts.push(filterMessage(matches.filter, matches.count, total));

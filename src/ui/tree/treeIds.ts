@@ -1,6 +1,6 @@
 import { parseFleetId, toFleetId } from '../../domain/model/fleetIds.ts';
 import { type GuestGroupKind, guestGroupKinds } from '../../domain/model/guestGroupKinds.ts';
-import { type CategoryName, categoryNames, type NoteKind } from './treeCategories.ts';
+import { type CategoryName, categoryNames, type PlaceholderKind } from './treeCategories.ts';
 
 /*
  * Ids of the rows of the Clusters tree that are not records. An id never depends on a row's state or position, so
@@ -26,17 +26,17 @@ export function guestGroupId(clusterId: string, kind: GuestGroupKind, key: strin
 }
 
 /** Returns the id of a category's placeholder row. */
-export function noteId(clusterId: string, name: CategoryName, kind: NoteKind): string {
+export function placeholderId(clusterId: string, name: CategoryName, kind: PlaceholderKind): string {
   return `row:${clusterKeyOf(clusterId)}/${name}/${kind}`;
 }
 
 /** Returns the id of the "more" row at the end of a truncated branch. */
-export function moreId(branchId: string): string {
+export function moreRowId(branchId: string): string {
   return `row:${branchId.slice('cat:'.length)}/more`;
 }
 
 /** Returns the branch that a "more" row belongs to, or `null` for other rows. */
-export function branchOfMore(rowId: string): string | null {
+export function branchOfMoreRow(rowId: string): string | null {
   return rowId.endsWith('/more') ? `cat:${rowId.slice('row:'.length, -'/more'.length)}` : null;
 }
 

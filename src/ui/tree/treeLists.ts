@@ -10,18 +10,18 @@ import {
   categories,
   categoryNames,
   missingPrivilegeIn,
-  type NoteKind,
-  noteOf,
+  type PlaceholderKind,
+  placeholderKindOf,
   placementCategories,
 } from './treeCategories.ts';
 import {
   attentionId,
   type Branch,
-  branchOfMore,
+  branchOfMoreRow,
   categoryId,
   clusterKeyOf,
-  moreId,
-  noteId,
+  moreRowId,
+  placeholderId,
   parseBranch,
 } from './treeIds.ts';
 import type { TreeMatches } from './treeMatches.ts';
@@ -30,7 +30,7 @@ import type { TreeMembers } from './treeMembers.ts';
 /** The parent-child structure of the Clusters tree. */
 
 /** The maximum number of rows in a branch. Problems beyond the limit still appear under "Needs Attention". */
-export const branchLimit = 1_000;
+export const maxBranchRows = 1_000;
 /** How long a connection must be down before it gets its own row. Shorter outages only show as data age. */
 const reconnectGraceMs = 10_000;
 /** The id of the only row when nothing matches the filter. */
@@ -92,10 +92,10 @@ export class TreeLists {
     if (!matches.isFiltering) return true;
     if (memberKinds.some((kind) => some(this.#model.index(entry.id).ids[kind], (id) => matches.isShown(id))))
       return true;
-    if (matches.words.length > 0)
+    if (matches.terms.length > 0)
       return (
         !matches.filter.problemsOnly &&
-        matches.words.every((word) => entry.record.name.toLowerCase().includes(word))
+        matches.terms.every((word) => entry.record.name.toLowerCase().includes(word))
       );
     if (!matches.filter.problemsOnly) return true;
     const context = this.#model.context(entry.id);
@@ -108,58 +108,58 @@ export class TreeLists {
     const index = this.#model.index(clusterId);
     if (cluster.freshness.lastSuccessMs === null && index.isEmpty) {
       return !this.#matches.isFiltering
-        ? [noteId(clusterId, 'nodes', noteOf(cluster, 'nodes', 0) ?? 'notRead')]
+        ? [placeholderId(clusterId, 'nodes', placeholderKindOf(cluster, 'nodes', 0) ?? 'notRead')]
         : [];
     }
     const placement = placementCategories(cluster, index);
     return categoryNames
       .filter((name) => {
-        if (name === 'attention') return this.#members.attention(clusterId).length > 0;
+        if (name === 'attention') return this.#members.attentionIds(clusterId).length > 0;
         // Every node has a storage, so an empty list means that the server does not report storages.
         if (name === 'storages' && index.ids.storage.size === 0 && missingPrivilegeIn(cluster, name) === null)
           return false;
         if ((name === 'groups' || name === 'rules') && !placement.includes(name)) return false;
         if (this.#members.members(clusterId, name).length > 0) return true;
-        const note = this.#note(clusterId, name);
+        const placeholder = this.#placeholderKind(clusterId, name);
         // In a combined guest list, each row shows its own HA state, so this category only appears to report an
         // incomplete list.
-        if (name === 'resources' && this.#members.hasOneGuestList)
-          return note === 'failed' || note === 'notUnderstood';
-        return note !== null;
+        if (name === 'resources' && this.#members.hasCombinedGuestList)
+          return placeholder === 'failed' || placeholder === 'notUnderstood';
+        return placeholder !== null;
       })
       .map((name) => categoryId(clusterId, name));
   }
 
   /** Returns a category's placeholder row. A category whose records are all listed elsewhere does not count as empty. */
-  #note(clusterId: string, name: CategoryName): NoteKind | null {
+  #placeholderKind(clusterId: string, name: CategoryName): PlaceholderKind | null {
     const cluster = this.#model.cluster(clusterId);
     const { kind } = categories[name];
     if (cluster === undefined || kind === null || this.#matches.isFiltering) return null;
     const count = this.#model.index(clusterId).ids[kind].size;
-    const note = noteOf(cluster, name, count);
+    const placeholder = placeholderKindOf(cluster, name, count);
     // If the whole cluster is unreachable, only the cluster's row reports it.
-    return note === 'failed' && count > 0 && this.#model.lastKnown(clusterId) === 'stale' ? null : note;
+    return placeholder === 'failed' && count > 0 && this.#model.lastKnown(clusterId) === 'stale' ? null : placeholder;
   }
 
   #categoryChildren(id: string): readonly string[] {
     const branch = this.branch(id);
     if (branch === undefined) return [];
     const { clusterId, name, group } = branch;
-    if (name === 'attention') return this.#truncate(this.#members.attention(clusterId).map(attentionId), id);
+    if (name === 'attention') return this.#truncate(this.#members.attentionIds(clusterId).map(attentionId), id);
     if (group !== null)
       return this.#truncate(this.#members.groups.guests(clusterId, group.kind, group.key), id);
     const members = this.#members.members(clusterId, name);
-    const note = this.#note(clusterId, name);
-    const notes = note === null ? [] : [noteId(clusterId, name, note)];
+    const placeholder = this.#placeholderKind(clusterId, name);
+    const placeholders = placeholder === null ? [] : [placeholderId(clusterId, name, placeholder)];
     const kind = name === 'guests' ? this.#members.groups.kind(clusterId) : null;
-    if (kind !== null) return [...notes, ...this.#members.groups.groups(clusterId, kind)];
-    return [...notes, ...this.#truncate(members, id)];
+    if (kind !== null) return [...placeholders, ...this.#members.groups.groups(clusterId, kind)];
+    return [...placeholders, ...this.#truncate(members, id)];
   }
 
   #truncate(ids: readonly string[], branchId: string): readonly string[] {
-    if (ids.length <= branchLimit) return ids;
-    const pinned = this.included !== null && ids.includes(this.included, branchLimit) ? [this.included] : [];
-    return [...ids.slice(0, branchLimit - pinned.length), ...pinned, moreId(branchId)];
+    if (ids.length <= maxBranchRows) return ids;
+    const pinned = this.included !== null && ids.includes(this.included, maxBranchRows) ? [this.included] : [];
+    return [...ids.slice(0, maxBranchRows - pinned.length), ...pinned, moreRowId(branchId)];
   }
 
   /** Returns the parent of a row, or `null` for roots. */
@@ -174,7 +174,7 @@ export class TreeLists {
     if (id.startsWith('attention:')) return categoryId(clusterId, 'attention');
     if (id.startsWith('row:')) {
       if (this.children(clusterId).includes(id)) return clusterId;
-      const branch = branchOfMore(id);
+      const branch = branchOfMoreRow(id);
       if (branch !== null && this.branch(branch) !== undefined) return branch;
       const [name = ''] = id.slice(`row:${clusterKeyOf(clusterId)}/`.length).split('/');
       return categoryId(clusterId, name as CategoryName);

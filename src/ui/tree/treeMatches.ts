@@ -8,7 +8,7 @@ import type { TreeFilter } from './treeRow.ts';
 export class TreeMatches {
   readonly #model: FleetModel;
   #filter: TreeFilter = emptyFilter;
-  #words: readonly string[] = [];
+  #terms: readonly string[] = [];
   /** `null` if no filter is active. */
   #matching: Set<string> | null = null;
 
@@ -22,8 +22,8 @@ export class TreeMatches {
 
   set filter(filter: TreeFilter) {
     this.#filter = filter;
-    this.#words = filterTerms(filter);
-    this.#matching = isFiltering(filter) ? this.#all() : null;
+    this.#terms = filterTerms(filter);
+    this.#matching = isFiltering(filter) ? this.#findAllMatches() : null;
   }
 
   get isFiltering(): boolean {
@@ -31,8 +31,8 @@ export class TreeMatches {
   }
 
   /** The search terms of the filter. */
-  get words(): readonly string[] {
-    return this.#words;
+  get terms(): readonly string[] {
+    return this.#terms;
   }
 
   /** The number of matching rows, or 0 if no filter is active. */
@@ -47,9 +47,9 @@ export class TreeMatches {
   /** Re-evaluates a record that was changed, added or removed, and the record that shares its row. */
   update(id: string): void {
     if (this.#matching === null) return;
-    for (const each of [id, ...pairedIds(id)])
-      if (this.#isMatchingRow(each)) this.#matching.add(each);
-      else this.#matching.delete(each);
+    for (const recordId of [id, ...pairedIds(id)])
+      if (this.#isMatchingRow(recordId)) this.#matching.add(recordId);
+      else this.#matching.delete(recordId);
   }
 
   #isMatchingRow(id: string): boolean {
@@ -57,11 +57,11 @@ export class TreeMatches {
     return (
       model.record(id) !== undefined &&
       rowOf(model, id) === id &&
-      matchesFilter(model, id, this.#filter, this.#words)
+      matchesFilter(model, id, this.#filter, this.#terms)
     );
   }
 
-  #all(): Set<string> {
+  #findAllMatches(): Set<string> {
     const matching = new Set<string>();
     for (const { id: clusterId } of this.#model.clusters()) {
       const { ids } = this.#model.index(clusterId);

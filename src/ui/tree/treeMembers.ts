@@ -39,18 +39,18 @@ export class TreeMembers {
   readonly groups: GuestGroups;
   readonly #model: FleetModel;
   readonly #matches: TreeMatches;
-  readonly #listed = new Map<string, readonly ListedRow[]>();
-  readonly #shown = new Map<string, VisibleRows>();
-  readonly #known = new Set<string>();
+  readonly #rowCache = new Map<string, readonly ListedRow[]>();
+  readonly #visibleCache = new Map<string, VisibleRows>();
+  readonly #knownIds = new Set<string>();
 
   constructor(model: FleetModel, matches: TreeMatches) {
     this.#model = model;
     this.#matches = matches;
     for (const { id } of model.clusters())
-      for (const kind of memberKinds) for (const member of model.index(id).ids[kind]) this.#known.add(member);
+      for (const kind of memberKinds) for (const member of model.index(id).ids[kind]) this.#knownIds.add(member);
     this.groups = new GuestGroups({
       model,
-      guests: (clusterId) => this.#shownOf(clusterId, 'guests').byGuest,
+      guests: (clusterId) => this.#visibleRows(clusterId, 'guests').byGuest,
     });
   }
 
@@ -58,43 +58,43 @@ export class TreeMembers {
    * Whether guests with HA are listed among the other guests, as in every explicit grouping, instead of under HA
    * Resources.
    */
-  get hasOneGuestList(): boolean {
+  get hasCombinedGuestList(): boolean {
     return this.groups.grouping !== 'automatic';
   }
 
   regroup(grouping: GuestGrouping): void {
-    this.#listed.clear();
-    this.#shown.clear();
+    this.#rowCache.clear();
+    this.#visibleCache.clear();
     this.groups.grouping = grouping;
   }
 
   /** Returns the category that contains a record's row, or `undefined` for other ids. */
   categoryOfRow(rowId: string): CategoryName | undefined {
-    return this.hasOneGuestList && guestInRow(this.#model, rowId) !== undefined
+    return this.hasCombinedGuestList && guestInRow(this.#model, rowId) !== undefined
       ? 'guests'
       : categoryOf(rowId);
   }
 
   /** Returns all rows of a category in display order, ignoring the filter. */
-  listed(clusterId: string, name: CategoryName): readonly ListedRow[] {
+  allRows(clusterId: string, name: CategoryName): readonly ListedRow[] {
     const { kind } = categories[name];
     if (kind === null) return [];
-    const pairedUnder = this.hasOneGuestList ? 'guests' : 'resources';
-    return getOrCompute(this.#listed, categoryId(clusterId, name), () =>
+    const haGuestCategory = this.hasCombinedGuestList ? 'guests' : 'resources';
+    return getOrCompute(this.#rowCache, categoryId(clusterId, name), () =>
       sortMemberIds(this.#model.index(clusterId).ids[kind], kind)
         .map((id) => ({ rowId: rowOf(this.#model, id), guestId: guestInRow(this.#model, id) }))
-        .filter(({ rowId, guestId = rowId }) => guestId === rowId || name === pairedUnder),
+        .filter(({ rowId, guestId = rowId }) => guestId === rowId || name === haGuestCategory),
     );
   }
 
   /** Returns the ids of a category's rows that match the filter. */
   members(clusterId: string, name: CategoryName): readonly string[] {
-    return this.#shownOf(clusterId, name).rowIds;
+    return this.#visibleRows(clusterId, name).rowIds;
   }
 
-  #shownOf(clusterId: string, name: CategoryName): VisibleRows {
-    return getOrCompute(this.#shown, categoryId(clusterId, name), () => {
-      const shown = this.listed(clusterId, name).filter(({ rowId }) => this.#matches.isShown(rowId));
+  #visibleRows(clusterId: string, name: CategoryName): VisibleRows {
+    return getOrCompute(this.#visibleCache, categoryId(clusterId, name), () => {
+      const shown = this.allRows(clusterId, name).filter(({ rowId }) => this.#matches.isShown(rowId));
       const byGuest = new Map<string, string>();
       for (const { rowId, guestId } of shown) if (guestId !== undefined) byGuest.set(guestId, rowId);
       return { rowIds: shown.map(({ rowId }) => rowId), byGuest };
@@ -102,7 +102,7 @@ export class TreeMembers {
   }
 
   /** Returns the visible records that have a problem or are the subject of an alarm, in the order of their alarms. */
-  attention(clusterId: string): readonly string[] {
+  attentionIds(clusterId: string): readonly string[] {
     const model = this.#model;
     const alarms = model.alarms.forCluster(clusterId);
     const subjects = alarms
@@ -129,21 +129,21 @@ export class TreeMembers {
 
   /** Clears all filtered lists. Call this when the set of visible records changes. */
   reset(): void {
-    this.#shown.clear();
+    this.#visibleCache.clear();
     this.groups.reset();
   }
 
   /** Updates the caches for a changed record. Returns the row ids of the affected guest groups. */
   invalidate(id: string, clusterId: string, removed: boolean): readonly string[] {
     this.#matches.update(id);
-    const isNew = !this.#known.has(id);
-    if (removed) this.#known.delete(id);
-    else this.#known.add(id);
+    const isNew = !this.#knownIds.has(id);
+    if (removed) this.#knownIds.delete(id);
+    else this.#knownIds.add(id);
     const wasAddedOrRemoved = removed || isNew;
     const visibilityMayChange = wasAddedOrRemoved || this.#matches.isFiltering;
     for (const name of categoriesAffectedBy(id)) {
-      if (wasAddedOrRemoved) this.#listed.delete(categoryId(clusterId, name));
-      if (visibilityMayChange) this.#shown.delete(categoryId(clusterId, name));
+      if (wasAddedOrRemoved) this.#rowCache.delete(categoryId(clusterId, name));
+      if (visibilityMayChange) this.#visibleCache.delete(categoryId(clusterId, name));
     }
     const guestId = id.startsWith('guest:') ? id : pairedIds(id)[0];
     return guestId === undefined ? [] : this.groups.invalidate(clusterId, guestId, visibilityMayChange);
@@ -151,14 +151,14 @@ export class TreeMembers {
 
   /** Removes a record whose cluster was removed as well, so that it counts as new if both return. */
   evict(id: string): void {
-    this.#known.delete(id);
+    this.#knownIds.delete(id);
     this.groups.evict(id);
   }
 
   /** Clears the lists of a removed cluster. */
   evictCluster(clusterId: string): void {
     for (const name of categoryNames)
-      for (const lists of [this.#listed, this.#shown]) lists.delete(categoryId(clusterId, name));
+      for (const lists of [this.#rowCache, this.#visibleCache]) lists.delete(categoryId(clusterId, name));
   }
 }
 

@@ -5,10 +5,10 @@ import { attentionRow } from './attentionRows.ts';
 import { branchRow } from './branchRows.ts';
 import { clusterRow, connectionRow } from './clusterRows.ts';
 import { memberRow } from './memberRows.ts';
-import { noteRow } from './noteAndCategoryRows.ts';
-import { categoryNames, type NoteKind, renderNote } from './treeCategories.ts';
-import { attentionTarget, branchOfMore, clusterKeyOf } from './treeIds.ts';
-import { branchLimit, noMatchId, type TreeLists } from './treeLists.ts';
+import { placeholderRow } from './noteAndCategoryRows.ts';
+import { categoryNames, type PlaceholderKind, renderPlaceholder } from './treeCategories.ts';
+import { attentionTarget, branchOfMoreRow, clusterKeyOf } from './treeIds.ts';
+import { maxBranchRows, noMatchId, type TreeLists } from './treeLists.ts';
 import type { TreeMembers } from './treeMembers.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { TreeRow } from './treeRow.ts';
@@ -20,7 +20,7 @@ export class TreeRenderer {
   readonly #clock: Clock;
   readonly #lists: TreeLists;
   readonly #members: TreeMembers;
-  readonly #firstCollapsible = new Map<string, TreeRow['collapsible']>();
+  readonly #initialCollapsible = new Map<string, TreeRow['collapsible']>();
 
   constructor(model: FleetModel, clock: Clock, lists: TreeLists, members: TreeMembers) {
     this.#model = model;
@@ -50,7 +50,7 @@ export class TreeRenderer {
           );
     }
     if (id.startsWith('cat:')) return staticRow(this.#renderCategory(id));
-    if (id.startsWith('row:')) return staticRow(this.#renderNote(id));
+    if (id.startsWith('row:')) return staticRow(this.#renderPlaceholder(id));
     const recordId = id.startsWith('attention:') ? attentionTarget(id) : id;
     const clusterId = recordId === null ? undefined : this.#model.clusterIdOf(recordId);
     if (recordId === null || clusterId === undefined) return undefined;
@@ -58,7 +58,7 @@ export class TreeRenderer {
       rowId: id,
       clusterId,
       nowMs,
-      isAmongGuests: id === recordId && this.#members.hasOneGuestList,
+      isInGuestList: id === recordId && this.#members.hasCombinedGuestList,
     });
   }
 
@@ -67,11 +67,11 @@ export class TreeRenderer {
    * a row.
    */
   #collapsible(clusterId: string): TreeRow['collapsible'] {
-    const cached = this.#firstCollapsible.get(clusterId);
+    const cached = this.#initialCollapsible.get(clusterId);
     if (cached !== undefined) return cached;
-    const first = this.#model.clusters().length === 1 ? 'expanded' : 'collapsed';
-    this.#firstCollapsible.set(clusterId, first);
-    return first;
+    const initial = this.#model.clusters().length === 1 ? 'expanded' : 'collapsed';
+    this.#initialCollapsible.set(clusterId, initial);
+    return initial;
   }
 
   #renderCategory(id: string): TreeRow | undefined {
@@ -79,26 +79,26 @@ export class TreeRenderer {
     return branch === undefined ? undefined : branchRow(this.#model, this.#members, id, branch);
   }
 
-  #renderNote(id: string): TreeRow | undefined {
+  #renderPlaceholder(id: string): TreeRow | undefined {
     const clusterId = this.#lists.clusterOfRow(id);
     const entry = clusterId === undefined ? undefined : this.#model.clusterEntry(clusterId);
     if (clusterId === undefined || entry === undefined) return undefined;
     const rest = id.slice(`row:${clusterKeyOf(clusterId)}/`.length);
     const parts = rest.split('/');
     const last = parts.at(-1) ?? '';
-    const truncatedBranch = branchOfMore(id);
+    const truncatedBranch = branchOfMoreRow(id);
     if (truncatedBranch !== null) {
       const branch = this.#lists.branch(truncatedBranch);
       if (branch === undefined) return undefined;
       const { name, group } = branch;
       const all =
         name === 'attention'
-          ? this.#members.attention(clusterId)
+          ? this.#members.attentionIds(clusterId)
           : group === null
             ? this.#members.members(clusterId, name)
             : this.#members.groups.guests(clusterId, group.kind, group.key);
-      return noteRow(id, {
-        label: treeMessages.moreRows({ count: (all.length - branchLimit).toLocaleString('en') }),
+      return placeholderRow(id, {
+        label: treeMessages.moreRows({ count: (all.length - maxBranchRows).toLocaleString('en') }),
         tone: 'off',
         icon: 'ellipsis',
         contextValue: 'row+more',
@@ -107,13 +107,13 @@ export class TreeRenderer {
     }
     const name = categoryNames.find((candidate) => candidate === parts[0]);
     if (name === undefined) return undefined;
-    return renderNote(id, last as NoteKind, entry.record, name, (serverMs) =>
+    return renderPlaceholder(id, last as PlaceholderKind, entry.record, name, (serverMs) =>
       this.#model.toLocalTime(entry.connection.id, serverMs),
     );
   }
 }
 
-const noMatchRow = noteRow(noMatchId, {
+const noMatchRow = placeholderRow(noMatchId, {
   label: treeMessages.noMatches(),
   tone: 'off',
   icon: 'clear-all',

@@ -80,7 +80,7 @@ export function rowTooltip(
       explanation(state),
       facts([...lines, ...netboxLines(model, guestInRow(model, recordId) ?? recordId)]),
       ...disabledReasons(model, recordId).map((text) => escapeMarkdown(text, 400)),
-      provenance(model, context, clusterId),
+      dataSourceText(model, context, clusterId),
     ]
       .filter((part) => part !== '')
       .join('\n\n'),
@@ -114,7 +114,7 @@ function facts(lines: readonly FactLine[]): string {
     .join('\n');
 }
 
-function provenance(model: FleetModel, context: ClusterContext, clusterId: string): string {
+function dataSourceText(model: FleetModel, context: ClusterContext, clusterId: string): string {
   const connection = model.clusterEntry(clusterId)?.connection;
   const { readAtMs, cluster, freshness } = context;
   const text = joinSentences(
@@ -267,11 +267,11 @@ function nodeLines(model: FleetModel, node: ClusterNode, clusterId: string): Fac
   const failover = entry === undefined ? null : failoverOf(model, entry, model.nodeId(clusterId, node.name));
   const formatTime =
     failover?.isStartKnown === true ? treeTooltipMessages.aboutTime : treeTooltipMessages.latestTime;
-  const due = (mark: CountdownMark | null | undefined): string | undefined =>
+  const deadlineText = (mark: CountdownMark | null | undefined): string | undefined =>
     mark == null ? undefined : formatTime({ time: formatTimeWithSeconds(mark.atMs) });
   return [
-    [treeTooltipMessages.fencing(), due(failover?.fence)],
-    [treeTooltipMessages.earliestRecovery(), due(failover?.recovery)],
+    [treeTooltipMessages.fencing(), deadlineText(failover?.fence)],
+    [treeTooltipMessages.earliestRecovery(), deadlineText(failover?.recovery)],
     [haTableMessages.lrm(), lrmText(node.lrm)],
     [haTableMessages.watchdog(), watchdogState(node.lrm?.watchdog).explanation],
     [
@@ -300,7 +300,7 @@ function resourceLines(
   nowMs: number,
 ): FactLine[] {
   const rules = model.rulesReferencing(clusterId, resource.sid).map(({ name }) => name);
-  const { requestState, restarts, moves, failback } = resourceConfigCells(model, clusterId, resource);
+  const { requestState, maxRestart: restarts, maxRelocate: moves, failback } = resourceConfigCells(model, clusterId, resource);
   return [
     [haTableMessages.requestState(), requestState.text],
     [treeTooltipMessages.crmState(), crmState(resource, { nowMs }).label],

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { AccessCheck } from '../../../src/aggregator/serve/access/accessCheck.ts';
 import { ReplyError } from '../../../src/aggregator/serve/replyError.ts';
 import { nullLogger } from '../../../src/base/logger.ts';
-import { replyFailure } from '../../../src/client/clientError.ts';
+import { errorFromResponse } from '../../../src/client/clientError.ts';
 import { clientMessages } from '../../../src/client/clientMessages.ts';
 import type { FleetError } from '../../../src/contract/model/fleetError.ts';
 import { connectionErrorMessages } from '../../../src/domain/text/connectionErrorMessages.ts';
@@ -13,7 +13,7 @@ import { messagePattern } from '../../support/messagePattern.ts';
 function failureOf(status: number, body: unknown, headers: Record<string, string> = {}): FleetError {
   const text = typeof body === 'string' ? body : JSON.stringify(body);
   const reply = { status, headers, contentType: 'application/json', body: text };
-  const failure = replyFailure(reply, 'api:8800');
+  const failure = errorFromResponse(reply, 'api:8800');
   assert.ok(failure !== null, 'it is a failure');
   return failure;
 }

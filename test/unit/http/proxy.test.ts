@@ -7,7 +7,7 @@ import { WebSocketServer } from 'ws';
 import { HttpConnection } from '../../../src/http/httpConnection.ts';
 import type { HttpFailure } from '../../../src/http/httpFailure.ts';
 import { httpMessages } from '../../../src/http/httpMessages.ts';
-import { isReachedDirectly, type ProxyVariables } from '../../../src/http/proxySettings.ts';
+import { bypassesProxy, type ProxyVariables } from '../../../src/http/proxySettings.ts';
 import type { TlsTrust } from '../../../src/http/tlsConnect.ts';
 import { openWebSocket } from '../../../src/http/webSocket.ts';
 import { createAuthority, createNodeCertificate } from '../../../src/simulator/certificate.ts';
@@ -33,17 +33,17 @@ describe('bypassing the proxy', () => {
 
   it('applies to private addresses, including resolved names', async () => {
     for (const host of ['127.0.0.1', '10.1.2.3', '172.31.0.1', '192.168.1.5', '100.64.0.9', '::1', 'fd00::5'])
-      assert.equal(await isReachedDirectly(host, 8006, {}), true, host);
+      assert.equal(await bypassesProxy(host, 8006, {}), true, host);
     for (const host of ['172.32.0.1', '203.0.113.7', '2001:db8::5'])
-      assert.equal(await isReachedDirectly(host, 8006, {}), false, host);
+      assert.equal(await bypassesProxy(host, 8006, {}), false, host);
     namesAre('10.1.2.3', '203.0.113.7', null);
     for (const isDirect of [true, false, false])
-      assert.equal(await isReachedDirectly('pve.corp.test', 8006, {}), isDirect);
+      assert.equal(await bypassesProxy('pve.corp.test', 8006, {}), isDirect);
   });
 
   it('follows NO_PROXY', async () => {
     namesAre('203.0.113.7');
-    const isDirect = (host: string, list: string) => isReachedDirectly(host, 8006, { no_proxy: list });
+    const isDirect = (host: string, list: string) => bypassesProxy(host, 8006, { no_proxy: list });
     const naming = [
       '*',
       'corp.test',

@@ -29,7 +29,7 @@ import { timelineContent } from '../../../src/ui/timeline/timelineContent.ts';
 import { TimelineFeed } from '../../../src/ui/timeline/timelineFeed.ts';
 import { rangeMs, type TimelineFilter } from '../../../src/ui/timeline/timelineFilter.ts';
 import { timelinePageMessages } from '../../../src/ui/timeline/timelinePageMessages.ts';
-import { axisMarks, formatTimestamp } from '../../../src/ui/timeline/timeText.ts';
+import { axisTicks, formatTimestamp } from '../../../src/ui/timeline/timeText.ts';
 import {
   buildEvent,
   buildEvents,
@@ -345,7 +345,7 @@ describe('strips', () => {
 
   it('have an axis with a few round ticks', () => {
     for (const range of Object.values(rangeMs)) {
-      const marks = axisMarks(builtAtMs - range, builtAtMs);
+      const marks = axisTicks(builtAtMs - range, builtAtMs);
       assert.ok(marks.length >= 3 && marks.length <= 9, `${range}: ${marks.length}`);
     }
   });
@@ -360,7 +360,7 @@ describe('the axis across a daylight saving time change', () => {
 
   it('marks each day once', () => {
     process.env.TZ = 'Europe/Berlin';
-    const marks = axisMarks(Date.UTC(2026, 2, 25, 12), Date.UTC(2026, 3, 1, 12));
+    const marks = axisTicks(Date.UTC(2026, 2, 25, 12), Date.UTC(2026, 3, 1, 12));
     assert.deepEqual(
       marks.map(({ label }) => label),
       ['03-26', '03-27', '03-28', '03-29', '03-30', '03-31', '04-01'].map((day) =>

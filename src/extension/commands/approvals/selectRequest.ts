@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { IntentClient } from '../../../client/intentClient.ts';
 import type { DeletionRequest } from '../../../contract/intent/deletionRequest.ts';
 import type { DeletionAddress } from '../../../ui/approvals/deletionRows.ts';
-import { allowanceOf, deletionState } from '../../../ui/changes/deletionStates.ts';
+import { permissionFor, deletionState } from '../../../ui/changes/deletionStates.ts';
 import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import { actionMessagesOf } from '../../../ui/changes/requestActions.ts';
 import { requestGuestLabel, withClusterDisplayName } from '../../../ui/changes/requestGuestLabel.ts';
@@ -49,7 +49,7 @@ export async function fetchPermittedRequest(
     intent.deletionRequest(address.requestId),
   );
   const request = withClusterDisplayName(views.services.model, address.connectionId, response);
-  const permission = allowanceOf(request, decision);
+  const permission = permissionFor(request, decision);
   if (permission?.allowed !== true)
     throw new UserFacingError(
       notPermittedMessages[decision]({
@@ -98,7 +98,7 @@ export async function chooseAddress(
   if (given !== null) return given;
   const items = views.poller.snapshots.flatMap(({ connectionId, connectionName, requests }) =>
     requests
-      .filter((request) => decision === null || allowanceOf(request, decision)?.allowed === true)
+      .filter((request) => decision === null || permissionFor(request, decision)?.allowed === true)
       .map((request) => ({
         label: requestGuestLabel(request),
         description: `${connectionName} · ${actionMessagesOf(request).name()} · ${deletionState(request).label}`,

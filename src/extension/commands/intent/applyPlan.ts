@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
 import { applyConfirmation } from '../../../ui/changes/applyConfirmation.ts';
 import { changeLabel } from '../../../ui/changes/planText.ts';
-import { isItemEnded, isRunSuccessful } from '../../../ui/changes/runStates.ts';
+import { isItemFinished, isRunSuccessful } from '../../../ui/changes/runStates.ts';
 import { taskOfRun } from '../../../ui/changes/taskLogText.ts';
 import type { ApplyBlocker } from '../../../ui/plans/applyBlockers.ts';
 import { PlanError } from '../../../ui/plans/planError.ts';
@@ -28,14 +28,14 @@ export async function applyPlan(workbench: IntentWorkbench, argument: unknown): 
   await workbench.pages.openPlan(open);
   if (await reportIfRejected(open)) return;
   const { plan } = session;
-  const cluster = session.subject();
+  const cluster = session.plannedCluster();
   if (plan === null || cluster === null) return;
   const question = applyConfirmation(
     plan,
     cluster.record.name,
     getProtection(cluster.id),
     session.validForMs(),
-    session.subjectName() ?? undefined,
+    session.plannedClusterName() ?? undefined,
   );
   if (!(await requestConfirmation(question))) return;
   // The plan may have been replaced while the dialog was open. Apply only the plan that was confirmed.
@@ -74,7 +74,7 @@ async function showRunProgress(
   open: IntentDocument,
   follower: RunFollower,
 ): Promise<void> {
-  const connectionId = open.session.subject()?.connection.id;
+  const connectionId = open.session.plannedCluster()?.connection.id;
   const watched = await watchWithProgress(
     intentCommandMessages.applying({ cluster: plainText(follower.snapshot().cluster, 60) }),
     {
@@ -104,7 +104,7 @@ async function showRunProgress(
 /** Returns a progress message, such as "1 of 3, VM 141", and the percentage completed. */
 function progressOf(follower: RunFollower): { readonly message: string; readonly percent: number } {
   const items = follower.run?.results ?? [];
-  const ended = items.filter(isItemEnded).length;
+  const ended = items.filter(isItemFinished).length;
   const current = items.find(({ status }) => status === 'running');
   const { failure, canceling } = follower.snapshot();
   const parts = [
@@ -131,7 +131,7 @@ async function showRunResult(
   const hasSucceeded = isRunSuccessful(run);
   if (hasSucceeded && workbench.pages.isVisible(open)) return;
   const show = hasSucceeded ? showInfo : showWarning;
-  const connectionId = open.session.subject()?.connection.id;
+  const connectionId = open.session.plannedCluster()?.connection.id;
   const task = connectionId === undefined ? null : taskOfRun(connectionId, run);
   const choice = await show(
     text,
@@ -160,7 +160,7 @@ async function reportIfRejected(open: IntentDocument): Promise<boolean> {
 
 async function showFailure(open: IntentDocument, message: string, rejection?: ApplyBlocker): Promise<void> {
   const choice = await showError(message, buttonFor(rejection));
-  const clusterId = open.session.subject()?.id;
+  const clusterId = open.session.plannedCluster()?.id;
   if (choice === intentCommandMessages.planAgain())
     await vscode.commands.executeCommand('proxbox.intent.plan', open.uri);
   if (choice === extensionMessages.openHaStatus())
@@ -184,7 +184,7 @@ function buttonFor(rejection: ApplyBlocker | undefined): string {
 /** Returns a label such as "shop.proxbox-intent.yaml for lab". */
 function documentLabel({ uri, session }: IntentDocument): string {
   const name = plainText(uri.path.split('/').at(-1) ?? '', 100);
-  const cluster = session.subjectName();
+  const cluster = session.plannedClusterName();
   return cluster === null
     ? name
     : intentCommandMessages.documentForCluster({ file: name, cluster: plainText(cluster, 60) });

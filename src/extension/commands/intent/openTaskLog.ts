@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import type { TaskAddress } from '../../../domain/model/taskAddress.ts';
-import { knownTasks } from '../../../ui/changes/taskLogText.ts';
+import { taskPickItems } from '../../../ui/changes/taskLogText.ts';
 import type { ChangesFeature } from '../../changes/changesFeature.ts';
 import { taskAddressSchema, taskLogUri } from '../../changes/taskLogDocument.ts';
 import { showQuickPick } from '../../quickPick.ts';
@@ -22,7 +22,7 @@ export async function openTaskLog(write: ChangesFeature, argument: unknown): Pro
 async function pickTask(write: ChangesFeature): Promise<TaskAddress | undefined> {
   const { poller } = await write.load();
   const items = poller.snapshots.flatMap((snapshot) =>
-    knownTasks(snapshot).map(({ label, address }) => ({
+    taskPickItems(snapshot).map(({ label, address }) => ({
       label,
       description: snapshot.connectionName,
       address,

@@ -13,7 +13,7 @@ import {
   isHaOperation,
 } from '../../../ui/operations/operationChecks.ts';
 import { operationConfirmation } from '../../../ui/operations/operationConfirmation.ts';
-import { inRunOrder } from '../../../ui/operations/runOrder.ts';
+import { sortForRun } from '../../../ui/operations/runOrder.ts';
 import type { ChangeViews } from '../../changes/changeViews.ts';
 import { showWarning } from '../../dialogs.ts';
 import { requestConfirmation } from '../../intent/typedConfirmation.ts';
@@ -65,7 +65,7 @@ export async function runGuestOperation(
     );
   await Promise.all(
     [...byCluster].map(([clusterId, guests]) =>
-      runOnCluster(views, operation, clusterId, inRunOrder(operation, guests)),
+      runOnCluster(views, operation, clusterId, sortForRun(operation, guests)),
     ),
   );
 }

@@ -2,7 +2,7 @@ import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { OperateStep } from '../../../contract/operate/operateRoutes.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
-import { type KnownGuests, returnSteps } from '../../../ui/operations/returnSteps.ts';
+import { type PolledGuests, returnSteps } from '../../../ui/operations/returnSteps.ts';
 import { haFollowers, isInMaintenance, returnLines, stepLabel } from '../../../ui/operations/returnText.ts';
 import type { ChangeViews } from '../../changes/changeViews.ts';
 import { showModal } from '../../dialogs.ts';
@@ -114,7 +114,7 @@ async function readRuns({ active, connection }: ClusterAccess): Promise<IntentRu
   return runs;
 }
 
-function knownGuests(model: FleetModel, clusterId: string, connectionId: string): KnownGuests | null {
+function knownGuests(model: FleetModel, clusterId: string, connectionId: string): PolledGuests | null {
   if (model.lastKnown(clusterId) !== null || model.cluster(clusterId)?.sections.resources.state !== 'read')
     return null;
   return {

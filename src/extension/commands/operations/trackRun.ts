@@ -5,7 +5,7 @@ import { plainText } from '../../../base/text.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { OperateStep } from '../../../contract/operate/operateRoutes.ts';
 import { operationResultText } from '../../../ui/changes/operationText.ts';
-import { isItemEnded, isRunSuccessful, waitingMessage } from '../../../ui/changes/runStates.ts';
+import { isItemFinished, isRunSuccessful, waitingMessage } from '../../../ui/changes/runStates.ts';
 import { taskOfRun } from '../../../ui/changes/taskLogText.ts';
 import { RunFollower } from '../../../ui/plans/runFollower.ts';
 import type { ChangeViews } from '../../changes/changeViews.ts';
@@ -85,7 +85,7 @@ export async function startAndTrackRun(views: ChangeViews, request: RunRequest):
 
 function progressOf({ run }: RunFollower): { readonly message: string; readonly percent: number } {
   const items = run?.results ?? [];
-  const ended = items.filter(isItemEnded).length;
+  const ended = items.filter(isItemFinished).length;
   const parts = items.reduce(
     (sum, { status, progress }) => sum + (status === 'running' ? (progress ?? 0) : 0),
     0,

@@ -16,7 +16,7 @@ import {
 import { type DeletionPageInput, deletionContent } from '../../../../src/ui/approvals/deletionPage.ts';
 import { requestPageMessages } from '../../../../src/ui/approvals/requestPageMessages.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
-import { allowanceOf } from '../../../../src/ui/changes/deletionStates.ts';
+import { permissionFor } from '../../../../src/ui/changes/deletionStates.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import { disksText } from '../../../../src/ui/changes/disksText.ts';
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
@@ -169,7 +169,7 @@ describe('the page of an approval request', () => {
     );
     assert.match(pageText(content), messagePattern(requestPageMessages.executionDeadline));
     assert.equal(
-      allowanceOf(approved, 'approve')?.message,
+      permissionFor(approved, 'approve')?.message,
       requestStateMessages.alreadyApproved({ approver: 'tom' }),
     );
   });

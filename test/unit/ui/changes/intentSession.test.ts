@@ -65,7 +65,7 @@ describe('IntentSession', () => {
     await session.createPlan();
     const name = `prod (${labelMessages.demoCluster()})`;
     assert.equal(page().subtitle, `shop.proxbox-intent.yaml → ${name}`);
-    const question = applyConfirmation(buildPlan(), 'prod', 'protected', null, session.subjectName() ?? '');
+    const question = applyConfirmation(buildPlan(), 'prod', 'protected', null, session.plannedClusterName() ?? '');
     assert.deepEqual(
       [question.title, question.kind === 'typed' && question.expected],
       [changeTextMessages.applyProtectedTitle({ cluster: name }), 'prod'],
@@ -335,7 +335,7 @@ describe('IntentSession', () => {
     await opened.session.apply();
     opened.session.setText(documentText.replace('cluster: prod', 'cluster: lab'));
     assert.equal(page().subtitle, 'shop.proxbox-intent.yaml → prod');
-    assert.equal(opened.session.subject()?.record.key, 'prod');
+    assert.equal(opened.session.plannedCluster()?.record.key, 'prod');
     assert.equal(opened.session.target(), null);
   });
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type LongWatchButton, watchWithPrompt } from '../../../../src/ui/changes/longWatch.ts';
+import { type WaitPromptButton, watchWithPrompt } from '../../../../src/ui/changes/longWatch.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 
@@ -7,7 +7,7 @@ describe('watching a long operation', () => {
   let clock: FakeClock;
   let events: string[];
   let end: () => void;
-  let answer: (button: LongWatchButton | undefined) => Promise<void>;
+  let answer: (button: WaitPromptButton | undefined) => Promise<void>;
   let result: string | null;
 
   beforeEach(() => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewMessages.ts';
 import { rejectionPrompt, rejectionReport } from '../../../../src/ui/approvals/rejection.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
-import { allowanceOf } from '../../../../src/ui/changes/deletionStates.ts';
+import { permissionFor } from '../../../../src/ui/changes/deletionStates.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
 import { vmOnCluster } from '../../../support/guestLabels.ts';
@@ -37,8 +37,8 @@ describe('rejecting deletion requests', () => {
   });
 
   it('is not offered a second time', () => {
-    assert.equal(allowanceOf(requestWith(), 'reject')?.allowed, true);
-    assert.deepEqual(allowanceOf(requestWith({ state: 'rejected' }), 'reject'), {
+    assert.equal(permissionFor(requestWith(), 'reject')?.allowed, true);
+    assert.deepEqual(permissionFor(requestWith({ state: 'rejected' }), 'reject'), {
       allowed: false,
       code: 'rejected',
       message: requestStateMessages.alreadyRejected(),

@@ -6,7 +6,7 @@ import { taskAddressOf } from '../../../../src/domain/model/taskAddress.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import { rollbackRequestMessages } from '../../../../src/ui/changes/rollbackRequestMessages.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
-import { knownTasks, taskLogText, taskOfRun, taskTitle } from '../../../../src/ui/changes/taskLogText.ts';
+import { taskPickItems, taskLogText, taskOfRun, taskTitle } from '../../../../src/ui/changes/taskLogText.ts';
 import { taskLogTextMessages } from '../../../../src/ui/changes/taskLogTextMessages.ts';
 import { vmLabel, vmOnCluster } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -114,7 +114,7 @@ describe('the log of a task', () => {
   it('is listed newest first in the picker', () => {
     const runs = [run(['succeeded', upid('69200000')], ['succeeded', upid('69200010')])];
     assert.deepEqual(
-      knownTasks({ clusterNameOf: (key) => `${key} (demo)`, connectionId: 'c', runs, requests: [] }).map(
+      taskPickItems({ clusterNameOf: (key) => `${key} (demo)`, connectionId: 'c', runs, requests: [] }).map(
         ({ label }) => label,
       ),
       [141, 140].map((vmid) =>
@@ -133,7 +133,7 @@ describe('the log of a task', () => {
       deletionRequestSchema.parse({ ...asked, id, action }),
     );
     assert.deepEqual(
-      knownTasks({ clusterNameOf: (key) => `${key} (demo)`, connectionId: 'c', runs: [], requests }).map(
+      taskPickItems({ clusterNameOf: (key) => `${key} (demo)`, connectionId: 'c', runs: [], requests }).map(
         ({ label }) => label,
       ),
       [rollbackRequestMessages, destroyRequestMessages].map(({ command }) =>

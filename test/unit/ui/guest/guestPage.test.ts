@@ -136,7 +136,7 @@ describe('guest page', () => {
     const part = placement();
     assert.ok(part !== null && part !== 'folded');
     assert.match(
-      part.answer,
+      part.summary,
       messagePattern(explanationMessages.alreadyRunning, { sid: 'vm:101', node: 'pve1' }),
     );
     assert.equal(part.movement.code, placementViewMessages.stays.code);
@@ -164,7 +164,7 @@ describe('guest page', () => {
     assert.ok(changes.splice(0).some((change) => view.isAffectedBy(change)));
     const later = placement();
     assert.ok(later !== null && later !== 'folded' && later !== part);
-    assert.equal(later.nodes[2]?.why, explanationMessages.nodeInMaintenance());
+    assert.equal(later.nodes[2]?.reason, explanationMessages.nodeInMaintenance());
   });
 
   it('has no placement explanation for a guest that HA does not manage', () => {

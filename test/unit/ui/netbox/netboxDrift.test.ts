@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { driftDocument } from '../../../../src/ui/netbox/driftDocument.ts';
 import { netboxFacts } from '../../../../src/ui/netbox/netboxFacts.ts';
-import { updateNetBoxNotes } from '../../../../src/ui/netbox/netboxNotes.ts';
+import { updateNetBoxStatuses } from '../../../../src/ui/netbox/netboxNotes.ts';
 import type { NetBoxSnapshot } from '../../../../src/ui/netbox/netboxPoller.ts';
 import { netboxViewMessages } from '../../../../src/ui/netbox/netboxViewMessages.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
@@ -66,7 +66,7 @@ describe('the NetBox facts on a page', () => {
     ({ model } = openModel({
       api: { clusters: [buildCluster('prod')], nodes: [buildNode('pve1')], guests },
     }));
-    updateNetBoxNotes(model, [snapshot]);
+    updateNetBoxStatuses(model, [snapshot]);
   });
   afterEach(() => model.dispose());
 
@@ -95,7 +95,7 @@ describe('the NetBox facts on a page', () => {
     assert.deepEqual(factsOf('guest:api.prod/106'), [
       `${netboxViewMessages.inNetBox()}: ${netboxViewMessages.missingInNetBox()}`,
     ]);
-    updateNetBoxNotes(model, []);
+    updateNetBoxStatuses(model, []);
     assert.deepEqual(factsOf('guest:api.prod/105'), []);
   });
 });

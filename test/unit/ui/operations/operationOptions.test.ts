@@ -4,7 +4,7 @@ import { operationOptionsSchema } from '../../../../src/contract/operate/operati
 import { optionChoicesSchema } from '../../../../src/contract/operate/optionChoices.ts';
 import { validateText } from '../../../../src/contract/operate/optionDeclarations.ts';
 import { optionRows } from '../../../../src/ui/operations/optionRows.ts';
-import { inRunOrder } from '../../../../src/ui/operations/runOrder.ts';
+import { sortForRun } from '../../../../src/ui/operations/runOrder.ts';
 
 describe('the choices for an option', () => {
   it('are listed with their details, warnings and blockers', () => {
@@ -30,7 +30,7 @@ describe('the choices for an option', () => {
 describe('several guests', () => {
   it('are started in VMID order and stopped in reverse', () => {
     const order = (operation: 'start' | 'shutdown') =>
-      inRunOrder(operation, [{ vmid: 102 }, { vmid: 110 }, { vmid: 101 }]).map(({ vmid }) => vmid);
+      sortForRun(operation, [{ vmid: 102 }, { vmid: 110 }, { vmid: 101 }]).map(({ vmid }) => vmid);
     assert.deepEqual(
       [order('start'), order('shutdown')],
       [
