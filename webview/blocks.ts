@@ -52,7 +52,7 @@ export function renderBlock(block: Block | TableChange, level = 2): TemplateResu
 }
 
 function renderSection(section: SectionBlock, level: number): TemplateResult {
-  const { title, isTitleHidden, tone, isFolded, record, unfit, blocks } = section;
+  const { title, isTitleHidden, tone, isCollapsed: isFolded, record, unfit, blocks } = section;
   const head = heading(level, renderLine(title), isTitleHidden === true ? 'sr' : '');
   const content = blocks.map((block) => renderBlock(block, level + 1));
   const frame = tone === undefined ? '' : `framed edge-${tone}`;

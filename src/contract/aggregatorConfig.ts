@@ -111,8 +111,8 @@ export const storeConfigSchema = z
     mustExist: z.boolean().optional(),
   })
   .refine(
-    ({ mustExist: _, ...places }) =>
-      Object.values(places).filter((value) => value !== undefined).length === 1,
+    ({ mustExist: _, ...locations }) =>
+      Object.values(locations).filter((value) => value !== undefined).length === 1,
     {
       error: configSchemaMessages.oneStore(),
     },

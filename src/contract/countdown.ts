@@ -18,10 +18,10 @@ export interface CountdownMark {
 
 /** Formats the time left, such as "Fencing in 18s", or returns the mark's `dueText` once the time has passed. */
 export function countdownText(mark: CountdownMark, nowMs: number): string {
-  const leftMs = mark.atMs - nowMs;
-  if (leftMs <= 0) return mark.dueText;
+  const remainingMs = mark.atMs - nowMs;
+  if (remainingMs <= 0) return mark.dueText;
   // Round up, so that the countdown never shows 0s before the event is due.
-  const duration = formatDuration(Math.ceil(leftMs / 1000) * 1000);
+  const duration = formatDuration(Math.ceil(remainingMs / 1000) * 1000);
   return countdownMessages[mark.certainty]({ event: mark.event, duration });
 }
 

@@ -209,7 +209,7 @@ export interface SectionBlock {
   /** Draws a border in this tone. */
   readonly tone?: Tone;
   /** Whether it starts collapsed. If omitted, the section cannot be collapsed. */
-  readonly isFolded?: boolean;
+  readonly isCollapsed?: boolean;
   readonly blocks: readonly Block[];
 }
 

@@ -8,11 +8,11 @@ export interface PveToken {
 /** A user name can contain "@", as email addresses do, so the realm starts at the last one. */
 const idPattern = /^\S+@[^\s@!=]+![^\s@!=]+$/;
 /** The lookahead rejects whitespace first, which avoids backtracking from every "=". */
-const wholePattern = /^(?=\S+$)(\S+?@[^\s@!=]+![^\s@!=]+)=(\S+)$/;
+const tokenPattern = /^(?=\S+$)(\S+?@[^\s@!=]+![^\s@!=]+)=(\S+)$/;
 
 /** Returns whether a text is a token ID: `user@realm!name`. */
 export function isPveTokenId(text: string): boolean {
-  return idPattern.test(text) && !wholePattern.test(text);
+  return idPattern.test(text) && !tokenPattern.test(text);
 }
 
 /**
@@ -24,7 +24,7 @@ export function parsePveToken(text: string): PveToken | null {
     .trim()
     .replace(/^["'](.*)["']$/, '$1')
     .replace(/^(?:Authorization:\s*)?PVEAPIToken=/i, '');
-  const [, id, secret] = wholePattern.exec(bare) ?? [];
+  const [, id, secret] = tokenPattern.exec(bare) ?? [];
   return id === undefined || secret === undefined ? null : { id, secret };
 }
 

@@ -12,7 +12,7 @@ export class SizeLimits {
   /** Maximum number of items, if the value is a list. */
   readonly maxItems: number;
   readonly #fields = new Map<string, SizeLimits>();
-  readonly #others: SizeLimits | null;
+  readonly #childLimits: SizeLimits | null;
   readonly #isStrict: boolean;
 
   /** @param schemas the alternatives that the value may match. The most generous limit applies. */
@@ -26,9 +26,9 @@ export class SizeLimits {
     for (const name of new Set(alternatives.flatMap(({ properties = {} }) => Object.keys(properties))))
       this.#fields.set(name, new SizeLimits(alternatives.map(({ properties }) => properties?.[name])));
     const objects = alternatives.filter(({ type }) => type === 'object');
-    this.#isStrict = objects.length > 0 && objects.every((form) => form.additionalProperties === false);
-    const others = alternatives.flatMap((form) => alternativesOf(form.items ?? form.additionalProperties));
-    this.#others = others.length === 0 ? null : new SizeLimits(others);
+    this.#isStrict = objects.length > 0 && objects.every((alternative) => alternative.additionalProperties === false);
+    const others = alternatives.flatMap((alternative) => alternativesOf(alternative.items ?? alternative.additionalProperties));
+    this.#childLimits = others.length === 0 ? null : new SizeLimits(others);
   }
 
   /** Returns whether the schema will reject a field with this name. */
@@ -38,7 +38,7 @@ export class SizeLimits {
 
   /** Returns the limits of a field or an item. */
   of(key: string | number): SizeLimits {
-    return (typeof key === 'string' ? this.#fields.get(key) : undefined) ?? this.#others ?? defaultLimits;
+    return (typeof key === 'string' ? this.#fields.get(key) : undefined) ?? this.#childLimits ?? defaultLimits;
   }
 }
 
@@ -62,12 +62,12 @@ export function tooManyText(kind: 'items' | 'fields', maximum: number): string {
 
 /** Like `safeParse`, but rejects an oversized list by its length. Zod alone would validate every item first. */
 export function parseWithinLimits<T>(schema: z.ZodType<T>, value: unknown): z.ZodSafeParseResult<T> {
-  const issue = oversizedList(value, sizeLimitsOf(schema), []);
+  const issue = findOversizedList(value, sizeLimitsOf(schema), []);
   if (issue === null) return schema.safeParse(value);
   return { success: false, error: new z.ZodError([issue]) as z.ZodError<T> };
 }
 
-function oversizedList(
+function findOversizedList(
   value: unknown,
   limits: SizeLimits,
   path: readonly (string | number)[],
@@ -83,7 +83,7 @@ function oversizedList(
       message: tooManyText('items', maximum),
     };
   for (const [key, inner] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
-    const issue = typeof inner === 'object' ? oversizedList(inner, limits.of(key), [...path, key]) : null;
+    const issue = typeof inner === 'object' ? findOversizedList(inner, limits.of(key), [...path, key]) : null;
     if (issue !== null) return issue;
   }
   return null;

@@ -1,6 +1,6 @@
 import { redactText } from '../base/redact.ts';
 import { plainText } from '../base/text.ts';
-import { type BackupSelection, selectionOfArguments } from './backupSelection.ts';
+import { type BackupSelection, parseVzdumpSelection } from './backupSelection.ts';
 import { pveTaskLogLine } from './tasks.ts';
 import { parsePveRows } from './values.ts';
 
@@ -34,7 +34,7 @@ export async function readBackupLog(
     if (!Array.isArray(rows)) return null;
     for (const { t } of parsePveRows(pveTaskLogLine, rows).rows) {
       if (t?.startsWith(jobStartPrefix) === true)
-        selection ??= selectionOfArguments(t.slice(jobStartPrefix.length));
+        selection ??= parseVzdumpSelection(t.slice(jobStartPrefix.length));
       const saved = /^INFO: Finished Backup of VM (\d+)/.exec(t ?? '');
       if (saved !== null) guests.set(Number(saved[1]), null);
       const failed = /^ERROR: Backup of VM (\d+) failed - (.*)/.exec(t ?? '');

@@ -11,19 +11,19 @@ export interface BackupSelection {
 
 /** Returns the selection of a scheduled job. */
 export function selectionOfJob({ vmid, all, exclude, pool }: BackupJobRecord): BackupSelection {
-  return { vmids: numbersIn(vmid), all: all === true || exclude !== null, exclude: numbersIn(exclude), pool };
+  return { vmids: parseVmids(vmid), all: all === true || exclude !== null, exclude: parseVmids(exclude), pool };
 }
 
 /**
  * Parses the selection from the `vzdump` arguments at the start of a job's log. Returns `null` if they select
  * nothing.
  */
-export function selectionOfArguments(text: string): BackupSelection | null {
+export function parseVzdumpSelection(text: string): BackupSelection | null {
   const words = text.split(' ');
-  const values = (option: string): string[] => words.filter((_, at) => words[at - 1] === option);
-  const firstOption = words.findIndex((state) => state.startsWith('--'));
-  const vmids = numbersIn((firstOption === -1 ? words : words.slice(0, firstOption)).join());
-  const exclude = numbersIn(values('--exclude').join());
+  const values = (option: string): string[] => words.filter((_, index) => words[index - 1] === option);
+  const firstOption = words.findIndex((word) => word.startsWith('--'));
+  const vmids = parseVmids((firstOption === -1 ? words : words.slice(0, firstOption)).join());
+  const exclude = parseVmids(values('--exclude').join());
   const all = values('--all').includes('1') || exclude.length > 0;
   const [pool = null] = values('--pool');
   return vmids.length > 0 || all || pool !== null ? { vmids, all, exclude, pool } : null;
@@ -38,6 +38,6 @@ export function isSelected(
   return pool === null ? vmids.includes(guest.vmid) : guest.pool === pool;
 }
 
-function numbersIn(text: string | null): number[] {
+function parseVmids(text: string | null): number[] {
   return (text?.match(/\d+/g) ?? []).map(Number);
 }

@@ -17,7 +17,7 @@ import {
 } from './clusterStatus.ts';
 import {
   haResourceFields,
-  haResourceOf,
+  parseHaResourceValues,
   type PveHaGroup,
   type PveHaResource,
   type PveHaRule,
@@ -28,7 +28,7 @@ import {
 } from './haConfig.ts';
 import {
   haStatusFields,
-  haStatusOf,
+  parseHaStatusValues,
   type PveHaStatusRow,
   pveHaStatusRow,
   reuseHaStatusRow,
@@ -78,35 +78,35 @@ export interface PveList<Name extends PveListName> {
 }
 
 /** Reuses the previous response's row objects for rows that did not change. */
-function reuseResources(now: PveResources, before: PveResources | undefined): PveResources {
+function reuseResources(current: PveResources, previous: PveResources | undefined): PveResources {
   return {
-    ...now,
-    guests: reuseRows(before?.guests, now.guests, ({ vmid }) => vmid, reuseGuestRow),
-    nodes: reuseRows(before?.nodes, now.nodes, ({ node }) => node),
-    storages: reuseRows(before?.storages, now.storages, ({ node, storage }) => `${node}/${storage}`),
+    ...current,
+    guests: reuseRows(previous?.guests, current.guests, ({ vmid }) => vmid, reuseGuestRow),
+    nodes: reuseRows(previous?.nodes, current.nodes, ({ node }) => node),
+    storages: reuseRows(previous?.storages, current.storages, ({ node, storage }) => `${node}/${storage}`),
   };
 }
 
-type Reuse<Parsed> = (now: Parsed, before: Parsed | undefined) => Parsed;
+type Reuse<Parsed> = (current: Parsed, previous: Parsed | undefined) => Parsed;
 
-const reuseHaStatus: Reuse<ParsedLists['haStatus']> = (now, before) =>
-  reuseRows(before, now, ({ id, sid, node }) => id ?? sid ?? node, reuseHaStatusRow);
+const reuseHaStatus: Reuse<ParsedLists['haStatus']> = (current, previous) =>
+  reuseRows(previous, current, ({ id, sid, node }) => id ?? sid ?? node, reuseHaStatusRow);
 
-const reuseHaResources: Reuse<ParsedLists['haResources']> = (now, before) =>
-  reuseRows(before, now, ({ sid }) => sid, reuseHaResource);
+const reuseHaResources: Reuse<ParsedLists['haResources']> = (current, previous) =>
+  reuseRows(previous, current, ({ sid }) => sid, reuseHaResource);
 
 const parsers: {
   readonly [Name in PveListName]: (
     entries: readonly unknown[],
-    before: ParsedLists[Name] | undefined,
+    previous: ParsedLists[Name] | undefined,
   ) => ParsedLists[Name];
 } = {
   status: parseClusterStatus,
-  resources: (entries, before) => reuseResources(parseResources(entries), before),
+  resources: (entries, previous) => reuseResources(parseResources(entries), previous),
   nodes: () => null,
-  haStatus: (entries, before) => reuseHaStatus(parsePveRows(pveHaStatusRow, entries), before),
-  haResources: (entries, before) => reuseHaResources(parsePveRows(pveHaResource, entries), before),
-  haGroups: (entries, before) => reuseRows(before, parsePveRows(pveHaGroup, entries), ({ group }) => group),
+  haStatus: (entries, previous) => reuseHaStatus(parsePveRows(pveHaStatusRow, entries), previous),
+  haResources: (entries, previous) => reuseHaResources(parsePveRows(pveHaResource, entries), previous),
+  haGroups: (entries, previous) => reuseRows(previous, parsePveRows(pveHaGroup, entries), ({ group }) => group),
   haRules: (entries) => parsePveRows(pveHaRule, entries),
   configNodes: (entries) => parsePveRows(pveConfigNode, entries),
   qdevice: (entries) => parsePveRows(pveQdevice, entries),
@@ -122,27 +122,27 @@ const singleObjectLists: ReadonlySet<PveListName> = new Set(['qdevice', 'manager
 interface LongList<Parsed> {
   readonly scanner: RowScanner;
   /** Index of the comment among the scanned values, if the rows have one. */
-  readonly commentAt?: number;
-  readonly begin: () => RowCollector<Parsed>;
+  readonly commentIndex?: number;
+  readonly createCollector: () => RowCollector<Parsed>;
   readonly reuse: Reuse<Parsed>;
 }
 
 const longLists: { readonly [Name in PveListName]?: LongList<ParsedLists[Name]> } = {
   resources: {
     scanner: new RowScanner(resourceFields),
-    begin: () => new ResourceRows(),
+    createCollector: () => new ResourceRows(),
     reuse: reuseResources,
   },
   haStatus: {
     scanner: new RowScanner(haStatusFields),
-    commentAt: haStatusFields.indexOf('comment'),
-    begin: () => new RowList(haStatusOf),
+    commentIndex: haStatusFields.indexOf('comment'),
+    createCollector: () => new RowList(parseHaStatusValues),
     reuse: reuseHaStatus,
   },
   haResources: {
     scanner: new RowScanner(haResourceFields),
-    commentAt: haResourceFields.indexOf('comment'),
-    begin: () => new RowList(haResourceOf),
+    commentIndex: haResourceFields.indexOf('comment'),
+    createCollector: () => new RowList(parseHaResourceValues),
     reuse: reuseHaResources,
   },
 };
@@ -179,23 +179,23 @@ class ScannedList<Name extends PveListName> implements PveList<Name> {
 export function scanPveList<Name extends PveListName>(
   name: Name,
   chunks: readonly Buffer[],
-  before?: ParsedLists[Name],
+  previous?: ParsedLists[Name],
 ): PveList<Name> | null {
   const list: LongList<ParsedLists[Name]> | undefined = longLists[name];
   if (list === undefined) return null;
-  const rows = list.begin();
+  const rows = list.createCollector();
   let count = 0;
-  const isRead = list.scanner.read(chunks, (row) => {
+  const isScanned = list.scanner.read(chunks, (row) => {
     count += 1;
-    rows.take(list.commentAt === undefined ? row : withRedactedText(row, list.commentAt));
+    rows.add(list.commentIndex === undefined ? row : withRedactedText(row, list.commentIndex));
   });
-  return isRead ? new ScannedList(chunks, count, list.reuse(rows.result, before)) : null;
+  return isScanned ? new ScannedList(chunks, count, list.reuse(rows.result, previous)) : null;
 }
 
-function withRedactedText(row: RowValues, at: number): RowValues {
-  const text = row[at];
+function withRedactedText(row: RowValues, textIndex: number): RowValues {
+  const text = row[textIndex];
   const redacted = typeof text === 'string' ? redactFreeText(text) : text;
-  return redacted === text ? row : row.map((value, index) => (index === at ? redacted : value));
+  return redacted === text ? row : row.map((value, index) => (index === textIndex ? redacted : value));
 }
 
 /**
@@ -207,7 +207,7 @@ function withRedactedText(row: RowValues, at: number): RowValues {
 export function readPveList<Name extends PveListName>(
   name: Name,
   data: unknown,
-  before?: ParsedLists[Name],
+  previous?: ParsedLists[Name],
 ): PveList<Name> | null {
   if (data instanceof ScannedList) return data;
   const entries: readonly unknown[] | null = singleObjectLists.has(name)
@@ -225,6 +225,6 @@ export function readPveList<Name extends PveListName>(
     rows,
     count: rows.length,
     ...(malformed === 0 ? {} : { malformed }),
-    parsed: parsers[name](entries, before),
+    parsed: parsers[name](entries, previous),
   };
 }

@@ -33,26 +33,26 @@ export interface PveGuestRow {
   readonly maxdisk: number | null;
 }
 
-function guestOf(row: RowValues): PveGuestRow | null {
-  const type = row[at.type];
-  const vmid = readKeyNumber(row[at.vmid]);
+function parseGuestValues(row: RowValues): PveGuestRow | null {
+  const type = row[column.type];
+  const vmid = readKeyNumber(row[column.vmid]);
   if ((type !== 'qemu' && type !== 'lxc') || vmid === null) return null;
   return {
     type,
     vmid,
-    node: readText(row[at.node]),
-    name: readText(row[at.name]),
-    status: readText(row[at.status]),
-    hastate: row[at.hastate] === undefined ? undefined : readText(row[at.hastate]),
-    template: readFlag(row[at.template]),
-    lock: readText(row[at.lock]),
-    tags: readText(row[at.tags]),
-    pool: readText(row[at.pool]),
-    cpu: readNumber(row[at.cpu]),
-    maxcpu: readNumber(row[at.maxcpu]),
-    mem: readNumber(row[at.mem]),
-    maxmem: readNumber(row[at.maxmem]),
-    maxdisk: readNumber(row[at.maxdisk]),
+    node: readText(row[column.node]),
+    name: readText(row[column.name]),
+    status: readText(row[column.status]),
+    hastate: row[column.hastate] === undefined ? undefined : readText(row[column.hastate]),
+    template: readFlag(row[column.template]),
+    lock: readText(row[column.lock]),
+    tags: readText(row[column.tags]),
+    pool: readText(row[column.pool]),
+    cpu: readNumber(row[column.cpu]),
+    maxcpu: readNumber(row[column.maxcpu]),
+    mem: readNumber(row[column.mem]),
+    maxmem: readNumber(row[column.maxmem]),
+    maxdisk: readNumber(row[column.maxdisk]),
   };
 }
 
@@ -63,26 +63,26 @@ const hysteresisSteps = 2;
  * Rounds a guest's load and returns the previous row if nothing else changed and the load is within two steps.
  * Without this, every running guest would change on every poll.
  */
-export function reuseGuestRow(row: PveGuestRow, known: PveGuestRow | undefined): PveGuestRow {
-  const cpu = roundWithHysteresis(row.cpu, known?.cpu, 0.01, hysteresisSteps);
-  const mem = roundWithHysteresis(row.mem, known?.mem, (row.maxmem ?? 0) / 100, hysteresisSteps);
+export function reuseGuestRow(row: PveGuestRow, previous: PveGuestRow | undefined): PveGuestRow {
+  const cpu = roundWithHysteresis(row.cpu, previous?.cpu, 0.01, hysteresisSteps);
+  const mem = roundWithHysteresis(row.mem, previous?.mem, (row.maxmem ?? 0) / 100, hysteresisSteps);
   const isSame =
-    known?.cpu === cpu &&
-    known.mem === mem &&
-    known.type === row.type &&
-    known.vmid === row.vmid &&
-    known.node === row.node &&
-    known.name === row.name &&
-    known.status === row.status &&
-    known.hastate === row.hastate &&
-    known.template === row.template &&
-    known.lock === row.lock &&
-    known.tags === row.tags &&
-    known.pool === row.pool &&
-    known.maxcpu === row.maxcpu &&
-    known.maxmem === row.maxmem &&
-    known.maxdisk === row.maxdisk;
-  return isSame ? known : { ...row, cpu, mem };
+    previous?.cpu === cpu &&
+    previous.mem === mem &&
+    previous.type === row.type &&
+    previous.vmid === row.vmid &&
+    previous.node === row.node &&
+    previous.name === row.name &&
+    previous.status === row.status &&
+    previous.hastate === row.hastate &&
+    previous.template === row.template &&
+    previous.lock === row.lock &&
+    previous.tags === row.tags &&
+    previous.pool === row.pool &&
+    previous.maxcpu === row.maxcpu &&
+    previous.maxmem === row.maxmem &&
+    previous.maxdisk === row.maxdisk;
+  return isSame ? previous : { ...row, cpu, mem };
 }
 
 /** Node entry of `/cluster/resources`, and row of `/nodes`. */
@@ -101,22 +101,22 @@ export interface PveNodeRow {
   readonly ssl_fingerprint: string | null;
 }
 
-function nodeOf(row: RowValues): PveNodeRow | null {
-  const node = readKeyText(row[at.node]);
+function parseNodeValues(row: RowValues): PveNodeRow | null {
+  const node = readKeyText(row[column.node]);
   if (node === null) return null;
   return {
     node,
-    status: readText(row[at.status]),
-    hastate: readText(row[at.hastate]),
-    cpu: readNumber(row[at.cpu]),
-    maxcpu: readNumber(row[at.maxcpu]),
-    mem: readNumber(row[at.mem]),
-    maxmem: readNumber(row[at.maxmem]),
-    disk: readNumber(row[at.disk]),
-    maxdisk: readNumber(row[at.maxdisk]),
-    uptime: readNumber(row[at.uptime]),
-    level: readText(row[at.level]),
-    ssl_fingerprint: readText(row[at.ssl_fingerprint]),
+    status: readText(row[column.status]),
+    hastate: readText(row[column.hastate]),
+    cpu: readNumber(row[column.cpu]),
+    maxcpu: readNumber(row[column.maxcpu]),
+    mem: readNumber(row[column.mem]),
+    maxmem: readNumber(row[column.maxmem]),
+    disk: readNumber(row[column.disk]),
+    maxdisk: readNumber(row[column.maxdisk]),
+    uptime: readNumber(row[column.uptime]),
+    level: readText(row[column.level]),
+    ssl_fingerprint: readText(row[column.ssl_fingerprint]),
   };
 }
 
@@ -137,21 +137,21 @@ export interface PveStorageRow {
   readonly content: string | null;
 }
 
-function storageOf(row: RowValues): PveStorageRow | null {
-  const storage = readKeyText(row[at.storage]);
-  const node = readKeyText(row[at.node]);
+function parseStorageValues(row: RowValues): PveStorageRow | null {
+  const storage = readKeyText(row[column.storage]);
+  const node = readKeyText(row[column.node]);
   if (storage === null || node === null) return null;
-  const used = readNumber(row[at.disk]);
-  const max = readNumber(row[at.maxdisk]);
+  const used = readNumber(row[column.disk]);
+  const max = readNumber(row[column.maxdisk]);
   return {
     storage,
     node,
-    status: readText(row[at.status]),
-    shared: readFlag(row[at.shared]),
+    status: readText(row[column.status]),
+    shared: readFlag(row[column.shared]),
     usedRatio: used === null || max === null || max <= 0 ? null : Math.floor((used / max) * 100) / 100,
     maxBytes: max === null ? null : Number(max.toPrecision(3)),
-    type: readText(row[at.plugintype]),
-    content: readText(row[at.content]),
+    type: readText(row[column.plugintype]),
+    content: readText(row[column.content]),
   };
 }
 
@@ -166,7 +166,7 @@ export interface PveResources {
   readonly untyped: number;
 }
 
-const everyField: Record<
+const allFields: Record<
   keyof PveGuestRow | keyof PveNodeRow | 'storage' | 'shared' | 'plugintype' | 'content',
   true
 > = {
@@ -196,33 +196,33 @@ const everyField: Record<
 };
 
 /** The fields to read, in their order in {@link RowValues}. */
-export const resourceFields: readonly string[] = Object.keys(everyField);
+export const resourceFields: readonly string[] = Object.keys(allFields);
 
-const at = fieldIndexes(everyField);
+const column = fieldIndexes(allFields);
 
 /** Parses a guest row. Returns `null` if it has no type or VMID. */
 export function pveGuestRow(row: RawRow): PveGuestRow | null {
-  return guestOf(valuesOf(row, resourceFields));
+  return parseGuestValues(valuesOf(row, resourceFields));
 }
 
 /** Parses a node row. Returns `null` if it has no name. */
 export function pveNodeRow(row: RawRow): PveNodeRow | null {
-  return nodeOf(valuesOf(row, resourceFields));
+  return parseNodeValues(valuesOf(row, resourceFields));
 }
 
 /** Collects the rows of `/cluster/resources` by type. */
 export class ResourceRows implements RowCollector<PveResources> {
-  readonly #guests = new RowList(guestOf);
-  readonly #nodes = new RowList(nodeOf);
-  readonly #storages = new RowList(storageOf);
+  readonly #guests = new RowList(parseGuestValues);
+  readonly #nodes = new RowList(parseNodeValues);
+  readonly #storages = new RowList(parseStorageValues);
   #others = 0;
   #untyped = 0;
 
-  take(row: RowValues): void {
-    const type = row[at.type];
-    if (type === 'qemu' || type === 'lxc') this.#guests.take(row);
-    else if (type === 'node') this.#nodes.take(row);
-    else if (type === 'storage') this.#storages.take(row);
+  add(row: RowValues): void {
+    const type = row[column.type];
+    if (type === 'qemu' || type === 'lxc') this.#guests.add(row);
+    else if (type === 'node') this.#nodes.add(row);
+    else if (type === 'storage') this.#storages.add(row);
     else if (typeof type === 'string') this.#others += 1;
     else this.#untyped += 1;
   }
@@ -241,6 +241,6 @@ export class ResourceRows implements RowCollector<PveResources> {
 /** Splits the entries of `/cluster/resources` by type. */
 export function parseResources(entries: readonly unknown[]): PveResources {
   const rows = new ResourceRows();
-  for (const entry of entries) rows.take(isRow(entry) ? valuesOf(entry, resourceFields) : []);
+  for (const entry of entries) rows.add(isRow(entry) ? valuesOf(entry, resourceFields) : []);
   return rows.result;
 }

@@ -67,7 +67,7 @@ export function isStandalone(rows: readonly PveClusterStatusRow[], dropped: numb
  * Returns the mode that proxbox-api reports. A single node is `standalone` even in a one-node cluster, and several
  * nodes without a cluster row are `undefined`. The mode does not imply anything about quorum.
  */
-export function clusterBadge(
+export function clusterMode(
   rows: readonly PveClusterStatusRow[],
   dropped: number,
 ): 'cluster' | 'standalone' | 'undefined' {
@@ -79,7 +79,7 @@ export function clusterBadge(
 }
 
 /** Returns the cluster's name, or the node's name if it is standalone. */
-export function nameInStatus(rows: readonly PveClusterStatusRow[], dropped: number): string | null {
+export function clusterNameFromStatus(rows: readonly PveClusterStatusRow[], dropped: number): string | null {
   const cluster = rows.find((row) => row.type === 'cluster');
   return cluster?.name ?? (isStandalone(rows, dropped) ? (rows[0]?.name ?? null) : null);
 }

@@ -38,7 +38,7 @@ export type PveGuestStatus = z.infer<typeof pveGuestStatus>;
 const isSecretConfigKey = (key: string): boolean => isSecretName(key) || /^env$|keys?\d*$/i.test(key);
 
 /** Returns a guest's configuration as strings, without secret keys and with secrets in other values redacted. */
-export function readableConfig(config: unknown): Record<string, string> | null {
+export function redactedConfig(config: unknown): Record<string, string> | null {
   if (typeof config !== 'object' || config === null || Array.isArray(config)) return null;
   return Object.fromEntries(
     Object.entries(config)

@@ -112,8 +112,8 @@ export function sizesByStorage(kind: 'qemu' | 'lxc', config: unknown): ReadonlyM
   const sizes = new Map<string, number | null>();
   for (const { storage, sizeBytes } of disksOf(kind, valuesOf(config))) {
     if (storage === null) continue;
-    const others = sizes.get(storage) ?? (sizes.has(storage) ? null : 0);
-    sizes.set(storage, others === null || sizeBytes === null ? null : others + sizeBytes);
+    const subtotal = sizes.get(storage) ?? (sizes.has(storage) ? null : 0);
+    sizes.set(storage, subtotal === null || sizeBytes === null ? null : subtotal + sizeBytes);
   }
   return sizes;
 }
@@ -133,7 +133,7 @@ function hasSize(disk: Disk): disk is SizedDisk {
 function disksOf(kind: 'qemu' | 'lxc', values: ReadonlyMap<string, string>): Disk[] {
   return [...values]
     .filter(([key]) => diskKeys[kind].test(key))
-    .sort(([one], [other]) => compareNatural(one, other))
+    .sort(([a], [b]) => compareNatural(a, b))
     .flatMap(([key, text]) => toDisk(key, text) ?? []);
 }
 
@@ -199,10 +199,10 @@ function toVlan(value: string | number | null | undefined): number | null {
  * `auto`, `manual`, loopback and link-local addresses.
  */
 function hostAddress(text: string | null | undefined): string | null {
-  const [, written = '', prefix] = /^([0-9a-f.:]+)\/(\d{1,3})$/i.exec(text ?? '') ?? [];
-  const version = isIP(written);
+  const [, rawAddress = '', prefix] = /^([0-9a-f.:]+)\/(\d{1,3})$/i.exec(text ?? '') ?? [];
+  const version = isIP(rawAddress);
   if (version === 0) return null;
-  const host = version === 4 ? written : new URL(`http://[${written}]`).hostname.slice(1, -1);
+  const host = version === 4 ? rawAddress : new URL(`http://[${rawAddress}]`).hostname.slice(1, -1);
   return /^(?:127\.|169\.254\.|::1$|fe[89ab])/.test(host) ? null : `${host}/${prefix}`;
 }
 
@@ -224,11 +224,11 @@ const agentInterface = z.object({
 export function agentInterfaces(response: unknown): readonly ReportedInterface[] | null {
   const parsed = z.object({ result: z.array(agentInterface) }).safeParse(response);
   if (!parsed.success) return null;
-  return parsed.data.result.map((card) => ({
-    name: card.name,
-    mac: card['hardware-address']?.toUpperCase() ?? null,
+  return parsed.data.result.map((nic) => ({
+    name: nic.name,
+    mac: nic['hardware-address']?.toUpperCase() ?? null,
     addresses: hostAddresses(
-      ...card['ip-addresses'].map(({ 'ip-address': address, prefix }) => `${address}/${prefix ?? ''}`),
+      ...nic['ip-addresses'].map(({ 'ip-address': address, prefix }) => `${address}/${prefix ?? ''}`),
     ),
   }));
 }

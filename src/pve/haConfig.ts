@@ -29,7 +29,7 @@ export interface PveHaResource {
   readonly digest: string | null;
 }
 
-const everyField: Record<keyof PveHaResource, true> = {
+const allFields: Record<keyof PveHaResource, true> = {
   sid: true,
   type: true,
   state: true,
@@ -42,44 +42,44 @@ const everyField: Record<keyof PveHaResource, true> = {
 };
 
 /** The fields to read, in their order in {@link RowValues}. */
-export const haResourceFields: readonly string[] = Object.keys(everyField);
+export const haResourceFields: readonly string[] = Object.keys(allFields);
 
-const at = fieldIndexes(everyField);
+const column = fieldIndexes(allFields);
 
-export function haResourceOf(row: RowValues): PveHaResource | null {
-  const sid = readKeyText(row[at.sid]);
+export function parseHaResourceValues(row: RowValues): PveHaResource | null {
+  const sid = readKeyText(row[column.sid]);
   if (sid === null) return null;
   return {
     sid,
-    type: readText(row[at.type]),
-    state: readSetting(readText, row[at.state]),
-    group: readText(row[at.group]),
-    max_restart: readSetting(readNumber, row[at.max_restart]),
-    max_relocate: readSetting(readNumber, row[at.max_relocate]),
-    failback: readSetting(readFlag, row[at.failback]),
-    comment: readText(row[at.comment]),
-    digest: readText(row[at.digest]),
+    type: readText(row[column.type]),
+    state: readSetting(readText, row[column.state]),
+    group: readText(row[column.group]),
+    max_restart: readSetting(readNumber, row[column.max_restart]),
+    max_relocate: readSetting(readNumber, row[column.max_relocate]),
+    failback: readSetting(readFlag, row[column.failback]),
+    comment: readText(row[column.comment]),
+    digest: readText(row[column.digest]),
   };
 }
 
 /** Returns the previous row if the new one is equal to it. */
-export function reuseHaResource(row: PveHaResource, known: PveHaResource | undefined): PveHaResource {
+export function reuseHaResource(row: PveHaResource, previous: PveHaResource | undefined): PveHaResource {
   const isSame =
-    known !== undefined &&
-    known.sid === row.sid &&
-    known.type === row.type &&
-    known.state === row.state &&
-    known.group === row.group &&
-    known.max_restart === row.max_restart &&
-    known.max_relocate === row.max_relocate &&
-    known.failback === row.failback &&
-    known.comment === row.comment &&
-    known.digest === row.digest;
-  return isSame ? known : row;
+    previous !== undefined &&
+    previous.sid === row.sid &&
+    previous.type === row.type &&
+    previous.state === row.state &&
+    previous.group === row.group &&
+    previous.max_restart === row.max_restart &&
+    previous.max_relocate === row.max_relocate &&
+    previous.failback === row.failback &&
+    previous.comment === row.comment &&
+    previous.digest === row.digest;
+  return isSame ? previous : row;
 }
 
 export function pveHaResource(row: RawRow): PveHaResource | null {
-  return haResourceOf(valuesOf(row, haResourceFields));
+  return parseHaResourceValues(valuesOf(row, haResourceFields));
 }
 
 /** Row of `/cluster/ha/groups`. */

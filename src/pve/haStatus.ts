@@ -24,7 +24,7 @@ export interface PveHaStatusRow {
   readonly resource_mode: string | null;
 }
 
-const everyField: Record<keyof PveHaStatusRow, true> = {
+const allFields: Record<keyof PveHaStatusRow, true> = {
   type: true,
   id: true,
   node: true,
@@ -45,63 +45,63 @@ const everyField: Record<keyof PveHaStatusRow, true> = {
 };
 
 /** The fields to read, in their order in {@link RowValues}. */
-export const haStatusFields: readonly string[] = Object.keys(everyField);
+export const haStatusFields: readonly string[] = Object.keys(allFields);
 
-const at = fieldIndexes(everyField);
+const column = fieldIndexes(allFields);
 
 /** Parses a status row. Returns `null` if it has no type, or is a service or LRM row without an ID. */
-export function haStatusOf(row: RowValues): PveHaStatusRow | null {
-  const type = readText(row[at.type]);
-  const sid = readText(row[at.sid]);
-  const node = readText(row[at.node]);
+export function parseHaStatusValues(row: RowValues): PveHaStatusRow | null {
+  const type = readText(row[column.type]);
+  const sid = readText(row[column.sid]);
+  const node = readText(row[column.node]);
   if (type === null || (type === 'service' && sid === null) || (type === 'lrm' && node === null)) return null;
   return {
     type,
-    id: readText(row[at.id]),
+    id: readText(row[column.id]),
     node,
-    status: readText(row[at.status]),
-    quorate: readFlag(row[at.quorate]),
-    timestamp: readNumber(row[at.timestamp]),
+    status: readText(row[column.status]),
+    quorate: readFlag(row[column.quorate]),
+    timestamp: readNumber(row[column.timestamp]),
     sid,
-    state: readText(row[at.state]),
-    crm_state: readText(row[at.crm_state]),
-    request_state: readSetting(readText, row[at.request_state]),
-    max_restart: readSetting(readNumber, row[at.max_restart]),
-    max_relocate: readSetting(readNumber, row[at.max_relocate]),
-    failback: readSetting(readFlag, row[at.failback]),
-    group: readText(row[at.group]),
-    comment: readText(row[at.comment]),
-    'armed-state': readText(row[at['armed-state']]),
-    resource_mode: readText(row[at.resource_mode]),
+    state: readText(row[column.state]),
+    crm_state: readText(row[column.crm_state]),
+    request_state: readSetting(readText, row[column.request_state]),
+    max_restart: readSetting(readNumber, row[column.max_restart]),
+    max_relocate: readSetting(readNumber, row[column.max_relocate]),
+    failback: readSetting(readFlag, row[column.failback]),
+    group: readText(row[column.group]),
+    comment: readText(row[column.comment]),
+    'armed-state': readText(row[column['armed-state']]),
+    resource_mode: readText(row[column.resource_mode]),
   };
 }
 
 /** Returns the previous row if the new one is equal to it. */
-export function reuseHaStatusRow(row: PveHaStatusRow, known: PveHaStatusRow | undefined): PveHaStatusRow {
+export function reuseHaStatusRow(row: PveHaStatusRow, previous: PveHaStatusRow | undefined): PveHaStatusRow {
   const isSame =
-    known !== undefined &&
-    known.type === row.type &&
-    known.id === row.id &&
-    known.node === row.node &&
-    known.status === row.status &&
-    known.quorate === row.quorate &&
-    known.timestamp === row.timestamp &&
-    known.sid === row.sid &&
-    known.state === row.state &&
-    known.crm_state === row.crm_state &&
-    known.request_state === row.request_state &&
-    known.max_restart === row.max_restart &&
-    known.max_relocate === row.max_relocate &&
-    known.failback === row.failback &&
-    known.group === row.group &&
-    known.comment === row.comment &&
-    known['armed-state'] === row['armed-state'] &&
-    known.resource_mode === row.resource_mode;
-  return isSame ? known : row;
+    previous !== undefined &&
+    previous.type === row.type &&
+    previous.id === row.id &&
+    previous.node === row.node &&
+    previous.status === row.status &&
+    previous.quorate === row.quorate &&
+    previous.timestamp === row.timestamp &&
+    previous.sid === row.sid &&
+    previous.state === row.state &&
+    previous.crm_state === row.crm_state &&
+    previous.request_state === row.request_state &&
+    previous.max_restart === row.max_restart &&
+    previous.max_relocate === row.max_relocate &&
+    previous.failback === row.failback &&
+    previous.group === row.group &&
+    previous.comment === row.comment &&
+    previous['armed-state'] === row['armed-state'] &&
+    previous.resource_mode === row.resource_mode;
+  return isSame ? previous : row;
 }
 
 export function pveHaStatusRow(row: RawRow): PveHaStatusRow | null {
-  return haStatusOf(valuesOf(row, haStatusFields));
+  return parseHaStatusValues(valuesOf(row, haStatusFields));
 }
 
 /** The parsed status text of a master or LRM row: `NODE (STATE, EXTRAS…)SUFFIX`. */

@@ -51,7 +51,7 @@ export function parseLocalResources(kind: 'qemu' | 'lxc', config: unknown): Conf
   if (!('digest' in config) || (kind === 'lxc' && !('rootfs' in config))) return null;
   const resources = new LocalResourceList();
   for (const [key, value] of Object.entries(config)) {
-    const add = readerOf(kind, key);
+    const add = parserFor(kind, key);
     if (add !== null && !add(resources, value, key)) return null;
   }
   return { ...resources.sorted(), hasSnapshot: 'parent' in config };
@@ -61,16 +61,16 @@ export function parseLocalResources(kind: 'qemu' | 'lxc', config: unknown): Conf
 type AddResource = (resources: LocalResourceList, value: unknown, key: string) => boolean;
 
 /** Returns the parser for a key, or `null` if the key never refers to a local resource. */
-function readerOf(kind: 'qemu' | 'lxc', key: string): AddResource | null {
+function parserFor(kind: 'qemu' | 'lxc', key: string): AddResource | null {
   if (volumeKeys[kind].test(key))
-    return ofText((resources, value) => addVolume(resources, kind === 'qemu' ? 'file' : 'volume', value));
-  if (deviceKeys[kind].test(key)) return ofText(addDevice);
-  if (key === 'hookscript' || key === 'cicustom') return ofText(addScripts);
-  if (kind === 'qemu') return key === 'args' ? ofText(addArguments) : null;
-  return key === 'lxc' ? addRawLines : null;
+    return requireString((resources, value) => addVolume(resources, kind === 'qemu' ? 'file' : 'volume', value));
+  if (deviceKeys[kind].test(key)) return requireString(addDevice);
+  if (key === 'hookscript' || key === 'cicustom') return requireString(addScripts);
+  if (kind === 'qemu') return key === 'args' ? requireString(addArguments) : null;
+  return key === 'lxc' ? addRawLxcOptions : null;
 }
 
-function ofText(add: (resources: LocalResourceList, value: string, key: string) => boolean): AddResource {
+function requireString(add: (resources: LocalResourceList, value: string, key: string) => boolean): AddResource {
   return (resources, value, key) => typeof value === 'string' && add(resources, value, key);
 }
 
@@ -96,12 +96,12 @@ function addVolume(resources: LocalResourceList, volumeName: string, value: stri
 
 function addDevice(resources: LocalResourceList, value: string, key: string): boolean {
   const { head, pairs } = parsePropertyString(value);
-  const bare = head ?? pairs.get('host') ?? pairs.get('path') ?? pairs.get('dirid') ?? null;
-  const mapping = pairs.get('mapping') ?? (key.startsWith('virtiofs') ? bare : null);
-  if (mapping === null && bare === null) return false;
+  const device = head ?? pairs.get('host') ?? pairs.get('path') ?? pairs.get('dirid') ?? null;
+  const mapping = pairs.get('mapping') ?? (key.startsWith('virtiofs') ? device : null);
+  if (mapping === null && device === null) return false;
   // These devices are emulated or redirected by SPICE, not attached to a node.
-  if (mapping === null && (bare === 'socket' || bare === 'spice')) return true;
-  if (mapping === null && bare !== null && universalDevices.test(bare)) return true;
+  if (mapping === null && (device === 'socket' || device === 'spice')) return true;
+  if (mapping === null && device !== null && universalDevices.test(device)) return true;
   resources.hostDevices.push({ key, mapping });
   return true;
 }
@@ -127,7 +127,7 @@ function addArguments(resources: LocalResourceList, value: string, key: string):
 }
 
 /** Adds host mounts from raw LXC options, which come as name and value pairs. */
-function addRawLines(resources: LocalResourceList, value: unknown): boolean {
+function addRawLxcOptions(resources: LocalResourceList, value: unknown): boolean {
   const lines = z.array(z.tuple([z.string(), z.string()]).rest(z.unknown())).safeParse(value);
   if (!lines.success) return false;
   for (const [name, text] of lines.data) {
@@ -148,11 +148,11 @@ class LocalResourceList {
   readonly #paths = new Set<string>();
 
   addStorage(name: string, use: VolumeUse, markedShared: boolean): void {
-    const known = this.#storages.get(name);
-    if (known === undefined) this.#storages.set(name, { use, markedShared });
+    const existing = this.#storages.get(name);
+    if (existing === undefined) this.#storages.set(name, { use, markedShared });
     else {
-      if (uses.indexOf(use) > uses.indexOf(known.use)) known.use = use;
-      known.markedShared &&= markedShared;
+      if (uses.indexOf(use) > uses.indexOf(existing.use)) existing.use = use;
+      existing.markedShared &&= markedShared;
     }
   }
 

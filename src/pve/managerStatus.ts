@@ -7,7 +7,7 @@ import { pveText } from './values.ts';
 const serviceRecord = z.object({ target: pveText, maintenance_node: pveText });
 
 /** Strings by name. Entries of other types are dropped. */
-const texts = z
+const stringRecord = z
   .record(z.string(), z.unknown())
   .transform(
     (entries): Record<string, string> =>
@@ -24,7 +24,7 @@ const texts = z
  */
 export const pveManagerStatus = z.object({
   manager_status: z.object({
-    node_status: texts.default({}),
+    node_status: stringRecord.default({}),
     service_status: z
       .record(z.string(), serviceRecord.nullable().catch(null))
       .nullable()

@@ -33,11 +33,11 @@ export interface NodeCertificates {
 export function parseNodeCertificates(data: unknown): NodeCertificates {
   const { rows } = parsePveRows(pveCertificateFile, Array.isArray(data) ? data : []);
   const fileOf = (name: string) => rows.find(({ filename }) => filename === name) ?? null;
-  const replaced = fileOf('pveproxy-ssl.pem');
+  const customCertificate = fileOf('pveproxy-ssl.pem');
   return {
     authority: fileOf('pve-root-ca.pem'),
-    presented: replaced ?? fileOf('pve-ssl.pem'),
-    isReplaced: replaced !== null,
+    presented: customCertificate ?? fileOf('pve-ssl.pem'),
+    isReplaced: customCertificate !== null,
   };
 }
 

@@ -10,7 +10,7 @@ import { httpMessages } from '../http/httpMessages.ts';
 import type { TlsTrust } from '../http/tlsConnect.ts';
 import {
   type ConsoleOptions,
-  joinConsole,
+  connectToConsole,
   type PveConsole,
   type PveConsoles,
   parseConsoleTicket,
@@ -130,8 +130,8 @@ export class PveClient implements PveEndpoint {
   }
 
   write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown> {
-    const texts = Object.entries(params).map(([name, value]): [string, string] => [name, String(value)]);
-    return this.#call(method, path, { body: new URLSearchParams(texts).toString() });
+    const fields = Object.entries(params).map(([name, value]): [string, string] => [name, String(value)]);
+    return this.#call(method, path, { body: new URLSearchParams(fields).toString() });
   }
 
   [sendDestroy](path: string): Promise<unknown> {
@@ -150,7 +150,7 @@ export class PveClient implements PveEndpoint {
     );
     const { origin, trust } = this.#options;
     const headers = await this.#authHeaders('GET');
-    return joinConsole(request, consoleTicket, { origin, trust, headers, endpoint: this.endpoint });
+    return connectToConsole(request, consoleTicket, { origin, trust, headers, endpoint: this.endpoint });
   }
 
   dispose(): void {
@@ -185,7 +185,7 @@ export class PveClient implements PveEndpoint {
       deadlineMs,
     });
     const scanned = reply.status === 200 ? scan?.(reply.chunks) : null;
-    return scanned ?? this.#data(reply);
+    return scanned ?? this.#parseData(reply);
   }
 
   async #authHeaders(method: RawRequest['method']): Promise<Record<string, string>> {
@@ -221,7 +221,7 @@ export class PveClient implements PveEndpoint {
     });
     try {
       const ticket = {
-        ...this.#ticketOf(this.#data(reply)),
+        ...this.#parseTicket(this.#parseData(reply)),
         untilMs: this.#options.clock.monotonicMs() + ticketLifetimeMs,
       };
       this.#loginFailure = null;
@@ -237,7 +237,7 @@ export class PveClient implements PveEndpoint {
     }
   }
 
-  #ticketOf(data: unknown): Omit<Ticket, 'untilMs'> {
+  #parseTicket(data: unknown): Omit<Ticket, 'untilMs'> {
     const fields: Readonly<Record<string, unknown>> =
       typeof data === 'object' && data !== null ? { ...data } : {};
     // With two-factor authentication, Proxmox returns a partial ticket that every call rejects.
@@ -252,16 +252,16 @@ export class PveClient implements PveEndpoint {
   /** Returns the cached login failure with its remaining wait time, or `null` once that has passed. */
   #cachedLoginFailure(): HttpFailure | null {
     if (this.#loginFailure === null) return null;
-    const leftMs = this.#loginFailure.untilMs - this.#options.clock.monotonicMs();
-    if (leftMs <= 0) return null;
+    const remainingMs = this.#loginFailure.untilMs - this.#options.clock.monotonicMs();
+    if (remainingMs <= 0) return null;
     const { failure } = this.#loginFailure;
     return new HttpFailure('unauthorized', this.endpoint, failure.message, {
       ...(failure.httpStatus === null ? {} : { httpStatus: failure.httpStatus }),
-      retryAfterS: Math.ceil(leftMs / 1000),
+      retryAfterS: Math.ceil(remainingMs / 1000),
     });
   }
 
-  #data(reply: RawReply): unknown {
+  #parseData(reply: RawReply): unknown {
     // pveproxy redirects plain HTTP to HTTPS on the same port.
     if (isRedirectToTls(reply, this.#options.origin))
       throw new HttpFailure('plainToTlsPort', this.endpoint, httpMessages.httpsExpected(), {
@@ -270,7 +270,7 @@ export class PveClient implements PveEndpoint {
     if (reply.status >= 300 && reply.status < 400)
       throw new HttpFailure('redirected', this.endpoint, httpMessages.redirected({ status: reply.status }));
     const body = parseJson(reply.body);
-    if (reply.status !== 200) throw this.#errorReply(reply, body);
+    if (reply.status !== 200) throw this.#toFailure(reply, body);
     if (body === undefined) {
       if (looksLikeHtml(reply.contentType, reply.body))
         throw new HttpFailure('htmlInsteadOfJson', this.endpoint, htmlResponseText(htmlTitle(reply.body)));
@@ -281,13 +281,13 @@ export class PveClient implements PveEndpoint {
     return body.data;
   }
 
-  #errorReply(reply: RawReply, body: unknown): HttpFailure {
-    const code = statusCode(reply);
+  #toFailure(reply: RawReply, body: unknown): HttpFailure {
+    const code = failureCode(reply);
     return new HttpFailure(code, this.endpoint, errorText(reply, body), { httpStatus: reply.status });
   }
 }
 
-function statusCode(reply: RawReply): HttpFailureCode {
+function failureCode(reply: RawReply): HttpFailureCode {
   if (reply.status === 401) return 'unauthorized';
   if (reply.status === 403) return 'forbidden';
   // pveproxy uses these codes when it cannot reach the target node.

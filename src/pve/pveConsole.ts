@@ -71,7 +71,7 @@ export function parseConsoleTicket(data: unknown, endpoint: string): ConsoleTick
  * Connects to a console through the host that created it, because it exists only there. That host has just responded,
  * so a failure here is attributed to the target node.
  */
-export async function joinConsole(
+export async function connectToConsole(
   { path, proxy }: ConsoleOptions,
   { port, ticket, user, password, upid }: ConsoleTicket,
   host: Pick<WebSocketRequest, 'origin' | 'trust' | 'headers'> & { readonly endpoint: string },
@@ -121,19 +121,19 @@ export async function joinConsole(
 class MessageBuffer {
   readonly #socket: WebSocket;
   #buffer = Buffer.alloc(0);
-  #take = (bytes: Buffer): void => {
+  #onMessage = (bytes: Buffer): void => {
     this.#buffer = Buffer.concat([this.#buffer, bytes]);
   };
 
   constructor(socket: WebSocket) {
     this.#socket = socket;
     // Messages are Buffers unless `binaryType` is changed.
-    socket.on('message', (data) => this.#take(data as Buffer));
+    socket.on('message', (data) => this.#onMessage(data as Buffer));
   }
 
   /** Reads the first bytes. Returns `null` if the socket closes or times out first. */
   async first(length: number): Promise<Buffer | null> {
-    const signal = AbortSignal.any([AbortSignal.timeout(deadlineMs), closing(this.#socket)]);
+    const signal = AbortSignal.any([AbortSignal.timeout(deadlineMs), closeSignal(this.#socket)]);
     while (this.#buffer.length < length) {
       if (signal.aborted) return null;
       await once(this.#socket, 'message', { signal }).catch(() => undefined);
@@ -144,13 +144,13 @@ class MessageBuffer {
   }
 
   forwardTo(listener: (bytes: Buffer) => void): void {
-    this.#take = listener;
+    this.#onMessage = listener;
     if (this.#buffer.length > 0) listener(this.#buffer);
   }
 }
 
 /** Returns a signal that aborts when the socket closes. */
-function closing(socket: WebSocket): AbortSignal {
+function closeSignal(socket: WebSocket): AbortSignal {
   const closed = new AbortController();
   socket.once('close', () => closed.abort());
   return closed.signal;

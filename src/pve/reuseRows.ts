@@ -6,7 +6,7 @@ import type { PveRows } from './values.ts';
  * Returns the previous row if the new one is equal to it, otherwise the new one. Long lists have their own function,
  * because comparing named fields is several times faster.
  */
-type ReuseRow<T> = (row: T, known: T | undefined) => T;
+type ReuseRow<T> = (row: T, previousRow: T | undefined) => T;
 
 /**
  * Reuses the previous response's row objects for unchanged rows, so that consumers can detect changes by identity.
@@ -14,45 +14,45 @@ type ReuseRow<T> = (row: T, known: T | undefined) => T;
  * the previous list itself if nothing changed. Rows must be flat and have the same fields.
  */
 export function reuseRows<T extends object>(
-  before: PveRows<T> | undefined,
-  now: PveRows<T>,
+  previous: PveRows<T> | undefined,
+  current: PveRows<T>,
   keyOf: (row: T) => unknown,
   reuse: ReuseRow<T> = reuseIfEqual,
 ): PveRows<T> {
-  if (before === undefined)
-    return { rows: now.rows.map((row) => reuse(row, undefined)), dropped: now.dropped };
-  const old = before.rows;
+  if (previous === undefined)
+    return { rows: current.rows.map((row) => reuse(row, undefined)), dropped: current.dropped };
+  const old = previous.rows;
   const reused = new Array<T | undefined>(old.length).fill(undefined);
   const added: T[] = [];
   let found = 0;
   // The index is built only if a row has changed position.
   let indexes: ReadonlyMap<unknown, number> | null = null;
-  let changed = before.dropped !== now.dropped || old.length !== now.rows.length;
+  let changed = previous.dropped !== current.dropped || old.length !== current.rows.length;
   // An index loop, because `entries()` would allocate an object per row.
-  for (let index = 0; index < now.rows.length; index += 1) {
-    const row = now.rows[index] as T;
+  for (let index = 0; index < current.rows.length; index += 1) {
+    const row = current.rows[index] as T;
     const key = keyOf(row);
     let position: number | undefined = index;
-    let known = old[index];
-    if (known === undefined || keyOf(known) !== key) {
+    let previousRow = old[index];
+    if (previousRow === undefined || keyOf(previousRow) !== key) {
       indexes ??= indexByKey(old, keyOf);
       position = indexes.get(key);
-      known = position === undefined ? undefined : old[position];
+      previousRow = position === undefined ? undefined : old[position];
     }
-    const next = reuse(row, known);
+    const next = reuse(row, previousRow);
     // A duplicate key is appended as a new row.
     if (position === undefined || reused[position] !== undefined) added.push(next);
     else {
       reused[position] = next;
       found += 1;
     }
-    changed ||= next !== known;
+    changed ||= next !== previousRow;
   }
-  if (!changed && added.length === 0) return before;
+  if (!changed && added.length === 0) return previous;
   const hasSameKeys = found === old.length && added.length === 0;
   const rows = hasSameKeys ? (reused as T[]) : [...reused.filter((row) => row !== undefined), ...added];
   if (indexes !== null && hasSameKeys) indexCache.set(rows, indexes);
-  return { rows, dropped: now.dropped };
+  return { rows, dropped: current.dropped };
 }
 
 /** Caches row positions by key. They do not change between polls of a stable cluster. */
@@ -62,15 +62,15 @@ function indexByKey<T extends object>(
   rows: readonly T[],
   keyOf: (row: T) => unknown,
 ): ReadonlyMap<unknown, number> {
-  const known = indexCache.get(rows);
-  if (known !== undefined) return known;
+  const previousRow = indexCache.get(rows);
+  if (previousRow !== undefined) return previousRow;
   const indexes = new Map(rows.map((row, at) => [keyOf(row), at]));
   indexCache.set(rows, indexes);
   return indexes;
 }
 
-function reuseIfEqual<T extends object>(row: T, known: T | undefined): T {
-  if (known === undefined) return row;
-  for (const name in known) if (known[name] !== row[name]) return row;
-  return known;
+function reuseIfEqual<T extends object>(row: T, previousRow: T | undefined): T {
+  if (previousRow === undefined) return row;
+  for (const name in previousRow) if (previousRow[name] !== row[name]) return row;
+  return previousRow;
 }

@@ -11,9 +11,9 @@ const quote = char('"');
 const backslash = char('\\');
 const colon = char(':');
 const comma = char(',');
-const opening = char('{');
-const closing = char('}');
-const endOfList = char(']');
+const openBrace = char('{');
+const closeBrace = char('}');
+const closeBracket = char(']');
 const minus = char('-');
 const point = char('.');
 const zero = char('0');
@@ -51,7 +51,7 @@ const maxEntryBytes = 16;
 const maxEntries = 100;
 const slotBits = 8;
 
-const noWords: DataView = new DataView(new ArrayBuffer(0));
+const emptyView: DataView = new DataView(new ArrayBuffer(0));
 
 /** The number of digits that fit in a 32-bit integer, and in a safe integer. */
 const int32Digits = 9;
@@ -62,21 +62,21 @@ const unsupportedFormat = new Error('not a list of flat rows');
 
 /** Maximum size of a response that is assembled in the shared buffer, in bytes. */
 const maxSharedBytes = 4 * 1_048_576;
-let shared = Buffer.alloc(0);
+let sharedBuffer = Buffer.alloc(0);
 
 /**
  * Concatenates the chunks, with padding for word reads at the end. The result is valid until the next call. A new
  * buffer per response would trigger a full garbage collection every few responses.
  */
-function joined(chunks: readonly Buffer[]): Buffer {
+function concatChunks(chunks: readonly Buffer[]): Buffer {
   const size = chunks.reduce((sum, { length }) => sum + length, 0);
   const needed = size + maxEntryBytes;
-  if (needed <= maxSharedBytes && shared.length < needed)
-    shared = Buffer.allocUnsafeSlow(Math.min(maxSharedBytes, 2 * needed));
-  const whole = needed <= maxSharedBytes ? shared : Buffer.allocUnsafeSlow(needed);
+  if (needed <= maxSharedBytes && sharedBuffer.length < needed)
+    sharedBuffer = Buffer.allocUnsafeSlow(Math.min(maxSharedBytes, 2 * needed));
+  const buffer = needed <= maxSharedBytes ? sharedBuffer : Buffer.allocUnsafeSlow(needed);
   let at = 0;
-  for (const chunk of chunks) at += chunk.copy(whole, at);
-  return whole.subarray(0, size);
+  for (const chunk of chunks) at += chunk.copy(buffer, at);
+  return buffer.subarray(0, size);
 }
 
 /**
@@ -92,11 +92,11 @@ export class RowScanner {
   readonly #entries = new Int32Array(entryLength * maxEntries);
   readonly #slots = new Int16Array(1 << slotBits);
   #entriesEnd = entryLength;
-  readonly #texts = new Array<string>(internTableSize).fill('');
+  readonly #internTable = new Array<string>(internTableSize).fill('');
   #body: Buffer = head;
   /** A view of the body for reading four-byte words. */
-  #words = noWords;
-  #at = 0;
+  #words = emptyView;
+  #offset = 0;
 
   /** @param names the fields to extract. */
   constructor(names: readonly string[]) {
@@ -111,45 +111,45 @@ export class RowScanner {
    * @param chunks the raw response.
    * @param onRow receives the values of each row. The array is reused.
    */
-  read(chunks: readonly Buffer[], take: (values: RowValues) => void): boolean {
-    const body = joined(chunks);
+  read(chunks: readonly Buffer[], onRow: (values: RowValues) => void): boolean {
+    const body = concatChunks(chunks);
     if (!startsWith(body, 0, head) || !startsWith(body, body.length - tail.length, tail)) return false;
     this.#body = body;
     this.#words = new DataView(body.buffer, body.byteOffset, body.length + maxEntryBytes);
-    this.#at = head.length;
+    this.#offset = head.length;
     try {
-      this.#list(take);
-      return this.#at === body.length - 1;
+      this.#parseList(onRow);
+      return this.#offset === body.length - 1;
     } catch (error) {
       if (error === unsupportedFormat) return false;
       throw error;
     } finally {
       this.#body = head;
-      this.#words = noWords;
+      this.#words = emptyView;
     }
   }
 
-  #list(take: (values: RowValues) => void): void {
-    if (this.#accept(endOfList)) return;
+  #parseList(onRow: (values: RowValues) => void): void {
+    if (this.#accept(closeBracket)) return;
     do {
-      this.#row();
-      take(this.#values);
+      this.#parseRow();
+      onRow(this.#values);
     } while (this.#accept(comma));
-    this.#expect(endOfList);
+    this.#expect(closeBracket);
   }
 
   /** This is one long method because a call per name and value would take longer than parsing them. */
-  #row(): void {
+  #parseRow(): void {
     const body = this.#body;
     const words = this.#words;
     const entries = this.#entries;
     const slots = this.#slots;
     const values = this.#values;
     for (let position = 0; position < values.length; position += 1) values[position] = undefined;
-    let at = this.#at;
-    if (body[at] !== opening) throw unsupportedFormat;
-    if (body[at + 1] === closing) {
-      this.#at = at + 2;
+    let at = this.#offset;
+    if (body[at] !== openBrace) throw unsupportedFormat;
+    if (body[at + 1] === closeBrace) {
+      this.#offset = at + 2;
       return;
     }
     do {
@@ -167,8 +167,8 @@ export class RowScanner {
               entries[entry + 8] !== (words.getInt32(at + 12, true) & (entries[entry + 9] as number)))))
       )
         entry = entries[entry] as number;
-      const position = entry === 0 ? this.#newName(at) : (entries[entry + 1] as number);
-      at = entry === 0 ? this.#at : at + (entries[entry + 2] as number);
+      const position = entry === 0 ? this.#registerName(at) : (entries[entry + 1] as number);
+      at = entry === 0 ? this.#offset : at + (entries[entry + 2] as number);
       const valueAt = at;
       let byte = body[at] as number;
       if (byte === quote) {
@@ -189,7 +189,7 @@ export class RowScanner {
         if (byte !== quote) {
           const value = this.#escapedString(valueAt);
           if (position !== -1) values[position] = value;
-          at = this.#at;
+          at = this.#offset;
         } else {
           if (position !== -1) values[position] = this.#internedString(valueAt + 1, at, hash);
           at += 1;
@@ -209,28 +209,28 @@ export class RowScanner {
           at += 1;
           byte = body[at] as number;
         }
-        const isInteger = (byte === comma || byte === closing) && at > valueAt;
+        const isInteger = (byte === comma || byte === closeBrace) && at > valueAt;
         if (isInteger && (body[valueAt] !== zero || at === valueAt + 1)) {
           if (position !== -1)
             values[position] = at === middle ? high : high * (powers[at - middle] as number) + low;
         } else {
-          const value = this.#otherValue(valueAt);
+          const value = this.#parseOtherValue(valueAt);
           if (position !== -1) values[position] = value;
-          at = this.#at;
+          at = this.#offset;
         }
       }
     } while (body[at] === comma);
-    if (body[at] !== closing) throw unsupportedFormat;
-    this.#at = at + 1;
+    if (body[at] !== closeBrace) throw unsupportedFormat;
+    this.#offset = at + 1;
   }
 
   /** Creates an entry for a name and returns its field index, or -1 if the field is not needed. */
-  #newName(start: number): number {
+  #registerName(start: number): number {
     const body = this.#body;
     let at = start;
     while (isPlain[body[at] as number] === 1) at += 1;
     if (body[at] !== quote || body[at + 1] !== colon) throw unsupportedFormat;
-    this.#at = at + 2;
+    this.#offset = at + 2;
     const position = this.#names.indexOf(body.toString('latin1', start, at));
     const length = at + 2 - start;
     const entry = this.#entriesEnd;
@@ -239,8 +239,8 @@ export class RowScanner {
     const first = this.#words.getInt32(start, true);
     const slot = slotOf(first);
     const rest = [4, 8, 12].flatMap((from) => {
-      const counts = length >= from + 4 ? -1 : (1 << (8 * Math.max(0, length - from))) - 1;
-      return [this.#words.getInt32(start + from, true) & counts, counts];
+      const mask = length >= from + 4 ? -1 : (1 << (8 * Math.max(0, length - from))) - 1;
+      return [this.#words.getInt32(start + from, true) & mask, mask];
     });
     this.#entries.set([this.#slots[slot] as number, position, length, first, ...rest], entry);
     this.#slots[slot] = entry;
@@ -250,14 +250,14 @@ export class RowScanner {
   #internedString(start: number, end: number, hash: number): string {
     const body = this.#body;
     const slot = (hash ^ (hash >>> 16)) & (internTableSize - 1);
-    const known = this.#texts[slot] as string;
-    if (known.length === end - start) {
-      let same = 0;
-      while (same < known.length && known.charCodeAt(same) === body[start + same]) same += 1;
-      if (same === known.length) return known;
+    const cached = this.#internTable[slot] as string;
+    if (cached.length === end - start) {
+      let matched = 0;
+      while (matched < cached.length && cached.charCodeAt(matched) === body[start + matched]) matched += 1;
+      if (matched === cached.length) return cached;
     }
     const text = body.toString('latin1', start, end);
-    if (text.length <= maxInternedLength) this.#texts[slot] = text;
+    if (text.length <= maxInternedLength) this.#internTable[slot] = text;
     return text;
   }
 
@@ -269,12 +269,12 @@ export class RowScanner {
       if (at >= body.length) throw unsupportedFormat;
       at += body[at] === backslash ? 2 : 1;
     }
-    this.#at = at + 1;
-    return parsed(body.toString('utf8', start, at + 1)) as string;
+    this.#offset = at + 1;
+    return parseJsonValue(body.toString('utf8', start, at + 1)) as string;
   }
 
   /** Parses any value other than a string or a short integer, such as a fraction or `null`. */
-  #otherValue(start: number): unknown {
+  #parseOtherValue(start: number): unknown {
     const body = this.#body;
     let at = body[start] === minus ? start + 1 : start;
     const digitsAt = at;
@@ -291,19 +291,19 @@ export class RowScanner {
     }
     const decimals = at - pointAt - 1;
     const isSimple = pointAt === digitsAt + 1 && decimals > 0 && decimals < powers.length;
-    if (isSimple && digits <= Number.MAX_SAFE_INTEGER && (body[at] === comma || body[at] === closing)) {
-      this.#at = at;
+    if (isSimple && digits <= Number.MAX_SAFE_INTEGER && (body[at] === comma || body[at] === closeBrace)) {
+      this.#offset = at;
       const value = digits / (powers[decimals] as number);
       return digitsAt === start ? value : -value;
     }
     while (isLiteralByte[body[at] as number] === 1) at += 1;
-    this.#at = at;
-    return parsed(body.toString('latin1', start, at));
+    this.#offset = at;
+    return parseJsonValue(body.toString('latin1', start, at));
   }
 
   #accept(expected: number): boolean {
-    if (this.#body[this.#at] !== expected) return false;
-    this.#at += 1;
+    if (this.#body[this.#offset] !== expected) return false;
+    this.#offset += 1;
     return true;
   }
 
@@ -312,7 +312,7 @@ export class RowScanner {
   }
 }
 
-function parsed(text: string): unknown {
+function parseJsonValue(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -330,6 +330,6 @@ function startsWith(body: Buffer, at: number, text: Buffer): boolean {
 }
 
 /** Returns a name's hash slot, based on its first word. */
-function slotOf(state: number): number {
-  return Math.imul(state, 0x9e3779b1) >>> (32 - slotBits);
+function slotOf(firstWord: number): number {
+  return Math.imul(firstWord, 0x9e3779b1) >>> (32 - slotBits);
 }

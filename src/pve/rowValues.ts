@@ -18,7 +18,7 @@ export function valuesOf(row: RawRow, names: readonly string[]): RowValues {
 
 /** Collects the rows of a response one at a time. The caller may reuse the same array for every row. */
 export interface RowCollector<Result> {
-  take(row: RowValues): void;
+  add(row: RowValues): void;
   readonly result: Result;
 }
 
@@ -33,7 +33,7 @@ export class RowList<T> implements RowCollector<PveRows<T>> {
     this.#read = read;
   }
 
-  take(row: RowValues): void {
+  add(row: RowValues): void {
     const read = this.#read(row);
     if (read === null) this.#dropped += 1;
     else this.#rows.push(read);

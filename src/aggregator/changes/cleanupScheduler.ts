@@ -117,16 +117,16 @@ export class CleanupScheduler implements Disposable {
   async #processAll<T>(
     description: string,
     find: () => Promise<T[]>,
-    keyOf: (found: T) => string,
-    handle: (found: T) => Promise<void>,
+    keyOf: (item: T) => string,
+    handle: (item: T) => Promise<void>,
   ): Promise<void> {
     const { logger } = this.#options;
     try {
-      for (const found of await find()) {
-        const name = keyOf(found);
+      for (const item of await find()) {
+        const name = keyOf(item);
         if (this.#isDisposed) return;
         if (this.#inProgress.has(name)) continue;
-        const work = handle(found)
+        const work = handle(item)
           .catch((error: unknown) =>
             logger.error(`could not process one of the ${description}`, { which: name, error }),
           )

@@ -123,7 +123,7 @@ export class IntentService {
         ...tasks,
         store,
         clusterOf,
-        recoverOperation: (item, cluster, how) => this.operate.recoverItem(item, cluster, how),
+        recoverOperation: (item, cluster, context) => this.operate.recoverItem(item, cluster, context),
         continuationOf: (run, cluster) => this.operate.continuationOf(run, cluster),
         runs: this.runs,
       },
@@ -151,26 +151,26 @@ export class IntentService {
   }
 
   /** Selects a cluster by key or by endpoint ID. An unknown cluster is a 403 rather than a 404, as in proxbox-api. */
-  chooseCluster(choice: {
+  resolveCluster(selector: {
     readonly cluster?: string | undefined;
     readonly endpoint_id?: number | undefined;
   }): IntentCluster {
     const { clusters } = this.#options;
-    if (choice.cluster === undefined && choice.endpoint_id === undefined)
+    if (selector.cluster === undefined && selector.endpoint_id === undefined)
       throw new ChangeRejectedError(403, 'endpoint_id_required', changeServiceMessages.clusterRequired());
     const found = clusters.find(
       ({ key, endpointIds }) =>
-        (choice.cluster === undefined || key === choice.cluster) &&
-        (choice.endpoint_id === undefined || endpointIds.includes(choice.endpoint_id)),
+        (selector.cluster === undefined || key === selector.cluster) &&
+        (selector.endpoint_id === undefined || endpointIds.includes(selector.endpoint_id)),
     );
     if (found !== undefined) return found;
     const available = clusters.map(({ key }) => key).join(', ');
     throw new ChangeRejectedError(
       403,
       'endpoint_not_found',
-      choice.cluster === undefined
-        ? changeServiceMessages.endpointUnknown({ id: String(choice.endpoint_id), available })
-        : changeServiceMessages.clusterUnknown({ cluster: choice.cluster, available }),
+      selector.cluster === undefined
+        ? changeServiceMessages.endpointUnknown({ id: String(selector.endpoint_id), available })
+        : changeServiceMessages.clusterUnknown({ cluster: selector.cluster, available }),
     );
   }
 

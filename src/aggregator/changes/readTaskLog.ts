@@ -57,15 +57,15 @@ async function read(cluster: IntentCluster, upid: string, path: string, clock: C
   const state = await readStatus(cluster, path);
   const { lines, isComplete } = await readLines(cluster, path, clock);
   // A secret such as a private key spans lines, so the whole text is redacted at once.
-  const reported = redactText(lines.join('\n')).split('\n');
-  const tail = reported.slice(-maxLines);
+  const redactedLines = redactText(lines.join('\n')).split('\n');
+  const tail = redactedLines.slice(-maxLines);
   return {
     cluster: cluster.key,
     upid,
     ...state,
     read_at: clock.now() / 1000,
     lines: tail.map((line) => plainText(line, maxLineLength)),
-    left_out: isComplete ? (tail.length < reported.length ? 'beginning' : 'none') : 'end',
+    left_out: isComplete ? (tail.length < redactedLines.length ? 'beginning' : 'none') : 'end',
   };
 }
 
@@ -87,7 +87,7 @@ async function readLines(
   path: string,
   clock: Clock,
 ): Promise<{ readonly lines: readonly string[]; readonly isComplete: boolean }> {
-  const untilMs = clock.monotonicMs() + readTimeoutMs / 2;
+  const deadlineMs = clock.monotonicMs() + readTimeoutMs / 2;
   const lines: string[] = [];
   for (let start = 0; ; start += linesPerCall) {
     const rows = await api.get(`${path}/log?start=${start}&limit=${linesPerCall}`);
@@ -95,6 +95,6 @@ async function readLines(
       throw new HttpFailure('unexpectedShape', 'the node', clusterProbeMessages.invalidTaskLog());
     lines.push(...parsePveRows(pveTaskLogLine, rows).rows.map(({ t }) => t ?? ''));
     if (rows.length < linesPerCall) return { lines, isComplete: true };
-    if (clock.monotonicMs() >= untilMs) return { lines, isComplete: false };
+    if (clock.monotonicMs() >= deadlineMs) return { lines, isComplete: false };
   }
 }

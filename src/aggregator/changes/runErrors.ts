@@ -10,8 +10,8 @@ export class RunOwnershipLostError extends Error {
 
 /** This process is shutting down while Proxmox is still working. The run is recovered after the next start. */
 export class RunInterruptedError extends Error {
-  constructor(what: string) {
-    super(`the aggregator stopped following ${what}`);
+  constructor(subject: string) {
+    super(`the aggregator stopped following ${subject}`);
     this.name = 'RunInterruptedError';
   }
 }

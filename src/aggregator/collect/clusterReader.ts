@@ -10,7 +10,7 @@ import {
   readPveList,
   scanPveList,
 } from '../../pve/clusterLists.ts';
-import { nameInStatus } from '../../pve/clusterStatus.ts';
+import { clusterNameFromStatus } from '../../pve/clusterStatus.ts';
 import { isMigratedToRules, isNotImplemented } from '../../pve/pveClient.ts';
 import type { ClusterReader, EndpointAddress, ListResult, ListTiming } from '../collector.ts';
 import { collectMessages } from './collectMessages.ts';
@@ -161,7 +161,7 @@ export class PveClusterReader implements ClusterReader {
     const { rows, dropped } = response.parsed;
     const problem = this.#standaloneGuard.verify(rows, dropped);
     if (problem !== null) throw this.#malformedResponse('status', problem);
-    this.#name = nameInStatus(rows, dropped) ?? this.#name;
+    this.#name = clusterNameFromStatus(rows, dropped) ?? this.#name;
     return response;
   }
 

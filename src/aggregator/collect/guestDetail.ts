@@ -8,7 +8,7 @@ import type {
   LoadPoint,
 } from '../../contract/model/guestDetail.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
-import { pveGuestStatus, pveRrdPoint, readableConfig } from '../../pve/guestDetail.ts';
+import { pveGuestStatus, pveRrdPoint, redactedConfig } from '../../pve/guestDetail.ts';
 import { parsePending } from '../../pve/guestPending.ts';
 import { parseSnapshots } from '../../pve/guestSnapshots.ts';
 import { pveTaskRow } from '../../pve/tasks.ts';
@@ -55,7 +55,7 @@ export async function readGuestDetail(
     haError:
       records.clusters[0]?.sections.haResources.error ?? records.clusters[0]?.sections.haStatus.error ?? null,
     rules: resource === null ? [] : records.rules.filter((rule) => rule.resources.includes(resource.sid)),
-    config: settings === null ? null : readableConfig(settings.live),
+    config: settings === null ? null : redactedConfig(settings.live),
     configError: config.error,
     pending: settings === null ? null : pendingSettings(settings),
     status: parsedStatus.success

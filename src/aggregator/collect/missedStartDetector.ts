@@ -1,7 +1,7 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { stopsGuest } from '../../contract/model/unexpectedStop.ts';
+import { guestStopTaskPattern } from '../../contract/model/unexpectedStop.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { parseGuestHardware } from '../../pve/guestHardware.ts';
 import type { ClusterTask } from '../history/historyStore.ts';
@@ -28,7 +28,7 @@ const taskLimit = 200;
 const startsGuest = /^(?:qm|vz)(?:start|resume)$/;
 
 /** Whether a task stops a guest on purpose. A backup may stop a guest, but starts it again. */
-const isDeliberateStop = (type: string): boolean => stopsGuest.test(type) && type !== 'vzdump';
+const isDeliberateStop = (type: string): boolean => guestStopTaskPattern.test(type) && type !== 'vzdump';
 
 /**
  * Detects guests that should start with their node (`onboot`) but are stopped, although no task has stopped them since the node

@@ -20,7 +20,7 @@ import { relay } from './consoleRelay.ts';
 import { type ConsoleTarget, findTarget } from './consoleTarget.ts';
 
 export interface ConsoleServiceOptions {
-  readonly intent: Pick<IntentService, 'chooseCluster' | 'settings'>;
+  readonly intent: Pick<IntentService, 'resolveCluster' | 'settings'>;
   /** Returns the console API of a cluster, or `undefined` if the cluster was removed. */
   readonly consolesOf: (clusterKey: string) => PveConsoles | undefined;
   readonly journal: Pick<AuditJournal, 'begin' | 'complete' | 'event'>;
@@ -74,7 +74,7 @@ export class ConsoleService {
   /** Opens a console, which then waits for {@link join}. Throws a rejection if it cannot be opened. */
   async open(request: z.output<typeof consoleRequestSchema>, actor: ConsoleActor): Promise<OpenedConsole> {
     const { intent, clock } = this.#options;
-    const cluster = intent.chooseCluster(request);
+    const cluster = intent.resolveCluster(request);
     requireWrites(await intent.settings(), cluster);
     this.#requireCapacity(actor);
     const session: Session = {

@@ -3,7 +3,7 @@ import { fleetError } from '../../contract/model/createFleetError.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { GuestSnapshot } from '../../contract/model/guestSnapshot.ts';
-import { readableConfig } from '../../pve/guestDetail.ts';
+import { redactedConfig } from '../../pve/guestDetail.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { collectMessages } from '../collect/collectMessages.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
@@ -37,7 +37,7 @@ export async function readGuestSnapshot(
   const kind = guest.kind === 'lxc' ? 'lxc' : 'qemu';
   const path = `/nodes/${encodeURIComponent(guest.node)}/${kind}/${vmid}/snapshot/${encodeURIComponent(snapshot)}/config`;
   try {
-    const config = readableConfig(await get(path));
+    const config = redactedConfig(await get(path));
     return reply(
       config,
       config === null ? fleetError('unexpectedShape', detailReadMessages.malformedSnapshotConfig()) : null,

@@ -1,7 +1,7 @@
 import { lastArmedMs } from '../../contract/model/changeTime.ts';
 import type { Cluster, HaFencing, HaMaster } from '../../contract/model/cluster.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { clusterBadge, nameInStatus } from '../../pve/clusterStatus.ts';
+import { clusterMode, clusterNameFromStatus } from '../../pve/clusterStatus.ts';
 import { masterState, parseHaStatusText, schedulerOf } from '../../pve/haStatus.ts';
 import type { BuildContext } from './buildContext.ts';
 import type { ClusterParts } from './clusterParts.ts';
@@ -23,8 +23,8 @@ export function buildCluster(
   return {
     id: `cluster:${context.key}`,
     key: context.key,
-    name: nameInStatus(statusRows, statusDropped) ?? context.key,
-    mode: clusterBadge(statusRows, statusDropped),
+    name: clusterNameFromStatus(statusRows, statusDropped) ?? context.key,
+    mode: clusterMode(statusRows, statusDropped),
     pveVersion: context.pveVersion,
     pveMajor: major === null || Number.isNaN(major) ? null : major,
     configVersion: statusRow?.version ?? null,

@@ -1,4 +1,4 @@
-import type { HiddenPart, MissingPrivilege } from '../../contract/model/missingPrivilege.ts';
+import type { HiddenDataKind, MissingPrivilege } from '../../contract/model/missingPrivilege.ts';
 import { operationNames } from '../../contract/operate/operationNames.ts';
 import { requiredPrivileges } from '../../contract/operate/privileges.ts';
 import type { PvePermissions } from '../../pve/permissions.ts';
@@ -9,7 +9,7 @@ import type { PvePermissions } from '../../pve/permissions.ts';
  * The privilege and path that are required to see all of each kind of data, according to the Proxmox API
  * documentation.
  */
-const readPrivileges: readonly (readonly [part: HiddenPart, privilege: string, path: string])[] = [
+const readPrivileges: readonly (readonly [part: HiddenDataKind, privilege: string, path: string])[] = [
   ['guests', 'VM.Audit', '/vms'],
   ['load', 'Sys.Audit', '/nodes'],
   ['storages', 'Datastore.Audit', '/storage'],

@@ -1,11 +1,11 @@
 import type { PendingSetting } from '../../contract/model/guestDetail.ts';
-import { readableConfig } from '../../pve/guestDetail.ts';
+import { redactedConfig } from '../../pve/guestDetail.ts';
 import { type PendingConfig, pendingKeys } from '../../pve/guestPending.ts';
 import { clusterRecordMessages } from './clusterRecordMessages.ts';
 
 /** Returns the settings that will change when a guest next starts. The values of secrets are hidden. */
 export function pendingSettings({ live, next }: Pick<PendingConfig, 'live' | 'next'>): PendingSetting[] {
-  const [now, afterRestart] = [readableConfig(live), readableConfig(next)];
+  const [now, afterRestart] = [redactedConfig(live), redactedConfig(next)];
   const reported = (value: string | undefined, shown: string | undefined): string | null =>
     value === undefined ? null : (shown ?? clusterRecordMessages.hiddenValue());
   return pendingKeys({ live, next }).map((key) => ({

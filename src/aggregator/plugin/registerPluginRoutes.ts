@@ -9,7 +9,7 @@ import type {
 import { pluginNetBoxSchema, pluginProxmoxSchema } from '../../contract/plugin/pluginEndpoints.ts';
 import { pluginRoutes } from '../../contract/plugin/pluginRoutes.ts';
 import type { SelectorQuery } from '../../contract/routes.ts';
-import { clusterBadge } from '../../pve/clusterStatus.ts';
+import { clusterMode } from '../../pve/clusterStatus.ts';
 import type { PveClusterReader } from '../collect/clusterReader.ts';
 import { auditActorOf } from '../serve/identityRoutes.ts';
 import { ReplyError } from '../serve/replyError.ts';
@@ -136,7 +136,7 @@ export function registerPluginRoutes(
         http_port: record?.fields.port ?? address?.port ?? null,
         user: record?.fields.username ?? null,
         name: await reader.name(),
-        mode: status.state === 'read' ? clusterBadge(status.parsed.rows, status.parsed.dropped) : 'undefined',
+        mode: status.state === 'read' ? clusterMode(status.parsed.rows, status.parsed.dropped) : 'undefined',
         proxmox_version: version,
       };
     }),

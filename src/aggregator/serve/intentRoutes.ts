@@ -54,7 +54,7 @@ export interface IntentRoutesOptions {
   readonly pluginDeletions?: NetBoxDeletions | undefined;
 }
 
-type ClusterChoice = Parameters<IntentService['chooseCluster']>[0];
+type ClusterChoice = Parameters<IntentService['resolveCluster']>[0];
 
 const defaultLimit = 50;
 
@@ -97,7 +97,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     translateErrors(
       async ({ body }, request) =>
         pluginFor(body, request)?.plan(body.diffs, body.branch_id ?? null, actorOf(request)) ??
-        intent.plan(intent.chooseCluster(body), actorOf(request), diffsOf(body, request)),
+        intent.plan(intent.resolveCluster(body), actorOf(request), diffsOf(body, request)),
     ),
   );
 
@@ -115,7 +115,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
         if (run.state === 'running') reply.code(202);
         return run;
       }
-      const started = await intent.apply.start(intent.chooseCluster(query), actorOf(request), {
+      const started = await intent.apply.start(intent.resolveCluster(query), actorOf(request), {
         runUuid,
         diffs,
         planHash: body.plan_hash ?? null,
@@ -134,7 +134,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   registrar.route(operateRoutes.operate, async ({ body }, request, reply) =>
     translateErrors(async () => {
-      const started = await intent.operate.start(intent.chooseCluster(body), actorOf(request), {
+      const started = await intent.operate.start(intent.resolveCluster(body), actorOf(request), {
         runUuid: body.run_uuid,
         steps: body.steps,
         concurrency: body.at_once ?? defaultConcurrency(body.steps),
@@ -152,7 +152,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     chooseCluster: async (choice, vmid, request) => {
       const plugin = pluginFor(choice, request);
       return plugin === undefined || choice.endpoint_id === undefined
-        ? intent.chooseCluster(choice)
+        ? intent.resolveCluster(choice)
         : plugin.clusterOfOperation(choice.endpoint_id, vmid);
     },
   });
@@ -160,14 +160,14 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   registrar.route(
     operateRoutes.check,
     translateErrors(async ({ body }, request) => ({
-      results: await intent.operate.check(intent.chooseCluster(body), actorOf(request), body.steps),
+      results: await intent.operate.check(intent.resolveCluster(body), actorOf(request), body.steps),
     })),
   );
 
   registrar.route(
     operateRoutes.optionChoices,
     translateErrors(async ({ params, query }) =>
-      intent.operate.choices(intent.chooseCluster(params), {
+      intent.operate.choices(intent.resolveCluster(params), {
         ...params,
         operation: params.verb,
         chosen: query,
@@ -178,7 +178,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   registrar.route(
     operateRoutes.drainPlan,
     translateErrors(async ({ params }) =>
-      intent.operate.drainPlan(intent.chooseCluster(params), params.node),
+      intent.operate.drainPlan(intent.resolveCluster(params), params.node),
     ),
   );
 
@@ -264,7 +264,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     intentRoutes.createDeletionRequest,
     translateErrors(async ({ body }, request) => {
       const actor = actorOf(request);
-      const record = await intent.deletions.request(intent.chooseCluster(body), actor, {
+      const record = await intent.deletions.request(intent.resolveCluster(body), actor, {
         vmid: body.vmid,
         node: body.node,
         kind: body.kind,
@@ -333,7 +333,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   registrar.route(
     intentRoutes.taskLog,
-    translateErrors(async ({ params }) => intent.taskLog(intent.chooseCluster(params), params.upid)),
+    translateErrors(async ({ params }) => intent.taskLog(intent.resolveCluster(params), params.upid)),
   );
 }
 

@@ -68,8 +68,8 @@ export interface InvalidDiff {
 /** Validates one diff from a request and resolves its guest kind, target and payload. */
 export function parseDiff(diff: IntentDiff, index: number): ParsedDiff | InvalidDiff {
   const head = { index, op: diff.op, netboxId: diff.netbox_id ?? null };
-  const short = shortForm(diff);
-  const merged = withoutNulls({ ...short, ...diff.payload });
+  const shortFields = shortForm(diff);
+  const merged = withoutNulls({ ...shortFields, ...diff.payload });
   const vmid = typeof merged.vmid === 'number' ? merged.vmid : null;
   const name = typeof merged.name === 'string' ? merged.name : null;
   if (diff.kind === 'firewall')
@@ -85,9 +85,9 @@ export function parseDiff(diff: IntentDiff, index: number): ParsedDiff | Invalid
       },
     };
   const kind: GuestKind = diff.kind === 'lxc' ? 'lxc' : 'qemu';
-  const conflictingKey = Object.keys(short).find((key) => {
+  const conflictingKey = Object.keys(shortFields).find((key) => {
     const given = diff.payload?.[key];
-    return given !== undefined && given !== null && String(given) !== String(short[key]);
+    return given !== undefined && given !== null && String(given) !== String(shortFields[key]);
   });
   if (conflictingKey !== undefined)
     return {
@@ -119,8 +119,8 @@ export function parseDiff(diff: IntentDiff, index: number): ParsedDiff | Invalid
     return { ...head, kind, reason: diff.reason ?? null, payload: { ...parsed.data, node } };
   }
   const issue = mostSpecificIssue(parsed.error.issues[0]);
-  const at = issue?.path.map(String) ?? [];
-  const path = ['payload', ...at, ...(issue?.code === 'unrecognized_keys' ? [issue.keys[0] ?? ''] : [])].join(
+  const issuePath = issue?.path.map(String) ?? [];
+  const path = ['payload', ...issuePath, ...(issue?.code === 'unrecognized_keys' ? [issue.keys[0] ?? ''] : [])].join(
     '.',
   );
   return {

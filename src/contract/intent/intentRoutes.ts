@@ -23,7 +23,7 @@ const runUuid = z.strictObject({ run_uuid: z.string().min(1).max(255) });
 /** Enough for thousands of changes in one request. */
 const maxDocumentBytes = 4 * 1024 * 1024;
 
-const changePermissions = permissions.filter((one) => one.startsWith('intent_'));
+const changePermissions = permissions.filter((permission) => permission.startsWith('intent_'));
 
 /** Permissions for pausing, resuming and canceling a run. */
 const runControl = {

@@ -28,35 +28,35 @@ export function clusterFingerprint(
  * Returns whether two fingerprints appear to belong to the same cluster. Sites cloned from one image share names,
  * private addresses and sometimes certificates, so their guests are compared too. If in doubt, returns false.
  */
-export function looksLikeOne(one: ClusterFingerprint, other: ClusterFingerprint): boolean {
-  const shared = [...one.nodes].filter(([name]) => other.nodes.has(name));
+export function looksLikeOne(first: ClusterFingerprint, second: ClusterFingerprint): boolean {
+  const shared = [...first.nodes].filter(([name]) => second.nodes.has(name));
   if (shared.length === 0) return false;
-  const authorities = one.authority !== null && other.authority !== null;
-  if (authorities && one.authority !== other.authority) return false;
-  const compared = shared.flatMap(([name, fingerprint]) => {
-    const theirs = other.nodes.get(name) ?? null;
-    return fingerprint === null || theirs === null ? [] : [fingerprint === theirs];
+  const bothHaveCa = first.authority !== null && second.authority !== null;
+  if (bothHaveCa && first.authority !== second.authority) return false;
+  const certificateMatches = shared.flatMap(([name, fingerprint]) => {
+    const otherFingerprint = second.nodes.get(name) ?? null;
+    return fingerprint === null || otherFingerprint === null ? [] : [fingerprint === otherFingerprint];
   });
   // A certificate may have been renewed between the two polls.
-  if (compared.length > 0 ? !compared.includes(true) : !authorities) return false;
+  if (certificateMatches.length > 0 ? !certificateMatches.includes(true) : !bothHaveCa) return false;
   // A site that was just cloned from the image has no guests yet.
-  if ((one.guests.length === 0) !== (other.guests.length === 0)) return false;
-  return haveSameGuests(one.guests, other.guests);
+  if ((first.guests.length === 0) !== (second.guests.length === 0)) return false;
+  return haveSameGuests(first.guests, second.guests);
 }
 
 /** Returns whether most guests match. An empty list matches any other. */
 export function haveSameGuests(
-  one: ClusterFingerprint['guests'],
-  other: ClusterFingerprint['guests'],
+  first: ClusterFingerprint['guests'],
+  second: ClusterFingerprint['guests'],
 ): boolean {
-  const [fewer, more] = one.length <= other.length ? [one, other] : [other, one];
-  if (fewer.length === 0) return true;
+  const [shorter, longer] = first.length <= second.length ? [first, second] : [second, first];
+  if (shorter.length === 0) return true;
   const isMajority = (
     isSame: (guest: ClusterFingerprint['guests'][number], index: number) => boolean,
-  ): boolean => fewer.filter(isSame).length * 2 > fewer.length;
+  ): boolean => shorter.filter(isSame).length * 2 > shorter.length;
   // Fast path: consecutive polls list guests in the same order.
-  if (isMajority(({ vmid, name }, index) => more[index]?.vmid === vmid && more[index]?.name === name))
+  if (isMajority(({ vmid, name }, index) => longer[index]?.vmid === vmid && longer[index]?.name === name))
     return true;
-  const names = new Map(more.map(({ vmid, name }) => [vmid, name]));
+  const names = new Map(longer.map(({ vmid, name }) => [vmid, name]));
   return isMajority(({ vmid, name }) => names.get(vmid) === name);
 }

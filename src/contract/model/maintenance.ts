@@ -5,14 +5,14 @@ import { resourceOutcomeSchema, targetNodeSchema } from './whatIf.ts';
 /** The request and response of the maintenance readiness check. */
 
 /** A guest that stays on the node and stops when the node is powered off. */
-export const stayingGuestSchema = z.object({
+export const remainingGuestSchema = z.object({
   /** `vm:101` or `ct:201`. */
   sid: z.string(),
   name: lenientText,
   /** Why HA does not move it, as a sentence. */
   why: lenientText,
 });
-export type StayingGuest = z.infer<typeof stayingGuestSchema>;
+export type RemainingGuest = z.infer<typeof remainingGuestSchema>;
 
 /** The drain progress of a node in maintenance. The numbers count HA resources. */
 export const drainProgressSchema = z.object({
@@ -66,7 +66,7 @@ export const maintenanceReadinessSchema = z.object({
   /** The HA resources that are affected. `from` is a different node for those that move because of a rule. */
   resources: lenientRows(resourceOutcomeSchema),
   /** Running guests that stay and stop with the node. */
-  staying: lenientRows(stayingGuestSchema),
+  staying: lenientRows(remainingGuestSchema),
   targets: lenientRows(targetNodeSchema),
   /** One sentence for each rule that will be violated. */
   brokenRules: lenientRows(z.string()),

@@ -4,7 +4,7 @@ import type { Guest } from './guest.ts';
 import type { HaResource } from './placement.ts';
 
 /** The kinds of data that Proxmox silently omits if the caller lacks a privilege. */
-export const hiddenParts = ['guests', 'load', 'storages', 'pools', 'ha', 'tasks'] as const;
+export const hiddenDataKinds = ['guests', 'load', 'storages', 'pools', 'ha', 'tasks'] as const;
 
 /**
  * A privilege that a cluster's credential lacks, and the data that this hides. Proxmox then returns an empty or
@@ -12,7 +12,7 @@ export const hiddenParts = ['guests', 'load', 'storages', 'pools', 'ha', 'tasks'
  */
 export const missingPrivilegeSchema = z.object({
   /** The kind of data that is hidden. */
-  part: openEnum(hiddenParts),
+  part: openEnum(hiddenDataKinds),
   /** `some`: the credential has the privilege on only some of the objects. */
   extent: openEnum(['all', 'some']),
   /** Such as `VM.Audit`. */
@@ -21,7 +21,7 @@ export const missingPrivilegeSchema = z.object({
   path: z.string(),
 });
 export type MissingPrivilege = z.infer<typeof missingPrivilegeSchema>;
-export type HiddenPart = (typeof hiddenParts)[number];
+export type HiddenDataKind = (typeof hiddenDataKinds)[number];
 
 /** The HA states of a guest that has been deleted or is being deleted. */
 const removedStates: ReadonlySet<string | null> = new Set([null, 'not found', 'deleting']);

@@ -23,9 +23,9 @@ const toleranceMs = 10 * 60_000;
 /** A task can take this long to appear in the task list after the change that it caused. Milliseconds. */
 export const taskListDelayMs = 15_000;
 /** The Proxmox task types that can stop a guest, and those that can stop all guests of a node. */
-export const stopsGuest =
+export const guestStopTaskPattern =
   /^(?:qm|vz)(?:stop|shutdown|reboot|reset|suspend|pause|destroy|rollback|template|migrate|restore|create)$|^ha(?:stop|migrate|relocate)$|^vzdump$/;
-const stopsNode = /^(?:stopall|suspendall|migrateall|vzdump)$/;
+const bulkStopTaskPattern = /^(?:stopall|suspendall|migrateall|vzdump)$/;
 
 /** The time window in which a guest stopped. */
 export interface ObservedStop {
@@ -48,8 +48,8 @@ export function explainsStop(
 ): boolean {
   const isRelevant =
     vmid === stop.vmid
-      ? stopsGuest.test(type ?? '')
-      : node === stop.node && vmid === null && stopsNode.test(type ?? '');
+      ? guestStopTaskPattern.test(type ?? '')
+      : node === stop.node && vmid === null && bulkStopTaskPattern.test(type ?? '');
   const fromMs = Math.min(stop.afterMs ?? stop.atMs, stop.atMs);
   return isRelevant && startMs - toleranceMs < stop.atMs && (endMs ?? nowMs) + toleranceMs > fromMs;
 }

@@ -69,9 +69,9 @@ const requirementsByOperation: Readonly<Partial<Record<OperationName, Requiremen
 function requirementsOf(operation: OperationName): Requirements {
   if (!isGuestOperation(operation)) return requirementsByOperation[operation] ?? haConfiguration;
   const { needsQuorum = 'always', isForwardedToHa, ignoredLocks } = declarationOf(operation);
-  const throughHa =
+  const haRequirements =
     isForwardedToHa === true ? ({ needsHa: 'ifManaged', isBlockedByHaError: true } as const) : {};
-  return { quorum: needsQuorum, needsNode: true, ignoredLocks, ...throughHa };
+  return { quorum: needsQuorum, needsNode: true, ignoredLocks, ...haRequirements };
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
-import type { HiddenPart, MissingPrivilege } from '../../contract/model/missingPrivilege.ts';
+import type { HiddenDataKind, MissingPrivilege } from '../../contract/model/missingPrivilege.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 
 /** Explains which data the API token cannot see. */
@@ -35,7 +35,7 @@ export function describeMissingPrivilege(missing: MissingPrivilege): string {
 /** Returns the missing privilege that hides a part of the cluster, or `null` if none is known to be missing. */
 export function missingPrivilegeFor(
   { missingRights }: Pick<Cluster, 'missingRights'>,
-  part: HiddenPart,
+  part: HiddenDataKind,
 ): MissingPrivilege | null {
   return missingRights?.find((missing) => missing.part === part) ?? null;
 }
@@ -44,7 +44,7 @@ export function missingPrivilegeFor(
  * Returns a sentence that explains why a part of the cluster may be incomplete, or `null` if nothing is known to be
  * hidden.
  */
-export function explainHiddenData(cluster: Pick<Cluster, 'missingRights'>, part: HiddenPart): string | null {
+export function explainHiddenData(cluster: Pick<Cluster, 'missingRights'>, part: HiddenDataKind): string | null {
   const missing = missingPrivilegeFor(cluster, part);
   return missing === null ? null : describeMissingPrivilege(missing);
 }

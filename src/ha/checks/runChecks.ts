@@ -1,5 +1,5 @@
 import type { SectionName } from '../../contract/model/cluster.ts';
-import type { HiddenPart } from '../../contract/model/missingPrivilege.ts';
+import type { HiddenDataKind } from '../../contract/model/missingPrivilege.ts';
 import { affinityViolations } from './affinity.ts';
 import { notOnBestNode } from './bestNode.ts';
 import { checkDisarmedTooLong, checkTwoVotes } from './clusterChecks.ts';
@@ -19,7 +19,7 @@ import { unmanagedGuests } from './unmanaged.ts';
 interface CheckGroup {
   readonly needs: readonly SectionName[];
   /** Data that must be fully visible to the API token, or the checks would report wrong results. */
-  readonly requiresVisible?: readonly HiddenPart[];
+  readonly requiresVisible?: readonly HiddenDataKind[];
   readonly find: () => CheckResult;
 }
 

@@ -1,5 +1,5 @@
 import type { Guest } from '../../contract/model/guest.ts';
-import type { MaintenanceReadiness, StayingGuest } from '../../contract/model/maintenance.ts';
+import type { MaintenanceReadiness, RemainingGuest } from '../../contract/model/maintenance.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
@@ -193,13 +193,13 @@ function stayingGuests(
   { guests, nodes }: ClusterSnapshot,
   node: string,
   outcomes: readonly ResourceOutcome[],
-): StayingGuest[] {
+): RemainingGuest[] {
   // The guests of an offline node have already stopped.
   if (nodes.find(({ name }) => name === node)?.online === false) return [];
   const outcomeBySid = new Map(outcomes.map((fate) => [fate.sid, fate]));
   return guests
     .filter((guest) => guest.node === node && runs(guest))
-    .flatMap((guest): StayingGuest[] => {
+    .flatMap((guest): RemainingGuest[] => {
       const sid = sidOf(guest);
       const own = outcomeBySid.get(sid);
       const head = { sid, name: guest.name };

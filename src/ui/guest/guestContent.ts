@@ -147,7 +147,7 @@ function loadTable(
   return {
     kind: 'section',
     title: guestPageMessages.showAsTable(),
-    isFolded: true,
+    isCollapsed: true,
     blocks: [
       {
         kind: 'list',

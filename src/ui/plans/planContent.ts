@@ -74,7 +74,7 @@ function groupBlock({ id, title, folded, rows }: PlanGroup, isRun: boolean): Pag
     id,
     kind: 'section',
     title,
-    isFolded: folded,
+    isCollapsed: folded,
     blocks: [
       {
         kind: 'list',

@@ -2,7 +2,7 @@ import { scrub, scrubText } from '../../../src/aggregator/audit/scrub.ts';
 import { inspectUserData } from '../../../src/aggregator/changes/guest/cloudInit.ts';
 import { redactText } from '../../../src/base/redact.ts';
 import { htmlTitle } from '../../../src/http/html.ts';
-import { readableConfig } from '../../../src/pve/guestDetail.ts';
+import { redactedConfig } from '../../../src/pve/guestDetail.ts';
 import { assertLinearTime } from '../../support/linearTime.ts';
 
 /** Pattern prefixes that are repeated to provoke backtracking, and long runs without whitespace. */
@@ -43,7 +43,7 @@ describe('the time to process untrusted text', () => {
   const readers: Readonly<Record<string, (text: string) => unknown>> = {
     'the log': redactText,
     'the audit log': (text) => scrubText(text),
-    "a guest's page": (text) => readableConfig({ description: text }),
+    "a guest's page": (text) => redactedConfig({ description: text }),
     'an HTML error page': htmlTitle,
   };
   for (const [where, read] of Object.entries(readers))

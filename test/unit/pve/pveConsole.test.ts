@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { classifyFailure } from '../../../src/aggregator/collect/failureCategory.ts';
-import { joinConsole, parseConsoleTicket } from '../../../src/pve/pveConsole.ts';
+import { connectToConsole, parseConsoleTicket } from '../../../src/pve/pveConsole.ts';
 import { pveMessages } from '../../../src/pve/pveMessages.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 
@@ -13,7 +13,7 @@ describe('a rejected console ticket', () => {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const path = '/nodes/pve1/lxc/101';
     const offer = parseConsoleTicket({ port: 5900, ticket: 't', user: 'operator@pve' }, 'pve1');
-    const failure = await joinConsole({ path, proxy: 'termproxy' }, offer, {
+    const failure = await connectToConsole({ path, proxy: 'termproxy' }, offer, {
       origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
       trust: { mode: 'verified' },
       headers: {},

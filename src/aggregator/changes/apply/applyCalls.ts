@@ -1,6 +1,6 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { type ChangeResult, changeResult } from '../changeResult.ts';
-import { type PreparedCall, settingsOf } from '../guest/preparedChange.ts';
+import { type PreparedCall, changedKeysOf } from '../guest/preparedChange.ts';
 import { ForbiddenChangeError, sendChange } from '../guest/sendChange.ts';
 import type { TaskContext, TaskJob } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
@@ -32,7 +32,7 @@ export async function sendCalls(
     } else {
       const job = call.path.endsWith('/resize')
         ? resizeJob(api, diff, call)
-        : settingsJob(api, diff, settingsOf(call));
+        : settingsJob(api, diff, changedKeysOf(call));
       const result = await run(job, call);
       changed = changed === null ? result : mergeResults(changed, result);
       if (result.status !== 'succeeded') break;

@@ -54,24 +54,24 @@ export async function applyItem(
   if (planned.verdict.verdict === 'blocked')
     return finish('failed', planned.verdict.reason, planned.verdict.message ?? applyResultMessages.blocked());
   await options.save(item);
-  const current = await options.withStoreRetry(() => replan(planned, options));
-  if (current instanceof ChangeRejectedError) return finish('failed', current.reason, current.detail);
-  if (current.verdict.verdict === 'blocked')
-    return finish('failed', current.verdict.reason, current.verdict.message ?? applyResultMessages.blocked());
-  if (options.fingerprint !== null && fingerprintOf(current) !== options.fingerprint)
+  const replanned = await options.withStoreRetry(() => replan(planned, options));
+  if (replanned instanceof ChangeRejectedError) return finish('failed', replanned.reason, replanned.detail);
+  if (replanned.verdict.verdict === 'blocked')
+    return finish('failed', replanned.verdict.reason, replanned.verdict.message ?? applyResultMessages.blocked());
+  if (options.fingerprint !== null && fingerprintOf(replanned) !== options.fingerprint)
     return finish('failed', 'plan_state_moved', applyResultMessages.guestChangedSincePlan());
-  if (current.prepared.isNoChange && diff.op === 'delete') {
+  if (replanned.prepared.isNoChange && diff.op === 'delete') {
     const { vmid } = diff.payload;
     const open = await options.withStoreRetry(() =>
       options.store.deletions.findOpen(options.cluster.key, vmid),
     );
     item = { ...item, deletion_request_id: open?.id ?? null };
   }
-  if (current.prepared.isNoChange)
+  if (replanned.prepared.isNoChange)
     return finish(
       'skipped',
-      current.verdict.reason,
-      current.verdict.message ?? changeServiceMessages.nothingToDo(),
+      replanned.verdict.reason,
+      replanned.verdict.message ?? changeServiceMessages.nothingToDo(),
     );
 
   // Planning may have taken longer than the lease.
@@ -105,15 +105,15 @@ export async function applyItem(
     target: `${diff.kind}/${diff.payload.vmid}`,
     details: {
       node: diff.payload.node,
-      changes: current.prepared.changes.map(({ key }) => key),
+      changes: replanned.prepared.changes.map(({ key }) => key),
       payload: diff.payload,
     },
   };
-  const resolved = current.prepared.resolved ?? diff;
-  item = { ...item, options_json: serializeChange(resolved, current.prepared.calls) };
+  const resolved = replanned.prepared.resolved ?? diff;
+  item = { ...item, options_json: serializeChange(resolved, replanned.prepared.calls) };
   const { cluster, isStopped, taskRunner } = options;
   return runAudited(item, auditFields, options, (onTask) =>
-    sendCalls(resolved, current.prepared.calls, taskRunner, { cluster, isStopped, onTask }),
+    sendCalls(resolved, replanned.prepared.calls, taskRunner, { cluster, isStopped, onTask }),
   );
 }
 

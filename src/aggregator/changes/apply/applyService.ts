@@ -57,8 +57,8 @@ export class ApplyService {
   async start(cluster: IntentCluster, actor: IntentActor, command: ApplyCommand): Promise<RunWithItems> {
     const { store, runs } = this.#options;
     const requestHash = requestHashOf(cluster, actor, command);
-    const before = await runs.findExisting(command.runUuid, requestHash);
-    if (before !== null) return before;
+    const existingRun = await runs.findExisting(command.runUuid, requestHash);
+    if (existingRun !== null) return existingRun;
     const settings = await this.#options.settings();
     requireWrites(settings, cluster);
     requireOneOf(
@@ -67,15 +67,15 @@ export class ApplyService {
         kind === 'firewall' ? [] : [permissionFor(op, kind === 'lxc' ? 'lxc' : 'qemu')],
       ),
     );
-    const bound =
-      command.planHash === null ? null : await this.#boundPlan(cluster, actor, command, command.planHash);
+    const storedPlan =
+      command.planHash === null ? null : await this.#requireStoredPlan(cluster, actor, command, command.planHash);
     const plan = await makePlan(command.diffs, {
       cluster,
       actor,
       settings,
       openRequest: (vmid) => store.deletions.findOpen(cluster.key, vmid),
     });
-    if (bound !== null) requireSameState(cluster, bound, plan);
+    if (storedPlan !== null) requireSameState(cluster, storedPlan, plan);
     for (const blocker of plan.blockers)
       throw new ChangeRejectedError(
         blocker.code === 'cluster_unreachable' ? 502 : 409,
@@ -115,7 +115,7 @@ export class ApplyService {
     );
   }
 
-  async #boundPlan(
+  async #requireStoredPlan(
     cluster: IntentCluster,
     actor: IntentActor,
     command: ApplyCommand,
@@ -170,16 +170,16 @@ function requestHashOf(cluster: IntentCluster, actor: IntentActor, command: Appl
 }
 
 /** Throws a 409 that lists the changes whose live state differs from the plan. */
-function requireSameState(cluster: IntentCluster, bound: IntentPlanRow, plan: Plan): void {
-  if (plan.hash === bound.plan_hash) return;
-  const fingerprints = JSON.parse(bound.seen_json) as readonly string[];
-  const moved = plan.changes.filter((change, index) => fingerprintOf(change) !== fingerprints[index]);
+function requireSameState(cluster: IntentCluster, storedPlan: IntentPlanRow, plan: Plan): void {
+  if (plan.hash === storedPlan.plan_hash) return;
+  const fingerprints = JSON.parse(storedPlan.seen_json) as readonly string[];
+  const staleChanges = plan.changes.filter((change, index) => fingerprintOf(change) !== fingerprints[index]);
   throw new ChangeRejectedError(
     409,
     'plan_state_moved',
-    applyResultMessages.clusterChangedSincePlan({ cluster: cluster.key, plan: bound.plan_hash.slice(0, 6) }),
+    applyResultMessages.clusterChangedSincePlan({ cluster: cluster.key, plan: storedPlan.plan_hash.slice(0, 6) }),
     {
-      moved: moved.map(({ verdict }) => ({
+      moved: staleChanges.map(({ verdict }) => ({
         index: verdict.index,
         vmid: verdict.vmid,
         reason: verdict.reason,

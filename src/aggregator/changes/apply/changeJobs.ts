@@ -3,7 +3,7 @@ import { mayHaveStartedTask } from '../../../pve/writeOutcome.ts';
 import { type ChangeResult, changeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { desiredName } from '../guest/guestParams.ts';
-import { type PreparedCall, settingsOf } from '../guest/preparedChange.ts';
+import { type PreparedCall, changedKeysOf } from '../guest/preparedChange.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { readGuestState } from '../probe/guestState.ts';
 import type { TaskJob } from '../tasks/taskJob.ts';
@@ -25,17 +25,17 @@ export function creationJob(api: ClusterApi, diff: ParsedDiff, path: string): Ta
     task: creationTask(diff, path),
     identify: (upids) => identifyCreationTask(api, diff, path, upids),
     async verify(call) {
-      if (call.state === 'unknown' || call.state === 'no_task') return unknown(causeSentence(call.message));
+      if (call.state === 'unknown' || call.state === 'no_task') return unknownResult(causeSentence(call.message));
       if (call.state === 'refused' && !mayHaveStartedTask(call.failure))
-        return rejected(applyResultMessages.creationFailed({ error: call.message }));
+        return rejectedResult(applyResultMessages.creationFailed({ error: call.message }));
       if (call.state !== 'ok') return failedCreationResult(api, guest, call.message);
-      const foreign = call.isAdopted === true ? await checkOwnership(api, diff) : null;
-      if (foreign !== null) return unknown(foreign);
+      const ownershipProblem = call.isAdopted === true ? await checkOwnership(api, diff) : null;
+      if (ownershipProblem !== null) return unknownResult(ownershipProblem);
       return call.warnings === 0
         ? changeResult('all', 'well', applyResultMessages.created())
         : changeResult('all', 'warnings', applyResultMessages.createdWithWarnings({ count: call.warnings }));
     },
-    unverified: (_call, reason) => unknown(causeSentence(reason)),
+    unverified: (_call, reason) => unknownResult(causeSentence(reason)),
   };
 }
 
@@ -50,7 +50,7 @@ export function settingsJob(
     async verify(call, waiting) {
       // Proxmox also returns an error for a device that the guest rejects, after it has saved the other settings.
       if (call.state === 'refused' && call.failure.code !== 'httpError')
-        return rejected(applyResultMessages.updateFailed({ error: call.message }));
+        return rejectedResult(applyResultMessages.updateFailed({ error: call.message }));
       const settingsState = await readSettings(api, diff, keys, 'settings');
       if (call.state === 'ok') return settingsResult(settingsState, null);
       if (call.state === 'refused') return settingsResult(settingsState, call.message);
@@ -58,7 +58,7 @@ export function settingsJob(
       if (settingsState.missing.length === 0) return settingsResult(settingsState, null);
       if (!waiting.hasTimedOut) return 'pending';
       const seconds = Math.round(waiting.elapsedMs / 1000);
-      return unknown(
+      return unknownResult(
         causeSentence(call.message),
         settingsState.missing.length === keys.length
           ? applyResultMessages.guestUnchanged({ seconds })
@@ -66,7 +66,7 @@ export function settingsJob(
       );
     },
     unverified: (call) =>
-      unknown(
+      unknownResult(
         call.state === 'ok' ? applyResultMessages.acceptedButUnreadable() : causeSentence(call.message),
       ),
   };
@@ -75,12 +75,12 @@ export function settingsJob(
 /** Verifies a disk resize. */
 export function resizeJob(api: ClusterApi, diff: ParsedDiff, resize: PreparedCall): TaskJob<ChangeResult> {
   const { node, vmid } = diff.payload;
-  const keys = settingsOf(resize);
+  const keys = changedKeysOf(resize);
   const [disk = ''] = keys;
   const isResized = async (): Promise<boolean> =>
     (await readSettings(api, diff, keys, 'sizes')).applied.length > 0;
   const resizeFailed = (reason: string): ChangeResult =>
-    rejected(applyResultMessages.resizeFailed({ error: reason, disk }));
+    rejectedResult(applyResultMessages.resizeFailed({ error: reason, disk }));
   const size = String(resize.params.size).replace('G', ' GiB').replace('M', ' MiB');
   return {
     task: { node, vmid, types: ['resize'] },
@@ -95,12 +95,12 @@ export function resizeJob(api: ClusterApi, diff: ParsedDiff, resize: PreparedCal
           : changeResult('all', 'warnings', applyResultMessages.diskResizedWithWarnings({ disk, size }));
       if (call.state === 'failed' || call.state === 'refused') return resizeFailed(call.message);
       if (call.state === 'unknown' && !hasTimedOut) return 'pending';
-      return unknown(
+      return unknownResult(
         ...(call.state === 'ok' ? [] : [causeSentence(call.message)]),
         applyResultMessages.diskSizeUnchanged({ disk }),
       );
     },
-    unverified: () => unknown(applyResultMessages.diskSizeUnreadable({ disk })),
+    unverified: () => unknownResult(applyResultMessages.diskSizeUnreadable({ disk })),
   };
 }
 
@@ -115,7 +115,7 @@ export async function readSettings(
   return classifySettings(diff, keys, await readGuestState(api, node, diff.kind, vmid), part);
 }
 
-function rejected(message: string): ChangeResult {
+function rejectedResult(message: string): ChangeResult {
   return changeResult('none', 'error', message);
 }
 
@@ -123,7 +123,7 @@ function causeSentence(reason: string): string {
   return applyResultMessages.cause({ reason });
 }
 
-function unknown(...sentences: string[]): ChangeResult {
+function unknownResult(...sentences: string[]): ChangeResult {
   return changeResult(
     'unclear',
     'nothing',

@@ -29,13 +29,13 @@ export function classifySettings(
   state: GuestState,
   part: ChangedPart | null,
 ): SettingsState {
-  const differing = (values: GuestState['live']): ReadonlySet<string> =>
+  const differingKeys = (values: GuestState['live']): ReadonlySet<string> =>
     keysOf(guestChanges(diff, values), part);
-  const [notLive, notNext] = [differing(state.live), differing(state.next)];
+  const [differsFromLive, differsFromPending] = [differingKeys(state.live), differingKeys(state.next)];
   return {
-    applied: keys.filter((key) => !notLive.has(key)),
-    pending: keys.filter((key) => notLive.has(key) && !notNext.has(key)),
-    missing: keys.filter((key) => notLive.has(key) && notNext.has(key)),
+    applied: keys.filter((key) => !differsFromLive.has(key)),
+    pending: keys.filter((key) => differsFromLive.has(key) && !differsFromPending.has(key)),
+    missing: keys.filter((key) => differsFromLive.has(key) && differsFromPending.has(key)),
   };
 }
 

@@ -28,14 +28,14 @@ export async function interruptedChangeResult(
     reason: taskRunnerMessages.aggregatorStopped(),
     sent: { sentMs: startedMs ?? 0, earlierTasks: null },
   } as const;
-  const settings = async (mayBeSent: boolean): Promise<ChangeResult> => {
+  const verifySettings = async (mayHaveBeenSent: boolean): Promise<ChangeResult> => {
     if (keys.length === 0)
       return interruptedUnknownResult(applyResultMessages.secretNotComparable({ keys: hidden.join(', ') }));
     const job: TaskJob<ChangeResult> = {
       task: null,
-      searchMs: mayBeSent ? undefined : 0,
+      searchMs: mayHaveBeenSent ? undefined : 0,
       // The search has already waited for the guest.
-      timeoutMs: mayBeSent ? 0 : undefined,
+      timeoutMs: mayHaveBeenSent ? 0 : undefined,
       isEffectVisible: async () => (await readSettings(api, diff, keys, null)).missing.length === 0,
       async verify() {
         const result = await readSettings(api, diff, keys, null);
@@ -52,7 +52,7 @@ export async function interruptedChangeResult(
     const sent = { sentMs: Number.POSITIVE_INFINITY, earlierTasks: null };
     return taskRunner.finish(job, { ...interrupted, sent }, context);
   };
-  if (path === null) return settings(true);
+  if (path === null) return verifySettings(true);
 
   const { vmid } = diff.payload;
   const creation = creationJob(api, diff, path);
@@ -82,7 +82,7 @@ export async function interruptedChangeResult(
   );
   if (created.status !== 'succeeded' || keys.length + hidden.length === 0) return created;
   // The settings are sent after the task, so a server that died during the task did not send them.
-  return mergeCreationResult(created, await settings(!wasRunning));
+  return mergeCreationResult(created, await verifySettings(!wasRunning));
 }
 
 function notAppliedResult(detail: string): ChangeResult {

@@ -5,7 +5,7 @@ import { guestPayloadSchema } from '../../../contract/intent/guestPayload.ts';
 import { scrub } from '../../audit/scrub.ts';
 import type { RunItemRecord } from '../../store/runRepository.ts';
 import { guestChanges } from '../guest/guestChanges.ts';
-import { type PreparedCall, settingsOf } from '../guest/preparedChange.ts';
+import { type PreparedCall, changedKeysOf } from '../guest/preparedChange.ts';
 
 /** Records a change before it is sent, so that another process can verify it after a crash. */
 
@@ -37,8 +37,8 @@ export function serializeChange(diff: ParsedDiff, calls: readonly PreparedCall[]
   const payload = { ...Object.fromEntries(fields), vmid, node };
   const settings = calls.filter(({ method }) => method === 'PUT');
   const cleared = settings.flatMap((call) => call.cleared ?? []);
-  const keys = [...new Set(settings.flatMap(settingsOf))];
-  const known = new Set(
+  const keys = [...new Set(settings.flatMap(changedKeysOf))];
+  const verifiableKeys = new Set(
     [{}, Object.fromEntries(cleared.map((key) => [key, 'set']))].flatMap((live) =>
       guestChanges({ kind: diff.kind, payload }, live).changes.map(({ key }) => key),
     ),
@@ -46,8 +46,8 @@ export function serializeChange(diff: ParsedDiff, calls: readonly PreparedCall[]
   return JSON.stringify({
     payload,
     path: calls.find(({ method }) => method === 'POST')?.path ?? null,
-    keys: keys.filter((key) => known.has(key)),
-    hidden: keys.filter((key) => !known.has(key)),
+    keys: keys.filter((key) => verifiableKeys.has(key)),
+    hidden: keys.filter((key) => !verifiableKeys.has(key)),
   });
 }
 

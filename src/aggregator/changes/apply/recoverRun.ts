@@ -102,11 +102,11 @@ async function interruptedItemResult(
     );
   if (item.status === 'queued') return canceledItem();
   if (item.op === 'delete') {
-    const request = await requestOf(item, uuid, clusterKey, options.store);
+    const request = await findDeletionRequest(item, uuid, clusterKey, options.store);
     if (request === null) return canceledItem();
-    const filed = { ...item, deletion_request_id: request.id };
+    const linkedItem = { ...item, deletion_request_id: request.id };
     const reason = 'delete_routed_to_deletion_request';
-    return finishItem(filed, clock, 'delete-pending-approval', reason, deletionRequestedText(request.id));
+    return finishItem(linkedItem, clock, 'delete-pending-approval', reason, deletionRequestedText(request.id));
   }
   // Nothing is sent to Proxmox until the item has recorded its audit log entry.
   if (item.audit_entry_id === null) return canceledItem();
@@ -140,7 +140,7 @@ async function interruptedItemResult(
 }
 
 /** Finds the deletion request that an item created before its process died. */
-async function requestOf(
+async function findDeletionRequest(
   { vmid }: RunItemRecord,
   uuid: string,
   cluster: string,

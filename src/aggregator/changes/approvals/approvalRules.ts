@@ -39,8 +39,8 @@ export function canDecide(
         ? approvalRequestMessages.keyIssuedByRequester()
         : approvalRequestMessages.keyIndirectlyIssuedByRequester({ issuer: String(actor.keyIssuer) }),
     );
-  const shared = sharedKeyRejection(actor, settings);
-  return shared === null ? allowed : deny(shared.reason, shared.detail);
+  const keyRejection = sharedKeyRejection(actor, settings);
+  return keyRejection === null ? allowed : deny(keyRejection.reason, keyRejection.detail);
 }
 
 /** Returns whether an actor may approve a request in its current state. */
@@ -49,8 +49,8 @@ export function canApprove(
   actor: IntentActor,
   settings: IntentSettings,
 ): ActionPermission {
-  const decide = canDecide(record, actor, settings);
-  if (!decide.allowed) return decide;
+  const decision = canDecide(record, actor, settings);
+  if (!decision.allowed) return decision;
   if (record.state === 'pending' || record.state === 'approved') return allowed;
   return deny('wrong_state', approvalRequestMessages.notPending({ state: record.state }));
 }

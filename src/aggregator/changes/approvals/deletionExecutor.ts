@@ -155,7 +155,7 @@ export class DeletionExecutor {
       await checkBeforeExecution(record, cluster, requests.guests);
     } catch (error) {
       if (!(error instanceof ChangeRejectedError)) throw error;
-      return this.#leaveApproved(record, error, true);
+      return this.#revertToApproved(record, error, true);
     }
     try {
       const execution = { actor, keyId: null, requestedAtMs, mayWait: true };
@@ -203,7 +203,7 @@ export class DeletionExecutor {
     try {
       const prepared = await this.#prepare(claimed, execution, cluster).catch(async (error: unknown) => {
         if (error instanceof ChangeRejectedError)
-          await this.#leaveApproved(claimed, error, execution.mayWait);
+          await this.#revertToApproved(claimed, error, execution.mayWait);
         throw error;
       });
       return await this.#send(prepared, cluster);
@@ -263,15 +263,15 @@ export class DeletionExecutor {
   }
 
   /** Returns a request whose call was not sent to `approved`, and stores the reason. */
-  async #leaveApproved(
-    known: DeletionRecord,
+  async #revertToApproved(
+    expected: DeletionRecord,
     rejection: ChangeRejectedError,
     mayWait: boolean,
   ): Promise<void> {
     const { store, clock, journal, requests } = this.#options;
     // Reload it, because the final check updates the node of a guest that has moved.
-    const record = await requests.find(known.id);
-    if (record.state !== known.state || record.lease_owner !== known.lease_owner) return;
+    const record = await requests.find(expected.id);
+    if (record.state !== expected.state || record.lease_owner !== expected.lease_owner) return;
     const { detail: error, reason } = rejection;
     const keepsWaiting = mayWait && isTemporary(rejection);
     if (keepsWaiting && record.state === 'approved' && record.error === error) return;
@@ -344,7 +344,7 @@ export class DeletionExecutor {
     }
     if (dispatch.state === 'refused') {
       const reason = dispatch.failure.message;
-      await task.leaveApproved(
+      await task.revertToApproved(
         `${approvalRequestMessages.rejectedByProxmox({ error: reason })} ${action.notPerformedText}`,
       );
       throw new ChangeRejectedError(

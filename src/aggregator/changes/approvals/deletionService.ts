@@ -18,16 +18,16 @@ import { type IntentSettings, type ReadIntentSettings, requireWrites } from '../
 import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { ActionRequest, ApprovalBlocker } from './actions/guardedAction.ts';
-import { actionOf, guardedActions, requiredPrivilegeOf } from './actions/guardedActions.ts';
+import { actionOf, guardedActions, privilegeRequirementOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { canApprove, canReject } from './approvalRules.ts';
-import { materialOf } from './guestSnapshot.ts';
+import { approvalFingerprint } from './guestSnapshot.ts';
 import { actorEntry, systemEntry } from './historyEntries.ts';
 import { sharedKeyRejection } from './keyTrust.ts';
 import { guestUnreadable, LiveGuests } from './liveGuests.ts';
 import { PendingTagManager } from './pendingTagManager.ts';
 import { requirePermission, requireTarget } from './requestGuards.ts';
-import { type GuardedStep, neededSnapshotBlocker } from './snapshotGuard.ts';
+import { type GuardedStep, snapshotInUseBlocker } from './snapshotGuard.ts';
 
 /** Creates, approves, rejects and expires approval requests. */
 
@@ -82,8 +82,8 @@ export class DeletionService {
     requireWrites(settings, cluster);
     const action = guardedActions[request.action ?? 'destroy'];
     requirePermission(actor, action.permission(request.kind));
-    const shared = sharedKeyRejection(actor, settings);
-    if (shared !== null) throw shared;
+    const keyRejection = sharedKeyRejection(actor, settings);
+    if (keyRejection !== null) throw keyRejection;
     const live = await this.guests.read(cluster, request);
     if (live === null)
       throw new ChangeRejectedError(
@@ -118,7 +118,7 @@ export class DeletionService {
         cluster,
       );
       const [missingPrivilege] = await missingPrivilegeFindings(
-        [requiredPrivilegeOf(action, vmid)],
+        [privilegeRequirementOf(action, vmid)],
         new ClusterProbe(cluster.api),
       );
       blocker ??= missingPrivilege ?? null;
@@ -228,9 +228,9 @@ export class DeletionService {
     // Approving again has no effect.
     if (record.state === 'approved') return record;
     await this.requireNotExpired(record, approvalRequestMessages.expiredUndecided({ id }));
-    const live = await this.guests.requireSame(record, cluster);
+    const live = await this.guests.requireSameGuest(record, cluster);
     // An approval applies only to the guest as it was requested.
-    const changed = this.guests.materialChanges(record, live);
+    const changed = this.guests.significantChanges(record, live);
     if (changed.length > 0) {
       await journal.complete(await begin(), {
         result: 'blocked',
@@ -258,7 +258,7 @@ export class DeletionService {
         updated_at_ms: nowMs,
         // The approver has just reviewed the guest, so the expiry period starts again.
         expires_at_ms: nowMs + settings.deletionTtlDays * dayMs,
-        approved_material: materialOf(live.snapshot),
+        approved_material: approvalFingerprint(live.snapshot),
       },
       actorEntry(actor, entry),
     );
@@ -359,7 +359,7 @@ export class DeletionService {
 
   /** Returns why an open request rules out an operation, or `null` if none does. */
   approvalBlocker(cluster: string, step: GuardedStep): Promise<ApprovalBlocker | null> {
-    return neededSnapshotBlocker(this.#options.store, cluster, step);
+    return snapshotInUseBlocker(this.#options.store, cluster, step);
   }
 
   /** Compares the guest with its state at the time of the request. */

@@ -20,15 +20,15 @@ export function toWireDeletion(
   },
 ): DeletionRequest {
   const { actor, settings, cluster } = viewer;
-  const gate =
+  const blocker =
     cluster === null
       ? {
           code: 'cluster_unknown',
           message: changeServiceMessages.clusterRemoved({ cluster: record.cluster }),
         }
       : writeBlocker(settings, cluster);
-  const gated = (check: ReturnType<typeof canApprove>): ReturnType<typeof canApprove> =>
-    check.allowed && gate !== null ? { allowed: false, ...gate } : check;
+  const unlessBlocked = (check: ReturnType<typeof canApprove>): ReturnType<typeof canApprove> =>
+    check.allowed && blocker !== null ? { allowed: false, ...blocker } : check;
   const isOpen = record.state === 'pending' || record.state === 'approved';
   return {
     ...pick(record, 'id', 'action', 'endpoint_id', 'cluster', 'vmid', 'node', 'kind', 'name', 'state'),
@@ -48,9 +48,9 @@ export function toWireDeletion(
       at: seconds(step.at_ms),
     })),
     may: {
-      approve: gated(canApprove(record, actor, settings)),
+      approve: unlessBlocked(canApprove(record, actor, settings)),
       reject: canReject(record, actor),
-      execute: gated(canExecute(record, actor, settings)),
+      execute: unlessBlocked(canExecute(record, actor, settings)),
     },
   };
 }

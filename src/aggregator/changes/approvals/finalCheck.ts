@@ -5,7 +5,7 @@ import type { IntentCluster } from '../intentCluster.ts';
 import type { ApprovalBlocker } from './actions/guardedAction.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
-import { type LiveGuest, materialOf } from './guestSnapshot.ts';
+import { type LiveGuest, approvalFingerprint } from './guestSnapshot.ts';
 import { guestUnreadable, type LiveGuests } from './liveGuests.ts';
 
 /** The final check of a guest before an approved request is sent to Proxmox. */
@@ -32,7 +32,7 @@ export async function checkBeforeExecution(
   cluster: IntentCluster,
   guests: LiveGuests,
 ): Promise<LiveGuest> {
-  const live = await guests.requireSame(record, cluster);
+  const live = await guests.requireSameGuest(record, cluster);
   const action = actionOf(record);
   const notPerformed = action.notPerformedText;
   const guest = { vmid: record.vmid, cluster: record.cluster };
@@ -42,7 +42,7 @@ export async function checkBeforeExecution(
       'not_quorate',
       `${approvalRequestMessages.quorumUnconfirmed({ cluster: record.cluster })} ${notPerformed}`,
     );
-  if (record.approved_material !== materialOf(live.snapshot))
+  if (record.approved_material !== approvalFingerprint(live.snapshot))
     throw new ChangeRejectedError(
       409,
       'guest_changed',

@@ -1,7 +1,7 @@
 import type { GuestSnapshot } from '../../../contract/intent/deletionRequest.ts';
 import type { HaConsequence } from '../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { readableConfig } from '../../../pve/guestDetail.ts';
+import { redactedConfig } from '../../../pve/guestDetail.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { haConsequencesOfDeletion, haMessageFields } from '../preflight/haConsequences.ts';
@@ -61,8 +61,8 @@ export async function readLiveGuest(
       name: values.name ?? values.hostname ?? guest.name,
       identity: identityOf(guest.kind, values),
       status,
-      config: readableConfig(values) ?? {},
-      ha: ha ?? [unknownHa(kind, vmid)],
+      config: redactedConfig(values) ?? {},
+      ha: ha ?? [unknownHaConsequence(kind, vmid)],
       taken_at: nowMs / 1000,
     },
     node: guest.node,
@@ -75,7 +75,7 @@ export async function readLiveGuest(
   };
 }
 
-function unknownHa(kind: 'qemu' | 'lxc', vmid: number): HaConsequence {
+function unknownHaConsequence(kind: 'qemu' | 'lxc', vmid: number): HaConsequence {
   return {
     subject: 'resource',
     id: `${kind === 'lxc' ? 'ct' : 'vm'}:${vmid}`,
@@ -119,7 +119,7 @@ const ignoredKeys = new Set([
 ]);
 
 /** Returns the properties that must not change between request, approval and execution, as comparable strings. */
-export function materialParts(snapshot: GuestSnapshot): ReadonlyMap<string, string> {
+export function significantProperties(snapshot: GuestSnapshot): ReadonlyMap<string, string> {
   const ha = snapshot.ha
     .map(({ subject, id, effect }) => [subject, id, effect].join(' '))
     .sort()
@@ -135,9 +135,9 @@ export function materialParts(snapshot: GuestSnapshot): ReadonlyMap<string, stri
   ]);
 }
 
-/** Serializes {@link materialParts} to one comparable string. */
-export function materialOf(snapshot: GuestSnapshot): string {
-  return JSON.stringify([...materialParts(snapshot)].sort(([a], [b]) => (a < b ? -1 : 1)));
+/** Serializes {@link significantProperties} to one comparable string. */
+export function approvalFingerprint(snapshot: GuestSnapshot): string {
+  return JSON.stringify([...significantProperties(snapshot)].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
 /** Returns one row per key that differs between two recorded states. */

@@ -9,7 +9,7 @@ import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { readLastBackup } from './deletionSideEffects.ts';
 import { replacementReason } from './guestReplacement.ts';
-import { type LiveGuest, materialParts, readLiveGuest, snapshotChanges } from './guestSnapshot.ts';
+import { type LiveGuest, significantProperties, readLiveGuest, snapshotChanges } from './guestSnapshot.ts';
 import { systemEntry } from './historyEntries.ts';
 
 /** Reads the guests of approval requests from the live cluster. */
@@ -53,7 +53,7 @@ export class LiveGuests {
 
   /** Compares the guest with its state at the time of the request. */
   async compare(record: DeletionRecord, cluster: IntentCluster): Promise<DeletionComparison> {
-    const none = {
+    const emptyDetails = {
       ...{ changes: [], material: null, status: null, node: null, ha: [] },
       ...{ along: null, last_backup: null },
     };
@@ -62,23 +62,23 @@ export class LiveGuests {
       live = await this.read(cluster, record);
     } catch (error) {
       if (!(error instanceof ChangeRejectedError)) throw error;
-      return { live: 'unknown', message: error.detail, ...none };
+      return { live: 'unknown', message: error.detail, ...emptyDetails };
     }
     if (live === null)
       return {
         live: 'gone',
         message: changeServiceMessages.guestGone({ vmid: record.vmid, cluster: record.cluster }),
-        ...none,
+        ...emptyDetails,
       };
     const changes = snapshotChanges(record.snapshot, live.snapshot);
-    const material = this.materialChanges(record, live).length > 0;
-    const [along, backup] = await Promise.all([
+    const isSignificant = this.significantChanges(record, live).length > 0;
+    const [sideEffects, backup] = await Promise.all([
       actionOf(record).sideEffects(record, live, cluster),
       readLastBackup(cluster.api, record.vmid, live.facts),
     ]);
     const details = {
-      ...{ changes, material, status: live.status, node: live.node, ha: live.snapshot.ha },
-      ...{ along, last_backup: backup },
+      ...{ changes, material: isSignificant, status: live.status, node: live.node, ha: live.snapshot.ha },
+      ...{ along: sideEffects, last_backup: backup },
     };
     const replaced = replacementReason(record, live);
     if (replaced !== null)
@@ -91,7 +91,7 @@ export class LiveGuests {
       ? { live: 'same', message: null, ...details }
       : {
           live: 'changed',
-          message: (material
+          message: (isSignificant
             ? approvalRequestMessages.materialDifferences
             : approvalRequestMessages.minorDifferences)({ keys: changes.map(({ key }) => key).join(', ') }),
           ...details,
@@ -99,15 +99,15 @@ export class LiveGuests {
   }
 
   /** Returns the names of the changed properties that invalidate the request. Notes and tags do not count. */
-  materialChanges({ snapshot }: DeletionRecord, live: LiveGuest): string[] {
-    const [requested, now] = [materialParts(snapshot), materialParts(live.snapshot)];
+  significantChanges({ snapshot }: DeletionRecord, live: LiveGuest): string[] {
+    const [requested, now] = [significantProperties(snapshot), significantProperties(live.snapshot)];
     return [...new Set([...requested.keys(), ...now.keys()])]
       .filter((part) => requested.get(part) !== now.get(part))
       .sort();
   }
 
   /** Returns the live guest of a request. Throws a 409 when it was deleted, replaced or moved. */
-  async requireSame(record: DeletionRecord, cluster: IntentCluster): Promise<LiveGuest> {
+  async requireSameGuest(record: DeletionRecord, cluster: IntentCluster): Promise<LiveGuest> {
     const live = await this.read(cluster, record);
     const notPerformed = actionOf(record).notPerformedText;
     if (live === null)

@@ -7,7 +7,7 @@ import { readGuestConfig } from '../probe/clusterProbe.ts';
 /** Writes the pending-deletion tag to a guest's configuration. */
 
 /** Maximum number of attempts when the configuration changes between reading and writing it. */
-const attempts = 3;
+const maxAttempts = 3;
 
 /**
  * Adds or removes the pending-deletion tag and keeps the guest's other tags. The digest makes Proxmox reject the
@@ -20,14 +20,14 @@ export async function setPendingTag(
   node: string,
   kind: 'qemu' | 'lxc',
   vmid: number,
-  isOn: boolean,
+  shouldBeTagged: boolean,
   beforeWrite: () => Promise<void>,
 ): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     const { values, digest } = await readGuestConfig(api, node, kind, vmid);
     const tags = parseTags(values.tags ?? '');
-    if (tags.includes(pendingTag) === isOn) return;
-    const desired = isOn ? [...tags, pendingTag] : tags.filter((tag) => tag !== pendingTag);
+    if (tags.includes(pendingTag) === shouldBeTagged) return;
+    const desired = shouldBeTagged ? [...tags, pendingTag] : tags.filter((tag) => tag !== pendingTag);
     if (attempt === 1) await beforeWrite();
     try {
       await sendChange(api, {
@@ -41,7 +41,7 @@ export async function setPendingTag(
       });
       return;
     } catch (error) {
-      if (attempt >= attempts) throw error;
+      if (attempt >= maxAttempts) throw error;
     }
   }
 }

@@ -61,16 +61,16 @@ export class PendingTagManager {
     try {
       requireWrites(await this.#options.settings(), cluster);
       const live = await guests.read(cluster, record);
-      const isForeignTag =
+      const hasNothingToRemove =
         live === null ||
         replacementReason(record, live) !== null ||
         (await store.findOpen(record.cluster, record.vmid)) !== null;
       // There is nothing to remove if the guest was deleted or replaced, or the tag belongs to another request.
-      const after = isForeignTag
+      const updated = hasNothingToRemove
         ? ((await store.change(record, { tagged: 0 })) ?? record)
         : await this.#set({ ...record, node: live.node }, cluster, false, { actor: 'proxbox', keyId: null });
-      if (after.tagged === 0) this.#lastAttemptMs.delete(record.id);
-      return after;
+      if (updated.tagged === 0) this.#lastAttemptMs.delete(record.id);
+      return updated;
     } catch (error) {
       if (!(error instanceof ChangeRejectedError)) throw error;
       return record;

@@ -73,8 +73,8 @@ export class RequestTask {
         if (this.#record.upid !== upid) await this.#change({ upid, ...this.#renewedLease() });
       },
       onPoll: async () => {
-        const leftMs = (this.#record.lease_expires_at_ms ?? 0) - options.clock.now();
-        if (leftMs <= options.leaseMs / 2) await this.#change(this.#renewedLease());
+        const remainingMs = (this.#record.lease_expires_at_ms ?? 0) - options.clock.now();
+        if (remainingMs <= options.leaseMs / 2) await this.#change(this.#renewedLease());
       },
     };
   }
@@ -115,12 +115,12 @@ export class RequestTask {
       return;
     }
     await (actionResult.outcome === 'refused'
-      ? this.leaveApproved(actionResult.message)
+      ? this.revertToApproved(actionResult.message)
       : this.#storeResult(actionResult));
   }
 
   /** Returns the request to `approved` after a call that changed nothing. A user has to execute it again. */
-  async leaveApproved(message: string | null): Promise<void> {
+  async revertToApproved(message: string | null): Promise<void> {
     const { store, clock, journal } = this.#options;
     const record = this.#record;
     if (record.audit_entry_id !== null)

@@ -13,7 +13,7 @@ export interface GuardedStep {
 }
 
 /** Returns why a step would remove the snapshot that an open rollback request needs, or `null` if it would not. */
-export async function neededSnapshotBlocker(
+export async function snapshotInUseBlocker(
   store: Pick<DeletionStore, 'findOpen'>,
   cluster: string,
   { verb, vmid, options }: GuardedStep,

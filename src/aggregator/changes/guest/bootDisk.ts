@@ -18,7 +18,7 @@ export function withBootDisk(diff: ParsedDiff, live: Readonly<Record<string, str
   if ((desired ?? totalMb) === undefined || payload.disks !== undefined) return diff;
   const disks = Object.keys(live).filter(
     (key) =>
-      isDiskKey(diff.kind, key) && /^(scsi|virtio|ide|sata|rootfs|mp)/.test(key) && !isDrive(live[key] ?? ''),
+      isDiskKey(diff.kind, key) && /^(scsi|virtio|ide|sata|rootfs|mp)/.test(key) && !isMediaDrive(live[key] ?? ''),
   );
   const sizes = disks.map(
     (name) => parseGib(parsePropertyString(live[name] ?? '').pairs.get('size')) ?? Number.NaN,
@@ -28,10 +28,10 @@ export function withBootDisk(diff: ParsedDiff, live: Readonly<Record<string, str
   // disk as MiB. No real resize is smaller than these errors combined.
   const matchesTotal = (megabytes: number, toleranceMb: number): boolean =>
     [1000, 1024].some((factor) => Math.abs(megabytes - totalGib * factor) <= toleranceMb);
-  const only = disks.length === 1 ? disks[0] : undefined;
+  const onlyDisk = disks.length === 1 ? disks[0] : undefined;
   if (totalMb !== undefined) {
     if (matchesTotal(totalMb, 600)) return { ...diff, payload };
-    return only === undefined ? null : withDiskSize(diff, payload, only, mbToGib(totalMb));
+    return onlyDisk === undefined ? null : withDiskSize(diff, payload, onlyDisk, mbToGib(totalMb));
   }
   // In an update, `disk_gb` may be the total in MB from NetBox. For a clone, 2048 means 2 TiB, not the template's 2
   // GiB.
@@ -41,7 +41,7 @@ export function withBootDisk(diff: ParsedDiff, live: Readonly<Record<string, str
   const order = parsePropertyString(live.boot ?? '')
     .pairs.get('order')
     ?.split(';') ?? [live.bootdisk ?? ''];
-  const key = order.find((name) => disks.includes(name)) ?? only;
+  const key = order.find((name) => disks.includes(name)) ?? onlyDisk;
   return key === undefined ? null : withDiskSize(diff, payload, key, desired);
 }
 
@@ -55,6 +55,6 @@ function withDiskSize(
 }
 
 /** Returns whether a device is a CD/DVD or cloud-init drive. */
-function isDrive(value: string): boolean {
+function isMediaDrive(value: string): boolean {
   return /media=cdrom|cloudinit/.test(value);
 }

@@ -66,14 +66,14 @@ const maxDepth = 64;
 
 /** Returns whether the YAML is nested so deeply that parsing it would take seconds. */
 function isTooDeep(text: string): boolean {
-  let open = 0;
+  let openBrackets = 0;
   let lineDepth = 0;
   for (const token of new Lexer().lex(text)) {
-    if (token === '[' || token === '{') open += 1;
-    else if (token === ']' || token === '}') open -= 1;
-    else if (open === 0 && (token === '-' || token === '?')) lineDepth += 1;
+    if (token === '[' || token === '{') openBrackets += 1;
+    else if (token === ']' || token === '}') openBrackets -= 1;
+    else if (openBrackets === 0 && (token === '-' || token === '?')) lineDepth += 1;
     else if (token.endsWith('\n')) lineDepth = 0;
-    if (open + lineDepth > maxDepth) return true;
+    if (openBrackets + lineDepth > maxDepth) return true;
   }
   return false;
 }
@@ -81,7 +81,7 @@ function isTooDeep(text: string): boolean {
 function hasRepeatedKey(document: Document): boolean {
   let isRepeated = false;
   visit(document, {
-    Map(_place, { items }) {
+    Map(_key, { items }) {
       const keys = new Set(items.map(({ key }) => (isScalar(key) ? key.value : key)));
       isRepeated ||= keys.size < items.length;
       return isRepeated ? visit.BREAK : undefined;
@@ -96,9 +96,9 @@ function passwordPaths(value: unknown, path: string): string[] {
   if (Array.isArray(value)) return value.flatMap((inner, index) => passwordPaths(inner, `${path}[${index}]`));
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([key, inner]) => {
-    const at = path === '' ? key : `${path}.${key}`;
+    const keyPath = path === '' ? key : `${path}.${key}`;
     const isPlain = passwordKeys.has(key.toLowerCase()) && typeof inner !== 'object' && inner !== null;
-    return isPlain ? [at] : passwordPaths(inner, at);
+    return isPlain ? [keyPath] : passwordPaths(inner, keyPath);
   });
 }
 

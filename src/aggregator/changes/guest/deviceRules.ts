@@ -11,20 +11,20 @@ import { nicModels } from './mergeDevice.ts';
 type Kind = 'qemu' | 'lxc';
 
 /** Number of devices per bus, from Proxmox's configuration schemas. */
-const disks: Readonly<Record<Kind, Readonly<Record<string, number>>>> = {
+const maxDisksByBus: Readonly<Record<Kind, Readonly<Record<string, number>>>> = {
   qemu: { scsi: 31, virtio: 16, ide: 4, sata: 6, efidisk: 1, tpmstate: 1 },
   lxc: { mp: 256 },
 };
-const nicCount = 32;
+const maxNics = 32;
 
 /** Returns whether a configuration key is a disk, such as `scsi0` or `rootfs`. */
 export function isDiskKey(kind: Kind, key: string): boolean {
-  return (kind === 'lxc' && key === 'rootfs') || isNumbered(disks[kind], key);
+  return (kind === 'lxc' && key === 'rootfs') || isNumbered(maxDisksByBus[kind], key);
 }
 
 /** Returns whether a configuration key is a network interface, such as `net0`. */
 export function isNicKey(key: string): boolean {
-  return isNumbered({ net: nicCount }, key);
+  return isNumbered({ net: maxNics }, key);
 }
 
 function isNumbered(counts: Readonly<Record<string, number>>, key: string): boolean {
@@ -50,7 +50,7 @@ export function deviceFindings({ kind, payload }: Pick<ParsedDiff, 'kind' | 'pay
   if (payload.iso !== undefined && kind === 'qemu') seen.add('ide2');
   const validate = ({ key, value, ignored }: DesiredDevice, field: 'disks' | 'nics'): void => {
     if (field === 'disks' ? !isDiskKey(kind, key) : !isNicKey(key)) {
-      blocked('device_not_offered', invalidKeyMessage(kind, field, truncated(key)), field);
+      blocked('device_not_offered', invalidKeyMessage(kind, field, truncate(key)), field);
       return;
     }
     if (seen.has(key)) blocked('device_twice', guestSettingMessages.duplicate({ key }), field);
@@ -59,7 +59,7 @@ export function deviceFindings({ kind, payload }: Pick<ParsedDiff, 'kind' | 'pay
     for (const name of ignored)
       blocked(
         'field_not_applied',
-        guestSettingMessages.optionIgnored({ key, option: truncated(name) }),
+        guestSettingMessages.optionIgnored({ key, option: truncate(name) }),
         field,
       );
     const seenNames = new Set<string>();
@@ -72,19 +72,19 @@ export function deviceFindings({ kind, payload }: Pick<ParsedDiff, 'kind' | 'pay
         if (index === 0 && kind === 'qemu' && field === 'nics' && part !== '' && !nicModels.includes(part))
           blocked(
             'device_option_unknown',
-            guestSettingMessages.unknownModel({ key, model: truncated(part), models: nicModels.join(', ') }),
+            guestSettingMessages.unknownModel({ key, model: truncate(part), models: nicModels.join(', ') }),
             field,
           );
         else if ((index > 0 || (kind === 'lxc' && field === 'nics')) && value !== '')
           blocked(
             'device_option_unknown',
-            guestSettingMessages.notAnOption({ key, text: truncated(part) }),
+            guestSettingMessages.notAnOption({ key, text: truncate(part) }),
             field,
           );
       } else if (format === undefined)
         blocked(
           'device_option_unknown',
-          guestSettingMessages.unknownOption({ key, option: truncated(name) }),
+          guestSettingMessages.unknownOption({ key, option: truncate(name) }),
           field,
         );
       else if (equals === part.length - 1)
@@ -94,7 +94,7 @@ export function deviceFindings({ kind, payload }: Pick<ParsedDiff, 'kind' | 'pay
           'device_option_invalid',
           guestSettingMessages.invalidOption({
             key,
-            text: truncated(part),
+            text: truncate(part),
             option: name,
             expected: format.expected,
           }),
@@ -129,6 +129,6 @@ function invalidKeyMessage(kind: Kind, field: 'disks' | 'nics', key: string): st
 }
 
 /** Truncates user input for use in a message. */
-function truncated(text: string): string {
+function truncate(text: string): string {
   return text.length <= 40 ? text : `${text.slice(0, 39)}…`;
 }

@@ -23,7 +23,7 @@ export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePla
     newSizeGib: null,
   });
   const unchanged: DiskChangePlan = { findings: [], newSizeGib: null };
-  const notReplaced = (target: string): DiskChangePlan =>
+  const replacementBlocked = (target: string): DiskChangePlan =>
     finding(
       'disk_move_not_offered',
       guestSettingMessages.replaceUnsupported({
@@ -63,7 +63,7 @@ export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePla
       if (source.sizeGib === null || source.sizeGib === size) return unchanged;
       if (size === null)
         return finding('disk_size_unknown', guestSettingMessages.sizeUnknown({ disk: disk.key }));
-      if (isFixed(disk.key, live))
+      if (hasFixedSize(disk.key, live))
         return finding('disk_size_fixed', guestSettingMessages.sizeFixed({ disk: disk.key }));
       if (currentFormat === 'vmdk')
         return finding('disk_format_fixed', guestSettingMessages.vmdkNotResizable({ disk: disk.key }));
@@ -74,12 +74,12 @@ export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePla
     case 'cloudinit':
       return head !== null && storage === source.storage && /cloudinit/.test(head)
         ? unchanged
-        : notReplaced(guestSettingMessages.cloudInitDrive());
+        : replacementBlocked(guestSettingMessages.cloudInitDrive());
     case 'empty':
-      return sourceOf(live)?.kind === 'empty' ? unchanged : notReplaced(guestSettingMessages.emptyDrive());
+      return sourceOf(live)?.kind === 'empty' ? unchanged : replacementBlocked(guestSettingMessages.emptyDrive());
     case 'image':
     case 'existing':
-      return source.volid === head ? unchanged : notReplaced(source.volid);
+      return source.volid === head ? unchanged : replacementBlocked(source.volid);
   }
 }
 
@@ -94,6 +94,6 @@ export function changeableOptions(options: string): string {
     .join(',');
 }
 
-function isFixed(key: string, live: string): boolean {
+function hasFixedSize(key: string, live: string): boolean {
   return /^(?:efidisk|tpmstate)/.test(key) || /media=cdrom|cloudinit/.test(live);
 }

@@ -8,7 +8,7 @@ import { changeableOptions, planDiskChange } from './existingDisk.ts';
 import { desiredDisks, desiredName, desiredNics, settingParams } from './guestParams.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 import { mergeDisk, mergeNic } from './mergeDevice.ts';
-import { parseTags, withPendingTagOf } from './tags.ts';
+import { parseTags, preservePendingTag } from './tags.ts';
 
 /** Computes the difference between the desired and the actual configuration of a guest. */
 
@@ -52,7 +52,7 @@ export function guestChanges(
   for (const [key, value] of Object.entries(settingParams(kind, withoutNics))) {
     const desired = key === 'description' ? restoreRedacted(String(value), live.description) : value;
     if (desired === null) findings.push({ ...redactedTextRejection, verdict: 'blocked', field: key });
-    else set(key, key === 'tags' ? withPendingTagOf(live.tags ?? '', String(desired)) : desired);
+    else set(key, key === 'tags' ? preservePendingTag(live.tags ?? '', String(desired)) : desired);
   }
   for (const nic of desiredNics(payload)) {
     const before = live[nic.key];
@@ -87,17 +87,17 @@ const defaults: Readonly<Record<ParsedDiff['kind'], Readonly<Record<string, stri
   lxc: { memory: '512', swap: '512', onboot: '0' },
 };
 
-const numbers = new Set(['cores', 'swap', 'onboot']);
+const numericKeys = new Set(['cores', 'swap', 'onboot']);
 
 /** Parses a memory setting in MiB: `4096`, or `current=4096` in newer versions. */
-export function memoryOf(text: string): number {
+export function parseMemoryMib(text: string): number {
   return Number(text.replace(/^current=/, ''));
 }
 
 function isEqual(key: string, before: string | null, after: string): boolean {
   if (before === null) return after === '';
-  if (key === 'memory') return memoryOf(before) === memoryOf(after);
-  if (numbers.has(key)) return Number(before) === Number(after);
+  if (key === 'memory') return parseMemoryMib(before) === parseMemoryMib(after);
+  if (numericKeys.has(key)) return Number(before) === Number(after);
   if (key === 'tags') return tagSet(before) === tagSet(after);
   // Proxmox appends a newline to a description.
   if (key === 'description') return before.trimEnd() === after.trimEnd();
@@ -110,13 +110,13 @@ function tagSet(text: string): string {
 }
 
 /** Matches snippet references, which contain no secrets, unlike inline user data. */
-const snippets = /^(\w+=)?[\w.-]+:snippets\/[^\s,]+(,\w+=[\w.-]+:snippets\/[^\s,]+)*$/;
+const snippetReferencePattern = /^(\w+=)?[\w.-]+:snippets\/[^\s,]+(,\w+=[\w.-]+:snippets\/[^\s,]+)*$/;
 
 /** Formats a setting for display, with secrets removed. */
 export function displayValue(key: string, value: string | null): string | null {
   if (value === null || value === '') return null;
   if (key === 'cipassword' || key === 'password') return guestSettingMessages.hiddenPassword();
-  if (key === 'cicustom' && !snippets.test(value)) return guestSettingMessages.hiddenUserData();
+  if (key === 'cicustom' && !snippetReferencePattern.test(value)) return guestSettingMessages.hiddenUserData();
   if (key === 'description') return redactFreeText(value);
   return redactText(key === 'sshkeys' ? decodeKeys(value) : value);
 }

@@ -25,7 +25,7 @@ export const nicModels: readonly string[] = [
 ];
 
 /** Normalizes a VM's interface to explicit `model` and `macaddr` options, so that equivalent notations compare equal. */
-export function withModel(nic: PropertyString): PropertyString {
+export function normalizeNic(nic: PropertyString): PropertyString {
   const pairs = new Map(nic.pairs);
   for (const model of nicModels) {
     const mac = pairs.get(model);
@@ -45,8 +45,8 @@ export function withModel(nic: PropertyString): PropertyString {
  * `live` unchanged when nothing differs.
  */
 export function mergeNic(live: string, desired: string): string {
-  const actual = withModel(parsePropertyString(live));
-  const desiredOptions = withModel(parsePropertyString(desired));
+  const actual = normalizeNic(parsePropertyString(live));
+  const desiredOptions = normalizeNic(parsePropertyString(desired));
   if (!differs(actual, desiredOptions)) return live;
   const { model, macaddr, ...others } = Object.fromEntries([...actual.pairs, ...desiredOptions.pairs]);
   // Proxmox writes a VM's interface with `model=MAC` first.

@@ -2,7 +2,7 @@
  * Configuration keys that can only be changed while a guest is stopped. The cores, memory and swap of a running
  * container can be changed, because Proxmox updates its cgroup.
  */
-const offline = {
+const offlineKeyPatterns = {
   qemu: /^(cores|memory)$|^(scsi|virtio|ide|sata|efidisk|tpmstate)/,
   lxc: /^(mp|rootfs)/,
 } as const;
@@ -20,7 +20,7 @@ export function requiresStop(
   key: string,
   config: Readonly<Record<string, string>>,
 ): boolean {
-  if (!offline[kind].test(key)) return false;
+  if (!offlineKeyPatterns[kind].test(key)) return false;
   return (
     config[key] !== undefined || !hotpluggable[kind].test(key) || (kind === 'qemu' && !hasDiskHotplug(config))
   );

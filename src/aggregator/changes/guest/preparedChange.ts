@@ -16,7 +16,7 @@ export interface PreparedCall {
 }
 
 /** Returns the settings that a call changes. */
-export function settingsOf({ path, params, cleared = [] }: PreparedCall): string[] {
+export function changedKeysOf({ path, params, cleared = [] }: PreparedCall): string[] {
   return path.endsWith('/resize')
     ? [String(params.disk)]
     : [...Object.keys(params).filter((key) => key !== 'digest'), ...cleared];

@@ -8,13 +8,13 @@ export function isPublicKey(line: string): boolean {
   // The blob consists of length-prefixed parts, the first of which repeats the key type (RFC 4253, 6.6).
   const blob = Buffer.from(text, 'base64');
   const parts: Buffer[] = [];
-  let at = 0;
-  while (at < blob.length) {
-    if (at + 4 > blob.length) return false;
-    const end = at + 4 + blob.readUInt32BE(at);
+  let offset = 0;
+  while (offset < blob.length) {
+    if (offset + 4 > blob.length) return false;
+    const end = offset + 4 + blob.readUInt32BE(offset);
     if (end > blob.length) return false;
-    parts.push(blob.subarray(at + 4, end));
-    at = end;
+    parts.push(blob.subarray(offset + 4, end));
+    offset = end;
   }
   return parts.length > 1 && parts[0]?.toString('latin1') === type;
 }

@@ -16,11 +16,11 @@ const settings: Readonly<Record<Kind, readonly string[]>> = {
   ],
   lxc: ['hostname', 'cores', 'memory', 'swap', 'description', 'tags', 'onboot'],
 };
-const creation: Readonly<Record<Kind, readonly string[]>> = {
+const createParameters: Readonly<Record<Kind, readonly string[]>> = {
   qemu: ['vmid', 'scsihw'],
   lxc: ['vmid', 'unprivileged', 'ostemplate', 'storage', 'password', 'ssh-public-keys'],
 };
-const clone: Readonly<Record<Kind, readonly string[]>> = {
+const cloneParameters: Readonly<Record<Kind, readonly string[]>> = {
   qemu: ['newid', 'target', 'full', 'storage', 'name'],
   lxc: ['newid', 'target', 'full', 'storage', 'hostname'],
 };
@@ -59,8 +59,8 @@ function allowedParams({ method, path, params, cleared = [] }: PreparedCall): Pv
   if (kind === undefined || method !== (callType === 'config' || callType === 'resize' ? 'PUT' : 'POST'))
     throw new ForbiddenChangeError(`${method} ${path}`);
   const names = {
-    create: [...settings[kind], ...creation[kind]],
-    clone: clone[kind],
+    create: [...settings[kind], ...createParameters[kind]],
+    clone: cloneParameters[kind],
     config: [...settings[kind], 'digest'],
     resize: ['disk', 'size', 'digest'],
   }[callType as 'create' | 'clone' | 'config' | 'resize'];

@@ -10,7 +10,7 @@ export function parseTags(text: string): string[] {
  * Returns the desired tags, with the pending-deletion tag exactly if the guest has it. An update neither sets nor
  * removes that tag.
  */
-export function withPendingTagOf(live: string, desired: string): string {
+export function preservePendingTag(live: string, desired: string): string {
   const others = parseTags(desired).filter((tag) => tag !== pendingTag);
   return (parseTags(live).includes(pendingTag) ? [...others, pendingTag] : others).join(';');
 }

@@ -11,8 +11,8 @@ export function sendRollback(
   api: ClusterApi,
   { node, kind, vmid }: { readonly node: string; readonly kind: 'qemu' | 'lxc'; readonly vmid: number },
   snapshot: string,
-  isStarted: boolean,
+  shouldStart: boolean,
 ): Promise<unknown> {
   const path = `${guestPath(node, kind, vmid)}/snapshot/${encodeURIComponent(snapshot)}/rollback`;
-  return api.write('POST', path, isStarted ? { start: 1 } : {});
+  return api.write('POST', path, shouldStart ? { start: 1 } : {});
 }

@@ -19,7 +19,7 @@ import { NodeOfflineError } from './guestSubject.ts';
 import type { Operation, StepBlocker } from './operation.ts';
 import { noOpResult } from './operationResults.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
-import type { Subject, SubjectName } from './subject.ts';
+import type { Subject, SubjectRef } from './subject.ts';
 
 /** Checks the preconditions of operations against the live cluster. */
 
@@ -29,7 +29,7 @@ export interface ParsedStep {
   readonly operation: Operation<Subject, unknown>;
   /** `undefined` if they are not chosen yet, in which case checks that depend on them are skipped. */
   readonly options: unknown;
-  readonly subject: SubjectName;
+  readonly subject: SubjectRef;
   /** The name that the subject must have; `null` to skip this check. */
   readonly expectedName: string | null;
 }
@@ -99,7 +99,7 @@ export async function checkStep(
       return { ...noOpResult(operation, subject, options), status: 'skipped', reason: 'already_so' };
     const guardedStep: GuardedStep = { verb: step.name, vmid: subject.vmid, options };
     const blocker =
-      (await sharedBlocker(step, subject, membership, api, probe)) ??
+      (await commonBlocker(step, subject, membership, api, probe)) ??
       (options === undefined
         ? null
         : ((await operation.blocker(subject, options, api)) ??
@@ -141,7 +141,7 @@ export async function checkSteps(steps: readonly ParsedStep[], options: CheckOpt
 }
 
 /** Applies the rules that the extension also uses for its menus, then checks the token's privileges. */
-async function sharedBlocker(
+async function commonBlocker(
   { name, operation, options }: ParsedStep,
   subject: Subject,
   { isQuorate }: Membership,
@@ -153,12 +153,12 @@ async function sharedBlocker(
     ...(await operation.subjectKind.conditions?.(subject, api)),
   });
   if (blocker !== null) return { code: blocker.code, message: blockerMessage(blocker, subject.vmid) };
-  const needs = requiredPrivileges(name, subject, options).map(({ privileges, path }) => ({
+  const requirements = requiredPrivileges(name, subject, options).map(({ privileges, path }) => ({
     privileges,
     paths: [path] as const,
     purpose: preflightMessages.forOperation(),
   }));
-  const [missingPrivilege = null] = await missingPrivilegeFindings(needs, probe);
+  const [missingPrivilege = null] = await missingPrivilegeFindings(requirements, probe);
   return missingPrivilege;
 }
 

@@ -6,14 +6,14 @@ import type { OperateStep } from '../../../contract/operate/operateRoutes.ts';
  * Operations that only edit the HA configuration and then wait for the HA manager, which handles all resources in one
  * round.
  */
-const waitingForHa: ReadonlySet<string> = new Set(['add_to_ha', 'remove_from_ha']);
+const haMembershipOperations: ReadonlySet<string> = new Set(['add_to_ha', 'remove_from_ha']);
 
 const haConcurrency = 10;
 
 /** Returns the number of concurrent steps for a request that does not specify one. */
 export function defaultConcurrency(steps: readonly OperateStep[]): number {
   const areIndependent =
-    steps.every(({ verb: operation }) => waitingForHa.has(operation)) &&
+    steps.every(({ verb: operation }) => haMembershipOperations.has(operation)) &&
     new Set(steps.map(({ vmid }) => vmid)).size === steps.length;
   return areIndependent ? Math.min(steps.length, haConcurrency) : 1;
 }

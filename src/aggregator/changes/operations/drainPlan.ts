@@ -10,7 +10,7 @@ import type { ClusterFacts, GuestFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { haPreference } from './haPreference.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
-import { type Migration, readMigration } from './migrationTargets.ts';
+import { type MigrationAssessment, assessMigration } from './migrationTargets.ts';
 
 /** Plans the migrations and shutdowns that empty a node. */
 
@@ -42,7 +42,7 @@ export async function planDrain(api: ClusterApi, node: string, clock: Clock): Pr
   const running = guestsOnNode
     .filter(({ status }) => status !== 'stopped')
     .sort((a, b) => (b.memoryBytes ?? 0) - (a.memoryBytes ?? 0) || a.vmid - b.vmid);
-  const migrations = await readAll(api, node, running, probe, clock);
+  const migrations = await readMigrations(api, node, running, probe, clock);
   const assignment = new NodeAssignment(facts);
   const steps = running.map((guest): DrainStep => {
     const { vmid, name, kind } = guest;
@@ -68,7 +68,7 @@ export async function planDrain(api: ClusterApi, node: string, clock: Clock): Pr
           vmid,
           name,
           kind,
-          verb: movesInMaintenance(facts, guest, found) ? 'maintenance' : 'shutdown',
+          verb: willMoveDuringMaintenance(facts, guest, found) ? 'maintenance' : 'shutdown',
           target: null,
           reason: choice.reason,
         };
@@ -81,10 +81,10 @@ export async function planDrain(api: ClusterApi, node: string, clock: Clock): Pr
 }
 
 /** Whether HA has another node that can run a guest once this one is in maintenance. */
-function movesInMaintenance(
+function willMoveDuringMaintenance(
   { ha, nodes }: ClusterFacts,
   { kind, vmid, node: from }: GuestFacts,
-  { blocker, targets }: Migration,
+  { blocker, targets }: MigrationAssessment,
 ): boolean {
   if (blocker !== null) return false;
   const sid = haSid(kind, vmid);
@@ -105,19 +105,19 @@ function movesInMaintenance(
  * Reads each guest's targets, or the error. Failed reads are retried, so that one lost response does not decide the
  * plan.
  */
-async function readAll(
+async function readMigrations(
   api: ClusterApi,
   node: string,
   guests: readonly GuestFacts[],
   probe: ClusterProbe,
   clock: Clock,
-): Promise<ReadonlyMap<number, Migration | string>> {
-  const found = new Map<number, Migration | string>();
+): Promise<ReadonlyMap<number, MigrationAssessment | string>> {
+  const found = new Map<number, MigrationAssessment | string>();
   const startedMs = clock.monotonicMs();
   let pending = guests;
   for (let attempt = 1; ; attempt += 1) {
     await forEachBounded(pending, concurrency, async (guest) => {
-      found.set(guest.vmid, await readOne(api, { ...guest, node }, probe));
+      found.set(guest.vmid, await tryReadMigration(api, { ...guest, node }, probe));
     });
     pending = pending.filter(({ vmid }) => typeof found.get(vmid) === 'string');
     if (pending.length === 0 || attempt === maxAttempts || clock.monotonicMs() - startedMs > retryWindowMs)
@@ -127,13 +127,13 @@ async function readAll(
 }
 
 /** Reads a guest's targets, or returns the error message. */
-async function readOne(
+async function tryReadMigration(
   api: ClusterApi,
   guest: GuestFacts & { readonly node: string },
   probe: ClusterProbe,
-): Promise<Migration | string> {
+): Promise<MigrationAssessment | string> {
   try {
-    return await readMigration(api, guest, { probe });
+    return await assessMigration(api, guest, { probe });
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     return error.message;
@@ -143,8 +143,8 @@ async function readOne(
 /** Assigns guests to nodes, and tracks the memory and HA resources already planned for each node. */
 class NodeAssignment {
   readonly #facts: ClusterFacts;
-  readonly #takenBytes = new Map<string, number>();
-  readonly #nodeOf = new Map<string, string>();
+  readonly #reservedBytes = new Map<string, number>();
+  readonly #nodeBySid = new Map<string, string>();
 
   constructor(facts: ClusterFacts) {
     this.#facts = facts;
@@ -152,35 +152,35 @@ class NodeAssignment {
 
   choose(
     guest: GuestFacts,
-    { blocker, targets }: Migration,
+    { blocker, targets }: MigrationAssessment,
   ): { readonly target: string; readonly warning: string | null } | { readonly reason: string } {
     if (blocker !== null) return { reason: blocker.message };
     const sid = haSid(guest.kind, guest.vmid);
-    const [apart, together] = [this.#partners(sid, 'negative'), this.#partners(sid, 'positive')];
+    const [antiAffinityNodes, affinityNodes] = [this.#partnerNodes(sid, 'negative'), this.#partnerNodes(sid, 'positive')];
     const free = (node: string, after: number | null): number =>
-      (after ?? 0) - (this.#takenBytes.get(node) ?? 0);
-    const open = targets
-      .filter(({ node, blocker: targetBlocker }) => targetBlocker === null && !apart.includes(node))
+      (after ?? 0) - (this.#reservedBytes.get(node) ?? 0);
+    const eligible = targets
+      .filter(({ node, blocker: targetBlocker }) => targetBlocker === null && !antiAffinityNodes.includes(node))
       .sort(
         (a, b) =>
-          Number(together.includes(b.node)) - Number(together.includes(a.node)) ||
+          Number(affinityNodes.includes(b.node)) - Number(affinityNodes.includes(a.node)) ||
           Number(a.warning !== null) - Number(b.warning !== null) ||
           free(b.node, b.memoryFreeAfterBytes) - free(a.node, a.memoryFreeAfterBytes),
       );
-    const [best] = open;
+    const [best] = eligible;
     if (best === undefined)
       return {
         reason: targets.length === 0 ? migrationCheckMessages.noOtherNode() : formatBlockers(targets),
       };
     if (best.memoryFreeAfterBytes !== null && free(best.node, best.memoryFreeAfterBytes) < 0)
       return { reason: migrationCheckMessages.notEnoughMemory() };
-    this.#takenBytes.set(best.node, (this.#takenBytes.get(best.node) ?? 0) + (guest.memoryBytes ?? 0));
-    this.#nodeOf.set(sid, best.node);
+    this.#reservedBytes.set(best.node, (this.#reservedBytes.get(best.node) ?? 0) + (guest.memoryBytes ?? 0));
+    this.#nodeBySid.set(sid, best.node);
     return { target: best.node, warning: best.warning };
   }
 
   /** Nodes that were chosen for guests that HA keeps together with this one, or apart from it. */
-  #partners(sid: string, affinity: 'positive' | 'negative'): string[] {
+  #partnerNodes(sid: string, affinity: 'positive' | 'negative'): string[] {
     return (this.#facts.ha.rules ?? [])
       .filter(
         (rule) => rule.type === 'resource-affinity' && rule.affinity === affinity && rule.disable !== true,
@@ -189,13 +189,13 @@ class NodeAssignment {
       .filter((members) => members.includes(sid))
       .flat()
       .filter((member) => member !== sid)
-      .map((member) => this.#nodeOf.get(member))
+      .map((member) => this.#nodeBySid.get(member))
       .filter((node) => node !== undefined);
   }
 }
 
 /** Explains why no node can take a guest. Nodes with the same reason are grouped. */
-function formatBlockers(targets: Migration['targets']): string {
+function formatBlockers(targets: MigrationAssessment['targets']): string {
   const nodes = new Map<string, string[]>();
   for (const { node, blocker } of targets) {
     const blockerText = blocker ?? migrationCheckMessages.targetPlannedForConflictingGuest();

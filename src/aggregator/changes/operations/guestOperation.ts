@@ -46,7 +46,7 @@ export function guestOperation<Declared extends OptionDeclarations, Parameter ex
     isInDesiredState: () => false,
     blocker: (guest) => applicabilityBlocker(declared, guest),
     call: async (guest, options, context) =>
-      callFor(call, guest, options, await extraParams?.(guest, options, context)),
+      buildCall(call, guest, options, await extraParams?.(guest, options, context)),
     ...hooks,
   };
 }
@@ -74,21 +74,21 @@ export function applicabilityBlocker(
     : { code: 'guest_state', message: guestStepMessages.wrongState({ vmid, status: String(status) }) };
 }
 
-function callFor<Declared, Parameter extends string>(
+function buildCall<Declared, Parameter extends string>(
   { method, isDelete, path, buildParams }: GuestCall<Declared, Parameter>,
   guest: GuestSubject,
   options: OptionsOf<Declared>,
   extraParams: CallParams<Parameter> | undefined,
 ): OperationCall {
   const { node, kind, vmid } = guest;
-  const given: Readonly<Record<string, unknown>> = { ...options };
-  const filled = (typeof path === 'string' ? path : path[kind])
+  const optionValues: Readonly<Record<string, unknown>> = { ...options };
+  const resolvedPath = (typeof path === 'string' ? path : path[kind])
     .replace('{guest}', guestPath(node, kind, vmid))
     .replace('{node}', `/nodes/${encodeURIComponent(node)}`)
-    .replace(/\{(\w+)\}/g, (_part, name: string) => encodeURIComponent(String(given[name])));
-  if (isDelete === true) return { deletePath: filled };
+    .replace(/\{(\w+)\}/g, (_part, name: string) => encodeURIComponent(String(optionValues[name])));
+  if (isDelete === true) return { deletePath: resolvedPath };
   return {
-    path: filled,
+    path: resolvedPath,
     params: { ...buildParams?.(options, guest), ...extraParams },
     ...(method === undefined ? {} : { method }),
   };

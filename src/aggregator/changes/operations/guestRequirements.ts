@@ -19,8 +19,8 @@ export function guestRequirements(
   { live, next }: GuestState,
 ): GuestRequirements {
   // Pending changes take effect on the target, except in a live migration.
-  const onTarget = kind === 'qemu' && status !== 'stopped' ? live : next;
-  const bridges = Object.entries(onTarget).flatMap(([key, value]) =>
+  const targetConfig = kind === 'qemu' && status !== 'stopped' ? live : next;
+  const bridges = Object.entries(targetConfig).flatMap(([key, value]) =>
     /^net\d+$/.test(key) ? (parsePropertyString(value).pairs.get('bridge') ?? []) : [],
   );
   const volumes = Object.entries(live)

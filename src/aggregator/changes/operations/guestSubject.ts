@@ -3,7 +3,7 @@ import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import { locateGuest, readGuestStatus } from '../probe/guestState.ts';
-import { disarmedOf, readHaStatusSnapshot } from './haStatusSnapshot.ts';
+import { disarmStateOf, readHaStatusSnapshot } from './haStatusSnapshot.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
@@ -76,7 +76,7 @@ export const guests: SubjectKind<GuestSubject> = {
     const ha = isManaged === true ? await readHaStatusSnapshot(api) : null;
     const haState = ha?.services.get(haSid(kind, vmid))?.state ?? null;
     return {
-      disarmed: ha === null ? null : disarmedOf(ha),
+      disarmed: ha === null ? null : disarmStateOf(ha),
       guest: { offlineNode: null, lock, isHaManaged: isManaged, haState },
     };
   },

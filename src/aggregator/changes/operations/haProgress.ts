@@ -1,6 +1,6 @@
 import type { ClusterApi } from '../intentCluster.ts';
 import type { OperationFailure } from '../tasks/haTasks.ts';
-import { failedHaTask, haWorkerTasks } from '../tasks/haTasks.ts';
+import { findFailedHaTask, haWorkerTasks } from '../tasks/haTasks.ts';
 import type { GuestSubject } from './guestSubject.ts';
 import { readHaStatusSnapshot } from './haStatusSnapshot.ts';
 import { haStepMessages } from './haStepMessages.ts';
@@ -8,7 +8,7 @@ import type { Progress, SentOperation } from './operation.ts';
 
 /** Follows HA while it carries out an operation. */
 
-const workingStates: ReadonlySet<string | null> = new Set([
+const transitionalStates: ReadonlySet<string | null> = new Set([
   'request_start',
   'request_start_balance',
   'starting',
@@ -19,13 +19,13 @@ const workingStates: ReadonlySet<string | null> = new Set([
 ]);
 
 /** Whether HA is starting, stopping or moving a resource in this state. */
-export function isHaWorking(haState: string | null): boolean {
-  return workingStates.has(haState);
+export function isHaInTransition(haState: string | null): boolean {
+  return transitionalStates.has(haState);
 }
 
 /** Returns the progress of a resource in this state; `null` unless HA is working on it. */
 export function haProgress(haState: string | null): Progress | null {
-  return isHaWorking(haState) ? { taskTypes: haWorkerTasks } : null;
+  return isHaInTransition(haState) ? { taskTypes: haWorkerTasks } : null;
 }
 
 /** Reads the state that HA reports for a guest; `null` if HA does not control it now. Rejects with `HttpFailure`. */
@@ -48,7 +48,7 @@ export async function findHaFailure(
   sent: SentOperation,
 ): Promise<OperationFailure | null> {
   if (haState !== 'error') return null;
-  const task = node === null ? null : await failedHaTask(api, { node, vmid }, haWorkerTasks, sent);
+  const task = node === null ? null : await findFailedHaTask(api, { node, vmid }, haWorkerTasks, sent);
   return {
     upid: task?.upid ?? null,
     message: [

@@ -5,7 +5,7 @@ import { haSid } from '../preflight/haConsequences.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';
 import { isVmidFree } from '../probe/vmidAvailability.ts';
-import { disarmedOf, type HaStatusSnapshot, readHaStatusSnapshot } from './haStatusSnapshot.ts';
+import { disarmStateOf, type HaStatusSnapshot, readHaStatusSnapshot } from './haStatusSnapshot.ts';
 import { haStepMessages } from './haStepMessages.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import type { Subject, SubjectKind } from './subject.ts';
@@ -80,7 +80,7 @@ export const haResources: SubjectKind<HaResourceSubject> = {
   label: ({ vmid }) => (vmid === null ? null : operationStepMessages.guestLabel({ vmid })),
   read: (api, { vmid }) => (vmid === null ? Promise.resolve(null) : readHaResourceSubject(api, vmid)),
   conditions: async ({ ha, node, isNodeDown, entry, haState }) => ({
-    disarmed: disarmedOf(ha),
+    disarmed: disarmStateOf(ha),
     // The lock in the resource list can be 10s old. Operations that a lock blocks read it from the guest.
     guest: { offlineNode: isNodeDown ? node : null, lock: null, isHaManaged: entry !== null, haState },
   }),

@@ -35,7 +35,7 @@ export async function readHaStatusSnapshot(api: ClusterApi): Promise<HaStatusSna
 }
 
 /** Returns how HA is disarmed, or `null` if it is armed. */
-export function disarmedOf({
+export function disarmStateOf({
   armedState,
   disarmMode,
 }: HaStatusSnapshot): NonNullable<OperationConditions['disarmed']> | null {

@@ -13,21 +13,21 @@ const localDisk = z.object({
   cdrom: pveFlag,
   is_cloudinit: pveFlag,
 });
-const texts = z.array(z.string()).catch([]).default([]);
+const stringList = z.array(z.string()).catch([]).default([]);
 const nodeRejection = z.object({
-  unavailable_storages: texts,
-  'unavailable-resources': texts,
+  unavailable_storages: stringList,
+  'unavailable-resources': stringList,
   'blocking-ha-resources': z
     .array(z.object({ sid: z.string(), cause: pveText }))
     .catch([])
     .default([]),
 });
 const nodeRejections = z.record(z.string(), nodeRejection).catch({}).default({});
-const reply = z.object({
+const responseSchema = z.object({
   local_disks: z.array(z.unknown()).catch([]).default([]),
-  local_resources: texts,
-  'mapped-resources': texts,
-  'dependent-ha-resources': texts,
+  local_resources: stringList,
+  'mapped-resources': stringList,
+  'dependent-ha-resources': stringList,
   // The first spelling is used for VMs, the second for containers.
   not_allowed_nodes: nodeRejections,
   'not-allowed-nodes': nodeRejections,
@@ -70,7 +70,7 @@ export async function readMigrationCheck(
 }
 
 function toCheck(response: unknown): MigrationCheck {
-  const reported = reply.parse(response ?? {});
+  const reported = responseSchema.parse(response ?? {});
   // A cloud-init drive is reported as a CD-ROM, but Proxmox copies it with the VM.
   const disks = parsePveRows(localDisk, reported.local_disks).rows.filter(
     (disk) => !(disk.is_cloudinit ?? /vm-\d+-cloudinit/.test(disk.volid)),

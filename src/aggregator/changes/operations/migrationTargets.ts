@@ -28,7 +28,7 @@ export interface MigrationTarget {
 }
 
 /** The candidate nodes for a guest, and anything that prevents all migrations. */
-export interface Migration {
+export interface MigrationAssessment {
   /** What prevents any migration; `null` when nothing does. */
   readonly blocker: StepBlocker | null;
   /** The guest's lock, such as `migrate` or `backup`. A locked guest has a blocker and no targets. */
@@ -45,27 +45,27 @@ export interface MigrationQuery {
   readonly target?: string;
 }
 
-type MovedGuest = Pick<GuestSubject, 'node' | 'kind' | 'vmid' | 'status'>;
+type MigratingGuest = Pick<GuestSubject, 'node' | 'kind' | 'vmid' | 'status'>;
 
 /**
  * Reads a guest's migration targets from Proxmox, and adds what its check omits: offline nodes, maintenance, HA
  * failback, bridges, the storages and host mounts of containers, and memory. Rejects with `HttpFailure`.
  */
-export async function readMigration(
+export async function assessMigration(
   api: ClusterApi,
-  guest: MovedGuest,
-  { probe = new ClusterProbe(api), target: only }: MigrationQuery = {},
-): Promise<Migration> {
+  guest: MigratingGuest,
+  { probe = new ClusterProbe(api), target: onlyNode }: MigrationQuery = {},
+): Promise<MigrationAssessment> {
   const { node, kind, vmid, status } = guest;
   const [check, state, facts] = await Promise.all([
     readMigrationCheck(api, guest),
     readGuestState(api, node, kind, vmid),
     probe.facts(),
   ]);
-  if ('lock' in check) return locked(vmid, check.lock);
+  if ('lock' in check) return lockedAssessment(vmid, check.lock);
   // Before Proxmox VE 9, containers have no check that would report the lock.
-  if (kind === 'lxc' && state.live.lock !== undefined) return locked(vmid, state.live.lock);
-  const needs = guestRequirements(guest, state);
+  if (kind === 'lxc' && state.live.lock !== undefined) return lockedAssessment(vmid, state.live.lock);
+  const requirements = guestRequirements(guest, state);
   const partners = await readPartners(api, check, facts);
   const preference = haPreference(facts.ha, haSid(kind, vmid));
   const neededBytes = status === 'stopped' ? 0 : (facts.guests.get(vmid)?.memoryBytes ?? 0);
@@ -74,7 +74,7 @@ export async function readMigration(
     const rejection = check.rejections[name];
     const isOffline = target.online === false;
     const network = await checkBridges(
-      isOffline ? [] : [{ ...needs, node, partner: null }, ...partners],
+      isOffline ? [] : [{ ...requirements, node, partner: null }, ...partners],
       probe,
       name,
     );
@@ -82,7 +82,7 @@ export async function readMigration(
       ? null
       : (formatMissing(migrationCheckMessages.targetLacksStorage, [
           ...(rejection?.unavailable_storages ?? []),
-          ...missingStorages(needs, facts, node, name),
+          ...missingStorages(requirements, facts, node, name),
         ]) ??
         formatMissing(
           migrationCheckMessages.targetLacksMappedDevice,
@@ -102,11 +102,11 @@ export async function readMigration(
     };
   };
   return {
-    blocker: localResourceBlocker(guest, check, needs),
+    blocker: localResourceBlocker(guest, check, requirements),
     lock: null,
     hasLocalDisks: check.hasLocalDisks,
     targets: await Promise.all(
-      facts.nodes.filter(({ name }) => name !== node && name === (only ?? name)).map(evaluate),
+      facts.nodes.filter(({ name }) => name !== node && name === (onlyNode ?? name)).map(evaluate),
     ),
   };
 }
@@ -116,14 +116,14 @@ export function alreadyMigrating(vmid: number): StepBlocker {
   return { code: 'guest_locked', message: migrationCheckMessages.alreadyMigrating({ vmid }) };
 }
 
-function locked(vmid: number, lock: string): Migration {
+function lockedAssessment(vmid: number, lock: string): MigrationAssessment {
   const message = blockerMessage({ code: 'guest_locked', lock }, vmid);
   const blocker = lock === 'migrate' ? alreadyMigrating(vmid) : { code: 'guest_locked', message };
   return { blocker, lock, targets: [], hasLocalDisks: false };
 }
 
 function localResourceBlocker(
-  { vmid, status }: MovedGuest,
+  { vmid, status }: MigratingGuest,
   { hostDevices, mappedDevices, localImages }: MigrationCheck,
   { hostMounts }: GuestRequirements,
 ): StepBlocker | null {
@@ -165,21 +165,21 @@ function formatMissing(format: MessageFormat<'names'>, names: readonly string[])
  * storages that the token cannot see are not listed anywhere.
  */
 function missingStorages(
-  needs: GuestRequirements,
+  requirements: GuestRequirements,
   { storages }: ClusterFacts,
   from: string,
   to: string,
 ): string[] {
-  const isOn = (node: string, name: string): boolean =>
+  const hasStorage = (node: string, name: string): boolean =>
     storages.some((candidate) => candidate.node === node && candidate.storage === name);
-  return needs.storages.filter((name) => isOn(from, name) && !isOn(to, name));
+  return requirements.storages.filter((name) => hasStorage(from, name) && !hasStorage(to, name));
 }
 
 function haRuleBlocker(rejection: NodeRejection | undefined): string | null {
   const blocking = rejection?.['blocking-ha-resources'] ?? [];
-  const apart = blocking.filter(({ cause }) => cause !== 'node-affinity').map(({ sid }) => sid);
-  if (apart.length > 0)
-    return migrationCheckMessages.targetHasConflictingResource({ sids: apart.join(', ') });
+  const conflictingSids = blocking.filter(({ cause }) => cause !== 'node-affinity').map(({ sid }) => sid);
+  if (conflictingSids.length > 0)
+    return migrationCheckMessages.targetHasConflictingResource({ sids: conflictingSids.join(', ') });
   return blocking.length === 0 ? null : migrationCheckMessages.targetViolatesNodeAffinity();
 }
 

@@ -1,7 +1,7 @@
 import type { ClusterApi } from '../intentCluster.ts';
 import type { OperationFailure } from '../tasks/haTasks.ts';
-import { failedHaTask, migrationTasks, startTasks } from '../tasks/haTasks.ts';
-import { findHaFailure, isHaWorking } from './haProgress.ts';
+import { findFailedHaTask, migrationTasks, startTasks } from '../tasks/haTasks.ts';
+import { findHaFailure, isHaInTransition } from './haProgress.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
 import type { SentOperation } from './operation.ts';
 
@@ -32,18 +32,18 @@ export async function findMoveFailure(
   if (haState === null || node === null) return null;
   // After a failed start, HA moves the guest on to another node.
   const failedStart =
-    node === target || isHaWorking(haState)
+    node === target || isHaInTransition(haState)
       ? null
-      : await failedHaTask(api, { node: target, vmid }, startTasks, sent);
+      : await findFailedHaTask(api, { node: target, vmid }, startTasks, sent);
   if (failedStart !== null)
     return {
       ...failedStart,
       message: `${migrationCheckMessages.startFailedOnTarget({ node: target })} ${failedStart.message}`,
     };
   if (haState === 'error') return findHaFailure(guest, haState, api, sent);
-  return node === target || isHaWorking(haState)
+  return node === target || isHaInTransition(haState)
     ? null
-    : failedHaTask(api, { node, vmid }, migrationTasks, sent);
+    : findFailedHaTask(api, { node, vmid }, migrationTasks, sent);
 }
 
 /** Returns recovery advice for a guest that a failed move left stopped, or `null`. */

@@ -30,8 +30,8 @@ import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { checkSteps, type ParsedStep } from './checkStep.ts';
 import { planDrain } from './drainPlan.ts';
 import { readGuestSubject } from './guestSubject.ts';
-import { operateStep, recoverStep } from './operateStep.ts';
-import { type OperateWorkOptions, operateWork } from './operateWork.ts';
+import { executeOperationStep, recoverStep } from './operateStep.ts';
+import { type OperationWorkOptions, createOperationWork } from './operateWork.ts';
 import { operationByName } from './operationRegistry.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import { VmidAllocator } from './vmidAllocator.ts';
@@ -90,8 +90,8 @@ export class OperateService {
       .update(JSON.stringify(['operate', cluster.key, actor.actor, concurrency, command.steps]))
       .update(drainNode ?? '')
       .digest('hex');
-    const before = await runs.findExisting(runUuid, requestHash);
-    if (before !== null) return before;
+    const existingRun = await runs.findExisting(runUuid, requestHash);
+    if (existingRun !== null) return existingRun;
     requireWrites(await settings(), cluster);
     const steps = command.steps.map(parseStep);
     // A single operation is not resumed after an interruption, because the user may no longer expect it to run.
@@ -115,7 +115,7 @@ export class OperateService {
         canContinue,
         drainNode,
       },
-      this.#work({ cluster, drainNode, canContinue, wasInterrupted: false }, (item, control) => {
+      this.#createRunWork({ cluster, drainNode, canContinue, wasInterrupted: false }, (item, control) => {
         const step = steps[item.item_index];
         if (step === undefined) throw new Error('A run item must have a step');
         return this.#executeStep(item, step, control, cluster, actor);
@@ -130,7 +130,7 @@ export class OperateService {
   ): RunWork | null {
     if (keyId === null) return null;
     const { findActorByKey, clock } = this.#options;
-    return this.#work(
+    return this.#createRunWork(
       { cluster, drainNode, canContinue: true, wasInterrupted: true },
       async (item, control) => {
         const actor = await control.withStoreRetry(() => findActorByKey(keyId, name));
@@ -146,12 +146,12 @@ export class OperateService {
     );
   }
 
-  #work(
-    run: Omit<OperateWorkOptions, 'claims' | 'clock' | 'executeStep'>,
+  #createRunWork(
+    run: Omit<OperationWorkOptions, 'claims' | 'clock' | 'executeStep'>,
     executeStep: ItemExecutor,
   ): RunWork {
     const { store, clock } = this.#options;
-    return operateWork({ ...run, claims: store.runs, clock, executeStep });
+    return createOperationWork({ ...run, claims: store.runs, clock, executeStep });
   }
 
   #executeStep(
@@ -161,7 +161,7 @@ export class OperateService {
     cluster: IntentCluster,
     actor: IntentActor,
   ): Promise<RunItemRecord> {
-    return operateStep(item, step, {
+    return executeOperationStep(item, step, {
       ...this.#options,
       ...control,
       cluster,

@@ -31,7 +31,7 @@ export interface StepOptions extends RunControl, CheckOptions {
 }
 
 /** Runs one step and returns the finished item. Proxmox errors become results, not rejections. */
-export async function operateStep(
+export async function executeOperationStep(
   queued: RunItemRecord,
   step: ParsedStep,
   options: StepOptions,

@@ -15,7 +15,7 @@ import { readRemainingGuests } from './remainingGuests.ts';
 
 /** Adds retries, migration claims and drain rules to the steps of an operation run. */
 
-export interface OperateWorkOptions {
+export interface OperationWorkOptions {
   readonly cluster: IntentCluster;
   readonly claims: Pick<RunStore, 'claimMigration' | 'releaseMigration'>;
   readonly clock: Clock;
@@ -30,31 +30,31 @@ export interface OperateWorkOptions {
 const otherRunReason = 'migrating_in_other_run';
 
 /** Failure reasons that every drain or bulk run retries. */
-const temporary = new Set([otherRunReason, 'journal_unavailable']);
+const temporaryReasons = new Set([otherRunReason, 'journal_unavailable']);
 /**
  * Failure reasons that an interrupted run also retries, because the outage that stopped the aggregator may have
  * affected the cluster.
  */
-const clusterWide = new Set(['no_quorum', 'writes_disabled', 'endpoint_writes_disabled']);
+const clusterWideReasons = new Set(['no_quorum', 'writes_disabled', 'endpoint_writes_disabled']);
 /**
  * Like the cluster-wide reasons, but possibly limited to one node. After a user resumes the paused run, they fail the
  * step instead.
  */
-const perNode = new Set(['cluster_unreachable', 'node_offline']);
+const perNodeReasons = new Set(['cluster_unreachable', 'node_offline']);
 
 /** Returns how the steps of a `POST /operate` run are executed. */
-export function operateWork(options: OperateWorkOptions): RunWork {
+export function createOperationWork(options: OperationWorkOptions): RunWork {
   const { cluster, drainNode, canContinue, wasInterrupted } = options;
   return {
-    executeItem: oneMigrationAtATime(
-      drainNode === null ? options.executeStep : onlyOnNode(drainNode, options),
+    executeItem: withMigrationLock(
+      drainNode === null ? options.executeStep : skipIfLeftNode(drainNode, options),
       options,
     ),
     shouldRetry: ({ reason }, hasTimedOut) =>
       canContinue &&
       reason !== null &&
-      (temporary.has(reason) ||
-        (wasInterrupted && (clusterWide.has(reason) || (perNode.has(reason) && !hasTimedOut)))),
+      (temporaryReasons.has(reason) ||
+        (wasInterrupted && (clusterWideReasons.has(reason) || (perNodeReasons.has(reason) && !hasTimedOut)))),
     ...(wasInterrupted ? { blocker: () => unreachableReason(cluster) } : {}),
     ...(drainNode === null
       ? {}
@@ -74,9 +74,9 @@ export function operateWork(options: OperateWorkOptions): RunWork {
  * Allows only one migration per guest at a time. Proxmox accepts two concurrent requests, especially under HA, and
  * both runs would report the same move.
  */
-function oneMigrationAtATime(
+function withMigrationLock(
   executeItem: ItemExecutor,
-  { cluster, claims, clock, drainNode, canContinue }: OperateWorkOptions,
+  { cluster, claims, clock, drainNode, canContinue }: OperationWorkOptions,
 ): ItemExecutor {
   return async (item, control) => {
     const { vmid } = item;
@@ -85,8 +85,8 @@ function oneMigrationAtATime(
     if (holder !== null) {
       const { code, message } = alreadyMigrating(vmid);
       // Waiting must not turn into a second migration that the user did not intend.
-      const hasSameGoal = drainNode !== null || migrationTargetOf(holder) === migrationTargetOf(item);
-      return canContinue && hasSameGoal
+      const hasSameTarget = drainNode !== null || migrationTargetOf(holder) === migrationTargetOf(item);
+      return canContinue && hasSameTarget
         ? failItem(item, clock, otherRunReason, migrationCheckMessages.otherRunMigrating({ vmid }))
         : failItem(item, clock, code, `${message} ${changeServiceMessages.nothingChanged()}`);
     }
@@ -97,7 +97,7 @@ function oneMigrationAtATime(
 }
 
 /** Skips the steps of a drain whose guest has left the node since the plan was made. */
-function onlyOnNode(node: string, { cluster, clock, executeStep }: OperateWorkOptions): ItemExecutor {
+function skipIfLeftNode(node: string, { cluster, clock, executeStep }: OperationWorkOptions): ItemExecutor {
   return async (item, control) => {
     if (item.vmid === null) return executeStep(item, control);
     const guest = await findGuest(cluster.api, item.vmid).catch(asHttpFailure);

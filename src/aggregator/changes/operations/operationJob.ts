@@ -19,7 +19,7 @@ import { operationStepMessages } from './operationStepMessages.ts';
 import { formatProxmoxError } from './proxmoxErrorText.ts';
 import { sendDelete } from './sendDelete.ts';
 import type { SentRecord } from './sentRecord.ts';
-import type { Subject, SubjectName } from './subject.ts';
+import type { Subject, SubjectRef } from './subject.ts';
 
 /** The task job that verifies an operation. */
 
@@ -27,7 +27,7 @@ export interface OperationJobOptions<Target extends Subject, Options> {
   readonly operation: Operation<Target, Options>;
   readonly options: Options;
   /** Where the subject was when the call was sent. */
-  readonly subject: SubjectName;
+  readonly subject: SubjectRef;
   readonly record: () => SentRecord;
   readonly clock: Clock;
   readonly context: TaskContext;
@@ -54,7 +54,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
   readonly searchMs: number | undefined;
   readonly stopTask?: (upid: string) => Promise<unknown>;
   readonly #options: OperationJobOptions<Target, Options>;
-  #firstReached: Target | null = null;
+  #subjectWhenFirstDone: Target | null = null;
   #lastTaskSeenMs: number | null = null;
   #wasOverruled = false;
 
@@ -76,14 +76,14 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     const current = await this.#read();
     return current === null
       ? null
-      : operation.identify(upids, current, options, context.cluster.api, this.#sent(null));
+      : operation.identify(upids, current, options, context.cluster.api, this.#sentOperation(null));
   }
 
   async isEffectVisible(): Promise<boolean> {
     const { operation, options, context } = this.#options;
     const current = await this.#read();
     if (current === null) return operation.succeedsWhenGone === true;
-    const sent = this.#sent(null);
+    const sent = this.#sentOperation(null);
     return (
       operation.isRecorded?.(current, options, sent) === true ||
       operation.isInDesiredState(current, options, context.cluster.api, sent)
@@ -112,17 +112,17 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
       return operation.succeedsWhenGone === true
         ? successResult(operation.successMessage(options), call)
         : unknownResult(operationStepMessages.subjectVanished({ subject: this.#label }));
-    const sent = this.#sent(call);
+    const sent = this.#sentOperation(call);
     if (await operation.isInDesiredState(current, options, api, sent)) {
-      this.#firstReached ??= current;
-      const isSettled = operation.isSettled?.(current, this.#firstReached, options) ?? true;
+      this.#subjectWhenFirstDone ??= current;
+      const isSettled = operation.isSettled?.(current, this.#subjectWhenFirstDone, options) ?? true;
       return isSettled || waiting.hasTimedOut
         ? successResult(operation.successMessage(options), call, this.#wasOverruled)
         : 'pending';
     }
     const recoveryHint = operation.recoveryHint?.(current, options, sent) ?? null;
     const isRecorded = operation.isRecorded?.(current, options, sent) ?? null;
-    if (this.#mayStillHappen(call, isRecorded)) {
+    if (this.#mayStillSucceed(call, isRecorded)) {
       const failure = (await operation.findFailure?.(current, options, api, sent)) ?? null;
       if (failure !== null) {
         if (failure.upid !== null) await context.onTask(failure.upid, null);
@@ -158,7 +158,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     );
   }
 
-  #mayStillHappen(call: CallResult, isRecorded: boolean | null): boolean {
+  #mayStillSucceed(call: CallResult, isRecorded: boolean | null): boolean {
     const { operation, isRecovery } = this.#options;
     if (operation.isVerifiedByTask === true) return false;
     if (call.state !== 'unknown') return call.state === 'ok';
@@ -181,7 +181,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     return operation.subjectKind.read(context.cluster.api, subject);
   }
 
-  #sent(call: CallResult | null): SentOperation {
+  #sentOperation(call: CallResult | null): SentOperation {
     const { sentMs, statusBefore, newVmid } = this.#options.record();
     const { clock } = this.#options;
     return {

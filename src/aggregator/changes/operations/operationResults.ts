@@ -3,7 +3,7 @@ import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { CallResult } from '../tasks/taskJob.ts';
 import type { Operation } from './operation.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
-import { backupLimit, formatProxmoxError } from './proxmoxErrorText.ts';
+import { backupLimitPattern, formatProxmoxError } from './proxmoxErrorText.ts';
 import type { Subject } from './subject.ts';
 
 /** Builds the results of operations. */
@@ -75,7 +75,7 @@ export function unsuccessfulResult(
         ].join(' ');
         return { outcome: 'refused', status: 'cancelled', reason: 'cancelled', message };
       }
-      if (backupLimit.test(call.message))
+      if (backupLimitPattern.test(call.message))
         return changeResult('none', 'error', formatProxmoxError(call.message), 'backup_limit');
       return call.state === 'abandoned' && !isVisible
         ? unknownResult(operationStepMessages.cause({ reason: call.message }), state)

@@ -4,12 +4,12 @@ import { operationStepMessages } from './operationStepMessages.ts';
 /** Formats Proxmox errors for operation results. */
 
 /** Proxmox's error when a backup without pruning would exceed the retention of its storage. */
-export const backupLimit = /There is a max backup limit/;
+export const backupLimitPattern = /There is a max backup limit/;
 
 /** Advice for Proxmox errors that do not say what to do. */
 const hints: readonly (readonly [RegExp, string])[] = [
   [/^can't lock file '.*lock-\d+\.conf'/, operationStepMessages.hintConfigLocked()],
-  [backupLimit, operationStepMessages.hintBackupLimit()],
+  [backupLimitPattern, operationStepMessages.hintBackupLimit()],
   [/Wide character/, operationStepMessages.hintWideCharacter()],
   [/^No wake on LAN MAC address defined/, operationStepMessages.hintWakeOnLan()],
 ];

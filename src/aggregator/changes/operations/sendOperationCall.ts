@@ -31,7 +31,7 @@ const groupSettings = ['nodes', 'restricted', 'nofailback', 'comment'];
 const ruleSettings = ['type', 'nodes', 'resources', 'strict', 'affinity', 'disable', 'comment'];
 
 /** The paths that operations may call, each with its allowed parameters. */
-const allowed: readonly AllowedCall[] = [
+const allowedCalls: readonly AllowedCall[] = [
   ...guestOperationNames.flatMap((operation) => guestCalls(guestOperations[operation].call)),
   [/^\/nodes\/[^/]+\/status$/, ['command']],
   [/^\/nodes\/[^/]+\/wakeonlan$/, []],
@@ -54,7 +54,7 @@ export function sendOperationCall(cluster: IntentCluster, call: OperationCall): 
   if ('deletePath' in call) return sendDelete(cluster, call.deletePath);
   const { path, params, method = 'POST' } = call;
   const names = Object.keys(params);
-  if (!allowed.some(([pattern, known]) => pattern.test(path) && names.every((name) => known.includes(name))))
+  if (!allowedCalls.some(([pattern, allowedNames]) => pattern.test(path) && names.every((name) => allowedNames.includes(name))))
     throw new Error(`The call is not on the allowlist: ${method} ${path} ${names.join(' ')}`);
   return cluster.api.write(method, path, params);
 }

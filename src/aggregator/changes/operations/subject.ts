@@ -19,7 +19,7 @@ export interface Subject {
 }
 
 /** The fields by which a step identifies its subject. */
-export interface SubjectName {
+export interface SubjectRef {
   readonly vmid: number | null;
   readonly node: string | null;
   /** The name of an HA group or rule. */
@@ -31,14 +31,14 @@ export interface SubjectKind<Target extends Subject> {
   /** The permission required to operate on it. */
   readonly permission: Permission;
   /** Returns a label such as "guest 105"; `null` when the step identifies no subject. */
-  label(name: SubjectName): string | null;
+  label(name: SubjectRef): string | null;
   /**
    * Reads the subject; `null` when it does not exist. Rejects with `HttpFailure` when it cannot be read, and with
    * `NodeOfflineError` when reading it would need a node that `isOffline`.
    */
   read(
     api: ClusterApi,
-    name: SubjectName,
+    name: SubjectRef,
     isOffline?: (node: string) => Promise<boolean>,
   ): Promise<Target | null>;
   /** Reads the subject's inputs to the shared preconditions. Rejects with `HttpFailure`. */

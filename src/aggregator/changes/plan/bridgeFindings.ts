@@ -46,13 +46,13 @@ export async function bridgeFindings(
  */
 export async function inheritedBridgeFindings(
   config: PveParams,
-  own: PveParams,
+  overrides: PveParams,
   node: string,
   probe: ClusterProbe,
 ): Promise<PlanFinding[]> {
   const inherited = Object.entries(config).flatMap(([key, value]) => {
     const bridge =
-      isNicKey(key) && own[key] === undefined
+      isNicKey(key) && overrides[key] === undefined
         ? parsePropertyString(String(value)).pairs.get('bridge')
         : undefined;
     return bridge === undefined ? [] : [{ key, bridge }];

@@ -68,7 +68,7 @@ export function driveFindings(
 }
 
 /** Matches one part of `cicustom`: the snippet's purpose, volume and storage. */
-const snippet = /^(user|network|vendor|meta)=(([A-Za-z][\w.-]*):snippets\/\S+)$/;
+const snippetPattern = /^(user|network|vendor|meta)=(([A-Za-z][\w.-]*):snippets\/\S+)$/;
 
 /**
  * Checks that the referenced snippets exist on the node. Proxmox accepts a missing snippet, but the guest then fails
@@ -86,13 +86,13 @@ export async function snippetFindings(
   const unknown = (message: string): PlanFinding => warning('snippet_unknown', message, field);
   const seenNames = new Set<string>();
   for (const part of (cloudInitParams(settings).cicustom ?? '').split(',')) {
-    const [, use = '', volid, storage] = snippet.exec(part) ?? [];
+    const [, snippetType = '', volid, storage] = snippetPattern.exec(part) ?? [];
     // The message does not quote the text, because misplaced user data may contain secrets.
-    if (volid === undefined || storage === undefined || seenNames.has(use)) {
+    if (volid === undefined || storage === undefined || seenNames.has(snippetType)) {
       findings.push(blocked('snippet_invalid', planFindingMessages.snippetInvalid(), field));
       break;
     }
-    seenNames.add(use);
+    seenNames.add(snippetType);
     try {
       const files = await probe.storageFiles(node, storage, 'snippets');
       if (files.length === 0)

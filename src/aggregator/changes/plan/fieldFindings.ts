@@ -60,55 +60,55 @@ export function fieldFindings({
     op === 'update' ? 'update' : payload.template_vmid === undefined ? 'make' : 'clone';
   const has = (field: Field): boolean => payload[field] !== undefined;
   const findings: PlanFinding[] = [];
-  const ignored = (field: string, message: string): void => {
+  const reportIgnored = (field: string, message: string): void => {
     findings.push(blocked('field_not_applied', message, field));
   };
-  const overridden = (field: Field, other: Field): void =>
-    ignored(field, planFindingMessages.fieldOverridden({ field, other }));
+  const reportOverridden = (field: Field, other: Field): void =>
+    reportIgnored(field, planFindingMessages.fieldOverridden({ field, other }));
   for (const field of Object.keys(payload) as Field[])
     if (has(field) && !commonFields.includes(field) && !effectiveFields[kind][mode].includes(field))
-      ignored(field, noEffectFormats[kind][mode]({ field }));
+      reportIgnored(field, noEffectFormats[kind][mode]({ field }));
 
   const checkConflict = (field: Field, other: Field): void => {
     if (has(field) && has(other) && payload[field] !== payload[other])
-      ignored(field, planFindingMessages.fieldConflict({ field, other }));
+      reportIgnored(field, planFindingMessages.fieldConflict({ field, other }));
   };
   if (kind === 'lxc') checkConflict('name', 'hostname');
   else checkConflict('hostname', 'name');
   checkConflict('memory', 'memory_mib');
-  if (has('cpu_total') && has('cores')) overridden('cpu_total', 'cores');
+  if (has('cpu_total') && has('cores')) reportOverridden('cpu_total', 'cores');
   if (has('netbox_name') && (has('name') || has('hostname')))
-    overridden('netbox_name', has('name') ? 'name' : 'hostname');
-  if (has('netbox_tags') && has('tags')) overridden('netbox_tags', 'tags');
-  if (has('notes_title') && has('description')) overridden('notes_title', 'description');
+    reportOverridden('netbox_name', has('name') ? 'name' : 'hostname');
+  if (has('netbox_tags') && has('tags')) reportOverridden('netbox_tags', 'tags');
+  if (has('notes_title') && has('description')) reportOverridden('notes_title', 'description');
 
   // The default storage applies only to disks that specify no storage of their own.
   const usesDefaultStorage = (payload.disks ?? []).some(
     (disk) => disk.storage === undefined && (disk.size !== undefined || disk.size_gib !== undefined),
   );
-  const isDefault =
+  const isStorageUsed =
     usesDefaultStorage ||
     (kind === 'qemu' && mode === 'make' && has('disk_gb') && !has('disks')) ||
     (kind === 'lxc' && mode === 'make') ||
     (mode === 'clone' && payload.full_clone !== false);
-  if (has('storage') && effectiveFields[kind][mode].includes('storage') && !isDefault)
-    ignored('storage', planFindingMessages.storageUnused());
+  if (has('storage') && effectiveFields[kind][mode].includes('storage') && !isStorageUsed)
+    reportIgnored('storage', planFindingMessages.storageUnused());
   if (has('disk_gb') && effectiveFields[kind][mode].includes('disk_gb')) {
-    if (kind === 'qemu' && has('disks')) overridden('disk_gb', 'disks');
-    if (kind === 'lxc' && has('rootfs')) overridden('disk_gb', 'rootfs');
+    if (kind === 'qemu' && has('disks')) reportOverridden('disk_gb', 'disks');
+    if (kind === 'lxc' && has('rootfs')) reportOverridden('disk_gb', 'rootfs');
     else if (kind === 'lxc' && mode === 'make' && !has('storage'))
       findings.push(blocked('disk_without_storage', planFindingMessages.diskSizeWithoutStorage(), 'disk_gb'));
   }
   const network = payload.cloud_init?.network;
   if (kind === 'qemu' && network !== undefined) {
     const { ipconfig0, ...parts } = network;
-    const isGiven = Object.keys(parts).length > 0;
-    if (ipconfig0 !== undefined && isGiven)
-      ignored('cloud_init.network', planFindingMessages.ipConfigOverrides());
+    const hasSeparateFields = Object.keys(parts).length > 0;
+    if (ipconfig0 !== undefined && hasSeparateFields)
+      reportIgnored('cloud_init.network', planFindingMessages.ipConfigOverrides());
     else if (ipconfig0 === undefined && !Object.hasOwn(cloudInitParams({ network }), 'ipconfig0'))
-      ignored('cloud_init.network', planFindingMessages.networkWithoutAddress());
+      reportIgnored('cloud_init.network', planFindingMessages.networkWithoutAddress());
     else if (parts.gw !== undefined && parts.gateway !== undefined && parts.gw !== parts.gateway)
-      ignored(
+      reportIgnored(
         'cloud_init.network',
         planFindingMessages.fieldConflict({ field: 'cloud_init.network.gw', other: 'gateway' }),
       );

@@ -70,7 +70,7 @@ export async function makePlan(diffs: readonly IntentDiff[], context: PlanContex
   const readOnlyBlocker = writeBlocker(settings, cluster);
   if (readOnlyBlocker !== null) blockers.push(readOnlyBlocker);
   let quorate: boolean | null = null;
-  let unreachable: string | null = null;
+  let connectionError: string | null = null;
   try {
     const facts = await probe.facts();
     quorate = facts.quorate;
@@ -85,21 +85,21 @@ export async function makePlan(diffs: readonly IntentDiff[], context: PlanContex
     parsed = parsed.map((diff) => withResolvedNode(diff, facts));
     prefetch(parsed, probe);
   } catch (error) {
-    unreachable = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
+    connectionError = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
     blockers.push({
       code: 'cluster_unreachable',
-      message: `${changeServiceMessages.clusterUnreadable({ cluster: cluster.key, error: unreachable })} ${changeServiceMessages.retryWhenReachable()}`,
+      message: `${changeServiceMessages.clusterUnreadable({ cluster: cluster.key, error: connectionError })} ${changeServiceMessages.retryWhenReachable()}`,
     });
   }
   const budgets: PlanBudgets = { memory: new MemoryBudget(), storage: new StorageBudget() };
-  const claimed = new Map<number, number>();
+  const indexByVmid = new Map<number, number>();
   const changes: PlannedChange[] = [];
   for (const [index, diff] of parsed.entries()) {
     const wire = diffs[index];
     if (wire === undefined) break;
     // Sequential, so that storage and memory are counted in the order of the changes. The reads are already in
     // flight.
-    const prepared = await prepare(diff, probe, budgets, context, claimed, unreachable);
+    const prepared = await prepare(diff, probe, budgets, context, indexByVmid, connectionError);
     changes.push({ wire, diff, prepared, verdict: toVerdict(diff, prepared) });
   }
   const diffsDigest = diffsHash(cluster.key, diffs);
@@ -160,8 +160,8 @@ async function prepare(
   probe: ClusterProbe,
   budgets: PlanBudgets,
   context: PlanContext,
-  claimed: Map<number, number>,
-  unreachable: string | null,
+  indexByVmid: Map<number, number>,
+  connectionError: string | null,
 ): Promise<PreparedChange> {
   if ('problem' in diff)
     return blockedChange(
@@ -177,19 +177,19 @@ async function prepare(
     earlyFindings.push(
       blocked('permission_missing', changeServiceMessages.permissionMissing({ permission })),
     );
-  const first = claimed.get(vmid);
-  if (first === undefined) claimed.set(vmid, diff.index);
+  const first = indexByVmid.get(vmid);
+  if (first === undefined) indexByVmid.set(vmid, diff.index);
   else
     earlyFindings.push(
       blocked('vmid_twice', planFindingMessages.duplicateVmid({ position: first + 1, vmid }), 'vmid'),
     );
-  if (unreachable !== null)
+  if (connectionError !== null)
     return blockedChange(
       [
         ...earlyFindings,
         blocked(
           'cluster_unreachable',
-          changeServiceMessages.clusterUnreadable({ cluster: context.cluster.key, error: unreachable }),
+          changeServiceMessages.clusterUnreadable({ cluster: context.cluster.key, error: connectionError }),
         ),
       ],
       'unreachable',

@@ -9,7 +9,7 @@ import { isDiskKey } from '../guest/deviceRules.ts';
 import { parseGib } from '../guest/devices.ts';
 import { duplicateDeviceFindings } from '../guest/duplicateDevices.ts';
 import { planDiskChange } from '../guest/existingDisk.ts';
-import { memoryOf } from '../guest/guestChanges.ts';
+import { parseMemoryMib } from '../guest/guestChanges.ts';
 import { cloneParams, desiredDisks, settingParams } from '../guest/guestParams.ts';
 import type { PreparedCall } from '../guest/preparedChange.ts';
 import { resizeCalls } from '../guest/resizeCalls.ts';
@@ -106,9 +106,9 @@ export async function prepareClone(
         'full_clone',
       ),
     );
-  const inherited = memoryOf(config.values.memory ?? '');
-  if ((payload.memory_mib ?? payload.memory) === undefined && Number.isFinite(inherited))
-    findings.push(...budgets.memory.add(facts, payload.node, inherited));
+  const inheritedMemoryMib = parseMemoryMib(config.values.memory ?? '');
+  if ((payload.memory_mib ?? payload.memory) === undefined && Number.isFinite(inheritedMemoryMib))
+    findings.push(...budgets.memory.add(facts, payload.node, inheritedMemoryMib));
   const isOtherNode = template.node !== payload.node;
   const isShared = (storage: string, node: string): boolean =>
     facts.storages.some(
@@ -192,7 +192,7 @@ export async function prepareClone(
       );
   }
   const base = guestPath(template.node, kind, templateVmid);
-  const after = settingParams(kind, payload);
+  const overrides = settingParams(kind, payload);
   const resolved = withBootDisk(diff, config.values);
   if (resolved === null)
     findings.push(
@@ -203,7 +203,7 @@ export async function prepareClone(
     const live = config.values[disk.key];
     if (live === undefined) {
       findings.push(...(await newDiskFindings(diff, disk, { probe, facts, storage: budgets.storage })));
-      after[disk.key] = disk.value;
+      overrides[disk.key] = disk.value;
       continue;
     }
     if (disk.options !== '' || (disk.source?.kind === 'new' && !disk.source.isDefault))
@@ -214,28 +214,28 @@ export async function prepareClone(
     findings.push(...diskProblems);
     if (newSizeGib !== null) resized.set(disk.key, newSizeGib);
   }
-  const mergedConfig = { ...config.values, ...after };
+  const mergedConfig = { ...config.values, ...overrides };
   findings.push(
     ...duplicateDeviceFindings(kind, mergedConfig),
     ...driveFindings(diff, mergedConfig),
     ...(kind === 'qemu' ? processorFindings(facts, payload.node, mergedConfig) : []),
-    ...(await inheritedBridgeFindings(config.values, after, payload.node, probe)),
+    ...(await inheritedBridgeFindings(config.values, overrides, payload.node, probe)),
     ...existingSettingFindings(
       kind,
       planFindingMessages.template({ vmid: templateVmid }),
       config.values,
-      after,
+      overrides,
     ),
-    ...(await tagFindings(config.values.tags, after.tags, probe)),
+    ...(await tagFindings(config.values.tags, overrides.tags, probe)),
   );
   const calls: PreparedCall[] = [
     { method: 'POST', path: `${base}/clone`, params: cloneParams(diff), existingConfig: config.values },
   ];
-  if (Object.keys(after).length > 0)
+  if (Object.keys(overrides).length > 0)
     calls.push({
       method: 'PUT',
       path: `${guestPath(payload.node, kind, payload.vmid)}/config`,
-      params: after,
+      params: overrides,
     });
   calls.push(...resizeCalls({ node: payload.node, kind, vmid: payload.vmid }, resized));
   const sizes = [...resized].map(([key, sizeGib]) => [key, `size=${sizeGib}G`]);
@@ -243,7 +243,7 @@ export async function prepareClone(
     findings,
     calls,
     resolved: resolved ?? diff,
-    params: { ...cloneParams(diff), template: templateVmid, ...after, ...Object.fromEntries(sizes) },
+    params: { ...cloneParams(diff), template: templateVmid, ...overrides, ...Object.fromEntries(sizes) },
     templateDigest: config.digest ?? JSON.stringify(config.values),
   };
 }

@@ -35,15 +35,15 @@ export async function prepareCreate(
   const { vmid, node } = payload;
   const name = desiredName(diff);
   const findings: PlanFinding[] = [];
-  const taken = facts.guests.get(vmid);
-  if (taken !== undefined)
+  const existingGuest = facts.guests.get(vmid);
+  if (existingGuest !== undefined)
     findings.push(
       blocked(
         'vmid_taken',
         planFindingMessages.vmidTaken({
           vmid,
-          name: taken.name ?? planFindingMessages.unnamedGuest(),
-          node: taken.node ?? planFindingMessages.unknownNode(),
+          name: existingGuest.name ?? planFindingMessages.unnamedGuest(),
+          node: existingGuest.node ?? planFindingMessages.unknownNode(),
         }),
         'vmid',
       ),
@@ -56,7 +56,7 @@ export async function prepareCreate(
       blocked('name_missing', planFindingMessages.nameMissing(), kind === 'lxc' ? 'hostname' : 'name'),
     );
   if (findings.some(({ verdict }) => verdict === 'blocked'))
-    return blockedChange(findings, creationFingerprint(taken?.name ?? null, ''), name, node);
+    return blockedChange(findings, creationFingerprint(existingGuest?.name ?? null, ''), name, node);
 
   findings.push(...cloudInitFindings(kind, payload, warnPlainPassword));
   const root = kind === 'lxc' && payload.template_vmid === undefined ? desiredRoot(payload) : null;

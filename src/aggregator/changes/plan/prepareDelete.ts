@@ -1,7 +1,7 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
-import { actionOf, guardedActions, requiredPrivilegeOf } from '../approvals/actions/guardedActions.ts';
+import { actionOf, guardedActions, privilegeRequirementOf } from '../approvals/actions/guardedActions.ts';
 import { identityOf } from '../approvals/guestSnapshot.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
@@ -22,7 +22,7 @@ import { findGuest } from './prepareUpdate.ts';
 export async function prepareDelete(
   diff: ParsedDiff,
   probe: ClusterProbe,
-  open: Pick<DeletionRecord, 'id' | 'action'> | null,
+  openRequest: Pick<DeletionRecord, 'id' | 'action'> | null,
 ): Promise<PreparedChange> {
   const facts = await probe.facts();
   const found = findGuest(diff, facts);
@@ -51,17 +51,17 @@ export async function prepareDelete(
   }
   const findings = [
     ...nodeFindings(facts, node, false),
-    open === null
+    openRequest === null
       ? warning('delete_routed_to_deletion_request', planFindingMessages.requiresApproval())
-      : open.action === 'destroy'
-        ? warning('deletion_already_requested', planFindingMessages.deletionAlreadyRequested({ id: open.id }))
+      : openRequest.action === 'destroy'
+        ? warning('deletion_already_requested', planFindingMessages.deletionAlreadyRequested({ id: openRequest.id }))
         : blocked(
             'other_request_open',
-            planFindingMessages.otherRequestOpen({ vmid, action: actionOf(open).label, id: open.id }),
+            planFindingMessages.otherRequestOpen({ vmid, action: actionOf(openRequest).label, id: openRequest.id }),
           ),
   ];
   findings.push(
-    ...(await missingPrivilegeFindings([requiredPrivilegeOf(guardedActions.destroy, vmid)], probe)),
+    ...(await missingPrivilegeFindings([privilegeRequirementOf(guardedActions.destroy, vmid)], probe)),
   );
   if (config.values.protection === '1')
     findings.push(blocked('guest_protected', planFindingMessages.guestProtected({ vmid })));
@@ -90,20 +90,20 @@ export async function prepareDelete(
   if (ha === null) findings.push(blocked('ha_unknown', planFindingMessages.haEffectUnknown()));
   // The guest list has no name for a new guest, and the old one for a renamed guest, for up to 10s.
   const name = config.values.name ?? config.values.hostname ?? null;
-  const shownName = name ?? guest.name;
+  const displayName = name ?? guest.name;
   return {
     findings,
     changes: [
       {
         key: 'guest',
-        before: planFindingMessages.guestOnNode({ name: shownName ?? vmid, node }),
+        before: planFindingMessages.guestOnNode({ name: displayName ?? vmid, node }),
         after: null,
       },
     ],
     ha: ha ?? [],
     calls: [],
-    isNoChange: open?.action === 'destroy',
-    name: shownName,
+    isNoChange: openRequest?.action === 'destroy',
+    name: displayName,
     node,
     fingerprint: JSON.stringify({
       node,

@@ -114,7 +114,7 @@ export async function prepareUpdate(
     findings.push(warning('guest_is_template', planFindingMessages.updatesTemplate({ vmid: payload.vmid })));
   findings.push(...cloudInitFindings(kind, payload, warnPlainPassword));
   const { changes, params, cleared, resized, findings: deviceFindings } = guestChanges(resolved, state.next);
-  const waiting = pendingKeysOf(resolved, state);
+  const alreadyPending = pendingKeysOf(resolved, state);
   findings.push(...deviceFindings);
   const context = { probe, facts, storage: budgets.storage };
   const added = desiredDisks(kind, resolved.payload).filter(({ key }) => state.next[key] === undefined);
@@ -163,11 +163,11 @@ export async function prepareUpdate(
         }),
       ),
     );
-  if (waiting.length > 0)
+  if (alreadyPending.length > 0)
     findings.push(
       warning(
         'waits_for_restart',
-        planFindingMessages.alreadyPending({ keys: waiting.join(', '), count: waiting.length }),
+        planFindingMessages.alreadyPending({ keys: alreadyPending.join(', '), count: alreadyPending.length }),
       ),
     );
   findings.push(...(await sideEffectFindings({ kind, state, params, cleared, readStatus })));

@@ -5,7 +5,7 @@ import { pendingKeys } from '../../../pve/guestPending.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { isDiskKey, isNicKey } from '../guest/deviceRules.ts';
-import { withModel } from '../guest/mergeDevice.ts';
+import { normalizeNic } from '../guest/mergeDevice.ts';
 import { warning } from '../preflight/findings.ts';
 import type { GuestState } from '../probe/guestState.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
@@ -108,7 +108,7 @@ async function replugFindings(update: ConfigUpdate): Promise<PlanFinding[]> {
 function differs({ state, params }: ConfigUpdate, key: string, options: readonly string[]): boolean {
   const [before, after] = [state.live[key], params[key]];
   if (!isNicKey(key) || before === undefined || after === undefined) return false;
-  const old = withModel(parsePropertyString(before)).pairs;
-  const next = withModel(parsePropertyString(String(after))).pairs;
+  const old = normalizeNic(parsePropertyString(before)).pairs;
+  const next = normalizeNic(parsePropertyString(String(after))).pairs;
   return options.some((option) => old.get(option) !== next.get(option));
 }

@@ -20,12 +20,12 @@ export interface PrivilegeRequirement {
 }
 
 /** Parameters of a creation that are not guest settings. */
-const notSettings: ReadonlySet<string> = new Set([
+const nonSettingParams: ReadonlySet<string> = new Set([
   ...['vmid', 'digest', 'ostemplate', 'password', 'ssh-public-keys', 'storage', 'unprivileged'],
 ]);
 
 /** The privileges that Proxmox requires per setting. All other settings require `VM.Config.Options`. */
-const settings: Readonly<Record<Kind, readonly (readonly [RegExp, readonly string[]])[]>> = {
+const privilegesBySetting: Readonly<Record<Kind, readonly (readonly [RegExp, readonly string[]])[]>> = {
   qemu: [
     [/^cores$/, ['VM.Config.CPU']],
     [/^memory$/, ['VM.Config.Memory']],
@@ -92,7 +92,7 @@ function requirementsOf(
   { path, params, cleared = [], existingConfig = {} }: PreparedCall,
 ): PrivilegeRequirement[] {
   const [, vmid = String(params.vmid), call = 'create'] = /\/(\d+)\/(config|resize|clone)$/.exec(path) ?? [];
-  const onGuest = (purpose: string, ...privileges: string[]): PrivilegeRequirement => ({
+  const guestRequirement = (purpose: string, ...privileges: string[]): PrivilegeRequirement => ({
     privileges,
     paths: [`/vms/${vmid}`],
     purpose,
@@ -101,33 +101,33 @@ function requirementsOf(
     // Replacing a network device also needs the privilege for its current bridge.
     if (isNicKey(key))
       return [
-        onGuest(key, 'VM.Config.Network'),
+        guestRequirement(key, 'VM.Config.Network'),
         ...bridgeRequirements(key, value),
         ...bridgeRequirements(key, existingConfig[key] ?? ''),
       ];
     if (!isDiskKey(kind, key))
       return [
-        onGuest(key, ...(settings[kind].find(([names]) => names.test(key))?.[1] ?? ['VM.Config.Options'])),
+        guestRequirement(key, ...(privilegesBySetting[kind].find(([names]) => names.test(key))?.[1] ?? ['VM.Config.Options'])),
       ];
     const source = sourceOf(value);
     const isDrive = parsePropertyString(value).pairs.get('media') === 'cdrom';
     return [
       // The privilege for a cloud-init drive depends on the Proxmox version, so it is not checked.
-      ...(source?.kind === 'cloudinit' ? [] : [onGuest(key, isDrive ? 'VM.Config.CDROM' : 'VM.Config.Disk')]),
+      ...(source?.kind === 'cloudinit' ? [] : [guestRequirement(key, isDrive ? 'VM.Config.CDROM' : 'VM.Config.Disk')]),
       ...(source?.kind === 'new' && source.storage !== null ? [spaceRequirement(source.storage, key)] : []),
     ];
   };
   switch (call) {
     case 'resize':
       return [
-        onGuest(String(params.disk), 'VM.Config.Disk'),
+        guestRequirement(String(params.disk), 'VM.Config.Disk'),
         ...Object.entries(existingConfig).flatMap(([key, value]) =>
           diskSpaceRequirements(kind, key, value, undefined),
         ),
       ];
     case 'clone':
       return [
-        onGuest(preflightMessages.forCloning(), 'VM.Clone'),
+        guestRequirement(preflightMessages.forCloning(), 'VM.Clone'),
         {
           privileges: ['VM.Allocate'],
           paths: [`/vms/${params.newid}`],
@@ -143,11 +143,11 @@ function requirementsOf(
       // A new container always gets a root volume, even if none is specified.
       const hasDefaultRoot = call === 'create' && kind === 'lxc' && params.rootfs === undefined;
       return [
-        ...(call === 'create' ? [onGuest(preflightMessages.forNewGuest(), 'VM.Allocate')] : []),
+        ...(call === 'create' ? [guestRequirement(preflightMessages.forNewGuest(), 'VM.Allocate')] : []),
         ...(hasDefaultRoot ? settingRequirements('rootfs', `${params.storage ?? 'local'}:4`) : []),
         ...Object.entries(params)
           .concat(cleared.map((key) => [key, '']))
-          .filter(([key]) => !notSettings.has(key))
+          .filter(([key]) => !nonSettingParams.has(key))
           .flatMap(([key, value]) => settingRequirements(key, String(value))),
       ];
     }
@@ -194,11 +194,11 @@ function hasPrivilege(privilegesByPath: PvePermissions, path: string, privilege:
   // The bridge may be a VNet in another zone, and its zone is not known here.
   if (
     privilege === 'SDN.Use' &&
-    [...privilegesByPath].some(([at, granted]) => isOtherZone(at) && granted.has(privilege))
+    [...privilegesByPath].some(([aclPath, granted]) => isOtherZone(aclPath) && granted.has(privilege))
   )
     return true;
-  const own = privilegesByPath.get(path);
-  if (own !== undefined) return own.has(privilege);
+  const directGrants = privilegesByPath.get(path);
+  if (directGrants !== undefined) return directGrants.has(privilege);
   for (let parent = path; parent !== ''; ) {
     parent = parent.slice(0, parent.lastIndexOf('/'));
     const granted = privilegesByPath.get(parent);

@@ -105,7 +105,7 @@ export interface RawFacts {
 }
 
 /** Returns whether a resource row is a ZFS storage, whose configuration determines whether disks reserve their space. */
-export function isOnZfs(row: unknown): boolean {
+export function isZfsStorage(row: unknown): boolean {
   const type = storageRow.safeParse(row).data?.plugintype;
   return type === 'zfspool' || type === 'zfs';
 }
@@ -113,17 +113,17 @@ export function isOnZfs(row: unknown): boolean {
 /** Parses the raw responses. Invalid rows are dropped. */
 export function toClusterFacts(raw: RawFacts): ClusterFacts {
   const { rows: status } = parseClusterStatus(raw.status);
-  const rows = list(raw.resources) ?? [];
+  const rows = asArray(raw.resources) ?? [];
   const resources = parseResources(rows);
   const nodeRows = new Map(resources.nodes.rows.map((row) => [row.node, row]));
   const members = status.filter((row) => row.type === 'node' && row.name !== null);
   const manager = raw.managerStatus === undefined ? null : pveManagerStatus.safeParse(raw.managerStatus);
   const nodeStates = manager?.success === true ? manager.data.manager_status.node_status : null;
-  const groups = list(raw.haGroups);
-  const rules = list(raw.haRules);
-  const haResources = list(raw.haResources);
+  const groups = asArray(raw.haGroups);
+  const rules = asArray(raw.haRules);
+  const haResources = asArray(raw.haResources);
   const sparse = new Set(
-    parsePveRows(storageConfigRow, list(raw.storages) ?? []).rows.flatMap((row) =>
+    parsePveRows(storageConfigRow, asArray(raw.storages) ?? []).rows.flatMap((row) =>
       row.sparse === true ? [row.storage] : [],
     ),
   );
@@ -177,6 +177,6 @@ export function toClusterFacts(raw: RawFacts): ClusterFacts {
   };
 }
 
-function list(value: unknown): readonly unknown[] | null {
+function asArray(value: unknown): readonly unknown[] | null {
   return Array.isArray(value) ? value : null;
 }

@@ -7,7 +7,7 @@ import { isMigratedToRules, isNotImplemented } from '../../../pve/pveClient.ts';
 import { parsePveRows, pveNumber, pveText } from '../../../pve/values.ts';
 import { type ClusterApi, guestPath } from '../intentCluster.ts';
 import { bridgeMtu } from './bridgeMtu.ts';
-import { type ClusterFacts, isOnZfs, toClusterFacts } from './clusterFacts.ts';
+import { type ClusterFacts, isZfsStorage, toClusterFacts } from './clusterFacts.ts';
 import { clusterProbeMessages } from './clusterProbeMessages.ts';
 import { type GuestState, readGuestState, readGuestStatus, supportsFeature } from './guestState.ts';
 import { linkedClones, type TemplateDisks } from './linkedClones.ts';
@@ -51,40 +51,40 @@ export class ClusterProbe {
    * lists are `null`.
    */
   facts(): Promise<ClusterFacts> {
-    return this.#once('facts', async () => {
+    return this.#memoize('facts', async () => {
       const [status, resources, haResources, haGroups, haRules, managerStatus] = await Promise.all([
         this.#get('/cluster/status'),
         this.#get('/cluster/resources'),
-        this.#optional('/cluster/ha/resources'),
-        this.#optional('/cluster/ha/groups'),
-        this.#optional('/cluster/ha/rules'),
-        this.#optional('/cluster/ha/status/manager_status'),
+        this.#getOptional('/cluster/ha/resources'),
+        this.#getOptional('/cluster/ha/groups'),
+        this.#getOptional('/cluster/ha/rules'),
+        this.#getOptional('/cluster/ha/status/manager_status'),
       ]);
       if (!Array.isArray(status) || !Array.isArray(resources))
         throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.invalidClusterStatus());
-      const storages = resources.some(isOnZfs) ? await this.#optional('/storage') : [];
+      const storages = resources.some(isZfsStorage) ? await this.#getOptional('/storage') : [];
       return toClusterFacts({ status, resources, storages, haResources, haGroups, haRules, managerStatus });
     });
   }
 
   /** Reads a guest's configuration, including pending changes. Rejects with `HttpFailure`. */
   guestConfig(node: string, kind: 'qemu' | 'lxc', vmid: number): Promise<GuestConfig> {
-    return this.#once(`config ${node} ${kind} ${vmid}`, () => readGuestConfig(this.#api, node, kind, vmid));
+    return this.#memoize(`config ${node} ${kind} ${vmid}`, () => readGuestConfig(this.#api, node, kind, vmid));
   }
 
   /** Reads a guest's current and pending configuration. Rejects with `HttpFailure`. */
   guestState(node: string, kind: 'qemu' | 'lxc', vmid: number): Promise<GuestState> {
-    return this.#once(`state ${node} ${kind} ${vmid}`, () => readGuestState(this.#api, node, kind, vmid));
+    return this.#memoize(`state ${node} ${kind} ${vmid}`, () => readGuestState(this.#api, node, kind, vmid));
   }
 
   /** Reads a guest's current status. Rejects with `HttpFailure`. */
   guestStatus(node: string, kind: 'qemu' | 'lxc', vmid: number): ReturnType<typeof readGuestStatus> {
-    return this.#once(`status ${node} ${kind} ${vmid}`, () => readGuestStatus(this.#api, node, kind, vmid));
+    return this.#memoize(`status ${node} ${kind} ${vmid}`, () => readGuestStatus(this.#api, node, kind, vmid));
   }
 
   /** Returns whether a VMID is free, also considering guests that the token cannot see. Rejects with `HttpFailure`. */
   isVmidFree(vmid: number): Promise<boolean> {
-    return this.#once(`number ${vmid}`, () => isVmidFree(this.#api, vmid));
+    return this.#memoize(`number ${vmid}`, () => isVmidFree(this.#api, vmid));
   }
 
   /**
@@ -94,7 +94,7 @@ export class ClusterProbe {
    */
   deletesEmptyRules(node: string): Promise<boolean | null> {
     const path = `/nodes/${encodeURIComponent(node)}/apt/versions`;
-    return this.#once(path, async () => {
+    return this.#memoize(path, async () => {
       try {
         const data = await this.#api.get(path);
         const { rows } = parsePveRows(packageRow, Array.isArray(data) ? data : []);
@@ -110,19 +110,19 @@ export class ClusterProbe {
 
   /** Returns whether a guest supports linked clones; `null` when Proxmox does not report it. */
   canClone(node: string, kind: 'qemu' | 'lxc', vmid: number): Promise<boolean | null> {
-    return this.#once(`clone ${node} ${kind} ${vmid}`, () =>
+    return this.#memoize(`clone ${node} ${kind} ${vmid}`, () =>
       supportsFeature(this.#api, 'clone', { node, kind, vmid }),
     );
   }
 
   /** See {@link linkedClones}. */
   linkedClones(template: TemplateDisks): Promise<readonly number[]> {
-    return this.#once(`clones of ${template.vmid}`, () => linkedClones(this.#api, template));
+    return this.#memoize(`clones of ${template.vmid}`, () => linkedClones(this.#api, template));
   }
 
   /** Returns the VMIDs that have a replication job. Rejects with `HttpFailure`. */
   replicatedVmids(): Promise<ReadonlySet<number>> {
-    return this.#once('replication', async () => {
+    return this.#memoize('replication', async () => {
       const jobs = readReplications(await this.#api.get('/cluster/replication'));
       return new Set(jobs?.map(({ guest }) => guest));
     });
@@ -130,25 +130,25 @@ export class ClusterProbe {
 
   /** Returns the token's privileges by path; `null` when they cannot be read. */
   async privileges(): Promise<PvePermissions | null> {
-    return parsePermissions(await this.#once('rights', () => this.#optional('/access/permissions')));
+    return parsePermissions(await this.#memoize('rights', () => this.#getOptional('/access/permissions')));
   }
 
   /** Returns the major version of Proxmox VE on the answering node; `null` when it cannot be read. */
   async majorVersion(): Promise<number | null> {
-    const response = await this.#once('version', () => this.#optional('/version'));
+    const response = await this.#memoize('version', () => this.#getOptional('/version'));
     const major = Number.parseInt(versionResponse.safeParse(response).data?.version ?? '', 10);
     return Number.isNaN(major) ? null : major;
   }
 
   /** Returns the tag restrictions that apply to the token. Rejects with `HttpFailure`. */
   tagRules(): Promise<TagRules> {
-    return this.#once('tags', () => readTagRules(this.#api));
+    return this.#memoize('tags', () => readTagRules(this.#api));
   }
 
   /** Returns the bridges that guests can use on a node; `null` when they cannot be read. */
   bridges(node: string): Promise<readonly string[] | null> {
     const path = `/nodes/${encodeURIComponent(node)}/network?type=any_bridge`;
-    return this.#once(path, async () => {
+    return this.#memoize(path, async () => {
       try {
         const data = await this.#api.get(path);
         const { rows } = parsePveRows(bridgeRow, Array.isArray(data) ? data : []);
@@ -163,7 +163,7 @@ export class ClusterProbe {
   /** Returns the MTU of a bridge on a node; `null` when it is not reported. */
   async bridgeMtu(node: string, bridge: string): Promise<number | null> {
     const path = `/nodes/${encodeURIComponent(node)}/network`;
-    return bridgeMtu(bridge, await this.#once(path, () => this.#optional(path)));
+    return bridgeMtu(bridge, await this.#memoize(path, () => this.#getOptional(path)));
   }
 
   /** Lists a storage's files of one content type. Rejects with `HttpFailure`. */
@@ -173,7 +173,7 @@ export class ClusterProbe {
     content: 'iso' | 'vztmpl' | 'snippets',
   ): Promise<readonly StorageFile[]> {
     const path = `/nodes/${encodeURIComponent(node)}/storage/${encodeURIComponent(storage)}/content?content=${content}`;
-    return this.#once(path, async () => {
+    return this.#memoize(path, async () => {
       const data = await this.#api.get(path);
       return parsePveRows(contentRow, Array.isArray(data) ? data : []).rows.map((row) => ({
         volid: row.volid,
@@ -187,7 +187,7 @@ export class ClusterProbe {
   }
 
   /** Returns an empty list for an endpoint that this Proxmox version lacks, and `undefined` for any other failure. */
-  async #optional(path: string): Promise<unknown> {
+  async #getOptional(path: string): Promise<unknown> {
     try {
       return await this.#api.get(path);
     } catch (error) {
@@ -196,7 +196,7 @@ export class ClusterProbe {
     }
   }
 
-  #once<T>(key: string, load: () => Promise<T>): Promise<T> {
+  #memoize<T>(key: string, load: () => Promise<T>): Promise<T> {
     const cached = this.#cache.get(key);
     if (cached !== undefined) return cached as Promise<T>;
     const loading = load();
@@ -208,8 +208,8 @@ export class ClusterProbe {
 }
 
 /** Compares versions numerically, so that 5.0.10 is newer than 5.0.7. */
-function isOlder(version: string, than: string): boolean {
-  return compareNatural(version, than) < 0;
+function isOlder(version: string, other: string): boolean {
+  return compareNatural(version, other) < 0;
 }
 
 /** Reads a guest's configuration now. Rejects with `HttpFailure`. */

@@ -34,7 +34,7 @@ export async function renewLease(
 }
 
 /** Renews the lease of a run periodically until disposed. */
-export function keepLease(run: OwnedRun, { runs, clock, logger }: LeaseOptions): Disposable {
+export function keepLeaseAlive(run: OwnedRun, { runs, clock, logger }: LeaseOptions): Disposable {
   let isDisposed = false;
   const loop = async (): Promise<void> => {
     for (;;) {

@@ -50,7 +50,7 @@ export interface NewRun {
 
 export type { RunControl } from './runWorker.ts';
 
-const finishedRunFormats = {
+const alreadyFinishedMessages = {
   cancel: runEngineMessages.cannotCancel,
   pause: runEngineMessages.cannotPause,
   resume: runEngineMessages.cannotResume,
@@ -71,7 +71,7 @@ export class RunEngine {
    */
   async findExisting(uuid: string, requestHash: string): Promise<RunWithItems | null> {
     const found = await this.#options.store.runs.find(uuid);
-    return found === null ? null : sameRequest(found, requestHash);
+    return found === null ? null : requireSameRequest(found, requestHash);
   }
 
   /** Starts a run, or returns the run that an identical concurrent request just started. */
@@ -114,10 +114,10 @@ export class RunEngine {
         result: 'skipped',
         outcome: { note: runEngineMessages.runExists({ uuid }) },
       });
-      const other = await store.runs.find(uuid);
-      if (other === null)
+      const existing = await store.runs.find(uuid);
+      if (existing === null)
         throw new ChangeRejectedError(409, 'run_uuid_reused', runEngineMessages.runExists({ uuid }));
-      return sameRequest(other, requestHash);
+      return requireSameRequest(existing, requestHash);
     }
     void this.#start({ run, items }, work);
     return { run, items };
@@ -130,11 +130,11 @@ export class RunEngine {
   async takeOver(uuid: string, work: RunWork): Promise<void> {
     const { store, clock, owner } = this.#options;
     if (this.#running.has(uuid)) return;
-    const ownRun = { run_uuid: uuid, lease_owner: `${owner}/${randomUUID()}` };
-    if (!(await store.runs.takeOver(uuid, ownRun.lease_owner, clock.now(), clock.now() + leaseMs))) return;
-    await renewLease(ownRun, { runs: store.runs, clock });
+    const ownedRun = { run_uuid: uuid, lease_owner: `${owner}/${randomUUID()}` };
+    if (!(await store.runs.takeOver(uuid, ownedRun.lease_owner, clock.now(), clock.now() + leaseMs))) return;
+    await renewLease(ownedRun, { runs: store.runs, clock });
     const found = await store.runs.find(uuid);
-    if (found?.run.lease_owner === ownRun.lease_owner) await this.#start(found, work);
+    if (found?.run.lease_owner === ownedRun.lease_owner) await this.#start(found, work);
   }
 
   /**
@@ -195,7 +195,7 @@ export class RunEngine {
     if (found === null)
       throw new ChangeRejectedError(404, 'run_unknown', runEngineMessages.runUnknown({ uuid }));
     if (found.run.state === 'done')
-      throw new ChangeRejectedError(409, 'run_ended', finishedRunFormats[action]({ uuid }));
+      throw new ChangeRejectedError(409, 'run_ended', alreadyFinishedMessages[action]({ uuid }));
     const entry = await journal.begin({
       actor: actor.actor,
       keyId: actor.keyId,
@@ -237,7 +237,7 @@ export class RunEngine {
   }
 }
 
-function sameRequest(found: RunWithItems, requestHash: string): RunWithItems {
+function requireSameRequest(found: RunWithItems, requestHash: string): RunWithItems {
   if (found.run.request_hash !== requestHash)
     throw new ChangeRejectedError(
       409,

@@ -64,7 +64,7 @@ export function doneEvent(run: RunWithItems): RunEvent {
 }
 
 /** Returns the overall result of a run. An item that created a deletion request counts as successful. */
-export function overallOf(items: readonly Pick<RunItemRecord, 'status'>[]): Overall {
+export function overallResultOf(items: readonly Pick<RunItemRecord, 'status'>[]): Overall {
   if (items.length === 0) return 'no_op';
   const successStatuses = new Set(['succeeded', 'skipped', 'delete-pending-approval']);
   if (items.every(({ status }) => successStatuses.has(status))) return 'succeeded';
@@ -76,7 +76,7 @@ export function outcomeOf(items: readonly Pick<RunItemRecord, 'status' | 'outcom
   const has = (outcome: Outcome): boolean => items.some((item) => item.outcome === outcome);
   if (has('unknown')) return 'unknown';
   const changed = items.some(({ status }) => status === 'succeeded');
-  if (has('partly_done') || (changed && overallOf(items) !== 'succeeded')) return 'partly_done';
+  if (has('partly_done') || (changed && overallResultOf(items) !== 'succeeded')) return 'partly_done';
   if (!changed) return has('refused') ? 'refused' : null;
   if (has('done_with_warnings')) return 'done_with_warnings';
   return has('waits_for_restart') ? 'waits_for_restart' : 'done';
@@ -85,7 +85,7 @@ export function outcomeOf(items: readonly Pick<RunItemRecord, 'status' | 'outcom
 /** Returns the audit log completion for a finished run. */
 export function runCompletion(
   items: readonly Pick<RunItemRecord, 'status' | 'outcome'>[],
-  overall: Overall = overallOf(items),
+  overall: Overall = overallResultOf(items),
 ): AuditCompletion {
   const outcome = outcomeOf(items);
   const isSuccess = overall === 'succeeded' || overall === 'no_op';

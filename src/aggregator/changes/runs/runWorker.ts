@@ -6,9 +6,9 @@ import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/runRepo
 import { isStoreFailure } from '../../store/storeFailure.ts';
 import { changeResult } from '../changeResult.ts';
 import { RunInterruptedError, RunOwnershipLostError, RunStoreError } from '../runErrors.ts';
-import { keepLease, maxInterruptionMs, renewLease } from './keepLease.ts';
+import { keepLeaseAlive, maxInterruptionMs, renewLease } from './keepLease.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
-import { doneEvent, overallOf, progressEvent, runCompletion } from './runView.ts';
+import { doneEvent, overallResultOf, progressEvent, runCompletion } from './runView.ts';
 import type { RetryOnStoreOutage } from './storeRetry.ts';
 
 /** Executes the items of a run. */
@@ -80,7 +80,7 @@ export class RunWorker {
     this.#control = {
       withStoreRetry: options.withStoreRetry,
       isStopped: options.isStopped,
-      isCancelled: async () => (await this.#current())?.cancel_requested === 1,
+      isCancelled: async () => (await this.#readRun())?.cancel_requested === 1,
       assertOwnership: () => asOwner(() => renewLease(run, { runs, clock: options.clock })),
       save: async (item) => {
         await asOwner(() => runs.saveItem(run, item, progressEvent(item)));
@@ -91,12 +91,12 @@ export class RunWorker {
 
   /** Resolves when the run has ended. Rejects with `RunOwnershipLostError` and `RunInterruptedError`, but only once no item is in progress here. */
   async run(): Promise<void> {
-    const lease = keepLease(this.#run, { ...this.#options, runs: this.#options.store.runs });
+    const lease = keepLeaseAlive(this.#run, { ...this.#options, runs: this.#options.store.runs });
     try {
       const finished = [...this.#items];
-      const open = [...this.#items.entries()].filter(([, item]) => item.ended_at_ms === null).values();
+      const unfinished = [...this.#items.entries()].filter(([, item]) => item.ended_at_ms === null).values();
       const worker = async (): Promise<void> => {
-        for (const [index, item] of open) {
+        for (const [index, item] of unfinished) {
           const result = await this.#finishItem(item);
           await this.#control.save(result);
           finished[index] = result;
@@ -122,7 +122,7 @@ export class RunWorker {
     const { store, journal, clock, onDidChangeRun } = this.#options;
     const run = this.#run;
     const { isComplete = true, remaining_json = null } = (await this.#work.conclude?.()) ?? {};
-    const itemsOverall = overallOf(items);
+    const itemsOverall = overallResultOf(items);
     const overall = !isComplete && itemsOverall === 'succeeded' ? 'partial' : itemsOverall;
     const { audit_entry_id: entry } = run;
     const note = this.#work.recoverItem === undefined ? {} : { message: runEngineMessages.takenOver() };
@@ -139,8 +139,8 @@ export class RunWorker {
     const { blocker, shouldRetry } = this.#work;
     const item = await this.#recover(found);
     if (item.ended_at_ms !== null) return item;
-    const wait = this.#waiter(item);
-    while (await this.#mayStart(item)) {
+    const wait = this.#createWaiter(item);
+    while (await this.#waitUntilStartable(item)) {
       const reason = (await blocker?.()) ?? null;
       if (reason !== null) {
         await wait(reason);
@@ -164,7 +164,7 @@ export class RunWorker {
   async #recover(item: RunItemRecord): Promise<RunItemRecord> {
     const { blocker, recoverItem } = this.#work;
     if (recoverItem === undefined) return item;
-    const wait = this.#waiter(item);
+    const wait = this.#createWaiter(item);
     // Looking up a step while its cluster is unreachable could only end as "unknown".
     while (item.audit_entry_id !== null && !(await this.#control.isCancelled())) {
       const reason = (await blocker?.()) ?? null;
@@ -176,33 +176,33 @@ export class RunWorker {
   }
 
   /** Waits while the run is paused. Returns `false` when the item must be canceled. */
-  async #mayStart(item: RunItemRecord): Promise<boolean> {
+  async #waitUntilStartable(item: RunItemRecord): Promise<boolean> {
     const canContinue = this.#run.key_id !== null;
     // Renewing detects a long interruption of this process, such as a store outage or a suspended machine.
     if (canContinue) await this.#control.assertOwnership();
     for (;;) {
       if (this.#options.isStopped() && !canContinue) return false;
       this.#throwIfStopped();
-      const run = await this.#current();
+      const run = await this.#readRun();
       // A run that another process ended may still be marked as paused; the next write reports it as lost.
       if (run?.cancel_requested === 1 || run?.state === 'done') return false;
       if (run?.is_paused !== 1) return true;
       if (run.pause_reason !== null)
-        await this.#notify(item, runEngineMessages.paused({ reason: run.pause_reason }));
+        await this.#saveWaitMessage(item, runEngineMessages.paused({ reason: run.pause_reason }));
       await delay(this.#options.clock, recheckMs);
     }
   }
 
   /** Returns a function that shows why an item waits and sleeps briefly. It pauses the run when the wait gets too long. */
-  #waiter(item: RunItemRecord): (reason: string) => Promise<void> {
+  #createWaiter(item: RunItemRecord): (reason: string) => Promise<void> {
     const { store, clock, onDidChangeRun } = this.#options;
     const { run_uuid: uuid } = this.#run;
     let sinceMs: number | null = null;
     return async (reason) => {
       this.#throwIfStopped();
-      await this.#notify(item, runEngineMessages.waiting({ reason }));
+      await this.#saveWaitMessage(item, runEngineMessages.waiting({ reason }));
       sinceMs ??= clock.monotonicMs();
-      if ((await this.#current())?.is_paused === 1) sinceMs = null;
+      if ((await this.#readRun())?.is_paused === 1) sinceMs = null;
       else if (clock.monotonicMs() - sinceMs > maxInterruptionMs) {
         const pause_reason = runEngineMessages.waitedTooLong({
           minutes: maxInterruptionMs / 60_000,
@@ -217,7 +217,7 @@ export class RunWorker {
     };
   }
 
-  async #notify(item: RunItemRecord, message: string): Promise<void> {
+  async #saveWaitMessage(item: RunItemRecord, message: string): Promise<void> {
     if (this.#waitMessages.get(item.item_index) === message) return;
     await this.#control.save({ ...item, message });
     this.#waitMessages.set(item.item_index, message);
@@ -250,7 +250,7 @@ export class RunWorker {
       throw new RunInterruptedError(`run ${this.#run.run_uuid}`);
   }
 
-  async #current(): Promise<RunRecord | undefined> {
+  async #readRun(): Promise<RunRecord | undefined> {
     return (await this.#withStore(() => this.#options.store.runs.find(this.#run.run_uuid)))?.run;
   }
 

@@ -13,7 +13,7 @@ export interface CloneTarget {
 }
 
 /** Maximum number of log lines to read. A clone task logs its new volumes first. */
-const logLines = 200;
+const maxLogLines = 200;
 
 /**
  * Picks the task that creates `target` among clones of one source; `null` if none can be identified. Their task ids all carry the
@@ -26,12 +26,12 @@ export async function identifyCloneTask(
 ): Promise<string | null> {
   const { vmid } = target;
   const mention = new RegExp(`\\b(?:vm|subvol|basevol|base)-${vmid}-|\\bID ${vmid}\\b|\\bto ${vmid}\\b`);
-  const named: string[] = [];
+  const mentioningTasks: string[] = [];
   for (const upid of upids)
-    if ((await readLogLines(api, upid, logLines)).some((line) => mention.test(line))) named.push(upid);
+    if ((await readLogLines(api, upid, maxLogLines)).some((line) => mention.test(line))) mentioningTasks.push(upid);
   // Some storages name no volume in the log. The VMID was free before the call, so a single clone that is creating it is ours.
   const matches =
-    named.length === 0 && upids.length === 1 && (await isBeingCloned(api, target)) ? upids : named;
+    mentioningTasks.length === 0 && upids.length === 1 && (await isBeingCloned(api, target)) ? upids : mentioningTasks;
   return matches.length === 1 ? (matches[0] ?? null) : null;
 }
 

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
-import { nodeTimeBefore } from '../clusterTime.ts';
+import { readPastNodeTime } from '../clusterTime.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { type ListedTask, listLoggedTasks, listRecentTasks, type TaskQuery } from './listTasks.ts';
 import { taskRunnerMessages } from './taskRunnerMessages.ts';
@@ -42,33 +42,33 @@ export async function findTaskCandidates(
   { cluster, clock, isClaimed }: TaskSearch,
 ): Promise<TaskCandidates> {
   const { api, users } = cluster;
-  const nodeS = await nodeTimeBefore(api, query.node, 0);
+  const nodeTimeS = await readPastNodeTime(api, query.node, 0);
   const ageS = (clock.now() - sentMs) / 1000;
-  const sentS = nodeS === null || ageS < -1 ? null : Math.floor(nodeS - ageS);
-  const unowned = async (tasks: readonly ListedTask[]): Promise<ListedTask[]> => {
+  const sentAtS = nodeTimeS === null || ageS < -1 ? null : Math.floor(nodeTimeS - ageS);
+  const filterUnclaimed = async (tasks: readonly ListedTask[]): Promise<ListedTask[]> => {
     const found: ListedTask[] = [];
     for (const task of tasks)
-      if (isUserAmong(task.upid, users) && !(await isClaimed(task.upid))) found.push(task);
+      if (isStartedByAny(task.upid, users) && !(await isClaimed(task.upid))) found.push(task);
     return found;
   };
   const listed = await listRecentTasks(api, query);
-  const recent = await unowned(
+  const recent = await filterUnclaimed(
     listed.filter(({ upid, startS, endS }) => {
       // The list from before the call is exact, and does not depend on any clock.
       if (earlierTasks !== null) return !earlierTasks.includes(upid);
-      return sentS === null ? endS === null : startS === null || startS >= sentS - clockToleranceS;
+      return sentAtS === null ? endS === null : startS === null || startS >= sentAtS - clockToleranceS;
     }),
   );
-  if (sentS === null)
+  if (sentAtS === null)
     return {
       upids: recent.map(({ upid }) => upid),
       uncertainty: taskRunnerMessages.clocksNotComparable({ node: query.node }),
     };
-  const candidates = recent.filter(({ endS }) => earlierTasks !== null || endS === null || endS >= sentS);
+  const candidates = recent.filter(({ endS }) => earlierTasks !== null || endS === null || endS >= sentAtS);
   if (candidates.length === 0) {
     const isUnlisted = ({ upid, startS }: ListedTask): boolean =>
-      (startS ?? 0) >= sentS && !listed.some((task) => task.upid === upid);
-    candidates.push(...(await unowned((await listLoggedTasks(api, query)).filter(isUnlisted))));
+      (startS ?? 0) >= sentAtS && !listed.some((task) => task.upid === upid);
+    candidates.push(...(await filterUnclaimed((await listLoggedTasks(api, query)).filter(isUnlisted))));
   }
   return {
     upids: candidates.map(({ upid }) => upid),
@@ -82,7 +82,7 @@ export async function findTaskCandidates(
  * Returns whether one of the users started the task. Proxmox appends the realm to a login name without one, and some
  * realms ignore case.
  */
-function isUserAmong(upid: string, users: readonly string[]): boolean {
+function isStartedByAny(upid: string, users: readonly string[]): boolean {
   const owner = parseUpid(upid).user.toLowerCase();
   return users
     .map((user) => user.toLowerCase())

@@ -1,5 +1,5 @@
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import { nodeTimeBefore } from '../clusterTime.ts';
+import { readPastNodeTime } from '../clusterTime.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { readTaskResult } from './followTask.ts';
 import { listRecentTasks } from './listTasks.ts';
@@ -26,7 +26,7 @@ export const haWorkerTasks = [...startTasks, ...stopTasks, ...migrationTasks];
  *
  * @param sent its `sinceS` is read only after the node has reported its time, so that slow replies hide no task
  */
-export async function failedHaTask(
+export async function findFailedHaTask(
   api: ClusterApi,
   { node, vmid }: { readonly node: string; readonly vmid: number },
   types: readonly string[],
@@ -34,9 +34,9 @@ export async function failedHaTask(
 ): Promise<OperationFailure | null> {
   const [task] = await listRecentTasks(api, { node, vmid, types });
   if (task === undefined || task.endS === null) return null;
-  const nodeS = await nodeTimeBefore(api, node, 0);
+  const nodeTimeS = await readPastNodeTime(api, node, 0);
   // Nodes report whole seconds.
-  if (nodeS === null || (task.startS ?? nodeS) < Math.floor(nodeS - sent.sinceS - 1)) return null;
+  if (nodeTimeS === null || (task.startS ?? nodeTimeS) < Math.floor(nodeTimeS - sent.sinceS - 1)) return null;
   const result = await readTaskResult(api, task.upid);
   return result === null || result.state === 'ok'
     ? null

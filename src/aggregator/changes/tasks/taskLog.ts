@@ -47,10 +47,10 @@ export async function taskProgress(api: ClusterApi, upid: string): Promise<numbe
 }
 
 /** Exit statuses that only summarize the `ERROR:` lines of the log. */
-const summary = /^(?:migration (?:aborted|problems)|job errors)$/;
+const summaryPattern = /^(?:migration (?:aborted|problems)|job errors)$/;
 
 /** Errors whose cause is the output printed just before them. */
-const causeIsEarlier =
+const causePrecedesPattern =
   /check log$|failed: exit code \d+$|QEMU exited with code \d+$|^startup for container '\d+' failed$/;
 
 /** Lines that follow a cause without adding to it. */
@@ -59,16 +59,16 @@ const noise =
 
 /** Adds the cause from the log to an exit status that does not state one, such as `migration problems`. */
 export async function withCause(api: ClusterApi, upid: string, exitStatus: string): Promise<string> {
-  const isSummary = summary.test(exitStatus);
-  if (!isSummary && !causeIsEarlier.test(exitStatus)) return plainText(exitStatus);
+  const isSummary = summaryPattern.test(exitStatus);
+  if (!isSummary && !causePrecedesPattern.test(exitStatus)) return plainText(exitStatus);
   // Migrations prefix each line with the date and time.
   const lines = (await readLogTail(api, upid)).map((line) => line.replace(/^\d{4}-\S+ \S+ /, ''));
-  const errorAt = isSummary ? lines.findIndex((line) => line.startsWith('ERROR: ')) : lines.length;
-  const error = isSummary ? (lines[errorAt] ?? '') : exitStatus;
-  const earlier = causeIsEarlier.test(error)
-    ? lines.slice(0, errorAt).findLast((line) => !noise.test(line))
+  const errorIndex = isSummary ? lines.findIndex((line) => line.startsWith('ERROR: ')) : lines.length;
+  const error = isSummary ? (lines[errorIndex] ?? '') : exitStatus;
+  const precedingLine = causePrecedesPattern.test(error)
+    ? lines.slice(0, errorIndex).findLast((line) => !noise.test(line))
     : undefined;
-  const cause = (earlier ?? (isSummary ? error : ''))
+  const cause = (precedingLine ?? (isSummary ? error : ''))
     .replace(/^ERROR: (?:migration [a-z ]+\(duration [\d:]+\):? ?)?/, '')
     .replace(/(?<![.!])[.!]+$/, '');
   return cause === '' ? plainText(exitStatus) : `${plainText(exitStatus, 150)}: ${plainText(cause, 300)}`;

@@ -92,10 +92,10 @@ export class TaskRunner {
     dispatch: Dispatch,
     context: TaskContext,
   ): Promise<Result> {
-    let known = dispatch;
+    let current = dispatch;
     for (;;) {
-      const next = 'sent' in known ? await this.#search(job, known, context) : known;
-      if (next.state === 'accepted') known = next;
+      const next = 'sent' in current ? await this.#search(job, current, context) : current;
+      if (next.state === 'accepted') current = next;
       const result = await this.#verify(job, await this.#resultOf(job, next, context), context);
       if (result !== 'retry') return result;
       await this.#pause(context);
@@ -195,12 +195,12 @@ export class TaskRunner {
 
   async #resultOf(
     job: Job,
-    known: Exclude<Dispatch, Unconfirmed> | CallResult,
+    current: Exclude<Dispatch, Unconfirmed> | CallResult,
     context: TaskContext,
   ): Promise<CallResult> {
-    if (known.state === 'refused') return { ...known, message: known.failure.message };
-    if (known.state !== 'accepted') return known;
-    const { upid, isAdopted } = known;
+    if (current.state === 'refused') return { ...current, message: current.failure.message };
+    if (current.state !== 'accepted') return current;
+    const { upid, isAdopted } = current;
     if (upid === null) return { state: 'ok', warnings: 0 };
     let isCancelled = false;
     const result = await followTask(context.cluster.api, upid, {

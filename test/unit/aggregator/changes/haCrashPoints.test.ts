@@ -43,7 +43,7 @@ describe('a process that is killed during HA operations', () => {
     runKilledScenario(
       createWorld(new FakeClock()),
       { ioCalls, isKilledAfter, rounds: 10, taskPollMs: 5_000 },
-      (service) => service.operate.start(service.chooseCluster({ cluster: 'lab' }), mira, command),
+      (service) => service.operate.start(service.resolveCluster({ cluster: 'lab' }), mira, command),
     );
 
   for (const isKilledAfter of [false, true]) {
@@ -91,7 +91,7 @@ describe('an HA operation whose response is lost', () => {
       throw failure;
     };
     const service = startProcess('only', world);
-    await service.operate.start(service.chooseCluster({ cluster: 'lab' }), mira, command);
+    await service.operate.start(service.resolveCluster({ cluster: 'lab' }), mira, command);
     await clock.advance(10 * 60_000);
     return (await world.store.runs.find('run-1'))?.items.map(({ status, message }) => [status, message]);
   };
@@ -129,7 +129,7 @@ describe('an HA operation whose response is lost', () => {
     const world = createWorld(clock);
     const service = startProcess('only', world);
     const tom = actorNamed('tom', ['view', 'operate_guests']);
-    const cluster = service.chooseCluster({ cluster: 'lab' });
+    const cluster = service.resolveCluster({ cluster: 'lab' });
     await assert.rejects(service.operate.start(cluster, tom, command), { reason: 'permission_missing' });
     assert.equal(await world.store.runs.find('run-1'), null, 'and nothing is kept of it');
     // An actor who may run only some steps gets a failure for each of the others.

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { failedHaTask } from '../../../../src/aggregator/changes/tasks/haTasks.ts';
+import { findFailedHaTask } from '../../../../src/aggregator/changes/tasks/haTasks.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeCluster } from './fakeCluster.ts';
 
@@ -26,7 +26,7 @@ describe('the task that HA started for an operation', () => {
 
   it('is not one that failed shortly before the operation', async () => {
     failedAgo(25);
-    assert.equal(await failedHaTask(cluster.api, guest, ['qmigrate'], { sinceS: 5 }), null);
+    assert.equal(await findFailedHaTask(cluster.api, guest, ['qmigrate'], { sinceS: 5 }), null);
   });
 
   it('is found even when the node responds slowly', async () => {
@@ -44,13 +44,13 @@ describe('the task that HA started for an operation', () => {
         return (clock.now() - sentMs) / 1000;
       },
     };
-    assert.equal((await failedHaTask(api, guest, ['qmigrate'], sent))?.upid, upid);
+    assert.equal((await findFailedHaTask(api, guest, ['qmigrate'], sent))?.upid, upid);
   });
 
   it('is one that failed afterward, even when HA started it late', async () => {
     failedAgo(5);
     assert.match(
-      (await failedHaTask(cluster.api, guest, ['qmigrate'], { sinceS: 35 }))?.message ?? '',
+      (await findFailedHaTask(cluster.api, guest, ['qmigrate'], { sinceS: 35 }))?.message ?? '',
       /no route to host/,
     );
   });

@@ -47,7 +47,7 @@ describe('an intent change interrupted by a crash', () => {
     };
     const command = { runUuid: 'run-1', planHash: null, diffs: [diff] };
     const first = startProcess('first', world, killSwitch);
-    await first.apply.start(first.chooseCluster({ cluster: 'lab' }), actorNamed('mira'), command);
+    await first.apply.start(first.resolveCluster({ cluster: 'lab' }), actorNamed('mira'), command);
     await clock.advance(5_000);
     killSwitch.isDead = true;
     await clock.advance(31_000);
@@ -191,7 +191,7 @@ describe('an operation interrupted by a crash', () => {
     cluster.set(`${path}/status`, { status: 'stopped', exitstatus: 'OK' });
     const first = startProcess('first', world, killSwitch);
     const steps = [{ verb: 'start', vmid: 105 }] as const;
-    await first.operate.start(first.chooseCluster({ cluster: 'lab' }), actorNamed('mira'), {
+    await first.operate.start(first.resolveCluster({ cluster: 'lab' }), actorNamed('mira'), {
       ...{ runUuid: 'run-1', steps, concurrency: 1 },
     });
     await clock.advance(31_000);

@@ -51,7 +51,7 @@ describe('a process that is killed during guest operations', () => {
   const command = { runUuid: 'run-1', steps, concurrency: 1 };
   const scenario = (ioCalls: number, isKilledAfter: boolean) =>
     runKilledScenario(createWorld(new FakeClock()), { ioCalls, isKilledAfter, rounds: 4 }, (service) =>
-      service.operate.start(service.chooseCluster({ cluster: 'lab' }), mira, command),
+      service.operate.start(service.resolveCluster({ cluster: 'lab' }), mira, command),
     );
 
   for (const isKilledAfter of [false, true]) {
@@ -116,7 +116,7 @@ describe('an operation in progress when the aggregator is killed', () => {
       clock.setTimeout(() => void applyWrite(write), thenMs);
       return new Promise(() => undefined);
     };
-    void first.operate.start(first.chooseCluster({ cluster: 'lab' }), mira, {
+    void first.operate.start(first.resolveCluster({ cluster: 'lab' }), mira, {
       ...{ runUuid: 'run-1', steps: [step], concurrency: 1 },
     });
     await settle();
@@ -185,7 +185,7 @@ describe('a paused run', () => {
     const service = startProcess('one', world);
     const [mira, run] = [actorNamed('mira'), 'run-1'];
     const statuses = async () => (await world.store.runs.find(run))?.items.map(({ status }) => status);
-    await service.operate.start(service.chooseCluster({ cluster: 'lab' }), mira, {
+    await service.operate.start(service.resolveCluster({ cluster: 'lab' }), mira, {
       ...{ runUuid: run, steps, concurrency: 1 },
     });
     await settle();

@@ -42,7 +42,7 @@ describe('a process that is killed during an apply', () => {
     runKilledScenario(
       createWorld(new FakeClock()),
       { ioCalls, isKilledAfter, rounds: 4, taskPollMs: 5_000 },
-      (service) => service.apply.start(service.chooseCluster({ cluster: 'lab' }), mira, command),
+      (service) => service.apply.start(service.resolveCluster({ cluster: 'lab' }), mira, command),
     );
 
   for (const isKilledAfter of [false, true]) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { IntentActor } from '../../../../src/aggregator/changes/intentActor.ts';
-import { operateWork } from '../../../../src/aggregator/changes/operations/operateWork.ts';
+import { createOperationWork } from '../../../../src/aggregator/changes/operations/operateWork.ts';
 import { queuedItem } from '../../../../src/aggregator/changes/runs/queuedItem.ts';
 import { RunEngine } from '../../../../src/aggregator/changes/runs/runEngine.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
@@ -41,7 +41,7 @@ describe('a bulk run whose preconditions do not hold', () => {
         concurrency: 1,
         canContinue: true,
       },
-      operateWork({
+      createOperationWork({
         ...{ cluster, clock, claims: store.runs, drainNode: null, canContinue: true, wasInterrupted },
         async executeStep(item) {
           if (world.reason === null) world.done.push(item.item_index);

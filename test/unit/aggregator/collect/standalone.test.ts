@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { clusterBadge, isStandalone } from '../../../../src/pve/clusterStatus.ts';
+import { clusterMode, isStandalone } from '../../../../src/pve/clusterStatus.ts';
 import { CollectedCluster, failure, rowsOf } from './harness.ts';
 
 const lone = { type: 'node', id: 'node/n1', name: 'n1', nodeid: 0, ip: '10.0.0.1', local: 1, online: 1 };
@@ -89,7 +89,7 @@ describe('the mode badge', () => {
   const node = (name: string, nodeid = 1) => ({ ...row, type: 'node', name, nodeid, local: true });
   const named = { ...row, type: 'cluster', name: 'c', nodeid: null, local: null };
   it('is standalone for a single-node cluster, which still has quorum', async () => {
-    assert.equal(clusterBadge([named, node('a')], 0), 'standalone');
+    assert.equal(clusterMode([named, node('a')], 0), 'standalone');
     assert.equal(isStandalone([named, node('a')], 0), false);
     const cluster = new CollectedCluster();
     const status = rowsOf(cluster.lists['/cluster/status']).slice(0, 2);
@@ -101,9 +101,9 @@ describe('the mode badge', () => {
   });
 
   it('is undefined for several nodes without a cluster row, and cluster if a node row is missing', () => {
-    assert.equal(clusterBadge([node('a'), node('b', 2)], 0), 'undefined');
-    assert.equal(clusterBadge([named, node('a')], 1), 'cluster');
-    assert.equal(clusterBadge([{ ...named, nodes: 3 }, node('a')], 0), 'cluster');
-    assert.equal(clusterBadge([named, node('a'), node('b', 2)], 0), 'cluster');
+    assert.equal(clusterMode([node('a'), node('b', 2)], 0), 'undefined');
+    assert.equal(clusterMode([named, node('a')], 1), 'cluster');
+    assert.equal(clusterMode([{ ...named, nodes: 3 }, node('a')], 0), 'cluster');
+    assert.equal(clusterMode([named, node('a'), node('b', 2)], 0), 'cluster');
   });
 });

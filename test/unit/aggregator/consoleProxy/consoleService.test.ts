@@ -80,7 +80,7 @@ function harness() {
   } as unknown as IntentCluster;
   const service = new ConsoleService({
     intent: {
-      chooseCluster: () => cluster,
+      resolveCluster: () => cluster,
       settings: async () => ({
         writesEnabled: true,
         selfApprovalAllowed: false,

@@ -12,7 +12,7 @@ export const guardedActions: Readonly<Record<RequestAction, GuardedAction>> = {
 };
 
 /** Returns the privileges that the cluster's API token needs for an action. */
-export function requiredPrivilegeOf(
+export function privilegeRequirementOf(
   { privileges, label }: GuardedAction,
   vmid: number,
 ): PrivilegeRequirement {

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
-import { readableConfig } from '../../../../pve/guestDetail.ts';
+import { redactedConfig } from '../../../../pve/guestDetail.ts';
 import { parsePveRows, pveFlag, pveText } from '../../../../pve/values.ts';
 import { type GuestVolume, storageOf, volumesOf } from '../../guest/volumes.ts';
 import { type ClusterApi, guestPath } from '../../intentCluster.ts';
@@ -34,7 +34,7 @@ export async function findLatestOnlyDisk(
     );
     const names = new Set(latestOnly.map(({ storage }) => storage));
     return (
-      volumesOf(kind, readableConfig(snapshotConfig) ?? {}).find((candidate) =>
+      volumesOf(kind, redactedConfig(snapshotConfig) ?? {}).find((candidate) =>
         names.has(storageOf(candidate)),
       ) ?? null
     );

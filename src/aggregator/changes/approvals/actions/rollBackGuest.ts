@@ -1,6 +1,6 @@
 import type { SideEffect } from '../../../../contract/intent/deletionRequest.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
-import { readableConfig } from '../../../../pve/guestDetail.ts';
+import { redactedConfig } from '../../../../pve/guestDetail.ts';
 import { deriveOutcome } from '../../changeResult.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import { storageOf } from '../../guest/volumes.ts';
@@ -33,7 +33,7 @@ const ignoredKeys: ReadonlySet<string> = new Set([
   'runningcpu',
 ]);
 
-function settingChange(key: string, current: string | undefined, snapshotValue: string | undefined): string {
+function describeSettingChange(key: string, current: string | undefined, snapshotValue: string | undefined): string {
   if (snapshotValue !== undefined)
     return current === undefined
       ? approvedActionMessages.settingRestored({ key, restored: snapshotValue })
@@ -43,7 +43,7 @@ function settingChange(key: string, current: string | undefined, snapshotValue: 
     : approvedActionMessages.settingRemoved({ key, current: current ?? '' });
 }
 
-function powerChange(isRunning: boolean, hasMemory: boolean): string {
+function describePowerChange(isRunning: boolean, hasMemory: boolean): string {
   if (isRunning)
     return hasMemory
       ? approvedActionMessages.runningWillResume()
@@ -113,7 +113,7 @@ export const rollBackGuest: GuardedAction = {
     const config = `${guestPath(node, kind, vmid)}/config?snapshot=${encodeURIComponent(target?.name ?? '')}`;
     let snapshotValue: Record<string, string>;
     try {
-      snapshotValue = readableConfig(await api.get(config)) ?? {};
+      snapshotValue = redactedConfig(await api.get(config)) ?? {};
     } catch (error) {
       if (error instanceof HttpFailure) return null;
       throw error;
@@ -125,7 +125,7 @@ export const rollBackGuest: GuardedAction = {
       {
         subject: 'state',
         id: null,
-        message: powerChange(live.status === 'running', target?.with_memory === true),
+        message: describePowerChange(live.status === 'running', target?.with_memory === true),
       },
       ...keys
         .filter((key) => !ignoredKeys.has(key) && current[key] !== snapshotValue[key])
@@ -133,7 +133,7 @@ export const rollBackGuest: GuardedAction = {
           (key): SideEffect => ({
             subject: 'setting',
             id: key,
-            message: settingChange(key, current[key], snapshotValue[key]),
+            message: describeSettingChange(key, current[key], snapshotValue[key]),
           }),
         ),
     ];
@@ -145,12 +145,12 @@ export const rollBackGuest: GuardedAction = {
   },
 
   async successResult(record, result, { api }) {
-    const remaining = record.was_running === 1 ? await restartWarnings(record, result, api) : [];
-    if (remaining === null) return null;
+    const startWarnings = record.was_running === 1 ? await restartWarnings(record, result, api) : [];
+    if (startWarnings === null) return null;
     const warnings =
       result.warnings === 0
-        ? remaining
-        : [...remaining, changeServiceMessages.taskWarnings({ count: result.warnings })];
+        ? startWarnings
+        : [...startWarnings, changeServiceMessages.taskWarnings({ count: result.warnings })];
     return warnings.length === 0
       ? { outcome: deriveOutcome('all', 'well'), message: null }
       : {

@@ -3,7 +3,7 @@ import type { DeletionRecord } from '../../../store/deletionRepository.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import type { ClusterApi } from '../../intentCluster.ts';
 import { locateGuest, readGuestStatus } from '../../probe/guestState.ts';
-import { failedHaTask } from '../../tasks/haTasks.ts';
+import { findFailedHaTask } from '../../tasks/haTasks.ts';
 import { listRunningTasks } from '../../tasks/listTasks.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import type { TaskSuccess } from './guardedAction.ts';
@@ -34,7 +34,7 @@ export async function restartWarnings(
     const { status, qmpstatus, ha } = await readGuestStatus(api, guest.node, guest.type, guest.vmid);
     const state = status === 'running' ? (qmpstatus ?? status) : status;
     if (state === 'running') return [];
-    const failed = await failedHaTask(api, guest, startTasks, success);
+    const failed = await findFailedHaTask(api, guest, startTasks, success);
     // HA retries automatically.
     if (!hasTimedOut && (failed === null || ha === null || ha.managed === true)) return null;
     if (failed === null && (await listRunningTasks(api, { ...guest, types: startTasks })).length > 0)

@@ -7,7 +7,7 @@ import { taskPath } from '../../tasks/upid.ts';
 /** Finds the disks that a destroy task could not remove. */
 
 /** Maximum number of log lines to read. A destroy task logs only a few per disk. */
-const logLines = 1_000;
+const maxLogLines = 1_000;
 
 /**
  * Returns the disks that a destroy task could not remove, according to its log; `null` when the log cannot be read.
@@ -15,7 +15,7 @@ const logLines = 1_000;
  */
 export async function readUnremovedDisks(api: ClusterApi, upid: string): Promise<readonly string[] | null> {
   try {
-    const data = await api.get(`${taskPath(upid)}/log?start=0&limit=${logLines}`);
+    const data = await api.get(`${taskPath(upid)}/log?start=0&limit=${maxLogLines}`);
     if (!Array.isArray(data)) return null;
     return parsePveRows(pveTaskLogLine, data).rows.flatMap(
       ({ t }) => /Could not remove disk '([^']+)'/i.exec(t ?? '')?.[1] ?? [],

@@ -7,7 +7,7 @@ import { listStorages } from '../storageChoices.ts';
 /** The live checks of the backup operation. */
 
 /** Number of log lines to search for the vzdump command line, which comes first. */
-const commandLines = 5;
+const headerLineCount = 5;
 
 export const backup = guestOperation(declared, {
   cancelHint: guestStepMessages.backupCanceled(),
@@ -15,10 +15,10 @@ export const backup = guestOperation(declared, {
   async identify(upids, _guest, { storage }, api) {
     const matching: string[] = [];
     for (const upid of upids) {
-      const named = /--storage '?([\w.-]+)/.exec(
-        (await readLogLines(api, upid, commandLines)).join(' '),
+      const loggedStorage = /--storage '?([\w.-]+)/.exec(
+        (await readLogLines(api, upid, headerLineCount)).join(' '),
       )?.[1];
-      if (named === undefined || named === storage) matching.push(upid);
+      if (loggedStorage === undefined || loggedStorage === storage) matching.push(upid);
     }
     return matching.length === 1 ? (matching[0] ?? null) : null;
   },

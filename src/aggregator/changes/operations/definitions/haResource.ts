@@ -4,9 +4,9 @@ import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import type { ClusterApi } from '../../intentCluster.ts';
 import { readGuestSubject } from '../guestSubject.ts';
-import { findHaFailure, haProgress, isHaWorking } from '../haProgress.ts';
+import { findHaFailure, haProgress, isHaInTransition } from '../haProgress.ts';
 import { type HaResourceSubject, haResources, requestedStateOf } from '../haResourceSubject.ts';
-import { disarmedOf } from '../haStatusSnapshot.ts';
+import { disarmStateOf } from '../haStatusSnapshot.ts';
 import { haStepMessages } from '../haStepMessages.ts';
 import { findMoveFailure } from '../moveResult.ts';
 import type { Operation, SentOperation, StepBlocker } from '../operation.ts';
@@ -37,8 +37,8 @@ const resourceOperation = {
  * the LRM may still execute its last command for one more round.
  */
 function hasLrmReleased({ ha, node, isNodeDown }: HaResourceSubject, first: HaResourceSubject): boolean {
-  const roundAt = ha.lrmTimes.get(node) ?? null;
-  return isNodeDown || disarmedOf(ha) !== null || roundAt === null || roundAt !== first.ha.lrmTimes.get(node);
+  const lastRoundTime = ha.lrmTimes.get(node) ?? null;
+  return isNodeDown || disarmStateOf(ha) !== null || lastRoundTime === null || lastRoundTime !== first.ha.lrmTimes.get(node);
 }
 
 /** Returns whether both the HA state and the guest match the requested state. */
@@ -48,13 +48,13 @@ async function isInRequestedState(resource: HaResourceSubject, api: ClusterApi):
   if (requested === null || haState === null || satisfyingStates[requested]?.includes(haState) !== true)
     return false;
   // The status shows `ignored` as soon as the configuration does.
-  if (requested === 'ignored') return !resource.isInManager || disarmedOf(resource.ha) !== null;
+  if (requested === 'ignored') return !resource.isInManager || disarmStateOf(resource.ha) !== null;
   if (isNodeDown) return true;
   const guest = await readGuestSubject(api, vmid);
   return requested === 'started' ? guest?.status === 'running' : guest === null || guest.status === 'stopped';
 }
 
-function notManaged({ entry, vmid }: HaResourceSubject): StepBlocker | null {
+function notManagedBlocker({ entry, vmid }: HaResourceSubject): StepBlocker | null {
   return entry === null
     ? { code: 'not_ha_managed', message: haStepMessages.guestNotManaged({ vmid }) }
     : null;
@@ -101,7 +101,7 @@ export const removeFromHa: Operation<HaResourceSubject, HaResourceOperationOptio
   succeedsWhenGone: true,
   // While HA is disarmed, the resource's status row is not removed.
   isInDesiredState: ({ entry, haState, ha }) =>
-    entry === null && (haState === null || disarmedOf(ha) !== null),
+    entry === null && (haState === null || disarmStateOf(ha) !== null),
   isSettled: hasLrmReleased,
   blocker: () => null,
   call: ({ sid }) => ({ deletePath: `/cluster/ha/resources/${sid}` }),
@@ -121,7 +121,7 @@ export const setHaState: Operation<HaResourceSubject, HaResourceOperationOptions
     requestedStateOf(resource.entry) === state &&
     isInRequestedState(resource, api),
   blocker: (resource, { state }) =>
-    notManaged(resource) ??
+    notManagedBlocker(resource) ??
     (state === 'disabled' || resource.haState !== 'error'
       ? null
       : { code: 'ha_error', message: blockerMessage({ code: 'ha_error' }, resource.vmid) }),
@@ -158,9 +158,9 @@ export const changeHaResource: Operation<HaResourceSubject, Settings> = preservi
   noOpMessage: () => haStepMessages.settingsUnchanged(),
   isRecorded: hasSettings,
   isInDesiredState: (resource, options, _api, sent) => hasSettings(resource, options, sent),
-  blocker: notManaged,
+  blocker: notManagedBlocker,
   call({ sid, entry }, options) {
-    const emptied = (['group', 'comment'] as const).filter(
+    const clearedKeys = (['group', 'comment'] as const).filter(
       (key) => options[key]?.trim() === '' && entry?.[key] != null,
     );
     return {
@@ -168,13 +168,13 @@ export const changeHaResource: Operation<HaResourceSubject, Settings> = preservi
       path: `/cluster/ha/resources/${sid}`,
       params: {
         ...settingsParams(options),
-        ...(emptied.length === 0 ? {} : { delete: emptied.join(',') }),
+        ...(clearedKeys.length === 0 ? {} : { delete: clearedKeys.join(',') }),
       },
     };
   },
 });
 
-function moveByHa(
+function haMoveOperation(
   command: 'migrate' | 'relocate',
 ): Operation<HaResourceSubject, HaResourceOperationOptions<'migrate_with_ha'>> {
   return {
@@ -187,7 +187,7 @@ function moveByHa(
       findMoveFailure(resource, resource.haState, target, api, sent),
     recoveryHint: ({ haState }) => (haState === 'error' ? haStepMessages.notRunning() : null),
     async isInDesiredState({ node, haState, vmid }, { target }, api, sent) {
-      if (node !== target || isHaWorking(haState)) return false;
+      if (node !== target || isHaInTransition(haState)) return false;
       if (sent === null) return true;
       const guest = await readGuestSubject(api, vmid);
       return (
@@ -196,11 +196,11 @@ function moveByHa(
     },
     async blocker(resource, options, api) {
       const { vmid, haState, entry } = resource;
-      const first = notManaged(resource);
+      const first = notManagedBlocker(resource);
       if (first !== null) return first;
       if (entry !== null && requestedStateOf(entry) === 'ignored')
         return { code: 'ha_ignored', message: haStepMessages.ignored({ vmid }) };
-      if (isHaWorking(haState))
+      if (isHaInTransition(haState))
         return {
           code: 'ha_busy',
           message: haStepMessages.busy({ vmid, state: String(haState) }),
@@ -217,5 +217,5 @@ function moveByHa(
   };
 }
 
-export const migrateWithHa = moveByHa('migrate');
-export const relocateWithHa = moveByHa('relocate');
+export const migrateWithHa = haMoveOperation('migrate');
+export const relocateWithHa = haMoveOperation('relocate');

@@ -58,11 +58,11 @@ function unknownReferenceBlocker(
   nodes: Nodes,
   resources: readonly string[] = [],
 ): StepBlocker | null {
-  const node = nodes.find(({ name }) => !facts.nodes.some((known) => known.name === name));
+  const node = nodes.find(({ name }) => !facts.nodes.some((existing) => existing.name === name));
   if (node !== undefined)
     return { code: 'node_unknown', message: operationStepMessages.noSuchNode({ node: node.name }) };
   const sid = resources.find(
-    (candidate) => facts.ha.resources?.some((known) => known.sid === candidate) === false,
+    (candidate) => facts.ha.resources?.some((existing) => existing.sid === candidate) === false,
   );
   return sid === undefined
     ? null

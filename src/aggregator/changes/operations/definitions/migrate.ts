@@ -2,9 +2,9 @@ import { formatBytes } from '../../../../base/format.ts';
 import { migrate as declared } from '../../../../contract/operate/guest/migrate.ts';
 import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
 import { applicabilityBlocker, guestOperation, lockRecoveryHint } from '../guestOperation.ts';
-import { haProgress, isHaWorking, readHaState } from '../haProgress.ts';
+import { haProgress, isHaInTransition, readHaState } from '../haProgress.ts';
 import { migrationCheckMessages } from '../migrationCheckMessages.ts';
-import { readMigration } from '../migrationTargets.ts';
+import { assessMigration } from '../migrationTargets.ts';
 import { findMoveFailure, isLeftStopped, moveRecoveryHint } from '../moveResult.ts';
 import { operationStepMessages } from '../operationStepMessages.ts';
 
@@ -17,7 +17,7 @@ export const migrate = guestOperation(declared, {
     if (guest.node !== target || guest.lock === 'migrate') return false;
     const haState = await readHaState(guest, api);
     if (sent === null) return haState !== 'migrate' && haState !== 'relocate';
-    return !isLeftStopped(guest, sent) && !isHaWorking(haState) && haState !== 'error';
+    return !isLeftStopped(guest, sent) && !isHaInTransition(haState) && haState !== 'error';
   },
 
   progress: async (guest, api) => haProgress(await readHaState(guest, api)),
@@ -39,29 +39,29 @@ export const migrate = guestOperation(declared, {
       return { code: 'ha_busy', message: migrationCheckMessages.haAlreadyMoving({ vmid }) };
     const inapplicable = applicabilityBlocker(declared, guest);
     if (inapplicable !== null) return inapplicable;
-    const { blocker, targets } = await readMigration(api, guest, { target });
+    const { blocker, targets } = await assessMigration(api, guest, { target });
     if (blocker !== null) return blocker;
-    const to = targets.find(({ node }) => node === target);
-    if (to?.blocker === null) return null;
+    const candidate = targets.find(({ node }) => node === target);
+    if (candidate?.blocker === null) return null;
     return {
       code: 'target_not_allowed',
       message:
-        to === undefined
+        candidate === undefined
           ? operationStepMessages.noSuchNode({ node: target })
-          : migrationCheckMessages.targetBlocked({ node: target, blocker: to.blocker }),
+          : migrationCheckMessages.targetBlocked({ node: target, blocker: candidate.blocker }),
     };
   },
 
   extraParams: async (guest, { target }, { api }) =>
     guest.kind === 'qemu' &&
     guest.status !== 'stopped' &&
-    (await readMigration(api, guest, { target })).hasLocalDisks
+    (await assessMigration(api, guest, { target })).hasLocalDisks
       ? { 'with-local-disks': 1 }
       : {},
 
   choices: {
     async target(guest, { api }) {
-      const { blocker, targets, hasLocalDisks } = await readMigration(api, guest);
+      const { blocker, targets, hasLocalDisks } = await assessMigration(api, guest);
       const details = [
         ...(guest.kind === 'qemu' && guest.status !== 'stopped'
           ? [migrationCheckMessages.liveMigration()]

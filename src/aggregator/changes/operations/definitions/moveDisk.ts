@@ -126,8 +126,8 @@ export const moveDisk = guestOperation(declared, {
     ),
 
   async blocker(guest, { disk: key, storage, keep_original: keepsOriginal }, api) {
-    const first = applicabilityBlocker(declared, guest) ?? runningContainerBlocker(guest);
-    if (first !== null) return first;
+    const stateBlocker = applicabilityBlocker(declared, guest) ?? runningContainerBlocker(guest);
+    if (stateBlocker !== null) return stateBlocker;
     const disk = (await readDisks(api, guest)).find((candidate) => candidate.key === key);
     if (disk === undefined)
       return {

@@ -15,7 +15,7 @@ function call({ node }: NodeSubject, path: string, params: PveParams = {}): Oper
   return { path: `/nodes/${encodeURIComponent(node)}/${path}`, params };
 }
 
-function offline({ node, isOnline }: NodeSubject): StepBlocker | null {
+function offlineBlocker({ node, isOnline }: NodeSubject): StepBlocker | null {
   return isOnline === true
     ? null
     : { code: 'node_offline', message: operationStepMessages.nodeNotOnline({ node }) };
@@ -28,7 +28,7 @@ export const rebootNode: NodePowerOperation = {
   timeoutMs,
   isInDesiredState: ({ isOnline, uptimeS }, _options, _api, sent) =>
     sent !== null && isOnline === true && uptimeS !== null && uptimeS <= sent.sinceS,
-  blocker: offline,
+  blocker: offlineBlocker,
   call: (node) => call(node, 'status', { command: 'reboot' }),
 };
 
@@ -38,7 +38,7 @@ export const shutDownNode: NodePowerOperation = {
   taskTypes: [],
   timeoutMs,
   isInDesiredState: ({ isOnline }) => isOnline === false,
-  blocker: offline,
+  blocker: offlineBlocker,
   call: (node) => call(node, 'status', { command: 'shutdown' }),
 };
 

@@ -2,16 +2,16 @@ import * as declared from '../../../../contract/operate/guest/power.ts';
 import { pveHaResource } from '../../../../pve/haConfig.ts';
 import { parsePropertyString } from '../../../../pve/propertyString.ts';
 import { parsePveRows } from '../../../../pve/values.ts';
-import { nodeTimeBefore } from '../../clusterTime.ts';
+import { readPastNodeTime } from '../../clusterTime.ts';
 import type { ClusterApi } from '../../intentCluster.ts';
 import { haSid } from '../../preflight/haConsequences.ts';
 import { readGuestConfig } from '../../probe/clusterProbe.ts';
-import { failedHaTask, startTasks } from '../../tasks/haTasks.ts';
+import { findFailedHaTask, startTasks } from '../../tasks/haTasks.ts';
 import { listRecentTasks, listRunningTasks } from '../../tasks/listTasks.ts';
 import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
 import type { GuestSubject } from '../guestSubject.ts';
-import { findHaFailure, haProgress, isHaWorking, readHaState } from '../haProgress.ts';
+import { findHaFailure, haProgress, isHaInTransition, readHaState } from '../haProgress.ts';
 import { requestedStateOf } from '../haResourceSubject.ts';
 import type { Operation, SentOperation } from '../operation.ts';
 
@@ -48,11 +48,11 @@ async function hasQueuedStop(guest: GuestSubject, api: ClusterApi): Promise<bool
   const [request] = await listRecentTasks(api, { ...guest, types: ['hastop'] });
   if (request?.startS == null) return false;
   const ageS = Math.min(haCommandDelayS, guest.uptimeS ?? haCommandDelayS);
-  return request.startS >= ((await nodeTimeBefore(api, guest.node, ageS)) ?? Number.POSITIVE_INFINITY);
+  return request.startS >= ((await readPastNodeTime(api, guest.node, ageS)) ?? Number.POSITIVE_INFINITY);
 }
 
 /** For an HA guest, the call only queues a request. It is complete when HA has finished with it. */
-const throughHa = {
+const haAwareHooks = {
   isIdempotent: true,
   progress: async (guest, api) => haProgress(await readHaState(guest, api)),
   findFailure: async (guest, _options, api, sent) =>
@@ -66,7 +66,7 @@ async function hasHaFinished(
 ): Promise<boolean> {
   if (sent === null) return true;
   const state = await readHaState(guest, api);
-  return !isHaWorking(state) && state !== 'error' && state !== (isRunning(guest) ? 'stopped' : 'started');
+  return !isHaInTransition(state) && state !== 'error' && state !== (isRunning(guest) ? 'stopped' : 'started');
 }
 
 /** Returns whether a guest is stopped and will stay stopped, which is not the case while HA is starting it. */
@@ -81,7 +81,7 @@ async function staysStopped(
 }
 
 export const start = guestOperation(declared.start, {
-  ...throughHa,
+  ...haAwareHooks,
   isInDesiredState: async (guest, _options, api, sent) =>
     isRunning(guest) &&
     !(await isShuttingDown(guest, api)) &&
@@ -104,7 +104,7 @@ export const start = guestOperation(declared.start, {
 });
 
 export const shutdown = guestOperation(declared.shutdown, {
-  ...throughHa,
+  ...haAwareHooks,
   isInDesiredState: (guest, _options, api, sent) => staysStopped(guest, api, sent),
   isOverruled: (guest, api) => hasRunningTask(guest, api, 'qmstop', 'vzstop'),
   blocker(guest) {
@@ -126,7 +126,7 @@ export const shutdown = guestOperation(declared.shutdown, {
 });
 
 export const stop = guestOperation(declared.stop, {
-  ...throughHa,
+  ...haAwareHooks,
   isInDesiredState: (guest, _options, api, sent) => staysStopped(guest, api, sent),
   blocker: (guest) => (isStopped(guest) ? null : applicabilityBlocker(declared.stop, guest)),
   // Versions before 8.2 do not support the parameter, and Proxmox rejects it for HA guests.
@@ -138,12 +138,12 @@ export const reboot = guestOperation(declared.reboot, {
   recoveryHint: (guest) => (isStopped(guest) ? guestStepMessages.startAfterFailedReboot() : null),
   isInDesiredState: (guest, _options, _api, sent) =>
     sent !== null && isRunning(guest) && guest.uptimeS !== null && guest.uptimeS <= sent.sinceS + 1,
-  progress: throughHa.progress,
+  progress: haAwareHooks.progress,
   // The reboot task of a VM ends when it is off. Another task starts it, and HA retries if that fails.
   async findFailure(guest, _options, api, sent) {
     const haState = await readHaState(guest, api);
     if (haState !== null) return findHaFailure(guest, haState, api, sent);
-    return isStopped(guest) ? failedHaTask(api, guest, startTasks, sent) : null;
+    return isStopped(guest) ? findFailedHaTask(api, guest, startTasks, sent) : null;
   },
 });
 

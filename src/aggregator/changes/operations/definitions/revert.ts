@@ -14,11 +14,11 @@ function hasStarted({ status, uptimeS }: GuestSubject, sent: SentOperation | nul
   return sent !== null && status !== 'stopped' && uptimeS !== null && uptimeS < sent.sinceS - 1;
 }
 
-const isDisk = /^(?:scsi|virtio|ide|sata|efidisk|tpmstate)\d+$/;
+const diskKeyPattern = /^(?:scsi|virtio|ide|sata|efidisk|tpmstate)\d+$/;
 
 function revertDetail(key: string, current: string | null, pending: string | null): string {
   if (current === null)
-    return (isDisk.test(key) ? guestStepMessages.revertNewDisk : guestStepMessages.revertAddition)({
+    return (diskKeyPattern.test(key) ? guestStepMessages.revertNewDisk : guestStepMessages.revertAddition)({
       pending: pending ?? '',
     });
   return pending === null
@@ -27,8 +27,8 @@ function revertDetail(key: string, current: string | null, pending: string | nul
 }
 export const revert = guestOperation(declared, {
   async isInDesiredState(guest, { settings }, api, sent) {
-    const waiting = pendingKeys(await readGuestState(api, guest.node, guest.kind, guest.vmid));
-    return !settings.some((key) => waiting.includes(key)) && !hasStarted(guest, sent);
+    const stillPending = pendingKeys(await readGuestState(api, guest.node, guest.kind, guest.vmid));
+    return !settings.some((key) => stillPending.includes(key)) && !hasStarted(guest, sent);
   },
   // A revert takes effect immediately, so a change that is still pending proves that the call was not accepted.
   isRecorded: (guest, _options, sent) => (hasStarted(guest, sent) ? null : false),
