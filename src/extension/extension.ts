@@ -27,7 +27,7 @@ export interface TestAccess {
   readonly treeView: FleetTreeView;
   readonly quorumItem: QuorumStatusBarItem;
   readonly intent: IntentFeature;
-  readonly write: ChangesFeature;
+  readonly changes: ChangesFeature;
   readonly netbox: NetBoxFeature;
   readonly secretStorage: vscode.SecretStorage;
   readonly logUri: vscode.Uri;
@@ -49,18 +49,18 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
   const quorumItem = disposables.add(new QuorumStatusBarItem(services.model, acquireData));
   const pages: PageManager = disposables.add(
     new PageManager(services, {
-      poller: async () => (await write.load()).poller,
+      poller: async () => (await changes.load()).poller,
       netbox: async () => (await netbox.load()).poller,
       plans: async (pageKey) => (await intent.load()).documents.planSources(pageKey),
     }),
   );
   const intent = disposables.add(new IntentFeature(services, pages));
-  const write = disposables.add(new ChangesFeature(services));
+  const changes = disposables.add(new ChangesFeature(services));
   const netbox = disposables.add(new NetBoxFeature(services));
   disposables.add(new FailureToleranceFeature(services));
   disposables.add(new NotificationFeature(services, (clusterId) => isClusterPageActive(pages, clusterId)));
   disposables.add(new FindingsFeature(services));
-  disposables.add(registerCommands(services, { pages, treeView, intent, write, netbox }));
+  disposables.add(registerCommands(services, { pages, treeView, intent, changes, netbox }));
   const problems = new SettingProblemReporter(services.logger);
   const apply = (): void => {
     applyConnections(services);
@@ -79,7 +79,7 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
         treeView,
         quorumItem,
         intent,
-        write,
+        changes,
         netbox,
         secretStorage: context.secrets,
         logUri: context.logUri,

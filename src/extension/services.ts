@@ -55,7 +55,7 @@ export function createServices(context: vscode.ExtensionContext): Services {
     pollIntervalMs,
     timelineDays,
     proxy: () => proxySetting((name) => vscode.workspace.getConfiguration('http').get(name), process.env),
-    netboxOf: (setting) => netboxInputOf(setting, registry.settings, { secrets, logger }),
+    netboxConfigFor: (setting) => netboxInputOf(setting, registry.settings, { secrets, logger }),
   };
   const registry: ConnectionRegistry = disposables.add(
     new ConnectionRegistry(secrets, async () => {

@@ -1,5 +1,5 @@
 import { managerLock } from './clusterLocks.ts';
-import { type HaEnvironment, RoundFailure, StoreFailure } from './haEnvironment.ts';
+import { type HaEnvironment, RoundError, StoreError } from './haEnvironment.ts';
 import type { StoredManagerRecord } from './haRecords.ts';
 import { Manager } from './manager/manager.ts';
 
@@ -8,7 +8,7 @@ import { Manager } from './manager/manager.ts';
 export type CrmState = 'startup' | 'wait_for_quorum' | 'slave' | 'master' | 'lost_manager_lock';
 
 /** The master steps down after this many idle rounds. */
-const idleRounds = 90;
+const maxIdleRounds = 90;
 
 /**
  * The cluster resource manager (CRM) of one node. It waits for quorum, competes for the master lock, and runs the
@@ -20,10 +20,10 @@ export class Crm {
   #state: CrmState = 'startup';
   #manager: Manager | null = null;
   #watchdog: number | null = null;
-  #idle = 0;
+  #idleCount = 0;
   /** HA is disarmed: the master needs no watchdog. */
   #isDisarmed = false;
-  #wantsExit = false;
+  #isExitRequested = false;
 
   constructor(env: HaEnvironment, newUid: () => string) {
     this.#env = env;
@@ -37,7 +37,7 @@ export class Crm {
 
   /** Makes the daemon exit in its next iteration. */
   requestExit(): void {
-    this.#wantsExit = true;
+    this.#isExitRequested = true;
   }
 
   /** Runs one iteration. Returns true when the daemon exits. */
@@ -50,10 +50,10 @@ export class Crm {
   #transition(isUpdated: boolean): void {
     switch (this.#state) {
       case 'wait_for_quorum':
-        if (this.#mayBecomeActive(isUpdated)) this.#setState(this.#takeLock() ? 'master' : 'slave');
+        if (this.#canBecomeActive(isUpdated)) this.#setState(this.#takeLock() ? 'master' : 'slave');
         return;
       case 'slave':
-        if (!this.#mayBecomeActive(isUpdated)) this.#setState('wait_for_quorum');
+        if (!this.#canBecomeActive(isUpdated)) this.#setState('wait_for_quorum');
         else if (this.#takeLock()) this.#setState('master');
         return;
       case 'lost_manager_lock':
@@ -61,7 +61,7 @@ export class Crm {
         return;
       case 'master':
         if (!this.#takeLock()) this.#setState('lost_manager_lock');
-        else this.#countIdle(isUpdated);
+        else this.#countIdleRound(isUpdated);
         return;
       default:
     }
@@ -70,7 +70,7 @@ export class Crm {
   #work(isUpdated: boolean): boolean {
     switch (this.#state) {
       case 'master':
-        if (this.#wantsExit) {
+        if (this.#isExitRequested) {
           this.#closeWatchdog();
           this.#env.release(managerLock);
           return true;
@@ -79,11 +79,11 @@ export class Crm {
         return false;
       case 'lost_manager_lock':
         this.#closeWatchdog();
-        if (this.#wantsExit) return true;
+        if (this.#isExitRequested) return true;
         this.#setState('wait_for_quorum');
         return false;
       default:
-        return this.#wantsExit;
+        return this.#isExitRequested;
     }
   }
 
@@ -93,7 +93,7 @@ export class Crm {
     try {
       manager.round();
     } catch (error) {
-      if (!(error instanceof StoreFailure || error instanceof RoundFailure)) throw error;
+      if (!(error instanceof StoreError || error instanceof RoundError)) throw error;
       this.#env.err();
       return;
     }
@@ -103,14 +103,14 @@ export class Crm {
     } else if (!manager.isFullyDisarmed) this.#isDisarmed = false;
   }
 
-  #countIdle(isUpdated: boolean): void {
-    if (!this.#mayGoIdle(isUpdated)) {
-      this.#idle = 0;
+  #countIdleRound(isUpdated: boolean): void {
+    if (!this.#canGoIdle(isUpdated)) {
+      this.#idleCount = 0;
       return;
     }
-    this.#idle += 1;
-    if (this.#idle <= idleRounds) return;
-    this.#idle = 0;
+    this.#idleCount += 1;
+    if (this.#idleCount <= maxIdleRounds) return;
+    this.#idleCount = 0;
     this.#env.release(managerLock);
     this.#closeWatchdog();
     this.#setState('wait_for_quorum');
@@ -122,7 +122,7 @@ export class Crm {
     try {
       record = this.#env.readManager();
     } catch (error) {
-      if (!(error instanceof StoreFailure)) throw error;
+      if (!(error instanceof StoreError)) throw error;
       this.#env.err();
       return null;
     }
@@ -138,34 +138,34 @@ export class Crm {
     try {
       return Object.keys(this.#env.readServices()).length;
     } catch (error) {
-      if (!(error instanceof StoreFailure)) throw error;
+      if (!(error instanceof StoreError)) throw error;
       this.#env.err();
       return null;
     }
   }
 
-  #mayBecomeActive(isUpdated: boolean): boolean {
+  #canBecomeActive(isUpdated: boolean): boolean {
     const record = this.#healthyRecord(isUpdated);
     if (record === null) return false;
     const count = this.#serviceCount();
     if (count === null) return false;
     if (count > 0) return true;
     // Without services, a master is needed only to finish pending work, and only if no other node is doing so.
-    const { master_node: master, node_status: views, node_request: requests } = record;
-    const isLeft = master === undefined || views[master] !== 'online' || master === this.#env.node;
-    if (!isLeft) return false;
-    const wasMaintained = Object.keys(views).some(
-      (node) => views[node] === 'maintenance' && !requests[node]?.maintenance,
+    const { master_node: master, node_status: nodeStates, node_request: requests } = record;
+    const isMasterVacant = master === undefined || nodeStates[master] !== 'online' || master === this.#env.node;
+    if (!isMasterVacant) return false;
+    const isLeavingMaintenance = Object.keys(nodeStates).some(
+      (node) => nodeStates[node] === 'maintenance' && !requests[node]?.maintenance,
     );
     return (
-      wasMaintained ||
-      this.#env.hasQueued() ||
+      isLeavingMaintenance ||
+      this.#env.hasQueuedCommands() ||
       Object.keys(record.service_status).length > 0 ||
       record.disarm !== undefined
     );
   }
 
-  #mayGoIdle(isUpdated: boolean): boolean {
+  #canGoIdle(isUpdated: boolean): boolean {
     const record = this.#healthyRecord(isUpdated);
     if (record === null || record.disarm !== undefined) return false;
     return this.#serviceCount() === 0 && Object.keys(record.service_status).length === 0;
@@ -175,17 +175,17 @@ export class Crm {
     if (!this.#env.acquire(managerLock)) return false;
     if (this.#watchdog !== null) this.#env.refreshWatchdog(this.#watchdog);
     else if (!this.#isDisarmed) {
-      if (this.#isStoredDisarmed()) this.#isDisarmed = true;
+      if (this.#isRecordDisarmed()) this.#isDisarmed = true;
       else this.#watchdog = this.#env.openWatchdog();
     }
     return true;
   }
 
-  #isStoredDisarmed(): boolean {
+  #isRecordDisarmed(): boolean {
     try {
       return this.#env.readManager().disarm?.state === 'disarmed';
     } catch (error) {
-      if (!(error instanceof StoreFailure)) throw error;
+      if (!(error instanceof StoreError)) throw error;
       return false;
     }
   }

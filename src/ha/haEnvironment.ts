@@ -5,13 +5,13 @@ import type { Section } from './rules/sections.ts';
 /** The interface between the simulated HA daemons and their cluster. */
 
 /** The cluster filesystem could not be read or written. */
-export class StoreFailure extends Error {}
+export class StoreError extends Error {}
 
 /** An error that aborts the rest of a manager round. */
-export class RoundFailure extends Error {}
+export class RoundError extends Error {}
 
 /** A daemon violated an invariant, so the simulation cannot continue. */
-export class SimulationAbort extends Error {}
+export class SimulationAbortError extends Error {}
 
 /** The cluster settings from `datacenter.cfg`. */
 export interface Datacenter {
@@ -86,7 +86,7 @@ export interface HaEnvironment extends LoadMetrics {
   readGroups(): Section[];
   dropGroups(): void;
   takeQueue(): string[];
-  hasQueued(): boolean;
+  hasQueuedCommands(): boolean;
   datacenter(): Datacenter;
   nodeVersion(node: string): string | null;
 

@@ -20,7 +20,7 @@ export const serviceStates = [
 export type ServiceState = (typeof serviceStates)[number];
 
 /** The state of a node in the manager record. A node without an entry is `unknown`. */
-export type NodeView = 'online' | 'maintenance' | 'unknown' | 'fence' | 'gone';
+export type NodeStatus = 'online' | 'maintenance' | 'unknown' | 'fence' | 'gone';
 
 /** The mode of a local resource manager (LRM). */
 export type LrmMode = 'active' | 'restart' | 'shutdown' | 'maintenance' | 'disarm';
@@ -56,7 +56,7 @@ export interface DisarmEntry {
 /** The cluster-wide record that the manager writes. */
 export interface ManagerRecord {
   master_node?: string;
-  node_status: Record<string, NodeView>;
+  node_status: Record<string, NodeStatus>;
   service_status: Record<string, ServiceRecord>;
   node_request: Record<string, { maintenance?: number }>;
   disarm?: DisarmEntry;
@@ -105,8 +105,8 @@ export function newManagerRecord(): ManagerRecord {
 }
 
 /** Returns the keys in ascending code unit order, which is the manager's processing order. */
-export function sortedKeys(of: Readonly<Record<string, unknown>>): string[] {
-  return Object.keys(of).sort(byCodeUnit);
+export function sortedKeys(entries: Readonly<Record<string, unknown>>): string[] {
+  return Object.keys(entries).sort(compareCodeUnits);
 }
 
 /** Returns the configured services that have no manager record, in processing order. */
@@ -116,10 +116,10 @@ export function unrecordedServices(
 ): string[] {
   return Object.keys(services)
     .filter((sid) => records[sid] === undefined)
-    .sort(byCodeUnit);
+    .sort(compareCodeUnits);
 }
 
-export function byCodeUnit(a: string, b: string): number {
+export function compareCodeUnits(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 

@@ -1,5 +1,5 @@
 import { agentLock } from './clusterLocks.ts';
-import { type HaEnvironment, StoreFailure } from './haEnvironment.ts';
+import { type HaEnvironment, StoreError } from './haEnvironment.ts';
 import { hasActiveServices, type LrmMode, type ServiceState, type StoredManagerRecord } from './haRecords.ts';
 import { JobQueue } from './lrmJobs.ts';
 
@@ -11,7 +11,7 @@ export type LrmState = 'startup' | 'wait_for_agent_lock' | 'active' | 'maintenan
 export type ShutdownKind = 'shutdown' | 'reboot';
 
 /** The lock is released after this many rounds without a service. */
-const idleRounds = 60;
+const maxIdleRounds = 60;
 /** How long a restarting LRM tries to regain its lock before it exits, in seconds. */
 const restartTimeoutS = 90;
 
@@ -24,20 +24,20 @@ const noJobStates = new Set<ServiceState>(['recovery', 'freeze', 'request_start'
 export class Lrm {
   readonly #env: HaEnvironment;
   readonly #jobs: JobQueue;
-  readonly #hasAnyWritten: () => boolean;
+  readonly #hasAnyLrmRecord: () => boolean;
   #state: LrmState = 'startup';
   #mode: LrmMode = 'active';
   #services: StoredManagerRecord['service_status'] = {};
-  #view = 'unknown';
+  #nodeStatus = 'unknown';
   #watchdog: number | null = null;
-  #idle = 0;
-  #wantsExit = false;
+  #idleCount = 0;
+  #isExitRequested = false;
   #stateSinceS = 0;
 
   /** @param hasAnyWritten returns whether any LRM in the cluster has ever written its record. */
-  constructor(env: HaEnvironment, hasAnyWritten: () => boolean) {
+  constructor(env: HaEnvironment, hasAnyLrmRecord: () => boolean) {
     this.#env = env;
-    this.#hasAnyWritten = hasAnyWritten;
+    this.#hasAnyLrmRecord = hasAnyLrmRecord;
     this.#jobs = new JobQueue(env);
     this.#setState('wait_for_agent_lock');
   }
@@ -55,8 +55,8 @@ export class Lrm {
    * determines what happens to the services.
    */
   requestShutdown(kind: ShutdownKind | null): void {
-    if (this.#wantsExit) return;
-    this.#wantsExit = true;
+    if (this.#isExitRequested) return;
+    this.#isExitRequested = true;
     const policy = this.#shutdownPolicy();
     if (kind !== null && policy !== 'migrate')
       for (const [sid, { node }] of Object.entries(this.#services))
@@ -73,7 +73,7 @@ export class Lrm {
   /** Runs one iteration. Returns true when the daemon exits. */
   iterate(): boolean {
     const isUpdated = this.#env.isClusterUpdated();
-    if (!this.#hasAnyWritten() && !this.#write()) return this.#wantsExit;
+    if (!this.#hasAnyLrmRecord() && !this.#write()) return this.#isExitRequested;
     this.#refresh();
     this.#transition();
     return this.#work(isUpdated);
@@ -92,14 +92,14 @@ export class Lrm {
     try {
       record = this.#env.readManager();
     } catch (error) {
-      if (!(error instanceof StoreFailure)) throw error;
+      if (!(error instanceof StoreError)) throw error;
       this.#env.err();
       return false;
     }
     const { node } = this.#env;
     this.#services = record.service_status;
-    this.#view = record.node_status[node] ?? 'unknown';
-    if (this.#wantsExit) return true;
+    this.#nodeStatus = record.node_status[node] ?? 'unknown';
+    if (this.#isExitRequested) return true;
     if (record.node_request[node]?.maintenance) this.#mode = 'maintenance';
     else if (record.disarm !== undefined) this.#mode = 'disarm';
     else if (this.#mode === 'maintenance' || this.#mode === 'disarm') this.#mode = 'active';
@@ -109,12 +109,12 @@ export class Lrm {
   #transition(): void {
     switch (this.#state) {
       case 'wait_for_agent_lock':
-        if (this.#mode === 'disarm' || this.#isToBeFenced() || !this.#isBusy() || !this.#env.isQuorate())
+        if (this.#mode === 'disarm' || this.#isFenceRequested() || !this.#isBusy() || !this.#env.isQuorate())
           return;
         if (this.#takeLock()) this.#setState('active');
         return;
       case 'lost_agent_lock':
-        if (!this.#isToBeFenced() && this.#env.isQuorate() && this.#takeLock()) this.#setState('active');
+        if (!this.#isFenceRequested() && this.#env.isQuorate() && this.#takeLock()) this.#setState('active');
         return;
       case 'active':
         this.#transitionActive();
@@ -127,7 +127,7 @@ export class Lrm {
   }
 
   #transitionActive(): void {
-    if (this.#isToBeFenced()) {
+    if (this.#isFenceRequested()) {
       this.#env.err();
       this.#setState('lost_agent_lock');
       return;
@@ -149,19 +149,19 @@ export class Lrm {
     }
     const hasRecord = Object.values(this.#services).some(({ node }) => node === this.#env.node);
     if (hasRecord) {
-      this.#idle = 0;
+      this.#idleCount = 0;
       return;
     }
     this.#jobs.run(this.#services);
-    this.#idle += 1;
-    if (this.#idle <= idleRounds || this.#jobs.isWorking) return;
-    this.#idle = 0;
+    this.#idleCount += 1;
+    if (this.#idleCount <= maxIdleRounds || this.#jobs.isWorking) return;
+    this.#idleCount = 0;
     this.#releaseLock();
     this.#setState('wait_for_agent_lock');
   }
 
   #transitionMaintenance(): void {
-    if (this.#isToBeFenced()) {
+    if (this.#isFenceRequested()) {
       this.#env.err();
       this.#setState('lost_agent_lock');
       return;
@@ -184,13 +184,13 @@ export class Lrm {
   #work(isUpdated: boolean): boolean {
     switch (this.#state) {
       case 'wait_for_agent_lock':
-        if (this.#wantsExit) return true;
+        if (this.#isExitRequested) return true;
         this.#write();
         return false;
       case 'active':
         return this.#workActive(isUpdated);
       case 'lost_agent_lock':
-        return this.#workLost();
+        return this.#workLostLock();
       case 'maintenance':
         return this.#workMaintenance();
       default:
@@ -199,22 +199,22 @@ export class Lrm {
   }
 
   #workActive(isUpdated: boolean): boolean {
-    let ends = false;
+    let shouldExit = false;
     try {
       if (this.#refresh()) {
-        if (!this.#wantsExit) {
+        if (!this.#isExitRequested) {
           if (isUpdated) this.#manageResources();
-        } else ends = this.#endActive();
+        } else shouldExit = this.#tryExit();
       }
     } catch (error) {
-      if (!(error instanceof StoreFailure)) throw error;
+      if (!(error instanceof StoreError)) throw error;
       this.#env.err();
     }
     this.#write();
-    return ends;
+    return shouldExit;
   }
 
-  #endActive(): boolean {
+  #tryExit(): boolean {
     this.#jobs.run(this.#services);
     if (this.#jobs.isWorking) return false;
     if (this.#mode === 'restart') {
@@ -227,8 +227,8 @@ export class Lrm {
     return true;
   }
 
-  #workLost(): boolean {
-    if (!this.#wantsExit) return false;
+  #workLostLock(): boolean {
+    if (!this.#isExitRequested) return false;
     if (this.#isBusy()) {
       this.#env.err();
       if (this.#mode !== 'restart' || this.#env.now() - this.#stateSinceS <= restartTimeoutS) return false;
@@ -241,19 +241,19 @@ export class Lrm {
 
   #workMaintenance(): boolean {
     if (!this.#refresh()) return true;
-    let ends = false;
+    let shouldExit = false;
     if (!this.#isBusy()) {
       this.#releaseLock();
-      ends = this.#wantsExit;
+      shouldExit = this.#isExitRequested;
     }
-    if (!ends) this.#manageResources();
+    if (!shouldExit) this.#manageResources();
     this.#write();
-    return ends;
+    return shouldExit;
   }
 
   /** Queues and runs a job for every service on this node. */
   #manageResources(): void {
-    this.#jobs.forget(this.#services);
+    this.#jobs.pruneRetries(this.#services);
     for (const [sid, record] of Object.entries(this.#services))
       if (record.node === this.#env.node && record.uid !== '' && !noJobStates.has(record.state))
         this.#jobs.queue(sid, record);
@@ -272,14 +272,14 @@ export class Lrm {
       });
       return true;
     } catch (error) {
-      if (!(error instanceof StoreFailure)) throw error;
+      if (!(error instanceof StoreError)) throw error;
       this.#env.err();
       return false;
     }
   }
 
-  #isToBeFenced(): boolean {
-    if (this.#view === 'fence') return true;
+  #isFenceRequested(): boolean {
+    if (this.#nodeStatus === 'fence') return true;
     return Object.values(this.#services).some(
       ({ state, node }) => state === 'fence' && node === this.#env.node,
     );

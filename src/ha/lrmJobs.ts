@@ -1,6 +1,6 @@
 import type { HaEnvironment } from './haEnvironment.ts';
 import {
-  byCodeUnit,
+  compareCodeUnits,
   type ExitCode,
   type JobResult,
   type LrmRecord,
@@ -21,7 +21,7 @@ interface Job {
   readonly timeout: string | null;
 }
 
-const knownType = /^(?:vm|ct|fa):/;
+const knownTypePattern = /^(?:vm|ct|fa):/;
 
 /**
  * The job queue of an LRM. It holds one job per service, runs them in order, and retries starts up to the configured
@@ -63,7 +63,7 @@ export class JobQueue {
   }
 
   /** Removes the retry counts of services that no longer have a record. */
-  forget(records: StoredManagerRecord['service_status']): void {
+  pruneRetries(records: StoredManagerRecord['service_status']): void {
     for (const sid of this.#retries.keys()) if (records[sid] === undefined) this.#retries.delete(sid);
   }
 
@@ -86,7 +86,7 @@ export class JobQueue {
       this.#inProgress.delete(sid);
       finish(job, this.#outcome(job, services[sid]));
     }
-    for (const sid of [...this.#jobs.keys()].sort(byCodeUnit)) {
+    for (const sid of [...this.#jobs.keys()].sort(compareCodeUnits)) {
       const job = this.#jobs.get(sid);
       if (job === undefined || this.#inProgress.has(sid)) continue;
       this.#jobs.delete(sid);
@@ -130,10 +130,10 @@ export class JobQueue {
   #execute(job: Job, config: ServiceConfig | undefined): ExitCode | null {
     const { sid, state } = job;
     const env = this.#env;
-    if (!knownType.test(sid)) return this.#fault(4);
-    if (config === undefined) return this.#fault(7);
-    if (state === 'error') return this.#fault(0);
-    if (config.node !== env.node) return this.#fault(3);
+    if (!knownTypePattern.test(sid)) return this.#fail(4);
+    if (config === undefined) return this.#fail(7);
+    if (state === 'error') return this.#fail(0);
+    if (config.node !== env.node) return this.#fail(3);
     switch (state) {
       case 'started':
         return this.#start(sid);
@@ -145,11 +145,11 @@ export class JobQueue {
       case 'request_start_balance':
         return this.#move(job, config);
       default:
-        return this.#fault(5);
+        return this.#fail(5);
     }
   }
 
-  #fault(code: ExitCode): ExitCode {
+  #fail(code: ExitCode): ExitCode {
     this.#env.err();
     return code;
   }
@@ -163,7 +163,7 @@ export class JobQueue {
       case 'request_stop':
         return this.#stopOutcome(sid);
       default:
-        return config !== undefined && config.node === target ? 0 : this.#fault(1);
+        return config !== undefined && config.node === target ? 0 : this.#fail(1);
     }
   }
 
@@ -210,7 +210,7 @@ export class JobQueue {
     if (config.node === target) return 0;
     if (state === 'request_start_balance' && env.isRunning(sid, env.node)) return 8;
     const isMoved = env.transferService(sid, target, state === 'migrate' ? 'migrate' : 'relocate');
-    if (!isMoved) return this.#fault(1);
+    if (!isMoved) return this.#fail(1);
     return env.isInProgress(sid) ? null : 0;
   }
 }

@@ -1,4 +1,4 @@
-import { byCodeUnit, type ServiceConfig, type ServiceRecord } from './haRecords.ts';
+import { compareCodeUnits, type ServiceConfig, type ServiceRecord } from './haRecords.ts';
 import type { CompiledRules } from './rules/compileRules.ts';
 import type { UsageModel } from './usage/usageModel.ts';
 
@@ -71,10 +71,10 @@ export function candidateNodes(
   failed: readonly string[],
 ): readonly string[] {
   const nodes = preferred.filter((node) => !separate.has(node) && !failed.includes(node));
-  const near = nodes.filter((node) => together.has(node));
-  if (near.length === 0) return nodes;
-  const maxCount = Math.max(...near.map((node) => together.get(node) ?? 0));
-  return near.filter((node) => together.get(node) === maxCount).slice(0, 1);
+  const withColocated = nodes.filter((node) => together.has(node));
+  if (withColocated.length === 0) return nodes;
+  const maxCount = Math.max(...withColocated.map((node) => together.get(node) ?? 0));
+  return withColocated.filter((node) => together.get(node) === maxCount).slice(0, 1);
 }
 
 /**
@@ -108,8 +108,8 @@ export function selectNode(input: PlacementInput, preference: PlacementPreferenc
 
   // Missing metrics are logged even if there is no node to score.
   const scores = usage.scheduler.scores(sid);
-  const sorted = [...nodes].sort((a, b) => (scores.get(a) ?? 0) - (scores.get(b) ?? 0) || byCodeUnit(a, b));
-  const at = currentNode === null ? -1 : sorted.indexOf(currentNode);
-  if (preference === 'try-next' && at >= 0 && at < sorted.length - 1) return sorted[at + 1] ?? null;
+  const sorted = [...nodes].sort((a, b) => (scores.get(a) ?? 0) - (scores.get(b) ?? 0) || compareCodeUnits(a, b));
+  const currentIndex = currentNode === null ? -1 : sorted.indexOf(currentNode);
+  if (preference === 'try-next' && currentIndex >= 0 && currentIndex < sorted.length - 1) return sorted[currentIndex + 1] ?? null;
   return sorted[0] ?? null;
 }

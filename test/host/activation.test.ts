@@ -26,7 +26,7 @@ describe('the extension in a real extension host', () => {
     const { quorumItem, services } = await access();
     await setConnections(undefined);
     assert.deepEqual(services.registry.settings, []);
-    assert.equal(quorumItem.shown, null);
+    assert.equal(quorumItem.visibleItem, null);
   });
 
   it('runs commands without errors while there is no connection', async () => {

@@ -48,8 +48,8 @@ describe('Proxmox nodes on an address other than loopback', () => {
     assert.ok((simulated.simulator.requests.get('lab')?.counts.total ?? 0) - (before ?? 0) <= 12);
     await eventually(
       'the status bar to show a problem',
-      () => (/^\$\((pass|info)\)/.test(parts.quorumItem.shown?.text ?? '') ? undefined : true),
-      () => parts.quorumItem.shown?.text,
+      () => (/^\$\((pass|info)\)/.test(parts.quorumItem.visibleItem?.text ?? '') ? undefined : true),
+      () => parts.quorumItem.visibleItem?.text,
       2_000,
     );
   });

@@ -48,8 +48,8 @@ describe('connections in a real extension host', () => {
   const waitForUnhealthyStatus = (): Promise<true> =>
     eventually(
       'the status bar to show a problem',
-      () => (/^\$\((pass|info|beaker)\)/.test(parts.quorumItem.shown?.text ?? '') ? undefined : true),
-      () => parts.quorumItem.shown?.text,
+      () => (/^\$\((pass|info|beaker)\)/.test(parts.quorumItem.visibleItem?.text ?? '') ? undefined : true),
+      () => parts.quorumItem.visibleItem?.text,
       2_000,
     );
 

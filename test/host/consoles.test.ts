@@ -60,7 +60,7 @@ describe('consoles in a real extension host', () => {
       netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
       endpoints: [{ cluster: 'lab', allow_writes: true }],
     });
-    await (await parts.write.load()).poller.refresh();
+    await (await parts.changes.load()).poller.refresh();
   });
 
   it('open a container console as a terminal, and end it when the terminal is closed', async () => {

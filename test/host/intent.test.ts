@@ -303,7 +303,7 @@ describe('intent documents in a real extension host', () => {
   });
 
   it("create a request that its requester cannot approve, in the connection's own store", async () => {
-    const views = await parts.write.load();
+    const views = await parts.changes.load();
     await views.poller.refresh();
     const [request] = views.poller.snapshot('intent')?.requests ?? [];
     assert.ok(request, JSON.stringify(views.poller.snapshots));
@@ -319,12 +319,12 @@ describe('intent documents in a real extension host', () => {
     );
     assert.equal((await views.poller.snapshot('intent'))?.me?.four_eyes, true);
     assert.ok(existsSync(path.join(parts.globalStorageUri.fsPath, 'stores', 'intent.db')));
-    const rows = views.deletions.getChildren();
-    for (const row of rows) assert.ok(views.deletions.getTreeItem(row).accessibilityInformation?.label);
+    const rows = views.approvals.getChildren();
+    for (const row of rows) assert.ok(views.approvals.getTreeItem(row).accessibilityInformation?.label);
   });
 
   it('open only one page per request', async () => {
-    const { poller } = await parts.write.load();
+    const { poller } = await parts.changes.load();
     const [request] = poller.snapshot('intent')?.requests ?? [];
     assert.ok(request);
     const address = { connectionId: 'intent', requestId: request.id };
@@ -348,7 +348,7 @@ describe('intent documents in a real extension host', () => {
     }));
     const { plan_hash: planHash } = await intent.plan('lab', diffs);
     await intent.apply('lab', { runUuid: 'two-deletions', diffs, planHash: planHash ?? '' });
-    const { poller } = await parts.write.load();
+    const { poller } = await parts.changes.load();
     const requests = () =>
       (poller.snapshot('intent')?.requests ?? []).filter(({ vmid }) => vmid === 110 || vmid === 111);
     const watched = poller.watch();

@@ -31,7 +31,7 @@ describe('polling', () => {
     const { treeView, quorumItem } = parts;
     await setConnections([simulated.setting]);
     assert.equal(treeView.view.visible, false);
-    assert.equal(quorumItem.shown, null);
+    assert.equal(quorumItem.visibleItem, null);
     assert.equal(stateKind(), 'idle');
     assert.equal(requests(), 0);
   });
@@ -55,17 +55,17 @@ describe('polling', () => {
     await waitFor('idle');
     await setStatusBar(true);
     await waitFor('live');
-    assert.ok(quorumItem.shown);
+    assert.ok(quorumItem.visibleItem);
   });
 
   it('does not replace the command of the status bar item, which would drop clicks', async () => {
     const { quorumItem } = parts;
-    const { command, tooltip } = quorumItem.shown ?? {};
+    const { command, tooltip } = quorumItem.visibleItem ?? {};
     assert.ok(command);
     await vscode.commands.executeCommand('proxbox.view.refresh');
     await eventually('the item to be rendered again', () =>
-      quorumItem.shown?.tooltip === tooltip ? undefined : true,
+      quorumItem.visibleItem?.tooltip === tooltip ? undefined : true,
     );
-    assert.equal(quorumItem.shown?.command, command);
+    assert.equal(quorumItem.visibleItem?.command, command);
   });
 });

@@ -125,7 +125,7 @@ describe('invalid settings in a real extension host', () => {
         assert.equal(parts.services.openOptions.pollIntervalMs(), 15_000, JSON.stringify(invalid));
       }
       await configuration.update('statusBar.enabled', 'no', target);
-      assert.ok(parts.quorumItem.shown, 'only false hides the status bar item');
+      assert.ok(parts.quorumItem.visibleItem, 'only false hides the status bar item');
     } finally {
       await configuration.update('pollIntervalSeconds', undefined, target);
       await configuration.update('statusBar.enabled', undefined, target);

@@ -23,7 +23,7 @@ describe('the status bar item in a real extension host', () => {
     await simulated.simulator.close();
   });
 
-  const text = (): string | undefined => parts.quorumItem.shown?.text;
+  const text = (): string | undefined => parts.quorumItem.visibleItem?.text;
   const waitForText = (expected: RegExp): Promise<string> =>
     eventually(
       `the status bar to show ${expected}`,
@@ -55,7 +55,7 @@ describe('the status bar item in a real extension host', () => {
   });
 
   it('has a name, an accessible label, a tooltip table and a command', () => {
-    const item = parts.quorumItem.shown;
+    const item = parts.quorumItem.visibleItem;
     assert.equal(item?.name, extensionMessages.statusBarName());
     assert.match(
       item?.accessibilityInformation?.label ?? '',
@@ -118,7 +118,7 @@ describe('the status bar item in a real extension host', () => {
       });
     setPower(false);
     await waitForText(startsWith(`$(error) lab: ${quorumAlarmMessages.noQuorum()}`, '1/3'));
-    const background = (): string | undefined => parts.quorumItem.shown?.backgroundColor?.id;
+    const background = (): string | undefined => parts.quorumItem.visibleItem?.backgroundColor?.id;
     assert.equal(background(), 'statusBarItem.errorBackground');
     await vscode.commands.executeCommand('proxbox.quorum.acknowledge');
     await eventually(

@@ -223,7 +223,7 @@ describe("an operator's day", function () {
     );
     const line = 'the upgrade broke the search';
     await runCommand('proxbox.guest.rollBack', guest(103), { picks: [snapshot], line });
-    const { poller } = await parts.write.load();
+    const { poller } = await parts.changes.load();
     const requestId = poller.snapshot('mira')?.requests[0]?.id;
     const decide = (decision: 'approve' | 'execute', connectionId: string, typed: string) =>
       runCommand(`proxbox.deletion.${decision}`, { connectionId, requestId }, { typed });

@@ -41,7 +41,7 @@ export interface AlarmKindDefinition {
    */
   readonly escalates?: boolean;
   /** Proxmox reports no start time, so the time it was first seen is shown. */
-  readonly isTimedLocally?: boolean;
+  readonly usesFirstSeenTime?: boolean;
   /** The alarm turns the status bar yellow even if it is only a warning. */
   readonly isUrgentWarning?: boolean;
   /** The alarm's guests are down. */
@@ -59,13 +59,13 @@ const guestDown = { isTimedLocally: true, hasGuestsDown: true, scope: 'guests' }
  * store, so they must not change.
  */
 const definitions = {
-  quorumLost: { isTimedLocally: true, scope: 'cluster', notification: { kind: 'quorum', settleMs: 2_000 } },
+  quorumLost: { usesFirstSeenTime: true, scope: 'cluster', notification: { kind: 'quorum', settleMs: 2_000 } },
   // A network partition. The effect on guests is known only once the isolated nodes are reported as offline.
-  splitView: { isTimedLocally: true, scope: 'cluster', notification: { kind: 'quorum', settleMs: 15_000 } },
+  splitView: { usesFirstSeenTime: true, scope: 'cluster', notification: { kind: 'quorum', settleMs: 15_000 } },
   nodeLost: { hasGuestsDown: true, notification: { kind: 'node', settleMs: 5_000 } },
-  nodeFailing: { isTimedLocally: true, notification: { kind: 'node', settleMs: 15_000 } },
+  nodeFailing: { usesFirstSeenTime: true, notification: { kind: 'node', settleMs: 15_000 } },
   unreachable: {
-    isTimedLocally: true,
+    usesFirstSeenTime: true,
     scope: 'cluster',
     notification: { kind: 'reading', settleMs: 60_000 },
   },
@@ -119,7 +119,7 @@ const definitions = {
 export type AlarmKind = keyof typeof definitions;
 
 /** The kinds that cause a notification. */
-export type NotifiedAlarmKind = {
+export type NotifyingAlarmKind = {
   [Kind in AlarmKind]: (typeof definitions)[Kind] extends { notification: object } ? Kind : never;
 }[AlarmKind];
 
@@ -132,11 +132,11 @@ export function alarmKind(kind: AlarmKind): AlarmKindDefinition {
 }
 
 /** Whether a kind causes a notification. */
-export function isNotified(kind: AlarmKind): kind is NotifiedAlarmKind {
+export function causesNotification(kind: AlarmKind): kind is NotifyingAlarmKind {
   return 'notification' in definitions[kind];
 }
 
 /** Returns when a kind causes a notification. */
-export function notificationOf(kind: NotifiedAlarmKind): NotificationRule {
+export function notificationRuleOf(kind: NotifyingAlarmKind): NotificationRule {
   return definitions[kind].notification;
 }

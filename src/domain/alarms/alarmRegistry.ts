@@ -172,7 +172,7 @@ export class AlarmRegistry {
    */
   #withStartTime(clusterId: string, alarm: Alarm): Alarm {
     const before = this.#firstSeen.get(clusterId);
-    if (alarm.sinceMs !== null || alarmKind(alarm.kind).isTimedLocally !== true || before === undefined)
+    if (alarm.sinceMs !== null || alarmKind(alarm.kind).usesFirstSeenTime !== true || before === undefined)
       return alarm;
     const seenMs = before.get(alarm.id);
     if (seenMs === null) return alarm;

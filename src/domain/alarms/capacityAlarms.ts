@@ -59,10 +59,10 @@ function storageCondition({ params: { percent, nodes } }: StateView): StateLabel
 function storageImpact(
   storage: ClusterStorage,
   isImminent: boolean,
-  known: number,
+  knownCount: number,
   unknownCount: number,
 ): StateLabel {
-  const count = known + unknownCount;
+  const count = knownCount + unknownCount;
   if (count === 0) return storage.content.includes('backup') ? messages.backupsAtRisk : messages.writesAtRisk;
   const isExact = unknownCount === 0;
   if (!isNearlyFull(storage))

@@ -94,8 +94,8 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
 
 /** States that all addresses have failed. The error names only one, which would suggest the failure of a single node. */
 function describeFailingAddresses({ endpoints }: AlarmContext['entry']['record']): string {
-  const isAll = endpoints.length > 1 && endpoints.every(({ state }) => state === 'failing');
-  return isAll ? messages.allAddressesFail({ count: endpoints.length }) : '';
+  const areAllFailing = endpoints.length > 1 && endpoints.every(({ state }) => state === 'failing');
+  return areAllFailing ? messages.allAddressesFail({ count: endpoints.length }) : '';
 }
 
 function quorumUnknownAlarm(input: AlarmContext): Alarm {

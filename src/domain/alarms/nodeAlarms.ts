@@ -58,7 +58,7 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
       : {}),
     sinceMs:
       node.lostSinceMs === null ? outage.seenMs : source.toLocalTime(entry.connection.id, node.lostSinceMs),
-    impact: describeImpact(down.length, unknownCount, isListKnown(source, entry)),
+    impact: describeImpact(down.length, unknownCount, isGuestListLoaded(source, entry)),
     explanation: describeRecovery(affected, nowMs),
     nextStep: stateMessages.checkPowerAndNetwork(),
     guests: down.map(({ id: guestId, label, name }) => ({ id: guestId, label, name })),
@@ -72,7 +72,7 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
 }
 
 /** Whether the guest list of a cluster has been loaded at least once. */
-function isListKnown(source: AlarmSource, { id, record }: ClusterEntry): boolean {
+function isGuestListLoaded(source: AlarmSource, { id, record }: ClusterEntry): boolean {
   return record.sections.resources.state === 'read' || source.index(id).ids.guest.size > 0;
 }
 

@@ -35,7 +35,7 @@ export function offlineNodeGuests(
       id,
       resources,
       ...guestsOn(source, entry, node, outage, resources),
-      ...movedFrom(source, node, outage),
+      ...countMovedGuests(source, node, outage),
     };
   });
   const sum = (field: 'unknownCount' | 'all' | 'running'): number =>
@@ -98,7 +98,7 @@ function resourcesOn(
  * Counts the guests that were running on an offline node and have been moved. Those that HA has not started yet are
  * still down.
  */
-function movedFrom(
+function countMovedGuests(
   source: AlarmSource,
   node: ClusterNode,
   { runningGuests }: NodeOutage,

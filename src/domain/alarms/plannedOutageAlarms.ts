@@ -22,7 +22,7 @@ export function plannedOutageAlarms(input: AlarmContext): Alarm[] {
     const node = source.node(id);
     const mode = source.shutdownOf(entry.id, node?.name ?? null);
     if (node === undefined || mode === null) return [];
-    const phase = source.outageOf(id) === undefined ? whileShuttingDown : whileOffline;
+    const phase = source.outageOf(id) === undefined ? shuttingDownDetails : offlineDetails;
     const { guests, ...details } = phase(input, id, node, mode);
     if (guests.length === 0) return [];
     return clusterAlarm(entry, {
@@ -37,14 +37,14 @@ export function plannedOutageAlarms(input: AlarmContext): Alarm[] {
 }
 
 /** The fields of the alarm that depend on whether the node is still shutting down or already offline. */
-type Phase = Omit<AlarmDetails, 'kind'> & Pick<Alarm, 'guests'>;
+type PhaseDetails = Omit<AlarmDetails, 'kind'> & Pick<Alarm, 'guests'>;
 
-function whileShuttingDown(
+function shuttingDownDetails(
   { source, entry }: AlarmContext,
   _id: string,
   node: ClusterNode,
   mode: ShutdownMode,
-): Phase {
+): PhaseDetails {
   const guests = [...source.index(entry.id).resourcesOn(node.name)]
     .flatMap((resourceId) => {
       const [resource, guest] = [source.resource(resourceId), source.guestOf(resourceId)];
@@ -72,7 +72,7 @@ function whileShuttingDown(
   };
 }
 
-function whileOffline(input: AlarmContext, id: string, node: ClusterNode, mode: ShutdownMode): Phase {
+function offlineDetails(input: AlarmContext, id: string, node: ClusterNode, mode: ShutdownMode): PhaseDetails {
   const affected = offlineNodeGuests(input, [node.name]);
   const { icon, nextStep } = plannedOfflineState(mode, null);
   const hasUnrecoverableGuest =

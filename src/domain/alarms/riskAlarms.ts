@@ -101,11 +101,11 @@ function fixButtons(
 ): ActionButton[] {
   const last = sids.at(-1);
   const guest = last === undefined ? undefined : guestOf({ source, entry }, last);
-  const section = (kind: 'rule' | 'group', [name]: readonly string[]): string | null => {
+  const existingId = (kind: 'rule' | 'group', [name]: readonly string[]): string | null => {
     const id = `${kind}:${entry.id.slice('cluster:'.length)}/${name}`;
     return (kind === 'rule' ? source.rule(id) : source.group(id)) === undefined ? null : id;
   };
-  const [rule, group] = [section('rule', rules), section('group', groups)];
+  const [rule, group] = [existingId('rule', rules), existingId('group', groups)];
   if (placementFindings.has(code) && guest !== undefined)
     return [
       {

@@ -70,7 +70,7 @@ function isDisarmed({ record: { fencing } }: ClusterEntry): boolean {
  * Returns alarms for nodes that are online but unhealthy, such as one that is about to self-fence or whose drain is
  * blocked.
  */
-export function memberAlarms({ source, entry }: AlarmContext): Alarm[] {
+export function unhealthyNodeAlarms({ source, entry }: AlarmContext): Alarm[] {
   const index = source.index(entry.id);
   return [...index.ids.node].flatMap((id) => {
     const node = source.node(id);
@@ -86,7 +86,7 @@ export function memberAlarms({ source, entry }: AlarmContext): Alarm[] {
         kind,
         recordId: id,
         subject: nameText(node.name),
-        condition: memberCondition(state),
+        condition: nodeCondition(state),
         sinceMs: state.sinceMs,
         impact:
           kind === 'nodeTrouble' || guests === 0
@@ -103,7 +103,7 @@ export function memberAlarms({ source, entry }: AlarmContext): Alarm[] {
 }
 
 /** The conditions of unhealthy nodes, by the code of their state. */
-const memberConditions: ReadonlyMap<string, StateLabel> = new Map([
+const nodeConditions: ReadonlyMap<string, StateLabel> = new Map([
   [nodeStateMessages.rejoining.code, nodeAlarmMessages.rejoining],
   [nodeStateMessages.noStatistics.code, nodeAlarmMessages.noStatistics],
   [nodeStateMessages.noLrmStatus.code, nodeAlarmMessages.noLrmStatus],
@@ -114,8 +114,8 @@ const memberConditions: ReadonlyMap<string, StateLabel> = new Map([
   [stateMessages.notReported.code, nodeAlarmMessages.statusUnknown],
 ]);
 
-function memberCondition({ code, params: { count = 0, blocked = 0 }, label }: StateView): StateLabel {
+function nodeCondition({ code, params: { count = 0, blocked = 0 }, label }: StateView): StateLabel {
   if (code === nodeStateMessages.drainBlocked.code)
     return nodeAlarmMessages.drainBlocked.message({ count, blocked });
-  return memberConditions.get(code) ?? nodeAlarmMessages.otherState.message({ state: label });
+  return nodeConditions.get(code) ?? nodeAlarmMessages.otherState.message({ state: label });
 }

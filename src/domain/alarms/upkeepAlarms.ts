@@ -140,9 +140,9 @@ function guestsOf(
 export function certificateAlarms({ source, entry, nowMs }: AlarmContext): Alarm[] {
   const { certificateEndMs, certificateNode, quorum } = entry.record;
   if (certificateEndMs === null) return [];
-  const leftMs = source.toLocalTime(entry.connection.id, certificateEndMs) - nowMs;
-  if (leftMs > expiryWarningMs) return [];
-  const isExpired = leftMs <= 0;
+  const remainingMs = source.toLocalTime(entry.connection.id, certificateEndMs) - nowMs;
+  if (remainingMs > expiryWarningMs) return [];
+  const isExpired = remainingMs <= 0;
   const node = certificateNode ?? quorum.answeringNode;
   return [
     clusterAlarm(entry, {
@@ -152,8 +152,8 @@ export function certificateAlarms({ source, entry, nowMs }: AlarmContext): Alarm
       icon: 'shield',
       subject: node === null ? messages.certificateUnnamed() : messages.certificate({ node: nameText(node) }),
       condition: isExpired
-        ? messages.certificateExpired.message({ age: formatAge(-leftMs) })
-        : messages.certificateExpires.message({ duration: formatAge(leftMs) }),
+        ? messages.certificateExpired.message({ age: formatAge(-remainingMs) })
+        : messages.certificateExpires.message({ duration: formatAge(remainingMs) }),
       impact: isExpired ? messages.certificateRejected : null,
       explanation: isExpired
         ? messages.certificateExpiredExplanation()

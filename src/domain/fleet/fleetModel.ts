@@ -97,14 +97,14 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
   setConnections(list: readonly ModelConnection[]): void {
     const desired = new Map(list.map((entry) => [entry.id, entry]));
     const change = newChange();
-    for (const [id, open] of [...this.openConnections]) {
-      if (desired.get(id)?.connection !== open.entry.connection) this.#remove(open, change);
+    for (const [id, openConnection] of [...this.openConnections]) {
+      if (desired.get(id)?.connection !== openConnection.entry.connection) this.#remove(openConnection, change);
     }
     for (const entry of list) {
-      const open = this.openConnections.get(entry.id);
-      if (open === undefined) this.#add(entry, change);
-      else if (open.entry.name !== entry.name || open.entry.tls !== entry.tls) {
-        open.entry = entry;
+      const openConnection = this.openConnections.get(entry.id);
+      if (openConnection === undefined) this.#add(entry, change);
+      else if (openConnection.entry.name !== entry.name || openConnection.entry.tls !== entry.tls) {
+        openConnection.entry = entry;
         change.connections.add(entry.id);
         for (const id of this.clusterIdsOf(entry.id)) change.contexts.add(id);
       }
@@ -345,19 +345,19 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
   #add(entry: ModelConnection, change: MutableChange): void {
     const subscriptions = new DisposableStore();
     const { connection } = entry;
-    const open: OpenConnection = { entry, subscriptions, clockOffsetMs: connection.store.clockOffsetMs };
-    this.openConnections.set(entry.id, open);
-    subscriptions.add(connection.store.onDidChange((update) => this.#storeChanged(open, update)));
+    const openConnection: OpenConnection = { entry, subscriptions, clockOffsetMs: connection.store.clockOffsetMs };
+    this.openConnections.set(entry.id, openConnection);
+    subscriptions.add(connection.store.onDidChange((update) => this.#storeChanged(openConnection, update)));
     subscriptions.add(connection.onDidChangeState(() => this.#connectionChanged(entry.id)));
     change.connections.add(entry.id);
     const all = new Set<string>();
     for (const name of fleetListNames) for (const id of connection.store.list(name).keys()) all.add(id);
-    this.#apply(open, { changed: all, removed: new Set() }, change);
+    this.#apply(openConnection, { changed: all, removed: new Set() }, change);
   }
 
-  #remove(open: OpenConnection, change: MutableChange): void {
-    const { entry } = open;
-    open.subscriptions.dispose();
+  #remove(openConnection: OpenConnection, change: MutableChange): void {
+    const { entry } = openConnection;
+    openConnection.subscriptions.dispose();
     this.openConnections.delete(entry.id);
     this.#results.delete(entry.id);
     change.connections.add(entry.id);
@@ -376,21 +376,21 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     this.#events.publish(change);
   }
 
-  #storeChanged(open: OpenConnection, update: StoreChange): void {
-    const offsetMs = open.entry.connection.store.clockOffsetMs;
-    if (Math.abs(offsetMs - open.clockOffsetMs) > offsetToleranceMs) open.clockOffsetMs = offsetMs;
+  #storeChanged(openConnection: OpenConnection, update: StoreChange): void {
+    const offsetMs = openConnection.entry.connection.store.clockOffsetMs;
+    if (Math.abs(offsetMs - openConnection.clockOffsetMs) > offsetToleranceMs) openConnection.clockOffsetMs = offsetMs;
     const change = newChange();
     this.invalidateOrder();
-    this.#apply(open, update, change);
+    this.#apply(openConnection, update, change);
     this.#events.publish(change);
   }
 
-  #apply(open: OpenConnection, update: StoreChange, change: MutableChange): void {
-    const connectionId = open.entry.id;
+  #apply(openConnection: OpenConnection, update: StoreChange, change: MutableChange): void {
+    const connectionId = openConnection.entry.id;
     // Cache all records before indexing any, because a record can refer to others of the same update.
     const cacheRecord = (recordId: string): string => {
       const id = toFleetId(connectionId, recordId);
-      const record = open.entry.connection.store.get(recordId);
+      const record = openConnection.entry.connection.store.get(recordId);
       if (record === undefined) this.byId.delete(id);
       else this.byId.set(id, record);
       return id;

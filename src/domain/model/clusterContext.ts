@@ -73,7 +73,7 @@ function lastKnownReason(cluster: Cluster, connection: ConnectionStatus, nowMs: 
     case 'standalone':
       return null;
     case 'split':
-      return answeringSideIsQuorate(cluster) ? null : 'noQuorum';
+      return isConnectedPartitionQuorate(cluster) ? null : 'noQuorum';
     case 'notQuorate':
       return 'noQuorum';
     case 'unknown':
@@ -81,7 +81,7 @@ function lastKnownReason(cluster: Cluster, connection: ConnectionStatus, nowMs: 
   }
 }
 
-function answeringSideIsQuorate(cluster: Cluster): boolean {
+function isConnectedPartitionQuorate(cluster: Cluster): boolean {
   const { answeringNode, views } = cluster.quorum;
   return views.some((view) => view.quorate === true && view.node === answeringNode);
 }

@@ -67,18 +67,18 @@ export interface NodeHealthContext extends LrmContext {
 
 /** Evaluates the health of a node, including its LRM. */
 export function evaluateNode(node: ClusterNode, context: NodeHealthContext): Health {
-  const own = nodeState(node, context);
+  const baseState = nodeState(node, context);
   // The LRM adds information only on a healthy member. On an offline node, it is unresponsive for the same reason.
   const state =
-    isNodeOffline(node) === false && own.tone === 'calm'
-      ? worstState(noStatisticsState(node) ?? own, worstWithLrm(node, own, context))
-      : own;
+    isNodeOffline(node) === false && baseState.tone === 'calm'
+      ? worstState(noStatisticsState(node) ?? baseState, worstWithLrm(node, baseState, context))
+      : baseState;
   return { state, category: nodeCategory(node, state), isTimeDependent: context.shutdown != null };
 }
 
-function worstWithLrm(node: ClusterNode, own: StateView, context: NodeHealthContext): StateView {
-  if (node.lrm === null) return context.haUsed && context.isLrmReported ? noLrmStatusState : own;
-  return worstState(own, lrmState(node.lrm, context));
+function worstWithLrm(node: ClusterNode, baseState: StateView, context: NodeHealthContext): StateView {
+  if (node.lrm === null) return context.haUsed && context.isLrmReported ? noLrmStatusState : baseState;
+  return worstState(baseState, lrmState(node.lrm, context));
 }
 
 const noLrmStatusState = stateView(

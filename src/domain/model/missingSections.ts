@@ -1,6 +1,6 @@
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
-import { explainUnreadSection } from '../../ha/checks/notChecked.ts';
+import { explainMissingSection } from '../../ha/checks/notChecked.ts';
 import type { MemberKind } from './health.ts';
 
 /** The sections that must all be loaded before a cluster can be reported as healthy. */
@@ -19,7 +19,7 @@ export function describeMissingSections(
   sectionNames: readonly SectionName[] = requiredSections,
 ): string[] {
   return sectionNames.flatMap((name) => [
-    ...toList(explainUnreadSection(name, cluster.sections[name])),
+    ...toList(explainMissingSection(name, cluster.sections[name])),
     ...toList(name === 'resources' ? explainHiddenData(cluster, 'guests') : null),
   ]);
 }

@@ -37,7 +37,7 @@ export function nodeHealth(
     shutdown: model.shutdownOf(clusterId, node.name),
     unmanaged:
       outage === undefined ? 0 : model.index(clusterId).unmanagedOn(node.name).filter(wasAffected).length,
-    clockOffsetMs: offsetOf(model, id),
+    clockOffsetMs: clockOffsetOf(model, id),
     latestReportS: latestReportS(model, clusterId, node),
     haUsed: cluster?.master.state !== 'never',
     isLrmReported: cluster?.sections.haStatus.state !== 'notOffered',
@@ -78,7 +78,7 @@ export function recordHealth(
       : undefined;
     return evaluateResource(resource, {
       nowMs,
-      clockOffsetMs: offsetOf(model, id),
+      clockOffsetMs: clockOffsetOf(model, id),
       isNodeOffline,
       nodeShutdown: model.shutdownOf(clusterId, resource.node),
       inactiveStatus: inactiveStatusOf(model.guestOf(id)),
@@ -115,6 +115,6 @@ export function recordHealth(
   return evaluateGroup(record as HaGroup, model.cluster(clusterId)?.placementModel === 'both');
 }
 
-function offsetOf(model: JoinedRecords, id: string): number {
+function clockOffsetOf(model: JoinedRecords, id: string): number {
   return model.clockOffsetMs(parseFleetId(id)?.connectionId ?? '');
 }

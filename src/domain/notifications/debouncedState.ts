@@ -8,7 +8,7 @@ export class DebouncedState {
   #isKnown = false;
   #changedMs = 0;
   #sawChange = false;
-  #previousMs: number | null = null;
+  #previousDurationMs: number | null = null;
 
   /** @param reported the initial reported value. With `null`, the first observed value is accepted silently. */
   constructor(reported: boolean | null) {
@@ -21,8 +21,8 @@ export class DebouncedState {
   }
 
   /** How long the previous value lasted; `null` if its start was not observed. */
-  get previousMs(): number | null {
-    return this.#previousMs;
+  get previousDurationMs(): number | null {
+    return this.#previousDurationMs;
   }
 
   /** Whether the last known value is `true`. */
@@ -38,7 +38,7 @@ export class DebouncedState {
   observe(value: boolean | null, nowMs: number): void {
     this.#isKnown = value !== null;
     if (value === null || value === this.#value) return;
-    this.#previousMs = this.#sawChange ? nowMs - this.changedMs : null;
+    this.#previousDurationMs = this.#sawChange ? nowMs - this.changedMs : null;
     this.#sawChange = this.#value !== null;
     this.#value = value;
     this.#changedMs = nowMs;

@@ -1,5 +1,5 @@
 import type { Alarm } from '../alarms/alarm.ts';
-import { alarmKind, isNotified } from '../alarms/alarmKinds.ts';
+import { alarmKind, causesNotification } from '../alarms/alarmKinds.ts';
 import type { NotificationSettings, TransitionName } from './notificationTypes.ts';
 
 /** An active condition that causes a notification once it has lasted long enough. */
@@ -18,7 +18,7 @@ export function notifiableConditions(
 ): NotifiableCondition[] {
   return alarms.flatMap((alarm): NotifiableCondition[] => {
     const transition = alarm.kind;
-    if (!isNotified(transition) || alarm.acknowledged !== null) return [];
+    if (!causesNotification(transition) || alarm.acknowledged !== null) return [];
     const ageMs = alarm.sinceMs === null ? null : nowMs - alarm.sinceMs;
     if (transition === 'resourceStuck' && ageMs !== null && ageMs < settings.stuckAfterMs) return [];
     const started =

@@ -111,12 +111,12 @@ export class NotificationMonitor implements Disposable {
       this.#notifyPartition(clusterId, cluster, elapsedMs);
       const due = cluster.due(elapsedMs);
       if (due.nextMs !== null) nextMs = Math.min(nextMs ?? due.nextMs, due.nextMs);
-      const fresh = due.transitions.filter((transition) =>
+      const toNotify = due.transitions.filter((transition) =>
         this.#shouldNotify(clusterId, cluster, transition, elapsedMs),
       );
       for (const { state } of due.transitions) state.accept();
-      for (const item of fresh) if (item.transition === 'unreachable') unreachable.push([clusterId, item]);
-      this.#notifyCluster(clusterId, cluster, fresh, elapsedMs);
+      for (const item of toNotify) if (item.transition === 'unreachable') unreachable.push([clusterId, item]);
+      this.#notifyCluster(clusterId, cluster, toNotify, elapsedMs);
     }
     this.#notifyUnreachable(unreachable, elapsedMs);
     if (nextMs !== null) this.#timer = clock.setTimeout(() => this.#flush(), Math.max(0, nextMs - elapsedMs));
@@ -135,7 +135,7 @@ export class NotificationMonitor implements Disposable {
     if (entry === undefined || split === undefined || split.alarm.impact === null || offline.length === 0)
       return;
     const unreported = cluster.unreported('nodeLost');
-    if (unreported.length === 0 && offline.every((node) => this.#reportOf(clusterId, node) !== undefined)) {
+    if (unreported.length === 0 && offline.every((node) => this.#findReport(clusterId, node) !== undefined)) {
       split.state.accept();
       return;
     }
@@ -161,7 +161,7 @@ export class NotificationMonitor implements Disposable {
     const { settings, isPageVisible } = this.#options;
     if (!settings.isEnabled(transitionRule(due.transition).kind) || isPageVisible(clusterId)) return false;
     // Each connection reports its own loss of contact.
-    const before = due.transition === 'unreachable' ? undefined : this.#reportOf(clusterId, due);
+    const before = due.transition === 'unreachable' ? undefined : this.#findReport(clusterId, due);
     if (before === undefined) this.#recordReport(clusterId, due, elapsedMs);
     else cluster.markReported(due.transition, before.atMs);
     return before === undefined;
@@ -171,7 +171,7 @@ export class NotificationMonitor implements Disposable {
     this.#reported.push({ transition: due.transition, clusterId, subject: subjectOf(due), atMs });
   }
 
-  #reportOf(clusterId: string, due: DueTransition): ReportedTransition | undefined {
+  #findReport(clusterId: string, due: DueTransition): ReportedTransition | undefined {
     return this.#reported.find(
       (reported) =>
         reported.transition === due.transition &&

@@ -25,7 +25,7 @@ const maxNames = 3;
 
 /** Formats a notification: the cluster, what happened, the impact on guests and the next step. */
 export function notificationText(transition: TransitionName, subject: NotificationContent): string {
-  return withoutLinks(buildText(transition, subject)).trimEnd();
+  return escapeLinks(buildText(transition, subject)).trimEnd();
 }
 
 function buildText(transition: TransitionName, subject: NotificationContent): string {
@@ -98,12 +98,12 @@ function quorumRegainedText(
     votes === null || expected === null
       ? messages.quorumRegained({ cluster })
       : messages.quorumRegainedWithVotes({ cluster, votes, expected, margin: marginText(margin) });
-  if (state.previousMs === null) return regained;
-  return `${regained} ${messages.quorumOutageDuration({ duration: formatDuration(state.previousMs) })}`;
+  if (state.previousDurationMs === null) return regained;
+  return `${regained} ${messages.quorumOutageDuration({ duration: formatDuration(state.previousDurationMs) })}`;
 }
 
 /** Replaces square brackets, so that a name cannot form a "[text](target)" link in a VS Code notification. */
-export function withoutLinks(text: string): string {
+export function escapeLinks(text: string): string {
   return text.replaceAll('[', '(').replaceAll(']', ')');
 }
 

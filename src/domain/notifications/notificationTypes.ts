@@ -1,10 +1,10 @@
 import {
   alarmKinds,
-  isNotified,
+  causesNotification,
   type NotificationKind,
   type NotificationRule,
-  type NotifiedAlarmKind,
-  notificationOf,
+  type NotifyingAlarmKind,
+  notificationRuleOf,
 } from '../alarms/alarmKinds.ts';
 import type { TaskAddress } from '../model/taskAddress.ts';
 
@@ -21,17 +21,17 @@ const followUps = {
 type FollowUp = keyof typeof followUps;
 
 /** A transition that causes a notification: the start of an alarm, or a follow-up. */
-export type TransitionName = NotifiedAlarmKind | FollowUp;
+export type TransitionName = NotifyingAlarmKind | FollowUp;
 
 /** All transitions, in the order in which simultaneous ones are shown. */
 export const transitionNames: readonly TransitionName[] = [
-  ...alarmKinds.filter(isNotified),
+  ...alarmKinds.filter(causesNotification),
   ...(Object.keys(followUps) as FollowUp[]),
 ];
 
 /** Returns when a transition causes a notification. */
 export function transitionRule(transition: TransitionName): NotificationRule {
-  return isFollowUp(transition) ? followUps[transition] : notificationOf(transition);
+  return isFollowUp(transition) ? followUps[transition] : notificationRuleOf(transition);
 }
 
 function isFollowUp(transition: TransitionName): transition is FollowUp {

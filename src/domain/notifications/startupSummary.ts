@@ -4,7 +4,7 @@ import { staticHeadline } from '../alarms/alarmText.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import { headlineWithCluster } from './clusterHeadline.ts';
 import { notificationMessages } from './notificationMessages.ts';
-import { withoutLinks } from './notificationText.ts';
+import { escapeLinks } from './notificationText.ts';
 import type { Notification, NotificationSettings } from './notificationTypes.ts';
 
 /** How long to wait for the first data before showing the summary. */
@@ -43,11 +43,11 @@ export function scheduleStartupSummary({
     );
     const [worst] = failing;
     if (worst === undefined || worst.clusterId === null) return;
-    const named = failing
+    const headlines = failing
       .slice(0, maxNames)
-      .map((alarm) => withoutLinks(headlineWithCluster(model, alarm, staticHeadline(alarm))));
-    const more = failing.length - named.length;
-    const list = [...named, ...(more > 0 ? [notificationMessages.moreClusters({ count: more })] : [])].join(
+      .map((alarm) => escapeLinks(headlineWithCluster(model, alarm, staticHeadline(alarm))));
+    const more = failing.length - headlines.length;
+    const list = [...headlines, ...(more > 0 ? [notificationMessages.moreClusters({ count: more })] : [])].join(
       '; ',
     );
     notify({

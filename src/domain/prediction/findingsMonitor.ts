@@ -99,16 +99,16 @@ export class FindingsMonitor implements Disposable {
       return;
     }
     this.#records.track(clusterId);
-    const notCurrent = this.#model.lastKnown(clusterId);
+    const staleReason = this.#model.lastKnown(clusterId);
     const nowMs = this.#clock.now();
     const offsetMs = this.#model.clockOffsetMs(entry.connection.id);
-    const signature = notCurrent === null ? stabilitySignature(snapshot) : null;
+    const signature = staleReason === null ? stabilitySignature(snapshot) : null;
     if (signature !== state.steadyState?.signature)
       state.steadyState = signature === null ? null : { signature, sinceMs: nowMs };
-    state.lastKnown = notCurrent;
+    state.lastKnown = staleReason;
     const input: FindingsInput = {
       snapshot,
-      staleReason: notCurrent,
+      staleReason,
       nowMs: nowMs - offsetMs,
       stableSinceMs: state.steadyState === null ? null : state.steadyState.sinceMs - offsetMs,
       disarmedLimitMs: this.#disarmedLimitMs(),

@@ -2,7 +2,7 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import type { FleetRecord } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { isManagerRead } from '../../ha/prediction/drainProgress.ts';
+import { isManagerStatusCurrent } from '../../ha/prediction/drainProgress.ts';
 import type { FleetModel, ModelChange } from '../fleet/fleetModel.ts';
 import { RecordChangeDetector } from '../fleet/recordChangeDetector.ts';
 import { localResourceFields } from './relevantFields.ts';
@@ -29,7 +29,7 @@ function clusterFields(cluster: Cluster): unknown[] {
     fencing.state,
     Object.values(sections).map(({ state, droppedRows }) => [state, droppedRows]),
     freshness.consecutiveFailures > 0,
-    isManagerRead(cluster),
+    isManagerStatusCurrent(cluster),
   ];
 }
 
@@ -43,14 +43,14 @@ function fieldsOf(record: FleetRecord): unknown {
 }
 
 function isSimilar(before: number | null, now: number | null): boolean {
-  return before === null || now === null ? before === now : Math.abs(now - before) < memoryStep;
+  return before === null || now === null ? before === now : Math.abs(now - before) < memoryChangeThreshold;
 }
 
 /**
  * Memory usage changes with every poll. Only a change of at least this fraction of a node's memory triggers a new
  * prediction.
  */
-const memoryStep = 0.05;
+const memoryChangeThreshold = 0.05;
 
 function memoryRatioOf(node: ClusterNode | undefined): number | null {
   const { memoryBytes = null, maxMemoryBytes = null } = node ?? {};

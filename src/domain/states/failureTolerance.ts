@@ -69,7 +69,7 @@ export function evaluateFailureTolerance(
   predictions: readonly WhatIf[],
   gaps: readonly string[],
 ): FailureTolerance {
-  if (predictions.length === 0) return unknown(messages.noNodeOnline());
+  if (predictions.length === 0) return unknownTolerance(messages.noNodeOnline());
   const impacts = predictions.flatMap((prediction): FailureImpact[] => {
     const node = plainText(prediction.lost[0] ?? '', 40);
     if (prediction.quorum.holds === false) return [{ node, downCount: null, failing: 0, details: [] }];
@@ -89,7 +89,7 @@ export function evaluateFailureTolerance(
   );
   if (isDisarmed && worst?.downCount !== null) return disarmed;
   if (worst !== undefined) {
-    const label = messages.notTolerated.message({ failures: firstItems(impacts.map(describeImpact)) });
+    const label = messages.notTolerated.message({ failures: formatFirstItems(impacts.map(describeImpact)) });
     const state = stateView(
       label,
       'warn',
@@ -105,7 +105,7 @@ export function evaluateFailureTolerance(
   if (unreported !== undefined || gaps.length > 0) {
     const reason =
       gaps[0] ?? describeUncertainStarts(predictions) ?? unreported?.unknowns[0] ?? messages.missingInput();
-    return unknown(messages.unknownExplanation({ reason: plainText(reason, 300) }));
+    return unknownTolerance(messages.unknownExplanation({ reason: plainText(reason, 300) }));
   }
   const lowMemory = predictions.flatMap(({ lost, targets }) =>
     targets.filter(isShortOfMemory).map(({ node }) => ({ failedNode: plainText(lost[0] ?? '', 40), node })),
@@ -131,7 +131,7 @@ export function evaluateFailureTolerance(
   };
 }
 
-function firstItems(items: readonly string[]): string {
+function formatFirstItems(items: readonly string[]): string {
   return [...items.slice(0, 3), ...(items.length > 3 ? ['…'] : [])].join('; ');
 }
 
@@ -144,7 +144,7 @@ function lowMemoryState(
     node: failedNode,
   }));
   const label = messages.lowMemory.message({
-    targets: firstItems(shortages.map((shortage) => messages.lowMemoryTarget(shortage))),
+    targets: formatFirstItems(shortages.map((shortage) => messages.lowMemoryTarget(shortage))),
   });
   const node = shortages[0]?.node ?? '';
   const others = new Set(shortages.map((shortage) => shortage.node)).size - 1;
@@ -190,6 +190,6 @@ function describeUncertainStarts(predictions: readonly WhatIf[]): string | null 
   return messages.uncertainStarts({ count: uncertain.length, sid: first.sid, reason: first.why ?? '' });
 }
 
-function unknown(reason: string): FailureTolerance {
+function unknownTolerance(reason: string): FailureTolerance {
   return withUnknownBadge(notReportedState(reason));
 }

@@ -61,7 +61,7 @@ function ignoredRuleState(rule: HaRule): StateView {
 
 function violatedRuleState(violations: readonly string[]): StateView {
   const count = violations.length - maxViolationsShown;
-  const shown = [
+  const displayed = [
     ...violations.slice(0, maxViolationsShown),
     ...(count > 0 ? [messages.moreViolations({ count })] : []),
   ];
@@ -69,7 +69,7 @@ function violatedRuleState(violations: readonly string[]): StateView {
     messages.violated,
     'warn',
     'warning',
-    messages.violatedExplanation({ violations: shown.join('; ') }),
+    messages.violatedExplanation({ violations: displayed.join('; ') }),
     messages.violatedNextStep(),
   );
 }

@@ -30,7 +30,7 @@ export function votesText({ votes, expectedVotes }: Quorum): string {
 }
 
 /** Formats the votes for a table: "3 of 5, 3 required". Counts that were not reported are omitted. */
-export function voteFigures({ votes, expectedVotes, neededVotes }: Quorum): string {
+export function formatVoteCounts({ votes, expectedVotes, neededVotes }: Quorum): string {
   if (votes === null) return messages.figuresUnknown();
   const present =
     expectedVotes === null ? String(votes) : messages.figuresOfExpected({ votes, expected: expectedVotes });

@@ -38,7 +38,7 @@ export class FleetStore {
   readonly #byCluster = new Map<string, Record<MemberListName, Set<string>>>();
   readonly #retained = new RetainedRecords();
   /** Records whose latest version could not be parsed, so the stored one is outdated. */
-  readonly #unreadable = new Set<string>();
+  readonly #unparsedIds = new Set<string>();
   readonly #changed = new Emitter<StoreChange>();
   #position: { readonly epoch: string; readonly seq: number } | null = null;
   #clockOffsetMs = 0;
@@ -84,7 +84,7 @@ export class FleetStore {
 
   /** Whether the server sent a newer version of a record that could not be parsed. */
   isOutdated(id: string): boolean {
-    return this.#unreadable.has(id);
+    return this.#unparsedIds.has(id);
   }
 
   /** Returns the ids of one list that belong to a cluster, in no particular order. */
@@ -108,16 +108,16 @@ export class FleetStore {
    *
    * @param unreadable the ids of records that could not be parsed. Their stored versions are kept and marked as outdated.
    */
-  applySnapshot(snapshot: FleetSnapshot, nowMs: number, unreadable: readonly string[] = []): void {
+  applySnapshot(snapshot: FleetSnapshot, nowMs: number, unparsedIds: readonly string[] = []): void {
     this.#reset(snapshot, nowMs);
-    const received = new Set<string>(unreadable);
+    const received = new Set<string>(unparsedIds);
     for (const name of fleetListNames) for (const record of snapshot[name]) received.add(record.id);
     const staleIds: string[] = [];
     for (const name of fleetListNames)
       for (const [id, record] of this.#maps[name])
         if (!received.has(id) && !('cluster' in record && this.#retained.has(record.cluster)))
           staleIds.push(id);
-    this.#apply(snapshot, staleIds, unreadable);
+    this.#apply(snapshot, staleIds, unparsedIds);
   }
 
   /**
@@ -126,10 +126,10 @@ export class FleetStore {
    *
    * @param unreadable the ids of clusters that could not be parsed. They still count as listed.
    */
-  beginParts(begin: FleetBegin, nowMs: number, unreadable: readonly string[] = []): void {
+  beginParts(begin: FleetBegin, nowMs: number, unparsedIds: readonly string[] = []): void {
     this.#reset(begin, nowMs);
     for (const { key } of begin.clusters) this.#pendingClusters.set(key, new Set());
-    for (const id of unreadable) this.#pendingClusters.set(id.slice(id.indexOf(':') + 1), new Set());
+    for (const id of unparsedIds) this.#pendingClusters.set(id.slice(id.indexOf(':') + 1), new Set());
     const staleIds: string[] = [];
     for (const [id, { key }] of this.#maps.clusters) if (!this.#pendingClusters.has(key)) staleIds.push(id);
     for (const [key, lists] of this.#byCluster)
@@ -138,11 +138,11 @@ export class FleetStore {
   }
 
   /** Applies the next part of a cluster. With the last part, records that were in none of the parts are removed. */
-  applyPart({ cluster, isLast, records }: FleetPart, unreadable: readonly string[] = []): void {
+  applyPart({ cluster, isLast, records }: FleetPart, unparsedIds: readonly string[] = []): void {
     const received = this.#pendingClusters.get(cluster);
     if (received === undefined) return;
     for (const list of memberLists) for (const { id } of records[list]) received.add(id);
-    for (const id of unreadable) received.add(id);
+    for (const id of unparsedIds) received.add(id);
     const staleIds: string[] = [];
     if (isLast) {
       this.#pendingClusters.delete(cluster);
@@ -150,7 +150,7 @@ export class FleetStore {
         for (const list of memberLists)
           for (const id of this.idsOf(cluster, list)) if (!received.has(id)) staleIds.push(id);
     }
-    this.#apply(records, staleIds, unreadable);
+    this.#apply(records, staleIds, unparsedIds);
   }
 
   /**
@@ -159,18 +159,18 @@ export class FleetStore {
    *
    * @param nowMs `null` for a replayed delta, whose old timestamp must not affect the clock offset.
    */
-  applyDelta(delta: FleetDelta, nowMs: number | null, unreadable: readonly string[] = []): boolean {
+  applyDelta(delta: FleetDelta, nowMs: number | null, unparsedIds: readonly string[] = []): boolean {
     const position = this.#position;
     if (position === null || position.epoch !== delta.epoch || delta.seq !== position.seq + 1) return false;
     this.#position = { epoch: delta.epoch, seq: delta.seq };
     if (nowMs !== null) this.#clockOffsetMs = nowMs - delta.serverTimeMs;
-    if (this.#pendingClusters.size === 0) this.#apply(delta.upserted, delta.removed, unreadable);
-    else this.#applyToCompleteClusters(delta, unreadable);
+    if (this.#pendingClusters.size === 0) this.#apply(delta.upserted, delta.removed, unparsedIds);
+    else this.#applyToCompleteClusters(delta, unparsedIds);
     return true;
   }
 
   /** Applies a delta only to complete clusters. The pending parts of the others already include it. */
-  #applyToCompleteClusters({ upserted, removed }: FleetDelta, unreadable: readonly string[]): void {
+  #applyToCompleteClusters({ upserted, removed }: FleetDelta, unparsedIds: readonly string[]): void {
     const staleIds = [...removed];
     for (const id of removed) {
       const key = clusterKeyOf(id);
@@ -184,7 +184,7 @@ export class FleetStore {
       const list: FleetRecord[] = records[name];
       for (const record of upserted[name]) if (isReceived(record.id)) list.push(record);
     }
-    this.#apply(records, staleIds.filter(isReceived), unreadable.filter(isReceived));
+    this.#apply(records, staleIds.filter(isReceived), unparsedIds.filter(isReceived));
   }
 
   /** Updates the clock offset from a message that contains no changes. */
@@ -196,22 +196,22 @@ export class FleetStore {
     this.#changed.fire({ changed: new Set(this.#maps.clusters.keys()), removed: noIds });
   }
 
-  #apply(records: FleetRecords, removedIds: readonly string[], unreadable: readonly string[]): void {
+  #apply(records: FleetRecords, removedIds: readonly string[], unparsedIds: readonly string[]): void {
     const changed = new Set<string>();
     const removed = new Set<string>();
     for (const id of removedIds) if (this.#remove(id)) removed.add(id);
     for (const name of fleetListNames) {
       for (const record of records[name]) {
         if ('cluster' in record) this.#retained.confirm(record.cluster, record.id);
-        const wasOutdated = this.#unreadable.delete(record.id);
+        const wasOutdated = this.#unparsedIds.delete(record.id);
         if (this.#put(name, record) || wasOutdated) changed.add(record.id);
       }
     }
     for (const cluster of records.clusters)
       for (const id of this.#retained.release(cluster)) if (this.#remove(id)) removed.add(id);
-    for (const id of unreadable) {
+    for (const id of unparsedIds) {
       if (this.get(id) === undefined) continue;
-      this.#unreadable.add(id);
+      this.#unparsedIds.add(id);
       changed.add(id);
     }
     if (changed.size > 0 || removed.size > 0) this.#changed.fire({ changed, removed });
@@ -265,7 +265,7 @@ export class FleetStore {
   }
 
   #remove(id: string): boolean {
-    this.#unreadable.delete(id);
+    this.#unparsedIds.delete(id);
     for (const name of fleetListNames) {
       const record = this.#maps[name].get(id);
       if (record === undefined) continue;

@@ -153,13 +153,13 @@ const templates: Readonly<Record<FleetErrorCode, TemplateFactory>> = {
   }),
   unreachable: (error) => ({
     summary: messages.unreachable({ server: serverName(error) }),
-    cause: quoted(error),
+    cause: quoteMessage(error),
     nextStep: messages.unreachableNextStep(),
     actions: [testAction],
   }),
   tlsUntrusted: (error) => ({
     summary: messages.certificateUntrusted(),
-    cause: join(describeCertificate(error.certificate), quoted(error), messages.nothingSent()),
+    cause: join(describeCertificate(error.certificate), quoteMessage(error), messages.nothingSent()),
     nextStep: messages.certificateUntrustedNextStep(),
     actions: [reviewCertificateAction, [messages.disableVerifyButton(), 'disableVerify']],
     includesEndpoint: true,
@@ -195,14 +195,14 @@ const templates: Readonly<Record<FleetErrorCode, TemplateFactory>> = {
   }),
   tlsTooOld: (error) => ({
     summary: messages.tlsTooOld(),
-    cause: join(quoted(error), messages.nothingSent()),
+    cause: join(quoteMessage(error), messages.nothingSent()),
     nextStep: messages.tlsTooOldNextStep(),
     actions: [testAction],
     includesEndpoint: true,
   }),
   tlsHandshake: (error) => ({
     summary: messages.tlsHandshake(),
-    cause: join(quoted(error), messages.nothingSent()),
+    cause: join(quoteMessage(error), messages.nothingSent()),
     nextStep: messages.tlsHandshakeNextStep(),
     actions: [testAction, editAction],
     includesEndpoint: true,
@@ -211,7 +211,7 @@ const templates: Readonly<Record<FleetErrorCode, TemplateFactory>> = {
     isCluster
       ? {
           summary: messages.tokenRejected(),
-          cause: quoted(error),
+          cause: quoteMessage(error),
           nextStep: messages.tokenRejectedNextStep(),
           actions: [updateKeyAction],
         }
@@ -225,13 +225,13 @@ const templates: Readonly<Record<FleetErrorCode, TemplateFactory>> = {
     isCluster
       ? {
           summary: messages.tokenForbidden(),
-          cause: quoted(error) ?? messages.missingPrivilege(),
+          cause: quoteMessage(error) ?? messages.missingPrivilege(),
           nextStep: messages.tokenForbiddenNextStep(),
           actions: [testAction],
         }
       : {
           summary: messages.keyForbidden(),
-          cause: quoted(error),
+          cause: quoteMessage(error),
           nextStep: messages.keyForbiddenNextStep(),
           actions: [updateKeyAction],
         },
@@ -255,7 +255,7 @@ const templates: Readonly<Record<FleetErrorCode, TemplateFactory>> = {
   }),
   nodeUnreachable: (error) => ({
     summary: messages.nodeUnreachable(),
-    cause: quoted(error) ?? messages.otherDataCurrent(),
+    cause: quoteMessage(error) ?? messages.otherDataCurrent(),
     nextStep: messages.nodeUnreachableNextStep(),
     actions: [],
   }),
@@ -264,43 +264,43 @@ const templates: Readonly<Record<FleetErrorCode, TemplateFactory>> = {
       error.httpStatus === null
         ? messages.httpError()
         : messages.httpErrorWithStatus({ status: error.httpStatus }),
-    cause: quoted(error),
+    cause: quoteMessage(error),
     nextStep: messages.httpErrorNextStep(),
     actions: [],
   }),
   redirected: (error) => ({
     summary: messages.redirected(),
-    cause: join(quoted(error), messages.keyNotForwarded()),
+    cause: join(quoteMessage(error), messages.keyNotForwarded()),
     nextStep: messages.correctAddress(),
     actions: [editAction],
   }),
   htmlInsteadOfJson: (error) => ({
     summary: messages.htmlResponse(),
-    cause: join(quoted(error), messages.htmlResponseCause(), messages.keyNotForwarded()),
+    cause: join(quoteMessage(error), messages.htmlResponseCause(), messages.keyNotForwarded()),
     nextStep: messages.correctAddress(),
     actions: [editAction],
   }),
   invalidJson: (error) => ({
     summary: messages.invalidJson(),
-    cause: quoted(error) ?? messages.invalidJsonCause(),
+    cause: quoteMessage(error) ?? messages.invalidJsonCause(),
     nextStep: messages.checkAggregatorAddress(),
     actions: [editAction],
   }),
   unexpectedShape: (error) => ({
     summary: messages.unexpectedResponse(),
-    cause: quoted(error) ?? messages.unexpectedResponseCause(),
+    cause: quoteMessage(error) ?? messages.unexpectedResponseCause(),
     nextStep: messages.unexpectedResponseNextStep(),
     actions: [testAction],
   }),
   bodyTooLarge: (error) => ({
     summary: messages.responseTooLarge(),
-    cause: quoted(error),
+    cause: quoteMessage(error),
     nextStep: messages.checkAggregatorAddress(),
     actions: [editAction],
   }),
   secretUnavailable: (error) => ({
     summary: messages.keyUnavailable(),
-    cause: join(quoted(error), messages.nothingSent()),
+    cause: join(quoteMessage(error), messages.nothingSent()),
     nextStep: messages.keyUnavailableNextStep(),
     actions: [updateKeyAction],
   }),
@@ -312,20 +312,20 @@ const templates: Readonly<Record<FleetErrorCode, TemplateFactory>> = {
   }),
   internal: (error) => ({
     summary: messages.internal(),
-    cause: quoted(error),
+    cause: quoteMessage(error),
     nextStep: messages.internalNextStep(),
     actions: [],
   }),
   unknown: (error) => ({
     summary: messages.unknown(),
-    cause: quoted(error),
+    cause: quoteMessage(error),
     nextStep: messages.unknownNextStep(),
     actions: [],
   }),
 };
 
 /** Quotes the original error message, truncated and with secrets redacted. */
-function quoted(error: FleetError): string | null {
+function quoteMessage(error: FleetError): string | null {
   const message = plainText(redactText(error.message), 300).trim();
   return message === '' ? null : messages.details({ message: message.replace(/\.$/, '') });
 }

@@ -18,7 +18,7 @@ export class ChangeViews implements Disposable {
   readonly services: Services;
   readonly poller: ChangesPoller;
   readonly comparisons: RequestComparisons;
-  readonly deletions: ListView;
+  readonly approvals: ListView;
   readonly activity: ListView;
   readonly #disposables = new DisposableStore();
   readonly #requestNotifier = new RequestNotifier(notificationSettings);
@@ -55,7 +55,7 @@ export class ChangeViews implements Disposable {
       );
       return (visible) => lease.set(visible);
     };
-    this.deletions = this.#disposables.add(
+    this.approvals = this.#disposables.add(
       new ListView({
         viewId: 'proxbox.deletions',
         rows: () => deletionRows(this.poller.snapshots, serverNowMs),
@@ -87,12 +87,12 @@ export class ChangeViews implements Disposable {
   #render(): void {
     const { snapshots } = this.poller;
     for (const snapshot of snapshots) this.services.model.setPermissions(snapshot.connectionId, snapshot);
-    this.deletions.refresh();
+    this.approvals.refresh();
     this.activity.refresh();
     for (const notification of this.#requestNotifier.check(snapshots))
       void showNotification(this.services.logger, notification);
     const value = pendingDecisionCount(snapshots);
-    this.deletions.view.badge = value === 0 ? undefined : { value, tooltip: badgeText(snapshots) };
+    this.approvals.view.badge = value === 0 ? undefined : { value, tooltip: badgeText(snapshots) };
     const supportsChanges = snapshots.some((snapshot) => snapshot.supportsChanges === true);
     void vscode.commands.executeCommand('setContext', 'proxbox.writesOffered', supportsChanges);
   }

@@ -28,7 +28,7 @@ export function taskLogUri(address: TaskAddress): vscode.Uri {
 
 /** Fetches the document's content. On failure, the content is the error message. */
 export async function readTaskLog(services: Services, { query }: vscode.Uri): Promise<string> {
-  const address = addressOf(query);
+  const address = parseAddress(query);
   if (address === null) return `${virtualDocumentMessages.invalidTask()}\n`;
   await services.registry.ready;
   const active = services.registry.active.get(address.connectionId);
@@ -42,7 +42,7 @@ export async function readTaskLog(services: Services, { query }: vscode.Uri): Pr
   }
 }
 
-function addressOf(query: string): TaskAddress | null {
+function parseAddress(query: string): TaskAddress | null {
   try {
     return taskAddressSchema.parse(JSON.parse(query));
   } catch {

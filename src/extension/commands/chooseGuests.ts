@@ -20,20 +20,20 @@ export function guestIdFor({ model }: Services, argument: unknown): string | und
  */
 export async function chooseGuests(
   services: Services,
-  [argument, all]: readonly [unknown, unknown],
+  [argument, selection]: readonly [unknown, unknown],
   queryPrefix: string,
-  question: string,
+  placeholder: string,
   operation: OperationCommand,
 ): Promise<string[]> {
   const { model } = services;
-  const invokedOn = (Array.isArray(all) ? all : [argument]).flatMap((item) => {
+  const invokedOn = (Array.isArray(selection) ? selection : [argument]).flatMap((item) => {
     const row = knownRecordId(model, item) ?? '';
     return guestIdFor(services, item) ?? (model.resource(row) === undefined ? [] : row);
   });
   if (invokedOn.length > 0) return invokedOn;
   const node = model.node(knownRecordId(model, argument) ?? '');
   const query = node === undefined ? queryPrefix : `${queryPrefix} node:"${node.name}"`;
-  const picked = await pickGuest(services, query, question, operation);
+  const picked = await pickGuest(services, query, placeholder, operation);
   return picked === undefined ? [] : [picked];
 }
 
@@ -41,10 +41,10 @@ export async function chooseGuests(
 export async function pickGuest(
   services: Services,
   queryPrefix: string,
-  question: string,
+  placeholder: string,
   operation?: OperationCommand,
 ): Promise<string | undefined> {
   const { pickBySearch } = await import('./searchPick.ts');
-  const hit = await pickBySearch(services.model, queryPrefix, question, operation);
+  const hit = await pickBySearch(services.model, queryPrefix, placeholder, operation);
   return hit?.target.kind === 'guest' ? hit.target.guestId : undefined;
 }

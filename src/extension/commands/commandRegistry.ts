@@ -124,11 +124,11 @@ export class UserFacingError extends Error {}
 export function registerCommand(
   id: CommandId,
   logger: Logger,
-  handler: (argument: unknown, all: unknown) => Promise<void> | void,
+  handler: (argument: unknown, selection: unknown) => Promise<void> | void,
 ): Disposable {
-  const registration = vscode.commands.registerCommand(id, async (argument: unknown, all: unknown) => {
+  const registration = vscode.commands.registerCommand(id, async (argument: unknown, selection: unknown) => {
     try {
-      await handler(argument, all);
+      await handler(argument, selection);
     } catch (error) {
       const message = redactText(
         error instanceof Error ? error.message : extensionMessages.unexpectedError(),
@@ -155,7 +155,7 @@ export function rowIdOf(argument: unknown): string | null {
 }
 
 /** Returns the IDs of all selected rows, or of the row that the command was invoked on. */
-export function rowIdsOf(argument: unknown, all: unknown): string[] {
-  const ids = (Array.isArray(all) ? all : [argument]).map(rowIdOf);
+export function rowIdsOf(argument: unknown, selection: unknown): string[] {
+  const ids = (Array.isArray(selection) ? selection : [argument]).map(rowIdOf);
   return ids.filter((id): id is string => id !== null);
 }

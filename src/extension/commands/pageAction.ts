@@ -4,7 +4,7 @@ import type { PageInput } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
 import { taskAddressOf } from '../../domain/model/taskAddress.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
-import { withoutHttps, withoutVerify } from '../connections/tlsChoices.ts';
+import { prepareDisableHttps, withoutVerification } from '../connections/tlsChoices.ts';
 import { tlsPromptMessages } from '../connections/tlsPromptMessages.ts';
 import { showError, showModal } from '../dialogs.ts';
 import type { Services } from '../services.ts';
@@ -87,20 +87,20 @@ async function runConnectionAction(
       if (setting.kind === 'aggregator') await services.registry.save({ ...setting, useHttps: true });
       return;
     case 'disableHttps': {
-      const plain = withoutHttps(setting);
-      if (plain === null) return;
-      if (plain.state === 'refused') {
-        await showError(plain.reason);
+      const httpsChange = prepareDisableHttps(setting);
+      if (httpsChange === null) return;
+      if (httpsChange.state === 'refused') {
+        await showError(httpsChange.reason);
         return;
       }
       const turnOff = tlsPromptMessages.disableHttpsButton();
-      if ((await showModal(plain.question, plain.detail, turnOff)) === turnOff)
-        await services.registry.save(plain.changed);
+      if ((await showModal(httpsChange.question, httpsChange.detail, turnOff)) === turnOff)
+        await services.registry.save(httpsChange.changed);
       return;
     }
     case 'disableVerify': {
       const turnOff = tlsPromptMessages.disableVerifyButton();
-      const unverified = withoutVerify(setting, endpoint ?? null);
+      const unverified = withoutVerification(setting, endpoint ?? null);
       if (unverified === null) {
         await showError(tlsPromptMessages.ambiguousNode({ name: plainText(setting.name, 60) }));
         return;

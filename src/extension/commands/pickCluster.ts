@@ -11,8 +11,8 @@ export async function pickClusterId(
   placeholder: string,
 ): Promise<string | undefined> {
   const id = knownRecordId(model, argument);
-  const named = id === null ? undefined : model.clusterIdOf(id);
-  if (named !== undefined) return named;
+  const invokedOn = id === null ? undefined : model.clusterIdOf(id);
+  if (invokedOn !== undefined) return invokedOn;
   const entries = model.clusters();
   if (entries.length <= 1) return entries[0]?.id;
   const chosen = await showQuickPick(

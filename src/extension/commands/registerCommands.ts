@@ -22,23 +22,23 @@ export interface CommandTargets {
   readonly pages: PageManager;
   readonly treeView: FleetTreeView;
   readonly intent: IntentFeature;
-  readonly write: ChangesFeature;
+  readonly changes: ChangesFeature;
   readonly netbox: NetBoxFeature;
 }
 
 /** Registers all commands, in the order of package.json. Each handler's module is loaded on first use. */
 export function registerCommands(services: Services, targets: CommandTargets): Disposable {
   const { model } = services;
-  const { pages, treeView, intent, write, netbox } = targets;
+  const { pages, treeView, intent, changes, netbox } = targets;
   const disposables = new DisposableStore();
   const register = (
     id: CommandId,
-    handler: (argument: unknown, all: unknown) => Promise<void> | void,
+    handler: (argument: unknown, selection: unknown) => Promise<void> | void,
   ): void => {
     disposables.add(
-      registerCommand(id, services.logger, async (argument, all) => {
+      registerCommand(id, services.logger, async (argument, selection) => {
         await services.registry.ready;
-        await handler(argument, all);
+        await handler(argument, selection);
       }),
     );
   };
@@ -86,8 +86,8 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   register('proxbox.cluster.copySummary', async (argument) =>
     (await import('./row/copyRow.ts')).copyClusterSummary(services, argument),
   );
-  register('proxbox.cluster.whatIf', async (argument, all) =>
-    (await import('./prediction/openWhatIf.ts')).openWhatIf(services, pages, argument, all),
+  register('proxbox.cluster.whatIf', async (argument, selection) =>
+    (await import('./prediction/openWhatIf.ts')).openWhatIf(services, pages, argument, selection),
   );
   register('proxbox.node.maintenanceReadiness', async (argument) =>
     (await import('./prediction/checkMaintenance.ts')).checkMaintenance(services, pages, argument),
@@ -128,12 +128,12 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   });
   register('proxbox.row.openConsole', async (argument) => {
     const {
-      requestedDisplay: displayIn,
+      requestedDisplay,
       openConsole,
       pickConsole,
     } = await import('../consoles/openConsole.ts');
     const id = knownRecordId(model, argument) ?? (await pickConsole(services));
-    if (id !== undefined) await openConsole(await write.load(), id, displayIn(argument));
+    if (id !== undefined) await openConsole(await changes.load(), id, requestedDisplay(argument));
   });
   register('proxbox.row.openInProxmox', async (argument) =>
     (await import('./row/openInProxmox.ts')).openInProxmox(services, argument),
@@ -153,20 +153,20 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     const id = rowIdOf(argument);
     if (id !== null) await treeView.reveal(id);
   });
-  register('proxbox.row.copyId', async (argument, all) =>
-    (await import('./row/copyRow.ts')).copyRows(services, 'id', argument, all),
+  register('proxbox.row.copyId', async (argument, selection) =>
+    (await import('./row/copyRow.ts')).copyRows(services, 'id', argument, selection),
   );
-  register('proxbox.row.copyName', async (argument, all) =>
-    (await import('./row/copyRow.ts')).copyRows(services, 'name', argument, all),
+  register('proxbox.row.copyName', async (argument, selection) =>
+    (await import('./row/copyRow.ts')).copyRows(services, 'name', argument, selection),
   );
-  register('proxbox.row.copyMarkdown', async (argument, all) =>
-    (await import('./row/copyRow.ts')).copyRows(services, 'markdown', argument, all),
+  register('proxbox.row.copyMarkdown', async (argument, selection) =>
+    (await import('./row/copyRow.ts')).copyRows(services, 'markdown', argument, selection),
   );
-  register('proxbox.row.copyJson', async (argument, all) =>
-    (await import('./row/copyRow.ts')).copyRows(services, 'json', argument, all),
+  register('proxbox.row.copyJson', async (argument, selection) =>
+    (await import('./row/copyRow.ts')).copyRows(services, 'json', argument, selection),
   );
   register('proxbox.quorum.acknowledge', async (argument) =>
-    (await import('./view/acknowledge.ts')).acknowledgeAlarm(services, write, argument),
+    (await import('./view/acknowledge.ts')).acknowledgeAlarm(services, changes, argument),
   );
   register('proxbox.intent.newDocument', async () =>
     (await import('./intent/newDocument.ts')).newDocument(services, await intent.load()),
@@ -184,17 +184,17 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     (await import('./intent/applyPlan.ts')).applyPlan(await intent.load(), argument),
   );
   register('proxbox.intent.openRun', async (argument) =>
-    (await import('./intent/openRun.ts')).openRun(intent, write, argument),
+    (await import('./intent/openRun.ts')).openRun(intent, changes, argument),
   );
   register('proxbox.intent.cancelRest', async (argument) =>
-    (await import('./intent/applyPlan.ts')).cancelRest(await intent.load(), argument),
+    (await import('./intent/applyPlan.ts')).cancelRemainingSteps(await intent.load(), argument),
   );
   for (const change of ['pause', 'resume', 'cancel'] as const)
     register(`proxbox.run.${change}`, async (argument) =>
-      (await import('./intent/changeRun.ts')).changeRun(await write.load(), change, argument),
+      (await import('./intent/changeRun.ts')).changeRun(await changes.load(), change, argument),
     );
   register('proxbox.intent.openTaskLog', async (argument) =>
-    (await import('./intent/openTaskLog.ts')).openTaskLog(write, argument),
+    (await import('./intent/openTaskLog.ts')).openTaskLog(changes, argument),
   );
   register('proxbox.intent.turnOnWrites', async (argument) =>
     (await import('./intent/toggleWrites.ts')).turnOnWrites(services, intent, argument),
@@ -203,59 +203,59 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     (await import('./intent/toggleWrites.ts')).turnOffWrites(services, intent, argument),
   );
   register('proxbox.intent.changeRules', async () =>
-    (await import('./intent/changeRules.ts')).changeRules(await write.load()),
+    (await import('./intent/changeRules.ts')).changeRules(await changes.load()),
   );
   register('proxbox.cluster.setProtection', async (argument) =>
     (await import('./intent/setProtection.ts')).chooseProtection(services, argument),
   );
   register('proxbox.deletion.open', async (argument) =>
-    (await import('./approvals/reviewRequest.ts')).openDeletion(await write.load(), pages, argument),
+    (await import('./approvals/reviewRequest.ts')).openRequest(await changes.load(), pages, argument),
   );
   register('proxbox.deletion.compare', async (argument) =>
-    (await import('./approvals/reviewRequest.ts')).compareDeletion(await write.load(), argument),
+    (await import('./approvals/reviewRequest.ts')).compareDeletion(await changes.load(), argument),
   );
-  register('proxbox.deletion.approve', async (argument, all) =>
-    (await import('./approvals/reviewRequest.ts')).approveDeletion(await write.load(), argument, all),
+  register('proxbox.deletion.approve', async (argument, selection) =>
+    (await import('./approvals/reviewRequest.ts')).approveDeletion(await changes.load(), argument, selection),
   );
-  register('proxbox.deletion.reject', async (argument, all) =>
-    (await import('./approvals/rejectRequest.ts')).rejectDeletion(await write.load(), argument, all),
+  register('proxbox.deletion.reject', async (argument, selection) =>
+    (await import('./approvals/rejectRequest.ts')).rejectDeletion(await changes.load(), argument, selection),
   );
-  register('proxbox.deletion.execute', async (argument, all) =>
-    (await import('./approvals/reviewRequest.ts')).executeDeletion(await write.load(), argument, all),
+  register('proxbox.deletion.execute', async (argument, selection) =>
+    (await import('./approvals/reviewRequest.ts')).executeDeletion(await changes.load(), argument, selection),
   );
   register('proxbox.guest.rollBack', async (argument) => {
     const id =
       guestIdFor(services, argument) ??
       (await pickGuest(services, 'is:guest', editorCommandMessages.selectGuestToRollBack()));
     if (id !== undefined)
-      await (await import('./approvals/requestRollback.ts')).requestRollback(await write.load(), pages, id);
+      await (await import('./approvals/requestRollback.ts')).requestRollback(await changes.load(), pages, id);
   });
   register('proxbox.guest.compareSnapshots', async (argument) => {
     const id =
       guestIdFor(services, argument) ??
       (await pickGuest(services, 'is:guest', editorCommandMessages.selectGuestToCompare()));
-    const { compareSnapshots, snapshotOf } = await import('./row/compareSnapshots.ts');
-    if (id !== undefined) await compareSnapshots(services, write, id, snapshotOf(argument));
+    const { compareSnapshots, requestedSnapshot: snapshotOf } = await import('./row/compareSnapshots.ts');
+    if (id !== undefined) await compareSnapshots(services, changes, id, snapshotOf(argument));
   });
   for (const [operation, { command }] of Object.entries(operationLabels))
-    register(command, async (argument, all) =>
+    register(command, async (argument, selection) =>
       (await import('./operations/operationCommand.ts')).runOperationCommand(
-        await write.load(),
+        await changes.load(),
         operation,
         argument,
-        all,
+        selection,
       ),
     );
-  register('proxbox.ha.recover', async (argument, all) => {
+  register('proxbox.ha.recover', async (argument, selection) => {
     const ids = await chooseGuests(
       services,
-      [argument, all],
+      [argument, selection],
       'is:guest is:ha',
       editorCommandMessages.selectGuestToRecover(),
       'recover',
     );
     if (ids.length > 0)
-      await (await import('./operations/recoverResource.ts')).recoverResources(await write.load(), ids);
+      await (await import('./operations/recoverResource.ts')).recoverResources(await changes.load(), ids);
   });
   for (const reason of ['noQuorum', 'nodeLost', 'notPermitted'] as const)
     register(`proxbox.off.${reason}`, async (argument) =>
@@ -275,18 +275,18 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     if (id !== undefined) await (await import('./operations/unlockGuest.ts')).unlockGuest(services, id);
   });
   register('proxbox.node.drain', async (argument) =>
-    (await import('./operations/nodeOperations.ts')).drainNode(await write.load(), argument),
+    (await import('./operations/nodeOperations.ts')).drainNode(await changes.load(), argument),
   );
   register('proxbox.node.enterMaintenance', async (argument) =>
-    (await import('./operations/nodeOperations.ts')).setNodeMaintenance(await write.load(), true, argument),
+    (await import('./operations/nodeOperations.ts')).setNodeMaintenance(await changes.load(), true, argument),
   );
   register('proxbox.node.leaveMaintenance', async (argument) =>
-    (await import('./operations/nodeOperations.ts')).setNodeMaintenance(await write.load(), false, argument),
+    (await import('./operations/nodeOperations.ts')).setNodeMaintenance(await changes.load(), false, argument),
   );
   register('proxbox.node.returnGuests', async (argument) =>
-    (await import('./operations/returnGuests.ts')).returnGuests(await write.load(), argument),
+    (await import('./operations/returnGuests.ts')).returnGuests(await changes.load(), argument),
   );
-  register('proxbox.deletion.refresh', async () => (await write.load()).poller.refresh());
+  register('proxbox.deletion.refresh', async () => (await changes.load()).poller.refresh());
   register('proxbox.netbox.connect', async () =>
     (await import('./netbox/connectNetBox.ts')).connectNetBox(services),
   );
@@ -301,21 +301,21 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   register('proxbox.netbox.compare', async (argument) =>
     (await import('./netbox/updateNetBox.ts')).compareNetBox(await netbox.load(), argument),
   );
-  register('proxbox.netbox.update', async (argument, all) =>
-    (await import('./netbox/updateNetBox.ts')).updateNetBox(await netbox.load(), argument, all),
+  register('proxbox.netbox.update', async (argument, selection) =>
+    (await import('./netbox/updateNetBox.ts')).updateNetBox(await netbox.load(), argument, selection),
   );
-  register('proxbox.netbox.adopt', async (argument, all) =>
-    (await import('./netbox/updateNetBox.ts')).adoptInNetBox(await netbox.load(), argument, all),
+  register('proxbox.netbox.adopt', async (argument, selection) =>
+    (await import('./netbox/updateNetBox.ts')).adoptInNetBox(await netbox.load(), argument, selection),
   );
   register('proxbox.netbox.sweep', async (argument) =>
-    (await import('./netbox/updateNetBox.ts')).sweepNetBox(await netbox.load(), argument),
+    (await import('./netbox/updateNetBox.ts')).cleanUpNetBox(await netbox.load(), argument),
   );
-  register('proxbox.audit.open', async () => (await import('./audit/openJournal.ts')).openJournal(write));
+  register('proxbox.audit.open', async () => (await import('./audit/openJournal.ts')).openJournal(changes));
   register('proxbox.audit.verify', async () =>
-    (await import('./audit/verifyJournal.ts')).verifyJournal(await write.load()),
+    (await import('./audit/verifyJournal.ts')).verifyJournal(await changes.load()),
   );
   register('proxbox.audit.export', async () =>
-    (await import('./audit/exportJournal.ts')).exportJournal(await write.load()),
+    (await import('./audit/exportJournal.ts')).exportJournal(await changes.load()),
   );
   register('proxbox.demo.start', async () => (await import('./demo/startDemo.ts')).startDemo(services));
   register('proxbox.demo.remove', async () => (await import('./demo/removeDemo.ts')).removeDemo(services));
@@ -335,7 +335,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     (await import('./demo/runScenario.ts')).runScenario(services),
   );
   register('proxbox.demo.switchIdentity', async () =>
-    (await import('./demo/switchIdentity.ts')).switchIdentity(services, await write.load()),
+    (await import('./demo/switchIdentity.ts')).switchIdentity(services, await changes.load()),
   );
   return disposables;
 }

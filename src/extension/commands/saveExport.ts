@@ -23,17 +23,17 @@ export async function saveExport({
   fileName,
   read,
 }: ExportOptions): Promise<void> {
-  const isCsvFirst = fileName.endsWith('.csv');
+  const defaultsToCsv = fileName.endsWith('.csv');
   const target = await vscode.window.showSaveDialog({
     title,
     saveLabel: editorCommandMessages.exportButton(),
-    filters: isCsvFirst ? { CSV: ['csv'], JSON: ['json'] } : { JSON: ['json'], CSV: ['csv'] },
-    defaultUri: inFirstFolder(fileName),
+    filters: defaultsToCsv ? { CSV: ['csv'], JSON: ['json'] } : { JSON: ['json'], CSV: ['csv'] },
+    defaultUri: defaultFileUri(fileName),
   });
   if (target === undefined) return;
   const lowerCasePath = target.path.toLowerCase();
   const format =
-    lowerCasePath.endsWith('.csv') || (isCsvFirst && !lowerCasePath.endsWith('.json')) ? 'csv' : 'json';
+    lowerCasePath.endsWith('.csv') || (defaultsToCsv && !lowerCasePath.endsWith('.json')) ? 'csv' : 'json';
   const text = await withProgressNotification(progressTitle, () => read(format));
   await vscode.workspace.fs.writeFile(target, new TextEncoder().encode(text));
   const open = extensionMessages.open();
@@ -41,7 +41,7 @@ export async function saveExport({
   if (answer === open) await vscode.window.showTextDocument(target);
 }
 
-function inFirstFolder(name: string): vscode.Uri {
+function defaultFileUri(name: string): vscode.Uri {
   const folder = vscode.workspace.workspaceFolders?.[0]?.uri;
   return folder === undefined ? vscode.Uri.file(name) : vscode.Uri.joinPath(folder, name);
 }

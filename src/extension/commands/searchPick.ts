@@ -41,7 +41,7 @@ class SearchPick implements Disposable {
   readonly #pick = vscode.window.createQuickPick<HitItem>();
   readonly #disposables = new DisposableStore();
   readonly #addresses: AddressSearch;
-  #shown: SearchResult = { hits: [], total: 0, hint: null };
+  #currentResult: SearchResult = { hits: [], total: 0, hint: null };
   #refreshTimer: Disposable | null = null;
 
   constructor(
@@ -61,7 +61,7 @@ class SearchPick implements Disposable {
     this.#show(this.#search());
     this.result = new Promise((resolve) => {
       this.#pick.onDidAccept(() => {
-        const hit = acceptedHit(this.#pick.selectedItems[0], this.#shown.hits);
+        const hit = acceptedHit(this.#pick.selectedItems[0], this.#currentResult.hits);
         // Ignore Enter on a hint or an unavailable item, so that the user can keep typing.
         if (hit === undefined || hit.isDisabled) return;
         resolve(hit);
@@ -100,7 +100,7 @@ class SearchPick implements Disposable {
   }
 
   #refresh(): void {
-    const before = this.#shown;
+    const before = this.#currentResult;
     const after = this.#search();
     if (after.hint === before.hint && sameHits(before.hits, after.hits)) return;
     const activeId = this.#pick.activeItems[0]?.hit?.id ?? null;
@@ -113,7 +113,7 @@ class SearchPick implements Disposable {
   }
 
   #show(result: SearchResult): void {
-    this.#shown = result;
+    this.#currentResult = result;
     this.#pick.items = [
       ...result.hits.map((hit) => ({
         hit,

@@ -1,9 +1,9 @@
 import {
   type ConnectionDraft,
-  chooseTls,
+  updateTlsSettings,
   draftNode,
-  parseTypedAddress,
-  type TypedAddress,
+  parseAddressInput,
+  type ParsedAddress,
   verifiesSsl,
 } from './connectionDraft.ts';
 import { connectionSetupMessages } from './connectionSetupMessages.ts';
@@ -66,10 +66,10 @@ export const aggregatorAddressStep: Step = async (draft, position) =>
       prompt: connectionSetupMessages.aggregatorAddressPrompt(),
       placeholder: 'aggregator.example.net:8800',
       value: draft.host === '' ? '' : `${draft.host}:${draft.port}`,
-      check: (text) => validateAddress(parseTypedAddress(text)),
+      check: (text) => validateAddress(parseAddressInput(text)),
     }),
     (text) => {
-      const address = parseTypedAddress(text);
+      const address = parseAddressInput(text);
       if ('validationError' in address) return;
       draft.host = address.host;
       draft.port = address.port ?? 8800;
@@ -106,7 +106,7 @@ export const verifySslStep: Step = async (draft, position) =>
   applyAnswer(
     await showPickStep<boolean | 'keep'>(position, tlsPromptMessages.verifyQuestion(), [
       ...(verifiesSsl(draft) === null
-        ? [{ label: tlsPromptMessages.keepSettings(), description: mixedText(draft), value: 'keep' as const }]
+        ? [{ label: tlsPromptMessages.keepSettings(), description: partialVerificationText(draft), value: 'keep' as const }]
         : []),
       ...currentFirst(verifiesSsl(draft) ?? true, {
         on: {
@@ -122,12 +122,12 @@ export const verifySslStep: Step = async (draft, position) =>
       }),
     ]),
     (verifySsl) => {
-      if (verifySsl !== 'keep') chooseTls(draft, { verifySsl });
+      if (verifySsl !== 'keep') updateTlsSettings(draft, { verifySsl });
     },
   );
 
 /** Describes a draft in which only some nodes are verified. */
-function mixedText({ nodes }: ConnectionDraft): string {
+function partialVerificationText({ nodes }: ConnectionDraft): string {
   const unverifiedHosts = nodes.filter(({ verifySsl }) => !verifySsl).map(({ host }) => host);
   return tlsPromptMessages.partlyVerified({ hosts: unverifiedHosts.join(', ') });
 }
@@ -141,11 +141,11 @@ export const nodesStep: Step = async (draft, position) =>
       check: (text) => validateNodes(text),
     }),
     (text) => {
-      const known = draft.nodes;
+      const previousNodes = draft.nodes;
       draft.nodes = splitNodes(text).flatMap((address) => {
         if ('validationError' in address) return [];
         const node = draftNode(address.host, address.port ?? 8006);
-        return [known.find(({ host, port }) => host === node.host && port === node.port) ?? node];
+        return [previousNodes.find(({ host, port }) => host === node.host && port === node.port) ?? node];
       });
     },
   );
@@ -197,7 +197,7 @@ export const tokenSecretStep: Step = async (draft, position) =>
     draft.secret = secret;
   });
 
-function validateAddress(address: TypedAddress): string | null {
+function validateAddress(address: ParsedAddress): string | null {
   if ('validationError' in address) return address.validationError;
   if (address.host.length > 253) return connectionSetupMessages.hostTooLong();
   return address.port !== null && (address.port < 1 || address.port > 65535)
@@ -205,12 +205,12 @@ function validateAddress(address: TypedAddress): string | null {
     : null;
 }
 
-function splitNodes(text: string): TypedAddress[] {
+function splitNodes(text: string): ParsedAddress[] {
   return text
     .split(',')
     .map((part) => part.trim())
     .filter((part) => part !== '')
-    .map(parseTypedAddress);
+    .map(parseAddressInput);
 }
 
 function validateNodes(text: string): string | null {

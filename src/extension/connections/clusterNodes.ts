@@ -21,7 +21,7 @@ export interface ClusterNode {
  * without an address are omitted.
  */
 export function nodesOfCluster(
-  typed: readonly DraftNode[],
+  entered: readonly DraftNode[],
   endpoints: readonly ProbedEndpoint[],
   { nodes }: ClusterAddresses,
 ): ClusterNode[] {
@@ -31,10 +31,10 @@ export function nodesOfCluster(
     node.names.includes(address.host);
   // pveproxy always uses 8006. A different port implies a proxy or port forwarding, which is assumed to apply to all
   // nodes.
-  const port = typed[0]?.port ?? 8006;
+  const port = entered[0]?.port ?? 8006;
   return nodes.flatMap((node): ClusterNode[] => {
-    const known = typed.find((address) => resolvesTo(address, node));
-    if (known !== undefined) return [{ node, address: known, isUserEntered: true }];
+    const enteredAddress = entered.find((address) => resolvesTo(address, node));
+    if (enteredAddress !== undefined) return [{ node, address: enteredAddress, isUserEntered: true }];
     const host = node.names[0] ?? node.address;
     return host === null ? [] : [{ node, address: draftNode(host, port), isUserEntered: false }];
   });
@@ -64,22 +64,22 @@ export function trustAuthority(
 export function trustEachNode(draft: TrustedNodes, nodes: readonly ClusterNode[]): void {
   draft.ca = undefined;
   draft.nodes = mergeNodes(draft.nodes, nodes, ({ node, address }) =>
-    node.fingerprint256 === null ? address : pinned(address, node.fingerprint256),
+    node.fingerprint256 === null ? address : withPinnedCertificate(address, node.fingerprint256),
   );
 }
 
 /** Returns the address with a pinned certificate. */
-export function pinned({ host, port }: DraftNode, fingerprint: string): DraftNode {
+export function withPinnedCertificate({ host, port }: DraftNode, fingerprint: string): DraftNode {
   return { ...draftNode(host, port), fingerprint };
 }
 
 function mergeNodes(
-  typed: readonly DraftNode[],
+  entered: readonly DraftNode[],
   nodes: readonly ClusterNode[],
   change: (node: ClusterNode) => DraftNode,
 ): DraftNode[] {
   return [
-    ...typed.map((address) => {
+    ...entered.map((address) => {
       const node = nodes.find((candidate) => candidate.address === address);
       return node === undefined ? address : change(node);
     }),

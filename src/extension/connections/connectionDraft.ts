@@ -48,7 +48,7 @@ export function verifiesSsl(draft: ConnectionDraft): boolean | null {
 }
 
 /** Changes the TLS settings of the aggregator, or of the nodes that match `isTarget` (all by default). */
-export function chooseTls(
+export function updateTlsSettings(
   draft: ConnectionDraft,
   choice: Partial<Pick<DraftNode, 'verifySsl' | 'fingerprint' | 'caFile'>>,
   isTarget: (node: DraftNode) => boolean = () => true,
@@ -152,22 +152,22 @@ export function settingToDraft(setting: ConnectionSetting): ConnectionDraft {
 }
 
 /** The scheme, host and port of an address that the user typed, or a validation error. */
-export type TypedAddress =
+export type ParsedAddress =
   | { readonly host: string; readonly port: number | null; readonly https: boolean | null }
   | { readonly validationError: string };
 
 /** Parses `host`, `host:port`, `[v6]:port` and URLs. */
-export function parseTypedAddress(text: string): TypedAddress {
-  const typed = text.trim();
-  if (typed === '') return { validationError: connectionSetupMessages.addressRequired() };
-  const scheme = /^([a-z][a-z0-9+.-]*):\/\//i.exec(typed)?.[1]?.toLowerCase() ?? null;
+export function parseAddressInput(text: string): ParsedAddress {
+  const input = text.trim();
+  if (input === '') return { validationError: connectionSetupMessages.addressRequired() };
+  const scheme = /^([a-z][a-z0-9+.-]*):\/\//i.exec(input)?.[1]?.toLowerCase() ?? null;
   if (scheme !== null && scheme !== 'http' && scheme !== 'https')
     return { validationError: connectionSetupMessages.schemeUnsupported({ scheme }) };
   let url: URL;
   try {
-    url = new URL(scheme === null ? `http://${bracketed(typed)}` : typed);
+    url = new URL(scheme === null ? `http://${withIpv6Brackets(input)}` : input);
   } catch {
-    if (/[^:]:\d{5,}\/?$/.test(typed)) return { validationError: connectionSetupMessages.portOutOfRange() };
+    if (/[^:]:\d{5,}\/?$/.test(input)) return { validationError: connectionSetupMessages.portOutOfRange() };
     return {
       validationError: connectionSetupMessages.addressInvalid(),
     };
@@ -176,7 +176,7 @@ export function parseTypedAddress(text: string): TypedAddress {
     return {
       validationError: connectionSetupMessages.addressHasCredentials(),
     };
-  const explicitPort = /:(\d+)$/.exec(scheme === null ? bracketed(typed) : url.host)?.[1];
+  const explicitPort = /:(\d+)$/.exec(scheme === null ? withIpv6Brackets(input) : url.host)?.[1];
   const port =
     url.port === '' ? (explicitPort === undefined ? null : Number(explicitPort)) : Number(url.port);
   return {
@@ -187,6 +187,6 @@ export function parseTypedAddress(text: string): TypedAddress {
 }
 
 /** An IPv6 address needs brackets inside a URL. */
-function bracketed(typed: string): string {
-  return typed.split(':').length > 2 && !typed.startsWith('[') ? `[${typed}]` : typed;
+function withIpv6Brackets(input: string): string {
+  return input.split(':').length > 2 && !input.startsWith('[') ? `[${input}]` : input;
 }

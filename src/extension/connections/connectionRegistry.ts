@@ -65,7 +65,7 @@ export class ConnectionRegistry implements Disposable {
       vscode.workspace.onDidChangeConfiguration((event) => {
         if (!event.affectsConfiguration(`${section}.${listKey}`)) return;
         this.#removedElsewhere.clear();
-        this.#read();
+        this.#syncWithSettings();
       }),
     );
     this.#disposables.add(
@@ -73,7 +73,7 @@ export class ConnectionRegistry implements Disposable {
     );
     this.ready = load().then((backend) => {
       this.#backend = backend;
-      if (!this.#isDisposed) this.#read();
+      if (!this.#isDisposed) this.#syncWithSettings();
     });
   }
 
@@ -117,7 +117,7 @@ export class ConnectionRegistry implements Disposable {
     if (index === -1) list.push(setting);
     else list[index] = this.#backend?.preserveInvalidClusters(list[index], setting) ?? setting;
     await writeList(list);
-    if (this.#removedElsewhere.delete(setting.id)) this.#read();
+    if (this.#removedElsewhere.delete(setting.id)) this.#syncWithSettings();
   }
 
   /** Restarts the built-in aggregators with the current configuration. */
@@ -141,7 +141,7 @@ export class ConnectionRegistry implements Disposable {
     this.#changed.dispose();
   }
 
-  #read(): void {
+  #syncWithSettings(): void {
     if (this.#backend === null) return;
     const { connections: listed, problems } = this.#backend.parse(getUserSetting(listKey));
     const connections = listed.filter(({ id }) => !this.#removedElsewhere.has(id));
@@ -158,18 +158,18 @@ export class ConnectionRegistry implements Disposable {
       if (this.#active.has(id) && before.get(id) === JSON.stringify(setting)) continue;
       this.#close(id);
       this.#activate(
-        this.#backend.open(setting, () => this.#drop(id)),
+        this.#backend.open(setting, () => this.#handleRemovedElsewhere(id)),
         setting,
       );
     }
     this.#changed.fire();
   }
 
-  #drop(connectionId: string): void {
+  #handleRemovedElsewhere(connectionId: string): void {
     if (!this.#active.has(connectionId)) return;
     this.#removedElsewhere.add(connectionId);
     this.#close(connectionId);
-    this.#read();
+    this.#syncWithSettings();
   }
 
   #activate(opened: OpenedConnection, setting: ConnectionSetting): void {

@@ -19,7 +19,7 @@ import {
 import type { TrustedNodes } from './clusterNodes.ts';
 import {
   type ConnectionDraft,
-  chooseTls,
+  updateTlsSettings,
   type DraftNode,
   draftToSecret,
   draftToSetting,
@@ -56,7 +56,7 @@ interface WizardState {
   readonly draft: ConnectionDraft;
   probe: ProbeResult | null;
   /** The draft as it was before discovered nodes were added. */
-  typed: (TrustedNodes & { readonly cluster: ProbedCluster }) | null;
+  beforeDiscovery: (TrustedNodes & { readonly cluster: ProbedCluster }) | null;
 }
 
 /** Determines which steps run. */
@@ -75,8 +75,8 @@ export async function runConnectionWizard(
   scope: WizardScope,
   options: WizardOptions,
 ): Promise<boolean> {
-  const state: WizardState = { draft, probe: null, typed: null };
-  const onDraft =
+  const state: WizardState = { draft, probe: null, beforeDiscovery: null };
+  const withDraft =
     (step: WizardStep<ConnectionDraft>): WizardStep<WizardState> =>
     (current, position) =>
       step(current.draft, position);
@@ -84,13 +84,13 @@ export async function runConnectionWizard(
   const nodes: WizardStep<WizardState> = async (current, position) => {
     const cluster = current.probe?.state === 'reached' ? current.probe.clusters[0] : undefined;
     if (!position.isBack)
-      current.typed =
+      current.beforeDiscovery =
         cluster === undefined ? null : { cluster, nodes: current.draft.nodes, ca: current.draft.ca };
-    if (current.typed === null) return position.isBack ? 'back' : 'next';
+    if (current.beforeDiscovery === null) return position.isBack ? 'back' : 'next';
     // When the user goes back, start over from the addresses that were entered.
-    current.draft.nodes = current.typed.nodes;
-    current.draft.ca = current.typed.ca;
-    return nodeTrustStep(current.draft, position, current.typed.cluster, async () => {
+    current.draft.nodes = current.beforeDiscovery.nodes;
+    current.draft.ca = current.beforeDiscovery.ca;
+    return nodeTrustStep(current.draft, position, current.beforeDiscovery.cluster, async () => {
       const outcome = await probeDraft(current.draft, options);
       if (isSuccessful(outcome)) current.probe = outcome;
       if (current.probe !== null) proposeNames(current.draft, current.probe);
@@ -98,13 +98,13 @@ export async function runConnectionWizard(
     });
   };
   return runWizard(scope.title, state, ({ draft: current }) => [
-    ...(scope.includeKindStep ? [onDraft(kindStep)] : []),
-    ...addressSteps(current, scope).map(onDraft),
-    ...(scope.includeSecretSteps ? secretSteps(current).map(onDraft) : []),
+    ...(scope.includeKindStep ? [withDraft(kindStep)] : []),
+    ...addressSteps(current, scope).map(withDraft),
+    ...(scope.includeSecretSteps ? secretSteps(current).map(withDraft) : []),
     probe,
     ...(current.kind === 'proxmox' ? [nodes] : []),
-    ...(current.kind === 'proxmox' && !scope.includeKindStep ? [onDraft(timeoutStep)] : []),
-    onDraft(nameStep(state)),
+    ...(current.kind === 'proxmox' && !scope.includeKindStep ? [withDraft(timeoutStep)] : []),
+    withDraft(nameStep(state)),
   ]);
 }
 
@@ -128,7 +128,7 @@ function addressSteps(
 /** New connections verify certificates. The user can opt out if a certificate is rejected. */
 const newNodesStep: WizardStep<ConnectionDraft> = async (draft, position) => {
   const outcome = await nodesStep(draft, position);
-  chooseTls(draft, { verifySsl: true });
+  updateTlsSettings(draft, { verifySsl: true });
   return outcome;
 };
 
@@ -204,7 +204,7 @@ async function applyChoice(
         const serverName =
           draft.name || draft.host || draft.nodes[0]?.host || connectionSetupMessages.unnamedServer();
         if (await confirmCertificate(error.certificate, serverName, error.endpoint))
-          chooseTls(draft, { fingerprint: error.certificate.fingerprint256 }, offeredBy(draft, error));
+          updateTlsSettings(draft, { fingerprint: error.certificate.fingerprint256 }, presentingNodeFilter(draft, error));
       }
       return null;
     case 'caFile': {
@@ -213,7 +213,7 @@ async function applyChoice(
         canSelectMany: false,
         filters: { Certificates: ['pem', 'crt', 'cer'] },
       });
-      if (chosen?.[0] !== undefined) chooseTls(draft, { caFile: chosen[0].fsPath }, offeredBy(draft, error));
+      if (chosen?.[0] !== undefined) updateTlsSettings(draft, { caFile: chosen[0].fsPath }, presentingNodeFilter(draft, error));
       return null;
     }
     case 'unverified': {
@@ -223,14 +223,14 @@ async function applyChoice(
         tlsPromptMessages.unverifiedWarning(),
         connect,
       );
-      if (answer === connect) chooseTls(draft, { verifySsl: false }, offeredBy(draft, error));
+      if (answer === connect) updateTlsSettings(draft, { verifySsl: false }, presentingNodeFilter(draft, error));
       return null;
     }
   }
 }
 
 /** Matches the node that presented the rejected certificate, so that the user's choice applies only to that node. */
-function offeredBy({ nodes }: ConnectionDraft, error: FleetError | null): (node: DraftNode) => boolean {
+function presentingNodeFilter({ nodes }: ConnectionDraft, error: FleetError | null): (node: DraftNode) => boolean {
   return (node) => nodes.length === 1 || isEndpoint(node, error?.endpoint ?? null);
 }
 

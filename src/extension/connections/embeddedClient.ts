@@ -10,7 +10,7 @@ import type {
 import type { EmbeddedAggregator } from '../aggregatorHost.ts';
 import { extensionMessages } from '../extensionMessages.ts';
 
-interface Running {
+interface RunningAggregator {
   readonly server: EmbeddedAggregator;
   readonly client: HttpClient;
 }
@@ -22,7 +22,7 @@ interface Running {
 export class EmbeddedClient implements HttpClient {
   readonly #start: () => Promise<EmbeddedAggregator>;
   readonly #connect: (server: EmbeddedAggregator) => Promise<HttpClient>;
-  #running: Promise<Running> | null = null;
+  #running: Promise<RunningAggregator> | null = null;
   #disposed = false;
 
   constructor(
@@ -83,19 +83,19 @@ export class EmbeddedClient implements HttpClient {
     this.restart();
   }
 
-  #ensureRunning(): Promise<Running> {
+  #ensureRunning(): Promise<RunningAggregator> {
     if (this.#disposed) return Promise.reject(new Error(extensionMessages.connectionClosed()));
     if (this.#running !== null) return this.#running;
-    const running = this.#startNow();
-    const forget = (): void => {
+    const running = this.#startAndConnect();
+    const clearRunning = (): void => {
       if (this.#running === running) this.#running = null;
     };
-    running.then(({ server }) => server.ended.then(forget), forget);
+    running.then(({ server }) => server.ended.then(clearRunning), clearRunning);
     this.#running = running;
     return running;
   }
 
-  async #startNow(): Promise<Running> {
+  async #startAndConnect(): Promise<RunningAggregator> {
     const server = await this.#start();
     try {
       const client = await this.#connect(server);

@@ -4,7 +4,7 @@ import {
   type ClusterNode,
   hasCaSignedNodes,
   nodesOfCluster,
-  pinned,
+  withPinnedCertificate,
   trustAuthority,
   trustEachNode,
 } from './clusterNodes.ts';
@@ -28,14 +28,14 @@ export async function nodeTrustStep(
   probe: () => Promise<ProbeResult>,
 ): Promise<'next' | 'back' | 'cancelled'> {
   const { addresses } = cluster;
-  const back = position.isBack ? 'back' : 'next';
-  if (addresses === null) return back;
+  const skipResult = position.isBack ? 'back' : 'next';
+  if (addresses === null) return skipResult;
   const nodes = nodesOfCluster(draft.nodes, cluster.endpoints, addresses);
   const choices = choicesFor(draft, cluster, addresses, nodes);
-  if (choices.length < 2) return back;
-  const typed = { nodes: draft.nodes, ca: draft.ca };
+  if (choices.length < 2) return skipResult;
+  const original = { nodes: draft.nodes, ca: draft.ca };
   for (;;) {
-    const answer = await showPickStep(position, questionOf(cluster, addresses), choices);
+    const answer = await showPickStep(position, promptText(cluster, addresses), choices);
     if (answer === 'back' || answer === 'cancelled') return answer;
     if (answer.value === 'typed') return 'next';
     if (answer.value === 'authority') {
@@ -47,17 +47,17 @@ export async function nodeTrustStep(
       trustEachNode(draft, nodes);
     }
     const outcome = await probe();
-    const tried = outcome.state === 'reached' ? outcome.clusters[0] : undefined;
-    if (tried !== undefined) {
-      await promptForRejectedCertificates(draft, tried, nodes);
-      removeUnreachable(draft, tried, nodes);
+    const probed = outcome.state === 'reached' ? outcome.clusters[0] : undefined;
+    if (probed !== undefined) {
+      await promptForRejectedCertificates(draft, probed, nodes);
+      removeUnreachable(draft, probed, nodes);
       return 'next';
     }
-    Object.assign(draft, typed);
+    Object.assign(draft, original);
   }
 }
 
-function questionOf({ name }: ProbedCluster, { nodes, error }: ClusterAddresses): string {
+function promptText({ name }: ProbedCluster, { nodes, error }: ClusterAddresses): string {
   const question = tlsPromptMessages.nodeTrustQuestion({ cluster: plainText(name, 40), count: nodes.length });
   if (error === null) return question;
   return `${question} ${error.code === 'forbidden' ? tlsPromptMessages.detailsForbidden() : tlsPromptMessages.detailsUnavailable()}`;
@@ -141,8 +141,8 @@ async function promptForRejectedCertificates(
   });
   if (!(await confirmFingerprints(name, rows))) return;
   draft.nodes = draft.nodes.map((node) => {
-    const offered = rejected.find(({ address }) => isEndpoint(node, address));
-    return offered === undefined ? node : pinned(node, offered.fingerprint);
+    const presented = rejected.find(({ address }) => isEndpoint(node, address));
+    return presented === undefined ? node : withPinnedCertificate(node, presented.fingerprint);
   });
 }
 
@@ -156,14 +156,14 @@ function removeUnreachable(
   nodes: readonly ClusterNode[],
 ): void {
   const isUnreachable = (address: DraftNode): boolean => {
-    const endpoint: ProbedEndpoint | undefined = endpoints.find((tried) =>
-      isEndpoint(address, tried.address),
+    const endpoint: ProbedEndpoint | undefined = endpoints.find((probed) =>
+      isEndpoint(address, probed.address),
     );
     return endpoint?.error != null && endpoint.error.certificate === null;
   };
-  const found = nodes.filter(({ isUserEntered, node }) => !isUserEntered && node.online === true);
+  const discovered = nodes.filter(({ isUserEntered, node }) => !isUserEntered && node.online === true);
   draft.nodes = draft.nodes.filter(
-    (address) => !(isUnreachable(address) && found.some((node) => isSameAddress(node.address, address))),
+    (address) => !(isUnreachable(address) && discovered.some((node) => isSameAddress(node.address, address))),
   );
 }
 

@@ -69,7 +69,7 @@ export interface OpenConnectionOptions {
   /** Number of days that embedded aggregators retain the timeline. */
   readonly timelineDays: () => number;
   /** Returns the NetBox configuration for an embedded aggregator, or `null` if there is none. */
-  readonly netboxOf: (setting: ProxmoxSetting) => Promise<NetBoxInput | null>;
+  readonly netboxConfigFor: (setting: ProxmoxSetting) => Promise<NetBoxInput | null>;
 }
 
 /** Creates the connection for a setting. Nothing is started or sent until the connection is watched. */
@@ -152,8 +152,8 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
     return startEmbeddedAggregator(
       {
         ...(await proxmoxConfig(setting, options.secrets)),
-        ...storeOf(setting, options),
-        ...(await netboxPart(setting, options)),
+        ...storeConfigSection(setting, options),
+        ...(await netboxConfigSection(setting, options)),
         history: { retentionDays: options.timelineDays() },
       },
       [toActor(userInfo().username)],
@@ -197,13 +197,13 @@ function addressOfDemo(
 /** The NetBox section of an aggregator's configuration. */
 export type NetBoxInput = NonNullable<AggregatorConfigInput['netbox']>;
 
-async function netboxPart(setting: ProxmoxSetting, { storeFolder, netboxOf }: OpenConnectionOptions) {
-  const netbox = storeFolder === null ? null : await netboxOf(setting);
+async function netboxConfigSection(setting: ProxmoxSetting, { storeFolder, netboxConfigFor }: OpenConnectionOptions) {
+  const netbox = storeFolder === null ? null : await netboxConfigFor(setting);
   return netbox === null ? {} : { netbox };
 }
 
 /** A connection that is only being tested has no store. */
-function storeOf({ id }: ProxmoxSetting, { storeFolder }: OpenConnectionOptions) {
+function storeConfigSection({ id }: ProxmoxSetting, { storeFolder }: OpenConnectionOptions) {
   return storeFolder === null ? {} : { store: { sqlite: path.join(storeFolder, `${id}.db`) } };
 }
 

@@ -45,8 +45,8 @@ const probeTimeoutMs = 20_000;
 
 /** Extends the timeout for slow clusters, to allow for startup and two consecutive API calls. */
 function probeTimeoutFor(setting: ConnectionSetting): number {
-  const callS = setting.kind === 'proxmox' ? (setting.callDeadlineSeconds ?? 0) : 0;
-  return Math.max(probeTimeoutMs, 2_000 * callS + 10_000);
+  const callTimeoutS = setting.kind === 'proxmox' ? (setting.callDeadlineSeconds ?? 0) : 0;
+  return Math.max(probeTimeoutMs, 2_000 * callTimeoutS + 10_000);
 }
 
 /**

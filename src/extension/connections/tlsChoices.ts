@@ -9,7 +9,7 @@ import { tlsPromptMessages } from './tlsPromptMessages.ts';
  * Turns off certificate verification for an aggregator, or for the node at `endpoint` (`host:port`). Returns `null`
  * if the node cannot be identified, because the other nodes must remain verified.
  */
-export function withoutVerify(setting: ConnectionSetting, endpoint: string | null): ConnectionSetting | null {
+export function withoutVerification(setting: ConnectionSetting, endpoint: string | null): ConnectionSetting | null {
   if (setting.kind === 'aggregator') return { ...setting, verifySsl: false };
   if (setting.kind !== 'proxmox') return null;
   const all = setting.clusters.flatMap(({ endpoints }) => endpoints);
@@ -40,14 +40,14 @@ export function withFullVerification(setting: ConnectionSetting): ConnectionSett
 }
 
 /** Returns whether every endpoint of a connection verifies its certificate. */
-export function isAllVerified(setting: ConnectionSetting): boolean {
+export function isFullyVerified(setting: ConnectionSetting): boolean {
   if (setting.kind === 'aggregator') return setting.verifySsl;
   if (setting.kind !== 'proxmox') return true;
   return setting.clusters.every(({ endpoints }) => endpoints.every(({ verifySsl }) => verifySsl));
 }
 
 /** The confirmation that turning off HTTPS requires, or the reason why it is not allowed. */
-export type PlainHttp =
+export type DisableHttpsResult =
   | { readonly state: 'refused'; readonly reason: string }
   | {
       readonly state: 'ask';
@@ -60,7 +60,7 @@ export type PlainHttp =
  * Prepares turning off HTTPS. This exposes the key, so it requires confirmation and is not allowed with a pinned
  * certificate.
  */
-export function withoutHttps(setting: ConnectionSetting): PlainHttp | null {
+export function prepareDisableHttps(setting: ConnectionSetting): DisableHttpsResult | null {
   if (setting.kind !== 'aggregator') return null;
   const name = plainText(setting.name, 60);
   if (setting.fingerprint !== undefined)

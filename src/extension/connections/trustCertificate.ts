@@ -69,13 +69,13 @@ function certificateLines(certificate: Certificate): string[] {
 async function confirm(
   question: string,
   lines: readonly string[],
-  trust: string,
-  copied: string,
+  trustButton: string,
+  clipboardText: string,
 ): Promise<boolean> {
   const copy = tlsPromptMessages.copyFingerprint();
   for (;;) {
-    const answer = await showModal(question, lines.join('\n'), trust, copy);
-    if (answer !== copy) return answer === trust;
-    await vscode.env.clipboard.writeText(copied);
+    const answer = await showModal(question, lines.join('\n'), trustButton, copy);
+    if (answer !== copy) return answer === trustButton;
+    await vscode.env.clipboard.writeText(clipboardText);
   }
 }

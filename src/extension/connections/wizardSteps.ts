@@ -37,16 +37,16 @@ export function showPickStep<T>(
   pick.matchOnDescription = true;
   pick.buttons = position.step > 1 ? [vscode.QuickInputButtons.Back] : [];
   return new Promise((resolve) => {
-    const answer = (value: StepAnswer<T>): void => {
+    const finish = (value: StepAnswer<T>): void => {
       resolve(value);
       pick.dispose();
     };
-    pick.onDidTriggerButton(() => answer('back'));
+    pick.onDidTriggerButton(() => finish('back'));
     pick.onDidAccept(() => {
       const chosen = pick.selectedItems[0];
-      if (chosen !== undefined) answer({ value: chosen.value });
+      if (chosen !== undefined) finish({ value: chosen.value });
     });
-    pick.onDidHide(() => answer('cancelled'));
+    pick.onDidHide(() => finish('cancelled'));
     pick.show();
   });
 }
@@ -67,39 +67,39 @@ export interface InputStepOptions {
 /** Shows an input box step. */
 export function showInputStep(
   position: StepPosition,
-  question: InputStepOptions,
+  options: InputStepOptions,
 ): Promise<StepAnswer<string>> {
   const box = vscode.window.createInputBox();
-  setInputBoxText(box, { title: position.title, prompt: question.prompt });
+  setInputBoxText(box, { title: position.title, prompt: options.prompt });
   box.step = position.step;
   box.totalSteps = position.totalSteps;
-  box.placeholder = question.placeholder ?? '';
-  box.value = question.value ?? '';
-  box.password = question.password ?? false;
+  box.placeholder = options.placeholder ?? '';
+  box.value = options.value ?? '';
+  box.password = options.password ?? false;
   box.ignoreFocusOut = true;
   box.buttons = position.step > 1 ? [vscode.QuickInputButtons.Back] : [];
   return new Promise((resolve) => {
-    const answer = (value: StepAnswer<string>): void => {
+    const finish = (value: StepAnswer<string>): void => {
       resolve(value);
       box.dispose();
     };
-    box.onDidTriggerButton(() => answer('back'));
+    box.onDidTriggerButton(() => finish('back'));
     let clearReason: string | null = null;
     box.onDidChangeValue((text) => {
-      if (question.acceptsImmediately?.(text.trim()) === true) return answer({ value: text.trim() });
+      if (options.acceptsImmediately?.(text.trim()) === true) return finish({ value: text.trim() });
       // Clearing the box fires this event again, which must not remove the message.
       if (text === '' && clearReason !== null) return;
-      clearReason = question.reasonToClear?.(text.trim()) ?? null;
+      clearReason = options.reasonToClear?.(text.trim()) ?? null;
       if (clearReason !== null) box.value = '';
       setInputBoxText(box, { validationMessage: clearReason ?? '' });
     });
     box.onDidAccept(() => {
       const value = box.value.trim();
-      const validationError = question.check(value);
-      if (validationError === null) answer({ value });
+      const validationError = options.check(value);
+      if (validationError === null) finish({ value });
       else setInputBoxText(box, { validationMessage: validationError });
     });
-    box.onDidHide(() => answer('cancelled'));
+    box.onDidHide(() => finish('cancelled'));
     box.show();
   });
 }

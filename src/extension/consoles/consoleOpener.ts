@@ -6,5 +6,5 @@ export interface ConsoleOpener {
   readonly subject: ConsoleTarget;
   open(): Promise<ConsoleSession>;
   /** Returns a user-facing message for an error from {@link open}. */
-  explain(error: unknown): string;
+  formatError(error: unknown): string;
 }

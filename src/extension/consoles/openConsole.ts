@@ -43,14 +43,14 @@ export async function openConsole(
     throw new UserFacingError(
       consoleTabMessages.unavailable({ name: subject.title, reason: rejection.text }),
     );
-  const host = createOpener(services, subject, display);
+  const opener = createOpener(services, subject, display);
   try {
-    const console = await withProgressNotification(
+    const session = await withProgressNotification(
       consoleTabMessages.openingNamed({ name: subject.title }),
-      () => host.open(),
+      () => opener.open(),
     );
-    if (console.display === 'screen') openScreen(services, host, console);
-    else openTerminal(host, console);
+    if (session.display === 'screen') openScreen(services, opener, session);
+    else openTerminal(opener, session);
   } catch (error) {
     const remedy = error instanceof ServerRejectionError ? remedies[error.reason ?? ''] : undefined;
     const message = formatIntentError(error, subject.connectionName);
@@ -91,7 +91,7 @@ function createOpener(
       if (opened.display !== 'unknown') display = opened.display;
       return opened;
     },
-    explain: (error) =>
+    formatError: (error) =>
       error instanceof UserFacingError ? error.message : formatIntentError(error, subject.connectionName),
   };
 }

@@ -11,13 +11,13 @@ import type { ConsoleOpener } from './consoleOpener.ts';
 /** Shows a VM's screen in a webview panel. The panel is not restored after a reload. */
 export function openScreen(
   services: Services,
-  host: ConsoleOpener,
-  console: ConsoleSession,
+  opener: ConsoleOpener,
+  session: ConsoleSession,
 ): vscode.WebviewPanel {
   const { extensionUri } = services;
   const panel = vscode.window.createWebviewPanel(
     'proxbox.screen',
-    host.subject.title,
+    opener.subject.title,
     vscode.ViewColumn.Active,
     {
       enableScripts: true,
@@ -28,7 +28,7 @@ export function openScreen(
     },
   );
   panel.iconPath = tabIcon(extensionUri);
-  new ScreenPanel(services, panel, host, console);
+  new ScreenPanel(services, panel, opener, session);
   panel.webview.html = pageHtml(panel.webview, extensionUri, 'screen');
   return panel;
 }
@@ -37,19 +37,19 @@ export function openScreen(
 class ScreenPanel {
   readonly #services: Services;
   readonly #panel: vscode.WebviewPanel;
-  readonly #host: ConsoleOpener;
-  #console: ConsoleSession | null;
+  readonly #opener: ConsoleOpener;
+  #session: ConsoleSession | null;
   #state: 'loading' | 'open' | 'opening' | 'ended' | 'closed' = 'loading';
 
-  constructor(services: Services, panel: vscode.WebviewPanel, host: ConsoleOpener, console: ConsoleSession) {
+  constructor(services: Services, panel: vscode.WebviewPanel, opener: ConsoleOpener, session: ConsoleSession) {
     this.#services = services;
     this.#panel = panel;
-    this.#host = host;
-    this.#console = console;
+    this.#opener = opener;
+    this.#session = session;
     panel.webview.onDidReceiveMessage((message: unknown) => this.#receive(message));
     panel.onDidDispose(() => {
       this.#state = 'closed';
-      this.#console?.close();
+      this.#session?.close();
     });
   }
 
@@ -60,57 +60,57 @@ class ScreenPanel {
         this.#services.logger.warn('Ignored an invalid message from the screen page');
         return;
       case 'ready':
-        if (this.#state === 'loading' && this.#console !== null) this.#show(this.#console);
+        if (this.#state === 'loading' && this.#session !== null) this.#attach(this.#session);
         else if (this.#state !== 'opening') void this.#reopen();
         return;
       case 'bytes':
-        this.#console?.send(parsed.bytes);
+        this.#session?.send(parsed.bytes);
         return;
       case 'reopen':
         if (this.#state === 'ended') void this.#reopen();
         return;
       case 'openTerminal':
         void vscode.commands.executeCommand('proxbox.row.openConsole', {
-          id: this.#host.subject.id,
+          id: this.#opener.subject.id,
           display: 'terminal',
         });
     }
   }
 
-  #show(console: ConsoleSession): void {
-    this.#console = console;
+  #attach(session: ConsoleSession): void {
+    this.#session = session;
     this.#state = 'open';
     this.#send({
       type: 'opened',
-      title: this.#host.subject.title,
-      password: console.password ?? '',
-      hasTerminal: console.has_terminal === true,
+      title: this.#opener.subject.title,
+      password: session.password ?? '',
+      hasTerminal: session.has_terminal === true,
     });
-    console.listen({
+    session.listen({
       onBytes: (bytes) => this.#send({ type: 'bytes', bytes }),
       onEnd: (reason) => this.#end(reason),
     });
   }
 
   #end(reason: string): void {
-    this.#console = null;
+    this.#session = null;
     this.#state = 'ended';
     this.#send({ type: 'ended', why: plainText(reason, 300) });
   }
 
   async #reopen(): Promise<void> {
-    this.#console?.close();
-    this.#console = null;
+    this.#session?.close();
+    this.#session = null;
     this.#state = 'opening';
     this.#send({ type: 'opening' });
     try {
-      const console = await this.#host.open();
+      const session = await this.#opener.open();
       // The page may have been closed in the meantime.
-      if (this.#isClosed()) console.close();
-      else this.#show(console);
+      if (this.#isClosed()) session.close();
+      else this.#attach(session);
     } catch (error) {
       if (this.#isClosed()) return;
-      const message = this.#host.explain(error);
+      const message = this.#opener.formatError(error);
       this.#end(message);
       void showError(message);
     }

@@ -10,10 +10,10 @@ import { consoleTabMessages } from './consoleTabMessages.ts';
 const keepAliveIntervalMs = 30_000;
 
 /** Shows a text console in a VS Code terminal. */
-export function openTerminal(host: ConsoleOpener, console: ConsoleSession): vscode.Terminal {
+export function openTerminal(opener: ConsoleOpener, session: ConsoleSession): vscode.Terminal {
   const terminal = vscode.window.createTerminal({
-    name: host.subject.title,
-    pty: new TerminalConsole(host, console),
+    name: opener.subject.title,
+    pty: new TerminalConsole(opener, session),
     iconPath: new vscode.ThemeIcon('terminal'),
     // The console cannot be restored after a reload.
     isTransient: true,
@@ -24,23 +24,23 @@ export function openTerminal(host: ConsoleOpener, console: ConsoleSession): vsco
 
 /** Adapts a console to VS Code's terminal API. After the console closes, Enter reopens it. */
 export class TerminalConsole implements vscode.Pseudoterminal {
-  readonly #host: ConsoleOpener;
-  readonly #written = new vscode.EventEmitter<string>();
-  #console: ConsoleSession | null;
+  readonly #opener: ConsoleOpener;
+  readonly #writeEmitter = new vscode.EventEmitter<string>();
+  #session: ConsoleSession | null;
   #size: vscode.TerminalDimensions | undefined;
   #state: 'open' | 'opening' | 'ended' | 'closed' = 'open';
   #keepAliveTimer: Disposable | null = null;
 
-  readonly onDidWrite = this.#written.event;
+  readonly onDidWrite = this.#writeEmitter.event;
 
-  constructor(host: ConsoleOpener, console: ConsoleSession) {
-    this.#host = host;
-    this.#console = console;
+  constructor(opener: ConsoleOpener, session: ConsoleSession) {
+    this.#opener = opener;
+    this.#session = session;
   }
 
   open(size: vscode.TerminalDimensions | undefined): void {
     this.#size = size;
-    if (this.#console !== null) this.#show(this.#console);
+    if (this.#session !== null) this.#attach(this.#session);
   }
 
   setDimensions(size: vscode.TerminalDimensions): void {
@@ -49,23 +49,23 @@ export class TerminalConsole implements vscode.Pseudoterminal {
   }
 
   handleInput(text: string): void {
-    if (this.#state === 'open') for (const frame of inputFrames(text)) this.#console?.send(frame);
+    if (this.#state === 'open') for (const frame of inputFrames(text)) this.#session?.send(frame);
     else if (this.#state === 'ended' && text === '\r') void this.#reopen();
   }
 
   close(): void {
     this.#state = 'closed';
     this.#keepAliveTimer?.dispose();
-    this.#console?.close();
-    this.#written.dispose();
+    this.#session?.close();
+    this.#writeEmitter.dispose();
   }
 
-  #show(console: ConsoleSession): void {
-    this.#console = console;
+  #attach(session: ConsoleSession): void {
+    this.#session = session;
     this.#state = 'open';
     const decoder = new TextDecoder();
-    console.listen({
-      onBytes: (bytes) => this.#written.fire(decoder.decode(bytes, { stream: true })),
+    session.listen({
+      onBytes: (bytes) => this.#writeEmitter.fire(decoder.decode(bytes, { stream: true })),
       onEnd: (reason) => this.#end(reason),
     });
     this.#sendSize();
@@ -74,35 +74,35 @@ export class TerminalConsole implements vscode.Pseudoterminal {
 
   #sendSize(): void {
     if (this.#size !== undefined && this.#state === 'open')
-      this.#console?.send(resizeFrame(this.#size.columns, this.#size.rows));
+      this.#session?.send(resizeFrame(this.#size.columns, this.#size.rows));
   }
 
   #scheduleKeepAlive(): void {
     this.#keepAliveTimer?.dispose();
     this.#keepAliveTimer = systemClock.setTimeout(() => {
-      this.#console?.send(keepAliveFrame);
+      this.#session?.send(keepAliveFrame);
       this.#scheduleKeepAlive();
     }, keepAliveIntervalMs);
   }
 
   #end(reason: string): void {
     this.#keepAliveTimer?.dispose();
-    this.#console = null;
+    this.#session = null;
     this.#state = 'ended';
     // Reset any colors that the last program left on.
-    this.#written.fire(`\x1b[0m\r\n${consoleTabMessages.closed({ reason: plainText(reason, 300) })}\r\n`);
+    this.#writeEmitter.fire(`\x1b[0m\r\n${consoleTabMessages.closed({ reason: plainText(reason, 300) })}\r\n`);
   }
 
   async #reopen(): Promise<void> {
     this.#state = 'opening';
-    this.#written.fire(`${consoleTabMessages.opening()}\r\n`);
+    this.#writeEmitter.fire(`${consoleTabMessages.opening()}\r\n`);
     try {
-      const console = await this.#host.open();
+      const session = await this.#opener.open();
       // The terminal may have been closed in the meantime.
-      if (this.#isClosed()) console.close();
-      else this.#show(console);
+      if (this.#isClosed()) session.close();
+      else this.#attach(session);
     } catch (error) {
-      if (!this.#isClosed()) this.#end(this.#host.explain(error));
+      if (!this.#isClosed()) this.#end(this.#opener.formatError(error));
     }
   }
 

@@ -43,16 +43,16 @@ export class FindingDiagnostics implements Disposable {
     string,
     { readonly uri: vscode.Uri; readonly text: string | null; readonly alarms: string }
   >();
-  readonly #watch: FindingsMonitor;
+  readonly #monitor: FindingsMonitor;
 
   /** @param notifyChanged notifies VS Code that a document's content has changed. */
   constructor(services: Services, notifyChanged: (uri: vscode.Uri) => void) {
     this.#services = services;
     this.#notifyChanged = notifyChanged;
     const { model } = services;
-    this.#watch = this.#disposables.add(new FindingsMonitor(model, systemClock, disarmedLimitMs));
+    this.#monitor = this.#disposables.add(new FindingsMonitor(model, systemClock, disarmedLimitMs));
     this.#disposables.add(toDisposable(() => this.#collection.dispose()));
-    this.#disposables.add(this.#watch.onDidCheck((clusterId) => this.#publish(clusterId)));
+    this.#disposables.add(this.#monitor.onDidCheck((clusterId) => this.#publish(clusterId)));
     this.#disposables.add(
       model.onDidChange(({ changed, connections, removed }) => {
         if (connections.size > 0 || removed.size > 0) this.#syncConnections();
@@ -62,7 +62,7 @@ export class FindingDiagnostics implements Disposable {
       }),
     );
     const settings = vscode.workspace.onDidChangeConfiguration((event) => {
-      if (event.affectsConfiguration(disarmedSetting)) this.#watch.checkAll();
+      if (event.affectsConfiguration(disarmedSetting)) this.#monitor.checkAll();
     });
     this.#disposables.add(toDisposable(() => settings.dispose()));
   }
@@ -94,7 +94,7 @@ export class FindingDiagnostics implements Disposable {
     const before = this.#published.get(clusterId);
     if (before !== undefined && before.uri.toString() !== uri.toString()) this.#collection.delete(before.uri);
     // The text is long for a large cluster, so build it only if it is open or has diagnostics.
-    const isOpen = vscode.workspace.textDocuments.some((known) => known.uri.toString() === uri.toString());
+    const isOpen = vscode.workspace.textDocuments.some((openDocument) => openDocument.uri.toString() === uri.toString());
     const alarms = model.alarms.forCluster(clusterId);
     const isNeeded = findings.length + alarms.length > 0 || isOpen;
     const document = isNeeded ? this.#documentOf(clusterId) : null;

@@ -26,11 +26,11 @@ export async function goToChange({ uri, session }: IntentDocument, index: number
   const offset = session.offsetOf(index);
   if (offset === null) return;
   const document = await vscode.workspace.openTextDocument(uri);
-  const at = document.positionAt(offset);
-  const shown = vscode.window.visibleTextEditors.find((editor) => editor.document === document);
+  const position = document.positionAt(offset);
+  const visibleEditor = vscode.window.visibleTextEditors.find((editor) => editor.document === document);
   await vscode.window.showTextDocument(document, {
-    selection: new vscode.Range(at, at),
-    viewColumn: shown?.viewColumn ?? vscode.ViewColumn.One,
+    selection: new vscode.Range(position, position),
+    viewColumn: visibleEditor?.viewColumn ?? vscode.ViewColumn.One,
   });
 }
 
@@ -38,7 +38,7 @@ export async function goToChange({ uri, session }: IntentDocument, index: number
  * Returns one side of the diff. If the plan no longer exists, returns a comment, so that it does not look like an
  * empty guest.
  */
-export function comparedText(
+export function comparisonText(
   documents: { find(documentKey: string): IntentDocument | undefined },
   uri: vscode.Uri,
 ): string {

@@ -16,40 +16,40 @@ export class IntentDiagnostics implements Disposable {
   readonly #documents: IntentDocumentManager;
   readonly #collection = vscode.languages.createDiagnosticCollection('proxbox');
   readonly #subscription: Disposable;
-  readonly #editor: Disposable;
+  readonly #closeSubscription: Disposable;
 
   constructor(documents: IntentDocumentManager) {
     this.#documents = documents;
-    this.#subscription = documents.onDidChange((open) => this.#show(open));
-    const closing = vscode.workspace.onDidCloseTextDocument(({ uri }) => this.#collection.delete(uri));
-    this.#editor = toDisposable(() => closing.dispose());
+    this.#subscription = documents.onDidChange((intentDocument) => this.#publish(intentDocument));
+    const closeListener = vscode.workspace.onDidCloseTextDocument(({ uri }) => this.#collection.delete(uri));
+    this.#closeSubscription = toDisposable(() => closeListener.dispose());
   }
 
   dispose(): void {
     this.#subscription.dispose();
-    this.#editor.dispose();
+    this.#closeSubscription.dispose();
     this.#collection.dispose();
   }
 
-  #show({ uri, session }: IntentDocument): void {
-    const document = vscode.workspace.textDocuments.find((known) => known.uri.toString() === uri.toString());
+  #publish({ uri, session }: IntentDocument): void {
+    const document = vscode.workspace.textDocuments.find((candidate) => candidate.uri.toString() === uri.toString());
     if (document === undefined || this.#documents.find(uri.toString()) === undefined) {
       this.#collection.delete(uri);
       return;
     }
-    const native = intentLanguageOf(uri.path) === 'json' && editorChecksJson(document);
+    const hasNativeValidation = intentLanguageOf(uri.path) === 'json' && editorValidatesJson(document);
     this.#collection.set(
       uri,
       session
         .findings()
         // VS Code's JSON support already reports schema errors, using the bundled schema.
-        .filter(({ origin }) => !native || origin === 'meaning')
+        .filter(({ origin }) => !hasNativeValidation || origin === 'meaning')
         .map((finding) => toDiagnostic(document, finding)),
     );
   }
 }
 
-function editorChecksJson(document: vscode.TextDocument): boolean {
+function editorValidatesJson(document: vscode.TextDocument): boolean {
   return (
     (document.languageId === 'json' || document.languageId === 'jsonc') &&
     vscode.extensions.getExtension('vscode.json-language-features') !== undefined

@@ -16,25 +16,25 @@ import { createIntentPort } from './intentPorts.ts';
 /** Tracks the open intent documents and owns their sessions. */
 
 /** Delay between the last keystroke and parsing the document. */
-const readDelayMs = 250;
+const parseDelayMs = 250;
 
 /** Creates a session for each intent document, and disposes it when it is no longer needed. */
 export class IntentDocumentManager implements Disposable {
   readonly #services: Services;
   readonly #runs: DocumentRunStore;
-  readonly #showRun: (open: IntentDocument) => Promise<void>;
+  readonly #showRun: (intentDocument: IntentDocument) => Promise<void>;
   readonly #disposables = new DisposableStore();
   readonly #sessions = new Map<string, IntentDocument>();
   readonly #timers = new Map<string, Disposable>();
   /** Documents that have an open plan or run page, whose sessions must be kept. */
-  readonly #shown = new Set<string>();
+  readonly #keysWithPage = new Set<string>();
   readonly #changed = new Emitter<IntentDocument>();
 
   /** Fires when a document's diagnostics, plan or run change. */
   readonly onDidChange: Event<IntentDocument> = this.#changed.event;
 
   /** @param showRun opens the page of a run that continued during a reload, because VS Code may not restore its tab. */
-  constructor(services: Services, showRun: (open: IntentDocument) => Promise<void>) {
+  constructor(services: Services, showRun: (intentDocument: IntentDocument) => Promise<void>) {
     this.#services = services;
     this.#showRun = showRun;
     this.#runs = new DocumentRunStore(services);
@@ -45,15 +45,15 @@ export class IntentDocumentManager implements Disposable {
     const register = (registration: vscode.Disposable): void => {
       this.#disposables.add(toDisposable(() => registration.dispose()));
     };
-    register(vscode.workspace.onDidOpenTextDocument((document) => this.#opened(document)));
-    register(vscode.workspace.onDidChangeTextDocument(({ document }) => this.#edited(document)));
-    register(vscode.workspace.onDidCloseTextDocument((document) => this.#closed(document)));
+    register(vscode.workspace.onDidOpenTextDocument((document) => this.#ensureSession(document)));
+    register(vscode.workspace.onDidChangeTextDocument(({ document }) => this.#handleEdit(document)));
+    register(vscode.workspace.onDidCloseTextDocument((document) => this.#handleClose(document)));
     register(
       vscode.workspace.onDidGrantWorkspaceTrust(() => {
-        for (const open of this.#sessions.values()) this.#changed.fire(open);
+        for (const intentDocument of this.#sessions.values()) this.#changed.fire(intentDocument);
       }),
     );
-    for (const document of vscode.workspace.textDocuments) this.#opened(document);
+    for (const document of vscode.workspace.textDocuments) this.#ensureSession(document);
   }
 
   dispose(): void {
@@ -69,11 +69,11 @@ export class IntentDocumentManager implements Disposable {
 
   /** Returns a document's session, updated with its current text, or `null` if it is not an intent document. */
   sessionOf(document: vscode.TextDocument): IntentDocument | null {
-    const open = this.#opened(document);
-    if (open === null) return null;
+    const intentDocument = this.#ensureSession(document);
+    if (intentDocument === null) return null;
     this.#timers.get(document.uri.toString())?.dispose();
-    open.session.setText(document.getText());
-    return open;
+    intentDocument.session.setText(document.getText());
+    return intentDocument;
   }
 
   /**
@@ -105,36 +105,36 @@ export class IntentDocumentManager implements Disposable {
         // The document no longer exists, so it gets no page.
       }
     return {
-      document: (address) => this.#show(address),
+      document: (address) => this.#acquireForPage(address),
       port: (connectionId) => createIntentPort(this.#services, connectionId),
     };
   }
 
-  isShown({ uri }: IntentDocument): boolean {
-    return this.#shown.has(uri.toString());
+  hasOpenPage({ uri }: IntentDocument): boolean {
+    return this.#keysWithPage.has(uri.toString());
   }
 
-  #show(documentKey: string): PlannedDocument | null {
-    const open = this.#sessions.get(documentKey);
-    if (open === undefined) return null;
-    this.#shown.add(documentKey);
+  #acquireForPage(documentKey: string): PlannedDocument | null {
+    const intentDocument = this.#sessions.get(documentKey);
+    if (intentDocument === undefined) return null;
+    this.#keysWithPage.add(documentKey);
     return {
-      session: open.session,
-      compare: (index) => openComparison(open, index),
-      revealChange: (index) => goToChange(open, index),
+      session: intentDocument.session,
+      compare: (index) => openComparison(intentDocument, index),
+      revealChange: (index) => goToChange(intentDocument, index),
       release: () => {
-        this.#shown.delete(documentKey);
+        this.#keysWithPage.delete(documentKey);
         this.#release(documentKey);
       },
     };
   }
 
-  #opened(document: vscode.TextDocument): IntentDocument | null {
+  #ensureSession(document: vscode.TextDocument): IntentDocument | null {
     const language = intentLanguageOf(document.uri.path);
     if (language === null || document.uri.scheme === 'git') return null;
     const documentKey = document.uri.toString();
-    const known = this.#sessions.get(documentKey);
-    if (known !== undefined) return known;
+    const existing = this.#sessions.get(documentKey);
+    if (existing !== undefined) return existing;
     const session = new IntentSession({
       fileName: path.posix.basename(document.uri.path),
       language,
@@ -144,46 +144,46 @@ export class IntentDocumentManager implements Disposable {
       isTrusted: () => vscode.workspace.isTrusted,
       newUuid: randomUUID,
     });
-    const open: IntentDocument = { uri: document.uri, session };
-    this.#sessions.set(documentKey, open);
+    const intentDocument: IntentDocument = { uri: document.uri, session };
+    this.#sessions.set(documentKey, intentDocument);
     session.onDidChange(() => {
-      this.#runs.record(open);
-      this.#changed.fire(open);
+      this.#runs.record(intentDocument);
+      this.#changed.fire(intentDocument);
     });
     session.setText(document.getText());
     this.#runs
-      .restore(open)
-      .then((wasRunning) => (wasRunning && !this.isShown(open) ? this.#showRun(open) : undefined))
+      .restore(intentDocument)
+      .then((wasRunning) => (wasRunning && !this.hasOpenPage(intentDocument) ? this.#showRun(intentDocument) : undefined))
       .catch((error: unknown) => this.#services.logger.warn('Failed to open the page of a run', { error }));
-    return open;
+    return intentDocument;
   }
 
   /** Disposes a session that has no editor, no page and no run in progress. */
   #release(documentKey: string): void {
-    const open = this.#sessions.get(documentKey);
-    if (open === undefined || this.#shown.has(documentKey)) return;
+    const intentDocument = this.#sessions.get(documentKey);
+    if (intentDocument === undefined || this.#keysWithPage.has(documentKey)) return;
     const isDocumentOpen = vscode.workspace.textDocuments.some(({ uri }) => uri.toString() === documentKey);
-    const { follower } = open.session;
+    const { follower } = intentDocument.session;
     if (isDocumentOpen || (follower !== null && !follower.isFinished)) return;
     this.#sessions.delete(documentKey);
-    this.#changed.fire(open);
-    open.session.dispose();
+    this.#changed.fire(intentDocument);
+    intentDocument.session.dispose();
   }
 
-  #edited(document: vscode.TextDocument): void {
+  #handleEdit(document: vscode.TextDocument): void {
     const documentKey = document.uri.toString();
-    const open = this.#sessions.get(documentKey);
-    if (open === undefined) return;
+    const intentDocument = this.#sessions.get(documentKey);
+    if (intentDocument === undefined) return;
     this.#timers.get(documentKey)?.dispose();
     this.#timers.set(
       documentKey,
       systemClock.setTimeout(() => {
-        if (!document.isClosed) open.session.setText(document.getText());
-      }, readDelayMs),
+        if (!document.isClosed) intentDocument.session.setText(document.getText());
+      }, parseDelayMs),
     );
   }
 
-  #closed(document: vscode.TextDocument): void {
+  #handleClose(document: vscode.TextDocument): void {
     const documentKey = document.uri.toString();
     this.#timers.get(documentKey)?.dispose();
     this.#timers.delete(documentKey);

@@ -35,7 +35,7 @@ export class IntentFeature implements Disposable {
     register(vscode.workspace.onDidOpenTextDocument(loadIfIntentDocument));
     register(
       vscode.workspace.registerTextDocumentContentProvider(planScheme, {
-        provideTextDocumentContent: async (uri) => (await this.load()).comparedText(uri),
+        provideTextDocumentContent: async (uri) => (await this.load()).comparisonText(uri),
       }),
     );
     for (const document of vscode.workspace.textDocuments) loadIfIntentDocument(document);

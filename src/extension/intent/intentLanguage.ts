@@ -27,8 +27,8 @@ export function registerIntentLanguage(
           const language = intentLanguageOf(document.uri.path);
           if (language === null) return [];
           const offset = document.offsetAt(position);
-          const facts = factsOf(model, documents.sessionOf(document)?.session.target()?.id);
-          return completionsAt(document.getText(), language, offset, schema, facts).map(
+          const completionSource = createCompletionSource(model, documents.sessionOf(document)?.session.target()?.id);
+          return completionsAt(document.getText(), language, offset, schema, completionSource).map(
             (completion, index) => {
               // A VMID alone means little, so always show the description next to it.
               const item = new vscode.CompletionItem(
@@ -89,8 +89,8 @@ export function registerIntentLanguage(
     vscode.languages.registerCodeLensProvider(selector, {
       onDidChangeCodeLenses: lensesChanged.event,
       provideCodeLenses(document) {
-        const open = documents.sessionOf(document);
-        return open === null ? [] : codeLenses(document, open);
+        const intentDocument = documents.sessionOf(document);
+        return intentDocument === null ? [] : codeLenses(document, intentDocument);
       },
     }),
   );
@@ -125,10 +125,10 @@ function quickFixes(
 /** Returns the Plan and Apply CodeLenses, with the plan's status or the reason why it cannot be applied. */
 function codeLenses(document: vscode.TextDocument, { uri, session }: IntentDocument): vscode.CodeLens[] {
   const offset = session.parsed.source.keyRange(['version']).start;
-  const at = document.lineAt(document.positionAt(offset).line).range;
+  const lineRange = document.lineAt(document.positionAt(offset).line).range;
   const page = session.view();
   const lens = (title: string, command: string, tooltip: string): vscode.CodeLens =>
-    new vscode.CodeLens(at, { title, command, tooltip, arguments: [uri] });
+    new vscode.CodeLens(lineRange, { title, command, tooltip, arguments: [uri] });
   const planLabel = session.plan === null ? intentCommandMessages.plan() : intentCommandMessages.planAgain();
   const lenses = [
     lens(`$(checklist) ${planLabel}`, 'proxbox.intent.plan', intentCommandMessages.planTooltip()),
@@ -143,8 +143,8 @@ function codeLenses(document: vscode.TextDocument, { uri, session }: IntentDocum
     );
     return lenses;
   }
-  const [rejection] = session.blockers();
-  if (rejection === undefined)
+  const [blocker] = session.blockers();
+  if (blocker === undefined)
     lenses.push(
       lens(
         `$(play) ${page.apply?.label ?? intentCommandMessages.apply()}…`,
@@ -155,9 +155,9 @@ function codeLenses(document: vscode.TextDocument, { uri, session }: IntentDocum
   else
     lenses.push(
       lens(
-        intentCommandMessages.applyUnavailable({ reason: rejection.label }),
+        intentCommandMessages.applyUnavailable({ reason: blocker.label }),
         'proxbox.intent.apply',
-        rejection.text,
+        blocker.text,
       ),
     );
   if (session.plan !== null)
@@ -176,7 +176,7 @@ function codeLenses(document: vscode.TextDocument, { uri, session }: IntentDocum
  *
  * @param targetId the document's cluster, in case several clusters have the same key.
  */
-function factsOf(model: FleetModel, targetId: string | undefined): CompletionSource {
+function createCompletionSource(model: FleetModel, targetId: string | undefined): CompletionSource {
   const entries = (key: string) =>
     model.clusters().filter(({ id, record }) => record.key === key && id === (targetId ?? id));
   return {

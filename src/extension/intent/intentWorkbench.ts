@@ -3,7 +3,7 @@ import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { SchemaNode } from '../../ui/documents/documentSchema.ts';
 import type { Services } from '../services.ts';
 import type { PageManager } from '../webviews/pageManager.ts';
-import { comparedText } from './comparison.ts';
+import { comparisonText } from './comparison.ts';
 import { IntentDiagnostics } from './intentDiagnostics.ts';
 import { IntentDocumentManager } from './intentDocumentManager.ts';
 import { registerIntentLanguage } from './intentLanguage.ts';
@@ -24,7 +24,7 @@ export class IntentWorkbench implements Disposable {
 
   private constructor(services: Services, pages: PageManager, schema: SchemaNode) {
     this.documents = this.#disposables.add(
-      new IntentDocumentManager(services, (open) => this.pages.openPlan(open)),
+      new IntentDocumentManager(services, (intentDocument) => this.pages.openPlan(intentDocument)),
     );
     this.pages = new PlanPages(pages, this.documents);
     this.#disposables.add(new IntentDiagnostics(this.documents));
@@ -40,15 +40,15 @@ export class IntentWorkbench implements Disposable {
   /** Plans the visible, ready documents of a connection again, after the aggregator's settings have changed. */
   async replanVisible(connectionId: string): Promise<void> {
     const readyDocuments = this.documents.sessions.filter(
-      (open) =>
-        open.session.status().kind === 'ready' &&
-        open.session.plannedCluster()?.connection.id === connectionId &&
-        this.documents.isShown(open),
+      (intentDocument) =>
+        intentDocument.session.status().kind === 'ready' &&
+        intentDocument.session.plannedCluster()?.connection.id === connectionId &&
+        this.documents.hasOpenPage(intentDocument),
     );
     await Promise.all(readyDocuments.map(({ session }) => session.createPlan()));
   }
 
-  comparedText(uri: vscode.Uri): string {
-    return comparedText(this.documents, uri);
+  comparisonText(uri: vscode.Uri): string {
+    return comparisonText(this.documents, uri);
   }
 }

@@ -4,7 +4,7 @@ import type { PageManager } from '../webviews/pageManager.ts';
 import type { IntentDocument } from './intentDocument.ts';
 import type { IntentDocumentManager } from './intentDocumentManager.ts';
 
-const type = 'proxbox.plan';
+const planPageType = 'proxbox.plan';
 
 /** Opens and looks up the pages of plans and runs. There is one page per document or run. */
 export class PlanPages {
@@ -18,23 +18,23 @@ export class PlanPages {
 
   /** Returns the document whose plan or run page is the active editor. */
   activeDocument(): IntentDocument['uri'] | undefined {
-    const documentKey = this.#pages.activePageKey(type);
+    const documentKey = this.#pages.activePageKey(planPageType);
     return documentKey === undefined ? undefined : this.#documents.find(documentKey)?.uri;
   }
 
   isVisible({ uri }: IntentDocument): boolean {
-    return this.#pages.isVisible(type, uri.toString());
+    return this.#pages.isVisible(planPageType, uri.toString());
   }
 
   /** Opens the plan page next to its document. */
   async openPlan({ uri }: IntentDocument): Promise<void> {
-    await this.#pages.open(type, uri.toString(), { isBeside: true });
+    await this.#pages.open(planPageType, uri.toString(), { isBeside: true });
   }
 
   /** Opens a run, on its document's plan page if there is one. */
   async openRun(address: RunAddress): Promise<void> {
-    const isOfRun = ({ follower }: IntentSession): boolean => follower?.uuid === address.runUuid;
-    const document = this.#documents.sessions.find(({ session }) => isOfRun(session));
-    await (document === undefined ? this.#pages.open(type, runPageKey(address)) : this.openPlan(document));
+    const followsRun = ({ follower }: IntentSession): boolean => follower?.uuid === address.runUuid;
+    const document = this.#documents.sessions.find(({ session }) => followsRun(session));
+    await (document === undefined ? this.#pages.open(planPageType, runPageKey(address)) : this.openPlan(document));
   }
 }

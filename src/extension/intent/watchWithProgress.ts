@@ -44,9 +44,9 @@ export function watchWithProgress(title: string, work: WatchedTask): Promise<'en
         async (report, token) => {
           let reported = 0;
           const update = (): void => {
-            const now = progress.read();
-            report(now.message, Math.max(0, now.percent - reported));
-            reported = Math.max(reported, now.percent);
+            const current = progress.read();
+            report(current.message, Math.max(0, current.percent - reported));
+            reported = Math.max(reported, current.percent);
           };
           const changes = progress.onDidChange(update);
           token.onCancellationRequested(() => progress.cancel?.());

@@ -13,7 +13,7 @@ export class FailureToleranceFeature implements Disposable {
       services.model.onDidChange(() => {
         if (services.model.clusters().length === 0) return;
         firstClusterListener.dispose();
-        void this.#watch().catch((error: unknown) =>
+        void this.#startMonitoring().catch((error: unknown) =>
           services.logger.error('Failed to load the failure tolerance check', { error }),
         );
       }),
@@ -24,7 +24,7 @@ export class FailureToleranceFeature implements Disposable {
     this.#disposables.dispose();
   }
 
-  async #watch(): Promise<void> {
+  async #startMonitoring(): Promise<void> {
     const { PredictionMonitor } = await import('../../domain/prediction/predictionMonitor.ts');
     this.#disposables.add(new PredictionMonitor(this.#services.model, systemClock));
   }

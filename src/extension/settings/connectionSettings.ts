@@ -20,7 +20,7 @@ export const hostSchema = z
   });
 export const portSchema = z.number().int().min(1).max(65535);
 
-export const tlsChoices = {
+export const tlsFields = {
   /** Whether to verify the certificate. */
   verifySsl: z.boolean().default(true),
   /** SHA-256 fingerprint of the only certificate to accept. */
@@ -32,7 +32,7 @@ export const tlsChoices = {
 const proxmoxEndpointSchema = z.strictObject({
   host: hostSchema,
   port: portSchema.default(8006),
-  ...tlsChoices,
+  ...tlsFields,
 });
 export type ProxmoxEndpointSetting = z.infer<typeof proxmoxEndpointSchema>;
 
@@ -68,7 +68,7 @@ export const connectionSettingSchema = z.discriminatedUnion('kind', [
       host: hostSchema,
       port: portSchema,
       useHttps: z.boolean().default(false),
-      ...tlsChoices,
+      ...tlsFields,
     })
     .refine(({ useHttps, fingerprint }) => useHttps || fingerprint === undefined, {
       path: ['fingerprint'],

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { connectionUrl } from '../../client/connectionUrl.ts';
 import { netboxConfigSchema } from '../../contract/netboxConfig.ts';
-import { hostSchema, issueText, portSchema, tlsChoices } from './connectionSettings.ts';
+import { hostSchema, issueText, portSchema, tlsFields } from './connectionSettings.ts';
 import { settingMessages } from './settingMessages.ts';
 
 /** Schema and parser for the `proxbox.netbox` setting. */
@@ -21,7 +21,7 @@ const netboxSettingSchema = z.strictObject({
     .regex(/^(?:\/[\w.~-]+)*\/?$/, settingMessages.invalidPath())
     .default(''),
   useHttps: z.boolean().default(true),
-  ...tlsChoices,
+  ...tlsFields,
   sites: shared.sites,
   tenants: shared.tenants,
   vrfs: shared.vrfs,
@@ -53,16 +53,16 @@ export function parseNetBoxSetting(
 /** Converts the setting into the NetBox configuration of an embedded aggregator for these clusters. */
 export function toNetBoxInput(setting: NetBoxSetting, token: string, clusters: readonly string[]) {
   const { host, port, path, useHttps, verifySsl, sites, tenants, vrfs, mappings, ...rest } = setting;
-  const ofClusters = <T>(entries: Readonly<Record<string, T>>): Record<string, T> =>
+  const filterByCluster = <T>(entries: Readonly<Record<string, T>>): Record<string, T> =>
     Object.fromEntries(
       Object.entries(entries).filter(([name]) => clusters.includes(name.split('/', 1)[0] ?? '')),
     );
   return {
     ...rest,
-    sites: ofClusters(sites),
-    tenants: ofClusters(tenants),
-    vrfs: ofClusters(vrfs),
-    mappings: ofClusters(mappings),
+    sites: filterByCluster(sites),
+    tenants: filterByCluster(tenants),
+    vrfs: filterByCluster(vrfs),
+    mappings: filterByCluster(mappings),
     url: `${connectionUrl({ host, port, useHttps })}${path.replace(/\/$/, '')}`,
     token,
     verifyTls: verifySsl,

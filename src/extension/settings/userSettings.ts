@@ -5,7 +5,7 @@ import * as vscode from 'vscode';
 const section = 'proxbox';
 
 /** Settings that commands write. */
-type WrittenKey = 'connections' | 'protection' | 'netbox';
+type WritableKey = 'connections' | 'protection' | 'netbox';
 
 /**
  * Returns the user's value of a setting. The settings have window scope, the only scope for which a remote window reads both the
@@ -19,6 +19,6 @@ export function getUserSetting(key: string): unknown {
 }
 
 /** Writes a setting to the remote settings if they already define it, and otherwise to the user settings. */
-export async function setUserSetting(key: WrittenKey, value: unknown): Promise<void> {
+export async function setUserSetting(key: WritableKey, value: unknown): Promise<void> {
   await vscode.workspace.getConfiguration(section).update(key, value, vscode.ConfigurationTarget.Global);
 }

@@ -30,7 +30,7 @@ export function snapshotUri(side: ComparedSide): vscode.Uri {
 
 /** Fetches the document's content. On failure, the content is the error message. */
 export async function readSnapshotDocument(services: Services, { query }: vscode.Uri): Promise<string> {
-  const side = sideOf(query);
+  const side = parseSide(query);
   if (side === null) return `# ${virtualDocumentMessages.invalidSnapshot()}\n`;
   await services.registry.ready;
   const active = services.registry.active.get(side.connectionId);
@@ -54,7 +54,7 @@ async function readSide(
   return { config, error: configError };
 }
 
-function sideOf(query: string): ComparedSide | null {
+function parseSide(query: string): ComparedSide | null {
   try {
     return sideSchema.parse(JSON.parse(query));
   } catch {

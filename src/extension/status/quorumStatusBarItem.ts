@@ -18,7 +18,7 @@ export class QuorumStatusBarItem implements Disposable {
   readonly #item: vscode.StatusBarItem;
   readonly #model: FleetModel;
   readonly #disposables = new DisposableStore();
-  #tick: Disposable | null = null;
+  #tickTimer: Disposable | null = null;
   #isShown = false;
   readonly #dataLease: ToggledSubscription;
 
@@ -39,18 +39,18 @@ export class QuorumStatusBarItem implements Disposable {
   }
 
   /** The VS Code item, or `null` while it is hidden. */
-  get shown(): Readonly<vscode.StatusBarItem> | null {
+  get visibleItem(): Readonly<vscode.StatusBarItem> | null {
     return this.#isShown ? this.#item : null;
   }
 
   dispose(): void {
-    this.#tick?.dispose();
+    this.#tickTimer?.dispose();
     this.#disposables.dispose();
   }
 
   #render(): void {
-    this.#tick?.dispose();
-    this.#tick = null;
+    this.#tickTimer?.dispose();
+    this.#tickTimer = null;
     const summary = summarizeQuorum(this.#model, systemClock.now());
     const enabled = getUserSetting('statusBar.enabled') !== false;
     this.#dataLease.set(enabled);
@@ -62,7 +62,7 @@ export class QuorumStatusBarItem implements Disposable {
     this.#update(summary);
     this.#item.show();
     if (summary.nextTickMs !== null)
-      this.#tick = systemClock.setTimeout(() => this.#render(), summary.nextTickMs);
+      this.#tickTimer = systemClock.setTimeout(() => this.#render(), summary.nextTickMs);
   }
 
   #update(summary: QuorumSummary): void {
@@ -89,8 +89,8 @@ export class QuorumStatusBarItem implements Disposable {
    * flight.
    */
   #setCommand({ command, argument }: QuorumSummary['target']): void {
-    const known = this.#item.command;
-    if (typeof known === 'object' && known.command === command && known.arguments?.[0] === argument) return;
+    const currentCommand = this.#item.command;
+    if (typeof currentCommand === 'object' && currentCommand.command === command && currentCommand.arguments?.[0] === argument) return;
     this.#item.command = {
       title: extensionMessages.open(),
       command,

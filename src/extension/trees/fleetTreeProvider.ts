@@ -32,8 +32,8 @@ export class FleetTreeProvider implements vscode.TreeDataProvider<RowElement>, D
   }
 
   element(id: string): RowElement {
-    const known = this.#elements.get(id);
-    if (known !== undefined) return known;
+    const existing = this.#elements.get(id);
+    if (existing !== undefined) return existing;
     const created = { id };
     this.#elements.set(id, created);
     return created;

@@ -41,12 +41,12 @@ export class FleetTreeView implements Disposable {
     dataLease.set(this.#view.visible);
     this.#disposables.add(
       tree.onDidChange(() => {
-        this.#decorate();
+        this.#updateMessageAndBadge();
         this.#updateTickTimer();
       }),
     );
-    this.#disposables.add(onDidChangeFilter(() => this.#decorate()));
-    this.#decorate();
+    this.#disposables.add(onDidChangeFilter(() => this.#updateMessageAndBadge()));
+    this.#updateMessageAndBadge();
   }
 
   get view(): vscode.TreeView<RowElement> {
@@ -66,7 +66,7 @@ export class FleetTreeView implements Disposable {
     this.#tree.include(id);
     for (let attempt = 1; attempt <= revealAttempts && this.#tree.row(id) !== undefined; attempt += 1) {
       await this.#view.reveal(this.#provider.element(id), { select: true, focus: true, expand: true });
-      if (await this.#becomesSelected(id)) return;
+      if (await this.#waitForSelection(id)) return;
     }
   }
 
@@ -75,7 +75,7 @@ export class FleetTreeView implements Disposable {
     this.#disposables.dispose();
   }
 
-  #becomesSelected(id: string): Promise<boolean> {
+  #waitForSelection(id: string): Promise<boolean> {
     const isSelected = (): boolean => this.#view.selection.some((element) => element.id === id);
     if (isSelected()) return Promise.resolve(true);
     return new Promise((resolve) => {
@@ -93,8 +93,8 @@ export class FleetTreeView implements Disposable {
 
   /** Updates countdowns every second while there are any and the view is visible. */
   #updateTickTimer(): void {
-    const isDue = this.#view.visible && this.#tree.hasCountdown;
-    if (!isDue) {
+    const needsTimer = this.#view.visible && this.#tree.hasCountdown;
+    if (!needsTimer) {
       this.#tickTimer?.dispose();
       this.#tickTimer = null;
       return;
@@ -106,14 +106,14 @@ export class FleetTreeView implements Disposable {
     }, 1_000);
   }
 
-  #decorate(): void {
+  #updateMessageAndBadge(): void {
     const { badge } = this.#tree;
     // Add a word joiner, so that names do not wrap at their hyphens.
     const message = this.#tree.message.replaceAll('-', '-\u2060');
     if ((this.#view.message ?? '') !== message) this.#view.message = message === '' ? undefined : message;
-    const shown = this.#view.badge;
+    const currentBadge = this.#view.badge;
     const value = badge.count;
-    if ((shown?.value ?? 0) !== value || shown?.tooltip !== badge.tooltip)
+    if ((currentBadge?.value ?? 0) !== value || currentBadge?.tooltip !== badge.tooltip)
       this.#view.badge = value === 0 ? undefined : { value, tooltip: badge.tooltip };
   }
 }

@@ -21,7 +21,7 @@ export class ListView implements Disposable, vscode.TreeDataProvider<ListRow> {
   readonly #options: ListViewOptions;
   readonly #disposables = new DisposableStore();
   readonly #changed = new vscode.EventEmitter<undefined>();
-  #shown = '';
+  #renderedJson = '';
 
   readonly onDidChangeTreeData = this.#changed.event;
 
@@ -41,8 +41,8 @@ export class ListView implements Disposable, vscode.TreeDataProvider<ListRow> {
   /** Refreshes the view if any row has changed. */
   refresh(): void {
     const text = JSON.stringify(this.#options.rows());
-    if (text === this.#shown) return;
-    this.#shown = text;
+    if (text === this.#renderedJson) return;
+    this.#renderedJson = text;
     this.#changed.fire(undefined);
   }
 
@@ -51,9 +51,9 @@ export class ListView implements Disposable, vscode.TreeDataProvider<ListRow> {
   }
 
   getTreeItem(row: ListRow): vscode.TreeItem {
-    const { TreeItemCollapsibleState: Fold } = vscode;
-    const fold = row.children.length === 0 ? Fold.None : row.isExpanded ? Fold.Expanded : Fold.Collapsed;
-    const item = new vscode.TreeItem(row.label, fold);
+    const { TreeItemCollapsibleState: CollapsibleState } = vscode;
+    const collapsibleState = row.children.length === 0 ? CollapsibleState.None : row.isExpanded ? CollapsibleState.Expanded : CollapsibleState.Collapsed;
+    const item = new vscode.TreeItem(row.label, collapsibleState);
     item.id = row.id;
     item.description = row.description;
     item.tooltip = row.tooltip;

@@ -12,7 +12,7 @@ export class PageManager implements Disposable {
   readonly #services: Services;
   readonly #sources: PageSources;
   readonly #disposables = new DisposableStore();
-  readonly #shown = new Set<PagePanel>();
+  readonly #panels = new Set<PagePanel>();
 
   constructor(services: Services, sources: PageSources) {
     this.#services = services;
@@ -39,12 +39,12 @@ export class PageManager implements Disposable {
     { isBeside = false, isPreview = false } = {},
   ): Promise<PageController> {
     const { openPage, show } = await this.#load(type, pageKey);
-    const known = this.#find(type, pageKey);
-    if (known !== undefined) {
-      known.isPreview = false;
-      known.panel.reveal(undefined, isBeside);
-      known.page.navigateTo?.(pageKey);
-      return known.page;
+    const existing = this.#find(type, pageKey);
+    if (existing !== undefined) {
+      existing.isPreview = false;
+      existing.panel.reveal(undefined, isBeside);
+      existing.page.navigateTo?.(pageKey);
+      return existing.page;
     }
     const page = openPage(pageKey);
     if (page === null) throw new Error(extensionMessages.pageUnavailable({ key: pageKey }));
@@ -60,7 +60,7 @@ export class PageManager implements Disposable {
 
   /** Returns the key of the active editor if it is a page of this type. */
   activePageKey(type: PageType): string | undefined {
-    return [...this.#shown].find(({ panel }) => panel.viewType === type && panel.active)?.page.about;
+    return [...this.#panels].find(({ panel }) => panel.viewType === type && panel.active)?.page.about;
   }
 
   isVisible(type: PageType, pageKey: string): boolean {
@@ -68,7 +68,7 @@ export class PageManager implements Disposable {
   }
 
   dispose(): void {
-    for (const shown of this.#shown) shown.dispose();
+    for (const pagePanel of this.#panels) pagePanel.dispose();
     this.#disposables.dispose();
   }
 
@@ -91,7 +91,7 @@ export class PageManager implements Disposable {
    * call.
    */
   async #load(type: PageType, pageKey: string) {
-    const [openPage, { PagePanel: Shown }] = await Promise.all([
+    const [openPage, { PagePanel: PagePanelClass }] = await Promise.all([
       pageKinds[type](this.#sources, pageKey),
       import('./pagePanel.ts'),
     ]);
@@ -104,10 +104,10 @@ export class PageManager implements Disposable {
     return {
       openPage: (pageKey: string) => openPage(pageKey, pageServices),
       show: (page: PageController, panel: vscode.WebviewPanel): PagePanel => {
-        const shown = new Shown(this.#services, panel, page);
-        this.#shown.add(shown);
-        panel.onDidDispose(() => this.#shown.delete(shown));
-        return shown;
+        const pagePanel = new PagePanelClass(this.#services, panel, page);
+        this.#panels.add(pagePanel);
+        panel.onDidDispose(() => this.#panels.delete(pagePanel));
+        return pagePanel;
       },
     };
   }
@@ -115,13 +115,13 @@ export class PageManager implements Disposable {
   #previewInActiveGroup(): PagePanel | undefined {
     const active = vscode.window.tabGroups.activeTabGroup.viewColumn;
     // A newly created panel has no column yet.
-    return [...this.#shown].find(
+    return [...this.#panels].find(
       ({ isPreview, panel }) => isPreview && (panel.viewColumn ?? active) === active,
     );
   }
 
   #find(type: PageType, pageKey: string): PagePanel | undefined {
-    return [...this.#shown].find(
+    return [...this.#panels].find(
       ({ panel, page }) =>
         panel.viewType === type && (page.about === pageKey || page.navigateTo !== undefined),
     );

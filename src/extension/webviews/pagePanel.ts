@@ -35,7 +35,7 @@ export class PagePanel implements Disposable {
   isPreview = false;
   readonly #services: Services;
   readonly #disposables = new DisposableStore();
-  readonly #changes = new PageDiffer();
+  readonly #differ = new PageDiffer();
   /** Whether the webview is listening for messages. */
   #isReady = false;
 
@@ -76,7 +76,7 @@ export class PagePanel implements Disposable {
     const nowMs = systemClock.now();
     const content = this.page.build(nowMs);
     if (this.panel.title !== content.tab) this.panel.title = content.tab;
-    const message = this.#isReady ? this.#changes.next(this.page.about, content, nowMs) : null;
+    const message = this.#isReady ? this.#differ.next(this.page.about, content, nowMs) : null;
     if (message !== null) void this.panel.webview.postMessage(message);
   }
 
@@ -90,7 +90,7 @@ export class PagePanel implements Disposable {
         return;
       case 'ready':
         this.#isReady = true;
-        this.#changes.reset();
+        this.#differ.reset();
         this.#send();
         return;
       case 'more':

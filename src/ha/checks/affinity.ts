@@ -3,7 +3,7 @@ import { nodeChoice } from '../placement.ts';
 import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 import { affinityBlockers, availableNodes, nodesBySid } from './affinityBlockers.ts';
 import { checkMessages } from './checkMessages.ts';
-import { type Finding, subjectsOf, titled } from './finding.ts';
+import { type Finding, subjectsOf, titleFields } from './finding.ts';
 import { formatNames, sanitizeName } from './formatNames.ts';
 import type { ResourceActivity } from './resourceActivity.ts';
 import { type RuleAnalysis, ruleLabel } from './ruleAnalysis.ts';
@@ -24,9 +24,9 @@ export function affinityViolations(
     for (const sid of rule.resources) {
       const node = nodeBySid.get(sid);
       if (node === undefined) continue;
-      const there = byNode.get(node);
-      if (there === undefined) byNode.set(node, [sid]);
-      else there.push(sid);
+      const sidsOnNode = byNode.get(node);
+      if (sidsOnNode === undefined) byNode.set(node, [sid]);
+      else sidsOnNode.push(sid);
     }
     const label = ruleLabel(rule.id, snapshot);
     if (!rule.isPositive)
@@ -38,7 +38,7 @@ export function affinityViolations(
             id: `apart-together/${rule.id}/${node}`,
             code: 'apart-together',
             severity: 'warning',
-            ...titled(
+            ...titleFields(
               checkMessages.apartTogetherTitle.message({ sids: formatNames(sids), node: sanitizeName(node) }),
             ),
             explanation: joinSentences(
@@ -53,20 +53,20 @@ export function affinityViolations(
     if (byNode.size < 2) return [];
     const sids = [...byNode.values()].flat();
     const why = explainBlockedFix(sids, snapshot, analysis, nodeBySid);
-    const where = [...byNode].map(([node, sids]) =>
+    const placementTexts = [...byNode].map(([node, sids]) =>
       checkMessages.resourcesOnNode({ sids: formatNames(sids), node: sanitizeName(node) }),
     );
-    const placements = where.slice(0, maxListedNodes).join(', ');
+    const placements = placementTexts.slice(0, maxListedNodes).join(', ');
     const summary =
-      where.length > maxListedNodes
-        ? checkMessages.togetherSplitTruncated({ placements, count: where.length - maxListedNodes })
+      placementTexts.length > maxListedNodes
+        ? checkMessages.togetherSplitTruncated({ placements, count: placementTexts.length - maxListedNodes })
         : checkMessages.togetherSplit({ placements });
     return [
       {
         id: `together-split/${rule.id}`,
         code: 'together-split',
         severity: 'warning',
-        ...titled(checkMessages.togetherSplitTitle.message({ rule: label, count: byNode.size })),
+        ...titleFields(checkMessages.togetherSplitTitle.message({ rule: label, count: byNode.size })),
         explanation: joinSentences(summary, why),
         nextStep:
           why === null ? checkMessages.togetherSplitStep() : checkMessages.relaxConflictingRulesStep(),

@@ -2,7 +2,7 @@ import { nodeChoice } from '../placement.ts';
 import { reportedFailback } from '../prediction/reportedFailback.ts';
 import { affinityBlockers, nodesBySid } from './affinityBlockers.ts';
 import { checkMessages } from './checkMessages.ts';
-import { type CheckResult, type Finding, type FindingsInput, subjectsOf, titled } from './finding.ts';
+import { type CheckResult, type Finding, type FindingsInput, subjectsOf, titleFields } from './finding.ts';
 import { formatNames, sanitizeName } from './formatNames.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 import type { ResourceActivity } from './resourceActivity.ts';
@@ -40,9 +40,9 @@ export function notOnBestNode(
   const usable = nodes
     .filter(({ online, haState }) => online === true && haState === 'online')
     .map(({ name }) => name);
-  const ruleOf = new Map<string, string>();
+  const ruleIdBySid = new Map<string, string>();
   for (const rule of activeRules)
-    if (rule.kind === 'node') for (const sid of rule.resources) ruleOf.set(sid, rule.id);
+    if (rule.kind === 'node') for (const sid of rule.resources) ruleIdBySid.set(sid, rule.id);
   const nodeBySid = nodesBySid(settled);
   let unreported = 0;
   const findings = settled.flatMap(({ resource, node }): Finding[] => {
@@ -54,7 +54,7 @@ export function notOnBestNode(
     if (failback === null) unreported += 1;
     if (failback !== true) return [];
     const isBlocked = affinityBlockers(sid, preferred, analysis, nodeBySid) !== null;
-    const id = ruleOf.get(sid);
+    const id = ruleIdBySid.get(sid);
     const rule = id === undefined ? checkMessages.inheritedRuleLabel() : ruleLabel(id, snapshot);
     const preferredNames = formatNames(preferred, 'or');
     return [
@@ -62,7 +62,7 @@ export function notOnBestNode(
         id: `not-on-best-node/${sid}`,
         code: 'not-on-best-node',
         severity: isBlocked ? 'information' : 'warning',
-        ...titled(
+        ...titleFields(
           checkMessages.notOnBestNodeTitle.message({
             sid: sanitizeName(sid),
             node: sanitizeName(node),

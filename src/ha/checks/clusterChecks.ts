@@ -1,27 +1,27 @@
 import { isChangeTimeKnown } from '../../contract/model/changeTime.ts';
 import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 import { checkMessages } from './checkMessages.ts';
-import { type CheckResult, type FindingsInput, subjectsOf, titled } from './finding.ts';
+import { type CheckResult, type FindingsInput, subjectsOf, titleFields } from './finding.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 
 /** Cluster-wide HA checks: the number of votes, and how long HA has been disarmed. */
 
-const none: CheckResult = { findings: [], unknowns: [] };
+const emptyResult: CheckResult = { findings: [], unknowns: [] };
 
 /** Reports a cluster with only two votes, which loses quorum if either node fails. */
 export function checkTwoVotes({ cluster: { mode, quorum } }: ClusterSnapshot): CheckResult {
-  if (mode !== 'cluster') return none;
+  if (mode !== 'cluster') return emptyResult;
   const { expectedVotes, device } = quorum;
-  if (device.state === 'unknown') return { ...none, unknowns: [missingDataMessages.quorumDeviceMissing()] };
-  if (expectedVotes === null) return { ...none, unknowns: [missingDataMessages.expectedVotesMissing()] };
-  if (device.state !== 'none' || expectedVotes !== 2) return none;
+  if (device.state === 'unknown') return { ...emptyResult, unknowns: [missingDataMessages.quorumDeviceMissing()] };
+  if (expectedVotes === null) return { ...emptyResult, unknowns: [missingDataMessages.expectedVotesMissing()] };
+  if (device.state !== 'none' || expectedVotes !== 2) return emptyResult;
   return {
     findings: [
       {
         id: 'two-votes',
         code: 'two-votes',
         severity: 'information',
-        ...titled(checkMessages.twoVotesTitle.message()),
+        ...titleFields(checkMessages.twoVotesTitle.message()),
         explanation: checkMessages.twoVotes(),
         nextStep: checkMessages.twoVotesStep(),
         subjects: subjectsOf({}),
@@ -34,13 +34,13 @@ export function checkTwoVotes({ cluster: { mode, quorum } }: ClusterSnapshot): C
 /** Reports HA that has been disarmed for longer than the limit. */
 export function checkDisarmedTooLong({ snapshot, nowMs, disarmedLimitMs }: FindingsInput): CheckResult {
   const { state, sinceMs, lastArmedMs } = snapshot.cluster.fencing;
-  if (state === 'unknown') return { ...none, unknowns: [missingDataMessages.armStateMissing()] };
-  if (state !== 'disarmed' && state !== 'disarming') return none;
-  if (sinceMs === null) return { ...none, unknowns: [missingDataMessages.disarmTimeMissing()] };
+  if (state === 'unknown') return { ...emptyResult, unknowns: [missingDataMessages.armStateMissing()] };
+  if (state !== 'disarmed' && state !== 'disarming') return emptyResult;
+  if (sinceMs === null) return { ...emptyResult, unknowns: [missingDataMessages.disarmTimeMissing()] };
   if (nowMs - sinceMs < disarmedLimitMs)
     return isChangeTimeKnown(sinceMs, lastArmedMs)
-      ? none
-      : { ...none, unknowns: [missingDataMessages.disarmedBeforeMonitoring()] };
+      ? emptyResult
+      : { ...emptyResult, unknowns: [missingDataMessages.disarmedBeforeMonitoring()] };
   const minutes = Math.round(disarmedLimitMs / 60_000);
   return {
     findings: [
@@ -48,7 +48,7 @@ export function checkDisarmedTooLong({ snapshot, nowMs, disarmedLimitMs }: Findi
         id: 'disarmed-long',
         code: 'disarmed-long',
         severity: 'error',
-        ...titled(checkMessages.disarmedLongTitle.message({ minutes })),
+        ...titleFields(checkMessages.disarmedLongTitle.message({ minutes })),
         explanation: checkMessages.disarmedLong(),
         nextStep: checkMessages.disarmedLongStep(),
         subjects: subjectsOf({}),

@@ -81,6 +81,6 @@ export function subjectsOf(subjects: Partial<FindingSubjects>): FindingSubjects 
 }
 
 /** Returns a finding's title together with its parameters. */
-export function titled({ text, params }: Message): Pick<Finding, 'title' | 'params'> {
+export function titleFields({ text, params }: Message): Pick<Finding, 'title' | 'params'> {
   return { title: text, params };
 }

@@ -12,11 +12,11 @@ export function sanitizeName(name: string): string {
 
 /** Formats a list of names: "vm:101", "vm:101 and vm:102", "a, b, c and 3 more". */
 export function formatNames(names: readonly string[], conjunction: 'and' | 'or' = 'and'): string {
-  const shown = names
+  const listedNames = names
     .slice(0, names.length > maxListedNames ? maxListedNames - 1 : maxListedNames)
     .map(sanitizeName);
-  const more = names.length - shown.length;
-  const parts = more > 0 ? [...shown, `${more} more`] : shown;
+  const more = names.length - listedNames.length;
+  const parts = more > 0 ? [...listedNames, `${more} more`] : listedNames;
   const [last = ''] = parts.slice(-1);
   return parts.length < 2 ? last : `${parts.slice(0, -1).join(', ')} ${conjunction} ${last}`;
 }

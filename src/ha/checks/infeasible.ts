@@ -3,7 +3,7 @@ import { joinSentences, plainText } from '../../base/text.ts';
 import { type ClusterSnapshot, isRejected } from '../prediction/clusterSnapshot.ts';
 import type { RuleCheck } from '../rules/checkRules.ts';
 import { checkMessages } from './checkMessages.ts';
-import { type Finding, subjectsOf, titled } from './finding.ts';
+import { type Finding, subjectsOf, titleFields } from './finding.ts';
 import { formatNames, sanitizeName } from './formatNames.ts';
 import { type RuleAnalysis, ruleSubject } from './ruleAnalysis.ts';
 
@@ -41,14 +41,14 @@ export function infeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAn
       id: `rule-infeasible/${check}/${[...ids].sort().join('/')}`,
       code: 'rule-infeasible',
       severity: 'warning',
-      ...titled(
+      ...titleFields(
         title.message({
           rules: formatNames(subjects.flatMap(({ rules, groups }) => [...rules, ...groups])),
           sids: formatNames(resources),
           count: resources.length,
         }),
       ),
-      explanation: joinSentences(why(), checkMessages.rulesIgnored({ count: ids.length }), quoted(reported)),
+      explanation: joinSentences(why(), checkMessages.rulesIgnored({ count: ids.length }), quoteProxmoxError(reported)),
       nextStep: nextStep(),
       subjects: subjectsOf({
         sids: resources,
@@ -65,8 +65,8 @@ export function infeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAn
         id: `rule-refused/${name}`,
         code: 'rule-refused',
         severity: 'warning',
-        ...titled(checkMessages.ruleRejectedTitle.message({ rule: sanitizeName(name) })),
-        explanation: joinSentences(checkMessages.rulesIgnored({ count: 1 }), quoted(text)),
+        ...titleFields(checkMessages.ruleRejectedTitle.message({ rule: sanitizeName(name) })),
+        explanation: joinSentences(checkMessages.rulesIgnored({ count: 1 }), quoteProxmoxError(text)),
         nextStep: checkMessages.ruleRejectedStep(),
         subjects: subjectsOf({ rules: [name] }),
       }),
@@ -74,7 +74,7 @@ export function infeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAn
   ];
 }
 
-function quoted(text: string | undefined): string {
+function quoteProxmoxError(text: string | undefined): string {
   return text === undefined || text === ''
     ? ''
     : checkMessages.proxmoxReports({ text: plainText(text, 300) });

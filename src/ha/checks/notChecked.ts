@@ -1,7 +1,7 @@
 import { joinSentences } from '../../base/text.ts';
 import type { Section, SectionName } from '../../contract/model/cluster.ts';
 import { checkMessages } from './checkMessages.ts';
-import { type Finding, type StaleReason, subjectsOf, titled } from './finding.ts';
+import { type Finding, type StaleReason, subjectsOf, titleFields } from './finding.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 
 /** Explains why HA checks could not run. */
@@ -10,7 +10,7 @@ import { missingDataMessages } from './missingDataMessages.ts';
 const maxListedReasons = 5;
 
 /** Explanations of why no check can run on a cluster. */
-export const notCurrentReasons: Readonly<Record<StaleReason, () => string>> = {
+export const staleReasonMessages: Readonly<Record<StaleReason, () => string>> = {
   noQuorum: missingDataMessages.noQuorum,
   quorumUnknown: missingDataMessages.quorumUnknown,
   stale: missingDataMessages.stale,
@@ -18,7 +18,7 @@ export const notCurrentReasons: Readonly<Record<StaleReason, () => string>> = {
 };
 
 /** Explains why a section is unreliable. Returns `null` if it was loaded completely or if its absence is normal. */
-export function explainUnreadSection(name: SectionName, { state, droppedRows }: Section): string | null {
+export function explainMissingSection(name: SectionName, { state, droppedRows }: Section): string | null {
   const section = missingDataMessages[`${name}Section`]();
   switch (state) {
     case 'read':
@@ -40,13 +40,13 @@ export function explainUnreadSection(name: SectionName, { state, droppedRows }: 
 }
 
 /** Builds the single finding that covers all checks that could not run. */
-export function notChecked(checked: 'none' | 'some', reasons: readonly string[]): Finding {
+export function notCheckedFinding(checked: 'none' | 'some', reasons: readonly string[]): Finding {
   const more = reasons.length - maxListedReasons;
   return {
     id: 'not-checked',
     code: 'not-checked',
     severity: 'unknown',
-    ...titled(
+    ...titleFields(
       (checked === 'none' ? checkMessages.notCheckedTitle : checkMessages.partlyCheckedTitle).message(),
     ),
     explanation: joinSentences(

@@ -2,10 +2,10 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
 import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 import { findCandidates } from '../prediction/evaluateNodes.ts';
-import { isPlacementUnread } from '../prediction/missingInputs.ts';
+import { isPlacementConfigMissing } from '../prediction/missingInputs.ts';
 import { predictionMessages } from '../prediction/predictionMessages.ts';
 import { loadCaveats } from '../prediction/reportedLoad.ts';
-import { settle } from '../prediction/settle.ts';
+import { simulateUntilStable } from '../prediction/settle.ts';
 import { minStableMs } from './bestNode.ts';
 import type { Finding, FindingsInput } from './finding.ts';
 import { runChecks } from './runChecks.ts';
@@ -17,7 +17,7 @@ export interface PredictedMove {
   readonly resource: HaResource;
   readonly to: string;
   /** Whether the target depends on load data that is not fully reported. */
-  readonly isOneOfSeveral: boolean;
+  readonly isTargetUncertain: boolean;
   /** Why the migration will fail, as a sentence. `null` if it will succeed or the outcome is unknown. */
   readonly blocker: string | null;
 }
@@ -41,49 +41,49 @@ export function predictChange(
   const { snapshot, staleReason, nowMs } = input;
   const stableInput = { ...input, stableSinceMs: nowMs - minStableMs };
   const before = runChecks(stableInput);
-  if (staleReason !== null || isPlacementUnread(changed))
+  if (staleReason !== null || isPlacementConfigMissing(changed))
     return {
       moves: [],
       uncertainty: predictionMessages.changeEffectUnknown(),
-      added: runChecks({ ...stableInput, snapshot: changed }).filter(isNewTo(before)),
+      added: runChecks({ ...stableInput, snapshot: changed }).filter(isMissingFrom(before)),
       resolved: [],
     };
-  const now = settle(snapshot).round;
-  const { round: predicted, isStable } = settle(changed);
+  const currentRound = simulateUntilStable(snapshot).round;
+  const { round: predicted, isStable } = simulateUntilStable(changed);
   const localResources = new LocalResourceChecker(changed);
   const isLoadUncertain = loadCaveats(changed).length > 0;
   const moves = changed.resources.flatMap((resource): PredictedMove[] => {
     const { sid } = resource;
     const to = predicted.records[sid]?.node;
-    if (to === undefined || to === (now.records[sid]?.node ?? resource.node)) return [];
-    const isOneOfSeveral = isLoadUncertain && (findCandidates(predicted, sid)?.candidates.length ?? 0) > 1;
+    if (to === undefined || to === (currentRound.records[sid]?.node ?? resource.node)) return [];
+    const isTargetUncertain = isLoadUncertain && (findCandidates(predicted, sid)?.candidates.length ?? 0) > 1;
     const { can, why } = localResources.move(sid, to);
-    return [{ resource, to, isOneOfSeveral, blocker: can === false ? why : null }];
+    return [{ resource, to, isTargetUncertain, blocker: can === false ? why : null }];
   });
-  const after = runChecks({ ...stableInput, snapshot: movedTo(changed, moves) });
+  const after = runChecks({ ...stableInput, snapshot: applyMoves(changed, moves) });
   return {
     moves,
     uncertainty: isStable ? null : predictionMessages.changeCausesEndlessMoves(),
-    added: after.filter(isNewTo(before)),
-    resolved: before.filter(isNewTo(after)),
+    added: after.filter(isMissingFrom(before)),
+    resolved: before.filter(isMissingFrom(after)),
   };
 }
 
-function isNewTo(others: readonly Finding[]): (finding: Finding) => boolean {
+function isMissingFrom(others: readonly Finding[]): (finding: Finding) => boolean {
   const known = new Set(others.map(({ id }) => id));
   return ({ id }) => !known.has(id);
 }
 
 /** Returns the snapshot after all moves have completed. */
-function movedTo(snapshot: ClusterSnapshot, moves: readonly PredictedMove[]): ClusterSnapshot {
-  const nodeOf = new Map(moves.map(({ resource, to }) => [resource.sid, to]));
-  const numbers = new Map(moves.map(({ resource, to }) => [resource.vmid, to]));
+function applyMoves(snapshot: ClusterSnapshot, moves: readonly PredictedMove[]): ClusterSnapshot {
+  const targetBySid = new Map(moves.map(({ resource, to }) => [resource.sid, to]));
+  const targetByVmid = new Map(moves.map(({ resource, to }) => [resource.vmid, to]));
   return {
     ...snapshot,
     resources: snapshot.resources.map((resource) => ({
       ...resource,
-      node: nodeOf.get(resource.sid) ?? resource.node,
+      node: targetBySid.get(resource.sid) ?? resource.node,
     })),
-    guests: snapshot.guests.map((guest) => ({ ...guest, node: numbers.get(guest.vmid) ?? guest.node })),
+    guests: snapshot.guests.map((guest) => ({ ...guest, node: targetByVmid.get(guest.vmid) ?? guest.node })),
   };
 }

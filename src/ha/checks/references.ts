@@ -1,15 +1,15 @@
 import type { HaRule } from '../../contract/model/placement.ts';
 import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
-import { listOf } from '../rules/sections.ts';
+import { splitList } from '../rules/sections.ts';
 import { checkMessages } from './checkMessages.ts';
-import { type Finding, subjectsOf, titled } from './finding.ts';
+import { type Finding, subjectsOf, titleFields } from './finding.ts';
 import { formatNames, sanitizeName } from './formatNames.ts';
 
 /** Finds rules and groups that list nodes that are not in the cluster. */
 export function unknownNodes({ rules, groups, nodes }: ClusterSnapshot): Finding[] {
   const members = new Set(nodes.map(({ name }) => name));
-  const missing = (named: HaRule['nodes']): string[] => [
-    ...new Set(named.map(({ name }) => name).filter((name) => !members.has(name))),
+  const missing = (referenced: HaRule['nodes']): string[] => [
+    ...new Set(referenced.map(({ name }) => name).filter((name) => !members.has(name))),
   ];
   const finding = (kind: 'rules' | 'groups', name: string, absent: readonly string[]): Finding[] =>
     absent.length === 0
@@ -19,7 +19,7 @@ export function unknownNodes({ rules, groups, nodes }: ClusterSnapshot): Finding
             id: `unknown-node/${kind}/${name}`,
             code: 'unknown-node',
             severity: 'warning',
-            ...titled(
+            ...titleFields(
               checkMessages.unknownNodeTitle.message({
                 rule: (kind === 'rules' ? checkMessages.ruleLabel : checkMessages.groupLabel)({
                   name: sanitizeName(name),
@@ -58,7 +58,7 @@ export function unknownGuests({ rules, resources, guests }: ClusterSnapshot): Fi
         id: `unknown-guest/${sid}`,
         code: 'unknown-guest',
         severity: 'warning',
-        ...titled(checkMessages.resourceWithoutGuestTitle.message({ sid: sanitizeName(sid) })),
+        ...titleFields(checkMessages.resourceWithoutGuestTitle.message({ sid: sanitizeName(sid) })),
         explanation: checkMessages.resourceWithoutGuest(),
         nextStep: checkMessages.resourceWithoutGuestStep(),
         subjects: subjectsOf({ sids: [sid] }),
@@ -67,9 +67,9 @@ export function unknownGuests({ rules, resources, guests }: ClusterSnapshot): Fi
     ...rules
       .filter(({ disabled }) => !disabled)
       .flatMap((rule): Finding[] => {
-        const named = [...new Set(listOf(rule.resources.join(',')))].filter((sid) => !managed.has(sid));
-        const absent = named.filter((sid) => !existing.has(sid));
-        const outside = named.filter((sid) => existing.has(sid));
+        const referenced = [...new Set(splitList(rule.resources.join(',')))].filter((sid) => !managed.has(sid));
+        const absent = referenced.filter((sid) => !existing.has(sid));
+        const unmanaged = referenced.filter((sid) => existing.has(sid));
         return [
           ...(absent.length === 0
             ? []
@@ -78,7 +78,7 @@ export function unknownGuests({ rules, resources, guests }: ClusterSnapshot): Fi
                   id: `unknown-guest/rules/${rule.name}`,
                   code: 'unknown-guest',
                   severity: 'warning',
-                  ...titled(
+                  ...titleFields(
                     checkMessages.unknownGuestTitle.message({
                       rule: sanitizeName(rule.name),
                       sids: formatNames(absent),
@@ -90,23 +90,23 @@ export function unknownGuests({ rules, resources, guests }: ClusterSnapshot): Fi
                   subjects: subjectsOf({ sids: absent, rules: [rule.name] }),
                 } as const,
               ]),
-          ...(outside.length === 0
+          ...(unmanaged.length === 0
             ? []
             : [
                 {
                   id: `not-an-ha-resource/${rule.name}`,
                   code: 'not-an-ha-resource',
                   severity: 'information',
-                  ...titled(
+                  ...titleFields(
                     checkMessages.notHaResourceTitle.message({
                       rule: sanitizeName(rule.name),
-                      sids: formatNames(outside),
-                      count: outside.length,
+                      sids: formatNames(unmanaged),
+                      count: unmanaged.length,
                     }),
                   ),
                   explanation: checkMessages.notHaResource(),
                   nextStep: checkMessages.notHaResourceStep(),
-                  subjects: subjectsOf({ sids: outside, rules: [rule.name] }),
+                  subjects: subjectsOf({ sids: unmanaged, rules: [rule.name] }),
                 } as const,
               ]),
         ];
@@ -117,16 +117,16 @@ export function unknownGuests({ rules, resources, guests }: ClusterSnapshot): Fi
 /** Finds resources whose group does not exist. */
 export function unknownGroups({ resources, groups, cluster }: ClusterSnapshot): Finding[] {
   if (cluster.sections.haGroups.state !== 'read') return [];
-  const known = new Set(groups.map(({ name }) => name));
+  const knownGroups = new Set(groups.map(({ name }) => name));
   return resources.flatMap(({ sid, group, configured }): Finding[] =>
-    group === null || known.has(group) || configured === false
+    group === null || knownGroups.has(group) || configured === false
       ? []
       : [
           {
             id: `unknown-group/${sid}`,
             code: 'unknown-group',
             severity: 'warning',
-            ...titled(
+            ...titleFields(
               checkMessages.unknownGroupTitle.message({ sid: sanitizeName(sid), group: sanitizeName(group) }),
             ),
             explanation: checkMessages.unknownGroup(),

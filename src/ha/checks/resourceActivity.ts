@@ -52,7 +52,7 @@ export function stabilitySignature({ nodes, resources }: ClusterSnapshot): strin
 export function classifyResources(snapshot: ClusterSnapshot): ResourceActivity {
   const { nodes, resources, guests } = snapshot;
   const online = new Set(nodes.filter((node) => node.online === true).map(({ name }) => name));
-  const guestOf = new Map(guests.map((guest) => [guest.vmid, guest]));
+  const guestByVmid = new Map(guests.map((guest) => [guest.vmid, guest]));
   const settled: SettledResource[] = [];
   const moving = new Set<string>();
   let unreported = 0;
@@ -64,10 +64,10 @@ export function classifyResources(snapshot: ClusterSnapshot): ResourceActivity {
     else if (state === 'ignore') ignoredCount += 1;
     else if (hasPendingAction(resource)) moving.add(sid);
     else {
-      const guest = vmid === null ? undefined : guestOf.get(vmid);
-      const runs =
+      const guest = vmid === null ? undefined : guestByVmid.get(vmid);
+      const isRunning =
         state === 'started' || ((state === 'error' || state === 'freeze') && guest?.status === 'running');
-      if (!runs) continue;
+      if (!isRunning) continue;
       if (node === null) unreported += 1;
       else if (guest !== undefined && guest.node !== node) moving.add(sid);
       else if (online.has(node)) settled.push({ resource, node });

@@ -23,17 +23,17 @@ export interface RuleAnalysis {
 
 /** Analyzes rules and groups. A rule that is not understood is excluded, along with every rule that depends on it. */
 export function analyzeRules(snapshot: ClusterSnapshot): RuleAnalysis {
-  const unclearEntries = [...unclearRules(snapshot), ...avoidingRules(snapshot)];
-  const unclearIds = new Set(unclearEntries.map(({ id }) => id));
+  const uninterpretable = [...unclearRules(snapshot), ...negativeNodeAffinityRules(snapshot)];
+  const uninterpretableIds = new Set(uninterpretable.map(({ id }) => id));
   const sections = sectionsOf(snapshot);
-  const rules = sections.rules.filter(({ id }) => !unclearIds.has(id));
-  const groups = sections.groups.filter(({ id }) => !unclearIds.has(ruleIdOfGroup(id)));
+  const rules = sections.rules.filter(({ id }) => !uninterpretableIds.has(id));
+  const groups = sections.groups.filter(({ id }) => !uninterpretableIds.has(ruleIdOfGroup(id)));
   const configs = Object.fromEntries(
     snapshot.resources.map((resource) => [resource.sid, configOf(resource)]),
   );
   const all: AffinityRule[] = [...readRules(rules), ...rulesOfGroups(groups, configs)];
   const unpredictable = connectedResources(
-    unclearEntries.flatMap(({ sids }) => sids),
+    uninterpretable.flatMap(({ sids }) => sids),
     all,
   );
   const conflicts = findConflicts(all, snapshot.nodes.length);
@@ -57,11 +57,11 @@ export function analyzeRules(snapshot: ClusterSnapshot): RuleAnalysis {
       snapshot.nodes.map(({ name }) => name),
     ),
     unpredictable,
-    unknowns: unclearEntries.flatMap(({ why }) => why),
+    unknowns: uninterpretable.flatMap(({ why }) => why),
   };
 }
 
-function avoidingRules({ rules }: ClusterSnapshot): UnclearRule[] {
+function negativeNodeAffinityRules({ rules }: ClusterSnapshot): UnclearRule[] {
   return rules
     .filter(avoidsNodes)
     .map((rule) => ({ id: rule.name, sids: rule.resources, why: [avoidanceCaveat(rule)] }));

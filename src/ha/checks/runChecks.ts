@@ -6,7 +6,7 @@ import { checkDisarmedTooLong, checkTwoVotes } from './clusterChecks.ts';
 import type { CheckResult, Finding, FindingSeverity, FindingsInput } from './finding.ts';
 import { infeasibleRules } from './infeasible.ts';
 import { explainHiddenData } from './missingPrivileges.ts';
-import { explainUnreadSection, notChecked, notCurrentReasons } from './notChecked.ts';
+import { explainMissingSection, notCheckedFinding, staleReasonMessages } from './notChecked.ts';
 import { unknownGroups, unknownGuests, unknownNodes } from './references.ts';
 import { classifyResources } from './resourceActivity.ts';
 import { analyzeRules } from './ruleAnalysis.ts';
@@ -36,53 +36,53 @@ const severityOrder: Readonly<Record<FindingSeverity, number>> = {
  */
 export function runChecks(input: FindingsInput): readonly Finding[] {
   const { snapshot, staleReason } = input;
-  if (staleReason !== null) return [notChecked('none', [notCurrentReasons[staleReason]()])];
+  if (staleReason !== null) return [notCheckedFinding('none', [staleReasonMessages[staleReason]()])];
   const { sections } = snapshot.cluster;
   const reasons = new Set<string>();
   const findings: Finding[] = [];
   for (const { needs, requiresVisible = [], find } of checkGroups(input)) {
     const missing = [
-      ...needs.flatMap((name) => explainUnreadSection(name, sections[name]) ?? []),
+      ...needs.flatMap((name) => explainMissingSection(name, sections[name]) ?? []),
       ...requiresVisible.flatMap((part) => explainHiddenData(snapshot.cluster, part) ?? []),
     ];
     const reported = missing.length === 0 ? find() : { findings: [], unknowns: missing };
     for (const reason of reported.unknowns) reasons.add(reason);
     findings.push(...reported.findings);
   }
-  if (reasons.size > 0) findings.push(notChecked('some', [...reasons]));
+  if (reasons.size > 0) findings.push(notCheckedFinding('some', [...reasons]));
   return findings.sort((a, b) => severityOrder[a.severity] - severityOrder[b.severity]);
 }
 
 function checkGroups(input: FindingsInput): CheckGroup[] {
   const { snapshot } = input;
-  const only = (findings: readonly Finding[]): CheckResult => ({ findings, unknowns: [] });
+  const toCheckResult = (findings: readonly Finding[]): CheckResult => ({ findings, unknowns: [] });
   return [
     { needs: ['haStatus'], find: () => checkDisarmedTooLong(input) },
     {
       needs: ['status', 'haStatus', 'haResources', 'haRules', 'haGroups', 'resources'],
       find: () => {
         const analysis = analyzeRules(snapshot);
-        const rest = classifyResources(snapshot);
-        const best = notOnBestNode(input, analysis, rest);
+        const activity = classifyResources(snapshot);
+        const bestNodeResult = notOnBestNode(input, analysis, activity);
         return {
           findings: [
             ...infeasibleRules(snapshot, analysis),
-            ...outsideStrictNodes(snapshot, analysis, rest),
-            ...affinityViolations(snapshot, analysis, rest),
-            ...best.findings,
+            ...outsideStrictNodes(snapshot, analysis, activity),
+            ...affinityViolations(snapshot, analysis, activity),
+            ...bestNodeResult.findings,
             ...singleNodeStrict(snapshot, analysis),
           ],
-          unknowns: [...analysis.unknowns, ...rest.unknowns, ...best.unknowns],
+          unknowns: [...analysis.unknowns, ...activity.unknowns, ...bestNodeResult.unknowns],
         };
       },
     },
-    { needs: ['status', 'haRules', 'haGroups'], find: () => only(unknownNodes(snapshot)) },
+    { needs: ['status', 'haRules', 'haGroups'], find: () => toCheckResult(unknownNodes(snapshot)) },
     {
       needs: ['resources', 'haResources', 'haStatus', 'haRules'],
       requiresVisible: ['guests'],
-      find: () => only(unknownGuests(snapshot)),
+      find: () => toCheckResult(unknownGuests(snapshot)),
     },
-    { needs: ['haResources', 'haGroups'], find: () => only(unknownGroups(snapshot)) },
+    { needs: ['haResources', 'haGroups'], find: () => toCheckResult(unknownGroups(snapshot)) },
     { needs: ['status'], find: () => checkTwoVotes(snapshot) },
     {
       needs: ['resources', 'haResources', 'haStatus'],

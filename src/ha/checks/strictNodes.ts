@@ -2,7 +2,7 @@ import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 import type { NodeAffinityRule } from '../rules/affinityRules.ts';
 import { affinityBlockers, availableNodes, nodesBySid } from './affinityBlockers.ts';
 import { checkMessages } from './checkMessages.ts';
-import { type Finding, subjectsOf, titled } from './finding.ts';
+import { type Finding, subjectsOf, titleFields } from './finding.ts';
 import { formatNames, sanitizeName } from './formatNames.ts';
 import type { ResourceActivity } from './resourceActivity.ts';
 import { type RuleAnalysis, ruleLabel, ruleSubject } from './ruleAnalysis.ts';
@@ -20,7 +20,7 @@ export function outsideStrictNodes(
       const node = nodeBySid.get(sid);
       if (node === undefined || rule.nodes.has(node)) return [];
       const allowed = [...rule.nodes.keys()];
-      const advice = adviceForOutsideNode(
+      const advice = adviceForDisallowedNode(
         sid,
         ruleLabel(rule.id, snapshot),
         allowed,
@@ -33,7 +33,7 @@ export function outsideStrictNodes(
           id: `outside-strict-nodes/${rule.id}/${sid}`,
           code: 'outside-strict-nodes',
           severity: 'warning',
-          ...titled(
+          ...titleFields(
             checkMessages.outsideStrictNodesTitle.message({
               sid: sanitizeName(sid),
               node: sanitizeName(node),
@@ -47,7 +47,7 @@ export function outsideStrictNodes(
   );
 }
 
-function adviceForOutsideNode(
+function adviceForDisallowedNode(
   sid: string,
   rule: string,
   allowed: readonly string[],
@@ -56,13 +56,13 @@ function adviceForOutsideNode(
   nodeBySid: ReadonlyMap<string, string>,
 ): Pick<Finding, 'explanation' | 'nextStep'> {
   const nodes = formatNames(allowed);
-  const open = allowed.filter((name) => usable.includes(name));
-  if (open.length === 0)
+  const availableAllowed = allowed.filter((name) => usable.includes(name));
+  if (availableAllowed.length === 0)
     return {
       explanation: checkMessages.allowedNodesUnavailable({ rule, nodes }),
       nextStep: checkMessages.allowedNodesUnavailableStep(),
     };
-  const blocking = affinityBlockers(sid, open, analysis, nodeBySid);
+  const blocking = affinityBlockers(sid, availableAllowed, analysis, nodeBySid);
   return blocking === null
     ? { explanation: checkMessages.allowsOnly({ rule, nodes }), nextStep: checkMessages.checkMigrationStep() }
     : {
@@ -83,7 +83,7 @@ export function singleNodeStrict(snapshot: ClusterSnapshot, { activeRules }: Rul
         id: `single-node-strict/${rule.id}`,
         code: 'single-node-strict',
         severity: 'information',
-        ...titled(
+        ...titleFields(
           checkMessages.singleNodeTitle.message({
             rule: ruleLabel(rule.id, snapshot),
             node: sanitizeName(node),

@@ -1,17 +1,17 @@
 import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 import { sidOf } from '../prediction/guestIds.ts';
 import { checkMessages } from './checkMessages.ts';
-import { type CheckResult, subjectsOf, titled } from './finding.ts';
+import { type CheckResult, subjectsOf, titleFields } from './finding.ts';
 import { formatNames } from './formatNames.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 
 /** Finds running guests that are not managed by HA, on clusters that use HA for other guests. */
 export function unmanagedGuests(snapshot: ClusterSnapshot): CheckResult {
-  const none: CheckResult = { findings: [], unknowns: [] };
+  const emptyResult: CheckResult = { findings: [], unknowns: [] };
   const usesHa = snapshot.resources.some(
     ({ configured, requestState }) => configured !== false && requestState !== 'ignored',
   );
-  if (!usesHa) return none;
+  if (!usesHa) return emptyResult;
   const running = snapshot.guests.filter(({ status, template }) => status === 'running' && !template);
   const unreported = running.filter(({ haManaged }) => haManaged === 'unknown').length;
   const unknowns =
@@ -19,7 +19,7 @@ export function unmanagedGuests(snapshot: ClusterSnapshot): CheckResult {
   const guests = running
     .filter(({ haManaged }) => haManaged === 'notManaged')
     .sort((a, b) => a.vmid - b.vmid);
-  if (guests.length === 0) return { ...none, unknowns };
+  if (guests.length === 0) return { ...emptyResult, unknowns };
   const sids = guests.map(sidOf);
   const count = guests.length;
   return {
@@ -28,7 +28,7 @@ export function unmanagedGuests(snapshot: ClusterSnapshot): CheckResult {
         id: 'unmanaged-guests',
         code: 'unmanaged-guests',
         severity: 'information',
-        ...titled(
+        ...titleFields(
           count === 1
             ? checkMessages.unmanagedGuestTitle.message({ sid: formatNames(sids) })
             : checkMessages.unmanagedGuestsTitle.message({ count }),

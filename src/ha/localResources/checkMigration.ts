@@ -51,11 +51,11 @@ function checkDiskCopy(
   if (local.length === 0) return;
   const names = local.join(', ');
   // A storage that the target lacks has already been reported.
-  const kinds = local.flatMap((name) => {
+  const targetStorages = local.flatMap((name) => {
     const onTarget = storages?.get(name);
     return onTarget === undefined ? [] : [{ name, type: onTarget.type }];
   });
-  for (const { name, type } of kinds)
+  for (const { name, type } of targetStorages)
     if (type === null) unknown.push(localResourceMessages.storageTypeMissing({ storage: name }));
     else if (!migratableTypes.has(type))
       blockers.push(localResourceMessages.storageCannotMigrate({ storage: name, type }));
@@ -67,7 +67,7 @@ function checkDiskCopy(
     blockers.push(localResourceMessages.snapshotNotReplicated({ storages: names, node: to }));
     return;
   }
-  for (const { name, type } of kinds)
+  for (const { name, type } of targetStorages)
     if (type !== null && !snapshotMigratableTypes.has(type))
       blockers.push(localResourceMessages.snapshotCannotMigrate({ storage: name, type }));
 }

@@ -32,7 +32,7 @@ export class LocalResourceChecker {
   readonly guestOf = (sid: string): Guest | undefined => this.#guests.get(sid);
 
   /** Returns whether a guest's configuration has been loaded. */
-  isRead(sid: string): boolean {
+  isConfigLoaded(sid: string): boolean {
     return (this.#guests.get(sid)?.ties ?? null) !== null;
   }
 

@@ -37,12 +37,12 @@ const maxListedReasons = 2;
 
 /** Reduces the results of a check to a verdict. Blockers take precedence over missing information. */
 export function toVerdict({ blockers, unknown, notes }: Reasons): PlacementVerdict {
-  if (blockers.length > 0) return { can: false, why: joined(blockers), notes };
-  if (unknown.length > 0) return { can: null, why: joined(unknown), notes };
+  if (blockers.length > 0) return { can: false, why: joinReasons(blockers), notes };
+  if (unknown.length > 0) return { can: null, why: joinReasons(unknown), notes };
   return { can: true, why: '', notes };
 }
 
-function joined(reasons: readonly string[]): string {
+function joinReasons(reasons: readonly string[]): string {
   const more = reasons.length - maxListedReasons;
   return joinSentences(
     ...reasons.slice(0, maxListedReasons),

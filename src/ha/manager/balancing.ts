@@ -1,6 +1,6 @@
-import { byCodeUnit } from '../haRecords.ts';
+import { compareCodeUnits } from '../haRecords.ts';
 import { affinityNodes, nodeChoice } from '../placement.ts';
-import { type Load, LoadScheduler, plus } from '../usage/loadScheduler.ts';
+import { type Load, LoadScheduler, addLoads } from '../usage/loadScheduler.ts';
 import { rateByTopsis } from '../usage/topsis.ts';
 import { queueMove } from './commandQueue.ts';
 import type { Round } from './managerState.ts';
@@ -23,7 +23,7 @@ interface Candidate {
 }
 
 /** Moves services when the load of the nodes stays uneven for some rounds (Proxmox VE cluster resource scheduling). */
-export class Balancing {
+export class LoadBalancer {
   #unevenRounds = 0;
 
   step(round: Round): void {
@@ -69,12 +69,12 @@ function chooseCandidate(round: Round, scheduler: LoadScheduler): Candidate | nu
   const candidates: Candidate[] = [];
   for (const bundle of bundlesOf(round)) {
     const loads = bundle.members.map((sid) => scheduler.liveLoadOn(sid, bundle.source));
-    const known = loads.filter((load) => load !== null);
-    if (known.length !== loads.length) {
+    const knownLoads = loads.filter((load) => load !== null);
+    if (knownLoads.length !== loads.length) {
       round.env.warn();
       return null;
     }
-    const load = known.reduce((sum, one) => plus(sum, one), { cpu: 0, mem: 0 });
+    const load = knownLoads.reduce((sum, one) => addLoads(sum, one), { cpu: 0, mem: 0 });
     for (const target of bundle.targets) candidates.push(rate(scheduler, bundle, target, load));
   }
   return choose(candidates);
@@ -102,25 +102,25 @@ function bestRated(candidates: readonly Candidate[]): Candidate | null {
 function isBetter(a: Candidate, b: Candidate): boolean {
   if (a.imbalance !== b.imbalance) return a.imbalance < b.imbalance;
   return (
-    (byCodeUnit(a.bundle.leader, b.bundle.leader) ||
-      byCodeUnit(a.bundle.source, b.bundle.source) ||
-      byCodeUnit(a.target, b.target)) < 0
+    (compareCodeUnits(a.bundle.leader, b.bundle.leader) ||
+      compareCodeUnits(a.bundle.source, b.bundle.source) ||
+      compareCodeUnits(a.target, b.target)) < 0
   );
 }
 
 function rate(scheduler: LoadScheduler, bundle: Bundle, target: string, load: Load): Candidate {
   const loads = scheduler.loadsForBalance();
-  const left = loads.get(bundle.source) ?? { cpu: 0, mem: 0 };
+  const sourceLoad = loads.get(bundle.source) ?? { cpu: 0, mem: 0 };
   loads.set(bundle.source, {
-    cpu: Math.max(0, left.cpu - load.cpu),
-    mem: Math.max(0, left.mem - load.mem),
+    cpu: Math.max(0, sourceLoad.cpu - load.cpu),
+    mem: Math.max(0, sourceLoad.mem - load.mem),
   });
-  loads.set(target, plus(loads.get(target), load));
+  loads.set(target, addLoads(loads.get(target), load));
   return {
     bundle,
     target,
     imbalance: Math.trunc(scheduler.imbalanceOf(loads) * 1e15) / 1e15,
-    row: scheduler.rowOf(loads),
+    row: scheduler.criteriaFor(loads),
   };
 }
 
@@ -129,10 +129,10 @@ function bundlesOf(round: Round): Bundle[] {
   const bundles = new Map<string, Bundle>();
   for (const sid of round.sids) {
     if (records[sid]?.state !== 'started') continue;
-    const near = [...(rules.together.get(sid) ?? [])].filter((other) => records[other] !== undefined);
-    if (near.some((other) => records[other]?.state === 'migrate' || records[other]?.state === 'relocate'))
+    const colocated = [...(rules.together.get(sid) ?? [])].filter((other) => records[other] !== undefined);
+    if (colocated.some((other) => records[other]?.state === 'migrate' || records[other]?.state === 'relocate'))
       continue;
-    const members = [sid, ...near.filter((other) => records[other]?.state === 'started')].sort(byCodeUnit);
+    const members = [sid, ...colocated.filter((other) => records[other]?.state === 'started')].sort(compareCodeUnits);
     const source = records[sid]?.node;
     const [leader] = members;
     if (leader === undefined || source === undefined || bundles.has(leader)) continue;
@@ -145,7 +145,7 @@ function bundlesOf(round: Round): Bundle[] {
     );
     if (targets.length > 0) bundles.set(leader, { leader, members, source, targets });
   }
-  return [...bundles.values()].sort((a, b) => byCodeUnit(a.leader, b.leader));
+  return [...bundles.values()].sort((a, b) => compareCodeUnits(a.leader, b.leader));
 }
 
 /**

@@ -8,7 +8,7 @@ export function processQueue(round: Round): void {
 function processCommand(round: Round, text: string): void {
   const { env, record } = round;
   const [command, first, second] = text.split(/\s+/);
-  const view = round.view(first);
+  const nodeStatus = round.nodeStatus(first);
   switch (command) {
     case 'migrate':
     case 'relocate': {
@@ -17,7 +17,7 @@ function processCommand(round: Round, text: string): void {
         env.err();
         return;
       }
-      if (round.view(second) !== 'online') {
+      if (round.nodeStatus(second) !== 'online') {
         env.err();
         return;
       }
@@ -39,11 +39,11 @@ function processCommand(round: Round, text: string): void {
         env.warn();
         return;
       }
-      if (view === 'online' && first !== undefined) record.node_request[first] = { maintenance: 1 };
-      else if (view !== 'maintenance') env.err();
+      if (nodeStatus === 'online' && first !== undefined) record.node_request[first] = { maintenance: 1 };
+      else if (nodeStatus !== 'maintenance') env.err();
       return;
     case 'disable-node-maintenance':
-      if (view !== 'maintenance') env.warn();
+      if (nodeStatus !== 'maintenance') env.warn();
       // The node's entry stays, empty, as in the records of a real cluster.
       if (first !== undefined && Object.hasOwn(record.node_request, first)) record.node_request[first] = {};
       return;
@@ -85,15 +85,15 @@ export function queueMove(round: Round, action: 'migrate' | 'relocate', sid: str
   for (const other of [...(rules.apart.get(sid) ?? [])].sort()) {
     const service = records[other];
     if (service === undefined) continue;
-    const isThere = service.node === undefined || service.node === target;
-    if (isThere && (service.target === undefined || service.target === target)) {
+    const isOnTarget = service.node === undefined || service.node === target;
+    if (isOnTarget && (service.target === undefined || service.target === target)) {
       env.err();
       return;
     }
   }
   env.emit('crm-command', { command: `${action} ${sid} ${target}` });
-  const own = records[sid];
-  if (own !== undefined) own.cmd = [action, target];
+  const movedService = records[sid];
+  if (movedService !== undefined) movedService.cmd = [action, target];
   for (const other of rules.together.get(sid) ?? []) {
     const service = records[other];
     if (service !== undefined && service.node !== target && service.target !== target)

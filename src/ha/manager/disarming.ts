@@ -10,7 +10,7 @@ export type DisarmStep =
   /** The mode is not known; nothing is written. */
   | { readonly kind: 'unknown' };
 
-const frozen = new Set<ServiceState>([
+const freezableStates = new Set<ServiceState>([
   'started',
   'stopped',
   'request_stop',
@@ -40,15 +40,15 @@ export function disarmStep(round: Round): DisarmStep {
   if (deferred.length > 0) return { kind: 'deferred', sids: deferred };
   for (const sid of round.sids) {
     const service = records[sid];
-    if (service !== undefined) records[sid] = atRest(round, service, disarm.mode);
+    if (service !== undefined) records[sid] = toDisarmedRecord(round, service, disarm.mode);
   }
   const online = Object.keys(record.node_status).filter((node) => record.node_status[node] === 'online');
   if (online.every((node) => round.modes.get(node) === 'disarm')) disarm.state = 'disarmed';
   return { kind: 'resting' };
 }
 
-function atRest(round: Round, service: ServiceRecord, mode: 'freeze' | 'ignore'): ServiceRecord {
-  if (mode === 'freeze' && !frozen.has(service.state)) return service;
+function toDisarmedRecord(round: Round, service: ServiceRecord, mode: 'freeze' | 'ignore'): ServiceRecord {
+  if (mode === 'freeze' && !freezableStates.has(service.state)) return service;
   const next: ServiceRecord = {
     state: mode === 'freeze' ? 'freeze' : service.state,
     uid: service.uid,

@@ -6,8 +6,8 @@ import type { Round } from './managerState.ts';
 export function fenceNodes(round: Round): boolean {
   const tried = new Map<string, boolean>();
   const tryOnce = (node: string): boolean => {
-    const known = tried.get(node);
-    if (known !== undefined) return known;
+    const cached = tried.get(node);
+    if (cached !== undefined) return cached;
     const isFenced = tryFence(round, node);
     tried.set(node, isFenced);
     return isFenced;
@@ -17,7 +17,7 @@ export function fenceNodes(round: Round): boolean {
     const record = round.records[sid];
     if (record?.state !== 'fence' || record.node === undefined) continue;
     if (!tryOnce(record.node)) continue;
-    round.change(sid, 'recovery');
+    round.changeState(sid, 'recovery');
     isChanged = true;
   }
   for (const node of sortedKeys(round.record.node_status)) {
@@ -29,10 +29,10 @@ export function fenceNodes(round: Round): boolean {
 
 /** A node is known to be down once its LRM lock is free, because its watchdog resets it before the lock expires. */
 function tryFence({ env, record }: Round, node: string): boolean {
-  const view = record.node_status[node] ?? 'unknown';
-  if (view !== 'fence') {
+  const nodeStatus = record.node_status[node] ?? 'unknown';
+  if (nodeStatus !== 'fence') {
     record.node_status[node] = 'fence';
-    env.emit('node-state', { node, from: view, to: 'fence' });
+    env.emit('node-state', { node, from: nodeStatus, to: 'fence' });
     env.emit('fence-try', { node });
   }
   if (!env.acquire(agentLock(node))) return false;

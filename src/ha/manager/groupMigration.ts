@@ -1,15 +1,15 @@
-import { type HaEnvironment, StoreFailure } from '../haEnvironment.ts';
+import { type HaEnvironment, StoreError } from '../haEnvironment.ts';
 import { hasActiveServices, type ManagerRecord, type ServiceConfig, sortedKeys } from '../haRecords.ts';
 import { ruleIdOfGroup, rulesOfGroups } from '../rules/affinityRules.ts';
-import { isOn, type Section } from '../rules/sections.ts';
+import { parseBoolean, type Section } from '../rules/sections.ts';
 
 /** The HA manager's migration of groups to rules. */
 
 const roundsBeforeFirstTry = 3;
 const roundsBetweenTries = 6;
-const firstVersion = [9, 0, 0] as const;
+const minVersion = [9, 0, 0] as const;
 /** The first 9.0.0 pre-release that supports rules instead of groups. */
-const firstPreRelease = 16;
+const minPreRelease = 16;
 
 /** Turns HA groups into rules once every node of the cluster can read rules (Proxmox VE 9). */
 export class GroupMigration {
@@ -40,7 +40,7 @@ export function applyGroupFailback(
 }
 
 function groupFailback(group: string, groups: readonly Section[]): boolean {
-  return !isOn(groups.find(({ id }) => id === group)?.properties.nofailback);
+  return !parseBoolean(groups.find(({ id }) => id === group)?.properties.nofailback);
 }
 
 function isReady(env: HaEnvironment, record: ManagerRecord): boolean {
@@ -54,7 +54,7 @@ function isReady(env: HaEnvironment, record: ManagerRecord): boolean {
       return (state === 'active' || isIdle) && canReadRules(env.nodeVersion(node));
     });
   } catch (error) {
-    if (error instanceof StoreFailure) return false;
+    if (error instanceof StoreError) return false;
     throw error;
   }
 }
@@ -67,12 +67,12 @@ export function canReadRules(version: string | null): boolean {
   const [, major, minor, patch, preRelease] =
     /^(\d+)\.(\d+)[.-](\d+)(?:~(\d+))?/.exec(version ?? '9.0.0~2') ?? [];
   if (major === undefined || minor === undefined || patch === undefined) return false;
-  const own = [Number(major), Number(minor), Number(patch)];
-  for (const [index, required] of firstVersion.entries()) {
-    const part = own[index] ?? 0;
+  const parts = [Number(major), Number(minor), Number(patch)];
+  for (const [index, required] of minVersion.entries()) {
+    const part = parts[index] ?? 0;
     if (part !== required) return part > required;
   }
-  return preRelease === undefined || Number(preRelease) >= firstPreRelease;
+  return preRelease === undefined || Number(preRelease) >= minPreRelease;
 }
 
 /** Returns the group's comment, or the default comment that Proxmox generates. */

@@ -1,7 +1,7 @@
 import { deepCopy } from '../../base/deepCopy.ts';
 import type { HaEnvironment } from '../haEnvironment.ts';
 import {
-  byCodeUnit,
+  compareCodeUnits,
   type JobResult,
   type LrmMode,
   type ManagerRecord,
@@ -10,14 +10,14 @@ import {
   unrecordedServices,
 } from '../haRecords.ts';
 import { type CompiledRules, compileRules } from '../rules/compileRules.ts';
-import { isOn } from '../rules/sections.ts';
+import { parseBoolean } from '../rules/sections.ts';
 import { buildUsage } from '../usage/usageModel.ts';
-import { Balancing } from './balancing.ts';
+import { LoadBalancer } from './balancing.ts';
 import { processQueue } from './commandQueue.ts';
 import { disarmStep } from './disarming.ts';
 import { applyGroupFailback, GroupMigration } from './groupMigration.ts';
 import { Round, type SchedulerSettings } from './managerState.ts';
-import { updateNodeViews } from './nodeViews.ts';
+import { updateNodeStatuses } from './nodeViews.ts';
 import { runPasses } from './servicePasses.ts';
 
 /**
@@ -31,7 +31,7 @@ export class Manager {
   readonly #record: ManagerRecord;
   readonly #lastSeen = new Map<string, number>();
   readonly #groups = new GroupMigration();
-  readonly #balancing = new Balancing();
+  readonly #balancing = new LoadBalancer();
   readonly #newUid: () => string;
   #compiled: { readonly text: string; readonly rules: CompiledRules } | null = null;
 
@@ -58,11 +58,11 @@ export class Manager {
     const record = this.#record;
     const online = env.onlineNodes();
     const hasNodeSetChanged =
-      sortedKeys(record.node_status).join(' ') !== [...online.keys()].sort(byCodeUnit).join(' ');
+      sortedKeys(record.node_status).join(' ') !== [...online.keys()].sort(compareCodeUnits).join(' ');
     const { modes, results } = this.#readLocalManagers();
-    updateNodeViews(env, record, online, modes, this.#lastSeen);
-    const own = record.node_status[env.node];
-    if (own !== 'online' && own !== 'maintenance') return;
+    updateNodeStatuses(env, record, online, modes, this.#lastSeen);
+    const ownStatus = record.node_status[env.node];
+    if (ownStatus !== 'online' && ownStatus !== 'maintenance') return;
     const settings = schedulerSettings(env);
     this.#groups.step(env, record);
     const services = { ...env.readServices() };
@@ -85,7 +85,7 @@ export class Manager {
       newUid: this.#newUid,
     });
     processQueue(round);
-    let only: readonly string[] | null = null;
+    let deferredSids: readonly string[] | null = null;
     if (record.disarm === undefined) this.#balancing.step(round);
     else {
       const step = disarmStep(round);
@@ -95,10 +95,10 @@ export class Manager {
         this.#write();
         return;
       }
-      only = step.sids;
+      deferredSids = step.sids;
     }
     this.isFullyDisarmed = false;
-    runPasses(round, only);
+    runPasses(round, deferredSids);
     this.#write();
   }
 
@@ -165,8 +165,8 @@ export function schedulerSettings(env: HaEnvironment): SchedulerSettings {
   const text = (name: string): string | undefined => crs[name]?.toString();
   return {
     mode: String(crs.ha ?? 'basic'),
-    rebalanceOnStart: isOn(text('ha-rebalance-on-start')),
-    autoRebalance: isOn(text('ha-auto-rebalance')),
+    rebalanceOnStart: parseBoolean(text('ha-rebalance-on-start')),
+    autoRebalance: parseBoolean(text('ha-auto-rebalance')),
     threshold: number('ha-auto-rebalance-threshold', 0.3),
     method: String(crs['ha-auto-rebalance-method'] ?? 'bruteforce'),
     holdDuration: number('ha-auto-rebalance-hold-duration', 3),

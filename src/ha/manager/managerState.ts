@@ -1,4 +1,4 @@
-import { type HaEnvironment, RoundFailure } from '../haEnvironment.ts';
+import { type HaEnvironment, RoundError } from '../haEnvironment.ts';
 import type {
   JobResult,
   LrmMode,
@@ -33,7 +33,7 @@ export interface ChangeParameters {
 }
 
 /** How long a node must be offline before its services are fenced, in seconds. */
-const offlineS = 60;
+const fenceDelayS = 60;
 
 /** The manager's state during one round: its record, the LRM reports, the configuration, the rules and the node usage. */
 export class Round {
@@ -87,12 +87,12 @@ export class Round {
     return sid !== undefined && Object.hasOwn(this.records, sid) ? this.records[sid] : undefined;
   }
 
-  view(node: string | undefined): string {
+  nodeStatus(node: string | undefined): string {
     return (node === undefined ? undefined : this.record.node_status[node]) ?? 'unknown';
   }
 
   isOffline(node: string | undefined): boolean {
-    return isOfflineFor(this.record, this.#lastSeen, node ?? '', this.env.now(), offlineS);
+    return isOfflineFor(this.record, this.#lastSeen, node ?? '', this.env.now(), fenceDelayS);
   }
 
   /**
@@ -101,10 +101,10 @@ export class Round {
    *
    * @throws RoundFailure if the service is already in that state.
    */
-  change(sid: string, state: ServiceState, parameters: ChangeParameters = {}): void {
+  changeState(sid: string, state: ServiceState, parameters: ChangeParameters = {}): void {
     const before = this.records[sid];
     if (before === undefined || before.state === state)
-      throw new RoundFailure(`${sid} is already in the state ${state}`);
+      throw new RoundError(`${sid} is already in the state ${state}`);
     const next: ServiceRecord = { state, uid: this.#newUid() };
     if (before.node !== undefined) next.node = before.node;
     if (before.failed_nodes !== undefined) next.failed_nodes = before.failed_nodes;

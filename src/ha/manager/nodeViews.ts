@@ -1,5 +1,5 @@
 import type { HaEnvironment } from '../haEnvironment.ts';
-import { byCodeUnit, type LrmMode, type ManagerRecord, type NodeView, sortedKeys } from '../haRecords.ts';
+import { compareCodeUnits, type LrmMode, type ManagerRecord, type NodeStatus, sortedKeys } from '../haRecords.ts';
 import { isOfflineFor } from './managerState.ts';
 
 /** Tracks the HA manager's state of each node. */
@@ -8,7 +8,7 @@ import { isOfflineFor } from './managerState.ts';
 const forgetAfterS = 3600;
 
 /** Updates the manager's state of every node from the cluster membership. */
-export function updateNodeViews(
+export function updateNodeStatuses(
   env: HaEnvironment,
   record: ManagerRecord,
   online: ReadonlyMap<string, boolean>,
@@ -16,29 +16,29 @@ export function updateNodeViews(
   lastSeen: Map<string, number>,
 ): void {
   const nowS = env.now();
-  const set = (node: string, to: NodeView): void => {
+  const set = (node: string, to: NodeStatus): void => {
     const from = record.node_status[node] ?? 'unknown';
     record.node_status[node] = to;
     if (from !== to) env.emit('node-state', { node, from, to });
   };
-  for (const node of [...online.keys()].sort(byCodeUnit)) {
+  for (const node of [...online.keys()].sort(compareCodeUnits)) {
     if (online.get(node) !== true) continue;
     lastSeen.set(node, nowS);
-    const view = record.node_status[node] ?? 'unknown';
+    const status = record.node_status[node] ?? 'unknown';
     const isInMaintenance = modes.get(node) === 'maintenance';
-    if (view === 'online' && isInMaintenance) set(node, 'maintenance');
-    else if (view === 'unknown' || view === 'gone') set(node, 'online');
-    else if (view === 'maintenance' && !isInMaintenance) set(node, 'online');
+    if (status === 'online' && isInMaintenance) set(node, 'maintenance');
+    else if (status === 'unknown' || status === 'gone') set(node, 'online');
+    else if (status === 'maintenance' && !isInMaintenance) set(node, 'online');
   }
   for (const node of sortedKeys(record.node_status)) {
     if (online.get(node) === true) continue;
-    const view = record.node_status[node];
-    if (view === 'online') set(node, 'unknown');
-    else if (view === 'maintenance') {
+    const status = record.node_status[node];
+    if (status === 'online') set(node, 'unknown');
+    else if (status === 'maintenance') {
       if (modes.get(node) !== 'maintenance') set(node, 'unknown');
-    } else if (view === 'unknown') {
+    } else if (status === 'unknown') {
       if (!online.has(node)) set(node, 'gone');
-    } else if (view === 'gone' && isOfflineFor(record, lastSeen, node, nowS, forgetAfterS))
+    } else if (status === 'gone' && isOfflineFor(record, lastSeen, node, nowS, forgetAfterS))
       delete record.node_status[node];
   }
 }

@@ -24,7 +24,7 @@ export function recoverService({ round, sid, record, config }: ServiceContext): 
     env.emit('service-unplaceable', { sid, from: fenced });
     if (config.state !== 'disabled') return;
     delete record.failed_nodes;
-    round.change(sid, 'stopped');
+    round.changeState(sid, 'stopped');
     return;
   }
   if (node === fenced) env.emit('service-recover-same', { sid, target: node });
@@ -36,5 +36,5 @@ export function recoverService({ round, sid, record, config }: ServiceContext): 
   env.moveService(sid, fenced, node);
   record.node = node;
   round.services[sid] = { ...config, node };
-  round.change(sid, config.state === 'started' ? 'started' : 'request_stop', { node });
+  round.changeState(sid, config.state === 'started' ? 'started' : 'request_stop', { node });
 }

@@ -1,4 +1,4 @@
-import { RoundFailure } from '../haEnvironment.ts';
+import { RoundError } from '../haEnvironment.ts';
 import type { ServiceConfig } from '../haRecords.ts';
 import { fenceNodes } from './fencing.ts';
 import type { Round } from './managerState.ts';
@@ -21,10 +21,10 @@ const unconfigured: ServiceConfig = {
 };
 
 /** Processes all services, or only the given ones, until a pass changes nothing. Every pass includes fencing. */
-export function runPasses(round: Round, only: readonly string[] | null): void {
+export function runPasses(round: Round, onlySids: readonly string[] | null): void {
   for (let isChanged = true; isChanged; ) {
     isChanged = false;
-    for (const sid of only ?? round.sids) if (processService(round, sid)) isChanged = true;
+    for (const sid of onlySids ?? round.sids) if (processService(round, sid)) isChanged = true;
     if (fenceNodes(round)) isChanged = true;
   }
 }
@@ -44,7 +44,7 @@ function freezeForRestart(round: Round, sid: string): void {
   const record = round.records[sid];
   if (record?.node === undefined || round.modes.get(record.node) !== 'restart') return;
   if (record.state === 'started' || record.state === 'stopped' || record.state === 'request_stop')
-    round.change(sid, 'freeze');
+    round.changeState(sid, 'freeze');
 }
 
 function processByState(context: ServiceContext): void {
@@ -78,43 +78,43 @@ function processByState(context: ServiceContext): void {
     case 'fence':
       return;
     default:
-      throw new RoundFailure(`${context.sid} is in an unknown state`);
+      throw new RoundError(`${context.sid} is in an unknown state`);
   }
 }
 
 function processRequestStop({ round, sid, record, result }: ServiceContext): void {
   if (result !== undefined) {
     if (result.exit_code === 0) {
-      round.change(sid, 'stopped');
+      round.changeState(sid, 'stopped');
       return;
     }
     round.env.err();
-    round.change(sid, 'error');
+    round.changeState(sid, 'error');
     return;
   }
-  if (round.isOffline(record.node)) round.change(sid, 'fence');
+  if (round.isOffline(record.node)) round.changeState(sid, 'fence');
 }
 
 function processMove({ round, sid, record, config, result }: ServiceContext): void {
-  const after = config.state === 'started' ? 'started' : 'request_stop';
+  const nextState = config.state === 'started' ? 'started' : 'request_stop';
   if (result !== undefined)
     switch (result.exit_code) {
       case 0:
-        round.change(sid, after, { node: record.target });
+        round.changeState(sid, nextState, { node: record.target });
         return;
       case 3:
         round.env.err();
-        round.change(sid, 'error');
+        round.changeState(sid, 'error');
         break;
       case 8:
-        round.change(sid, after, { node: record.node });
+        round.changeState(sid, nextState, { node: record.node });
         break;
       default:
         round.env.err();
-        round.change(sid, after, { node: record.node });
+        round.changeState(sid, nextState, { node: record.node });
         return;
     }
-  if (round.isOffline(record.node)) round.change(sid, 'fence');
+  if (round.isOffline(record.node)) round.changeState(sid, 'fence');
 }
 
 function processStopped({ round, sid, record, config }: ServiceContext): void {
@@ -124,22 +124,22 @@ function processStopped({ round, sid, record, config }: ServiceContext): void {
   if (record.cmd !== undefined) {
     const [action, argument] = record.cmd;
     if (action === 'migrate' || action === 'relocate') {
-      if (round.view(argument) !== 'online') env.err();
+      if (round.nodeStatus(argument) !== 'online') env.err();
       else if (record.node !== argument) {
-        round.change(sid, action, { node: record.node, target: argument });
+        round.changeState(sid, action, { node: record.node, target: argument });
         return;
       }
     } else if (action !== 'stop') env.err();
     delete record.cmd;
   }
   if (config.state === 'disabled') return;
-  if (round.isOffline(record.node) && round.view(record.node) !== 'maintenance') {
-    round.change(sid, 'fence');
+  if (round.isOffline(record.node) && round.nodeStatus(record.node) !== 'maintenance') {
+    round.changeState(sid, 'fence');
     return;
   }
   if (config.state === 'stopped') return;
   if (config.state === 'started') {
-    round.change(sid, 'request_start', { node: record.node });
+    round.changeState(sid, 'request_start', { node: record.node });
     return;
   }
   env.err();
@@ -151,21 +151,21 @@ function processRequestStart({ round, sid, record }: ServiceContext): void {
     if (target === record.node && target !== null) round.env.emit('startup-keep', { sid, target });
     else {
       if (target !== null) round.env.emit('startup-rebalance', { sid, target });
-      round.change(sid, 'request_start_balance', { node: record.node, target: target ?? undefined });
+      round.changeState(sid, 'request_start_balance', { node: record.node, target: target ?? undefined });
       return;
     }
   }
-  round.change(sid, 'started', { node: record.node });
+  round.changeState(sid, 'started', { node: record.node });
 }
 
 /** A service leaves the error state only when the user disables it. */
 function processError({ round, sid, record, config }: ServiceContext): void {
   if (config.state !== 'disabled') return;
   delete record.failed_nodes;
-  round.change(sid, 'stopped');
+  round.changeState(sid, 'stopped');
 }
 
 function processFreeze({ round, sid, record, config }: ServiceContext): void {
   if (record.node === undefined || round.modes.get(record.node) !== 'active') return;
-  round.change(sid, config.state === 'started' ? 'started' : 'request_stop');
+  round.changeState(sid, config.state === 'started' ? 'started' : 'request_stop');
 }

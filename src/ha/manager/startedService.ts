@@ -8,15 +8,15 @@ import type { ServiceContext } from './serviceContext.ts';
 export function processStarted(context: ServiceContext): void {
   const { round, sid, config } = context;
   const { record } = context;
-  const view = round.view(record.node);
-  if (view !== 'online') {
-    if (round.isOffline(record.node)) round.change(sid, 'fence');
-    if (view !== 'maintenance') return;
+  const nodeStatus = round.nodeStatus(record.node);
+  if (nodeStatus !== 'online') {
+    if (round.isOffline(record.node)) round.changeState(sid, 'fence');
+    if (nodeStatus !== 'maintenance') return;
     const latest = round.records[sid];
     if (latest?.node !== undefined) latest.maintenance_node = latest.node;
   }
   if (config.state === 'disabled' || config.state === 'stopped') {
-    round.change(sid, 'request_stop');
+    round.changeState(sid, 'request_stop');
     return;
   }
   if (config.state !== 'started') {
@@ -28,24 +28,24 @@ export function processStarted(context: ServiceContext): void {
   const current: ServiceContext =
     latest === record ? context : { ...context, record: latest, result: round.results.get(latest.uid) };
   if (current.record.cmd !== undefined) {
-    followCommand(current);
+    executeCommand(current);
     return;
   }
   const preference = evaluateResult(current);
   if (preference !== null) place(current, preference);
 }
 
-function followCommand({ round, sid, record }: ServiceContext): void {
+function executeCommand({ round, sid, record }: ServiceContext): void {
   const { env } = round;
   const [action, argument] = record.cmd ?? ['', ''];
   if (action === 'migrate' || action === 'relocate') {
-    if (round.view(argument) !== 'online') env.err();
+    if (round.nodeStatus(argument) !== 'online') env.err();
     else if (record.node !== argument) {
       env.emit(action === 'migrate' ? 'service-migrate' : 'service-relocate', { sid, target: argument });
-      round.change(sid, action, { node: record.node, target: argument });
+      round.changeState(sid, action, { node: record.node, target: argument });
     }
   } else if (action === 'stop') {
-    round.change(sid, 'request_stop', { timeout: argument });
+    round.changeState(sid, 'request_stop', { timeout: argument });
     env.setServiceState(sid, 'stopped');
   } else env.err();
   const latest = round.records[sid];
@@ -71,7 +71,7 @@ function evaluateResult({ round, sid, record, config, result }: ServiceContext):
     }
   }
   round.env.err();
-  round.change(sid, 'error');
+  round.changeState(sid, 'error');
   return null;
 }
 
@@ -88,11 +88,11 @@ function place(
     const isVm = config.type === 'vm';
     if (isVm) env.emit('service-migrate', { sid, target: node, mode: 'running' });
     else env.emit('service-relocate', { sid, target: node });
-    round.change(sid, isVm ? 'migrate' : 'relocate', { node: record.node, target: node });
+    round.changeState(sid, isVm ? 'migrate' : 'relocate', { node: record.node, target: node });
     return;
   }
   if (preference === 'try-next' && node === null) env.warn();
-  if (record.maintenance_node === record.node && round.view(record.node) === 'online')
+  if (record.maintenance_node === record.node && round.nodeStatus(record.node) === 'online')
     delete record.maintenance_node;
   // A new uid makes the LRM check the service again.
   if (result !== undefined) round.renewUid(record);

@@ -25,13 +25,13 @@ export function consideredRules(
 ): ConsideredSource[] {
   const { ignoredRules } = round.reported;
   const colocated = new Set([sid, ...(round.rules.together.get(sid) ?? [])]);
-  const known = new Set(snapshot.groups.map(({ name }) => name));
+  const groupNames = new Set(snapshot.groups.map(({ name }) => name));
   const members = (group: string): string[] =>
     [...colocated].filter((member) => round.configs[member]?.group === group);
   return [
     ...snapshot.rules
       // A rule that represents a group is reported as the group.
-      .filter(({ fromGroup }) => fromGroup === null || !known.has(fromGroup))
+      .filter(({ fromGroup }) => fromGroup === null || !groupNames.has(fromGroup))
       .flatMap((rule): ConsideredSource[] => {
         const via = rule.resources.filter((member) => colocated.has(member));
         if (via.length === 0) return [];
@@ -63,7 +63,7 @@ export function consideredRules(
               : restricted === null
                 ? { effect: 'unknown', text: explanationMessages.ruleStrictnessMissing(params) }
                 : {
-                    effect: narrows(group.nodes, restricted, round) ? 'decides' : 'holds',
+                    effect: restrictsNodes(group.nodes, restricted, round) ? 'decides' : 'holds',
                     text: joinSentences(
                       (restricted ? explanationMessages.ruleAllowsOnly : explanationMessages.rulePrefers)(
                         params,
@@ -88,7 +88,7 @@ function effectOf(
   if (ignored !== null) return { effect: 'ignored', text: ignored };
   const uncertainty = whyUnclear(rule);
   if (uncertainty !== null) return { effect: 'unknown', text: uncertainty };
-  return { effect: decides(rule, round) ? 'decides' : 'holds', text: ruleText(rule, sid, via) };
+  return { effect: affectsPlacement(rule, round) ? 'decides' : 'holds', text: ruleText(rule, sid, via) };
 }
 
 function whyIgnored(rule: HaRule, isInfeasible: boolean): string | null {
@@ -110,19 +110,19 @@ function whyUnclear({ name, kind, affinity, disabled, strict, nodes }: HaRule): 
     : null;
 }
 
-function decides(rule: HaRule, round: SimulatedRound): boolean {
+function affectsPlacement(rule: HaRule, round: SimulatedRound): boolean {
   if (rule.kind === 'resourceAffinity')
     return rule.resources.filter((sid) => round.usage.used(sid).current !== null).length > 1;
   return rule.affinity === 'negative'
     ? rule.nodes.some(({ name }) => round.usable.includes(name))
-    : narrows(rule.nodes, rule.strict === true, round);
+    : restrictsNodes(rule.nodes, rule.strict === true, round);
 }
 
 /** Returns whether this node list excludes or ranks any of the available nodes. */
-function narrows(nodes: readonly PrioritizedNode[], isStrict: boolean, { usable }: SimulatedRound): boolean {
-  const named = nodes.filter(({ name }) => usable.includes(name));
-  if (named.length < usable.length) return isStrict || named.length > 0;
-  return new Set(named.map(({ priority }) => priority)).size > 1;
+function restrictsNodes(nodes: readonly PrioritizedNode[], isStrict: boolean, { usable }: SimulatedRound): boolean {
+  const listedAvailable = nodes.filter(({ name }) => usable.includes(name));
+  if (listedAvailable.length < usable.length) return isStrict || listedAvailable.length > 0;
+  return new Set(listedAvailable.map(({ priority }) => priority)).size > 1;
 }
 
 function ruleText(rule: HaRule, sid: string, via: readonly string[]): string {
@@ -150,11 +150,11 @@ function inheritanceNote(sid: string, via: readonly string[]): string | null {
 /** Lists nodes by descending priority. Priorities are shown only if they differ. */
 function nodesText(nodes: readonly PrioritizedNode[]): string {
   if (nodes.length === 0) return explanationMessages.noNodes();
-  const differ = new Set(nodes.map(({ priority }) => priority)).size > 1;
+  const prioritiesDiffer = new Set(nodes.map(({ priority }) => priority)).size > 1;
   return [...nodes]
     .sort((a, b) => (b.priority ?? 0) - (a.priority ?? 0))
     .map(({ name: node, priority }) => {
-      if (!differ) return node;
+      if (!prioritiesDiffer) return node;
       return priority === null
         ? explanationMessages.nodeWithInvalidPriority({ node })
         : explanationMessages.nodeWithPriority({ node, priority });

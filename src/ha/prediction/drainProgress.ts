@@ -4,7 +4,7 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import { isActive, isInMaintenance, isMigrating } from './maintenanceState.ts';
-import { drain } from './settle.ts';
+import { simulateDrain } from './settle.ts';
 
 /** Reports how far a node in maintenance has been drained. */
 
@@ -12,7 +12,7 @@ import { drain } from './settle.ts';
  * Returns whether the HA manager status is current. It is the only source of a resource's original node, and is
  * polled while a node is in maintenance.
  */
-export function isManagerRead({ sections }: Pick<Cluster, 'sections'>): boolean {
+export function isManagerStatusCurrent({ sections }: Pick<Cluster, 'sections'>): boolean {
   const { managerStatus, haStatus } = sections;
   return (
     managerStatus.state === 'read' &&
@@ -23,11 +23,11 @@ export function isManagerRead({ sections }: Pick<Cluster, 'sections'>): boolean 
 
 /** Returns the drain progress of a node in maintenance. Counts that were not reported are `null`. */
 export function drainProgress(snapshot: ClusterSnapshot, name: string): DrainProgress {
-  const nothing = { left: null, underway: null, stuck: null, moved: null };
+  const unknownCounts = { left: null, underway: null, stuck: null, moved: null };
   const node = snapshot.nodes.find((candidate) => candidate.name === name);
-  if (node === undefined) return { state: 'unknown', ...nothing };
-  const isMaintained = snapshot.cluster.mode === 'standalone' ? false : isInMaintenance(node);
-  if (isMaintained !== true) return { state: isMaintained === false ? 'inUse' : 'unknown', ...nothing };
+  if (node === undefined) return { state: 'unknown', ...unknownCounts };
+  const inMaintenance = snapshot.cluster.mode === 'standalone' ? false : isInMaintenance(node);
+  if (inMaintenance !== true) return { state: inMaintenance === false ? 'inUse' : 'unknown', ...unknownCounts };
   const here = snapshot.resources.filter((resource) => resource.node === name);
   const isReported = snapshot.resources.every(
     (resource) => resource.node !== null && (resource.node !== name || isActive(resource) !== null),
@@ -36,10 +36,10 @@ export function drainProgress(snapshot: ClusterSnapshot, name: string): DrainPro
   const counts = {
     left: isReported ? left.length : null,
     underway: left.filter(isMigrating).length,
-    stuck: node.online === true && left.length > 0 ? stuckOn(snapshot, name, left) : 0,
-    moved: isManagerRead(snapshot.cluster)
+    stuck: node.online === true && left.length > 0 ? countStuck(snapshot, name, left) : 0,
+    moved: isManagerStatusCurrent(snapshot.cluster)
       ? snapshot.resources.filter(
-          ({ maintenanceNode, node: at }) => maintenanceNode === name && at !== null && at !== name,
+          ({ maintenanceNode, node: currentNode }) => maintenanceNode === name && currentNode !== null && currentNode !== name,
         ).length
       : null,
   };
@@ -50,8 +50,8 @@ export function drainProgress(snapshot: ClusterSnapshot, name: string): DrainPro
 }
 
 /** Counts the resources that have no other eligible node or are held by local disks or devices. */
-function stuckOn(snapshot: ClusterSnapshot, name: string, left: readonly HaResource[]): number {
-  const { round } = drain(snapshot, name);
+function countStuck(snapshot: ClusterSnapshot, name: string, left: readonly HaResource[]): number {
+  const { round } = simulateDrain(snapshot, name);
   const localResources = new LocalResourceChecker(snapshot);
   return left.filter((resource) => {
     const to = round.records[resource.sid]?.node;

@@ -45,28 +45,28 @@ export function evaluateNodes(
   const counts = round.counts();
   const ordered = [...snapshot.nodes].sort((a, b) => compareNatural(a.name, b.name));
   return ordered.map((node): EvaluatedNode => {
-    const head = {
+    const base = {
       node: node.name,
       isCurrent: node.name === current,
       priority: round.rules.nodes.get(sid)?.get(node.name) ?? null,
       resources: counts.get(node.name) ?? null,
     };
     const unusable = whyUnusable(node);
-    if (unusable !== null) return { ...head, ...unusable };
-    return { ...head, ...evaluateNode(node.name, round, sid, filtered, sources) };
+    if (unusable !== null) return { ...base, ...unusable };
+    return { ...base, ...evaluateNode(node.name, round, sid, filtered, sources) };
   });
 }
 
 type NodeVerdict = Pick<EvaluatedNode, 'verdict' | 'why'>;
 
 function whyUnusable(node: ClusterNode): NodeVerdict | null {
-  const isMaintained = isInMaintenance(node);
+  const inMaintenance = isInMaintenance(node);
   if (node.online === null) return { verdict: 'unknown', why: explanationMessages.onlineStateMissing() };
   if (!node.online)
     return {
       verdict: 'excluded',
       why:
-        isMaintained === true
+        inMaintenance === true
           ? explanationMessages.nodeOffForMaintenance()
           : explanationMessages.nodeOffline(),
     };
@@ -85,7 +85,7 @@ function evaluateNode(
   sources: readonly ConsideredSource[],
 ): NodeVerdict {
   if (!choice.allowed.includes(node)) {
-    const source = nodeSource(sources);
+    const source = findNodeAffinitySource(sources);
     return {
       verdict: 'excluded',
       why: source === undefined ? explanationMessages.excludedByRules() : source.entry.text,
@@ -103,31 +103,31 @@ function evaluateNode(
     };
   }
   if (!choice.preferred.includes(node)) {
-    const source = nodeSource(sources);
-    const own = round.rules.nodes.get(sid)?.get(node) ?? null;
+    const source = findNodeAffinitySource(sources);
+    const ownPriority = round.rules.nodes.get(sid)?.get(node) ?? null;
     const rule = source === undefined ? explanationMessages.unnamedRule() : labelOf(source);
     const better = choice.preferred.join(', ');
     return {
       verdict: 'lower',
       why:
-        own === null || own < 0
+        ownPriority === null || ownPriority < 0
           ? explanationMessages.otherNodesPreferred({ rule, nodes: better })
-          : explanationMessages.lowerPriority({ rule, priority: own, nodes: better }),
+          : explanationMessages.lowerPriority({ rule, priority: ownPriority, nodes: better }),
     };
   }
   if (!candidates.includes(node)) {
-    const near = candidates[0] ?? '';
-    const others = [...(round.rules.together.get(sid) ?? [])].filter((other) => usesNode(round, other, near));
+    const colocatedNode = candidates[0] ?? '';
+    const others = [...(round.rules.together.get(sid) ?? [])].filter((other) => usesNode(round, other, colocatedNode));
     return {
       verdict: 'lower',
-      why: explanationMessages.colocatedElsewhere({ others: others.join(', '), node: near }),
+      why: explanationMessages.colocatedElsewhere({ others: others.join(', '), node: colocatedNode }),
     };
   }
   return { verdict: 'candidate', why: explanationMessages.eligible() };
 }
 
 /** Returns the node affinity rule or group that applies to a resource. */
-export function nodeSource(sources: readonly ConsideredSource[]): ConsideredSource | undefined {
+export function findNodeAffinitySource(sources: readonly ConsideredSource[]): ConsideredSource | undefined {
   return sources.find(
     ({ entry, rule, group }) =>
       entry.effect !== 'ignored' && (group !== null || rule?.kind === 'nodeAffinity'),

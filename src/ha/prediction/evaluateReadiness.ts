@@ -2,7 +2,7 @@ import type { MaintenanceReadiness } from '../../contract/model/maintenance.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import { sidOf } from './guestIds.ts';
-import { isShortOfMemory, shortOfMemory } from './loadAfter.ts';
+import { isShortOfMemory, lowMemoryWarning } from './loadAfter.ts';
 import { isMigrating } from './maintenanceState.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import { readinessMessages } from './readinessMessages.ts';
@@ -59,12 +59,12 @@ export function evaluateReadiness(
 
   if (staying.length > 0) warnings.push(readinessMessages.guestsWillStop({ count: staying.length, node }));
   // A guest that is already migrating is locked by that migration.
-  const underway = new Set(haResources.filter(isMigrating).map(({ sid }) => sid));
-  const toMove = new Set(withOutcome('moves').flatMap(({ sid }) => (underway.has(sid) ? [] : [sid])));
+  const migrating = new Set(haResources.filter(isMigrating).map(({ sid }) => sid));
+  const toMove = new Set(withOutcome('moves').flatMap(({ sid }) => (migrating.has(sid) ? [] : [sid])));
   for (const guest of guests)
     if (guest.node === node && guest.lock !== null && toMove.has(sidOf(guest)))
       warnings.push(readinessMessages.guestLocked({ sid: sidOf(guest), lock: guest.lock }));
-  for (const target of targets) if (isShortOfMemory(target)) warnings.push(shortOfMemory(target.node));
+  for (const target of targets) if (isShortOfMemory(target)) warnings.push(lowMemoryWarning(target.node));
   if (quorum.holds === true && quorum.marginAfter === 0)
     warnings.push(readinessMessages.noVotesToSpare({ node }));
   if (cluster.master.node === node && cluster.master.state === 'active')

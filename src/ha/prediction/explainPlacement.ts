@@ -4,10 +4,10 @@ import type { PlacementExplanation } from '../../contract/model/placementExplana
 import { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
 import { type ConsideredSource, consideredRules } from './consideredRules.ts';
-import { evaluateNodes, findCandidates, labelOf, type NodeCandidates, nodeSource } from './evaluateNodes.ts';
+import { evaluateNodes, findCandidates, labelOf, type NodeCandidates, findNodeAffinitySource } from './evaluateNodes.ts';
 import { explanationMessages } from './explanationMessages.ts';
 import { isInMaintenance, isMigrating } from './maintenanceState.ts';
-import { isPlacementUnread, unreadInputs } from './missingInputs.ts';
+import { isPlacementConfigMissing, missingOrStaleInputs } from './missingInputs.ts';
 import { nodeChoiceCaveats } from './nodeChoiceCaveats.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import { readinessMessages } from './readinessMessages.ts';
@@ -15,7 +15,7 @@ import { reportedFailback } from './reportedFailback.ts';
 import { loadCaveats } from './reportedLoad.ts';
 import { reportedServices } from './reportedServices.ts';
 import { explainNoEligibleNode } from './ruleViolations.ts';
-import { settle } from './settle.ts';
+import { simulateUntilStable } from './settle.ts';
 import { availableNodes, SimulatedRound } from './simulatedRound.ts';
 
 /**
@@ -28,12 +28,12 @@ export function explainPlacement(reported: ClusterSnapshot, sid: string): Placem
     resources: reported.resources.filter(({ configured }) => configured !== false),
   };
   const { cluster } = snapshot;
-  const gaps = unreadInputs(snapshot);
+  const gaps = missingOrStaleInputs(snapshot);
   const unknowns = [...gaps, ...nodeChoiceCaveats(snapshot)];
   const resource = snapshot.resources.find((candidate) => candidate.sid === sid);
   const round = new SimulatedRound(reportedServices(snapshot), availableNodes(snapshot));
   const filtered = findCandidates(round, sid);
-  const head = {
+  const base = {
     cluster: cluster.key,
     sid,
     name: resource?.name ?? null,
@@ -42,11 +42,11 @@ export function explainPlacement(reported: ClusterSnapshot, sid: string): Placem
     failback: resource === undefined ? null : reportedFailback(resource, snapshot.groups),
   };
   const sources = resource === undefined ? [] : consideredRules(snapshot, round, sid);
-  const isUnread = isPlacementUnread(snapshot);
-  const isUnclear = round.reported.unpredictable.has(sid);
+  const areRulesMissing = isPlacementConfigMissing(snapshot);
+  const isUnpredictable = round.reported.unpredictable.has(sid);
   if (resource !== undefined && isIgnored(resource))
     return {
-      ...head,
+      ...base,
       answer: explanationMessages.ignored({ sid }),
       movement: 'stays',
       outlook: [],
@@ -56,17 +56,17 @@ export function explainPlacement(reported: ClusterSnapshot, sid: string): Placem
       isExact: unknowns.length === 0,
       unknowns,
     };
-  if (resource === undefined || filtered === null || isUnclear || isUnread) {
+  if (resource === undefined || filtered === null || isUnpredictable || areRulesMissing) {
     const why =
       resource === undefined
         ? explanationMessages.notManaged({ sid })
-        : isUnread
+        : areRulesMissing
           ? explanationMessages.rulesNotLoaded({ sid })
-          : isUnclear
+          : isUnpredictable
             ? explanationMessages.ruleNotUnderstood({ sid })
             : explanationMessages.stateMissing({ sid });
     return {
-      ...head,
+      ...base,
       answer: why,
       movement: 'unknown',
       outlook: [],
@@ -83,7 +83,7 @@ export function explainPlacement(reported: ClusterSnapshot, sid: string): Placem
     unknowns.push(explanationMessages.bestNodeUnknown({ nodes: filtered.candidates.join(', ') }));
   const { answer, movement, outlook } = movementOf(facts);
   return {
-    ...head,
+    ...base,
     // Missing data could prevent or require a move, so the movement is unknown.
     ...(gaps.length > 0
       ? {
@@ -132,33 +132,33 @@ type Movement = Pick<PlacementExplanation, 'answer' | 'movement' | 'outlook'>;
 function movementOf(facts: PlacementFacts): Movement {
   const { snapshot, resource } = facts;
   const { sid, node, crmState } = resource;
-  const at = { sid, node: node ?? '' };
+  const params = { sid, node: node ?? '' };
   const stays = (answer: string, ...outlook: string[]): Movement => ({ answer, movement: 'stays', outlook });
   if (isMigrating(resource))
     return {
       answer:
         resource.target === null
-          ? explanationMessages.migratingToUnknownNode(at)
-          : explanationMessages.migrating({ ...at, target: resource.target }),
+          ? explanationMessages.migratingToUnknownNode(params)
+          : explanationMessages.migrating({ ...params, target: resource.target }),
       movement: 'moves',
       outlook: [],
     };
   switch (crmState) {
     case 'error':
-      return stays(explanationMessages.inError(at), explanationMessages.inErrorOutlook());
+      return stays(explanationMessages.inError(params), explanationMessages.inErrorOutlook());
     case 'freeze':
-      return stays(explanationMessages.frozen(at), explanationMessages.frozenOutlook());
+      return stays(explanationMessages.frozen(params), explanationMessages.frozenOutlook());
     case 'stopped':
     case 'request_stop':
-      return stays(explanationMessages.stopped(at), stoppedOutlook(resource));
+      return stays(explanationMessages.stopped(params), stoppedOutlook(resource));
     case 'fence':
       return {
-        answer: explanationMessages.awaitingFence(at),
+        answer: explanationMessages.awaitingFence(params),
         movement: 'later',
         outlook: [],
       };
     case 'recovery':
-      return recovering(facts);
+      return recoveryMovement(facts);
     default:
   }
   if (resource.requestState !== 'started' && resource.requestState !== 'enabled')
@@ -168,7 +168,7 @@ function movementOf(facts: PlacementFacts): Movement {
   const reason = explainCurrentNode(facts);
   const blocked = movementBlocker(snapshot);
   if (blocked !== null) return { answer: reason, movement: blocked.movement, outlook: [blocked.text] };
-  const { round: settled } = settle(snapshot);
+  const { round: settled } = simulateUntilStable(snapshot);
   const target = settled.records[sid]?.node ?? null;
   const outlook = target === node ? futureMoves(facts) : [];
   if ((target !== node || outlook.length > 0) && dependsOnFailback(facts))
@@ -221,7 +221,7 @@ function loadDependentTargets({ snapshot, resource }: PlacementFacts, round: Sim
   return candidates.length > 1 ? candidates.join(', ') : null;
 }
 
-function recovering({ snapshot, round, resource: { sid, node }, filtered }: PlacementFacts): Movement {
+function recoveryMovement({ snapshot, round, resource: { sid, node }, filtered }: PlacementFacts): Movement {
   return filtered.candidates.length === 0
     ? {
         answer: explanationMessages.noEligibleNode({
@@ -260,42 +260,42 @@ function explainCurrentNode({ snapshot, round, resource, filtered, sources }: Pl
   const here = resource.node ?? '';
   const { choice, affinity, candidates } = filtered;
   const node = snapshot.nodes.find(({ name }) => name === here);
-  const source = nodeSource(sources);
+  const source = findNodeAffinitySource(sources);
   const rule = source === undefined ? explanationMessages.unnamedRule() : labelOf(source);
-  const at = { sid, node: here };
+  const params = { sid, node: here };
   if (node === undefined || !round.usable.includes(here)) {
     if (node !== undefined && isInMaintenance(node) === true && node.online === true)
       return candidates.length === 0
         ? explanationMessages.inMaintenanceStuck({
-            ...at,
+            ...params,
             reason: explainNoEligibleNode(snapshot, sid, round),
           })
-        : explanationMessages.inMaintenance(at);
-    return explanationMessages.nodeUnavailable(at);
+        : explanationMessages.inMaintenance(params);
+    return explanationMessages.nodeUnavailable(params);
   }
   if (candidates.includes(here)) {
     if (candidates.length > 1)
-      return explanationMessages.alreadyRunning({ ...at, candidates: listed(candidates) });
-    if (round.usable.length === 1) return explanationMessages.onlyAvailableNode(at);
-    const near = [...(round.rules.together.get(sid) ?? [])].filter(
+      return explanationMessages.alreadyRunning({ ...params, candidates: formatList(candidates) });
+    if (round.usable.length === 1) return explanationMessages.onlyAvailableNode(params);
+    const colocated = [...(round.rules.together.get(sid) ?? [])].filter(
       (other) => round.usage.used(other).current === here,
     );
-    if (near.length > 0 && choice.preferred.length > 1)
-      return explanationMessages.keptTogether({ ...at, others: near.join(', ') });
-    if (choice.allowed.length === 1) return explanationMessages.onlyAllowedNode({ ...at, rule });
-    if (choice.preferred.length === 1) return explanationMessages.preferredNode({ ...at, rule });
-    return explanationMessages.keptApart(at);
+    if (colocated.length > 0 && choice.preferred.length > 1)
+      return explanationMessages.keptTogether({ ...params, others: colocated.join(', ') });
+    if (choice.allowed.length === 1) return explanationMessages.onlyAllowedNode({ ...params, rule });
+    if (choice.preferred.length === 1) return explanationMessages.preferredNode({ ...params, rule });
+    return explanationMessages.keptApart(params);
   }
   if (candidates.length === 0)
     return explanationMessages.violatesRulesStuck({
-      ...at,
+      ...params,
       reason: explainNoEligibleNode(snapshot, sid, round),
     });
-  if (!choice.allowed.includes(here)) return explanationMessages.nodeNotAllowed({ ...at, rule });
-  if (affinity.separate.has(here)) return explanationMessages.violatesSeparation(at);
+  if (!choice.allowed.includes(here)) return explanationMessages.nodeNotAllowed({ ...params, rule });
+  if (affinity.separate.has(here)) return explanationMessages.violatesSeparation(params);
   return reportedFailback(resource, snapshot.groups) === false
-    ? explanationMessages.failbackDisabled({ ...at, candidates: listed(candidates) })
-    : explanationMessages.betterNodeExists({ ...at, candidates: listed(candidates) });
+    ? explanationMessages.failbackDisabled({ ...params, candidates: formatList(candidates) })
+    : explanationMessages.betterNodeExists({ ...params, candidates: formatList(candidates) });
 }
 
 /** Simulates the return of each unavailable node and reports the ones that HA would move the resource to. */
@@ -305,7 +305,7 @@ function futureMoves(facts: PlacementFacts): string[] {
   const outlook: string[] = [];
   for (const node of [...snapshot.nodes].sort((a, b) => compareNatural(a.name, b.name))) {
     if (round.usable.includes(node.name) || node.name === here) continue;
-    const { round: after } = settle(withNode(snapshot, node.name));
+    const { round: after } = simulateUntilStable(withNodeOnline(snapshot, node.name));
     if (after.records[sid]?.node !== node.name || loadDependentTargets(facts, after) !== null) continue;
     outlook.push(
       isInMaintenance(node) === true
@@ -323,7 +323,7 @@ function futureMoves(facts: PlacementFacts): string[] {
 }
 
 /** Returns the snapshot with the given node back in service. */
-function withNode(snapshot: ClusterSnapshot, name: string): ClusterSnapshot {
+function withNodeOnline(snapshot: ClusterSnapshot, name: string): ClusterSnapshot {
   return {
     ...snapshot,
     nodes: snapshot.nodes.map((node) =>
@@ -332,6 +332,6 @@ function withNode(snapshot: ClusterSnapshot, name: string): ClusterSnapshot {
   };
 }
 
-function listed(names: readonly string[]): string {
+function formatList(names: readonly string[]): string {
   return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }

@@ -9,8 +9,8 @@ const indexes = new WeakMap<readonly Guest[], ReadonlyMap<string, Guest>>();
 
 /** Indexes guests by HA service ID. The index is cached per list, because most steps of a prediction need it. */
 export function guestsBySid(guests: readonly Guest[]): ReadonlyMap<string, Guest> {
-  const known = indexes.get(guests);
-  if (known !== undefined) return known;
+  const cached = indexes.get(guests);
+  if (cached !== undefined) return cached;
   const index = new Map(guests.map((guest) => [sidOf(guest), guest]));
   indexes.set(guests, index);
   return index;

@@ -13,7 +13,7 @@ interface Arrivals {
   readonly cores: number;
 }
 
-const nothing: Arrivals = { count: 0, memoryBytes: 0, cores: 0 };
+const noArrivals: Arrivals = { count: 0, memoryBytes: 0, cores: 0 };
 
 /**
  * Returns the remaining nodes with their predicted memory and CPU load. A value is `null` if an input was not
@@ -22,7 +22,7 @@ const nothing: Arrivals = { count: 0, memoryBytes: 0, cores: 0 };
  * @param guestOf returns the guest of an HA resource.
  * @param offline names of the nodes that will be offline.
  */
-export function targetsAfter(
+export function predictTargetLoads(
   nodes: readonly ClusterNode[],
   guestOf: (sid: string) => Guest | undefined,
   offline: ReadonlySet<string>,
@@ -32,7 +32,7 @@ export function targetsAfter(
   for (const { sid, to, fate } of outcomes) {
     if (to === null || fate === 'fails' || fate === 'takenOver') continue;
     const guest = guestOf(sid);
-    const { count, memoryBytes, cores } = arriving.get(to) ?? nothing;
+    const { count, memoryBytes, cores } = arriving.get(to) ?? noArrivals;
     arriving.set(to, {
       count: count + 1,
       memoryBytes: memoryBytes + (guest?.maxMemoryBytes ?? Number.NaN),
@@ -40,29 +40,29 @@ export function targetsAfter(
     });
   }
   // A resource without a known target could move to any node.
-  const isOpen = outcomes.some(({ fate, to }) => fate === 'unknown' && to === null);
+  const hasUnknownTargets = outcomes.some(({ fate, to }) => fate === 'unknown' && to === null);
   return nodes
     .filter(({ name, online }) => online === true && !offline.has(name))
     .sort((a, b) => compareNatural(a.name, b.name))
     .map(({ name, memoryBytes, maxMemoryBytes, cpuRatio, maxCpu }) => {
-      const { count, ...more } = arriving.get(name) ?? nothing;
+      const { count, ...added } = arriving.get(name) ?? noArrivals;
       const target: TargetNode = {
         node: name,
         arriving: count,
         beforeBytes: memoryBytes,
-        afterBytes: reported((memoryBytes ?? Number.NaN) + more.memoryBytes),
+        afterBytes: finiteOrNull((memoryBytes ?? Number.NaN) + added.memoryBytes),
         maxBytes: maxMemoryBytes,
         cpuBefore: cpuRatio,
-        cpuAfter: reported((cpuRatio ?? Number.NaN) + more.cores / (maxCpu ?? Number.NaN)),
+        cpuAfter: finiteOrNull((cpuRatio ?? Number.NaN) + added.cores / (maxCpu ?? Number.NaN)),
       };
       // A node that is already overcommitted stays so, whatever else arrives.
-      return isOpen && !isShortOfMemory(target)
+      return hasUnknownTargets && !isShortOfMemory(target)
         ? { ...target, arriving: null, afterBytes: null, cpuAfter: null }
         : target;
     });
 }
 
-function reported(value: number): number | null {
+function finiteOrNull(value: number): number | null {
   return Number.isFinite(value) ? value : null;
 }
 
@@ -74,6 +74,6 @@ export function isShortOfMemory({ arriving, afterBytes, maxBytes }: TargetNode):
 }
 
 /** Returns the warning for a node that will run out of memory. */
-export function shortOfMemory(node: string): string {
+export function lowMemoryWarning(node: string): string {
   return predictionMessages.insufficientMemory({ node });
 }

@@ -3,16 +3,16 @@ import type { MaintenanceReadiness, RemainingGuest } from '../../contract/model/
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
-import { byCodeUnit } from '../haRecords.ts';
+import { compareCodeUnits } from '../haRecords.ts';
 import { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
 import { quorumMargin } from '../quorumMargin.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
 import { drainProgress } from './drainProgress.ts';
 import { evaluateReadiness } from './evaluateReadiness.ts';
 import { sidOf } from './guestIds.ts';
-import { targetsAfter } from './loadAfter.ts';
+import { predictTargetLoads } from './loadAfter.ts';
 import { isActive, isMigrating } from './maintenanceState.ts';
-import { guestCaveats, isPlacementUnread, unreadInputs } from './missingInputs.ts';
+import { guestCaveats, isPlacementConfigMissing, missingOrStaleInputs } from './missingInputs.ts';
 import { nodeChoiceCaveats } from './nodeChoiceCaveats.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import { predictMigration } from './predictMigration.ts';
@@ -20,7 +20,7 @@ import { startCaveats } from './predictStarts.ts';
 import { quorumAfter } from './quorumAfter.ts';
 import { readinessMessages } from './readinessMessages.ts';
 import { explainNoEligibleNode, violatedRules } from './ruleViolations.ts';
-import { drain } from './settle.ts';
+import { simulateDrain } from './settle.ts';
 
 /**
  * Predicts the effect of putting a node in maintenance and powering it off: which HA resources move and where, which
@@ -33,7 +33,7 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
   };
   const gaps = [
     ...nodeCaveats(snapshot, node),
-    ...unreadInputs(snapshot),
+    ...missingOrStaleInputs(snapshot),
     ...guestCaveats(snapshot.guests.filter((guest) => guest.node === node)),
   ];
   const localResources = new LocalResourceChecker(snapshot);
@@ -49,10 +49,10 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
     isExact: unknowns.length === 0,
     unknowns,
     drain: drainProgress(snapshot, node),
-    quorum: { ...quorum, marginAfter: marginWithout(snapshot, node, quorum) },
+    quorum: { ...quorum, marginAfter: quorumMarginWithoutNode(snapshot, node, quorum) },
     resources: affected,
     staying: stayingGuests(snapshot, node, outcomes),
-    targets: targetsAfter(snapshot.nodes, localResources.guestOf, new Set([node]), outcomes),
+    targets: predictTargetLoads(snapshot.nodes, localResources.guestOf, new Set([node]), outcomes),
     brokenRules: affected.some(({ fate }) => fate === 'waits' || fate === 'unknown')
       ? []
       : violatedRules(snapshot, outcomes, ignoredRules),
@@ -78,7 +78,7 @@ function outcomesOf(
   readonly isStable: boolean;
   readonly ignoredRules: ReadonlySet<string>;
 } {
-  const ordered = [...snapshot.resources].sort((a, b) => byCodeUnit(a.sid, b.sid));
+  const ordered = [...snapshot.resources].sort((a, b) => compareCodeUnits(a.sid, b.sid));
   const blocker = drainBlocker(snapshot, node);
   if (blocker !== null)
     return {
@@ -86,36 +86,36 @@ function outcomesOf(
       isStable: true,
       ignoredRules: new Set(),
     };
-  const { round, isStable } = drain(snapshot, node);
+  const { round, isStable } = simulateDrain(snapshot, node);
   const { unpredictable, ignoredRules } = round.reported;
   return {
     isStable,
     ignoredRules,
     outcomes: ordered.map((resource): ResourceOutcome => {
       const { sid, name, node: from } = resource;
-      const head = { sid, name, from, to: null };
+      const base = { sid, name, from, to: null };
       const isHere = from === node;
       const isBusy = isActive(resource);
-      if (from === null) return { ...head, fate: 'unknown', why: predictionMessages.nodeMissing() };
+      if (from === null) return { ...base, fate: 'unknown', why: predictionMessages.nodeMissing() };
       if (isBusy === null && isHere)
-        return { ...head, fate: 'unknown', why: predictionMessages.stateMissing() };
+        return { ...base, fate: 'unknown', why: predictionMessages.stateMissing() };
       if (isMigrating(resource) && isHere && round.records[sid]?.node === node)
-        return { ...head, fate: 'moves', why: readinessMessages.alreadyMigrating() };
+        return { ...base, fate: 'moves', why: readinessMessages.alreadyMigrating() };
       if (isBusy !== true && resource.crmState !== 'request_start')
-        return { ...head, fate: 'stays', why: isHere ? explainNotMoved(resource) : null };
+        return { ...base, fate: 'stays', why: isHere ? explainNotMoved(resource) : null };
       if (unpredictable.has(sid) && isHere)
-        return { ...head, fate: 'unknown', why: predictionMessages.ruleNotUnderstood() };
+        return { ...base, fate: 'unknown', why: predictionMessages.ruleNotUnderstood() };
       if (isHere && resource.requestState === null)
-        return { ...head, fate: 'unknown', why: predictionMessages.requestStateMissing() };
+        return { ...base, fate: 'unknown', why: predictionMessages.requestStateMissing() };
       const to = round.records[sid]?.node ?? null;
       if (to === from || to === null)
         return isHere && round.records[sid]?.state === 'started' && isRequestedToRun(resource)
-          ? { ...head, fate: 'stuck', why: explainNoEligibleNode(snapshot, sid, round) }
-          : { ...head, fate: 'stays', why: isHere ? explainNotMoved(resource) : null };
+          ? { ...base, fate: 'stuck', why: explainNoEligibleNode(snapshot, sid, round) }
+          : { ...base, fate: 'stays', why: isHere ? explainNotMoved(resource) : null };
       if (!isHere && round.reported.failbackUnreported.has(sid))
-        return { ...head, fate: 'unknown', why: predictionMessages.failbackMissing() };
+        return { ...base, fate: 'unknown', why: predictionMessages.failbackMissing() };
       const why = isHere ? describeMigration(resource) : readinessMessages.movesForRules();
-      const moving: ResourceOutcome = { ...head, fate: 'moves', to, why };
+      const moving: ResourceOutcome = { ...base, fate: 'moves', to, why };
       return isMigrating(resource)
         ? moving
         : predictMigration(moving, to, localResources, isHere ? 'stuck' : 'stays');
@@ -142,7 +142,7 @@ function drainBlocker(
   if (node.online === null)
     return { fate: 'unknown', why: readinessMessages.onlineStateMissing({ node: name }) };
   if (!node.online) return { fate: 'waits', why: readinessMessages.nodeOffline({ node: name }) };
-  if (isPlacementUnread(snapshot)) return { fate: 'unknown', why: predictionMessages.rulesNotLoaded() };
+  if (isPlacementConfigMissing(snapshot)) return { fate: 'unknown', why: predictionMessages.rulesNotLoaded() };
   return null;
 }
 
@@ -198,19 +198,19 @@ function stayingGuests(
   if (nodes.find(({ name }) => name === node)?.online === false) return [];
   const outcomeBySid = new Map(outcomes.map((fate) => [fate.sid, fate]));
   return guests
-    .filter((guest) => guest.node === node && runs(guest))
+    .filter((guest) => guest.node === node && isGuestActive(guest))
     .flatMap((guest): RemainingGuest[] => {
       const sid = sidOf(guest);
-      const own = outcomeBySid.get(sid);
-      const head = { sid, name: guest.name };
-      if (own !== undefined) return own.fate === 'stays' ? [{ ...head, why: own.why }] : [];
-      if (guest.haManaged === 'notManaged') return [{ ...head, why: readinessMessages.notManaged() }];
-      return [{ ...head, why: readinessMessages.managementUnknown() }];
+      const ownOutcome = outcomeBySid.get(sid);
+      const base = { sid, name: guest.name };
+      if (ownOutcome !== undefined) return ownOutcome.fate === 'stays' ? [{ ...base, why: ownOutcome.why }] : [];
+      if (guest.haManaged === 'notManaged') return [{ ...base, why: readinessMessages.notManaged() }];
+      return [{ ...base, why: readinessMessages.managementUnknown() }];
     })
-    .sort((a, b) => byCodeUnit(a.sid, b.sid));
+    .sort((a, b) => compareCodeUnits(a.sid, b.sid));
 }
 
-function runs({ status, template }: Guest): boolean {
+function isGuestActive({ status, template }: Guest): boolean {
   return !template && (status === 'running' || status === 'paused' || status === 'suspended');
 }
 
@@ -218,7 +218,7 @@ function runs({ status, template }: Guest): boolean {
  * Returns how many more voters can fail once this node is off, or `null` if a remaining voter's votes were not
  * reported.
  */
-function marginWithout(
+function quorumMarginWithoutNode(
   { nodes, cluster: { quorum } }: ClusterSnapshot,
   node: string,
   { votesAfter, neededVotes }: WhatIf['quorum'],

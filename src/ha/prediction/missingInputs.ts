@@ -4,7 +4,7 @@ import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement
 import { checkMessages } from '../checks/checkMessages.ts';
 import { sanitizeName } from '../checks/formatNames.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
-import { explainUnreadSection } from '../checks/notChecked.ts';
+import { explainMissingSection } from '../checks/notChecked.ts';
 import { type ClusterSnapshot, isIgnored, recordOf } from './clusterSnapshot.ts';
 import { sidOf } from './guestIds.ts';
 import { nodeChoiceCaveats } from './nodeChoiceCaveats.ts';
@@ -13,7 +13,7 @@ import { unknownNodeCaveats } from './unknownNodeCaveats.ts';
 
 /** Returns one sentence for each input that a prediction is missing. The prediction is exact if there are none. */
 export function missingInputs(snapshot: ClusterSnapshot): string[] {
-  return [...unreadInputs(snapshot), ...guestCaveats(snapshot.guests), ...nodeChoiceCaveats(snapshot)];
+  return [...missingOrStaleInputs(snapshot), ...guestCaveats(snapshot.guests), ...nodeChoiceCaveats(snapshot)];
 }
 
 /** Returns a caveat if it is unknown whether some guests are managed by HA. */
@@ -24,9 +24,9 @@ export function guestCaveats(guests: readonly Pick<Guest, 'haManaged'>[]): strin
 }
 
 /** Lists the missing, stale or inconsistent inputs that could invalidate a whole prediction. */
-export function unreadInputs(snapshot: ClusterSnapshot): string[] {
-  const isOld = snapshot.cluster.freshness.consecutiveFailures > 0;
-  return [...unreportedInputs(snapshot), ...(isOld ? [missingDataMessages.stale()] : [])];
+export function missingOrStaleInputs(snapshot: ClusterSnapshot): string[] {
+  const isStale = snapshot.cluster.freshness.consecutiveFailures > 0;
+  return [...unreportedInputs(snapshot), ...(isStale ? [missingDataMessages.stale()] : [])];
 }
 
 /** Lists the missing or inconsistent inputs, regardless of the snapshot's age. */
@@ -37,7 +37,7 @@ export function unreportedInputs(snapshot: ClusterSnapshot): string[] {
     if (isMissing) unknowns.push(text);
   };
   for (const section of ['status', 'haStatus', 'haResources', 'haRules', 'haGroups', 'resources'] as const) {
-    const why = explainUnreadSection(section, cluster.sections[section]);
+    const why = explainMissingSection(section, cluster.sections[section]);
     add(why !== null, why ?? '');
   }
   add(
@@ -89,8 +89,8 @@ const nodeStates: ReadonlySet<string> = new Set(['online', 'maintenance', 'unkno
 /** Reports guests that are listed in rules but exist neither in HA nor in the cluster. */
 function missingGuests({ rules, resources, guests, cluster }: ClusterSnapshot): string[] {
   const { state, droppedRows } = cluster.sections.resources;
-  const isNamed = rules.some(({ disabled }) => !disabled);
-  if (!isNamed || state !== 'read' || droppedRows > 0) return [];
+  const hasEnabledRules = rules.some(({ disabled }) => !disabled);
+  if (!hasEnabledRules || state !== 'read' || droppedRows > 0) return [];
   const known = new Set([...resources.map(({ sid }) => sid), ...guests.map(sidOf)]);
   return rules
     .filter(({ disabled }) => !disabled)
@@ -109,10 +109,10 @@ function ruleCaveats(snapshot: ClusterSnapshot): string[] {
   const areNodesReported = cluster.sections.status.state === 'read' && known.size > 0;
   const unknownNodeCaveats = (
     label: typeof checkMessages.ruleLabel,
-    { name, nodes: named }: HaRule | HaGroup,
+    { name, nodes: listedNodes }: HaRule | HaGroup,
   ): string[] =>
     areNodesReported
-      ? named
+      ? listedNodes
           .filter((node) => !known.has(node.name))
           .map((node) => missingDataMessages.ruleListsUnknownNode({ rule: label({ name }), node: node.name }))
       : [];
@@ -135,12 +135,12 @@ export function hasValidRequestState({ requestState }: Pick<HaResource, 'request
 }
 
 /** Returns whether rules or groups have never been loaded, in which case no placement can be predicted. */
-export function isPlacementUnread({ cluster: { sections } }: ClusterSnapshot): boolean {
+export function isPlacementConfigMissing({ cluster: { sections } }: ClusterSnapshot): boolean {
   return [sections.haRules, sections.haGroups].some(
-    (section) => isUnread(section) && section.readAtMs === null,
+    (section) => isNotLoaded(section) && section.readAtMs === null,
   );
 }
 
-function isUnread({ state }: Section): boolean {
+function isNotLoaded({ state }: Section): boolean {
   return state === 'failed' || state === 'never' || state === 'unknown';
 }

@@ -33,13 +33,13 @@ function predictStart(
   const failed: string[] = [];
   const limit = round.configs[sid]?.maxRelocate ?? 0;
   let to = first;
-  let before = '';
+  let previousFailure = '';
   for (;;) {
     const { can, why, notes } = localResources.start(sid, to);
-    if (can === true) return { ...outcome, to, why: appendNotes(before, notes) };
+    if (can === true) return { ...outcome, to, why: appendNotes(previousFailure, notes) };
     const isUncertain = can === null;
     const reason = joinSentences(
-      before,
+      previousFailure,
       (isUncertain ? predictionMessages.startUncertain : predictionMessages.startBlocked)({
         node: to,
         reason: why,
@@ -59,7 +59,7 @@ function predictStart(
     const next = failed.length <= limit ? round.select(sid, 'try-next') : null;
     if (next === null || next === to) return { ...outcome, to, fate: 'fails', why: reason };
     round.set(sid, { ...record, node: next, failed_nodes: [...failed] });
-    before = predictionMessages.firstStartFails({ node: to, reason: why });
+    previousFailure = predictionMessages.firstStartFails({ node: to, reason: why });
     to = next;
   }
 }
@@ -70,11 +70,11 @@ export function startCaveats(
   localResources: LocalResourceChecker,
 ): string[] {
   const uncertain = outcomes.filter(({ fate, to }) => fate === 'unknown' && to !== null);
-  const unread = uncertain.filter(({ sid }) => !localResources.isRead(sid)).length;
+  const notLoadedCount = uncertain.filter(({ sid }) => !localResources.isConfigLoaded(sid)).length;
   return [
-    ...(unread === 0 ? [] : [predictionMessages.configsNotLoaded({ count: unread })]),
-    ...(uncertain.length === unread
+    ...(notLoadedCount === 0 ? [] : [predictionMessages.configsNotLoaded({ count: notLoadedCount })]),
+    ...(uncertain.length === notLoadedCount
       ? []
-      : [predictionMessages.startsUncertain({ count: uncertain.length - unread })]),
+      : [predictionMessages.startsUncertain({ count: uncertain.length - notLoadedCount })]),
   ];
 }

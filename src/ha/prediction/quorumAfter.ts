@@ -35,14 +35,14 @@ export function quorumAfter(snapshot: ClusterSnapshot, offline: ReadonlySet<stri
  * working. That requires the responding node to have quorum and to list every node without quorum as offline.
  * Responses that share one address could come from either partition.
  */
-export function isQuorateSide({ cluster: { quorum }, nodes }: ClusterSnapshot): boolean {
+export function isQuoratePartition({ cluster: { quorum }, nodes }: ClusterSnapshot): boolean {
   const { state, views, answeringNode } = quorum;
-  const isOut = (name: string | null): boolean =>
+  const isListedOffline = (name: string | null): boolean =>
     nodes.some((node) => node.name === name && node.online === false);
   return (
     state === 'split' &&
     new Set(views.map(({ endpoint }) => endpoint)).size === views.length &&
     views.some(({ node, quorate }) => quorate === true && node === answeringNode) &&
-    views.every(({ node, quorate }) => quorate !== false || isOut(node))
+    views.every(({ node, quorate }) => quorate !== false || isListedOffline(node))
   );
 }

@@ -10,9 +10,9 @@ export function reportedFailback(
   { failback, group }: Pick<HaResource, 'failback' | 'group'>,
   groups: readonly Pick<HaGroup, 'name' | 'nofailback'>[],
 ): boolean | null {
-  const own = group === null ? undefined : groups.find(({ name }) => name === group);
-  if (own === undefined) return failback;
-  return own.nofailback === null ? null : !own.nofailback;
+  const ownGroup = group === null ? undefined : groups.find(({ name }) => name === group);
+  if (ownGroup === undefined) return failback;
+  return ownGroup.nofailback === null ? null : !ownGroup.nofailback;
 }
 
 /** Returns a caveat if resources with rules or groups have an unknown failback setting. */
@@ -21,10 +21,10 @@ export function failbackCaveats({
   groups,
   rules,
 }: Pick<ClusterSnapshot, 'resources' | 'groups' | 'rules'>): string[] {
-  const named = new Set(rules.flatMap((rule) => (rule.disabled === true ? [] : rule.resources)));
+  const sidsInRules = new Set(rules.flatMap((rule) => (rule.disabled === true ? [] : rule.resources)));
   const unreported = resources.filter(
     (resource) =>
-      (resource.group !== null || named.has(resource.sid)) && reportedFailback(resource, groups) === null,
+      (resource.group !== null || sidsInRules.has(resource.sid)) && reportedFailback(resource, groups) === null,
   ).length;
   return unreported === 0 ? [] : [missingDataMessages.failbackMissing({ count: unreported })];
 }

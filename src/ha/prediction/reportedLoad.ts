@@ -1,7 +1,7 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import type { LoadMetrics } from '../haEnvironment.ts';
-import { byCodeUnit } from '../haRecords.ts';
+import { compareCodeUnits } from '../haRecords.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
 import { guestsBySid } from './guestIds.ts';
 
@@ -59,7 +59,7 @@ function nodeCaveats({ nodes, cluster }: ClusterSnapshot): string[] {
       ({ online, maxCpu, maxMemoryBytes }) => online === true && (maxCpu === null || maxMemoryBytes === null),
     )
     .map(({ name }) => name)
-    .sort(byCodeUnit);
+    .sort(compareCodeUnits);
   if (unreported.length === 0) return [];
   const format =
     cluster.master.scheduler === 'static'
@@ -69,14 +69,14 @@ function nodeCaveats({ nodes, cluster }: ClusterSnapshot): string[] {
 }
 
 function guestCaveats({ nodes, guests, resources }: ClusterSnapshot): string[] {
-  const known = guestsBySid(guests);
+  const guestBySid = guestsBySid(guests);
   const cores = new Map(nodes.map(({ name, maxCpu }) => [name, maxCpu]));
   const areCoresAlike = new Set(cores.values()).size <= 1;
   let unreported = 0;
   let unlimited = 0;
   for (const resource of resources) {
     if (isIgnored(resource)) continue;
-    const guest = known.get(resource.sid);
+    const guest = guestBySid.get(resource.sid);
     if (guest === undefined || guest.maxCpu === null || guest.maxMemoryBytes === null) unreported += 1;
     else if (!areCoresAlike && mayBeUnlimited(guest, cores)) unlimited += 1;
   }

@@ -1,5 +1,5 @@
 import type { LoadMetrics } from '../haEnvironment.ts';
-import { byCodeUnit, type ServiceConfig, type ServiceRecord } from '../haRecords.ts';
+import { compareCodeUnits, type ServiceConfig, type ServiceRecord } from '../haRecords.ts';
 import { readRules, rulesOfGroups } from '../rules/affinityRules.ts';
 import { findInfeasibleRules } from '../rules/checkRules.ts';
 import { type CompiledRules, compileFeasible } from '../rules/compileRules.ts';
@@ -20,7 +20,7 @@ export interface ReportedServices {
   /** Resources whose placement depends on a rule or group that is not understood. */
   readonly unpredictable: ReadonlySet<string>;
   /** Services that are affected by a node affinity or resource affinity rule. */
-  readonly bound: ReadonlySet<string>;
+  readonly constrained: ReadonlySet<string>;
   /** Services whose failback setting was not reported. Failback is assumed to be enabled. */
   readonly failbackUnreported: ReadonlySet<string>;
   /** Services whose `max_relocate` setting was not reported. */
@@ -52,23 +52,23 @@ export function reportedServices(snapshot: ClusterSnapshot): ReportedServices {
   const sections = sectionsOf(snapshot);
   const rejected = new Set(snapshot.rules.filter(isRejected).map(({ name }) => name));
   const all = [...readRules(sections.rules), ...rulesOfGroups(sections.groups, configs)];
-  const counted = all.filter(({ id }) => !rejected.has(id));
-  const bad = findInfeasibleRules(counted, snapshot.nodes.length);
+  const accepted = all.filter(({ id }) => !rejected.has(id));
+  const infeasible = findInfeasibleRules(accepted, snapshot.nodes.length);
   const rules = compileFeasible(
-    counted.filter((rule) => !bad.has(rule)),
+    accepted.filter((rule) => !infeasible.has(rule)),
     snapshot.nodes.map(({ name }) => name),
   );
   return {
-    sids: Object.keys(records).sort(byCodeUnit),
+    sids: Object.keys(records).sort(compareCodeUnits),
     records,
     configs,
     rules,
-    ignoredRules: new Set([...rejected, ...[...bad].map(({ id }) => id)]),
+    ignoredRules: new Set([...rejected, ...[...infeasible].map(({ id }) => id)]),
     unpredictable: connectedResources(
       unclearRules(snapshot).flatMap(({ sids }) => sids),
       all,
     ),
-    bound: new Set([...rules.nodes.keys(), ...rules.together.keys(), ...rules.apart.keys()]),
+    constrained: new Set([...rules.nodes.keys(), ...rules.together.keys(), ...rules.apart.keys()]),
     failbackUnreported,
     relocationsUnreported,
     scheduler,

@@ -13,7 +13,7 @@ export function explainNoEligibleNode(
   { usable, reported }: SimulatedRound,
 ): string {
   if (usable.length === 0) return predictionMessages.noAvailableNode();
-  const isLeft = (nodes: readonly { readonly name: string }[]): boolean =>
+  const hasAvailableNode = (nodes: readonly { readonly name: string }[]): boolean =>
     nodes.some(({ name }) => usable.includes(name));
   const names = (nodes: readonly { readonly name: string }[]): string =>
     nodes.map(({ name }) => name).join(', ');
@@ -25,7 +25,7 @@ export function explainNoEligibleNode(
       candidate.kind === 'nodeAffinity' &&
       candidate.strict === true &&
       candidate.resources.includes(sid) &&
-      !isLeft(preferredNodes(candidate, snapshot.nodes)),
+      !hasAvailableNode(preferredNodes(candidate, snapshot.nodes)),
   );
   if (rule !== undefined)
     return rule.affinity === 'negative'
@@ -36,7 +36,7 @@ export function explainNoEligibleNode(
   if (
     group?.restricted === true &&
     !reported.ignoredRules.has(ruleIdOfGroup(group.name)) &&
-    !isLeft(group.nodes)
+    !hasAvailableNode(group.nodes)
   )
     return predictionMessages.groupAllowsOnly({ group: group.name, nodes: names(group.nodes) });
   const apart = activeRules.find(
@@ -67,12 +67,12 @@ export function violatedRules(
     if (rule.disabled !== false || ignoredRules.has(rule.name)) return [];
     const nodes = rule.resources.flatMap((sid) => nodeBySid.get(sid) ?? []);
     if (rule.kind === 'resourceAffinity') {
-      const different = new Set(nodes).size;
-      if (rule.affinity === 'positive' && different > 1)
+      const distinctNodeCount = new Set(nodes).size;
+      if (rule.affinity === 'positive' && distinctNodeCount > 1)
         return [
           predictionMessages.togetherRuleViolated({ rule: rule.name, sids: rule.resources.join(', ') }),
         ];
-      if (rule.affinity === 'negative' && different < nodes.length)
+      if (rule.affinity === 'negative' && distinctNodeCount < nodes.length)
         return [predictionMessages.apartRuleViolated({ rule: rule.name, sids: rule.resources.join(', ') })];
     }
     const allowed = new Set(preferredNodes(rule, snapshot.nodes).map(({ name }) => name));

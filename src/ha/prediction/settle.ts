@@ -9,7 +9,7 @@ import { availableNodes, SimulatedRound } from './simulatedRound.ts';
 const maxRounds = 20;
 
 /** The result of simulating the HA manager until the placement is stable. */
-export interface Settled {
+export interface SimulationResult {
   /** The final round, with every service on its final node. */
   readonly round: SimulatedRound;
   /** False if the rules cause endless moves. */
@@ -17,8 +17,8 @@ export interface Settled {
 }
 
 /** Simulates the HA manager after a node is put in maintenance. */
-export function drain(snapshot: ClusterSnapshot, node: string): Settled {
-  return settle({
+export function simulateDrain(snapshot: ClusterSnapshot, node: string): SimulationResult {
+  return simulateUntilStable({
     ...snapshot,
     nodes: snapshot.nodes.map((member) =>
       member.name === node && member.online === true ? { ...member, haState: 'maintenance' } : member,
@@ -27,7 +27,7 @@ export function drain(snapshot: ClusterSnapshot, node: string): Settled {
 }
 
 /** Simulates the HA manager on a snapshot until no service moves. */
-export function settle(snapshot: ClusterSnapshot): Settled {
+export function simulateUntilStable(snapshot: ClusterSnapshot): SimulationResult {
   const round = new SimulatedRound(reportedServices(snapshot), availableNodes(snapshot));
   return { round, isStable: simulateRounds(round, snapshot) };
 }
@@ -43,7 +43,7 @@ export function simulateRounds(round: SimulatedRound, { nodes }: Pick<ClusterSna
   const alive = nodes.filter(({ online }) => online === true);
   const members: Members = {
     alive: new Set(alive.map(({ name }) => name)),
-    leaving: new Set(alive.filter(({ haState }) => haState === 'maintenance').map(({ name }) => name)),
+    inMaintenance: new Set(alive.filter(({ haState }) => haState === 'maintenance').map(({ name }) => name)),
   };
   const { movable } = round;
   // A service that is about to start is first started on its current node.
@@ -52,11 +52,11 @@ export function simulateRounds(round: SimulatedRound, { nodes }: Pick<ClusterSna
     if (record?.state === 'request_start') round.set(sid, { ...record, state: 'started' });
   }
   for (let count = 0; count < maxRounds; count += 1) {
-    const done = new Set(movable.filter((sid) => hasLrmWork(round.records[sid], members)));
+    const completedWork = new Set(movable.filter((sid) => hasLrmWork(round.records[sid], members)));
     let isChanged = false;
     for (let again = true; again; isChanged ||= again) {
       again = false;
-      for (const sid of movable) if (step(round, sid, members, done)) again = true;
+      for (const sid of movable) if (step(round, sid, members, completedWork)) again = true;
     }
     if (!isChanged) return true;
   }
@@ -66,7 +66,7 @@ export function simulateRounds(round: SimulatedRound, { nodes }: Pick<ClusterSna
 /** Names of the online nodes, and of those among them that are in maintenance. */
 interface Members {
   readonly alive: ReadonlySet<string>;
-  readonly leaving: ReadonlySet<string>;
+  readonly inMaintenance: ReadonlySet<string>;
 }
 
 /** Returns whether the LRM of a service's node is moving or stopping it. */
@@ -76,12 +76,12 @@ function hasLrmWork(record: ServiceRecord | undefined, { alive }: Members): bool
 }
 
 /** Processes one service in one pass. Returns whether its record changed. */
-function step(round: SimulatedRound, sid: string, members: Members, done: Set<string>): boolean {
+function step(round: SimulatedRound, sid: string, members: Members, completedWork: Set<string>): boolean {
   const record = round.records[sid];
   if (record?.node === undefined) return false;
   if (hasLrmWork(record, members)) {
-    if (!done.delete(sid)) return false;
-    round.set(sid, afterWork(record, members));
+    if (!completedWork.delete(sid)) return false;
+    round.set(sid, completeLrmWork(record, members));
     return true;
   }
   const shouldRun = round.configs[sid]?.state === 'started';
@@ -93,25 +93,25 @@ function step(round: SimulatedRound, sid: string, members: Members, done: Set<st
     round.set(sid, { ...rest, node, state: shouldRun ? 'started' : 'request_stop' });
     return true;
   }
-  return record.state === 'started' && shouldRun && moves(round, sid, record, members);
+  return record.state === 'started' && shouldRun && tryStartMigration(round, sid, record, members);
 }
 
 /** Completes a move or stop. A move to an offline node leaves the service on its source node. */
-function afterWork({ target, ...record }: ServiceRecord, { alive }: Members): ServiceRecord {
+function completeLrmWork({ target, ...record }: ServiceRecord, { alive }: Members): ServiceRecord {
   if (target === undefined) return { ...record, state: 'stopped' };
   return { ...record, state: 'started', ...(alive.has(target) ? { node: target } : {}) };
 }
 
 /** Starts migrating a running service if placement selects a different node. */
-function moves(round: SimulatedRound, sid: string, record: ServiceRecord, { leaving }: Members): boolean {
+function tryStartMigration(round: SimulatedRound, sid: string, record: ServiceRecord, { inMaintenance }: Members): boolean {
   const { node = '' } = record;
-  const isLeaving = leaving.has(node);
-  if (!isLeaving && (round.isUnbound(sid, record) || !round.usable.includes(node))) return false;
-  const present: ServiceRecord = isLeaving ? { ...record, maintenance_node: node } : record;
-  round.set(sid, present);
+  const isOnMaintenanceNode = inMaintenance.has(node);
+  if (!isOnMaintenanceNode && (round.isUnconstrained(sid, record) || !round.usable.includes(node))) return false;
+  const currentRecord: ServiceRecord = isOnMaintenanceNode ? { ...record, maintenance_node: node } : record;
+  round.set(sid, currentRecord);
   const target = round.select(sid, 'none');
   if (target === null || target === node) return false;
-  const { maintenance_node: maintenanceNode, ...rest } = present;
+  const { maintenance_node: maintenanceNode, ...rest } = currentRecord;
   const clearsMaintenanceNode = maintenanceNode === target || maintenanceNode !== node;
   round.set(sid, {
     ...rest,

@@ -1,6 +1,6 @@
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
-import { byCodeUnit, type ServiceRecord } from '../haRecords.ts';
+import { compareCodeUnits, type ServiceRecord } from '../haRecords.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
 import { isSupposedToRun } from './maintenanceState.ts';
 import { predictionMessages } from './predictionMessages.ts';
@@ -38,7 +38,7 @@ export function simulateRecovery(
   const round = new SimulatedRound(services, availableNodes(snapshot));
   const isStableBefore = simulateRounds(round, snapshot);
   const hasMoved = round.movable.some((sid) => round.records[sid]?.node !== services.records[sid]?.node);
-  const waiting = recovered(snapshot, round);
+  const waiting = servicesToRecover(snapshot, round);
   const fenced = waiting.filter(({ record }) => record.state !== 'recovery');
   for (const { sid, record } of waiting) round.set(sid, { ...record, state: 'recovery' });
   const isStableAfter = simulateRounds(round, snapshot);
@@ -50,7 +50,7 @@ export function simulateRecovery(
     round,
     outcomes: snapshot.resources
       .filter(({ sid }) => movable.has(sid) || services.records[sid] === undefined)
-      .sort((a, b) => byCodeUnit(a.sid, b.sid))
+      .sort((a, b) => compareCodeUnits(a.sid, b.sid))
       .map((resource) =>
         outcomeOf(resource, { snapshot, round, lost, isRecovered: placed.has(resource.sid) }),
       ),
@@ -67,7 +67,7 @@ export function simulateRecovery(
 }
 
 /** Returns the services on offline nodes that the manager will recover. */
-function recovered(
+function servicesToRecover(
   { nodes }: ClusterSnapshot,
   round: SimulatedRound,
 ): { readonly sid: string; readonly record: ServiceRecord }[] {
@@ -101,32 +101,32 @@ function outcomeOf(
   { snapshot, round, lost, isRecovered }: RecoveryContext,
 ): ResourceOutcome {
   const { sid, name, node } = resource;
-  const head = { sid, name, from: node, to: null };
+  const base = { sid, name, from: node, to: null };
   const record = round.records[sid];
   if (record === undefined)
     return isIgnored(resource)
-      ? { ...head, fate: 'stays', why: null }
-      : { ...head, fate: 'unknown', why: predictionMessages.stateMissing() };
+      ? { ...base, fate: 'stays', why: null }
+      : { ...base, fate: 'unknown', why: predictionMessages.stateMissing() };
   const isLost = node !== null && lost.has(node);
   if (record.state === 'recovery') {
-    if (!isLost) return { ...head, fate: 'stays', why: predictionMessages.alreadyInRecovery() };
+    if (!isLost) return { ...base, fate: 'stays', why: predictionMessages.alreadyInRecovery() };
     if (isSupposedToRun(resource) === false)
-      return { ...head, fate: 'stays', why: predictionMessages.stoppedNotReassigned() };
-    return { ...head, fate: 'stuck', why: explainNoEligibleNode(snapshot, sid, round) };
+      return { ...base, fate: 'stays', why: predictionMessages.stoppedNotReassigned() };
+    return { ...base, fate: 'stuck', why: explainNoEligibleNode(snapshot, sid, round) };
   }
   if (isRecovered) {
     const isStarted = round.configs[sid]?.state === 'started';
     const to = record.node ?? null;
     return isStarted
-      ? { ...head, fate: 'recovers', to, why: null }
-      : { ...head, fate: 'takenOver', to, why: predictionMessages.reassignedStopped() };
+      ? { ...base, fate: 'recovers', to, why: null }
+      : { ...base, fate: 'takenOver', to, why: predictionMessages.reassignedStopped() };
   }
   if (isLost)
-    return { ...head, fate: 'stays', why: predictionMessages.notMovedInState({ state: record.state }) };
-  if (record.node === node) return { ...head, fate: 'stays', why: null };
-  const isLeaving = snapshot.nodes.some(({ name: at, haState }) => at === node && haState === 'maintenance');
-  if (!isLeaving && round.reported.failbackUnreported.has(sid))
-    return { ...head, fate: 'unknown', why: predictionMessages.failbackMissing() };
-  const why = isLeaving ? predictionMessages.leavesMaintenanceNode() : predictionMessages.rulesPreferTarget();
-  return { ...head, fate: 'moves', to: record.node ?? null, why };
+    return { ...base, fate: 'stays', why: predictionMessages.notMovedInState({ state: record.state }) };
+  if (record.node === node) return { ...base, fate: 'stays', why: null };
+  const isOnMaintenanceNode = snapshot.nodes.some(({ name: nodeName, haState }) => nodeName === node && haState === 'maintenance');
+  if (!isOnMaintenanceNode && round.reported.failbackUnreported.has(sid))
+    return { ...base, fate: 'unknown', why: predictionMessages.failbackMissing() };
+  const why = isOnMaintenanceNode ? predictionMessages.leavesMaintenanceNode() : predictionMessages.rulesPreferTarget();
+  return { ...base, fate: 'moves', to: record.node ?? null, why };
 }

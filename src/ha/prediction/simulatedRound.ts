@@ -1,4 +1,4 @@
-import { byCodeUnit, type ServiceConfig, type ServiceRecord } from '../haRecords.ts';
+import { compareCodeUnits, type ServiceConfig, type ServiceRecord } from '../haRecords.ts';
 import { type PlacementInput, type PlacementPreference, selectNode } from '../placement.ts';
 import type { CompiledRules } from '../rules/compileRules.ts';
 import { chooseScheduler, UsageModel } from '../usage/usageModel.ts';
@@ -12,7 +12,7 @@ export function availableNodes({ nodes }: Pick<ClusterSnapshot, 'nodes'>): strin
   return nodes
     .filter(({ online, haState }) => online === true && (haState === 'online' || haState === null))
     .map(({ name }) => name)
-    .sort(byCodeUnit);
+    .sort(compareCodeUnits);
 }
 
 /** The HA manager's state during a simulated round: service records, rules and node usage. */
@@ -28,7 +28,7 @@ export class SimulatedRound {
   readonly #records: Record<string, ServiceRecord>;
 
   constructor(services: ReportedServices, usable: readonly string[]) {
-    const { records, configs, rules, scheduler, metrics: figures } = services;
+    const { records, configs, rules, scheduler, metrics } = services;
     this.reported = services;
     // Changes are layered over the reported records, so that thousands of records are not copied for each prediction.
     this.#records = Object.create(records) as Record<string, ServiceRecord>;
@@ -36,13 +36,13 @@ export class SimulatedRound {
     this.usable = usable;
     this.configs = configs;
     this.rules = rules;
-    this.usage = new UsageModel(usable, chooseScheduler(figures, scheduler, usable, configs));
+    this.usage = new UsageModel(usable, chooseScheduler(metrics, scheduler, usable, configs));
     const nodes = new Set(usable);
     this.movable = services.sids.filter((sid) => {
       const record = records[sid];
       if (record === undefined) return false;
       this.usage.setRecord(sid, record);
-      return record.state !== 'started' || !nodes.has(record.node ?? '') || !this.isUnbound(sid, record);
+      return record.state !== 'started' || !nodes.has(record.node ?? '') || !this.isUnconstrained(sid, record);
     });
   }
 
@@ -56,8 +56,8 @@ export class SimulatedRound {
    * Returns whether a service has no rule and no node to return to. Such a service stays in place, so placement can
    * be skipped.
    */
-  isUnbound(sid: string, { maintenance_node: maintenanceNode }: ServiceRecord): boolean {
-    return maintenanceNode === undefined && !this.reported.bound.has(sid);
+  isUnconstrained(sid: string, { maintenance_node: maintenanceNode }: ServiceRecord): boolean {
+    return maintenanceNode === undefined && !this.reported.constrained.has(sid);
   }
 
   /** Selects a node for a service. Returns `null` if no node is eligible or the service is unknown. */

@@ -17,7 +17,7 @@ export const recoveryAfterTakeoverS = 180;
 export interface TimelineInput {
   readonly lost: readonly string[];
   /** The lost nodes that are already offline. */
-  readonly off: readonly string[];
+  readonly alreadyOffline: readonly string[];
   readonly quorum: WhatIf['quorum'];
   readonly isMasterLost: boolean;
   /** Names of the nodes that self-fence without quorum. */
@@ -32,18 +32,18 @@ export interface TimelineInput {
  */
 export function timelineOf({
   lost,
-  off,
+  alreadyOffline,
   quorum,
   isMasterLost,
   resets,
   isDisarmed,
   outcomes,
 }: TimelineInput): WhatIf['timeline'] {
-  const failing = lost.filter((name) => !off.includes(name));
+  const failing = lost.filter((name) => !alreadyOffline.includes(name));
   const start = [
-    ...(off.length === 0
+    ...(alreadyOffline.length === 0
       ? []
-      : [{ atS: 0, text: predictionMessages.timelineAlreadyOffline(nodeParams(off)) }]),
+      : [{ atS: 0, text: predictionMessages.timelineAlreadyOffline(nodeParams(alreadyOffline)) }]),
     ...(failing.length === 0
       ? []
       : [{ atS: 0, text: predictionMessages.timelineNodesFail(nodeParams(failing)) }]),
@@ -64,12 +64,12 @@ export function timelineOf({
     ];
   if (isDisarmed) return [...start, { atS: 0, text: predictionMessages.timelineDisarmed() }];
   const takeover = isMasterLost ? [{ atS: takeoverS, text: predictionMessages.timelineNewMaster() }] : [];
-  const placed = outcomes.filter(({ from, fate }) => isRecovered.has(fate) && lost.includes(from ?? ''));
+  const placed = outcomes.filter(({ from, fate }) => recoveryOutcomes.has(fate) && lost.includes(from ?? ''));
   // HA fences only nodes that have resources to recover.
   const fenced = lost.filter((name) => placed.some(({ from }) => from === name));
   if (fenced.length === 0)
     return [...start, { atS: 0, text: predictionMessages.timelineNothingToRecover() }, ...takeover];
-  const ends = isMasterLost ? recoveryAfterTakeoverS : recoveryS;
+  const recoveryAtS = isMasterLost ? recoveryAfterTakeoverS : recoveryS;
   return [
     ...start,
     ...takeover,
@@ -79,7 +79,7 @@ export function timelineOf({
     },
     ...outcomeSummaries.flatMap(({ applies, format }) => {
       const count = placed.filter(applies).length;
-      return count === 0 ? [] : [{ atS: ends, text: format({ count }) }];
+      return count === 0 ? [] : [{ atS: recoveryAtS, text: format({ count }) }];
     }),
   ];
 }
@@ -88,7 +88,7 @@ function nodeParams(names: readonly string[]): { nodes: string; count: number } 
   return { nodes: names.join(', '), count: names.length };
 }
 /** The outcomes of resources that HA tries to recover from a failed node. */
-const isRecovered: ReadonlySet<ResourceOutcome['fate']> = new Set([
+const recoveryOutcomes: ReadonlySet<ResourceOutcome['fate']> = new Set([
   'recovers',
   'takenOver',
   'fails',

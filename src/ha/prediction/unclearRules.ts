@@ -21,19 +21,19 @@ export function unclearRules({
   groups,
   resources,
 }: Pick<ClusterSnapshot, 'rules' | 'groups' | 'resources'>): UnclearRule[] {
-  const known = new Set(groups.map(({ name }) => name));
-  const ofRules = rules
+  const groupNames = new Set(groups.map(({ name }) => name));
+  const fromRules = rules
     // A rule that represents a group is checked through the group.
-    .filter(({ disabled, fromGroup }) => !disabled && (fromGroup === null || !known.has(fromGroup)))
+    .filter(({ disabled, fromGroup }) => !disabled && (fromGroup === null || !groupNames.has(fromGroup)))
     .map((rule): UnclearRule => ({ id: rule.name, sids: rule.resources, why: ruleProblems(rule) }));
-  const ofGroups = groups.map(
+  const fromGroups = groups.map(
     (group): UnclearRule => ({
       id: ruleIdOfGroup(group.name),
       sids: resources.filter((resource) => resource.group === group.name).map(({ sid }) => sid),
       why: groupProblems(group),
     }),
   );
-  return [...ofRules, ...ofGroups].filter(({ why }) => why.length > 0);
+  return [...fromRules, ...fromGroups].filter(({ why }) => why.length > 0);
 }
 
 /**
@@ -83,7 +83,7 @@ function priorityProblems(
   { name, nodes }: HaRule | HaGroup,
 ): string[] {
   return nodes
-    .filter(({ priority }) => !isReadable(priority))
+    .filter(({ priority }) => !isValidPriority(priority))
     .map((node) =>
       missingDataMessages.invalidPriority({
         rule: label({ name: sanitizeName(name) }),
@@ -93,6 +93,6 @@ function priorityProblems(
 }
 
 /** Proxmox accepts non-negative integers. The model uses 0 if no priority is given. */
-function isReadable(priority: number | null): boolean {
+function isValidPriority(priority: number | null): boolean {
   return priority !== null && Number.isInteger(priority) && priority >= 0;
 }

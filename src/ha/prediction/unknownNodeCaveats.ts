@@ -11,12 +11,12 @@ export function unknownNodeCaveats({
   const members = new Set(nodes.map(({ name }) => name));
   // A name can be reported as unknown only if the node list was loaded.
   if (cluster.sections.status.state !== 'read' || members.size === 0) return [];
-  const nodeBySid = resources.flatMap(({ node }) => (node === null || members.has(node) ? [] : [node]));
-  if (nodeBySid.length === 0) return [];
+  const unknownNodes = resources.flatMap(({ node }) => (node === null || members.has(node) ? [] : [node]));
+  if (unknownNodes.length === 0) return [];
   return [
     missingDataMessages.resourcesOnUnknownNodes({
-      count: nodeBySid.length,
-      nodes: formatNames([...new Set(nodeBySid)]),
+      count: unknownNodes.length,
+      nodes: formatNames([...new Set(unknownNodes)]),
     }),
   ];
 }

@@ -5,18 +5,18 @@ import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
 import { sidOf } from './guestIds.ts';
-import { targetsAfter } from './loadAfter.ts';
+import { predictTargetLoads } from './loadAfter.ts';
 import { isSupposedToRun } from './maintenanceState.ts';
-import { hasValidRequestState, isPlacementUnread, missingInputs } from './missingInputs.ts';
+import { hasValidRequestState, isPlacementConfigMissing, missingInputs } from './missingInputs.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import { predictStarts, startCaveats } from './predictStarts.ts';
-import { isQuorateSide, quorumAfter } from './quorumAfter.ts';
+import { isQuoratePartition, quorumAfter } from './quorumAfter.ts';
 import { type ReportedServices, reportedServices } from './reportedServices.ts';
 import { violatedRules } from './ruleViolations.ts';
 import { simulateRecovery } from './simulateRecovery.ts';
 import { fenceS, timelineOf } from './timeline.ts';
 import { unrecoverable } from './unrecoverable.ts';
-import { quorumLoss, withoutQuorum } from './withoutQuorum.ts';
+import { quorumLoss, outcomeWithoutQuorum } from './withoutQuorum.ts';
 
 /**
  * Predicts the effect of node failures: whether the cluster keeps quorum, where HA recovers each resource, and which
@@ -31,7 +31,7 @@ export function whatIf(reported: ClusterSnapshot, lost: readonly string[]): What
 /** Prepares a snapshot once and returns a function that runs {@link whatIf} on it for any set of nodes. */
 export function createFailurePredictor(reported: ClusterSnapshot): (lost: readonly string[]) => WhatIf {
   const { cluster } = reported;
-  const isSplit = isQuorateSide(reported);
+  const isSplit = isQuoratePartition(reported);
   const snapshot: ClusterSnapshot = {
     ...reported,
     cluster: isSplit ? { ...cluster, quorum: { ...cluster.quorum, state: 'quorate' } } : cluster,
@@ -101,10 +101,10 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
         )
       : snapshot.resources.map((resource) =>
           loss !== null
-            ? withoutQuorum(resource, offline, loss)
+            ? outcomeWithoutQuorum(resource, offline, loss)
             : quorum.holds === null
               ? unknownOutcome(resource)
-              : whileDisarmed(resource, offline),
+              : outcomeWhileDisarmed(resource, offline),
         )
   )
     .map((outcome) => stopsWithNode(outcome, down, prepared))
@@ -122,11 +122,11 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
     unmanaged: unmanaged
       .filter(({ node }) => node !== null && down.has(node))
       .map(({ vmid, name, node, kind }) => ({ vmid, name, node, kind })),
-    targets: targetsAfter(snapshot.nodes, localResources.guestOf, down, outcomes),
+    targets: predictTargetLoads(snapshot.nodes, localResources.guestOf, down, outcomes),
     brokenRules: quorum.holds === true ? violatedRules(snapshot, outcomes, services.ignoredRules) : [],
     timeline: timelineOf({
       lost,
-      off: snapshot.nodes.flatMap(({ name, online }) =>
+      alreadyOffline: snapshot.nodes.flatMap(({ name, online }) =>
         offline.has(name) && online === false ? [name] : [],
       ),
       quorum,
@@ -142,7 +142,7 @@ function whyUnclear(
   snapshot: ClusterSnapshot,
   { unpredictable }: ReportedServices,
 ): (sid: string) => string | null {
-  const isUnread = isPlacementUnread(snapshot);
+  const isUnread = isPlacementConfigMissing(snapshot);
   const unreported = new Set(
     snapshot.resources.filter((one) => !hasValidRequestState(one)).map(({ sid }) => sid),
   );
@@ -180,7 +180,7 @@ function unknownOutcome({ sid, name, node }: HaResource): ResourceOutcome {
   return { sid, name, from: node, fate: 'unknown', to: null, why: predictionMessages.quorumUnknown() };
 }
 
-function whileDisarmed(resource: HaResource, offline: ReadonlySet<string>): ResourceOutcome {
+function outcomeWhileDisarmed(resource: HaResource, offline: ReadonlySet<string>): ResourceOutcome {
   const { sid, name, node } = resource;
   if (node === null || !offline.has(node) || isSupposedToRun(resource) === false)
     return { sid, name, from: node, fate: 'stays', to: null, why: null };

@@ -51,30 +51,30 @@ function selfFences({ name, lrm }: ClusterNode, resources: readonly HaResource[]
 }
 
 /** Predicts the outcome for a resource after quorum is lost. A resource that stops then stays down. */
-export function withoutQuorum(
+export function outcomeWithoutQuorum(
   resource: HaResource,
   lost: ReadonlySet<string>,
   { resets, uncertain }: QuorumLoss,
 ): ResourceOutcome {
   const { sid, name, node } = resource;
-  const head = { sid, name, from: node, to: null };
-  const runs = isSupposedToRun(resource);
-  if (runs === false) return { ...head, fate: 'stays', why: null };
-  if (runs === null || node === null)
-    return { ...head, fate: 'unknown', why: predictionMessages.stateMissing() };
+  const base = { sid, name, from: node, to: null };
+  const shouldRun = isSupposedToRun(resource);
+  if (shouldRun === false) return { ...base, fate: 'stays', why: null };
+  if (shouldRun === null || node === null)
+    return { ...base, fate: 'unknown', why: predictionMessages.stateMissing() };
   if (lost.has(node))
     return {
-      ...head,
+      ...base,
       fate: 'waits',
       why: predictionMessages.noQuorumNotRecovered(),
     };
   if (resets.has(node))
     return {
-      ...head,
+      ...base,
       fate: 'waits',
       why: predictionMessages.selfFencedNotRecovered(),
     };
   return uncertain.has(node)
-    ? { ...head, fate: 'unknown', why: predictionMessages.selfFencingUnknown({ node }) }
-    : { ...head, fate: 'stays', why: null };
+    ? { ...base, fate: 'unknown', why: predictionMessages.selfFencingUnknown({ node }) }
+    : { ...base, fate: 'stays', why: null };
 }

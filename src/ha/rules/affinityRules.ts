@@ -1,5 +1,5 @@
-import { byCodeUnit, type ServiceConfig } from '../haRecords.ts';
-import { isOn, listOf, nodesWithPriority, type Section } from './sections.ts';
+import { compareCodeUnits, type ServiceConfig } from '../haRecords.ts';
+import { parseBoolean, splitList, parseNodePriorities, type Section } from './sections.ts';
 
 /** Parses HA affinity rules, and converts HA groups to rules. */
 
@@ -26,11 +26,11 @@ export type AffinityRule = NodeAffinityRule | ResourceAffinityRule;
 export function readRules(sections: readonly Section[]): AffinityRule[] {
   return sections.flatMap(({ type, id, properties }): AffinityRule[] => {
     if (properties.disable !== undefined || properties.resources === undefined) return [];
-    const resources = new Set(listOf(properties.resources));
+    const resources = new Set(splitList(properties.resources));
     if (type === 'node-affinity') {
       if (properties.nodes === undefined) return [];
-      const nodes = nodesWithPriority(properties.nodes);
-      return [{ kind: 'node', id, resources, nodes, isStrict: isOn(properties.strict) }];
+      const nodes = parseNodePriorities(properties.nodes);
+      return [{ kind: 'node', id, resources, nodes, isStrict: parseBoolean(properties.strict) }];
     }
     const { affinity } = properties;
     if (type !== 'resource-affinity' || (affinity !== 'positive' && affinity !== 'negative')) return [];
@@ -49,8 +49,8 @@ export function ruleOfGroup(group: Section, members: readonly string[]): NodeAff
     kind: 'node',
     id: ruleIdOfGroup(group.id),
     resources: new Set(members),
-    nodes: nodesWithPriority(group.properties.nodes),
-    isStrict: isOn(group.properties.restricted),
+    nodes: parseNodePriorities(group.properties.nodes),
+    isStrict: parseBoolean(group.properties.restricted),
   };
 }
 
@@ -62,29 +62,29 @@ export function rulesOfGroups(
   return groups.flatMap((group) => {
     const members = Object.keys(services)
       .filter((sid) => services[sid]?.group === group.id)
-      .sort(byCodeUnit);
+      .sort(compareCodeUnits);
     return members.length === 0 ? [] : [ruleOfGroup(group, members)];
   });
 }
 
 /** Groups positive rules that share a service. Each rule joins the earliest group that it overlaps. */
 export function groupPositives(rules: readonly ResourceAffinityRule[]): ResourceAffinityRule[][] {
-  const smallest = (rule: ResourceAffinityRule): string => [...rule.resources].sort(byCodeUnit)[0] ?? '';
-  const ordered = [...rules].sort((a, b) => byCodeUnit(smallest(a), smallest(b)) || byCodeUnit(a.id, b.id));
+  const smallest = (rule: ResourceAffinityRule): string => [...rule.resources].sort(compareCodeUnits)[0] ?? '';
+  const ordered = [...rules].sort((a, b) => compareCodeUnits(smallest(a), smallest(b)) || compareCodeUnits(a.id, b.id));
   const groups: ResourceAffinityRule[][] = [];
   /** The index of the first group that contains each resource. */
   const groupOf = new Map<string, number>();
   for (const rule of ordered) {
-    const at = Math.min(groups.length, ...[...rule.resources].map((sid) => groupOf.get(sid) ?? Infinity));
-    const group = groups[at] ?? [];
-    groups[at] = group;
+    const groupIndex = Math.min(groups.length, ...[...rule.resources].map((sid) => groupOf.get(sid) ?? Infinity));
+    const group = groups[groupIndex] ?? [];
+    groups[groupIndex] = group;
     group.push(rule);
-    for (const sid of rule.resources) groupOf.set(sid, Math.min(at, groupOf.get(sid) ?? at));
+    for (const sid of rule.resources) groupOf.set(sid, Math.min(groupIndex, groupOf.get(sid) ?? groupIndex));
   }
   return groups;
 }
 
-export function shares(a: ReadonlySet<string>, b: ReadonlySet<string>): boolean {
+export function intersects(a: ReadonlySet<string>, b: ReadonlySet<string>): boolean {
   return [...a].some((item) => b.has(item));
 }
 

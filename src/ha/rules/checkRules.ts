@@ -47,7 +47,7 @@ export function findConflicts(rules: readonly AffinityRule[], nodeCount: number)
   const nodeRulesOf = (resources: Iterable<string>): NodeAffinityRule[] => [
     ...new Set([...resources].flatMap((sid) => rulesByResource.get(sid) ?? [])),
   ];
-  const isNamed = (sid: string): boolean => rulesByResource.has(sid);
+  const hasNodeRule = (sid: string): boolean => rulesByResource.has(sid);
   const conflicts = severalNodeRules(rulesByResource);
 
   for (const rule of rules) {
@@ -61,7 +61,7 @@ export function findConflicts(rules: readonly AffinityRule[], nodeCount: number)
       conflicts.push({
         check: 'prioritiesWithResourceRule',
         rules: [rule, ...nodeRules],
-        resources: resources.filter(isNamed),
+        resources: resources.filter(hasNodeRule),
       });
   }
 
@@ -79,14 +79,14 @@ export function findConflicts(rules: readonly AffinityRule[], nodeCount: number)
       conflicts.push({
         check: 'togetherInSeveralNodeRules',
         rules: [...group, ...nodeRules],
-        resources: [...union].filter(isNamed),
+        resources: [...union].filter(hasNodeRule),
       });
   }
 
   for (const negative of negatives) {
     const nodeRules = nodeRulesOf(negative.resources);
     const nodes = new Set(nodeRules.flatMap((rule) => [...rule.nodes.keys()]));
-    const resources = [...negative.resources].filter(isNamed);
+    const resources = [...negative.resources].filter(hasNodeRule);
     if (nodes.size < resources.length)
       conflicts.push({ check: 'apartOnTooFewNodes', rules: [negative, ...nodeRules], resources });
   }
@@ -97,24 +97,24 @@ function byResource<Rule extends AffinityRule>(rules: readonly Rule[]): Map<stri
   const rulesByResource = new Map<string, Rule[]>();
   for (const rule of rules)
     for (const sid of rule.resources) {
-      const known = rulesByResource.get(sid);
-      if (known === undefined) rulesByResource.set(sid, [rule]);
-      else known.push(rule);
+      const existing = rulesByResource.get(sid);
+      if (existing === undefined) rulesByResource.set(sid, [rule]);
+      else existing.push(rule);
     }
   return rulesByResource;
 }
 
 /** Returns one conflict per set of overlapping rules, regardless of how many services they share. */
 function severalNodeRules(rulesByResource: ReadonlyMap<string, readonly NodeAffinityRule[]>): RuleConflict[] {
-  const numbers = new Map<NodeAffinityRule, number>();
+  const ruleIndexes = new Map<NodeAffinityRule, number>();
   const bySet = new Map<string, { rules: readonly NodeAffinityRule[]; resources: string[] }>();
   for (const [sid, rules] of rulesByResource) {
     if (rules.length < 2) continue;
-    for (const rule of rules) if (!numbers.has(rule)) numbers.set(rule, numbers.size);
-    const key = rules.map((rule) => numbers.get(rule)).join();
-    const known = bySet.get(key);
-    if (known === undefined) bySet.set(key, { rules, resources: [sid] });
-    else known.resources.push(sid);
+    for (const rule of rules) if (!ruleIndexes.has(rule)) ruleIndexes.set(rule, ruleIndexes.size);
+    const key = rules.map((rule) => ruleIndexes.get(rule)).join();
+    const existing = bySet.get(key);
+    if (existing === undefined) bySet.set(key, { rules, resources: [sid] });
+    else existing.resources.push(sid);
   }
   return [...bySet.values()].map((found) => ({ check: 'severalNodeRules', ...found }));
 }

@@ -8,7 +8,7 @@ import {
   type ResourceAffinityRule,
   readRules,
   rulesOfGroups,
-  shares,
+  intersects,
 } from './affinityRules.ts';
 import { findInfeasibleRules } from './checkRules.ts';
 import type { Section } from './sections.ts';
@@ -22,7 +22,7 @@ export interface CompiledRules {
 }
 
 /** The priority of nodes that a non-strict rule does not list. */
-const unnamedPriority = -1;
+const unlistedPriority = -1;
 
 /**
  * Checks and compiles rules as Proxmox VE 9 does. All conflicting rules are dropped, and the rest go through {@link
@@ -58,7 +58,7 @@ export function compileFeasible(feasible: readonly AffinityRule[], nodes: readon
     .filter((rule) => rule.kind === 'node')
     .map((rule) => ({ ...rule, resources: new Set(rule.resources) }));
   for (const { resources } of positives) {
-    const affinity = affinities.find((rule) => shares(rule.resources, resources));
+    const affinity = affinities.find((rule) => intersects(rule.resources, resources));
     for (const sid of affinity === undefined ? [] : resources) affinity?.resources.add(sid);
   }
   return {
@@ -89,7 +89,7 @@ function impliedNegatives(
   return positives.flatMap(({ id, resources }) => {
     const others = new Set(
       negatives
-        .filter((rule) => shares(rule.resources, resources))
+        .filter((rule) => intersects(rule.resources, resources))
         .flatMap((rule) => [...rule.resources])
         .filter((sid) => !resources.has(sid)),
     );
@@ -110,12 +110,12 @@ function impliedNegatives(
 
 function compileNodes(
   rules: readonly NodeAffinityRule[],
-  known: readonly string[],
+  clusterNodes: readonly string[],
 ): Map<string, ReadonlyMap<string, number>> {
   const compiled = new Map<string, ReadonlyMap<string, number>>();
   for (const { resources, nodes, isStrict } of rules) {
     const all = new Map(nodes);
-    if (!isStrict) for (const node of known) if (!all.has(node)) all.set(node, unnamedPriority);
+    if (!isStrict) for (const node of clusterNodes) if (!all.has(node)) all.set(node, unlistedPriority);
     for (const sid of resources) compiled.set(sid, all);
   }
   return compiled;

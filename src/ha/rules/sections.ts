@@ -6,14 +6,14 @@ export interface Section {
 }
 
 /** Splits a list at commas, semicolons and whitespace. */
-export function listOf(text: string | undefined): string[] {
+export function splitList(text: string | undefined): string[] {
   return (text ?? '').split(/[\s,;]+/).filter((part) => part !== '');
 }
 
 /** Parses nodes with priorities (`pve1:2,pve2`), skipping invalid entries. */
-export function nodesWithPriority(text: string | undefined): Map<string, number> {
+export function parseNodePriorities(text: string | undefined): Map<string, number> {
   const nodes = new Map<string, number>();
-  for (const part of listOf(text)) {
+  for (const part of splitList(text)) {
     const [, name, priority] = /^([A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?)(?::(\d+))?$/.exec(part) ?? [];
     if (name !== undefined) nodes.set(name, priority === undefined ? 0 : Number(priority));
   }
@@ -21,6 +21,6 @@ export function nodesWithPriority(text: string | undefined): Map<string, number>
 }
 
 /** Parses a boolean from a Proxmox configuration file. */
-export function isOn(text: string | undefined): boolean {
+export function parseBoolean(text: string | undefined): boolean {
   return text !== undefined && /^(1|on|yes|true)$/i.test(text);
 }

@@ -122,18 +122,18 @@ export class LoadScheduler implements Scheduler {
       this.#metrics.err();
       return new Map(this.nodes.map((node) => [node, 0]));
     }
-    const shares = this.nodes.map((node) => this.#shareOf(node, this.#loadForPlacement(node)));
+    const utilizations = this.nodes.map((node) => this.#utilizationOf(node, this.#loadForPlacement(node)));
     const rows = this.nodes.map((candidate, index) => {
-      const load = this.#withFull(this.#loadForPlacement(candidate), metrics, candidate);
-      return criteriaOf(shares.with(index, this.#shareOf(candidate, load)));
+      const load = this.#withConfiguredSize(this.#loadForPlacement(candidate), metrics, candidate);
+      return criteriaOf(utilizations.with(index, this.#utilizationOf(candidate, load)));
     });
     const ratings = rateByTopsis(rows);
     return new Map(this.nodes.map((node, index) => [node, -(ratings[index] ?? 0)]));
   }
 
   /** Returns the four criteria of a load distribution: mean and peak CPU, mean and peak memory. */
-  rowOf(loads: ReadonlyMap<string, Load>): number[] {
-    return criteriaOf(this.#sharesOf(loads));
+  criteriaFor(loads: ReadonlyMap<string, Load>): number[] {
+    return criteriaOf(this.#utilizationsOf(loads));
   }
 
   /** Returns the node loads that automatic rebalancing uses. */
@@ -143,7 +143,7 @@ export class LoadScheduler implements Scheduler {
 
   /** Returns the imbalance of the loads: the standard deviation divided by the mean, or 0 if there is no load. */
   imbalanceOf(loads: ReadonlyMap<string, Load>): number {
-    const values = this.#sharesOf(loads).map(({ cpu, mem }) => (cpu + mem) / 2);
+    const values = this.#utilizationsOf(loads).map(({ cpu, mem }) => (cpu + mem) / 2);
     const sum = values.reduce((total, value) => total + value, 0);
     if (sum === 0) return 0;
     const mean = sum / values.length;
@@ -172,8 +172,8 @@ export class LoadScheduler implements Scheduler {
   }
 
   #loadForPlacement(node: string): Load {
-    const known = this.#sums.get(node);
-    if (known !== undefined) return known;
+    const cached = this.#sums.get(node);
+    if (cached !== undefined) return cached;
     let load = this.#base.get(node) ?? { cpu: 0, mem: 0 };
     for (const entry of this.#onNode.get(node)?.values() ?? []) load = this.#withEntry(load, entry, node);
     this.#sums.set(node, load);
@@ -182,18 +182,18 @@ export class LoadScheduler implements Scheduler {
 
   /** In dynamic mode, the base load already includes running services. */
   #withEntry(load: Load, { isRunning, metrics }: Entry, node: string): Load {
-    return this.mode === 'dynamic' && isRunning ? load : this.#withFull(load, metrics, node);
+    return this.mode === 'dynamic' && isRunning ? load : this.#withConfiguredSize(load, metrics, node);
   }
 
-  #withFull(load: Load, { full }: ServiceMetrics, node: string): Load {
+  #withConfiguredSize(load: Load, { full }: ServiceMetrics, node: string): Load {
     return { cpu: load.cpu + (full.cpu === 0 ? this.#coresOf(node) : full.cpu), mem: load.mem + full.mem };
   }
 
-  #sharesOf(loads: ReadonlyMap<string, Load>): Load[] {
-    return this.nodes.map((node) => this.#shareOf(node, loads.get(node) ?? { cpu: 0, mem: 0 }));
+  #utilizationsOf(loads: ReadonlyMap<string, Load>): Load[] {
+    return this.nodes.map((node) => this.#utilizationOf(node, loads.get(node) ?? { cpu: 0, mem: 0 }));
   }
 
-  #shareOf(node: string, load: Load): Load {
+  #utilizationOf(node: string, load: Load): Load {
     const capacity = this.#capacity.get(node) ?? { cpu: 1, mem: 1 };
     return { cpu: load.cpu / capacity.cpu, mem: load.mem / capacity.mem };
   }
@@ -204,19 +204,19 @@ export class LoadScheduler implements Scheduler {
 }
 
 /** Returns the mean and peak CPU and memory load. This is a hot path: it runs for every node on every placement. */
-function criteriaOf(shares: readonly Load[]): number[] {
+function criteriaOf(utilizations: readonly Load[]): number[] {
   const squares = { cpu: 0, mem: 0 };
   const peak = { cpu: -Infinity, mem: -Infinity };
-  for (const { cpu, mem } of shares) {
+  for (const { cpu, mem } of utilizations) {
     squares.cpu += cpu * cpu;
     squares.mem += mem * mem;
     peak.cpu = Math.max(peak.cpu, cpu);
     peak.mem = Math.max(peak.mem, mem);
   }
-  const mean = (sum: number): number => 1 + Math.sqrt(sum / shares.length);
+  const mean = (sum: number): number => 1 + Math.sqrt(sum / utilizations.length);
   return [mean(squares.cpu), 1 + peak.cpu, mean(squares.mem), 1 + peak.mem];
 }
 
-export function plus(a: Load | undefined, b: Load): Load {
+export function addLoads(a: Load | undefined, b: Load): Load {
   return { cpu: (a?.cpu ?? 0) + b.cpu, mem: (a?.mem ?? 0) + b.mem };
 }

@@ -12,17 +12,17 @@ export function rateByTopsis(
   weights: readonly number[] = placementWeights,
 ): number[] {
   const columns = weights.map((_, column) => rows.map((row) => row[column] ?? 0));
-  const normal = columns.map((values) => {
+  const normalized = columns.map((values) => {
     const length = Math.sqrt(values.reduce((sum, value) => sum + value * value, 0));
     return length === 0 ? values : values.map((value) => value / length);
   });
-  const best = normal.map((values) => Math.min(...values));
-  const worst = normal.map((values) => Math.max(...values));
+  const best = normalized.map((values) => Math.min(...values));
+  const worst = normalized.map((values) => Math.max(...values));
   return rows.map((_, row) => {
     const distance = (from: readonly number[]): number =>
       Math.sqrt(
         weights.reduce((sum, weight, column) => {
-          const part = weight * ((normal[column]?.[row] ?? 0) - (from[column] ?? 0));
+          const part = weight * ((normalized[column]?.[row] ?? 0) - (from[column] ?? 0));
           return sum + part * part;
         }, 0),
       );

@@ -1,5 +1,5 @@
 import type { LoadMetrics } from '../haEnvironment.ts';
-import { byCodeUnit, type ServiceConfig, type ServiceRecord, unrecordedServices } from '../haRecords.ts';
+import { compareCodeUnits, type ServiceConfig, type ServiceRecord, unrecordedServices } from '../haRecords.ts';
 import { BasicScheduler } from './basicScheduler.ts';
 import { LoadScheduler } from './loadScheduler.ts';
 import type { Scheduler, UsedNodes } from './scheduler.ts';
@@ -20,14 +20,14 @@ export class UsageModel {
 
   /** Updates a service's usage from its record. */
   setRecord(sid: string, record: ServiceRecord): void {
-    const used = this.#within(nodesUsed(record.state, record.node ?? null, record.target ?? null));
+    const used = this.#restrictToOnline(nodesUsed(record.state, record.node ?? null, record.target ?? null));
     const isRunning = record.state === 'started' ? record.running === 1 : used.current !== null;
     this.#set(sid, used, isRunning);
   }
 
   /** Sets the usage of a configured service that has no record yet. */
   setConfigured(sid: string, config: ServiceConfig): void {
-    const used = this.#within(nodesUsed(config.state, config.node, null));
+    const used = this.#restrictToOnline(nodesUsed(config.state, config.node, null));
     this.#set(sid, used, config.state === 'started');
   }
 
@@ -40,7 +40,7 @@ export class UsageModel {
     this.scheduler.set(sid, used, isRunning);
   }
 
-  #within({ current, target }: UsedNodes): UsedNodes {
+  #restrictToOnline({ current, target }: UsedNodes): UsedNodes {
     return {
       current: current !== null && this.#usable.has(current) ? current : null,
       target: target !== null && this.#usable.has(target) ? target : null,
@@ -81,7 +81,7 @@ export function buildUsage(
   records: Readonly<Record<string, ServiceRecord>>,
   services: Readonly<Record<string, ServiceConfig>>,
 ): UsageModel {
-  const nodes = [...online].sort(byCodeUnit);
+  const nodes = [...online].sort(compareCodeUnits);
   const model = new UsageModel(nodes, chooseScheduler(metrics, mode, nodes, services));
   for (const sid of sids) {
     const record = records[sid];

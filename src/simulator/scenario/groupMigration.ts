@@ -1,4 +1,4 @@
-import { nodesWithPriority } from '../../ha/rules/sections.ts';
+import { parseNodePriorities } from '../../ha/rules/sections.ts';
 import type { HaResource } from '../world/model.ts';
 import { type Scenario, seconds, until } from './scenario.ts';
 import { scenarioMessages } from './scenarioMessages.ts';
@@ -15,7 +15,7 @@ export const groupMigration: Scenario = {
   *play({ cluster, report }) {
     const { store } = cluster;
     const members = free(store).slice(0, 2);
-    const nodes = nodesWithPriority(
+    const nodes = parseNodePriorities(
       [...cluster.nodes.keys()].map((node, index) => (index === 0 ? `${node}:2` : node)).join(','),
     );
     try {

@@ -1,4 +1,4 @@
-import { nodesWithPriority } from '../../ha/rules/sections.ts';
+import { parseNodePriorities } from '../../ha/rules/sections.ts';
 import { allowedValues, flag, type Params, type Rules, required, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { digestOfSections } from '../routes/haConfig.ts';
@@ -98,7 +98,7 @@ function removeGroup(context: WriteContext): null {
 }
 
 function groupOf({ view }: WriteContext, group: string, fields: Params, prefix: string): HaGroup {
-  const nodes = nodesWithPriority(fields.nodes);
+  const nodes = parseNodePriorities(fields.nodes);
   const unknownNode = [...nodes.keys()].find((node) => !view.cluster.nodes.has(node));
   if (unknownNode !== undefined) throw new PveError(500, `${prefix}no such cluster node '${unknownNode}'\n`);
   if (nodes.size === 0) throw new PveError(500, `${prefix}missing value for required option 'nodes'\n`);

@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { DeletionRequest, DeletionState } from '../../contract/intent/deletionRequest.ts';
-import { withoutLinks } from '../../domain/notifications/notificationText.ts';
+import { escapeLinks } from '../../domain/notifications/notificationText.ts';
 import type { Notification, NotificationSettings } from '../../domain/notifications/notificationTypes.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
@@ -53,7 +53,7 @@ export class RequestNotifier {
     const toNotification = (text: string, request: DeletionRequest): Notification => ({
       kind: 'deletion',
       transition: 'deletion',
-      text: withoutLinks(text),
+      text: escapeLinks(text),
       buttons: [
         {
           label: approvalViewMessages.review(),

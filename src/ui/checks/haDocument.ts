@@ -1,8 +1,8 @@
 import { plainText } from '../../base/text.ts';
 import type { SectionName } from '../../contract/model/cluster.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
-import { explainUnreadSection } from '../../ha/checks/notChecked.ts';
-import { byCodeUnit } from '../../ha/haRecords.ts';
+import { explainMissingSection } from '../../ha/checks/notChecked.ts';
+import { compareCodeUnits } from '../../ha/haRecords.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { reportedFailback } from '../../ha/prediction/reportedFailback.ts';
@@ -45,7 +45,7 @@ export function haDocument(snapshot: ClusterSnapshot, clusterName: string): HaDo
   add(`# ${haDocumentMessages.header({ cluster: plainText(clusterName, 100) })}`);
   writeCluster(snapshot, block, property);
   const heading = (title: string, section: SectionName, count: number): void => {
-    const reason = explainUnreadSection(section, snapshot.cluster.sections[section]);
+    const reason = explainMissingSection(section, snapshot.cluster.sections[section]);
     add('');
     if (reason !== null) add(`# ${haDocumentMessages.staleSection({ section: title, reason })}`);
     else add(`# ${count === 0 ? haDocumentMessages.emptySection({ section: title }) : title}`);
@@ -97,7 +97,7 @@ function writeCluster({ cluster, nodes }: ClusterSnapshot, block: WriteBlock, pr
     'nodes',
     [...nodes]
       .map(({ name }) => name)
-      .sort(byCodeUnit)
+      .sort(compareCodeUnits)
       .join(','),
   );
   property('expected-votes', quorum.expectedVotes ?? notReported, 'votes');
@@ -155,9 +155,9 @@ function nodesText(nodes: HaRule['nodes']): string {
 }
 
 function sortByName<Named extends { readonly name: string }>(records: readonly Named[]): Named[] {
-  return [...records].sort((a, b) => byCodeUnit(a.name, b.name));
+  return [...records].sort((a, b) => compareCodeUnits(a.name, b.name));
 }
 
 function compareByVmid(a: HaResource, b: HaResource): number {
-  return (a.vmid ?? 0) - (b.vmid ?? 0) || byCodeUnit(a.sid, b.sid);
+  return (a.vmid ?? 0) - (b.vmid ?? 0) || compareCodeUnits(a.sid, b.sid);
 }

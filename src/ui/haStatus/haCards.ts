@@ -8,7 +8,7 @@ import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import type { MemberKind, Tally } from '../../domain/model/health.ts';
 import type { FailureTolerance } from '../../domain/states/failureTolerance.ts';
 import { tlsState } from '../../domain/states/freshnessStates.ts';
-import { modeBadge, voteFigures } from '../../domain/states/quorumStates.ts';
+import { modeBadge, formatVoteCounts } from '../../domain/states/quorumStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -139,7 +139,7 @@ function quorumCard(context: ClusterContext): ClusterCard {
     facts: [
       {
         label: haStatusMessages.votes(),
-        value: voteFigures(quorum),
+        value: formatVoteCounts(quorum),
         ...(quorum.approximate && quorum.votes !== null ? { hint: haStatusMessages.votesCalculated() } : {}),
       },
       { label: haStatusMessages.quorumDevice(), value: context.device.label, state: context.device },

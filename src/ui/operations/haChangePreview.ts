@@ -100,7 +100,7 @@ export function formatPrediction(
   ];
 }
 
-function moveLine({ resource, to, isOneOfSeveral, blocker: obstacle }: PredictedMove): string {
+function moveLine({ resource, to, isTargetUncertain: isOneOfSeveral, blocker: obstacle }: PredictedMove): string {
   const move = {
     resource: resourceLabel(resource),
     from: resource.node === null ? haImpactMessages.currentNode() : nameText(resource.node),

@@ -2,7 +2,7 @@ import { capitalized, plainText } from '../../base/text.ts';
 import type { PlanReply } from '../../contract/intent/plan.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { LastKnownReason } from '../../domain/model/clusterContext.ts';
-import { voteFigures } from '../../domain/states/quorumStates.ts';
+import { formatVoteCounts } from '../../domain/states/quorumStates.ts';
 import { countChanges, countVerdicts } from '../changes/planText.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import { planPageMessages } from './planPageMessages.ts';
@@ -178,7 +178,7 @@ function nothingToApplyText(verdicts: PlanReply['verdicts']): string {
 function noQuorumText(quorum: Quorum | null): string {
   return quorum?.state !== 'notQuorate' || quorum.votes === null
     ? applyBlockerMessages.noQuorumText()
-    : applyBlockerMessages.noQuorumWithVotesText({ votes: voteFigures(quorum) });
+    : applyBlockerMessages.noQuorumWithVotesText({ votes: formatVoteCounts(quorum) });
 }
 
 /** Returns the blocker that follows from the plan's own status; `null` if the plan is ready. */

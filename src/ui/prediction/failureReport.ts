@@ -4,7 +4,7 @@ import type { WhatIf } from '../../contract/model/whatIf.ts';
 import { stateView } from '../../domain/states/states.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
-import { isShortOfMemory, shortOfMemory } from '../../ha/prediction/loadAfter.ts';
+import { isShortOfMemory, lowMemoryWarning } from '../../ha/prediction/loadAfter.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { outcomeCounts } from './outcomeCounts.ts';
@@ -40,7 +40,7 @@ export function failureReport(
   return {
     subtitle: subtitleText(failedNodes, plainText(name, 60)),
     verdict: verdictText(prediction),
-    reasons: prediction.targets.filter(isShortOfMemory).map(({ node }) => shortOfMemory(plainText(node, 60))),
+    reasons: prediction.targets.filter(isShortOfMemory).map(({ node }) => lowMemoryWarning(plainText(node, 60))),
     columns: nodes.map(({ name: node }) => nodeColumn(node, snapshot, prediction, cells.get(node))),
     outcomes: sortBySeverity([...prediction.resources.map(outcomeRow), ...down]),
     timeline: prediction.timeline.map(({ atS, text }) =>

@@ -14,7 +14,7 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import { headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
 import { quorumStateMessages } from '../../domain/states/quorumStateMessages.ts';
-import { marginText, voteFigures } from '../../domain/states/quorumStates.ts';
+import { marginText, formatVoteCounts } from '../../domain/states/quorumStates.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { haStatusMessages } from '../haStatus/haStatusMessages.ts';
@@ -301,7 +301,7 @@ function tooltipRow(model: FleetModel, clusterId: string, nowMs: number): string
 
 /** Formats the votes so that the cell does not wrap within "3 of 3". */
 function votesText(quorum: Quorum): string {
-  const votes = nonBreaking(escapeMarkdown(voteFigures({ ...quorum, neededVotes: null })));
+  const votes = nonBreaking(escapeMarkdown(formatVoteCounts({ ...quorum, neededVotes: null })));
   return quorum.votes === null || quorum.neededVotes === null
     ? votes
     : quorumStateMessages.figuresWithNeeded({ votes, needed: quorum.neededVotes });

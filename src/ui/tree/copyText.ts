@@ -5,7 +5,7 @@ import { alarmHeadline } from '../../domain/alarms/alarmText.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { recordIdOfRow } from '../../domain/model/fleetIds.ts';
-import { voteFigures } from '../../domain/states/quorumStates.ts';
+import { formatVoteCounts } from '../../domain/states/quorumStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { guestLabel, nameText, resourceLabel } from '../../domain/text/labels.ts';
@@ -83,7 +83,7 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
     `**${escapeCopiedMarkdown(clusterDisplayName(model, entry))}**: ${escapeCopiedMarkdown(context.quorum.label)}`,
     '',
     `- ${treeTooltipMessages.data()}: ${stateText(context.freshness, nowMs)}`,
-    ...(isStandalone ? [] : [`- ${haStatusMessages.votes()}: ${voteFigures(context.cluster.quorum)}`]),
+    ...(isStandalone ? [] : [`- ${haStatusMessages.votes()}: ${formatVoteCounts(context.cluster.quorum)}`]),
     `- ${haStatusMessages.manager()}: ${escapeCopiedMarkdown(context.master.label)}`,
     `- ${haStatusMessages.haStack()}: ${escapeCopiedMarkdown(stateText(context.fencing, nowMs))}`,
     `- ${commonMessages.nodes()}: ${nodesText(model, clusterId, context)}`,

@@ -18,7 +18,7 @@ import { haManagedState } from '../../domain/states/guestStates.ts';
 import { crmState } from '../../domain/states/haResourceStates.ts';
 import { watchdogState } from '../../domain/states/haStackStates.ts';
 import { describeRule } from '../../domain/states/placementStates.ts';
-import { voteFigures } from '../../domain/states/quorumStates.ts';
+import { formatVoteCounts } from '../../domain/states/quorumStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { formatFreeSpace } from '../../domain/states/storageStates.ts';
@@ -146,7 +146,7 @@ function clusterLines(
     [haStatusMessages.quorum(), context.quorum.label],
     [
       haStatusMessages.votes(),
-      cluster.quorum.state === 'standalone' ? undefined : voteFigures(cluster.quorum),
+      cluster.quorum.state === 'standalone' ? undefined : formatVoteCounts(cluster.quorum),
     ],
     [treeTooltipMessages.voteSource(), voteSourcesText(cluster)],
     [

@@ -1,7 +1,7 @@
 import { Crm } from '../../../src/ha/crm.ts';
-import { type Datacenter, SimulationAbort, StoreFailure } from '../../../src/ha/haEnvironment.ts';
+import { type Datacenter, SimulationAbortError, StoreError } from '../../../src/ha/haEnvironment.ts';
 import type { HaEvent, HaEventFields } from '../../../src/ha/haEvent.ts';
-import { byCodeUnit } from '../../../src/ha/haRecords.ts';
+import { compareCodeUnits } from '../../../src/ha/haRecords.ts';
 import { Lrm } from '../../../src/ha/lrm.ts';
 import { ClusterStores } from './clusterStores.ts';
 import { DaemonEnvironment } from './daemonEnvironment.ts';
@@ -68,7 +68,7 @@ export class ClusterSim implements CommandedCluster {
         },
       ]),
     );
-    this.#order = [...this.nodes.values()].sort((a, b) => byCodeUnit(a.name, b.name));
+    this.#order = [...this.nodes.values()].sort((a, b) => compareCodeUnits(a.name, b.name));
     this.#batches = [...scenario.batches];
   }
 
@@ -84,10 +84,10 @@ export class ClusterSim implements CommandedCluster {
   run(): void {
     try {
       const lengthS = Math.max(loopS, 2 * this.nodes.size);
-      if (lengthS >= longestLoopS) throw new SimulationAbort('too many nodes');
+      if (lengthS >= longestLoopS) throw new SimulationAbortError('too many nodes');
       while (this.#loop(lengthS));
     } catch (error) {
-      if (!(error instanceof SimulationAbort || error instanceof StoreFailure)) throw error;
+      if (!(error instanceof SimulationAbortError || error instanceof StoreError)) throw error;
       this.emit(this.#nowS, 'hardware', 'err');
     }
   }
@@ -122,7 +122,7 @@ export class ClusterSim implements CommandedCluster {
     this.#skipped.crm = Math.max(0, this.#skipped.crm - 1);
     this.#skipped.lrm = Math.max(0, this.#skipped.lrm - 1);
     if (this.#nowS - beginS < lengthS) this.#nowS = beginS + lengthS;
-    if (this.#nowS > lastSecond) throw new SimulationAbort('it does not end');
+    if (this.#nowS > lastSecond) throw new SimulationAbortError('it does not end');
     for (const node of this.#order) {
       node.crmClockS = this.#nowS;
       node.lrmClockS = this.#nowS;
@@ -170,18 +170,18 @@ export class ClusterSim implements CommandedCluster {
       const kind = node.shutdown;
       this.execute(`power ${node.name} off`, kind);
       if (kind === 'reboot') this.execute(`power ${node.name} on`, kind);
-    } else if (!node.isCrmStopRequested) throw new SimulationAbort('a CRM ended that nobody stopped');
+    } else if (!node.isCrmStopRequested) throw new SimulationAbortError('a CRM ended that nobody stopped');
     node.isCrmStopRequested = false;
   }
 
   #lrmEnded(node: HostedNode): void {
     node.lrm = null;
     if (node.isLrmRestarting) {
-      if (node.shutdown !== null) throw new SimulationAbort('restart and shutdown at once');
+      if (node.shutdown !== null) throw new SimulationAbortError('restart and shutdown at once');
       node.isLrmRestarting = false;
       this.startLrm(node);
     } else if (node.shutdown !== null) this.execute(`crm ${node.name} stop`, node.shutdown);
-    else throw new SimulationAbort('an LRM ended that nobody stopped');
+    else throw new SimulationAbortError('an LRM ended that nobody stopped');
   }
 
   #newUid(): string {

@@ -1,10 +1,10 @@
 import { deepCopy } from '../../../src/base/deepCopy.ts';
 import { ClusterLocks } from '../../../src/ha/clusterLocks.ts';
 import {
-  RoundFailure,
+  RoundError,
   type ServiceCapacity,
   type ServiceLoad,
-  SimulationAbort,
+  SimulationAbortError,
 } from '../../../src/ha/haEnvironment.ts';
 import type {
   LrmRecord,
@@ -109,7 +109,7 @@ export class ClusterStores {
 
   /** @throws RoundFailure if the service is not on the source node. */
   moveService(sid: string, from: string, to: string): void {
-    if (this.service(sid)?.node !== from) throw new RoundFailure(`${sid} is not on ${from}`);
+    if (this.service(sid)?.node !== from) throw new RoundError(`${sid} is not on ${from}`);
     this.changeService(sid, { node: to });
   }
 
@@ -119,11 +119,11 @@ export class ClusterStores {
 
   refreshWatchdog(id: number, nowS: number): void {
     if (!this.#watchdogs.refresh(id, nowS))
-      throw new SimulationAbort('a watchdog that ran out was refreshed');
+      throw new SimulationAbortError('a watchdog that ran out was refreshed');
   }
 
   closeWatchdog(id: number): void {
-    if (!this.#watchdogs.close(id)) throw new SimulationAbort('a watchdog that ran out was closed');
+    if (!this.#watchdogs.close(id)) throw new SimulationAbortError('a watchdog that ran out was closed');
   }
 
   dropWatchdogs(node: string): void {

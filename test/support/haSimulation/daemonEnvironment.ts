@@ -1,9 +1,9 @@
 import {
   type Datacenter,
   type HaEnvironment,
-  RoundFailure,
-  SimulationAbort,
-  StoreFailure,
+  RoundError,
+  SimulationAbortError,
+  StoreError,
 } from '../../../src/ha/haEnvironment.ts';
 import type { HaEventFields } from '../../../src/ha/haEvent.ts';
 import type {
@@ -156,7 +156,7 @@ export class DaemonEnvironment implements HaEnvironment {
     return this.#stores.queue.splice(0);
   }
 
-  hasQueued(): boolean {
+  hasQueuedCommands(): boolean {
     return this.#cluster.stores.queue.length > 0;
   }
 
@@ -231,17 +231,17 @@ export class DaemonEnvironment implements HaEnvironment {
   }
 
   get #stores(): ClusterStores {
-    if (this.#own.cannotReadWrite) throw new StoreFailure('the cluster filesystem does not answer');
+    if (this.#own.cannotReadWrite) throw new StoreError('the cluster filesystem does not answer');
     return this.#cluster.stores;
   }
 
   #change(sid: string, changes: Partial<ServiceConfig>): void {
-    if (!this.#cluster.stores.changeService(sid, changes)) throw new RoundFailure(`${sid} is not configured`);
+    if (!this.#cluster.stores.changeService(sid, changes)) throw new RoundError(`${sid} is not configured`);
   }
 
   #sleep(seconds: number): void {
     this.#sleptS += seconds;
-    if (this.#sleptS > maxSleepS) throw new SimulationAbort('an iteration takes too long');
+    if (this.#sleptS > maxSleepS) throw new SimulationAbortError('an iteration takes too long');
   }
 }
 

@@ -2,7 +2,7 @@ import type { ServiceCapacity, ServiceLoad } from '../../../src/ha/haEnvironment
 import type { HaEvent } from '../../../src/ha/haEvent.ts';
 import {
   type ManagerRecord,
-  type NodeView,
+  type NodeStatus,
   newManagerRecord,
   type ServiceConfig,
   type ServiceRecord,
@@ -105,7 +105,7 @@ function readManager(value: unknown): ManagerRecord {
   const master = textOf(fields.master_node);
   if (master !== null) record.master_node = master;
   for (const [node, view] of Object.entries(fieldsOf(fields.node_status)))
-    record.node_status[node] = String(view) as NodeView;
+    record.node_status[node] = String(view) as NodeStatus;
   for (const [node, request] of Object.entries(fieldsOf(fields.node_request)))
     record.node_request[node] = { maintenance: Number(fieldsOf(request).maintenance ?? 0) };
   for (const [sid, raw] of Object.entries(fieldsOf(fields.service_status))) {

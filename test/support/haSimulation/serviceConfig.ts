@@ -1,5 +1,5 @@
 import type { ServiceConfig } from '../../../src/ha/haRecords.ts';
-import { isOn } from '../../../src/ha/rules/sections.ts';
+import { parseBoolean } from '../../../src/ha/rules/sections.ts';
 
 /** Configuration of a service with Proxmox's defaults filled in. */
 export function serviceConfig(
@@ -21,7 +21,7 @@ export function serviceConfig(
     node: text('node') ?? '',
     state: state === 'enabled' ? 'started' : state,
     group: text('group'),
-    failback: text('failback') === null || isOn(text('failback') ?? undefined),
+    failback: text('failback') === null || parseBoolean(text('failback') ?? undefined),
     maxRestart: limit('max_restart'),
     maxRelocate: limit('max_relocate'),
     lock: text('lock'),

@@ -1,4 +1,4 @@
-import { SimulationAbort } from '../../../src/ha/haEnvironment.ts';
+import { SimulationAbortError } from '../../../src/ha/haEnvironment.ts';
 import type { SimulatedCluster } from './daemonEnvironment.ts';
 import type { HostedNode } from './hostedNode.ts';
 import { serviceConfig } from './serviceConfig.ts';
@@ -34,7 +34,7 @@ export function executeCommand(sim: CommandedCluster, command: string, source: s
   const words = command.trim().split(/\s+/);
   const [verb = '', name = ''] = words;
   const node = sim.nodes.get(name);
-  if (nodeCommands.has(verb) && node === undefined) throw new SimulationAbort(`there is no node ${name}`);
+  if (nodeCommands.has(verb) && node === undefined) throw new SimulationAbortError(`there is no node ${name}`);
   sim.emit(sim.nowS, source, 'execute', { command });
   if (node !== undefined && nodeCommands.has(verb)) {
     executeOnNode(sim, node, words);
@@ -52,7 +52,7 @@ export function executeCommand(sim: CommandedCluster, command: string, source: s
     sim.skipRounds(name, secondsOrRounds(words[2] ?? '1'));
     return;
   }
-  throw new SimulationAbort(`nobody knows ${command}`);
+  throw new SimulationAbortError(`nobody knows ${command}`);
 }
 
 function executeOnNode(sim: CommandedCluster, node: HostedNode, words: readonly string[]): void {
@@ -83,22 +83,22 @@ function executeOnNode(sim: CommandedCluster, node: HostedNode, words: readonly 
       else node.cannotUpdate = parseChoice(value, 'fail', 'work');
       return;
     case 'pve-manager-version':
-      if (argument !== 'set' || value === undefined) throw new SimulationAbort('there is no version to set');
+      if (argument !== 'set' || value === undefined) throw new SimulationAbortError('there is no version to set');
       node.version = value;
       return;
     default:
-      throw new SimulationAbort(`nobody knows ${verb}`);
+      throw new SimulationAbortError(`nobody knows ${verb}`);
   }
 }
 
 /** Returns whether an argument is the first of two allowed values. Any other value, or none, aborts the run. */
 function parseChoice(word: string | undefined, first: string, second: string): boolean {
-  if (word !== first && word !== second) throw new SimulationAbort(`neither ${first} nor ${second}`);
+  if (word !== first && word !== second) throw new SimulationAbortError(`neither ${first} nor ${second}`);
   return word === first;
 }
 
 function secondsOrRounds(text: string): number {
-  if (!/^\d+$/.test(text)) throw new SimulationAbort(`${text} is no whole number`);
+  if (!/^\d+$/.test(text)) throw new SimulationAbortError(`${text} is no whole number`);
   return Number(text);
 }
 
@@ -147,7 +147,7 @@ function executeOnCrm(sim: CommandedCluster, node: HostedNode, words: readonly s
       sim.stores.queue.push(words.join(' '));
       return;
     default:
-      throw new SimulationAbort(`nobody knows crm ${action}`);
+      throw new SimulationAbortError(`nobody knows crm ${action}`);
   }
 }
 
@@ -157,7 +157,7 @@ function executeOnService(sim: CommandedCluster, sid: string, words: readonly st
   const [first, second] = rest;
   const config = stores.service(sid);
   if (action === 'add') {
-    if (config !== undefined || first === undefined) throw new SimulationAbort(`${sid} exists`);
+    if (config !== undefined || first === undefined) throw new SimulationAbortError(`${sid} exists`);
     stores.addService(sid, serviceConfig(sid, { node: first, state: second ?? 'started' }));
     services.setRunning(sid, first, Number(rest[2] ?? 0) !== 0);
     return;
@@ -179,7 +179,7 @@ function executeOnService(sim: CommandedCluster, sid: string, words: readonly st
       return;
     default:
   }
-  if (config === undefined) throw new SimulationAbort(`there is no service ${sid}`);
+  if (config === undefined) throw new SimulationAbortError(`there is no service ${sid}`);
   switch (action) {
     case 'started':
     case 'stopped':
@@ -195,11 +195,11 @@ function executeOnService(sim: CommandedCluster, sid: string, words: readonly st
       return;
     case 'manual-migrate':
       if (config.state !== 'ignored' && stores.manager.disarm?.mode !== 'ignore')
-        throw new SimulationAbort(`${sid} is managed`);
+        throw new SimulationAbortError(`${sid} is managed`);
       stores.changeService(sid, { node: first ?? '' });
       return;
     default:
-      throw new SimulationAbort(`nobody knows service ${action}`);
+      throw new SimulationAbortError(`nobody knows service ${action}`);
   }
 }
 

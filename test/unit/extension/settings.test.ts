@@ -7,17 +7,17 @@ import { netboxContractMessages } from '../../../src/contract/netboxContractMess
 import { notificationKinds } from '../../../src/domain/alarms/alarmKinds.ts';
 import { operationLabels } from '../../../src/domain/text/operationLabels.ts';
 import {
-  chooseTls,
+  updateTlsSettings,
   draftNode,
   draftToSetting,
-  parseTypedAddress,
+  parseAddressInput,
   settingToDraft,
   verifiesSsl,
 } from '../../../src/extension/connections/connectionDraft.ts';
 import { connectionSetupMessages } from '../../../src/extension/connections/connectionSetupMessages.ts';
 import { isEndpoint } from '../../../src/extension/connections/endpointAddress.ts';
 import { proxmoxConfig } from '../../../src/extension/connections/openConnection.ts';
-import { withoutHttps, withoutVerify } from '../../../src/extension/connections/tlsChoices.ts';
+import { prepareDisableHttps, withoutVerification } from '../../../src/extension/connections/tlsChoices.ts';
 import { tlsPromptMessages } from '../../../src/extension/connections/tlsPromptMessages.ts';
 import { extensionMessages } from '../../../src/extension/extensionMessages.ts';
 import {
@@ -311,7 +311,7 @@ describe('the clusters of one connection', () => {
 
   it('stay verified when verification is turned off for one node', () => {
     const off = (endpoint: string | null): string[] | null => {
-      const changed = withoutVerify(setting, endpoint) as ProxmoxSetting | null;
+      const changed = withoutVerification(setting, endpoint) as ProxmoxSetting | null;
       return (
         changed?.clusters.flatMap(({ endpoints }) =>
           endpoints.filter(({ verifySsl }) => !verifySsl).map(({ host }) => host),
@@ -325,7 +325,7 @@ describe('the clusters of one connection', () => {
       ...setting,
       clusters: [{ name: 'lab', endpoints: [{ host: 'lab1', port: 8006, verifySsl: true }] }],
     };
-    assert.equal((withoutVerify(lone, null) as ProxmoxSetting).clusters[0]?.endpoints[0]?.verifySsl, false);
+    assert.equal((withoutVerification(lone, null) as ProxmoxSetting).clusters[0]?.endpoints[0]?.verifySsl, false);
   });
 });
 
@@ -343,14 +343,14 @@ describe('turning off HTTPS', () => {
   const fingerprint = 'AB'.repeat(32);
 
   it('requires a confirmation that explains the risk', () => {
-    const plain = withoutHttps(server);
+    const plain = prepareDisableHttps(server);
     assert.ok(plain?.state === 'ask');
     assert.equal(plain.detail, tlsPromptMessages.disableHttpsDetail());
     assert.deepEqual(plain.changed, { ...server, useHttps: false });
   });
 
   it('is rejected for a connection with a pinned certificate', () => {
-    assert.equal(withoutHttps({ ...server, fingerprint })?.state, 'refused');
+    assert.equal(prepareDisableHttps({ ...server, fingerprint })?.state, 'refused');
     const { problems } = parseConnectionSettings([{ ...server, useHttps: false, fingerprint }]);
     assert.equal(problems[0]?.message, `fingerprint: ${settingMessages.pinRequiresHttps()}`);
     assert.deepEqual(parseConnectionSettings([{ ...server, fingerprint }]).problems, []);
@@ -396,14 +396,14 @@ describe('editing a connection', () => {
 
   it('changes all nodes or a selected one, and verifies new nodes', () => {
     const draft = settingToDraft(mixed);
-    chooseTls(draft, { verifySsl: false }, ({ host }) => host === 'n2');
+    updateTlsSettings(draft, { verifySsl: false }, ({ host }) => host === 'n2');
     draft.nodes.push(draftNode('n4', 8006));
     assert.deepEqual(
       draft.nodes.map(({ verifySsl }) => verifySsl),
       [false, false, true, true],
     );
     assert.equal(draft.nodes[1]?.caFile, '/etc/ca.pem');
-    chooseTls(draft, { verifySsl: true });
+    updateTlsSettings(draft, { verifySsl: true });
     assert.equal(verifiesSsl(draft), true);
   });
 });
@@ -419,13 +419,13 @@ describe('typed addresses', () => {
     ['[2001:db8::1]:8006', { host: '2001:db8::1', port: 8006, https: null }],
   ];
   for (const [typed, expected] of cases) {
-    it(`parse "${typed}"`, () => assert.deepEqual(parseTypedAddress(typed), expected));
+    it(`parse "${typed}"`, () => assert.deepEqual(parseAddressInput(typed), expected));
   }
   for (const typed of ['', 'ftp://x', 'https://root:pw@x', 'a b', 'host:99999']) {
-    it(`reject "${typed}" with a message`, () => assert.ok('validationError' in parseTypedAddress(typed)));
+    it(`reject "${typed}" with a message`, () => assert.ok('validationError' in parseAddressInput(typed)));
   }
   it('distinguish an invalid port from an invalid address', () => {
-    const errorFor = (typed: string) => Reflect.get(parseTypedAddress(typed), 'validationError');
+    const errorFor = (typed: string) => Reflect.get(parseAddressInput(typed), 'validationError');
     assert.equal(errorFor('pve1:99999'), connectionSetupMessages.portOutOfRange());
     assert.equal(errorFor('a b'), connectionSetupMessages.addressInvalid());
   });

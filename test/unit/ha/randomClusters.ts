@@ -1,5 +1,5 @@
 import type { HaRule } from '../../../src/contract/model/placement.ts';
-import { byCodeUnit } from '../../../src/ha/haRecords.ts';
+import { compareCodeUnits } from '../../../src/ha/haRecords.ts';
 import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterSnapshot.ts';
 import { buildCluster, buildMaster, buildNode } from '../../support/fleetBuilders.ts';
 import { runScenario } from '../../support/haSimulation/clusterSim.ts';
@@ -43,7 +43,7 @@ export function randomCluster(
     [...sids]
       .sort(() => random() - 0.5)
       .slice(0, count)
-      .sort(byCodeUnit);
+      .sort(compareCodeUnits);
   const rules: HaRule[] = [];
   if (pick(2) === 0) rules.push(rule('apart', { affinity: 'negative', resources: some(2 + pick(2)) }));
   if (pick(2) === 0) rules.push(rule('near', { affinity: 'positive', resources: some(2) }));

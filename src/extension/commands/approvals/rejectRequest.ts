@@ -3,12 +3,12 @@ import type { ChangeViews } from '../../changes/changeViews.ts';
 import { promptForText, showInfo } from '../../dialogs.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { approvalCommandMessages } from './approvalCommandMessages.ts';
-import { chooseAddress, fetchPermittedRequest, selectedAddresses, sendDecision } from './selectRequest.ts';
+import { chooseRequestAddress, fetchPermittedRequest, selectedAddresses, sendDecision } from './selectRequest.ts';
 
 /** Rejects the selected approval requests with a reason that their requesters can see. */
-export async function rejectDeletion(views: ChangeViews, argument: unknown, all: unknown): Promise<void> {
-  const selected = selectedAddresses(all);
-  const single = selected.length > 1 ? null : await chooseAddress(views, argument, 'reject');
+export async function rejectDeletion(views: ChangeViews, argument: unknown, selection: unknown): Promise<void> {
+  const selected = selectedAddresses(selection);
+  const single = selected.length > 1 ? null : await chooseRequestAddress(views, argument, 'reject');
   if (single === undefined) return;
   const addresses = single === null ? selected : [single];
   // Check all permissions before prompting, because the reason applies to the whole selection.
@@ -24,9 +24,9 @@ export async function rejectDeletion(views: ChangeViews, argument: unknown, all:
   });
   if (reason === undefined) return;
   const failures: string[] = [];
-  for (const each of chosen)
+  for (const selectedRequest of chosen)
     try {
-      await sendDecision(views, each, (intent) => intent.rejectDeletion(each.request.id, reason.trim()));
+      await sendDecision(views, selectedRequest, (intent) => intent.rejectDeletion(selectedRequest.request.id, reason.trim()));
     } catch (error) {
       if (!(error instanceof UserFacingError)) throw error;
       failures.push(error.message);

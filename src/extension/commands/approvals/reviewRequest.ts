@@ -22,8 +22,8 @@ import type { PageManager } from '../../webviews/pageManager.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { approvalCommandMessages } from './approvalCommandMessages.ts';
 import {
-  callRequestServer,
-  chooseAddress,
+  callAggregator,
+  chooseRequestAddress,
   fetchPermittedRequest,
   type SelectedRequest,
   selectedAddresses,
@@ -33,22 +33,22 @@ import {
 /** Commands that open, compare, approve and execute approval requests. */
 
 /** Opens the page of a request. */
-export async function openDeletion(views: ChangeViews, pages: PageManager, argument: unknown): Promise<void> {
-  const address = await chooseAddress(views, argument, null);
+export async function openRequest(views: ChangeViews, pages: PageManager, argument: unknown): Promise<void> {
+  const address = await chooseRequestAddress(views, argument, null);
   if (address !== undefined) await pages.open('proxbox.deletion', deletionPageKey(address));
 }
 
 /** Opens a diff between the guest at the time of the request and the guest now. */
 export async function compareDeletion(views: ChangeViews, argument: unknown): Promise<void> {
-  const address = await chooseAddress(views, argument, null);
+  const address = await chooseRequestAddress(views, argument, null);
   if (address !== undefined) await views.comparisons.open(address);
 }
 
 /** Approves another user's request after the VMID is typed as confirmation. */
-export async function approveDeletion(views: ChangeViews, argument: unknown, all: unknown): Promise<void> {
-  const chosen = await selectVerifiedRequest(views, argument, all, 'approve');
+export async function approveDeletion(views: ChangeViews, argument: unknown, selection: unknown): Promise<void> {
+  const chosen = await selectVerifiedRequest(views, argument, selection, 'approve');
   if (chosen === undefined) return;
-  if (!(await requestConfirmation(approveConfirmation(chosen.request, serverNowOf(views, chosen.address)))))
+  if (!(await requestConfirmation(approveConfirmation(chosen.request, serverTimeMs(views, chosen.address)))))
     return;
   await sendDecision(views, chosen, (intent) =>
     intent.approveDeletion(chosen.request.id, targetOf(chosen.request)),
@@ -59,24 +59,24 @@ export async function approveDeletion(views: ChangeViews, argument: unknown, all
 }
 
 /** Executes an approved request after the guest's name is typed as confirmation, and shows its progress and result. */
-export async function executeDeletion(views: ChangeViews, argument: unknown, all: unknown): Promise<void> {
-  const chosen = await selectVerifiedRequest(views, argument, all, 'execute');
+export async function executeDeletion(views: ChangeViews, argument: unknown, selection: unknown): Promise<void> {
+  const chosen = await selectVerifiedRequest(views, argument, selection, 'execute');
   if (
     chosen === undefined ||
-    !(await requestConfirmation(executeConfirmation(chosen.request, serverNowOf(views, chosen.address))))
+    !(await requestConfirmation(executeConfirmation(chosen.request, serverTimeMs(views, chosen.address))))
   )
     return;
   const { request, address } = chosen;
   await sendDecision(views, chosen, (intent) => intent.executeDeletion(request.id, targetOf(request)));
   const execution = watchExecution(views, address);
-  const watched = await watchWithProgress(
+  const watchResult = await watchWithProgress(
     actionMessagesOf(request).progress({ guest: requestGuestLabel(request) }),
     {
       label: requestGuestLabel(request),
       ended: execution.ended,
       task: () => {
-        const now = views.poller.request(address.connectionId, address.requestId);
-        return now === undefined ? null : taskOfRequest(address.connectionId, now);
+        const latestRequest = views.poller.request(address.connectionId, address.requestId);
+        return latestRequest === undefined ? null : taskOfRequest(address.connectionId, latestRequest);
       },
       progress: {
         read: () => ({ message: views.poller.snapshot(address.connectionId)?.failure ?? '', percent: 0 }),
@@ -86,24 +86,24 @@ export async function executeDeletion(views: ChangeViews, argument: unknown, all
   );
   execution.dispose();
   // The result is still unknown. The view and the page continue to show the request.
-  if (watched === 'stopped') return;
-  const last = views.poller.request(address.connectionId, address.requestId);
+  if (watchResult === 'stopped') return;
+  const finalRequest = views.poller.request(address.connectionId, address.requestId);
   const isConnected = views.services.registry.active.has(address.connectionId);
-  if (isConnected && last?.state === 'approved') {
-    const reason = last.error ?? last.history.at(-1)?.note ?? actionMessagesOf(request).notExecuted();
+  if (isConnected && finalRequest?.state === 'approved') {
+    const reason = finalRequest.error ?? finalRequest.history.at(-1)?.note ?? actionMessagesOf(request).notExecuted();
     void showWarning(approvalCommandMessages.notExecuted({ guest: requestGuestLabel(request), reason }));
     return;
   }
-  if (last === undefined || last.state === 'executing' || last.state === 'approved') {
+  if (finalRequest === undefined || finalRequest.state === 'executing' || finalRequest.state === 'approved') {
     void showWarning(approvalCommandMessages.resultUnknown({ guest: requestGuestLabel(request) }));
     return;
   }
-  const task = taskOfRequest(address.connectionId, last);
-  const hasSucceeded = last.state === 'succeeded';
-  const show = !hasSucceeded ? showError : last.outcome === 'done_with_warnings' ? showWarning : showInfo;
+  const task = taskOfRequest(address.connectionId, finalRequest);
+  const hasSucceeded = finalRequest.state === 'succeeded';
+  const show = !hasSucceeded ? showError : finalRequest.outcome === 'done_with_warnings' ? showWarning : showInfo;
   // Not awaited: the notification can stay open long after the command has finished.
   void show(
-    requestResultText(withClusterDisplayName(views.services.model, address.connectionId, last)),
+    requestResultText(withClusterDisplayName(views.services.model, address.connectionId, finalRequest)),
     ...(task === null ? [] : [extensionMessages.openTaskLog()]),
   ).then((choice) =>
     choice === undefined ? undefined : vscode.commands.executeCommand('proxbox.intent.openTaskLog', task),
@@ -136,7 +136,7 @@ function watchExecution(
 }
 
 /** Returns the current time on the clock of the request's aggregator. */
-function serverNowOf(views: ChangeViews, { connectionId }: DeletionAddress): number {
+function serverTimeMs(views: ChangeViews, { connectionId }: DeletionAddress): number {
   return systemClock.now() - views.services.model.clockOffsetMs(connectionId);
 }
 
@@ -157,20 +157,20 @@ function targetOf({ vmid, node, kind, action, snapshot }: DeletionRequest): Dele
 async function selectVerifiedRequest(
   views: ChangeViews,
   argument: unknown,
-  all: unknown,
+  selection: unknown,
   decision: 'approve' | 'execute',
 ): Promise<SelectedRequest | undefined> {
-  if (selectedAddresses(all).length > 1)
+  if (selectedAddresses(selection).length > 1)
     throw new UserFacingError(
       decision === 'approve'
         ? approvalCommandMessages.approveOneAtATime()
         : approvalCommandMessages.executeOneAtATime(),
     );
-  const address = await chooseAddress(views, argument, decision);
+  const address = await chooseRequestAddress(views, argument, decision);
   if (address === undefined) return undefined;
   const chosen = await fetchPermittedRequest(views, address, decision);
   // The page may be out of date, and the confirmation must apply to the guest's current state.
-  const comparison = await callRequestServer(views, address, (intent) =>
+  const comparison = await callAggregator(views, address, (intent) =>
     intent.compareDeletion(address.requestId),
   );
   const blocker = approvalBlocker(chosen.request, comparison);

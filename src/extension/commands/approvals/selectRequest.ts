@@ -45,7 +45,7 @@ export async function fetchPermittedRequest(
   address: DeletionAddress,
   decision: Decision,
 ): Promise<SelectedRequest> {
-  const response = await callRequestServer(views, address, (intent) =>
+  const response = await callAggregator(views, address, (intent) =>
     intent.deletionRequest(address.requestId),
   );
   const request = withClusterDisplayName(views.services.model, address.connectionId, response);
@@ -61,7 +61,7 @@ export async function fetchPermittedRequest(
 }
 
 /** Calls the aggregator that holds a request, and converts any failure into a user-facing error. */
-export async function callRequestServer<T>(
+export async function callAggregator<T>(
   { services }: ChangeViews,
   { connectionId }: DeletionAddress,
   call: (intent: IntentClient) => Promise<T>,
@@ -82,14 +82,14 @@ export async function sendDecision(
   decide: (intent: IntentClient) => Promise<unknown>,
 ): Promise<void> {
   try {
-    await callRequestServer(views, address, decide);
+    await callAggregator(views, address, decide);
   } finally {
     await views.poller.refresh();
   }
 }
 
 /** Returns the request that a command was invoked on, or prompts for one that allows the decision. */
-export async function chooseAddress(
+export async function chooseRequestAddress(
   views: ChangeViews,
   argument: unknown,
   decision: Decision | null,
@@ -124,6 +124,6 @@ function addressOf(argument: unknown): DeletionAddress | null {
 }
 
 /** Returns the requests in a multiple selection. */
-export function selectedAddresses(all: unknown): DeletionAddress[] {
-  return Array.isArray(all) ? all.map(addressOf).filter((address) => address !== null) : [];
+export function selectedAddresses(selection: unknown): DeletionAddress[] {
+  return Array.isArray(selection) ? selection.map(addressOf).filter((address) => address !== null) : [];
 }

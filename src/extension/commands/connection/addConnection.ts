@@ -13,12 +13,12 @@ import { offerToRemoveDemo } from '../demo/removeDemo.ts';
 /** The Add Connection command. */
 
 /** Answers from a canceled wizard, without the secret. They prefill the next wizard in this window. */
-let unfinished: ConnectionDraft | null = null;
+let unfinishedDraft: ConnectionDraft | null = null;
 
 /** Runs the connection wizard and saves the result. The secret is stored before the setting that refers to it. */
 export async function addConnection(services: Services): Promise<void> {
   services.secrets.assertWritable();
-  const draft = unfinished ?? emptyDraft();
+  const draft = unfinishedDraft ?? emptyDraft();
   const finished = await runConnectionWizard(
     draft,
     { title: connectionSetupMessages.addTitle(), includeKindStep: true, includeSecretSteps: true },
@@ -28,7 +28,7 @@ export async function addConnection(services: Services): Promise<void> {
       registerSecret: (secret) => services.secrets.registerForRedaction(secret),
     },
   );
-  unfinished = finished ? null : { ...draft, secret: '', hasFullToken: false };
+  unfinishedDraft = finished ? null : { ...draft, secret: '', hasFullToken: false };
   if (!finished) return;
   const id = unusedConnectionId(draft.name, new Set(services.registry.settings.map((setting) => setting.id)));
   const secret = draftToSecret(draft);

@@ -21,8 +21,8 @@ export async function pickConnection(
   accepts: (setting: ConnectionSetting) => boolean = () => true,
 ): Promise<ConnectionSetting | undefined> {
   const rowId = rowIdOf(argument);
-  const named = rowId === null ? undefined : registry.find(connectionIdOf(rowId));
-  if (named !== undefined && accepts(named)) return named;
+  const invokedOn = rowId === null ? undefined : registry.find(connectionIdOf(rowId));
+  if (invokedOn !== undefined && accepts(invokedOn)) return invokedOn;
   const candidates = registry.settings.filter(accepts);
   if (candidates.length === 0 && registry.settings.length > 0)
     throw new UserFacingError(connectionSetupMessages.notApplicable());

@@ -3,13 +3,13 @@ import type { Certificate } from '../../../contract/model/fleetError.ts';
 import {
   hasCaSignedNodes,
   nodesOfCluster,
-  pinned,
+  withPinnedCertificate,
   type TrustedNodes,
   trustAuthority,
 } from '../../connections/clusterNodes.ts';
 import { isEndpoint } from '../../connections/endpointAddress.ts';
 import { type ProbedCluster, type ProbeResult, probeConnection } from '../../connections/probeConnection.ts';
-import { isAllVerified, withFullVerification } from '../../connections/tlsChoices.ts';
+import { isFullyVerified, withFullVerification } from '../../connections/tlsChoices.ts';
 import { tlsPromptMessages } from '../../connections/tlsPromptMessages.ts';
 import {
   confirmAuthority,
@@ -47,8 +47,8 @@ export async function reviewCertificate(services: Services, argument: unknown): 
       ),
   );
   const all = rejectedCertificates(result);
-  const named = all.filter(({ endpoint }) => endpoint !== null && endpoint === endpointOf(argument));
-  const rejected = named.length > 0 ? named : all;
+  const forEndpoint = all.filter(({ endpoint }) => endpoint !== null && endpoint === endpointOf(argument));
+  const rejected = forEndpoint.length > 0 ? forEndpoint : all;
   if (rejected.length > 0) {
     const changed = await promptToTrust(verified, rejected);
     if (changed !== null) await services.registry.save(changed);
@@ -56,7 +56,7 @@ export async function reviewCertificate(services: Services, argument: unknown): 
   }
   if (result.state !== 'reached')
     throw new UserFacingError(tlsPromptMessages.certificatesUnreachable({ name: setting.name }));
-  if (isAllVerified(setting)) {
+  if (isFullyVerified(setting)) {
     await showInfo(tlsPromptMessages.nothingToReview({ name: setting.name }));
     return;
   }
@@ -98,8 +98,8 @@ async function promptToTrust(
   const [first] = rejected;
   if (first === undefined) return null;
   if (setting.kind === 'proxmox' && first.cluster !== null) {
-    const byAuthority = await offerAuthority(setting, first, first.cluster);
-    if (byAuthority !== 'certificate') return byAuthority;
+    const authorityResult = await offerAuthority(setting, first, first.cluster);
+    if (authorityResult !== 'certificate') return authorityResult;
   }
   const isTrusted =
     rejected.length === 1
@@ -144,10 +144,10 @@ async function offerAuthority(
   if (answer.value === 'certificate') return 'certificate';
   if (!(await confirmAuthority(addresses.authority, name))) return null;
   const trusted: TrustedNodes = { nodes: target.endpoints, ca: target.ca };
-  const known = nodesOfCluster(target.endpoints, endpoints, addresses).filter(
+  const enteredNodes = nodesOfCluster(target.endpoints, endpoints, addresses).filter(
     ({ isUserEntered }) => isUserEntered,
   );
-  trustAuthority(trusted, known, addresses.authority.pem);
+  trustAuthority(trusted, enteredNodes, addresses.authority.pem);
   return {
     ...setting,
     clusters: setting.clusters.map((cluster) =>
@@ -167,8 +167,8 @@ function withPins(setting: ConnectionSetting, rejected: readonly RejectedCertifi
     clusters: setting.clusters.map((cluster) => ({
       ...cluster,
       endpoints: cluster.endpoints.map((node) => {
-        const offered = rejected.find(({ endpoint }) => isEndpoint(node, endpoint));
-        return offered === undefined ? node : pinned(node, offered.certificate.fingerprint256);
+        const presented = rejected.find(({ endpoint }) => isEndpoint(node, endpoint));
+        return presented === undefined ? node : withPinnedCertificate(node, presented.certificate.fingerprint256);
       }),
     })),
   };

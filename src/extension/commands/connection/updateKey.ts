@@ -35,14 +35,14 @@ async function updateAggregatorKey(services: Services, setting: AggregatorSettin
 
 async function updateTokens(services: Services, setting: ProxmoxSetting): Promise<void> {
   const secretResult = await services.secrets.read(setting.id);
-  const known =
+  const storedTokens =
     secretResult.state === 'found' && secretResult.secret.kind === 'proxmox'
       ? secretResult.secret.tokens
       : {};
-  const tokens: Record<string, string> = { ...known };
+  const tokens: Record<string, string> = { ...storedTokens };
   for (const { name } of setting.clusters) {
-    const before = Object.hasOwn(known, name) ? parsePveToken(known[name] ?? '') : null;
-    const token = await promptForToken(connectionSetupMessages.tokenTitle({ name }), before?.id ?? null);
+    const previousToken = Object.hasOwn(storedTokens, name) ? parsePveToken(storedTokens[name] ?? '') : null;
+    const token = await promptForToken(connectionSetupMessages.tokenTitle({ name }), previousToken?.id ?? null);
     if (token === null) return;
     tokens[name] = pveTokenText(token);
   }

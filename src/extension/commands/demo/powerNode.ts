@@ -6,10 +6,10 @@ import { postToSimulator } from './simulatorAdmin.ts';
 
 /** Powers a simulated node off or on, to demonstrate a node failure. */
 export async function powerNode(services: Services, argument: unknown, on: boolean): Promise<void> {
-  const question = on
+  const placeholder = on
     ? demoCommandMessages.selectNodeToPowerOn()
     : demoCommandMessages.selectNodeToPowerOff();
-  const node = await pickDemoNode(services, argument, question, ({ online }) => (online === false) === on);
+  const node = await pickDemoNode(services, argument, placeholder, ({ online }) => (online === false) === on);
   if (node === undefined) return;
   await postToSimulator(services, node.connectionId, nodePath(node, 'power'), { on });
   // The tree shows no change while the node boots.

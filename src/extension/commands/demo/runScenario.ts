@@ -39,7 +39,7 @@ export async function runScenario(services: Services): Promise<void> {
   };
   const { scenarios, playing } = await read();
   if (playing?.isOver === false) {
-    await watch(services, connectionId, playing, read);
+    await showNarration(services, connectionId, playing, read);
     return;
   }
   const chosen = await showQuickPick(
@@ -57,11 +57,11 @@ export async function runScenario(services: Services): Promise<void> {
   if (cluster === undefined) return;
   await postToSimulator(services, connectionId, '/scenario', { id, cluster });
   const started = (await read()).playing;
-  if (started !== null) await watch(services, connectionId, started, read);
+  if (started !== null) await showNarration(services, connectionId, started, read);
 }
 
 /** Shows the narration until the scenario ends. Canceling stops the scenario and reverts its changes. */
-async function watch(
+async function showNarration(
   services: Services,
   connectionId: string,
   first: NonNullable<ScenarioStatus['playing']>,

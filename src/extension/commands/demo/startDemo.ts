@@ -5,10 +5,10 @@ import { unusedConnectionId } from '../../settings/connectionSettings.ts';
 /** Adds or enables the demo connection, and focuses the Clusters view. */
 export async function startDemo(services: Services): Promise<void> {
   const { settings } = services.registry;
-  const known = settings.find((setting) => setting.kind === 'demo');
-  if (known === undefined) {
+  const existing = settings.find((setting) => setting.kind === 'demo');
+  if (existing === undefined) {
     const id = unusedConnectionId('demo', new Set(settings.map((setting) => setting.id)));
     await services.registry.save({ id, name: 'Demo', kind: 'demo', enabled: true });
-  } else if (!known.enabled) await services.registry.save({ ...known, enabled: true });
+  } else if (!existing.enabled) await services.registry.save({ ...existing, enabled: true });
   await vscode.commands.executeCommand('proxbox.clusters.focus');
 }

@@ -22,74 +22,74 @@ import { pickDocument } from './pickDocument.ts';
 
 /** Applies the current plan after the confirmation that the cluster's protection level requires. */
 export async function applyPlan(workbench: IntentWorkbench, argument: unknown): Promise<void> {
-  const open = await pickDocument(workbench, argument, intentCommandMessages.selectDocumentToApply());
-  if (open === undefined) return;
-  const { session } = open;
-  await workbench.pages.openPlan(open);
-  if (await reportIfRejected(open)) return;
+  const intentDocument = await pickDocument(workbench, argument, intentCommandMessages.selectDocumentToApply());
+  if (intentDocument === undefined) return;
+  const { session } = intentDocument;
+  await workbench.pages.openPlan(intentDocument);
+  if (await reportIfBlocked(intentDocument)) return;
   const { plan } = session;
   const cluster = session.plannedCluster();
   if (plan === null || cluster === null) return;
-  const question = applyConfirmation(
+  const confirmation = applyConfirmation(
     plan,
     cluster.record.name,
     getProtection(cluster.id),
     session.validForMs(),
     session.plannedClusterName() ?? undefined,
   );
-  if (!(await requestConfirmation(question))) return;
+  if (!(await requestConfirmation(confirmation))) return;
   // The plan may have been replaced while the dialog was open. Apply only the plan that was confirmed.
   if (session.plan !== plan)
-    throw new PlanError(intentCommandMessages.planReplaced({ document: documentLabel(open) }));
-  if (await reportIfRejected(open)) return;
+    throw new PlanError(intentCommandMessages.planReplaced({ document: documentLabel(intentDocument) }));
+  if (await reportIfBlocked(intentDocument)) return;
   let follower: RunFollower;
   try {
     follower = await session.apply();
   } catch (error) {
-    await showFailure(open, error instanceof Error ? error.message : extensionMessages.unexpectedError());
+    await showFailure(intentDocument, error instanceof Error ? error.message : extensionMessages.unexpectedError());
     return;
   }
-  await showRunProgress(workbench, open, follower);
+  await showRunProgress(workbench, intentDocument, follower);
 }
 
 /** Cancels the steps of a document's run that have not started yet. */
-export async function cancelRest(workbench: IntentWorkbench, argument: unknown): Promise<void> {
+export async function cancelRemainingSteps(workbench: IntentWorkbench, argument: unknown): Promise<void> {
   const running = workbench.documents.sessions.filter(
     ({ session }) => session.follower?.isFinished === false,
   );
   const [only] = running;
-  const open =
+  const intentDocument =
     argument === undefined && running.length === 1
       ? only
       : await pickDocument(workbench, argument, intentCommandMessages.selectDocumentToCancel());
-  const follower = open?.session.follower;
-  if (open === undefined) return;
+  const follower = intentDocument?.session.follower;
+  if (intentDocument === undefined) return;
   if (follower == null || follower.isFinished)
-    throw new PlanError(intentCommandMessages.nothingToCancel({ document: documentLabel(open) }));
+    throw new PlanError(intentCommandMessages.nothingToCancel({ document: documentLabel(intentDocument) }));
   await follower.cancelRemaining();
 }
 
 async function showRunProgress(
   workbench: IntentWorkbench,
-  open: IntentDocument,
+  intentDocument: IntentDocument,
   follower: RunFollower,
 ): Promise<void> {
-  const connectionId = open.session.plannedCluster()?.connection.id;
-  const watched = await watchWithProgress(
+  const connectionId = intentDocument.session.plannedCluster()?.connection.id;
+  const watchResult = await watchWithProgress(
     intentCommandMessages.applying({ cluster: plainText(follower.snapshot().cluster, 60) }),
     {
-      label: documentLabel(open),
+      label: documentLabel(intentDocument),
       ended: follower.ended(),
       task: () => (connectionId === undefined ? null : taskOfRun(connectionId, follower.run)),
       progress: {
         read: () => progressOf(follower),
         onDidChange: follower.onDidChange,
         cancel: () => {
-          void workbench.pages.openPlan(open);
+          void workbench.pages.openPlan(intentDocument);
           follower
             .cancelRemaining()
             .catch((error: unknown) =>
-              showFailure(open, error instanceof Error ? error.message : extensionMessages.unexpectedError()),
+              showFailure(intentDocument, error instanceof Error ? error.message : extensionMessages.unexpectedError()),
             );
         },
       },
@@ -98,7 +98,7 @@ async function showRunProgress(
   // Show any new approval requests and activity immediately.
   void vscode.commands.executeCommand('proxbox.deletion.refresh');
   // Report a result only if the run finished while it was being watched. Otherwise the page continues to track it.
-  if (watched === 'ended' && follower.run?.state === 'done') await showRunResult(workbench, open, follower);
+  if (watchResult === 'ended' && follower.run?.state === 'done') await showRunResult(workbench, intentDocument, follower);
 }
 
 /** Returns a progress message, such as "1 of 3, VM 141", and the percentage completed. */
@@ -122,16 +122,16 @@ function progressOf(follower: RunFollower): { readonly message: string; readonly
 /** Shows the result in a notification, unless the run succeeded and its page is visible. */
 async function showRunResult(
   workbench: IntentWorkbench,
-  open: IntentDocument,
+  intentDocument: IntentDocument,
   follower: RunFollower,
 ): Promise<void> {
   const { run } = follower;
   if (run === null) return;
-  const text = `${documentLabel(open)}: ${runResultText(run)}`;
+  const text = `${documentLabel(intentDocument)}: ${runResultText(run)}`;
   const hasSucceeded = isRunSuccessful(run);
-  if (hasSucceeded && workbench.pages.isVisible(open)) return;
+  if (hasSucceeded && workbench.pages.isVisible(intentDocument)) return;
   const show = hasSucceeded ? showInfo : showWarning;
-  const connectionId = open.session.plannedCluster()?.connection.id;
+  const connectionId = intentDocument.session.plannedCluster()?.connection.id;
   const task = connectionId === undefined ? null : taskOfRun(connectionId, run);
   const choice = await show(
     text,
@@ -141,36 +141,36 @@ async function showRunResult(
   );
   if (choice === extensionMessages.openTaskLog())
     await vscode.commands.executeCommand('proxbox.intent.openTaskLog', task);
-  if (choice === intentCommandMessages.openRun()) await workbench.pages.openPlan(open);
+  if (choice === intentCommandMessages.openRun()) await workbench.pages.openPlan(intentDocument);
   if (choice === intentCommandMessages.copyReport())
-    await vscode.env.clipboard.writeText(open.session.view().run?.report ?? text);
+    await vscode.env.clipboard.writeText(intentDocument.session.view().run?.report ?? text);
 }
 
 /** If the plan cannot be applied, shows the reason and returns `true`. */
-async function reportIfRejected(open: IntentDocument): Promise<boolean> {
-  const [rejection] = open.session.blockers();
-  if (rejection === undefined) return false;
+async function reportIfBlocked(intentDocument: IntentDocument): Promise<boolean> {
+  const [blocker] = intentDocument.session.blockers();
+  if (blocker === undefined) return false;
   await showFailure(
-    open,
-    intentCommandMessages.notApplied({ document: documentLabel(open), reason: rejection.text }),
-    rejection,
+    intentDocument,
+    intentCommandMessages.notApplied({ document: documentLabel(intentDocument), reason: blocker.text }),
+    blocker,
   );
   return true;
 }
 
-async function showFailure(open: IntentDocument, message: string, rejection?: ApplyBlocker): Promise<void> {
-  const choice = await showError(message, buttonFor(rejection));
-  const clusterId = open.session.plannedCluster()?.id;
+async function showFailure(intentDocument: IntentDocument, message: string, blocker?: ApplyBlocker): Promise<void> {
+  const choice = await showError(message, buttonFor(blocker));
+  const clusterId = intentDocument.session.plannedCluster()?.id;
   if (choice === intentCommandMessages.planAgain())
-    await vscode.commands.executeCommand('proxbox.intent.plan', open.uri);
+    await vscode.commands.executeCommand('proxbox.intent.plan', intentDocument.uri);
   if (choice === extensionMessages.openHaStatus())
     await vscode.commands.executeCommand('proxbox.cluster.openHaStatus', clusterId);
   if (choice === intentCommandMessages.manageTrust())
     await vscode.commands.executeCommand('workbench.trust.manage');
 }
 
-function buttonFor(rejection: ApplyBlocker | undefined): string {
-  switch (rejection?.code) {
+function buttonFor(blocker: ApplyBlocker | undefined): string {
+  switch (blocker?.code) {
     case 'noQuorum':
     case 'quorumUnknown':
       return extensionMessages.openHaStatus();

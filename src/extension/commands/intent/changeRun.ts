@@ -7,7 +7,7 @@ import { intentCommandMessages } from './intentCommandMessages.ts';
 /** Commands that pause, resume and cancel a run from the Activity view. */
 
 /** A row of the Activity view. The argument of its `open` command identifies the run. */
-const runRow = z.object({
+const runRowSchema = z.object({
   open: z.object({ argument: z.object({ connectionId: z.string(), runUuid: z.string() }) }),
 });
 
@@ -17,7 +17,7 @@ export async function changeRun(
   change: 'pause' | 'resume' | 'cancel',
   argument: unknown,
 ): Promise<void> {
-  const row = runRow.safeParse(argument);
+  const row = runRowSchema.safeParse(argument);
   if (!row.success) throw new UserFacingError(intentCommandMessages.selectRunInView());
   const { connectionId, runUuid } = row.data.open.argument;
   const active = services.registry.active.get(connectionId);

@@ -8,21 +8,21 @@ import { intentCommandMessages } from './intentCommandMessages.ts';
 /** The Open Run command. */
 
 /** The argument that rows of the Activity view pass. */
-const runArgument = z.object({ connectionId: z.string().min(1), runUuid: z.string().min(1).max(255) });
+const runArgumentSchema = z.object({ connectionId: z.string().min(1), runUuid: z.string().min(1).max(255) });
 
 /** Opens the page of a run. Prompts for a run if none is given. */
 export async function openRun(
   intent: IntentFeature,
-  write: ChangesFeature,
+  changes: ChangesFeature,
   argument: unknown,
 ): Promise<void> {
-  const address = runArgument.safeParse(argument ?? (await pickRun(write)));
+  const address = runArgumentSchema.safeParse(argument ?? (await pickRun(changes)));
   if (address.success) await (await intent.load()).pages.openRun(address.data);
 }
 
 /** Prompts for one of the runs in the Activity view. */
-async function pickRun(write: ChangesFeature): Promise<unknown> {
-  const { activity, poller } = await write.load();
+async function pickRun(changes: ChangesFeature): Promise<unknown> {
+  const { activity, poller } = await changes.load();
   await poller.refresh();
   const items = activity
     .getChildren()

@@ -8,19 +8,19 @@ import { UserFacingError } from '../commandRegistry.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
 /** Opens the log of a Proxmox task as a read-only document, and reloads it if it is already open. */
-export async function openTaskLog(write: ChangesFeature, argument: unknown): Promise<void> {
+export async function openTaskLog(changes: ChangesFeature, argument: unknown): Promise<void> {
   // View menus pass the whole row.
-  const named = argument instanceof Object && 'task' in argument ? argument.task : argument;
-  const given = taskAddressSchema.safeParse(named);
-  const address = given.success ? given.data : await pickTask(write);
+  const candidate = argument instanceof Object && 'task' in argument ? argument.task : argument;
+  const given = taskAddressSchema.safeParse(candidate);
+  const address = given.success ? given.data : await pickTask(changes);
   if (address === undefined) return;
   const uri = taskLogUri(address);
-  write.refreshDocument(uri);
+  changes.refreshDocument(uri);
   await vscode.window.showTextDocument(uri, { preview: true });
 }
 
-async function pickTask(write: ChangesFeature): Promise<TaskAddress | undefined> {
-  const { poller } = await write.load();
+async function pickTask(changes: ChangesFeature): Promise<TaskAddress | undefined> {
+  const { poller } = await changes.load();
   const items = poller.snapshots.flatMap((snapshot) =>
     taskPickItems(snapshot).map(({ label, address }) => ({
       label,

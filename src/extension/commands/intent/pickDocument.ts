@@ -19,14 +19,14 @@ export async function pickDocument(
   placeholder: string,
 ): Promise<IntentDocument | undefined> {
   const uri =
-    uriOf(argument) ?? activeUri() ?? workbench.pages.activeDocument() ?? (await pickedUri(placeholder));
+    uriOf(argument) ?? activeUri() ?? workbench.pages.activeDocument() ?? (await promptForUri(placeholder));
   if (uri === undefined) return undefined;
-  const open = workbench.documents.sessionOf(await vscode.workspace.openTextDocument(uri));
-  if (open === null)
+  const intentDocument = workbench.documents.sessionOf(await vscode.workspace.openTextDocument(uri));
+  if (intentDocument === null)
     throw new UserFacingError(
       intentCommandMessages.notAnIntentDocument({ file: path.posix.basename(uri.path) }),
     );
-  return open;
+  return intentDocument;
 }
 
 /** Links, menus and pages pass either a URI or its string form. */
@@ -42,7 +42,7 @@ function activeUri(): vscode.Uri | undefined {
   return uri !== undefined && intentLanguageOf(uri.path) !== null ? uri : undefined;
 }
 
-async function pickedUri(placeholder: string): Promise<vscode.Uri | undefined> {
+async function promptForUri(placeholder: string): Promise<vscode.Uri | undefined> {
   const files = await vscode.workspace.findFiles(intentFileGlob, undefined, maxFiles);
   if (files.length === 0) throw new UserFacingError(intentCommandMessages.noDocuments());
   const items = files

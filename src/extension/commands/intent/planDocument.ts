@@ -8,19 +8,19 @@ import { pickDocument } from './pickDocument.ts';
 
 /** Creates the plan for a document and shows it to the side. Planning changes nothing. */
 export async function planDocument(workbench: IntentWorkbench, argument: unknown): Promise<void> {
-  const open = await pickDocument(workbench, argument, intentCommandMessages.selectDocumentToPlan());
-  if (open === undefined || !(await chooseConnection(open))) return;
-  await workbench.pages.openPlan(open);
-  await makePlan(open);
+  const intentDocument = await pickDocument(workbench, argument, intentCommandMessages.selectDocumentToPlan());
+  if (intentDocument === undefined || !(await chooseConnection(intentDocument))) return;
+  await workbench.pages.openPlan(intentDocument);
+  await createPlanWithProgress(intentDocument);
 }
 
 /** Shows the existing plan or run of a document. */
 export async function showPlan(workbench: IntentWorkbench, argument: unknown): Promise<void> {
-  const open = await pickDocument(workbench, argument, intentCommandMessages.selectDocumentToShow());
-  if (open !== undefined) await workbench.pages.openPlan(open);
+  const intentDocument = await pickDocument(workbench, argument, intentCommandMessages.selectDocumentToShow());
+  if (intentDocument !== undefined) await workbench.pages.openPlan(intentDocument);
 }
 
-async function makePlan({ session }: IntentDocument): Promise<void> {
+async function createPlanWithProgress({ session }: IntentDocument): Promise<void> {
   const cluster = session.target()?.record.name ?? session.parsed.cluster;
   await withProgressNotification(
     cluster === null

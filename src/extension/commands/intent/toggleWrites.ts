@@ -46,27 +46,27 @@ export async function turnOffWrites(
     intentCommandMessages.selectClusterToDisableWrites(),
   );
   if (chosen === undefined) return;
-  const one = intentCommandMessages.onlyCluster({ cluster: chosen.name });
-  const all = intentCommandMessages.allClusters();
+  const clusterButton = intentCommandMessages.onlyCluster({ cluster: chosen.name });
+  const serverButton = intentCommandMessages.allClusters();
   const answer = await showModal(
     intentCommandMessages.disableWritesQuestion({ name: plainText(chosen.setting.name, 60) }),
     intentCommandMessages.disableWritesDetail(),
-    one,
-    all,
+    clusterButton,
+    serverButton,
   );
   if (answer === undefined) return;
   await patchSettings(
     chosen,
-    answer === all
+    answer === serverButton
       ? { netbox_to_proxmox_enabled: false }
       : { endpoints: [{ cluster: chosen.key, allow_writes: false }] },
   );
   await (await intent.load()).replanVisible(chosen.setting.id);
 }
 
-async function chooseCluster(services: Services, argument: unknown, question: string) {
+async function chooseCluster(services: Services, argument: unknown, placeholder: string) {
   const { model, registry } = services;
-  const id = await pickClusterId(model, argument, question);
+  const id = await pickClusterId(model, argument, placeholder);
   const entry = id === undefined ? undefined : model.clusterEntry(id);
   if (entry === undefined) return undefined;
   const active = registry.active.get(entry.connection.id);

@@ -1,4 +1,4 @@
-import { parseTypedAddress } from '../../connections/connectionDraft.ts';
+import { parseAddressInput } from '../../connections/connectionDraft.ts';
 import { tlsPromptMessages } from '../../connections/tlsPromptMessages.ts';
 import { runWizard, showInputStep, showPickStep, type WizardStep } from '../../connections/wizardSteps.ts';
 import { showInfo, showModal } from '../../dialogs.ts';
@@ -23,17 +23,17 @@ interface PreviousSetting extends Partial<Draft['address']> {
 
 /** Prompts for the address and token of NetBox and saves them. This writes nothing to NetBox. */
 export async function connectNetBox(services: Services): Promise<void> {
-  const before = getUserSetting('netbox');
-  const { fingerprint, ...known }: PreviousSetting =
-    typeof before === 'object' && before !== null ? before : {};
+  const storedSetting = getUserSetting('netbox');
+  const { fingerprint, ...previous }: PreviousSetting =
+    typeof storedSetting === 'object' && storedSetting !== null ? storedSetting : {};
   const draft: Draft = {
-    address: { host: '', port: 443, path: '', useHttps: true, ...known },
+    address: { host: '', port: 443, path: '', useHttps: true, ...previous },
     trust: 'verified',
     token: '',
   };
   // The pinned certificate applies only if the address is unchanged.
   const isPinned = ({ host, port }: Draft['address']): boolean =>
-    fingerprint !== undefined && host === known.host && port === (known.port ?? 443);
+    fingerprint !== undefined && host === previous.host && port === (previous.port ?? 443);
   const finished = await runWizard(netboxCommandMessages.connectTitle(), draft, ({ address }) => [
     addressStep,
     ...(address.useHttps ? [trustStep(isPinned(address))] : []),
@@ -43,7 +43,7 @@ export async function connectNetBox(services: Services): Promise<void> {
   const { host, port, path, useHttps } = draft.address;
   await services.secrets.store(netboxSecretId, { kind: 'netbox', token: draft.token });
   await setUserSetting('netbox', {
-    ...known,
+    ...previous,
     host,
     port,
     path,
@@ -77,20 +77,20 @@ const addressStep: WizardStep<Draft> = async (draft, position) => {
     placeholder: 'https://netbox.example.net',
     value: host === '' ? '' : `${useHttps ? 'https' : 'http'}://${host}:${port}${path}`,
     check: (text) => {
-      const address = addressOf(text);
+      const address = parseNetBoxUrl(text);
       return 'validationError' in address ? address.validationError : null;
     },
   });
   if (typeof answer !== 'object') return answer;
-  const address = addressOf(answer.value);
+  const address = parseNetBoxUrl(answer.value);
   if (!('validationError' in address)) draft.address = address;
   return 'next';
 };
 
 /** Parses a NetBox URL. The scheme defaults to HTTPS, and the port to the scheme's default. */
-function addressOf(text: string): Draft['address'] | { readonly validationError: string } {
+function parseNetBoxUrl(text: string): Draft['address'] | { readonly validationError: string } {
   const [, origin = '', path = ''] = /^((?:https?:\/\/)?[^/?#]+)(\/[^?#]*)?/i.exec(text.trim()) ?? [];
-  const address = parseTypedAddress(origin);
+  const address = parseAddressInput(origin);
   if ('validationError' in address) return address;
   const useHttps = address.https !== false;
   return {

@@ -13,7 +13,7 @@ import { netboxCommandMessages } from './netboxCommandMessages.ts';
 const targetSchema = z.object({ connectionId: z.string().min(1), subjects: z.array(z.string()) });
 
 /** The objects that a command applies to, and the differences between Proxmox and NetBox. */
-export interface SelectedDifference {
+export interface SelectedReport {
   readonly snapshot: NetBoxSnapshot;
   readonly difference: NetBoxReport;
   /** An empty list selects all objects. */
@@ -21,12 +21,12 @@ export interface SelectedDifference {
 }
 
 /** Returns the command's target together with its differences. Runs a comparison first if there is no result yet. */
-export async function chooseDifference(
+export async function chooseReport(
   views: NetBoxViews,
   argument: unknown,
-  all?: unknown,
-): Promise<SelectedDifference | undefined> {
-  const target = await chooseTarget(views, argument, all);
+  selection?: unknown,
+): Promise<SelectedReport | undefined> {
+  const target = await chooseTarget(views, argument, selection);
   if (target === undefined) return undefined;
   const { poller } = views;
   const { connectionId, subjects } = target;
@@ -46,15 +46,15 @@ export async function chooseDifference(
 export async function chooseTarget(
   views: NetBoxViews,
   argument: unknown,
-  all?: unknown,
+  selection?: unknown,
 ): Promise<NetBoxTarget | undefined> {
-  return targetOf(argument, all) ?? (await pickServer(views));
+  return targetOf(argument, selection) ?? (await pickServer(views));
 }
 
-function targetOf(argument: unknown, all: unknown): NetBoxTarget | null {
+function targetOf(argument: unknown, selection: unknown): NetBoxTarget | null {
   const given = targetSchema.safeParse(argument);
   if (given.success) return given.data;
-  const rows = rowIdsOf(argument, all).flatMap((id) => targetOfRow(id) ?? []);
+  const rows = rowIdsOf(argument, selection).flatMap((id) => targetOfRow(id) ?? []);
   const [first] = rows;
   if (first === undefined) return null;
   const serverRows = rows.filter(({ connectionId }) => connectionId === first.connectionId);

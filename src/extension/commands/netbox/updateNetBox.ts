@@ -9,7 +9,7 @@ import { showModal, withProgressNotification } from '../../dialogs.ts';
 import type { NetBoxViews } from '../../netbox/netboxViews.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { netboxCommandMessages } from './netboxCommandMessages.ts';
-import { chooseDifference, chooseTarget } from './netboxTarget.ts';
+import { chooseReport, chooseTarget } from './netboxTarget.ts';
 
 /** Commands that compare Proxmox with NetBox, and update, adopt or clean up NetBox objects. */
 
@@ -30,8 +30,8 @@ export async function compareNetBox(views: NetBoxViews, argument: unknown): Prom
 }
 
 /** Writes all differences, or the selected ones, to NetBox after confirmation. */
-export async function updateNetBox(views: NetBoxViews, argument: unknown, all: unknown): Promise<void> {
-  const chosen = await chooseDifference(views, argument, all);
+export async function updateNetBox(views: NetBoxViews, argument: unknown, selection: unknown): Promise<void> {
+  const chosen = await chooseReport(views, argument, selection);
   if (chosen === undefined) return;
   const { snapshot, difference, subjects } = chosen;
   const pending = driftByCluster(difference, []).flatMap(({ cluster, entries }) =>
@@ -47,8 +47,8 @@ export async function updateNetBox(views: NetBoxViews, argument: unknown, all: u
     netboxCommandMessages.updateQuestion({ count: pending.length, host: hostOf(snapshot) }),
     formatList(
       pending.map(
-        ({ subject, differences: words }) =>
-          `${views.labelOf(snapshot.connectionId, subject)}: ${words.slice(0, 3).join(', ')}`,
+        ({ subject, differences: descriptions }) =>
+          `${views.labelOf(snapshot.connectionId, subject)}: ${descriptions.slice(0, 3).join(', ')}`,
       ),
     ),
     update,
@@ -59,8 +59,8 @@ export async function updateNetBox(views: NetBoxViews, argument: unknown, all: u
 }
 
 /** Links manually created NetBox objects to their Proxmox counterparts after confirmation. */
-export async function adoptInNetBox(views: NetBoxViews, argument: unknown, all: unknown): Promise<void> {
-  const chosen = await chooseDifference(views, argument, all);
+export async function adoptInNetBox(views: NetBoxViews, argument: unknown, selection: unknown): Promise<void> {
+  const chosen = await chooseReport(views, argument, selection);
   if (chosen === undefined) return;
   const { snapshot, difference, subjects } = chosen;
   const selected = difference.questions.filter(
@@ -102,34 +102,34 @@ export async function adoptInNetBox(views: NetBoxViews, argument: unknown, all: 
  * Marks the virtual machines of deleted guests as decommissioning, or deletes them if all are already marked. The
  * aggregator rejects the request unless it affects exactly the objects listed in the dialog.
  */
-export async function sweepNetBox(views: NetBoxViews, argument: unknown): Promise<void> {
-  const chosen = await chooseDifference(views, argument);
+export async function cleanUpNetBox(views: NetBoxViews, argument: unknown): Promise<void> {
+  const chosen = await chooseReport(views, argument);
   if (chosen === undefined) return;
   const { snapshot, difference } = chosen;
   const { gone, sweepCode } = difference;
   if (sweepCode === null)
     throw new UserFacingError(netboxCommandMessages.nothingToCleanUp({ host: hostOf(snapshot) }));
   const unmarked = gone.filter(({ isMarked }) => !isMarked);
-  const deletes = unmarked.length === 0;
-  const affected = deletes ? gone : unmarked;
-  const button = deletes ? netboxCommandMessages.deleteButton() : netboxCommandMessages.markButton();
+  const shouldDelete = unmarked.length === 0;
+  const affected = shouldDelete ? gone : unmarked;
+  const button = shouldDelete ? netboxCommandMessages.deleteButton() : netboxCommandMessages.markButton();
   const answer = await showModal(
-    deletes
+    shouldDelete
       ? netboxCommandMessages.deleteQuestion({ count: affected.length, host: hostOf(snapshot) })
       : netboxCommandMessages.markQuestion({ count: affected.length }),
     [
       formatList(
         affected.map(
           (guest) =>
-            `${guest.vmid} ${plainText(guest.object, 80)} (${plainText(guest.cluster, 60)})${deletes ? `. ${deletionText(guest)}` : ''}`,
+            `${guest.vmid} ${plainText(guest.object, 80)} (${plainText(guest.cluster, 60)})${shouldDelete ? `. ${deletionText(guest)}` : ''}`,
         ),
       ),
       '',
-      deletes ? netboxCommandMessages.deleteDetail() : netboxCommandMessages.markDetail(),
+      shouldDelete ? netboxCommandMessages.deleteDetail() : netboxCommandMessages.markDetail(),
     ].join('\n'),
     button,
   );
-  if (answer === button) await sendUpdate(views, snapshot, { sweep: { code: sweepCode, delete: deletes } });
+  if (answer === button) await sendUpdate(views, snapshot, { sweep: { code: sweepCode, delete: shouldDelete } });
 }
 
 async function sendUpdate(

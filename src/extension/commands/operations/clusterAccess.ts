@@ -22,17 +22,17 @@ import { operationCommandMessages } from './operationCommandMessages.ts';
 export async function confirmOnCluster<Button extends string>(
   { services: { model } }: ChangeViews,
   clusterId: string,
-  question: { readonly title: string; readonly lines: readonly string[] },
+  dialog: { readonly title: string; readonly lines: readonly string[] },
   ...buttons: readonly Button[]
 ): Promise<Button | undefined> {
   const entry = model.clusterEntry(clusterId);
-  const chosen = await showModal(`${question.title}?`, question.lines.join('\n'), ...buttons);
+  const chosen = await showModal(`${dialog.title}?`, dialog.lines.join('\n'), ...buttons);
   if (chosen === undefined || entry === undefined || getProtection(clusterId) !== 'protected') return chosen;
   const expected = clusterDisplayName(model, entry);
   const name = plainText(expected, 60);
   const isConfirmed = await requestConfirmation({
     kind: 'typed',
-    title: question.title,
+    title: dialog.title,
     prompt: operationCommandMessages.protectedClusterPrompt({ cluster: name }),
     expected,
     mismatchMessage: operationCommandMessages.clusterNameMismatch(),

@@ -105,11 +105,11 @@ async function runOnCluster(
       operation === 'migrate'
       ? { downtime: migrationDowntime('migrate_with_ha', guests) }
       : {};
-  const question = operationConfirmation(operation, guests, name, getProtection(clusterId), effects);
+  const confirmation = operationConfirmation(operation, guests, name, getProtection(clusterId), effects);
   const steps = subjects.map((subject) => ({ ...subject, options }));
-  if (question !== null) {
+  if (confirmation !== null) {
     await preflightSteps(access, title, steps);
-    if (!(await requestConfirmation(question))) return;
+    if (!(await requestConfirmation(confirmation))) return;
   }
   const request: RunRequest = {
     connection,

@@ -51,7 +51,7 @@ const confirmations = {
 };
 
 /** A rule or group to send to the aggregator, and the change to preview before sending it. */
-interface Section {
+interface SectionUpdate {
   readonly name: string;
   readonly options: Readonly<Record<string, unknown>>;
   readonly change: HaChange;
@@ -62,7 +62,7 @@ export async function runHaRuleOperation(
   views: ChangeViews,
   operation: HaRuleOperation,
   argument: unknown,
-  all: unknown,
+  selection: unknown,
 ): Promise<void> {
   const { model } = views.services;
   const clusterId = await chooseCluster(views, argument, operationLabels[operation].title);
@@ -72,20 +72,20 @@ export async function runHaRuleOperation(
   if (!(await checkPreconditions(views, clusterId, operation))) return;
   const rules = [...model.index(clusterId).ids.rule].flatMap((id) => model.rule(id) ?? []);
   const digest = rules[0]?.digest ?? null;
-  const toSection = (name: string, draft: RuleDraft): Section => ({
+  const toSectionUpdate = (name: string, draft: RuleDraft): SectionUpdate => ({
     name,
     options: { ...ruleOptions(draft, digest) },
     change: { rule: { name, record: draftToRule(draft, cluster.key, name) } },
   });
   if (operation === 'create_ha_rule') {
-    const draft = await promptForNewRule(views, clusterId, rowIdsOf(argument, all));
+    const draft = await promptForNewRule(views, clusterId, rowIdsOf(argument, selection));
     if (draft === undefined) return;
     const taken = rules.map(({ name }) => name);
     const name = await promptForName('rule', taken, unusedName(draft.kind, taken));
-    if (name !== undefined) await sendSection(views, clusterId, operation, toSection(name, draft));
+    if (name !== undefined) await confirmAndSend(views, clusterId, operation, toSectionUpdate(name, draft));
     return;
   }
-  const rule = await chooseNamed(
+  const rule = await chooseRuleOrGroup(
     rules,
     model.rule(knownRecordId(model, argument) ?? ''),
     'rule',
@@ -95,14 +95,14 @@ export async function runHaRuleOperation(
   const { name } = rule;
   if (operation === 'delete_ha_rule') {
     const section = { name, options: { digest }, change: { rule: { name, record: null } } };
-    await sendSection(views, clusterId, operation, section);
+    await confirmAndSend(views, clusterId, operation, section);
     return;
   }
   const current = ruleToDraft(rule);
   if (current === null)
     throw new UserFacingError(haCommandMessages.ruleNotEditable({ name: plainText(name, 60) }));
   const draft = await promptForRuleChange(views, clusterId, current);
-  if (draft !== undefined) await sendSection(views, clusterId, operation, toSection(name, draft));
+  if (draft !== undefined) await confirmAndSend(views, clusterId, operation, toSectionUpdate(name, draft));
 }
 
 /** @param rows the rows that the command was invoked on. Their guests are preselected. */
@@ -131,7 +131,7 @@ async function promptForRuleChange(
   const { kind, resources, nodes, isDisabled, comment } = current;
   const isNodeAffinity = kind === 'prefer' || kind === 'only';
   const other = ({ apart: 'together', together: 'apart', prefer: 'only', only: 'prefer' } as const)[kind];
-  const part = await pickKey(
+  const property = await pickKey(
     {
       resources: { label: haCommandMessages.editGuests(), description: resources.join(', ') },
       ...(isNodeAffinity
@@ -146,7 +146,7 @@ async function promptForRuleChange(
     },
     haCommandMessages.selectProperty(),
   );
-  switch (part) {
+  switch (property) {
     case 'resources': {
       const chosen = await promptForResources(model, clusterId, isNodeAffinity ? 1 : 2, resources);
       return chosen === undefined ? undefined : { ...current, resources: chosen };
@@ -182,7 +182,7 @@ export async function runHaGroupOperation(
   if (!(await checkPreconditions(views, clusterId, operation))) return;
   const groups = [...model.index(clusterId).ids.group].flatMap((id) => model.group(id) ?? []);
   const digest = groups[0]?.digest ?? null;
-  const toSection = (name: string, draft: GroupDraft): Section => ({
+  const toSectionUpdate = (name: string, draft: GroupDraft): SectionUpdate => ({
     name,
     options: { ...groupOptions(draft, digest) },
     change: { group: { name, record: draftToGroup(draft, cluster.key, name) } },
@@ -196,23 +196,23 @@ export async function runHaGroupOperation(
     const taken = groups.map(({ name }) => name);
     const name = await promptForName('group', taken, unusedName(`on-${nodes[0]?.name ?? 'nodes'}`, taken));
     const draft = { nodes, isRestricted: kind === 'only', hasFailback: true, comment: '' };
-    if (name !== undefined) await sendSection(views, clusterId, operation, toSection(name, draft));
+    if (name !== undefined) await confirmAndSend(views, clusterId, operation, toSectionUpdate(name, draft));
     return;
   }
   const invokedOn = model.group(knownRecordId(model, argument) ?? '');
-  const group = await chooseNamed(groups, invokedOn, 'group', describeGroup);
+  const group = await chooseRuleOrGroup(groups, invokedOn, 'group', describeGroup);
   if (group === undefined) return;
   const { name } = group;
   if (operation === 'delete_ha_group') {
     const section = { name, options: { digest }, change: { group: { name, record: null } } };
-    await sendSection(views, clusterId, operation, section);
+    await confirmAndSend(views, clusterId, operation, section);
     return;
   }
   const current = groupToDraft(group);
   if (current === null)
     throw new UserFacingError(haCommandMessages.groupIncomplete({ name: plainText(name, 60) }));
   const draft = await promptForGroupChange(views, clusterId, current);
-  if (draft !== undefined) await sendSection(views, clusterId, operation, toSection(name, draft));
+  if (draft !== undefined) await confirmAndSend(views, clusterId, operation, toSectionUpdate(name, draft));
 }
 
 /** Checks the conditions that do not depend on user input, before the first prompt. */
@@ -233,7 +233,7 @@ async function promptForGroupChange(
   current: GroupDraft,
 ): Promise<GroupDraft | undefined> {
   const { nodes, isRestricted, hasFailback, comment } = current;
-  const part = await pickKey(
+  const property = await pickKey(
     {
       nodes: { label: haCommandMessages.editNodes(), description: nodesText(nodes) },
       isRestricted: isRestricted ? ruleKinds.prefer : ruleKinds.only,
@@ -245,7 +245,7 @@ async function promptForGroupChange(
     },
     haCommandMessages.selectProperty(),
   );
-  switch (part) {
+  switch (property) {
     case 'nodes': {
       const chosen = await promptForNodes(model, clusterId, haCommandMessages.selectGroupNodes(), nodes);
       return chosen === undefined ? undefined : { ...current, nodes: chosen };
@@ -264,11 +264,11 @@ async function promptForGroupChange(
 }
 
 /** Shows the predicted effect of the change, and sends it after confirmation. */
-async function sendSection(
+async function confirmAndSend(
   views: ChangeViews,
   clusterId: string,
   operation: HaRuleOperation | HaGroupOperation,
-  { name, options, change }: Section,
+  { name, options, change }: SectionUpdate,
 ): Promise<void> {
   const { model } = views.services;
   const { title, progressTitle } = operationLabels[operation];
@@ -280,8 +280,8 @@ async function sendSection(
   const confirmation = confirmations[operation];
   const target = confirmation.label({ name: plainText(name, 60) });
   const button = confirmation.button();
-  const question = { title: confirmation.title({ target, cluster: clusterName }), lines };
-  if ((await confirmOnCluster(views, clusterId, question, button)) !== button) return;
+  const dialog = { title: confirmation.title({ target, cluster: clusterName }), lines };
+  if ((await confirmOnCluster(views, clusterId, dialog, button)) !== button) return;
   await startAndTrackRun(views, {
     connection: access.connection,
     cluster: access.cluster,
@@ -293,17 +293,17 @@ async function sendSection(
 }
 
 /** Returns the rule or group that a command was invoked on, or prompts for one. */
-async function chooseNamed<Named extends HaRule | HaGroup>(
-  known: readonly Named[],
-  invokedOn: Named | undefined,
+async function chooseRuleOrGroup<RuleOrGroup extends HaRule | HaGroup>(
+  records: readonly RuleOrGroup[],
+  invokedOn: RuleOrGroup | undefined,
   kind: 'rule' | 'group',
-  describe: (record: Named) => string,
-): Promise<Named | undefined> {
+  describe: (record: RuleOrGroup) => string,
+): Promise<RuleOrGroup | undefined> {
   if (invokedOn !== undefined) return invokedOn;
-  if (known.length === 0)
+  if (records.length === 0)
     throw new UserFacingError(kind === 'rule' ? haCommandMessages.noRules() : haCommandMessages.noGroups());
   const choices = Object.fromEntries(
-    known.map((record) => [
+    records.map((record) => [
       record.name,
       { label: plainText(record.name, 100), description: describe(record) },
     ]),
@@ -312,7 +312,7 @@ async function chooseNamed<Named extends HaRule | HaGroup>(
     choices,
     kind === 'rule' ? haCommandMessages.selectRule() : haCommandMessages.selectGroup(),
   );
-  return known.find((record) => record.name === name);
+  return records.find((record) => record.name === name);
 }
 
 /** Returns the preferred name, with a number appended if it is taken: "apart", then "apart-2". */

@@ -40,11 +40,11 @@ export async function promptForNodes(
   placeHolder: string,
   current: Nodes = [],
 ): Promise<Nodes | undefined> {
-  const known = [...model.index(clusterId).ids.node]
+  const nodeNames = [...model.index(clusterId).ids.node]
     .flatMap((id) => model.node(id)?.name ?? [])
     .sort(compareNatural);
   const chosen = await showMultiQuickPick(
-    known.map((name) => ({ label: name, picked: current.some((one) => one.name === name) })),
+    nodeNames.map((name) => ({ label: name, picked: current.some((one) => one.name === name) })),
     { placeHolder },
   );
   if (chosen === undefined || chosen.length === 0) return undefined;
@@ -55,11 +55,11 @@ export async function promptForNodes(
     prompt: haCommandMessages.prioritiesPrompt({ node: nodes[0]?.name ?? '' }),
     value: nodesText(nodes),
     validateInput: (typed) => {
-      const parsed = parseNodes(typed, known);
+      const parsed = parseNodes(typed, nodeNames);
       return typeof parsed === 'string' ? parsed : null;
     },
   });
-  const parsed = text === undefined ? undefined : parseNodes(text, known);
+  const parsed = text === undefined ? undefined : parseNodes(text, nodeNames);
   return typeof parsed === 'string' ? undefined : parsed;
 }
 

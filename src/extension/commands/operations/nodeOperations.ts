@@ -38,7 +38,7 @@ const maxNotificationLength = 1_000;
 export async function chooseNode(
   views: ChangeViews,
   argument: unknown,
-  question: string,
+  placeholder: string,
   title: string,
   operation: NodeOperation | 'drain' = 'drain',
 ) {
@@ -46,7 +46,7 @@ export async function chooseNode(
   const invokedOn = knownRecordId(model, argument) ?? '';
   const id =
     model.node(invokedOn) === undefined
-      ? (await pickBySearch(model, 'is:node', question, operation))?.id
+      ? (await pickBySearch(model, 'is:node', placeholder, operation))?.id
       : invokedOn;
   const node = id === undefined ? undefined : model.node(id);
   const clusterId = id === undefined ? undefined : model.clusterIdOf(id);

@@ -21,20 +21,20 @@ export async function runOperationCommand(
   views: ChangeViews,
   operation: string,
   argument: unknown,
-  all: unknown,
+  selection: unknown,
 ): Promise<void> {
   if (isGuestOperation(operation) || isHaOperation(operation)) {
-    const question = operationCommandMessages.selectGuest({ operation: operationLabels[operation].title });
-    const ids = await chooseGuests(views.services, [argument, all], 'is:guest', question, operation);
+    const placeholder = operationCommandMessages.selectGuest({ operation: operationLabels[operation].title });
+    const ids = await chooseGuests(views.services, [argument, selection], 'is:guest', placeholder, operation);
     const targets = isGuestOperation(operation) ? await narrowTargets(views.services, operation, ids) : ids;
     if (targets.length > 0)
       await (await import('./guestOperations.ts')).runGuestOperation(views, operation, targets);
   } else if (isKeyOf(nodeOperations, operation)) {
-    await (await import('./nodeOperations.ts')).runNodeOperation(views, operation, argument, all);
+    await (await import('./nodeOperations.ts')).runNodeOperation(views, operation, argument, selection);
   } else if (isKeyOf(haStackOperations, operation)) {
     await (await import('./haStackOperations.ts')).runHaStackOperation(views, operation, argument);
   } else if (isKeyOf(haRuleOperations, operation)) {
-    await (await import('./haConfigOperations.ts')).runHaRuleOperation(views, operation, argument, all);
+    await (await import('./haConfigOperations.ts')).runHaRuleOperation(views, operation, argument, selection);
   } else if (isKeyOf(haGroupOperations, operation)) {
     await (await import('./haConfigOperations.ts')).runHaGroupOperation(views, operation, argument);
   }
@@ -46,8 +46,8 @@ async function narrowTargets(
   operation: GuestOperation,
   ids: readonly string[],
 ): Promise<readonly string[]> {
-  const { title, singleGuestReason: oneAtATime } = declarationOf(operation);
-  if (ids.length < 2 || oneAtATime === undefined) return ids;
+  const { title, singleGuestReason } = declarationOf(operation);
+  if (ids.length < 2 || singleGuestReason === undefined) return ids;
   const rows = ids.flatMap((id) => {
     const guest = model.guest(id);
     if (guest === undefined) return [];
@@ -58,7 +58,7 @@ async function narrowTargets(
   });
   const chosen = await showQuickPick(
     rows.sort((a, b) => b.sizeBytes - a.sizeBytes),
-    { title, placeHolder: operationCommandMessages.selectSingleGuest({ reason: oneAtATime }) },
+    { title, placeHolder: operationCommandMessages.selectSingleGuest({ reason: singleGuestReason }) },
   );
   return chosen === undefined ? [] : [chosen.id];
 }

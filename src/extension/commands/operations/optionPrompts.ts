@@ -47,7 +47,7 @@ export function createOptionsPrompt(
   };
 }
 
-interface Question {
+interface OptionPromptOptions {
   readonly title: string;
   /** The prefilled text. */
   readonly initial: string;
@@ -57,7 +57,7 @@ interface Question {
 
 async function promptForOption(
   option: OptionDeclaration,
-  { title, initial, list }: Question,
+  { title, initial, list }: OptionPromptOptions,
 ): Promise<unknown> {
   const pickOptions = { title, placeHolder: option.description };
   switch (option.type) {
@@ -95,10 +95,10 @@ async function promptForOption(
 async function pickFromChoices(
   rows: readonly OptionRow[],
   pickOptions: { readonly title: string; readonly placeHolder: string },
-  isClearAlone: boolean,
+  autoSelectsOnlyChoice: boolean,
 ): Promise<string | undefined> {
   const [only, ...others] = rows;
-  const chosen = isClearAlone && others.length === 0 ? only : await showQuickPick(rows, pickOptions);
+  const chosen = autoSelectsOnlyChoice && others.length === 0 ? only : await showQuickPick(rows, pickOptions);
   if (chosen !== undefined && chosen.blocker !== null)
     throw new UserFacingError(
       operationCommandMessages.choiceUnavailable({

@@ -44,24 +44,24 @@ const maxConcurrentRequests = 4;
 export async function recoverResources(views: ChangeViews, guestIds: readonly string[]): Promise<void> {
   const { model } = views.services;
   const [clusterId] = guestIds.flatMap((id) => model.clusterIdOf(id) ?? []);
-  const found = guestIds
+  const resourcesInError = guestIds
     .filter((id) => model.clusterIdOf(id) === clusterId)
     .flatMap((id) => findResourceInError(model, id) ?? []);
-  const [first] = found;
+  const [first] = resourcesInError;
   if (first === undefined || clusterId === undefined)
     throw new UserFacingError(nothingToRecoverText(guestIds.flatMap((id) => model.resource(id) ?? [])));
   const access = await checkClusterAccess(views, clusterId, haCommandMessages.recover(), 'manage_ha');
   if (access === null) return;
   const { connection, cluster } = access;
-  const disabling = found.flatMap(({ guest, resource }) => recoverSteps(resource, guest).slice(0, 1));
-  await preflightSteps(access, haCommandMessages.recover(), disabling);
-  const failed = await fetchFailureDetails(access, found).catch((error: unknown) => {
+  const disableSteps = resourcesInError.flatMap(({ guest, resource }) => recoverSteps(resource, guest).slice(0, 1));
+  await preflightSteps(access, haCommandMessages.recover(), disableSteps);
+  const failed = await fetchFailureDetails(access, resourcesInError).catch((error: unknown) => {
     throw new UserFacingError(formatIntentError(error, connection.name));
   });
   const targetLabel =
-    found.length === 1
+    resourcesInError.length === 1
       ? changeLabel(first.guest)
-      : operationCommandMessages.guestCount({ count: found.length });
+      : operationCommandMessages.guestCount({ count: resourcesInError.length });
   const task = failed.find((one) => one.task !== null)?.task ?? null;
   const [recover, openLog] = [haCommandMessages.recover(), extensionMessages.openTaskLog()];
   const choice = await showModal(
@@ -72,9 +72,9 @@ export async function recoverResources(views: ChangeViews, guestIds: readonly st
   );
   if (choice === openLog && task !== null)
     await vscode.commands.executeCommand('proxbox.intent.openTaskLog', taskAddressOf(clusterId, task.upid));
-  if (choice !== recover || !(await confirmShutdown(views, clusterId, found))) return;
+  if (choice !== recover || !(await confirmShutdown(views, clusterId, resourcesInError))) return;
   // Check again: recovering would shut down a guest that another user fixed while the dialog was open.
-  const stillInError = found.filter(
+  const stillInError = resourcesInError.filter(
     ({ guest }) => findResourceInError(model, model.guestId(clusterId, guest.vmid)) !== null,
   );
   if (stillInError.length === 0)
@@ -85,7 +85,7 @@ export async function recoverResources(views: ChangeViews, guestIds: readonly st
     steps: stillInError.flatMap(({ guest, resource }) => recoverSteps(resource, guest)),
     progressTitle: haCommandMessages.recovering(),
     targetLabel,
-    isCancellable: found.length > 1,
+    isCancellable: resourcesInError.length > 1,
   });
 }
 
@@ -99,28 +99,28 @@ function findResourceInError(model: FleetModel, guestId: string): ResourceInErro
 async function confirmShutdown(
   views: ChangeViews,
   clusterId: string,
-  found: readonly ResourceInError[],
+  resourcesInError: readonly ResourceInError[],
 ): Promise<boolean> {
   const { model } = views.services;
   const entry = model.clusterEntry(clusterId);
   const level = getProtection(clusterId);
-  const running = found.map(({ guest }) => guest).filter(({ status }) => status === 'running');
+  const running = resourcesInError.map(({ guest }) => guest).filter(({ status }) => status === 'running');
   if (running.length === 0 || level !== 'protected' || entry === undefined) return true;
-  const question = operationConfirmation('shutdown', running, clusterDisplayName(model, entry), level);
-  return question === null || requestConfirmation(question);
+  const confirmation = operationConfirmation('shutdown', running, clusterDisplayName(model, entry), level);
+  return confirmation === null || requestConfirmation(confirmation);
 }
 
 async function fetchFailureDetails(
   { active, cluster }: ClusterAccess,
-  found: readonly ResourceInError[],
+  resourcesInError: readonly ResourceInError[],
 ): Promise<FailedResource[]> {
   const failed: FailedResource[] = [];
-  await forEachBounded(found, maxConcurrentRequests, async ({ guest, resource }) => {
+  await forEachBounded(resourcesInError, maxConcurrentRequests, async ({ guest, resource }) => {
     const { tasks } = await active.connection.guestDetail(cluster, guest.vmid, 'hour');
     const task = failedTask(tasks);
     // The log is optional, because the task's status already contains the error.
     const log =
-      task === null || found.length > 1
+      task === null || resourcesInError.length > 1
         ? null
         : await active.intent.taskLog(cluster, task.upid).catch(() => null);
     failed.push({

@@ -20,8 +20,8 @@ export function openSshTerminal(
   model: FleetModel,
   { clusterId, node, terminalName, args }: NodeCommand,
 ): void {
-  const known = clusterId === undefined ? undefined : model.node(model.nodeId(clusterId, node));
-  const command = sshCommand({ name: node, ip: known?.ip ?? null }, args);
+  const nodeRecord = clusterId === undefined ? undefined : model.node(model.nodeId(clusterId, node));
+  const command = sshCommand({ name: node, ip: nodeRecord?.ip ?? null }, args);
   if (command === null)
     throw new UserFacingError(operationCommandMessages.invalidTerminalTarget({ node: plainText(node, 80) }));
   const terminal = vscode.window.createTerminal({ name: terminalName });

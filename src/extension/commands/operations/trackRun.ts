@@ -41,7 +41,7 @@ export async function startAndTrackRun(views: ChangeViews, request: RunRequest):
   if (port === null)
     throw new UserFacingError(extensionMessages.connectionDisabled({ name: plainText(connection.name, 60) }));
   const runUuid = randomUUID();
-  const first = await port.operate(cluster, {
+  const startedRun = await port.operate(cluster, {
     runUuid,
     steps,
     ...(concurrency === undefined ? {} : { concurrency }),
@@ -53,12 +53,12 @@ export async function startAndTrackRun(views: ChangeViews, request: RunRequest):
     port,
     clock: systemClock,
     clockOffsetMs: views.services.model.clockOffsetMs(connection.id),
-    initialRun: first,
+    initialRun: startedRun,
   });
   void views.poller.refresh();
   const task = () => taskOfRun(connection.id, follower.run);
   try {
-    const watched = await watchWithProgress(`${progressTitle} ${targetLabel}`, {
+    const watchResult = await watchWithProgress(`${progressTitle} ${targetLabel}`, {
       label: targetLabel,
       ended: follower.ended(),
       task,
@@ -70,7 +70,7 @@ export async function startAndTrackRun(views: ChangeViews, request: RunRequest):
     });
     void views.poller.refresh();
     const { run } = follower;
-    if (watched !== 'ended' || run === null || run.state !== 'done') return;
+    if (watchResult !== 'ended' || run === null || run.state !== 'done') return;
     const address = task();
     const text = operationResultText(run, `${progressTitle} ${targetLabel}`);
     if ((await request.report?.(run, text)) === true) return;
@@ -86,7 +86,7 @@ export async function startAndTrackRun(views: ChangeViews, request: RunRequest):
 function progressOf({ run }: RunFollower): { readonly message: string; readonly percent: number } {
   const items = run?.results ?? [];
   const ended = items.filter(isItemFinished).length;
-  const parts = items.reduce(
+  const partialProgress = items.reduce(
     (sum, { status, progress }) => sum + (status === 'running' ? (progress ?? 0) : 0),
     0,
   );
@@ -94,6 +94,6 @@ function progressOf({ run }: RunFollower): { readonly message: string; readonly 
     items.length > 1 ? extensionMessages.progressCount({ done: ended, total: items.length }) : null;
   return {
     message: [count, waitingMessage({ results: items })].filter((part) => part !== null).join('. '),
-    percent: items.length === 0 ? 0 : (100 * (ended + parts)) / items.length,
+    percent: items.length === 0 ? 0 : (100 * (ended + partialProgress)) / items.length,
   };
 }

@@ -19,6 +19,6 @@ export async function checkMaintenance(
   const node = id === undefined ? undefined : model.node(id);
   const clusterId = id === undefined ? undefined : model.clusterIdOf(id);
   if (node === undefined || clusterId === undefined) return;
-  const question = { clusterId, nodes: [node.name], mode: 'maintenance' } as const;
-  await pages.open('proxbox.whatIf', predictionPageKey(question));
+  const request = { clusterId, nodes: [node.name], mode: 'maintenance' } as const;
+  await pages.open('proxbox.whatIf', predictionPageKey(request));
 }

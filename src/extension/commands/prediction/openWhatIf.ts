@@ -13,10 +13,10 @@ export async function openWhatIf(
   { model }: Services,
   pages: PageManager,
   argument: unknown,
-  all: unknown,
+  selection: unknown,
 ): Promise<void> {
   const invokedOn = knownRecordId(model, argument);
-  const rows = [...rowIdsOf(argument, all), ...(invokedOn === null ? [] : [invokedOn])];
+  const rows = [...rowIdsOf(argument, selection), ...(invokedOn === null ? [] : [invokedOn])];
   const ids = new Set(
     rows.some((id) => model.node(id) !== undefined) ? rows : await pickNodes(model, invokedOn),
   );
@@ -33,8 +33,8 @@ export async function openWhatIf(
 async function pickNodes(model: FleetModel, invokedOn: string | null): Promise<readonly string[]> {
   const clusterId = invokedOn === null ? undefined : model.clusterIdOf(invokedOn);
   if (clusterId === undefined) {
-    const question = editorCommandMessages.selectFailingNode();
-    const hit = await pickBySearch(model, 'is:node', question);
+    const placeholder = editorCommandMessages.selectFailingNode();
+    const hit = await pickBySearch(model, 'is:node', placeholder);
     return hit === undefined ? [] : [hit.id];
   }
   const nodes = [...model.index(clusterId).ids.node];

@@ -17,7 +17,7 @@ import { editorCommandMessages } from '../editorCommandMessages.ts';
 /** The Compare Snapshots command. */
 
 /** Returns the snapshot name that a page passed with the guest, or `undefined` if the user should choose. */
-export function snapshotOf(argument: unknown): string | undefined {
+export function requestedSnapshot(argument: unknown): string | undefined {
   const { data } = z.object({ snapshot: z.string().min(1) }).safeParse(argument);
   return data?.snapshot;
 }
@@ -29,7 +29,7 @@ export function snapshotOf(argument: unknown): string | undefined {
  */
 export async function compareSnapshots(
   { model, registry }: Services,
-  write: ChangesFeature,
+  changes: ChangesFeature,
   guestId: string,
   snapshotName: string | undefined,
 ): Promise<void> {
@@ -51,7 +51,7 @@ export async function compareSnapshots(
   if (left === undefined || right === undefined) return;
   const uris = [snapshotUri(left), snapshotUri(right)];
   // Reload any documents that are already open.
-  for (const uri of uris) write.refreshDocument(uri);
+  for (const uri of uris) changes.refreshDocument(uri);
   await vscode.commands.executeCommand(
     'vscode.diff',
     ...uris,
@@ -69,7 +69,7 @@ async function pickSides(
   const { snapshots, serverTimeMs } = await connection.guestDetail(cluster, vmid, 'hour');
   if (snapshots === null)
     throw new UserFacingError(editorCommandMessages.snapshotsNotReported({ guest: guestName }));
-  const choices = snapshotChoices(snapshots, serverTimeMs).map(({ detail: _loss, ...choice }) => choice);
+  const choices = snapshotChoices(snapshots, serverTimeMs).map(({ detail: _detail, ...choice }) => choice);
   const [only] = choices;
   if (only === undefined)
     throw new UserFacingError(editorCommandMessages.noSnapshotsToCompare({ guest: guestName }));

@@ -13,9 +13,9 @@ export async function copyRows(
   services: Services,
   format: CopyFormat,
   argument: unknown,
-  all: unknown,
+  selection: unknown,
 ): Promise<void> {
-  const texts = rowIdsOf(argument, all)
+  const texts = rowIdsOf(argument, selection)
     .map((rowId) => textOf(services, format, rowId))
     .filter((text) => text !== null);
   if (texts.length > 0) await vscode.env.clipboard.writeText(texts.join('\n'));

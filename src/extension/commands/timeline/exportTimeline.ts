@@ -20,17 +20,17 @@ import { saveExport } from '../saveExport.ts';
  */
 export async function exportTimeline(services: Services, argument: unknown): Promise<void> {
   const { model } = services;
-  const pageChoice = timelineFilterSchema.safeParse(argument);
-  const choice = pageChoice.success ? pageChoice.data : await wholeCluster(services, argument);
-  if (choice === null) return;
-  if (choice.kinds.length === 0) throw new UserFacingError(editorCommandMessages.noEventTypes());
-  const chosen = selectedConnections(model, choice);
+  const pageFilter = timelineFilterSchema.safeParse(argument);
+  const timelineFilter = pageFilter.success ? pageFilter.data : await pickClusterFilter(services, argument);
+  if (timelineFilter === null) return;
+  if (timelineFilter.kinds.length === 0) throw new UserFacingError(editorCommandMessages.noEventTypes());
+  const chosen = selectedConnections(model, timelineFilter);
   const picked =
     chosen.length < 2
       ? chosen[0]
       : (
           await showQuickPick(
-            chosen.map((each) => ({ label: plainText(each.connection.name, 60), each })),
+            chosen.map((source) => ({ label: plainText(source.connection.name, 60), each: source })),
             { placeHolder: editorCommandMessages.selectTimelineServer() },
           )
         )?.each;
@@ -43,28 +43,28 @@ export async function exportTimeline(services: Services, argument: unknown): Pro
     savedMessage: (file) => editorCommandMessages.timelineSaved({ name, file }),
     fileName: `${cluster ?? connection.id}-timeline.csv`,
     read: (format) =>
-      readOrExplain(connection.name, () => fleetConnectionOf(connection).exportEvents(filterOf(), format)),
+      withUserFacingErrors(connection.name, () => fleetConnectionOf(connection).exportEvents(buildEventsFilter(), format)),
   });
 
-  function filterOf(): EventsFilter {
-    const { guest, kinds, range } = choice as TimelineFilter;
+  function buildEventsFilter(): EventsFilter {
+    const { guest, kinds, range } = timelineFilter as TimelineFilter;
     const sinceMs = systemClock.now() - model.clockOffsetMs(connection.id) - rangeMs[range];
     return {
       ...(cluster === null ? {} : { cluster }),
       ...(guest === null ? {} : { vmid: guest }),
       ...(kinds.length === fleetEventKinds.length ? {} : { kinds }),
       // Without a page's time range, export all stored events.
-      ...(pageChoice.success ? { sinceMs } : {}),
+      ...(pageFilter.success ? { sinceMs } : {}),
     };
   }
 }
 
-async function wholeCluster({ model }: Services, argument: unknown): Promise<TimelineFilter | null> {
+async function pickClusterFilter({ model }: Services, argument: unknown): Promise<TimelineFilter | null> {
   const cluster = await pickClusterId(model, argument, editorCommandMessages.selectTimelineCluster());
   return cluster === undefined ? null : { cluster, guest: null, kinds: [...fleetEventKinds], range: 'month' };
 }
 
-async function readOrExplain(connectionName: string, read: () => Promise<string>): Promise<string> {
+async function withUserFacingErrors(connectionName: string, read: () => Promise<string>): Promise<string> {
   try {
     return await read();
   } catch (error) {

@@ -16,18 +16,18 @@ import { editorCommandMessages } from '../editorCommandMessages.ts';
  */
 export async function acknowledgeAlarm(
   services: Services,
-  write: ChangesFeature,
+  changes: ChangesFeature,
   alarmId: unknown,
 ): Promise<void> {
   const { alarms } = services.model;
-  const open = alarms.all().filter(({ acknowledged }) => acknowledged === null);
-  const alarm = typeof alarmId === 'string' ? open.find(({ id }) => id === alarmId) : open[0];
+  const unacknowledged = alarms.all().filter(({ acknowledged }) => acknowledged === null);
+  const alarm = typeof alarmId === 'string' ? unacknowledged.find(({ id }) => id === alarmId) : unacknowledged[0];
   if (alarm === undefined) {
     void showInfo(editorCommandMessages.noAlarmToAcknowledge());
     return;
   }
   if (await tryShareAcknowledgement(services, alarm)) return;
-  const me = (await write.load()).poller.snapshot(alarm.connectionId)?.me ?? null;
+  const me = (await changes.load()).poller.snapshot(alarm.connectionId)?.me ?? null;
   alarms.acknowledgements.add([alarm], me === null ? 'you' : actorName(me.actor), systemClock.now());
 }
 

@@ -16,12 +16,12 @@ const stateKey = 'proxbox.guestGrouping';
 
 /** Restores this window's last guest grouping. */
 export function restoreGuestGrouping(services: Services): void {
-  show(services, parseGuestGrouping(services.windowState.get<unknown>(stateKey)));
+  applyGrouping(services, parseGuestGrouping(services.windowState.get<unknown>(stateKey)));
 }
 
 /** Sets the guest grouping and saves it for this window. */
 export async function groupGuests(services: Services, grouping: GuestGrouping): Promise<void> {
-  show(services, grouping);
+  applyGrouping(services, grouping);
   await services.windowState.update(stateKey, grouping);
 }
 
@@ -39,7 +39,7 @@ export async function pickGuestGrouping(services: Services): Promise<void> {
   if (picked !== undefined) await groupGuests(services, picked.grouping);
 }
 
-function show(services: Services, grouping: GuestGrouping): void {
+function applyGrouping(services: Services, grouping: GuestGrouping): void {
   services.tree.guestGrouping = grouping;
   // Extensions cannot check menu items, so this context key swaps in a menu item with a check mark in its title.
   void vscode.commands.executeCommand('setContext', 'proxbox.guestGrouping', grouping);

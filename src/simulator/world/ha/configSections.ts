@@ -1,4 +1,4 @@
-import { isOn, listOf, nodesWithPriority, type Section } from '../../../ha/rules/sections.ts';
+import { parseBoolean, splitList, parseNodePriorities, type Section } from '../../../ha/rules/sections.ts';
 import type { HaGroup, HaRule } from '../model.ts';
 
 /** Converts a Proxmox VE 8 HA group to a configuration section for the HA engine. */
@@ -34,16 +34,16 @@ export function ruleOfSection({ type, id, properties }: Section): HaRule | null 
   const { affinity } = properties;
   const common = {
     rule: id,
-    resources: listOf(properties.resources),
-    ...(isOn(properties.disable) ? { disable: 1 as const } : {}),
+    resources: splitList(properties.resources),
+    ...(parseBoolean(properties.disable) ? { disable: 1 as const } : {}),
     ...(properties.comment === undefined ? {} : { comment: properties.comment }),
   };
   if (type === 'node-affinity')
     return {
       type,
       ...common,
-      nodes: nodesWithPriority(properties.nodes),
-      ...(isOn(properties.strict) ? { strict: 1 as const } : {}),
+      nodes: parseNodePriorities(properties.nodes),
+      ...(parseBoolean(properties.strict) ? { strict: 1 as const } : {}),
     };
   if (type !== 'resource-affinity' || (affinity !== 'positive' && affinity !== 'negative')) return null;
   return { type, ...common, affinity };

@@ -1,6 +1,6 @@
 import { agentLock, ClusterLocks, managerLock } from '../../../ha/clusterLocks.ts';
 import { Crm } from '../../../ha/crm.ts';
-import { RoundFailure, StoreFailure } from '../../../ha/haEnvironment.ts';
+import { RoundError, StoreError } from '../../../ha/haEnvironment.ts';
 import type { HaEventFields } from '../../../ha/haEvent.ts';
 import { Lrm, type ShutdownKind } from '../../../ha/lrm.ts';
 import { Watchdogs } from '../../../ha/watchdogs.ts';
@@ -167,7 +167,7 @@ export class HaStack implements HaHost {
     try {
       return iterate();
     } catch (error) {
-      if (!(error instanceof StoreFailure || error instanceof RoundFailure)) throw error;
+      if (!(error instanceof StoreError || error instanceof RoundError)) throw error;
       this.log(`${node.name}/${daemon}`, 'err', {});
       return false;
     }

@@ -4,10 +4,10 @@ import {
   type Datacenter,
   type HaEnvironment,
   type NodeCapacity,
-  RoundFailure,
+  RoundError,
   type ServiceCapacity,
   type ServiceLoad,
-  StoreFailure,
+  StoreError,
 } from '../../../ha/haEnvironment.ts';
 import type { HaEventFields } from '../../../ha/haEvent.ts';
 import {
@@ -145,7 +145,7 @@ export class NodeEnvironment implements HaEnvironment {
 
   setServiceState(sid: string, state: string): void {
     const known = requestStates.find((word) => word === state);
-    if (known === undefined) throw new RoundFailure(`${state} is no state to ask for`);
+    if (known === undefined) throw new RoundError(`${state} is no state to ask for`);
     this.#resource(sid).state = known;
   }
 
@@ -167,7 +167,7 @@ export class NodeEnvironment implements HaEnvironment {
     const store = this.#writable;
     const guest = guestOfSid(this.#cluster, sid);
     if (guest === undefined || store.guestNodes.get(guest.vmid) !== from)
-      throw new RoundFailure(`${sid} is not on ${from}`);
+      throw new RoundError(`${sid} is not on ${from}`);
     stopGuest(guest);
     moveGuest(this.#cluster, guest, to);
   }
@@ -195,7 +195,7 @@ export class NodeEnvironment implements HaEnvironment {
     return this.#host.queue.splice(0);
   }
 
-  hasQueued(): boolean {
+  hasQueuedCommands(): boolean {
     return this.#host.queue.length > 0;
   }
 
@@ -288,13 +288,13 @@ export class NodeEnvironment implements HaEnvironment {
   }
 
   get #writable(): ClusterStore {
-    if (!this.isQuorate()) throw new StoreFailure('the cluster filesystem takes no changes without quorum');
+    if (!this.isQuorate()) throw new StoreError('the cluster filesystem takes no changes without quorum');
     return this.#cluster.store;
   }
 
   #resource(sid: string): HaResource {
     const resource = this.#writable.resources.get(sid);
-    if (resource === undefined) throw new RoundFailure(`${sid} is not configured`);
+    if (resource === undefined) throw new RoundError(`${sid} is not configured`);
     return resource;
   }
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { voteFigures } from '../../../../src/domain/states/quorumStates.ts';
+import { formatVoteCounts } from '../../../../src/domain/states/quorumStates.ts';
 import { labelMessages } from '../../../../src/domain/text/labelMessages.ts';
 import { applyConfirmation } from '../../../../src/ui/changes/applyConfirmation.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
@@ -207,7 +207,7 @@ describe('IntentSession', () => {
     assert.deepEqual(blockerCodes(), ['noQuorum']);
     assert.match(
       opened.session.blockers()[0]?.text ?? '',
-      messagePattern(applyBlockerMessages.noQuorumWithVotesText, { votes: voteFigures(cluster.quorum) }),
+      messagePattern(applyBlockerMessages.noQuorumWithVotesText, { votes: formatVoteCounts(cluster.quorum) }),
     );
     opened.connection.change({ clusters: [buildCluster()] }, [], opened.clock.now());
     await opened.clock.advance(250);
