@@ -5,7 +5,7 @@ import { issuerOf, issuersOf } from './identity/keyIssuers.ts';
 import { isUsable, type KeyRepository } from './identity/keyRepository.ts';
 
 /** Creates a lookup of actors by key ID, for runs that continue after the request that started them has ended. */
-export function createActorOfKey(
+export function createActorLookup(
   configured: readonly ConfiguredKey[],
   keys: Pick<KeyRepository, 'list'>,
   clock: Clock,
@@ -19,7 +19,7 @@ export function createActorOfKey(
       ? null
       : { ...stored, issuedBy: issuerOf(stored), issuers: issuersOf(stored, all) };
   };
-  const actorOfKey: ActorLookup = async (keyId, actor) => {
+  const findActor: ActorLookup = async (keyId, actor) => {
     const key = await find(keyId);
     if (key?.actor !== actor) return null;
     return {
@@ -28,8 +28,8 @@ export function createActorOfKey(
       keyIssuer: key.issuedBy,
       keyIssuers: key.issuers,
       has: (permission) => key.permissions.some((granted) => granted === permission),
-      refresh: () => actorOfKey(keyId, actor),
+      refresh: () => findActor(keyId, actor),
     };
   };
-  return actorOfKey;
+  return findActor;
 }

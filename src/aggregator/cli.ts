@@ -12,7 +12,7 @@ import { readKeysCommand } from './cli/keysCommand.ts';
 import { defaultHost, defaultPort, readServeArguments, type ServeOptions } from './cli/serveArguments.ts';
 import { readSyncArguments } from './cli/syncArguments.ts';
 import { exitCodeOf, runSync, SyncFailure } from './cli/syncCommand.ts';
-import { showProgress } from './cli/syncProgress.ts';
+import { createProgressPrinter } from './cli/syncProgress.ts';
 import {
   ConfigError,
   decodeConfig,
@@ -27,8 +27,8 @@ import { reportLines } from './netbox/reportLines.ts';
 import { openAggregator } from './openAggregator.ts';
 import { CredentialVault } from './plugin/credentialVault.ts';
 import { RegistrationError } from './plugin/registrationError.ts';
-import { withRegistered } from './plugin/withRegistered.ts';
-import { siteNamesOf } from './serve/access/sameSite.ts';
+import { withRegisteredEndpoints } from './plugin/withRegistered.ts';
+import { createHostPolicy } from './serve/access/sameSite.ts';
 import { createJsonLogger, type LogLevel, logLevels } from './serve/jsonLogger.ts';
 import { openStore } from './store/openStore.ts';
 import type { ResolvedStore, Store } from './store/store.ts';
@@ -52,7 +52,7 @@ const maxInputLength = 4 * 1024 * 1024;
 const stopDeadlineMs = 3_000;
 
 /** How long an embedded aggregator keeps working on active runs after its parent has exited, in milliseconds. */
-const finishWithinMs = 30 * 60_000;
+const activeRunsTimeoutMs = 30 * 60_000;
 
 /** The input of an embedded aggregator: the configuration, and the parent's key with its actor and permissions. */
 const embeddedInputSchema = z.strictObject({
@@ -114,7 +114,7 @@ async function readSyncConfig(file: string): Promise<ResolvedConfig> {
   if (config.store === null || config.pluginEncryptionKey === null) return config;
   const vault = new CredentialVault(config.pluginEncryptionKey);
   try {
-    return await withStore(config, config.store, (store) => withRegistered(config, store.plugin, vault));
+    return await withStore(config, config.store, (store) => withRegisteredEndpoints(config, store.plugin, vault));
   } catch (error) {
     throw error instanceof RegistrationError
       ? new StartError(`${cliMessages.netboxMissing({ file })} ${error.message}`)
@@ -133,7 +133,7 @@ async function syncNetBox(args: readonly string[]): Promise<void> {
     secrets: secretsOf(config),
     writeLine: (line) => process.stderr.write(`${line}\n`),
   });
-  const progress = showProgress((text) => process.stderr.write(text), process.stderr.isTTY);
+  const progress = createProgressPrinter((text) => process.stderr.write(text), process.stderr.isTTY);
   try {
     const report = await runSync(wanted, { config, clock: systemClock, logger, onProgress: progress.show });
     progress.end();
@@ -259,7 +259,7 @@ async function run(plan: StartPlan, isEmbedded: boolean): Promise<void> {
   });
   endOnDefects(logger);
   const isLoopback = isLoopbackHost(plan.host);
-  const names = siteNamesOf(plan.host, isLoopback, config.publicUrl, config.allowedHosts);
+  const hostPolicy = createHostPolicy(plan.host, isLoopback, config.publicUrl, config.allowedHosts);
   const aggregator = await explained(() =>
     openAggregator({
       config,
@@ -267,8 +267,8 @@ async function run(plan: StartPlan, isEmbedded: boolean): Promise<void> {
       clock: systemClock,
       logger,
       random: Math.random,
-      allowedHosts: names.hosts,
-      publicOrigin: names.publicOrigin,
+      allowedHosts: hostPolicy.hosts,
+      publicOrigin: hostPolicy.publicOrigin,
       // The directories that systemd provides. With PrivateTmp, other processes cannot see files in /tmp.
       stateFolder: (process.env.STATE_DIRECTORY ?? process.env.RUNTIME_DIRECTORY)?.split(':')[0],
     }),
@@ -293,8 +293,8 @@ async function run(plan: StartPlan, isEmbedded: boolean): Promise<void> {
     const finish = (): void => {
       if (isAlone) return;
       isAlone = true;
-      setTimeout(() => stop('active runs did not finish in time'), finishWithinMs).unref();
-      void aggregator.runsEnded().then(() => stop('standard input closed'));
+      setTimeout(() => stop('active runs did not finish in time'), activeRunsTimeoutMs).unref();
+      void aggregator.waitForRuns().then(() => stop('standard input closed'));
     };
     for (const event of ['end', 'close', 'error']) process.stdin.on(event, finish);
     if (process.stdin.readableEnded || process.stdin.destroyed) return finish();
@@ -310,7 +310,7 @@ async function run(plan: StartPlan, isEmbedded: boolean): Promise<void> {
   if (!isLoopback) {
     logger.warn('serving plain HTTP on a network address; use a TLS reverse proxy', { host: plan.host });
   }
-  if (config.apiKeys.length === 0 && aggregator.writeSide?.ring.isConfigured !== true)
+  if (config.apiKeys.length === 0 && aggregator.writeServices?.keyRing.isConfigured !== true)
     logger.warn('no API key is configured, so every request will be rejected');
   logger.info('ready', { url, clusters: config.clusters.map(({ name }) => name) });
   process.stdout.write(`${JSON.stringify({ ready: true, url })}\n`);
@@ -362,7 +362,7 @@ main().catch((error: unknown) => {
   const isExplained = isUsage || error instanceof StartError || error instanceof KeyChangeError;
   const lines =
     error instanceof ConfigError
-      ? error.problems.map((finding) => `config: ${finding}`)
+      ? error.problems.map((problem) => `config: ${problem}`)
       : [isExplained ? error.message : cliMessages.unexpectedError()];
   process.stderr.write(lines.map((line) => `aggregator: ${line}\n`).join(''));
   if (isUsage) process.stderr.write(`${cliMessages.tryHelp()}\n`);

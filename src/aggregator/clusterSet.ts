@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { Clock } from '../base/clock.ts';
 import type { IntentCluster } from './changes/intentCluster.ts';
 import type { PveClusterReader } from './collect/clusterReader.ts';
-import type { ChangingFleetCollector } from './collect/fleetCollector.ts';
+import type { MutableFleetCollector } from './collect/fleetCollector.ts';
 import type { ResolvedCluster, ResolvedConfig } from './config.ts';
 import { createReaders } from './createReaders.ts';
 
@@ -12,25 +12,25 @@ import { createReaders } from './createReaders.ts';
  */
 export class ClusterSet {
   readonly readers: PveClusterReader[];
-  readonly intent: IntentCluster[];
+  readonly intentClusters: IntentCluster[];
   /** The keys of the clusters in the configuration file. */
-  readonly configured: ReadonlySet<string>;
+  readonly configuredKeys: ReadonlySet<string>;
   readonly #callDeadlineMs: number;
   readonly #clock: Clock;
   #nextEndpointId: number;
-  #collector: ChangingFleetCollector | null = null;
+  #collector: MutableFleetCollector | null = null;
 
   constructor(config: Pick<ResolvedConfig, 'clusters' | 'callDeadlineMs'>, clock: Clock) {
     this.#callDeadlineMs = config.callDeadlineMs;
     this.#clock = clock;
     this.readers = createReaders(config, readFileSync, clock);
-    this.intent = this.readers.map(toIntentCluster);
-    this.configured = new Set(this.readers.map(({ key }) => key));
+    this.intentClusters = this.readers.map(toIntentCluster);
+    this.configuredKeys = new Set(this.readers.map(({ key }) => key));
     this.#nextEndpointId = 1 + config.clusters.reduce((count, { endpoints }) => count + endpoints.length, 0);
   }
 
   /** Sets the collector to notify when clusters are added or removed. */
-  set collector(collector: ChangingFleetCollector) {
+  set collector(collector: MutableFleetCollector) {
     this.#collector = collector;
   }
 
@@ -39,10 +39,10 @@ export class ClusterSet {
   }
 
   /** Returns the key of the configured cluster that has this address. */
-  configuredAt(host: string | null, port: number): string | null {
+  findConfiguredCluster(host: string | null, port: number): string | null {
     const found = this.readers.find(
       ({ key, addresses }) =>
-        this.configured.has(key) &&
+        this.configuredKeys.has(key) &&
         addresses.some((address) => address.host.toLowerCase() === host && address.port === port),
     );
     return found?.key ?? null;
@@ -53,7 +53,7 @@ export class ClusterSet {
     const config = { clusters: [cluster], callDeadlineMs: this.#callDeadlineMs };
     for (const reader of createReaders(config, readFileSync, this.#clock, this.#nextEndpointId)) {
       this.readers.push(reader);
-      this.intent.push(toIntentCluster(reader));
+      this.intentClusters.push(toIntentCluster(reader));
       this.#collector?.add(reader);
     }
     this.#nextEndpointId += cluster.endpoints.length;
@@ -62,9 +62,9 @@ export class ClusterSet {
   /** Removes a cluster that was added at runtime. Configured clusters are ignored. */
   remove(key: string): void {
     const index = this.readers.findIndex((reader) => reader.key === key);
-    if (index < 0 || this.configured.has(key)) return;
+    if (index < 0 || this.configuredKeys.has(key)) return;
     this.readers.splice(index, 1);
-    this.intent.splice(index, 1);
+    this.intentClusters.splice(index, 1);
     this.#collector?.remove(key);
   }
 }
@@ -74,7 +74,7 @@ function toIntentCluster({ key, addresses, users, endpoints }: PveClusterReader)
     key,
     endpointIds: addresses.map(({ endpointId }) => endpointId),
     users,
-    api: endpoints.forChanges,
+    api: endpoints.changeClient,
     destroyer: endpoints,
   };
 }

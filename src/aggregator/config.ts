@@ -174,7 +174,7 @@ export function resolveConfig(
   environment: Readonly<Record<string, string | undefined>>,
 ): ResolvedConfig {
   const problems: string[] = [];
-  const variable = (name: string, path: string): string => {
+  const readVariable = (name: string, path: string): string => {
     const value = environment[name];
     if (value === undefined || value === '') {
       problems.push(
@@ -186,15 +186,15 @@ export function resolveConfig(
     }
     return value;
   };
-  const credentialOf = (endpoint: EndpointConfig, path: string): EndpointCredential => {
+  const resolveCredential = (endpoint: EndpointConfig, path: string): EndpointCredential => {
     if (endpoint.noCredential === true) return { kind: 'missing' };
     if (endpoint.username !== undefined) {
-      const password = endpoint.password ?? variable(endpoint.passwordEnv ?? '', `${path}.passwordEnv`);
+      const password = endpoint.password ?? readVariable(endpoint.passwordEnv ?? '', `${path}.passwordEnv`);
       return { kind: 'password', username: endpoint.username, password };
     }
     if (endpoint.token !== undefined) return { kind: 'token', token: endpoint.token };
     const name = endpoint.tokenEnv ?? '';
-    const text = variable(name, `${path}.tokenEnv`);
+    const text = readVariable(name, `${path}.tokenEnv`);
     const token = parsePveToken(text);
     if (token !== null) return { kind: 'token', token: pveTokenText(token) };
     if (text !== '') problems.push(configFileMessages.variableNotToken({ path: `${path}.tokenEnv`, name }));
@@ -205,7 +205,7 @@ export function resolveConfig(
     name: cluster.name,
     endpoints: cluster.endpoints.map((endpoint, index) => ({
       url: endpoint.url,
-      credential: credentialOf(endpoint, `clusters[${clusterIndex}].endpoints[${index}]`),
+      credential: resolveCredential(endpoint, `clusters[${clusterIndex}].endpoints[${index}]`),
       verifyTls: endpoint.verifyTls ?? true,
       fingerprint: endpoint.fingerprint ?? null,
       caFile: endpoint.caFile ?? null,
@@ -214,7 +214,7 @@ export function resolveConfig(
   }));
   const apiKeys = config.apiKeys.map((entry, index) => {
     const path = `apiKeys[${index}].keyEnv`;
-    const key = entry.key ?? variable(entry.keyEnv ?? '', path);
+    const key = entry.key ?? readVariable(entry.keyEnv ?? '', path);
     if (key !== '' && !apiKeyConfigSchema.safeParse({ key }).success) {
       problems.push(configFileMessages.variableTooShort({ path, name: entry.keyEnv ?? '' }));
     }
@@ -227,9 +227,9 @@ export function resolveConfig(
       permissions: entry.permissions ?? (['view'] as const),
     };
   });
-  const store = storeOf(config, variable);
-  const netbox = config.netbox === undefined ? null : resolveNetBox(config.netbox, variable);
-  const pluginEncryptionKey = pluginKeyOf(config, variable);
+  const store = resolveStore(config, readVariable);
+  const netbox = config.netbox === undefined ? null : resolveNetBox(config.netbox, readVariable);
+  const pluginEncryptionKey = resolvePluginKey(config, readVariable);
   if (pluginEncryptionKey !== null && pluginEncryptionKey !== '' && pluginEncryptionKey.length < 32)
     problems.push(
       configFileMessages.variableTooShort({
@@ -254,27 +254,27 @@ export function resolveConfig(
   };
 }
 
-function pluginKeyOf(
+function resolvePluginKey(
   { netboxPlugin: plugin }: AggregatorConfig,
-  variable: (name: string, path: string) => string,
+  readVariable: (name: string, path: string) => string,
 ): string | null {
   if (plugin === undefined) return null;
   return (
-    plugin.encryptionKey ?? variable(plugin.encryptionKeyEnv ?? '', 'netboxPlugin.encryptionKeyEnv')
+    plugin.encryptionKey ?? readVariable(plugin.encryptionKeyEnv ?? '', 'netboxPlugin.encryptionKeyEnv')
   ).trim();
 }
 
-function storeOf(
+function resolveStore(
   { store }: AggregatorConfig,
-  variable: (name: string, path: string) => string,
+  readVariable: (name: string, path: string) => string,
 ): ResolvedStore | null {
   if (store === undefined) return null;
-  const existence = store.mustExist === true ? { mustExist: true } : {};
-  if (store.sqlite !== undefined) return { kind: 'sqlite', file: store.sqlite, ...existence };
+  const mustExistOption = store.mustExist === true ? { mustExist: true } : {};
+  if (store.sqlite !== undefined) return { kind: 'sqlite', file: store.sqlite, ...mustExistOption };
   return {
     kind: 'postgres',
-    url: store.postgres ?? variable(store.postgresEnv ?? '', 'store.postgresEnv'),
-    ...existence,
+    url: store.postgres ?? readVariable(store.postgresEnv ?? '', 'store.postgresEnv'),
+    ...mustExistOption,
   };
 }
 

@@ -64,7 +64,7 @@ export interface AggregatorOptions {
   readonly history: HistoryRecorder;
   readonly keys: ApiKeyVerifier;
   /** The services that can make changes. `null` on a read-only aggregator. */
-  readonly writeSide: WriteSide | null;
+  readonly writeServices: WriteServices | null;
   /** Returns the NetBox sync service. Omit it if NetBox cannot be configured. The caller disposes of the service. */
   readonly netbox?: FindSyncService | null;
   /** The backend for the NetBox plugin. Omit it if there is no store. */
@@ -89,13 +89,13 @@ export interface AggregatorOptions {
 }
 
 /** The services of an aggregator that has a store. The caller disposes of them. */
-export interface WriteSide {
+export interface WriteServices {
   readonly store: Store;
-  readonly ring: KeyRing;
+  readonly keyRing: KeyRing;
   readonly intent: IntentService;
   readonly consoles: ConsoleService;
   /** Exists while there is no API key. `null` if the first key can only be created on the command line. */
-  readonly firstKey: BootstrapSecret | null;
+  readonly bootstrapSecret: BootstrapSecret | null;
 }
 
 export interface Aggregator {
@@ -116,19 +116,19 @@ const shutdownGraceMs = 500;
  * it behaves the same standalone, embedded and in tests.
  */
 export function createAggregator(options: AggregatorOptions): Aggregator {
-  const { collector, keys, clock, logger, writeSide, plugin } = options;
+  const { collector, keys, clock, logger, writeServices, plugin } = options;
   const access = new AccessCheck({ keys, clock, logger, rateLimitPerMinute: options.rateLimitPerMinute });
   const hub = new StreamHub({ collector, clock, logger, limits: options.streamLimits ?? {} });
   const runStreams =
-    writeSide === null
+    writeServices === null
       ? null
-      : new RunEventStreams({ intent: writeSide.intent, clock, logger, maxStreams: maxRunStreams });
-  const storeHealth = writeSide === null ? null : new StoreHealth(writeSide.store, clock);
-  const siteNames = { hosts: options.allowedHosts, publicOrigin: options.publicOrigin ?? null };
+      : new RunEventStreams({ intent: writeServices.intent, clock, logger, maxStreams: maxRunStreams });
+  const storeHealth = writeServices === null ? null : new StoreHealth(writeServices.store, clock);
+  const hostPolicy = { hosts: options.allowedHosts, publicOrigin: options.publicOrigin ?? null };
   const revocations = keys.onDidRevoke((keyId) => {
     hub.endStreamsOfKey(keyId);
     runStreams?.endStreamsOfKey(keyId);
-    writeSide?.consoles.endConsolesOfKey(keyId);
+    writeServices?.consoles.endConsolesOfKey(keyId);
   });
 
   const app = Fastify({
@@ -149,7 +149,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   app.addHook('onRequest', async (request, reply) => {
     reply.header('cache-control', 'no-store');
     reply.header('x-content-type-options', 'nosniff');
-    rejectCrossSiteRequests(request.headers, siteNames);
+    rejectCrossSiteRequests(request.headers, hostPolicy);
     // Unknown paths also require a key, so 401 takes precedence over 404.
     if (request.routeOptions.config.keyless === true) return;
     const presented = request.headers[apiKeyHeader];
@@ -203,20 +203,20 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   });
   registerHistoryRoutes(registrar, { recorder: options.history, clusters: collector.readers, clock });
   registerIdentityRoutes(registrar, {
-    store: writeSide?.store ?? null,
-    ring: writeSide?.ring ?? null,
+    store: writeServices?.store ?? null,
+    keyRing: writeServices?.keyRing ?? null,
     keys,
-    firstKey: writeSide?.firstKey ?? null,
+    bootstrapSecret: writeServices?.bootstrapSecret ?? null,
   });
   let acknowledgements: Disposable | null = null;
-  if (writeSide !== null && runStreams !== null) {
-    const { intent, store } = writeSide;
+  if (writeServices !== null && runStreams !== null) {
+    const { intent, store } = writeServices;
     registerIntentRoutes(registrar, {
       intent,
       streams: runStreams,
       pluginChanges: plugin?.changes,
       pluginDeletions: plugin?.deletions,
-      renewIdentity: async ({ headers }) => {
+      reverifyIdentity: async ({ headers }) => {
         const presented = headers[apiKeyHeader];
         return typeof presented === 'string' ? options.keys.verify(presented, true) : null;
       },
@@ -230,13 +230,13 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
       clock,
       logger,
     });
-    registerConsoleRoutes(registrar, writeSide.consoles, new ConsoleSockets(app));
+    registerConsoleRoutes(registrar, writeServices.consoles, new ConsoleSockets(app));
   }
   if (plugin != null) registerPluginRoutes(registrar, plugin, { clock, logger });
   if (options.netbox != null)
-    registerNetBoxRoutes(registrar, options.netbox, () => plugin?.stages.wroteAtMs ?? null);
+    registerNetBoxRoutes(registrar, options.netbox, () => plugin?.stages.lastWriteAtMs ?? null);
   app.setNotFoundHandler((request, reply) => {
-    const allowed = methodsOf(request.url, registrar.registered);
+    const allowed = allowedMethods(request.url, registrar.registered);
     const error =
       allowed.length === 0
         ? notFound()
@@ -252,7 +252,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     acknowledgements?.dispose();
     runStreams?.dispose();
     // The server waits for all open connections, but Node does not track upgraded WebSocket connections.
-    await writeSide?.consoles.dispose();
+    await writeServices?.consoles.dispose();
     const forceTimer = clock.setTimeout(() => app.server.closeAllConnections(), shutdownGraceMs);
     try {
       await app.close();
@@ -314,16 +314,16 @@ function toReplyError(error: Error | FastifyError, request: FastifyRequest, logg
 }
 
 /** Returns the HTTP methods that the route table supports for a URL. */
-function methodsOf(url: string, rows: readonly AnyRoute[]): string[] {
+function allowedMethods(url: string, routes: readonly AnyRoute[]): string[] {
   const segments = segmentsOf(url.split('?', 1)[0] ?? '');
-  const isMatch = (row: AnyRoute): boolean => {
-    const expected = segmentsOf(row.path);
+  const isMatch = (route: AnyRoute): boolean => {
+    const expected = segmentsOf(route.path);
     return (
       expected.length === segments.length &&
       expected.every((part, index) => part.startsWith('{') || part === segments[index])
     );
   };
-  return rows
+  return routes
     .filter(isMatch)
     .flatMap(({ method, keyless }) => (method === 'GET' && keyless ? [method, 'HEAD'] : [method]));
 }

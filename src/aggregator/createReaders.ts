@@ -28,7 +28,7 @@ export function createReaders(
 ): PveClusterReader[] {
   let endpointId = firstEndpointId - 1;
   return config.clusters.map((cluster) => {
-    const slots = cluster.endpoints.map((endpoint) => {
+    const addressConfigs = cluster.endpoints.map((endpoint) => {
       endpointId += 1;
       const url = new URL(endpoint.url);
       const port = portOf(endpoint.url, url);
@@ -52,9 +52,9 @@ export function createReaders(
     });
     return new PveClusterReader({
       key: cluster.name,
-      addresses: slots.map(({ endpointId: id, host, port }) => ({ endpointId: id, host, port })),
+      addresses: addressConfigs.map(({ endpointId: id, host, port }) => ({ endpointId: id, host, port })),
       users: cluster.endpoints.flatMap(userOf),
-      endpoints: new EndpointSet(slots, clock),
+      endpoints: new EndpointSet(addressConfigs, clock),
       clock,
       callDeadlineMs: config.callDeadlineMs,
     });
@@ -140,13 +140,13 @@ function trustOf(
   if (clusterCa !== null) {
     return {
       tls: 'customCa',
-      trust: () => ({ mode: 'clusterCa', caPem: clusterAuthorityOf(clusterCa, address) }),
+      trust: () => ({ mode: 'clusterCa', caPem: parseClusterCa(clusterCa, address) }),
     };
   }
   return { tls: 'verified', trust: () => ({ mode: 'verified' }) };
 }
 
-function clusterAuthorityOf(pem: string, address: string): string {
+function parseClusterCa(pem: string, address: string): string {
   try {
     return parseCaCertificates(Buffer.from(pem));
   } catch (error) {

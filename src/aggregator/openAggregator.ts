@@ -4,7 +4,7 @@ import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { ApprovalsConfig, HistoryConfig } from '../contract/aggregatorConfig.ts';
 import { isSameActor } from './actorNames.ts';
-import { createActorOfKey } from './actorOfKey.ts';
+import { createActorLookup } from './actorOfKey.ts';
 import { readClusterTime } from './changes/clusterTime.ts';
 import type { IntentCluster } from './changes/intentCluster.ts';
 import { IntentService } from './changes/intentService.ts';
@@ -18,19 +18,19 @@ import {
   type Aggregator,
   type AggregatorOptions,
   createAggregator,
-  type WriteSide,
+  type WriteServices,
 } from './createAggregator.ts';
 import {
   type HistoryRecorder,
   type HistoryRecorderOptions,
   recordHistory,
 } from './history/historyRecorder.ts';
-import { memoryHistory } from './history/memoryHistory.ts';
+import { createMemoryHistory } from './history/memoryHistory.ts';
 import { combineVerifiers, createConfiguredKeys } from './identity/apiKeys.ts';
 import { BootstrapSecret } from './identity/bootstrapSecret.ts';
 import { isUsable } from './identity/keyRepository.ts';
 import { KeyRing } from './identity/keyRing.ts';
-import { fleetAccess } from './netbox/fleetAccess.ts';
+import { createFleetAccess } from './netbox/fleetAccess.ts';
 import { NetBoxRunError } from './netbox/netboxRun.ts';
 import { NetBoxSyncService } from './netbox/netboxSyncService.ts';
 import { openNetBox } from './netbox/openNetBox.ts';
@@ -74,9 +74,9 @@ export interface OpenedAggregator {
   readonly collector: FleetCollector;
   readonly history: HistoryRecorder;
   /** `null` without a store. */
-  readonly writeSide: WriteSide | null;
+  readonly writeServices: WriteServices | null;
   /** Resolves when all runs started by this process have ended. */
-  runsEnded(): Promise<void>;
+  waitForRuns(): Promise<void>;
   /** Waits for running work to stop, then closes everything. */
   dispose(): Promise<void>;
 }
@@ -107,16 +107,16 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   const clock = store?.clock ?? options.clock;
   const clusters = new ClusterSet(config, clock);
   const { readers } = clusters;
-  const configured = createConfiguredKeys(config.apiKeys);
-  const writeSide =
-    store === null ? null : await openWriteSide(store, options, clusters, configured.isConfigured);
+  const configuredKeys = createConfiguredKeys(config.apiKeys);
+  const writeServices =
+    store === null ? null : await openWriteServices(store, options, clusters, configuredKeys.isConfigured);
   const collector = createFleetCollector({
     readers,
     clock,
     logger,
     random,
     pollIntervalMs: config.pollIntervalMs,
-    busyMs: () => {
+    cpuTimeMs: () => {
       const { user, system } = process.cpuUsage();
       return (user + system) / 1_000;
     },
@@ -135,9 +135,9 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
         },
       }));
     },
-    ...historyStorage(config.history, writeSide, clock),
+    ...historyStorage(config.history, writeServices, clock),
     clock,
-    readClusterTime: () => firstClusterTime(clusters.intent),
+    readClusterTime: () => firstClusterTime(clusters.intentClusters),
     logger,
   });
   const { netbox } = config;
@@ -145,7 +145,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     new NetBoxSyncService({
       config: netboxConfig,
       collector,
-      openFleet: (onProgress) => fleetAccess(collector, readers, onProgress),
+      openFleet: (onProgress) => createFleetAccess(collector, readers, onProgress),
       openClient: () => {
         if (error !== null) throw new NetBoxRunError(error);
         return openNetBox(netboxConfig, (path) => readFileSync(path));
@@ -155,11 +155,11 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     });
   const configuredSync = netbox === null ? null : openSyncService({ config: netbox, error: null });
   const plugin =
-    writeSide === null
+    writeServices === null
       ? null
       : new Plugin({
-          store: writeSide.store,
-          intent: writeSide.intent,
+          store: writeServices.store,
+          intent: writeServices.intent,
           encryptionKey: config.pluginEncryptionKey,
           clusters,
           collector,
@@ -177,9 +177,9 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       : null;
   const syncsNetBox = configuredSync !== null || registeredSync !== null;
   const runSubscription =
-    configuredSync === null || writeSide === null
+    configuredSync === null || writeServices === null
       ? null
-      : syncAfterRuns(writeSide.intent, configuredSync, logger);
+      : syncAfterRuns(writeServices.intent, configuredSync, logger);
   const aggregator = createAggregator({
     ...options,
     clock,
@@ -187,20 +187,20 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     netbox: syncsNetBox ? async () => registeredSync?.current() ?? configuredSync : null,
     plugin,
     history,
-    keys: writeSide === null ? configured : combineVerifiers(configured, writeSide.ring),
-    writeSide,
+    keys: writeServices === null ? configuredKeys : combineVerifiers(configuredKeys, writeServices.keyRing),
+    writeServices,
     rateLimitPerMinute: config.rateLimitPerMinute,
     maxAgeMs: config.pollIntervalMs,
   });
   const warmUp = warmUpPrediction(collector, clock);
-  writeSide?.intent.cleanup.start();
+  writeServices?.intent.cleanup.start();
   configuredSync?.start();
   return {
     app: aggregator.app,
     collector,
     history,
-    writeSide,
-    runsEnded: async () => writeSide?.intent.runs.allSettled(),
+    writeServices,
+    waitForRuns: async () => writeServices?.intent.runs.allSettled(),
     async dispose() {
       warmUp.dispose();
       plugin?.dispose();
@@ -208,12 +208,12 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       configuredSync?.dispose();
       registeredSync?.dispose();
       await aggregator.dispose();
-      await writeSide?.intent.dispose();
-      writeSide?.ring.dispose();
-      writeSide?.firstKey?.dispose();
+      await writeServices?.intent.dispose();
+      writeServices?.keyRing.dispose();
+      writeServices?.bootstrapSecret?.dispose();
       await history.dispose();
       collector.dispose();
-      await writeSide?.store.close();
+      await writeServices?.store.close();
     },
   };
 }
@@ -231,25 +231,25 @@ async function firstClusterTime(clusters: readonly IntentCluster[]): Promise<num
 /** Chooses where timeline events are stored, and how many. */
 function historyStorage(
   config: HistoryConfig,
-  writeSide: WriteSide | null,
+  writeServices: WriteServices | null,
   clock: Clock,
 ): Pick<HistoryRecorderOptions, 'store' | 'config'> {
-  if (writeSide !== null) return { store: writeSide.store.history, config };
+  if (writeServices !== null) return { store: writeServices.store.history, config };
   const maxRows = Math.min(config.maxRows, maxRowsInMemory);
-  return { store: memoryHistory(maxRows, clock), config: { ...config, maxRows } };
+  return { store: createMemoryHistory(maxRows, clock), config: { ...config, maxRows } };
 }
 
-async function openWriteSide(
+async function openWriteServices(
   store: Store,
   { config, logger, taskPollIntervalMs, taskTimeoutMs, allowedHosts, stateFolder }: OpenAggregatorOptions,
   clusters: ClusterSet,
   hasConfiguredKeys: boolean,
-): Promise<WriteSide> {
+): Promise<WriteServices> {
   const { clock } = store;
-  const ring = new KeyRing({ keys: store.keys, clock, logger });
-  await ring.start();
+  const keyRing = new KeyRing({ keys: store.keys, clock, logger });
+  await keyRing.start();
   const intent = new IntentService({
-    clusters: clusters.intent,
+    clusters: clusters.intentClusters,
     store,
     journal: store.audit,
     settings: readIntentSettings(store.settings, config.approvals),
@@ -262,7 +262,7 @@ async function openWriteSide(
       );
     },
     clock,
-    findActorByKey: createActorOfKey(config.apiKeys, store.keys, clock),
+    findActorByKey: createActorLookup(config.apiKeys, store.keys, clock),
     renewClock: () => clock.sync(),
     logger,
     owner: store.processId,
@@ -279,24 +279,24 @@ async function openWriteSide(
   });
   // On a network listener, the first caller could gain control of the server, so only the command line can create the
   // first key in that case.
-  const isOffered = !hasConfiguredKeys && !ring.isConfigured && allowedHosts !== null;
+  const allowsBootstrap = !hasConfiguredKeys && !keyRing.isConfigured && allowedHosts !== null;
   const folder =
     config.store?.kind === 'sqlite' ? path.dirname(path.resolve(config.store.file)) : stateFolder;
-  const firstKey = isOffered ? offerFirstKey(logger, folder) : null;
-  ring.onDidAdd(() => firstKey?.dispose());
-  return { store, ring, intent, consoles, firstKey };
+  const bootstrapSecret = allowsBootstrap ? createBootstrapSecret(logger, folder) : null;
+  keyRing.onDidAdd(() => bootstrapSecret?.dispose());
+  return { store, keyRing, intent, consoles, bootstrapSecret };
 }
 
-function offerFirstKey(logger: Logger, folder: string | undefined): BootstrapSecret | null {
+function createBootstrapSecret(logger: Logger, folder: string | undefined): BootstrapSecret | null {
   try {
-    const offer = new BootstrapSecret(folder);
+    const secret = new BootstrapSecret(folder);
     logger.warn(
       'no API key exists yet; create one with "keys bootstrap", or register one with the secret in this file',
       {
-        file: offer.file,
+        file: secret.file,
       },
     );
-    return offer;
+    return secret;
   } catch (error) {
     logger.warn('no API key exists yet; create one with "keys bootstrap"', { error });
     return null;

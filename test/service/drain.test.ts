@@ -61,7 +61,7 @@ describe('draining a node with 40 guests', () => {
       (await service.request('mira', 'POST', changeRequest.route, changeRequest.body)).status,
       202,
     );
-    await service.opened[0]?.runsEnded();
+    await service.opened[0]?.waitForRuns();
     const results = await eventually(changeRequest.results, (found) => found !== null);
     assert.deepEqual(
       results?.filter(({ outcome }) => outcome !== 'done').map(({ message }) => message),

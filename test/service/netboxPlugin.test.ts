@@ -38,7 +38,7 @@ describe('the backend for the NetBox plugin', () => {
   it('accepts its first key from NetBox only if it is the bootstrap secret', async () => {
     const { plugin, opened } = await fixture.open(['lab'], { apiKeys: [] });
     assert.equal(await plugin.checkKey(), 'not registered: 403');
-    plugin.key = readFileSync(opened.writeSide?.firstKey?.file ?? assert.fail(), 'utf8').trim();
+    plugin.key = readFileSync(opened.writeServices?.bootstrapSecret?.file ?? assert.fail(), 'utf8').trim();
     assert.equal(await plugin.checkKey(), 'registered');
     assert.equal(await plugin.checkKey(), 'accepted');
     const me = await plugin.call('GET', '/me');

@@ -11,7 +11,7 @@ import { exitCodes, SyncFailure } from '../../src/aggregator/cli/syncCommand.ts'
 import { netboxSyncMessages } from '../../src/aggregator/netbox/netboxSyncMessages.ts';
 import { reportLines } from '../../src/aggregator/netbox/reportLines.ts';
 import { syncReportMessages } from '../../src/aggregator/netbox/syncReportMessages.ts';
-import { takeUpdateLock } from '../../src/aggregator/netbox/updateLock.ts';
+import { tryAcquireSyncLock } from '../../src/aggregator/netbox/updateLock.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import type { NetBoxReport } from '../../src/contract/netboxReport.ts';
 import { netboxChangeMessages } from '../../src/netbox/netboxChangeMessages.ts';
@@ -143,7 +143,7 @@ describe('the sync command', () => {
   });
 
   it('fails or waits until its timeout while another sync is running', async () => {
-    const lock = takeUpdateLock(`${netbox.url}/`, systemClock);
+    const lock = tryAcquireSyncLock(`${netbox.url}/`, systemClock);
     assert.ok(lock);
     const failsWith = (exitCode: number) => (error: unknown) =>
       error instanceof SyncFailure && error.exitCode === exitCode;

@@ -22,7 +22,7 @@ describe('drains on two aggregators that share a store', () => {
   afterEach(() => service.stop());
 
   const writeSideOf = (process: number) => {
-    const side = service.opened[process]?.writeSide;
+    const side = service.opened[process]?.writeServices;
     assert.ok(side);
     return side;
   };

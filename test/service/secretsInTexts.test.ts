@@ -41,7 +41,7 @@ describe('secrets in texts from Proxmox', function () {
   const operate = async (step: object) => {
     const uuid = randomUUID();
     await service.request('mira', 'POST', '/operate', { run_uuid: uuid, cluster: 'lab', steps: [step] });
-    await service.opened[0]?.runsEnded();
+    await service.opened[0]?.waitForRuns();
     const { results } = (await service.request('mira', 'GET', `/intent/runs/${uuid}`))
       .body as unknown as IntentRun;
     return [results[0]?.status, results[0]?.reason];
@@ -82,7 +82,7 @@ describe('secrets in texts from Proxmox', function () {
       assert.ok(!text.includes(secret), route);
       assert.ok(text.includes('[redacted]'), `${route}: ${text.slice(0, 300)}`);
     }
-    const stored = await service.opened[0]?.writeSide?.store.deletions.find(Number(id));
+    const stored = await service.opened[0]?.writeServices?.store.deletions.find(Number(id));
     assert.equal(JSON.stringify(stored).includes(secret), false);
     await service.request('mira', 'POST', `/intent/deletion-requests/${id}/reject`, {
       reason: 'end of the test',

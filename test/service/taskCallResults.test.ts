@@ -84,7 +84,7 @@ describe('the result of every guest change sent to Proxmox', () => {
     );
     // A request may stay approved after Proxmox rejected its call.
     if (response.status >= 400) return { status: 'failed', outcome: 'refused', message: response.text };
-    await service.opened[0]?.runsEnded();
+    await service.opened[0]?.waitForRuns();
     const [reported] = (await eventually(changeRequest.results, (results) => results !== null)) ?? [];
     assert.ok(reported);
     return reported;

@@ -42,7 +42,7 @@ describe('the result of every operation on nodes, HA groups, HA rules and the HA
         else if (fault !== null) faults.add({ ...fault, times: 1 });
         const changeRequest = runOf(service, [step], { cluster });
         await service.request('mira', 'POST', changeRequest.route, changeRequest.body);
-        await service.opened[0]?.runsEnded();
+        await service.opened[0]?.waitForRuns();
         const [reported] = (await eventually(changeRequest.results, (found) => found !== null)) ?? [];
         faultInjector?.set({ kind: 'none' });
         assert.deepEqual(faults.list, [], label);

@@ -47,7 +47,7 @@ describe('the two-person rule over HTTP', function () {
   };
   /** Runs the `keys` command on the server and returns the key that it prints. */
   const onServer = async (...args: string[]): Promise<string> => {
-    const { store } = backend.opened.writeSide ?? assert.fail();
+    const { store } = backend.opened.writeServices ?? assert.fail();
     const command = readKeysCommand([...args, '--config', 'unused']) ?? assert.fail();
     return (await command.run(store, Date.now(), () => {})).trim();
   };
@@ -62,7 +62,7 @@ describe('the two-person rule over HTTP', function () {
    * approved.
    */
   const getsApproved = async (requester: string, approver: string, target: object): Promise<boolean> => {
-    const { deletions } = backend.opened.writeSide?.store ?? assert.fail();
+    const { deletions } = backend.opened.writeServices?.store ?? assert.fail();
     const [before] = await deletions.list({ limit: 1 });
     const id = (before?.id ?? 0) + 1;
     await call(requester, 'POST', `${requests}/7700/execute`, target);
@@ -113,7 +113,7 @@ describe('the two-person rule over HTTP', function () {
     const { id } = (await file(mira, destroy)).body;
     await call(tom, 'POST', `${requests}/${id}/approve`, destroy);
     assert.equal((await call(tom, 'POST', `${requests}/${id}/execute`, destroy)).status, 200);
-    await backend.opened.writeSide?.intent.executor.settled(Number(id));
+    await backend.opened.writeServices?.intent.executor.settled(Number(id));
     assert.equal(guests().has(destroy.vmid), false);
   });
 
@@ -125,7 +125,7 @@ describe('the two-person rule over HTTP', function () {
       const uuid = randomUUID();
       const steps = [{ verb: 'delete_snapshot', vmid: rollback.vmid, options: { name } }];
       await call(otto, 'POST', '/operate', { run_uuid: uuid, cluster: 'lab', steps });
-      await backend.opened.runsEnded();
+      await backend.opened.waitForRuns();
       const [item] = (await call(otto, 'GET', `/intent/runs/${uuid}`)).body.results as RunItem[];
       return item?.reason ?? item?.status;
     };

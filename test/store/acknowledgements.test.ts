@@ -26,7 +26,7 @@ describeOnEngines('an alarm acknowledgement', (stores) => {
   const seen = async () => {
     await stores.clock.advance(6_000);
     await Promise.all(servers.map(({ opened }) => opened.collector.refresh()));
-    await Promise.all(servers.map(({ opened }) => opened.writeSide?.store.acknowledgements.list(0)));
+    await Promise.all(servers.map(({ opened }) => opened.writeServices?.store.acknowledgements.list(0)));
     await stores.clock.advance(0);
     return servers.map(({ opened }) =>
       opened.collector.snapshot().clusters[0]?.acknowledgements.map(({ by, guests }) => [by, guests]),
@@ -55,7 +55,7 @@ describeOnEngines('an alarm acknowledgement', (stores) => {
   });
 
   it('expires after a month, but is deleted only if 1,000 newer ones exist', async () => {
-    const repository = servers[0]?.opened.writeSide?.store.acknowledgements;
+    const repository = servers[0]?.opened.writeServices?.store.acknowledgements;
     const old = { alarm, by: 'mira', atMs: stores.clock.now() - 31 * dayMs, guests: [] };
     await repository?.save('lab', old);
     assert.deepEqual(await seen(), [[], []]);
@@ -81,7 +81,7 @@ describeOnEngines('an alarm acknowledgement', (stores) => {
   });
 
   it('is limited per cluster, even if an earlier release stored more', async () => {
-    const { acknowledgements: repository, clock } = servers[0]?.opened.writeSide?.store ?? assert.fail();
+    const { acknowledgements: repository, clock } = servers[0]?.opened.writeServices?.store ?? assert.fail();
     for (let index = 0; index <= acknowledgementLimits.alarms; index += 1)
       await repository.save('lab', { alarm: `${index}`, by: 'vera', atMs: clock.now(), guests: [] });
     const { status, body } = await ask(viewerKey, 'POST', route, { alarm, guests: [] });

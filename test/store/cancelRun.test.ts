@@ -17,7 +17,7 @@ describeOnEngines('canceling a run', (stores) => {
         { key: viewerKey, actor: 'vera', permissions: ['view'] },
       ],
     });
-    const { runs, clock } = server.opened.writeSide!.store;
+    const { runs, clock } = server.opened.writeServices!.store;
     await runs.create(
       {
         run_uuid: 'r-1',
@@ -48,7 +48,7 @@ describeOnEngines('canceling a run', (stores) => {
       const refused = await cancel(key);
       assert.deepEqual([refused.status, refused.body.reason], [403, 'permission_missing']);
     }
-    const { runs } = server.opened.writeSide!.store;
+    const { runs } = server.opened.writeServices!.store;
     assert.equal((await runs.find('r-1'))?.run.cancel_requested, 0);
     for (const key of [miraKey, tomKey]) assert.equal((await cancel(key)).status, 200);
     assert.equal((await runs.find('r-1'))?.run.cancel_requested, 1);

@@ -20,7 +20,7 @@ describeOnEngines('GET /health', (stores) => {
   let store: Store;
   beforeEach(async () => {
     server = await startWriteServer(await stores.next(), stores.clock);
-    store = server.opened.writeSide?.store ?? assert.fail();
+    store = server.opened.writeServices?.store ?? assert.fail();
   });
   afterEach(() => server.opened.dispose());
 

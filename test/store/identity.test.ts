@@ -14,7 +14,7 @@ import { miraKey, startWriteServer, tomKey, viewerKey, type WriteServer } from '
 
 /** Reads the bootstrap secret from its file. */
 function secretOf({ opened }: WriteServer): string {
-  return readFileSync(opened.writeSide?.firstKey?.file ?? '', 'utf8').trim();
+  return readFileSync(opened.writeServices?.bootstrapSecret?.file ?? '', 'utf8').trim();
 }
 
 describeOnEngines('identity', (stores) => {
@@ -52,7 +52,7 @@ describeOnEngines('identity', (stores) => {
       netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
       endpoints: [{ cluster: 'lab', allow_writes: true }],
     });
-    const { deletions, clock } = opened.writeSide!.store;
+    const { deletions, clock } = opened.writeServices!.store;
     const expiresMs = clock.now() + 24 * 3600_000;
     const filed = await deletions.create(
       request({ cluster: 'lab', requested_by: 'mira', expires_at_ms: expiresMs }),
@@ -117,7 +117,7 @@ describeOnEngines('identity', (stores) => {
     const { ask, opened } = await start(await stores.next());
     const created = await ask(miraKey, 'POST', '/auth/keys', { actor: 'anna', permissions: ['view'] });
     const { raw_key: first, id } = created.body as { raw_key: string; id: string };
-    const ring = opened.writeSide?.ring;
+    const ring = opened.writeServices?.keyRing;
     assert.equal((await ring?.verify(first, true))?.issuedBy, 'mira');
     const rotated = await ask(tomKey, 'POST', `/auth/keys/${id}/rotate`);
     assert.equal(rotated.body.rotated_by, 'tom');
@@ -126,7 +126,7 @@ describeOnEngines('identity', (stores) => {
 
   it('traces issuers through self-rotation and a clock that was set back', async () => {
     const { opened } = await start(await stores.next());
-    const { keys } = opened.writeSide!.store;
+    const { keys } = opened.writeServices!.store;
     const as = (actor: string) => ({ actor, keyId: null });
     const make = async (actor: string, by: string) =>
       (await keys.create({ actor, label: null, permissions: ['admin'], expiresAtMs: null }, as(by))).stored;
@@ -202,7 +202,7 @@ describeOnEngines('identity', (stores) => {
 
   it('is not bootstrapped once any key is configured', async () => {
     const { ask, opened } = await start(await stores.next());
-    assert.equal(opened.writeSide?.firstKey, null);
+    assert.equal(opened.writeServices?.bootstrapSecret, null);
     for (const secret of [{}, { bootstrap_secret: '' }, { bootstrap_secret: 'guessed' }]) {
       const reply = await ask(null, 'POST', '/auth/register-key', {
         api_key: 'a-key-that-any-program-here-may-choose',
@@ -223,18 +223,18 @@ describeOnEngines('identity', (stores) => {
 
   it('removes the bootstrap secret once the command line has created the first key', async () => {
     const location = await stores.next();
-    const { writeSide } = (await start(location, { apiKeys: [] })).opened;
-    const file = writeSide?.firstKey?.file ?? '';
+    const { writeServices: writeSide } = (await start(location, { apiKeys: [] })).opened;
+    const file = writeSide?.bootstrapSecret?.file ?? '';
     assert.ok(existsSync(file));
     const command = readKeysCommand(['bootstrap', '--config', 'unused', '--actor', 'mira']);
     await command?.run(await stores.open(location), stores.clock.now(), assert.fail);
-    await writeSide?.ring.refresh();
+    await writeSide?.keyRing.refresh();
     assert.ok(!existsSync(path.dirname(file)));
   });
 
   it('is bootstrapped only with the secret from the owner-only file', async () => {
     const server = await start(await stores.next(), { apiKeys: [] });
-    const file = server.opened.writeSide?.firstKey?.file ?? '';
+    const file = server.opened.writeServices?.bootstrapSecret?.file ?? '';
     assert.equal(statSync(file).mode & 0o077, 0);
     assert.equal(statSync(path.dirname(file)).mode & 0o077, 0);
     const api_key = 'a-key-that-any-program-here-may-choose';

@@ -102,7 +102,7 @@ describe('an aggregator that is killed', () => {
 
   /** Expires the leases of other processes, so that the test's aggregator recovers their work. */
   const recover = async (): Promise<void> => {
-    const { store, intent } = service.opened[0]!.writeSide!;
+    const { store, intent } = service.opened[0]!.writeServices!;
     await store.db
       .updateTable('deletion_requests')
       .set({ lease_expires_at_ms: 1 })
@@ -142,7 +142,7 @@ describe('an aggregator that is killed', () => {
           !['executing', orderedS === null ? '' : 'approved'].includes(state),
       );
       // Cleanup also removes the tag from a surviving guest, which has its own journal entry.
-      await service.opened[0]!.writeSide!.intent.cleanup.settled();
+      await service.opened[0]!.writeServices!.intent.cleanup.settled();
       const isDestroyed = service.guest(105) === undefined;
       assert.equal(service.destroys(), isDestroyed ? 1 : 0);
       assert.equal(ended.state === 'succeeded', isDestroyed, `${ended.state}: ${ended.error}`);

@@ -39,7 +39,7 @@ describeOnEngines('a missing store', (stores) => {
   it('has the bootstrap secret next to it with SQLite', async () => {
     const location = await stores.next();
     const server = await startWriteServer(location, stores.clock, { apiKeys: [] });
-    const file = server.opened.writeSide?.firstKey?.file ?? '';
+    const file = server.opened.writeServices?.bootstrapSecret?.file ?? '';
     assert.ok(existsSync(file));
     if (location.kind === 'sqlite')
       assert.equal(path.dirname(path.dirname(file)), path.dirname(location.file));

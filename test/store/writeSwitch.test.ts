@@ -73,7 +73,7 @@ describeOnEngines('write access', (stores) => {
   });
 
   it('cannot be enabled by writing only the flag to the store', async () => {
-    const { store } = server.opened.writeSide!;
+    const { store } = server.opened.writeServices!;
     await store.db
       .insertInto('settings')
       .values({ name: 'netbox_to_proxmox_enabled', value_json: 'true', updated_at_ms: 1, updated_by: 'x' })
@@ -117,12 +117,12 @@ describeOnEngines('write access', (stores) => {
 
   it('changes nothing if the journal cannot be written', async () => {
     const { ask, opened } = server;
-    const { db, dialect } = opened.writeSide!.store;
+    const { db, dialect } = opened.writeServices!.store;
     await db.schema.alterTable('audit').renameTo('audit_gone').execute();
     const reply = await ask(miraKey, 'PATCH', '/intent/settings', { intent_deletion_request_ttl_days: 3 });
     assert.equal(reply.status, 503, `${dialect}: ${reply.text}`);
     await db.schema.alterTable('audit_gone').renameTo('audit').execute();
-    assert.equal((await opened.writeSide!.store.settings.read()).intent_deletion_request_ttl_days, 7);
+    assert.equal((await opened.writeServices!.store.settings.read()).intent_deletion_request_ttl_days, 7);
   });
 
   it('exports the journal as JSON and CSV', async () => {

@@ -9,7 +9,7 @@ import type { AuditPhase, AuditRow, StoreSchema } from '../database/schema.ts';
 import { auditJournalMessages } from './auditJournalMessages.ts';
 import { AuditUnavailableError } from './auditUnavailableError.ts';
 import { ChangeRejectedError } from './changeRejectedError.ts';
-import { chainStart, hashOf } from './hashChain.ts';
+import { genesisHash, hashRow } from './hashChain.ts';
 import { scrub, scrubText } from './scrub.ts';
 
 export type AuditResult = Exclude<(typeof auditResults)[number], 'open'>;
@@ -56,10 +56,10 @@ const chainLock = 5_702_417_733_481;
 
 const maxTextLength = 2_000;
 const maxDetailsLength = 64 * 1024;
-const pageRows = 2_000;
+const pageSize = 2_000;
 
 /** The columns that all rows of an entry share. */
-type Head = Pick<AuditRow, 'entry_id' | 'actor' | 'key_id' | 'action' | 'target' | 'cluster'>;
+type EntryColumns = Pick<AuditRow, 'entry_id' | 'actor' | 'key_id' | 'action' | 'target' | 'cluster'>;
 
 /** The other content of a row, before secrets are removed. */
 interface RowContent extends Partial<AuditCompletion> {
@@ -130,7 +130,7 @@ export class AuditJournal {
 
   /** Returns the entries that were begun before this time and never completed, oldest first. */
   listOpenBefore(beforeMs: number): Promise<AuditRow[]> {
-    const open = this.#matching({ result: 'open' }).selectAll('a');
+    const open = this.#selectMatching({ result: 'open' }).selectAll('a');
     return open.where('a.at_ms', '<', beforeMs).orderBy('a.seq').execute();
   }
 
@@ -145,7 +145,7 @@ export class AuditJournal {
     query: AuditQuery,
   ): Promise<{ readonly entries: AuditEntry[]; readonly nextBefore: number | null }> {
     const limit = query.limit ?? 100;
-    let select = this.#matching(query)
+    let select = this.#selectMatching(query)
       .leftJoin('audit as e', (join) => join.onRef('e.entry_id', '=', 'a.entry_id').on('e.phase', '=', 'end'))
       .selectAll('a')
       .select([
@@ -187,11 +187,11 @@ export class AuditJournal {
   /** Yields the stored rows in pages, oldest first. A filter keeps the begin and end rows of an entry together. */
   async *pages(filter: AuditFilter = {}): AsyncGenerator<readonly AuditRow[]> {
     for (let after = 0; ; ) {
-      const rows = await this.#matching(filter)
+      const rows = await this.#selectMatching(filter)
         .selectAll('a')
         .where('a.seq', '>', after)
         .orderBy('a.seq')
-        .limit(pageRows)
+        .limit(pageSize)
         .execute();
       const last = rows.at(-1);
       if (last === undefined) return;
@@ -204,24 +204,24 @@ export class AuditJournal {
 
   /** Verifies the whole hash chain. */
   async verify(): Promise<AuditVerification> {
-    let head: Pick<AuditRow, 'seq' | 'hash'> = { seq: 0, hash: chainStart };
-    const verified = (brokenAt: number | null, message: string | null): AuditVerification => ({
+    let head: Pick<AuditRow, 'seq' | 'hash'> = { seq: 0, hash: genesisHash };
+    const toVerification = (brokenAt: number | null, message: string | null): AuditVerification => ({
       ...{ intact: brokenAt === null, broken_at: brokenAt, message },
       ...{ rows: head.seq, head_seq: head.seq, head_hash: head.hash },
     });
     for await (const rows of this.pages()) {
       for (const row of rows) {
-        const problem = problemOf(row, head);
+        const problem = findChainProblem(row, head);
         if (problem !== null)
-          return verified(row.seq, `${problem} ${auditJournalMessages.intactUpTo({ row: head.seq })}`);
+          return toVerification(row.seq, `${problem} ${auditJournalMessages.intactUpTo({ row: head.seq })}`);
         head = row;
       }
     }
-    return verified(null, null);
+    return toVerification(null, null);
   }
 
   /** Selects the rows of the entries that match a filter, including their end rows. */
-  #matching({ result, from, to, ...filters }: AuditFilter) {
+  #selectMatching({ result, from, to, ...filters }: AuditFilter) {
     let select = this.#options.db.selectFrom('audit as a');
     for (const column of ['actor', 'action', 'target', 'cluster'] as const) {
       const expected = filters[column];
@@ -264,7 +264,7 @@ export class AuditJournal {
   }
 
   /** Appends a row unless the entry already has one of that phase, which makes retries safe. */
-  async #append(db: Kysely<StoreSchema>, head: Head, content: RowContent): Promise<void> {
+  async #append(db: Kysely<StoreSchema>, head: EntryColumns, content: RowContent): Promise<void> {
     // SQLite transactions already hold the only write lock.
     if (this.#options.dialect === 'postgres')
       await sql`select pg_advisory_xact_lock(${sql.lit(chainLock)})`.execute(db);
@@ -282,11 +282,11 @@ export class AuditJournal {
       details_json: this.#toJson(content.outcome),
       seq: (last?.seq ?? 0) + 1,
       at_ms: this.#options.clock.now(),
-      prev_hash: last?.hash ?? chainStart,
+      prev_hash: last?.hash ?? genesisHash,
     };
     const { numInsertedOrUpdatedRows: added } = await db
       .insertInto('audit')
-      .values({ ...row, hash: hashOf(row) })
+      .values({ ...row, hash: hashRow(row) })
       .onConflict((conflict) => conflict.columns(['entry_id', 'phase']).doNothing())
       .executeTakeFirst();
     const { entry_id, phase, at_ms } = row;
@@ -309,10 +309,10 @@ export class AuditJournal {
   }
 }
 
-function problemOf(row: AuditRow, head: { readonly seq: number; readonly hash: string }): string | null {
+function findChainProblem(row: AuditRow, head: { readonly seq: number; readonly hash: string }): string | null {
   if (row.seq !== head.seq + 1)
     return auditJournalMessages.rowsMissing({ first: head.seq + 1, last: row.seq - 1, row: row.seq });
   if (row.prev_hash !== head.hash) return auditJournalMessages.brokenLink({ row: row.seq });
   const { hash, ...fields } = row;
-  return hashOf(fields) === hash ? null : auditJournalMessages.rowModified({ row: row.seq });
+  return hashRow(fields) === hash ? null : auditJournalMessages.rowModified({ row: row.seq });
 }

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import type { AuditRow } from '../database/schema.ts';
 
 /** The previous hash of the first row in the audit journal's hash chain. */
-export const chainStart = '0'.repeat(64);
+export const genesisHash = '0'.repeat(64);
 
 /**
  * Returns the SHA-256 of a row's fields and the previous hash. The fields are encoded as a JSON array, so their
@@ -10,7 +10,7 @@ export const chainStart = '0'.repeat(64);
  * with write access to the database can still recompute or truncate the chain. To detect that, keep the head hash
  * from `GET /audit/verify` elsewhere.
  */
-export function hashOf(row: Omit<AuditRow, 'hash'>): string {
+export function hashRow(row: Omit<AuditRow, 'hash'>): string {
   const fields = [
     'proxbox-audit-1',
     row.seq,

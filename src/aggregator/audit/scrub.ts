@@ -2,19 +2,19 @@ import { createHash } from 'node:crypto';
 import { MultiStringReplacer } from '../../base/multiStringReplacer.ts';
 import { redactText } from '../../base/redact.ts';
 import { isSecretName, minSecretLength, truncateForSearch } from '../../base/secretNames.ts';
-import { maskSecretAssignments, maskSecretPatterns, scrubbed } from './secretText.ts';
+import { maskSecretAssignments, maskSecretPatterns, secretMask } from './secretText.ts';
 
 /** Removes secrets from data before it is stored. */
 
 /** Cloud-init data can contain secrets anywhere, so only its hash is kept. */
-const cloudInitDataName = /^(user|vendor|meta)[-_]?data$/i;
+const cloudInitDataPattern = /^(user|vendor|meta)[-_]?data$/i;
 
 /** Fields with these names hold keys, but also key IDs and property names, so only long values are masked. */
-const keyName = /(^|[-_.\s]|[a-z])keys?$/i;
+const keyNamePattern = /(^|[-_.\s]|[a-z])keys?$/i;
 const minKeyLength = 20;
 
 /** Names that look like secrets but are not. */
-const nonSecretName = /^intent_warn_plaintext_password$/;
+const nonSecretNamePattern = /^intent_warn_plaintext_password$/;
 
 /** Fields that hold the name of a sibling value, as in `{key: 'cipassword', before: …, after: …}`. */
 const nameFields = ['key', 'name', 'slot', 'field', 'property', 'option'];
@@ -34,22 +34,22 @@ const knownSecretMaskers = new WeakMap<
  *
  * @param knownSecrets secrets from the configuration, which are masked wherever they appear.
  */
-export function scrub<T>(value: T, known: readonly string[] = []): T {
+export function scrub<T>(value: T, knownSecrets: readonly string[] = []): T {
   const literals = new Set<string>();
   collectLiterals(value, false, literals);
-  return clean(value, [maskerForKnownSecrets(known), new MultiStringReplacer(literals)]) as T;
+  return clean(value, [maskerForKnownSecrets(knownSecrets), new MultiStringReplacer(literals)]) as T;
 }
 
 /** Removes secrets from a string. */
-export function scrubText(text: string, known: readonly string[] = []): string {
-  return scrub(text, known);
+export function scrubText(text: string, knownSecrets: readonly string[] = []): string {
+  return scrub(text, knownSecrets);
 }
 
-function maskerForKnownSecrets(known: readonly string[]): MultiStringReplacer {
-  const cached = knownSecretMaskers.get(known);
-  if (cached?.count === known.length) return cached.masker;
-  const masker = new MultiStringReplacer(known.filter(({ length }) => length >= minSecretLength));
-  knownSecretMaskers.set(known, { count: known.length, masker });
+function maskerForKnownSecrets(knownSecrets: readonly string[]): MultiStringReplacer {
+  const cached = knownSecretMaskers.get(knownSecrets);
+  if (cached?.count === knownSecrets.length) return cached.masker;
+  const masker = new MultiStringReplacer(knownSecrets.filter(({ length }) => length >= minSecretLength));
+  knownSecretMaskers.set(knownSecrets, { count: knownSecrets.length, masker });
   return masker;
 }
 
@@ -59,7 +59,7 @@ function collectLiterals(value: unknown, isSecret: boolean, into: Set<string>): 
   } else if (Array.isArray(value)) {
     for (const child of value) collectLiterals(child, isSecret, into);
   } else if (typeof value === 'object' && value !== null && !(value instanceof Error)) {
-    const isSecretField = secretFieldTest(value);
+    const isSecretField = secretFieldPredicate(value);
     for (const [name, child] of Object.entries(value)) {
       collectLiterals(child, isSecret || isSecretField(name, child), into);
     }
@@ -67,15 +67,15 @@ function collectLiterals(value: unknown, isSecret: boolean, into: Set<string>): 
 }
 
 /** Returns a predicate for the fields of an object that hold a secret. */
-function secretFieldTest(owner: object): (name: string, value: unknown) => boolean {
+function secretFieldPredicate(owner: object): (name: string, value: unknown) => boolean {
   const fields = owner as Readonly<Record<string, unknown>>;
   const hasSecretNameField = nameFields.some((field) => {
     const name = fields[field];
-    return typeof name === 'string' && isSecretName(name) && !nonSecretName.test(name);
+    return typeof name === 'string' && isSecretName(name) && !nonSecretNamePattern.test(name);
   });
   return (name, value) =>
-    (isSecretName(name) && !nonSecretName.test(name)) ||
-    (keyName.test(name) && isLong(value)) ||
+    (isSecretName(name) && !nonSecretNamePattern.test(name)) ||
+    (keyNamePattern.test(name) && isLong(value)) ||
     (hasSecretNameField && /^(value|before|after|from|to|old|new|now|when_asked|config)$/.test(name));
 }
 
@@ -90,16 +90,16 @@ function clean(value: unknown, maskers: readonly MultiStringReplacer[]): unknown
   if (Array.isArray(value)) return value.map((child) => clean(child, maskers));
   if (value instanceof Error) return cleanText(value.message, maskers);
   if (typeof value === 'object' && value !== null) {
-    const isSecretField = secretFieldTest(value);
+    const isSecretField = secretFieldPredicate(value);
     return Object.fromEntries(
       Object.entries(value).map(([name, child]) => [
         cleanText(name, maskers),
         !canHoldSecret(child)
           ? child
-          : cloudInitDataName.test(name)
+          : cloudInitDataPattern.test(name)
             ? fingerprintOf(child)
             : isSecretField(name, child)
-              ? scrubbed
+              ? secretMask
               : clean(child, maskers),
       ]),
     );
@@ -114,7 +114,7 @@ function canHoldSecret(value: unknown): boolean {
 
 function cleanText(text: string, maskers: readonly MultiStringReplacer[]): string {
   const withoutLiterals = maskers.reduce(
-    (result, masker) => masker.replace(result, scrubbed),
+    (result, masker) => masker.replace(result, secretMask),
     truncateForSearch(text),
   );
   return redactText(maskSecretAssignments(maskSecretPatterns(withoutLiterals)));

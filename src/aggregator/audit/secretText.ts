@@ -3,7 +3,7 @@ import { isSecretSetting, quotedValue, replaceValues } from '../../base/secretNa
 /** Finds and masks secrets in free text. */
 
 /** The replacement for a secret. */
-export const scrubbed = '***';
+export const secretMask = '***';
 
 /** The journal keeps third-party text for years, so any name that ends in "key" counts as a secret. */
 function isSecret(name: string): boolean {
@@ -11,10 +11,10 @@ function isSecret(name: string): boolean {
 }
 
 /** Matches a YAML key at the start of a line. */
-const yamlKey = /^(\s*(?:-\s+)*)["']?([\w.-]+)["']?\s*:(?:\s|$)/;
+const yamlKeyPattern = /^(\s*(?:-\s+)*)["']?([\w.-]+)["']?\s*:(?:\s|$)/;
 
 /** An unquoted value extends to the end of the line or the next property, because passphrases can contain spaces. */
-const value = new RegExp(`(?:${quotedValue}|[^\\s,;&}\\]][^,;&}\\]\\r\\n]*)`, 'y');
+const valuePattern = new RegExp(`(?:${quotedValue}|[^\\s,;&}\\]][^,;&}\\]\\r\\n]*)`, 'y');
 
 /** Parts of a PEM delimiter, plain or URL-encoded. */
 const dashes = '(?:-|%2D){5}';
@@ -32,7 +32,7 @@ const secretPatterns: readonly RegExp[] = [
 
 /** Masks secrets that are recognizable by format: private keys, API keys, tokens and password hashes. */
 export function maskSecretPatterns(text: string): string {
-  return secretPatterns.reduce((result, pattern) => result.replace(pattern, scrubbed), text);
+  return secretPatterns.reduce((result, pattern) => result.replace(pattern, secretMask), text);
 }
 
 /** Masks the value of each secret name, including an indented block below it. */
@@ -44,10 +44,10 @@ export function maskSecretAssignments(text: string): string {
     const indent = line.length - line.trimStart().length;
     // More deeply indented lines belong to the key above: a text block, list or mapping.
     if (maskedIndent !== null && (line.trim() === '' || indent > maskedIndent)) continue;
-    const [head, lead = '', name = ''] = (lines.length === 1 ? null : yamlKey.exec(line)) ?? [];
+    const [head, prefix = '', name = ''] = (lines.length === 1 ? null : yamlKeyPattern.exec(line)) ?? [];
     const isSecretKey = head !== undefined && isSecret(name);
-    maskedIndent = isSecretKey ? lead.length : null;
-    output.push(isSecretKey ? `${head.trimEnd()} ${scrubbed}` : line);
+    maskedIndent = isSecretKey ? prefix.length : null;
+    output.push(isSecretKey ? `${head.trimEnd()} ${secretMask}` : line);
   }
-  return replaceValues(output.join('\n'), ({ name }) => (isSecret(name) ? value : null), scrubbed);
+  return replaceValues(output.join('\n'), ({ name }) => (isSecret(name) ? valuePattern : null), secretMask);
 }

@@ -69,7 +69,7 @@ export function readKeysCommand(args: readonly string[]): KeysCommand | null {
 }
 
 function actionOf(action: string, values: KeysOptions): KeysCommand['run'] {
-  const by: AuditActor = { actor: `${userInfo().username}${serverActorSuffix}`, keyId: null };
+  const auditActor: AuditActor = { actor: `${userInfo().username}${serverActorSuffix}`, keyId: null };
   const id = (): string => {
     if (values.id === undefined) throw new UsageError(cliMessages.idRequired());
     return values.id;
@@ -80,18 +80,18 @@ function actionOf(action: string, values: KeysOptions): KeysCommand['run'] {
         const rows = await keys.list();
         return rows.length === 0
           ? `${cliMessages.noKeys()}\n`
-          : rows.map((key) => `${describe(key, nowMs)}\n`).join('');
+          : rows.map((key) => `${formatKey(key, nowMs)}\n`).join('');
       };
     case 'bootstrap': {
       const wanted = { ...ownerOf(values), permissions: permissionsOf(values, 'view,admin') };
-      return ({ keys }) => reported(() => keys.bootstrap(null, { ...wanted, expiresAtMs: null }, by));
+      return ({ keys }) => reported(() => keys.bootstrap(null, { ...wanted, expiresAtMs: null }, auditActor));
     }
     case 'create': {
       const wanted = { ...ownerOf(values), permissions: permissionsOf(values) };
-      const days = daysOf(values);
+      const days = expiryDaysOf(values);
       return async ({ keys }, nowMs, warn) => {
         const expiresAtMs = days === null ? null : nowMs + days * dayMs;
-        const key = await reported(() => keys.create({ ...wanted, expiresAtMs }, by));
+        const key = await reported(() => keys.create({ ...wanted, expiresAtMs }, auditActor));
         const note = permissionWarning(wanted.permissions);
         if (note !== null) warn(note);
         return key;
@@ -99,13 +99,13 @@ function actionOf(action: string, values: KeysOptions): KeysCommand['run'] {
     }
     case 'rotate': {
       const which = id();
-      return ({ keys }) => reported(() => keys.rotate(which, by));
+      return ({ keys }) => reported(() => keys.rotate(which, auditActor));
     }
     case 'revoke': {
       const which = id();
       return async ({ keys }, nowMs) => {
-        const key = await keys.revoke(which, by, values.evenLast !== true);
-        return `${describe(key, nowMs)}\n`;
+        const key = await keys.revoke(which, auditActor, values.evenLast !== true);
+        return `${formatKey(key, nowMs)}\n`;
       };
     }
     default:
@@ -128,7 +128,7 @@ function permissionsOf(values: KeysOptions, otherwise?: string) {
   return list.data;
 }
 
-function daysOf(values: KeysOptions): number | null {
+function expiryDaysOf(values: KeysOptions): number | null {
   const text = values.expiresInDays;
   if (text === undefined) return null;
   const days = /^\d{1,4}$/.test(text) ? Number(text) : 0;
@@ -141,21 +141,21 @@ async function reported(make: () => Promise<{ readonly key: string }>): Promise<
   return `${(await make()).key}\n`;
 }
 
-function describe(key: StoredKey, nowMs: number): string {
+function formatKey(key: StoredKey, nowMs: number): string {
   const state = key.revokedAtMs !== null ? 'revoked' : isUsable(key, nowMs) ? 'active' : 'expired';
   const parts = [
     key.id,
     state.padEnd(7),
     key.actor,
     key.permissions.join(','),
-    cliMessages.keyCreated({ date: dateOf(key.createdAtMs), actor: key.createdBy }),
+    cliMessages.keyCreated({ date: formatDate(key.createdAtMs), actor: key.createdBy }),
   ];
   if (key.label !== null) parts.push(`"${key.label}"`);
-  if (key.expiresAtMs !== null) parts.push(cliMessages.keyExpires({ date: dateOf(key.expiresAtMs) }));
-  if (key.lastUsedAtMs !== null) parts.push(cliMessages.keyLastUsed({ date: dateOf(key.lastUsedAtMs) }));
+  if (key.expiresAtMs !== null) parts.push(cliMessages.keyExpires({ date: formatDate(key.expiresAtMs) }));
+  if (key.lastUsedAtMs !== null) parts.push(cliMessages.keyLastUsed({ date: formatDate(key.lastUsedAtMs) }));
   return parts.join('  ');
 }
 
-function dateOf(ms: number): string {
+function formatDate(ms: number): string {
   return new Date(ms).toISOString().slice(0, 16).replace('T', ' ');
 }

@@ -10,11 +10,11 @@ import { createFleetCollector } from '../collect/fleetCollector.ts';
 import type { ResolvedConfig } from '../config.ts';
 import { createReaders } from '../createReaders.ts';
 import type { SyncProgress } from '../netbox/compareWithNetBox.ts';
-import { fleetAccess } from '../netbox/fleetAccess.ts';
-import { NetBoxRunError, type RunFleet, runNetBoxUpdate, SweepRejectedError } from '../netbox/netboxRun.ts';
+import { createFleetAccess } from '../netbox/fleetAccess.ts';
+import { NetBoxRunError, type SyncFleetAccess, runNetBoxSync, SweepRejectedError } from '../netbox/netboxRun.ts';
 import { openNetBox } from '../netbox/openNetBox.ts';
 import type { ResolvedNetBox } from '../netbox/resolveNetBox.ts';
-import { takeUpdateLock } from '../netbox/updateLock.ts';
+import { tryAcquireSyncLock } from '../netbox/updateLock.ts';
 import { cliMessages } from './cliMessages.ts';
 import { UsageError } from './commandLine.ts';
 import type { SyncArguments } from './syncArguments.ts';
@@ -54,7 +54,7 @@ export async function runSync(args: SyncArguments, options: SyncCommandOptions):
   const opened = new DisposableStore();
   const deadline = expire(clock, args.timeoutMs);
   try {
-    return await Promise.race([work(args, netbox, options, opened), deadline.passed]);
+    return await Promise.race([work(args, netbox, options, opened), deadline.expired]);
   } catch (error) {
     if (error instanceof SweepRejectedError) throw new SyncFailure(error.message, exitCodes.usage);
     // The NetBox client could not be created, because its CA file is invalid.
@@ -66,16 +66,16 @@ export async function runSync(args: SyncArguments, options: SyncCommandOptions):
   }
 }
 
-function expire(clock: Clock, timeoutMs: number): Disposable & { readonly passed: Promise<never> } {
+function expire(clock: Clock, timeoutMs: number): Disposable & { readonly expired: Promise<never> } {
   let timer: Disposable | null = null;
-  const passed = new Promise<never>((_resolve, reject) => {
+  const expired = new Promise<never>((_resolve, reject) => {
     timer = clock.setTimeout(
       () =>
         reject(new SyncFailure(cliMessages.syncTimedOut({ seconds: timeoutMs / 1000 }), exitCodes.outOfTime)),
       timeoutMs,
     );
   });
-  return { passed, dispose: () => (timer as Disposable | null)?.dispose() };
+  return { expired, dispose: () => (timer as Disposable | null)?.dispose() };
 }
 
 async function work(
@@ -85,8 +85,8 @@ async function work(
   opened: DisposableStore,
 ): Promise<NetBoxReport> {
   const { clock, onProgress } = options;
-  if (!args.isDryRun) await takeLock(netbox.url, args.waits, options, opened);
-  return runNetBoxUpdate({
+  if (!args.isDryRun) await acquireLock(netbox.url, args.waits, options, opened);
+  return runNetBoxSync({
     client: opened.add(openNetBox(netbox, (path) => readFileSync(path))),
     config: args.branch === null ? netbox : { ...netbox, branch: args.branch },
     fleet: openFleet(args.clusters, options, opened),
@@ -105,19 +105,19 @@ async function work(
 /** Interval between attempts to take the sync lock, in milliseconds. */
 const lockPauseMs = 1_000;
 
-async function takeLock(
+async function acquireLock(
   url: string,
-  waits: boolean,
+  shouldWait: boolean,
   { clock, onProgress }: SyncCommandOptions,
   opened: DisposableStore,
 ): Promise<void> {
   while (!opened.isDisposed) {
-    const lock = takeUpdateLock(url, clock);
+    const lock = tryAcquireSyncLock(url, clock);
     if (lock !== null) {
       opened.add(lock);
       return;
     }
-    if (!waits) throw new SyncFailure(cliMessages.syncBusy(), exitCodes.busy);
+    if (!shouldWait) throw new SyncFailure(cliMessages.syncBusy(), exitCodes.busy);
     onProgress({ step: 'waiting', done: 0, of: null });
     await delay(clock, lockPauseMs);
   }
@@ -127,7 +127,7 @@ function openFleet(
   names: readonly string[],
   { config, clock, logger, onProgress }: SyncCommandOptions,
   opened: DisposableStore,
-): RunFleet {
+): SyncFleetAccess {
   const clusters = config.clusters.filter(({ name }) => names.length === 0 || names.includes(name));
   const readers = createReaders({ ...config, clusters }, (path) => readFileSync(path), clock);
   const collector = opened.add(
@@ -139,7 +139,7 @@ function openFleet(
       pollIntervalMs: config.pollIntervalMs,
     }),
   );
-  return fleetAccess(collector, readers, onProgress);
+  return createFleetAccess(collector, readers, onProgress);
 }
 
 /** Returns the exit code for a report. A dry run that found differences counts as a success. */

@@ -13,7 +13,7 @@ const stepLabels: Readonly<Record<SyncStep, () => string>> = {
  * Prints the progress of a sync. A terminal gets one line that updates in place. Other outputs, such as cron and
  * systemd logs, get one line per step.
  */
-export function showProgress(
+export function createProgressPrinter(
   print: (text: string) => void,
   isTerminal: boolean,
 ): { readonly show: (progress: SyncProgress) => void; readonly end: () => void } {

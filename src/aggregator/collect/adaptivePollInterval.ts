@@ -5,7 +5,7 @@ export interface AdaptivePollIntervalOptions {
   /** The configured poll interval. */
   readonly intervalMs: number;
   /** Returns the total CPU time of this process. If `null`, the interval never changes. */
-  readonly busyMs: (() => number) | null;
+  readonly cpuTimeMs: (() => number) | null;
 }
 
 /** The share of time that polling may use. The rest is reserved for requests. */
@@ -22,14 +22,14 @@ export class AdaptivePollInterval {
   readonly #options: AdaptivePollIntervalOptions;
   #intervalMs: number;
   #sampledAtMs: number;
-  #busyMs: number;
+  #cpuTimeMs: number;
   #load = 0;
 
   constructor(options: AdaptivePollIntervalOptions) {
     this.#options = options;
     this.#intervalMs = options.intervalMs;
     this.#sampledAtMs = options.clock.monotonicMs();
-    this.#busyMs = options.busyMs?.() ?? 0;
+    this.#cpuTimeMs = options.cpuTimeMs?.() ?? 0;
   }
 
   get intervalMs(): number {
@@ -43,15 +43,15 @@ export class AdaptivePollInterval {
 
   /** Call this after each round. It samples the load once per interval, in which every cluster was polled. */
   update(): void {
-    const { clock, intervalMs, busyMs } = this.#options;
-    if (busyMs === null) return;
+    const { clock, intervalMs, cpuTimeMs } = this.#options;
+    if (cpuTimeMs === null) return;
     const elapsedMs = clock.monotonicMs() - this.#sampledAtMs;
     if (elapsedMs < this.#intervalMs) return;
-    const nowBusyMs = busyMs();
-    this.#load = (nowBusyMs - this.#busyMs) / elapsedMs;
+    const currentCpuTimeMs = cpuTimeMs();
+    this.#load = (currentCpuTimeMs - this.#cpuTimeMs) / elapsedMs;
     const workMs = this.#load * this.#intervalMs;
     this.#sampledAtMs += elapsedMs;
-    this.#busyMs = nowBusyMs;
+    this.#cpuTimeMs = currentCpuTimeMs;
     const neededMs = Math.ceil(workMs / maxPollingShare / 1_000) * 1_000;
     // Grow by at most half, so that a brief spike does not slow everything down.
     const nextMs = neededMs > this.#intervalMs ? Math.min(neededMs, 1.5 * this.#intervalMs) : neededMs;

@@ -1,13 +1,13 @@
 import type { FailedBackup } from '../../contract/model/failedBackup.ts';
 import { type BackupLog, readBackupLog } from '../../pve/backupLog.ts';
 import type { ClusterTask } from '../history/historyStore.ts';
-import { missedBackups, type PlacedGuest } from './missedBackups.ts';
+import { findMissedBackups, type BackupCandidate } from './missedBackups.ts';
 
 export interface BackupFailureTrackerOptions {
   /** Sends a GET request and returns `data`. A failure does not trigger endpoint failover. */
   readonly get: (path: string) => Promise<unknown>;
   /** Returns the cluster's guests. Empty until they have been read. */
-  readonly guests: () => readonly PlacedGuest[];
+  readonly guests: () => readonly BackupCandidate[];
 }
 
 type FinishedBackup = Pick<FailedBackup, 'upid' | 'node' | 'vmid' | 'endMs'> & { readonly status: string };
@@ -30,7 +30,7 @@ export class BackupFailureTracker {
   /** The logs of aborted jobs by UPID, kept until the guests that they missed are known. */
   readonly #abortedJobs = new Map<string, BackupLog | null>();
   /** The UPIDs in the last task list. `null` before the first list. */
-  #listed: ReadonlySet<string> | null = null;
+  #listedUpids: ReadonlySet<string> | null = null;
   #logReads: Promise<void> = Promise.resolve();
 
   constructor(options: BackupFailureTrackerOptions) {
@@ -39,7 +39,7 @@ export class BackupFailureTracker {
 
   /** The unresolved failures. `null` until a task list has been read. */
   get failed(): readonly FailedBackup[] | null {
-    if (this.#listed === null) return null;
+    if (this.#listedUpids === null) return null;
     return [...this.#failures.values()].flatMap((failure) => this.#unresolvedPart(failure) ?? []);
   }
 
@@ -51,8 +51,8 @@ export class BackupFailureTracker {
         : [],
     );
     for (const backup of ended.sort((a, b) => a.endMs - b.endMs))
-      if (this.#listed?.has(backup.upid) !== true) this.#recordBackup(backup);
-    this.#listed = new Set(ended.map(({ upid }) => upid));
+      if (this.#listedUpids?.has(backup.upid) !== true) this.#recordBackup(backup);
+    this.#listedUpids = new Set(ended.map(({ upid }) => upid));
     this.#logReads = this.#logReads.then(() => this.#readLogs());
     return this.#logReads;
   }
@@ -94,11 +94,11 @@ export class BackupFailureTracker {
   }
 
   #applyLog({ upid, endMs, status }: FinishedBackup, log: BackupLog | null): void {
-    const reached = [...(log?.guests ?? [])];
-    for (const [vmid] of reached) recordLatest(this.#guestEndMs, vmid, endMs);
+    const loggedGuests = [...(log?.guests ?? [])];
+    for (const [vmid] of loggedGuests) recordLatest(this.#guestEndMs, vmid, endMs);
     const failure = this.#failures.get(upid);
     if (failure?.hasFailed !== true) return;
-    const guests = reached.flatMap(([vmid, reason]) => (reason === null ? [] : [{ vmid, reason }]));
+    const guests = loggedGuests.flatMap(([vmid, reason]) => (reason === null ? [] : [{ vmid, reason }]));
     // Any other status means that the job was aborted, so its log lacks the remaining guests.
     if (status === 'job errors' && guests.length > 0) this.#failures.set(upid, { ...failure, guests });
     else this.#abortedJobs.set(upid, log);
@@ -111,7 +111,7 @@ export class BackupFailureTracker {
       this.#abortedJobs.delete(upid);
       const failure = this.#failures.get(upid);
       if (failure === undefined) continue;
-      const missed = await missedBackups(failure, log, guests, this.#options.get);
+      const missed = await findMissedBackups(failure, log, guests, this.#options.get);
       // This failure replaces older failures of the same guests.
       for (const { vmid } of missed?.guests ?? []) recordLatest(this.#guestEndMs, vmid, failure.endMs);
       this.#failures.set(upid, { ...failure, ...missed });

@@ -17,8 +17,8 @@ export class ClockJumpDetector {
   check(): number {
     const before = this.#offsetMs;
     this.#offsetMs = this.#currentOffset();
-    const backMs = before - this.#offsetMs;
-    return backMs > toleranceMs ? backMs : 0;
+    const jumpMs = before - this.#offsetMs;
+    return jumpMs > toleranceMs ? jumpMs : 0;
   }
 
   #currentOffset(): number {

@@ -5,14 +5,14 @@ import { HttpFailure } from '../../http/httpFailure.ts';
 import { type PveList, readPveList } from '../../pve/clusterLists.ts';
 import type { PveClusterStatusRow } from '../../pve/clusterStatus.ts';
 import type { PveReader, ResponseScanner } from '../../pve/pveClient.ts';
-import { type ClusterCaCheck, type ReportedAuthority, reportedAuthority } from './clusterCaCheck.ts';
+import { type ClusterCaCheck, type CaFingerprintPoller, createCaFingerprintPoller } from './clusterCaCheck.ts';
 import type { ClusterIdentity } from './clusterIdentity.ts';
 import { collectMessages } from './collectMessages.ts';
 import { classifyFailure } from './failureCategory.ts';
 import { toFleetError } from './toFleetError.ts';
 
 /** The configuration of one cluster address. */
-export interface AddressSlot<Reader extends PveReader> {
+export interface AddressConfig<Reader extends PveReader> {
   readonly endpointId: number;
   readonly url: string;
   readonly tls: ClusterEndpoint['tls'];
@@ -34,13 +34,13 @@ const initialBackoffMs = 10_000;
 const maxBackoffMs = 60_000;
 
 /** Returns the backoff in milliseconds after this many consecutive failures. */
-export function backoffAfter(failures: number): number {
+export function probeBackoffMs(failures: number): number {
   return Math.min(maxBackoffMs, initialBackoffMs * 2 ** Math.min(failures - 1, 10));
 }
 
 /** One address of a cluster, with its health and its view of quorum. */
 export class ClusterAddress<Reader extends PveReader> {
-  readonly slot: AddressSlot<Reader>;
+  readonly config: AddressConfig<Reader>;
   readonly #identity: ClusterIdentity<object>;
   readonly #clock: Clock;
   #error: FleetError | null = null;
@@ -57,20 +57,20 @@ export class ClusterAddress<Reader extends PveReader> {
   /** A path that fails here but works at another address. This address counts as failing until the path works again. */
   #failingPath: string | null = null;
   readonly #caCheck: ClusterCaCheck | null;
-  readonly #authority: ReportedAuthority;
+  readonly #caFingerprint: CaFingerprintPoller;
   #localNode: string | null = null;
 
   /** @param caCheck `null` if this is the cluster's only address. */
   constructor(
-    slot: AddressSlot<Reader>,
+    config: AddressConfig<Reader>,
     identity: ClusterIdentity<object>,
     caCheck: ClusterCaCheck | null,
     clock: Clock,
   ) {
-    this.slot = slot;
+    this.config = config;
     this.#identity = identity;
     this.#caCheck = caCheck;
-    this.#authority = reportedAuthority(slot.reader, () => this.#localNode, clock);
+    this.#caFingerprint = createCaFingerprintPoller(config.reader, () => this.#localNode, clock);
     this.#clock = clock;
   }
 
@@ -94,14 +94,14 @@ export class ClusterAddress<Reader extends PveReader> {
   }
 
   /** Whether the address is due for a probe. A failing address is not due until its backoff ends. */
-  get shouldMark(): boolean {
+  get isProbeDue(): boolean {
     return this.#error === null || this.#nextProbeMs <= this.#clock.monotonicMs();
   }
 
   /** Sends a GET request for any path except the cluster status. */
   async get(path: string, deadlineMs?: number, scan?: ResponseScanner): Promise<unknown> {
     if (this.#wrongCluster !== null) throw this.#wrongCluster;
-    const data = await this.track(path, this.slot.reader.get(path, deadlineMs, scan));
+    const data = await this.track(path, this.config.reader.get(path, deadlineMs, scan));
     // A concurrent status request may have detected another cluster.
     if (this.#wrongCluster !== null) throw this.#wrongCluster;
     return data;
@@ -112,7 +112,7 @@ export class ClusterAddress<Reader extends PveReader> {
    * one's, or if the response is not a Proxmox status.
    */
   getStatus(deadlineMs?: number): Promise<StatusResponse> {
-    const { reader } = this.slot;
+    const { reader } = this.config;
     const request = async (): Promise<StatusResponse> => {
       const data = await reader.get(statusPath, deadlineMs);
       const list = readPveList('status', data);
@@ -123,7 +123,7 @@ export class ClusterAddress<Reader extends PveReader> {
           collectMessages.malformedResponse({ path: statusPath }),
         );
       const mismatch =
-        this.#identity.verify(this, list.parsed) ?? (await this.#checkAuthority(list.parsed.rows));
+        this.#identity.verify(this, list.parsed) ?? (await this.#checkCa(list.parsed.rows));
       this.#wrongCluster =
         mismatch === null ? null : new HttpFailure('unexpectedShape', reader.endpoint, mismatch);
       if (this.#wrongCluster !== null) throw this.#wrongCluster;
@@ -183,7 +183,7 @@ export class ClusterAddress<Reader extends PveReader> {
   /** Records that another address responded first, unless this one has responded since. */
   recordTimeout(): void {
     if (this.#inFlight === 0) return;
-    const { endpoint } = this.slot.reader;
+    const { endpoint } = this.config.reader;
     this.#recordFailure(new HttpFailure('timeout', endpoint, collectMessages.addressTimedOut()));
   }
 
@@ -196,7 +196,7 @@ export class ClusterAddress<Reader extends PveReader> {
 
   /** Returns the endpoint record for API responses. */
   describe(isPreferred: boolean): ClusterEndpoint {
-    const { endpointId, url, tls } = this.slot;
+    const { endpointId, url, tls } = this.config;
     const healthyState = isPreferred ? 'answering' : 'standby';
     return {
       endpointId,
@@ -208,9 +208,9 @@ export class ClusterAddress<Reader extends PveReader> {
     };
   }
 
-  async #checkAuthority(rows: readonly PveClusterStatusRow[]): Promise<string | null> {
-    this.#localNode = localName(rows);
-    return (await this.#caCheck?.hasDifferentCa(this.#authority)) === true
+  async #checkCa(rows: readonly PveClusterStatusRow[]): Promise<string | null> {
+    this.#localNode = localNodeName(rows);
+    return (await this.#caCheck?.hasDifferentCa(this.#caFingerprint)) === true
       ? collectMessages.differentCa()
       : null;
   }
@@ -221,7 +221,7 @@ export class ClusterAddress<Reader extends PveReader> {
       const failingPath = this.#failingPath;
       if (failingPath !== null && (await this.#hasRecovered(failingPath))) this.activate();
       const quorate = rows.find((row) => row.type === 'cluster')?.quorate ?? null;
-      this.#view = this.#viewOf(localName(rows), quorate, this.#error);
+      this.#view = this.#viewOf(localNodeName(rows), quorate, this.#error);
     } catch {
       this.#view = this.#viewOf(this.#view?.node ?? null, null, this.#error);
     }
@@ -229,7 +229,7 @@ export class ClusterAddress<Reader extends PveReader> {
 
   async #hasRecovered(path: string): Promise<boolean> {
     try {
-      await this.slot.reader.get(path);
+      await this.config.reader.get(path);
       return true;
     } catch (error) {
       this.#recordFailure(error);
@@ -246,7 +246,7 @@ export class ClusterAddress<Reader extends PveReader> {
   }
 
   #recordFailure(error: unknown): void {
-    const failure = toFleetError(error, this.#clock.now(), this.slot.reader.endpoint);
+    const failure = toFleetError(error, this.#clock.now(), this.config.reader.endpoint);
     this.#error = this.#error?.code === failure.code ? { ...failure, sinceMs: this.#error.sinceMs } : failure;
     // Discard the old view. A stale "quorate" next to a new "not quorate" would look like a split.
     this.#view = this.#viewOf(this.#view?.node ?? null, null, this.#error);
@@ -254,14 +254,14 @@ export class ClusterAddress<Reader extends PveReader> {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs < this.#nextProbeMs) return;
     this.#failures += 1;
-    this.#nextProbeMs = nowMs + backoffAfter(this.#failures);
+    this.#nextProbeMs = nowMs + probeBackoffMs(this.#failures);
   }
 
   #viewOf(node: string | null, quorate: boolean | null, error: FleetError | null): QuorumView {
-    return { endpoint: this.slot.reader.endpoint, node, quorate, atMs: this.#clock.now(), error };
+    return { endpoint: this.config.reader.endpoint, node, quorate, atMs: this.#clock.now(), error };
   }
 }
 
-function localName(rows: readonly PveClusterStatusRow[]): string | null {
+function localNodeName(rows: readonly PveClusterStatusRow[]): string | null {
   return rows.find(({ local }) => local === true)?.name ?? null;
 }

@@ -31,7 +31,7 @@ export async function readClusterAddresses(endpoints: EndpointSet, clock: Clock)
     .sort((a, b) => compareNatural(a.name ?? '', b.name ?? ''));
   // A standalone node responds to the join request with 424.
   const isCluster = members.length > 1;
-  const [join, ...files] = await Promise.all([
+  const [join, ...certificateResponses] = await Promise.all([
     isCluster ? get('/cluster/config/join', true) : undefined,
     ...members.map(async ({ name, online }) =>
       online === false || name === null
@@ -39,7 +39,7 @@ export async function readClusterAddresses(endpoints: EndpointSet, clock: Clock)
         : get(`/nodes/${encodeURIComponent(name)}/certificates/info`, false),
     ),
   ]);
-  const certificates = files.map(parseNodeCertificates);
+  const certificates = certificateResponses.map(parseNodeCertificates);
   const authority = readCertificate(certificates.find((entry) => entry.authority?.pem)?.authority?.pem ?? '');
   const joinNodes = parsePveRows(
     pveJoinNode,
@@ -49,7 +49,7 @@ export async function readClusterAddresses(endpoints: EndpointSet, clock: Clock)
     nodes: members.map((member, index) => {
       const joinInfo = joinNodes.find(({ name }) => name === member.name);
       const certificate = certificates[index];
-      return describeNode(
+      return toNodeAddress(
         member,
         joinInfo,
         readCertificate(certificate?.presented?.pem ?? ''),
@@ -62,7 +62,7 @@ export async function readClusterAddresses(endpoints: EndpointSet, clock: Clock)
   };
 }
 
-function describeNode(
+function toNodeAddress(
   member: PveClusterStatusRow,
   joinInfo: { readonly pve_addr: string | null; readonly pve_fp: string | null } | undefined,
   certificate: ParsedCertificate | null,

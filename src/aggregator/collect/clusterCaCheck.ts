@@ -10,14 +10,14 @@ import { waitWithTimeout } from './waitWithTimeout.ts';
 const caTimeoutMs = 1_000;
 
 /** The fingerprint of the cluster's CA, as one address reports it. */
-export type ReportedAuthority = SlowPoller<string>;
+export type CaFingerprintPoller = SlowPoller<string>;
 
 /** Creates the poller for one address. @param node returns the name of the node at that address. */
-export function reportedAuthority(
+export function createCaFingerprintPoller(
   reader: PveReader,
   node: () => string | null,
   clock: Clock,
-): ReportedAuthority {
+): CaFingerprintPoller {
   return new SlowPoller({
     clock,
     // A CA lasts ten years. It is read again only after a mismatch.
@@ -35,14 +35,14 @@ export function reportedAuthority(
  */
 export class ClusterCaCheck {
   readonly #clock: Clock;
-  #first: ReportedAuthority | null = null;
+  #first: CaFingerprintPoller | null = null;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   /** Whether an address leads to a cluster with another CA. Never rejects. */
-  async hasDifferentCa(candidate: ReportedAuthority): Promise<boolean> {
+  async hasDifferentCa(candidate: CaFingerprintPoller): Promise<boolean> {
     this.#first ??= candidate;
     const first = this.#first;
     const reads = Promise.all([candidate.readIfDue(), first.readIfDue()]);

@@ -33,7 +33,7 @@ import { toFleetError } from './toFleetError.ts';
 import { waitWithTimeout } from './waitWithTimeout.ts';
 
 /** Lists that rarely change are read once in this many rounds. */
-const fullRoundEvery = 6;
+const fullRoundInterval = 6;
 
 /** How long quorum data waits for the other lists, so that a fast cluster publishes one update per round. */
 const publishDelayMs = 250;
@@ -85,7 +85,7 @@ export class ClusterCollector {
   readonly #intervalMs: () => number;
   readonly #events: CollectorEvents;
   /** Lists from earlier rounds that are still in flight. */
-  readonly #late = new Set<SectionName>();
+  readonly #lateSections = new Set<SectionName>();
   #settled: Promise<void> = Promise.resolve();
   #parts: ClusterParts = emptyParts;
   #records: FleetRecords;
@@ -211,18 +211,18 @@ export class ClusterCollector {
   async #readRound(): Promise<RoundOutcome> {
     // Another node may run another version, for example during an upgrade.
     const hasEndpointChanged = this.#versionSource !== this.reader.endpoints.source;
-    const isFullRound = this.#round % fullRoundEvery === 0 || hasEndpointChanged;
+    const isFullRound = this.#round % fullRoundInterval === 0 || hasEndpointChanged;
     const due = dueSections({
       parts: this.#parts,
       records: this.#records,
-      late: this.#late,
+      late: this.#lateSections,
       pveVersion: this.#pveVersion,
       isFullRound,
       hasEndpointChanged,
     });
     if (!due.includes('managerStatus')) this.#parts = clearManagerStatus(this.#parts);
     const isFirst = this.#round === 0;
-    const quorumRead = this.#readQuorum(due.filter((name) => !this.#late.has(name)));
+    const quorumRead = this.#readQuorum(due.filter((name) => !this.#lateSections.has(name)));
     // After the first round the version changes only with an upgrade, so it can wait in the queue.
     const version =
       isFullRound && (isFirst ? this.#readVersion() : this.#queue.run(() => this.#readVersion()));
@@ -240,7 +240,7 @@ export class ClusterCollector {
       await waitWithTimeout(reads.all, this.#clock, lateAfterMs);
     }
     this.#round += 1;
-    for (const name of reads.pending) this.#late.add(name);
+    for (const name of reads.pending) this.#lateSections.add(name);
     this.#failOverdueLists();
     const outcome = this.#applyResults(reads);
     if (this.freshness.error !== null) {
@@ -269,7 +269,7 @@ export class ClusterCollector {
     for (let isLastAttempt = false; ; isLastAttempt = true) {
       const { source } = endpoints;
       const reads = new RoundReads(names, read);
-      await reads.head;
+      await reads.quorum;
       if (endpoints.count > 1 && endpoints.source === source) {
         const { quorate, node } = reportedQuorum(reads.results);
         await waitWithTimeout(endpoints.probeOthers(quorate, node), this.#clock, probeTimeoutMs);
@@ -280,7 +280,7 @@ export class ClusterCollector {
 
   /** Marks overdue lists as failed, so that their old rows are not shown as current. */
   #failOverdueLists(): void {
-    for (const name of this.#late) {
+    for (const name of this.#lateSections) {
       const timing = this.reader.timing(name);
       const limitMs = Math.max(overdueMs, 2 * (timing.typicalMs ?? 0));
       if (timing.inFlightMs === null || timing.inFlightMs <= limitMs) continue;
@@ -319,7 +319,7 @@ export class ClusterCollector {
 
   #applyLateResult(reads: RoundReads, name: SectionName): void {
     try {
-      this.#late.delete(name);
+      this.#lateSections.delete(name);
       this.#applyResults(reads);
     } catch (error) {
       this.#recordInternalError(error);
@@ -351,22 +351,22 @@ export class ClusterCollector {
       if (sections.some(({ state }) => state === 'read')) return 'partial';
       return error.code === 'unauthorized' ? 'refused' : 'failed';
     }
-    const isComplete = !quorumSections.some((name) => pending.has(name) || this.#late.has(name));
+    const isComplete = !quorumSections.some((name) => pending.has(name) || this.#lateSections.has(name));
     this.freshness.recordResponse(nowMs, isComplete);
     return isComplete ? 'good' : 'partial';
   }
 
   #build(): FleetRecords {
     const { endpoints } = this.reader;
-    const split = this.#loadBalancer.conflictingViews;
+    const conflictingViews = this.#loadBalancer.conflictingViews;
     const records = buildRecords(
       this.#parts,
       {
         key: this.reader.key,
         nowMs: this.#clock.now(),
         pveVersion: this.#pveVersion,
-        views: [...endpoints.views.filter(({ node }) => !split.some((view) => view.node === node)), ...split],
-        isSideKnown: split.length === 0,
+        views: [...endpoints.views.filter(({ node }) => !conflictingViews.some((view) => view.node === node)), ...conflictingViews],
+        isSinglePartition: conflictingViews.length === 0,
         endpoints: endpoints.describe(),
         freshness: this.freshness.toRecord(this.#intervalMs()),
         duplicateOf: this.#duplicateOf,

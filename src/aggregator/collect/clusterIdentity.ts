@@ -30,17 +30,17 @@ export class ClusterIdentity<Address> {
     if (reported === null) return null;
     const known = this.#known;
     const isTrusted = this.#trusted.has(address);
-    const isOther =
+    const isOtherCluster =
       known !== null && !(isTrusted ? isPlausibleSuccessor(known, reported) : isSame(known, reported));
     const alternatingWith = isTrusted
-      ? this.#trackMismatch(address, isOther ? describeIdentity(reported) : null)
+      ? this.#trackMismatch(address, isOtherCluster ? describeIdentity(reported) : null)
       : null;
     if (known !== null && alternatingWith !== null)
       return collectMessages.alternatingClusters({
         expected: describeIdentity(known),
         other: alternatingWith,
       });
-    if (known !== null && isOther)
+    if (known !== null && isOtherCluster)
       return collectMessages.wrongCluster({
         actual: describeIdentity(reported),
         expected: describeIdentity(known),

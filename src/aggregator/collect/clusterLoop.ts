@@ -51,10 +51,10 @@ export class ClusterLoop implements Disposable {
   }
 
   /** Enabling starts a round after the initial delay, unless the backoff for a rejected credential is still active. */
-  setEnabled(on: boolean): void {
-    if (this.isEnabled === on) return;
+  setEnabled(isEnabled: boolean): void {
+    if (this.isEnabled === isEnabled) return;
     const { clock, delayMs } = this.#options;
-    if (!on) this.#poller.stop();
+    if (!isEnabled) this.#poller.stop();
     else
       this.#poller.start(
         this.#isUnauthorized && this.#isBackingOff() ? this.#notBeforeMs - clock.monotonicMs() : delayMs,
@@ -92,12 +92,12 @@ export class ClusterLoop implements Disposable {
     this.#failures = outcome === 'good' || outcome === 'partial' ? 0 : this.#failures + 1;
     if (this.#isUnauthorized) this.#failures = Math.max(failuresForMaxBackoff, this.#failures);
     const maxMs = this.#isUnauthorized ? maxAuthBackoffMs : maxFailureBackoffMs;
-    const pauseMs =
+    const nextDelayMs =
       this.#failures === 0
         ? intervalMs * (1 - jitter + 2 * jitter * random())
         : Math.max(intervalMs, backoffDelayMs(this.#failures, { baseMs: intervalMs, maxMs, random }));
-    this.#notBeforeMs = clock.monotonicMs() + pauseMs;
-    return pauseMs;
+    this.#notBeforeMs = clock.monotonicMs() + nextDelayMs;
+    return nextDelayMs;
   }
 
   #isBackingOff(): boolean {

@@ -8,7 +8,7 @@ import {
 import { parsePermissions } from '../../pve/permissions.ts';
 import type { ClusterTask } from '../history/historyStore.ts';
 import type { KnownMetadata } from '../model/buildContext.ts';
-import { missingPrivileges, missingRights } from '../model/missingPrivileges.ts';
+import { missingOperationPrivileges, missingReadPrivileges } from '../model/missingPrivileges.ts';
 import { BackupFailureTracker, type BackupFailureTrackerOptions } from './backupFailureTracker.ts';
 import { SlowPoller } from './slowPoller.ts';
 import { UnexpectedStopDetector } from './unexpectedStopDetector.ts';
@@ -25,7 +25,7 @@ const expiringIntervalMs = 60_000;
 const expiringWithinMs = 14 * 24 * 3_600_000;
 
 interface Privileges {
-  readonly missingRights: NonNullable<KnownMetadata['missingRights']>;
+  readonly missingReadPrivileges: NonNullable<KnownMetadata['missingReadPrivileges']>;
   readonly missingPrivileges: readonly string[];
 }
 
@@ -57,7 +57,7 @@ export class ClusterMetadata {
         const permissions = parsePermissions(await get('/access/permissions'));
         return permissions === null
           ? null
-          : { missingRights: missingRights(permissions), missingPrivileges: missingPrivileges(permissions) };
+          : { missingReadPrivileges: missingReadPrivileges(permissions), missingPrivileges: missingOperationPrivileges(permissions) };
       },
     });
     this.#certificates = new SlowPoller({
@@ -92,11 +92,11 @@ export class ClusterMetadata {
 
   get known(): Omit<KnownMetadata, 'missedStarts'> {
     return {
-      missingRights: this.#privileges.value?.missingRights ?? null,
+      missingReadPrivileges: this.#privileges.value?.missingReadPrivileges ?? null,
       missingPrivileges: this.#privileges.value?.missingPrivileges ?? [],
       certificates: this.#certificates.value,
       failedBackups: this.#backups.failed,
-      unaskedStops: this.stops.list,
+      unexpectedStops: this.stops.list,
     };
   }
 
@@ -105,7 +105,7 @@ export class ClusterMetadata {
    * tasks, because failed backups and deliberate stops would be missing.
    */
   recordTasks(tasks: readonly ClusterTask[], nowMs: number): void {
-    if (this.#privileges.value?.missingRights.some(({ part }) => part === 'tasks') === true) return;
+    if (this.#privileges.value?.missingReadPrivileges.some(({ part }) => part === 'tasks') === true) return;
     void this.#backups.update(tasks);
     this.stops.evaluate(tasks, nowMs);
   }

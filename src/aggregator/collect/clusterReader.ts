@@ -68,7 +68,7 @@ export class PveClusterReader implements ClusterReader {
   readonly #standaloneGuard = new StandaloneNodeGuard();
   #name: string | null = null;
   /** The number of responses so far, including errors. */
-  #replies = 0;
+  #replyCount = 0;
   /** Lists that have failed without a usable response since the last response to any list. */
   readonly #failingLists = new Map<PveListName, FleetError>();
   readonly #timings: ListTimings;
@@ -114,7 +114,7 @@ export class PveClusterReader implements ClusterReader {
   }
 
   async #readTimed<List extends PveListName>(list: List): Promise<ListResult<List>> {
-    const repliesBefore = this.#replies;
+    const repliesBefore = this.#replyCount;
     const { source } = this.endpoints;
     const sentAtMs = this.#clock.monotonicMs();
     this.#timings.start(list);
@@ -123,23 +123,23 @@ export class PveClusterReader implements ClusterReader {
       error: result.state === 'failed' ? result.error : null,
       // The first responses include connection setup, and a failover includes the wait for the failed address.
       isRepresentative: repliesBefore > 0 && this.endpoints.source === source,
-      othersResponded: this.#replies > repliesBefore,
+      othersResponded: this.#replyCount > repliesBefore,
     });
     this.#readEvents.fire({ list, result, sentAtMs } as ListReadEvent);
     return result;
   }
 
   async #load<List extends PveListName>(list: List): Promise<ListResult<List>> {
-    const repliesBefore = this.#replies;
+    const repliesBefore = this.#replyCount;
     try {
       const response = await this.#request(list);
       this.#recordReply();
       if (response === null) throw this.#malformedResponse(list);
       const { count, malformed = 0 } = response;
-      if (count === 0 && (malformed > 0 || neverEmpty.has(list))) throw this.#malformedResponse(list);
+      if (count === 0 && (malformed > 0 || neverEmptyLists.has(list))) throw this.#malformedResponse(list);
       return response;
     } catch (error) {
-      return this.#toFailure(list, error, this.#replies > repliesBefore);
+      return this.#toFailure(list, error, this.#replyCount > repliesBefore);
     }
   }
 
@@ -172,23 +172,23 @@ export class PveClusterReader implements ClusterReader {
   #toFailure(
     list: PveListName,
     error: unknown,
-    othersGotReplies: boolean,
+    othersResponded: boolean,
   ): Exclude<ListResult, { state: 'read' }> {
     if (error instanceof HttpFailure) {
-      const other =
+      const absentState =
         list === 'haGroups' && isMigratedToRules(error)
           ? 'movedToRules'
           : list === 'haRules' && isNotImplemented(error)
             ? 'notOffered'
             : null;
-      if (other !== null) {
+      if (absentState !== null) {
         this.#recordReply();
-        return { state: other };
+        return { state: absentState };
       }
     }
     const failure = toFleetError(error, this.#clock.now(), null);
     if (!mayAffectAllLists(failure)) this.#recordReply();
-    else if (!othersGotReplies) this.#recordListFailure(list, failure);
+    else if (!othersResponded) this.#recordListFailure(list, failure);
     return { state: 'failed', error: failure };
   }
 
@@ -211,7 +211,7 @@ export class PveClusterReader implements ClusterReader {
   }
 
   #recordReply(): void {
-    this.#replies += 1;
+    this.#replyCount += 1;
     if (this.#clusterFailure !== null) this.#timings.clearFailures();
     this.#clusterFailure = null;
     this.#failingLists.clear();
@@ -228,7 +228,7 @@ export class PveClusterReader implements ClusterReader {
 }
 
 /** Lists that always include at least one node, so an empty response is invalid. */
-const neverEmpty: ReadonlySet<PveListName> = new Set(['status', 'resources', 'nodes', 'haStatus']);
+const neverEmptyLists: ReadonlySet<PveListName> = new Set(['status', 'resources', 'nodes', 'haStatus']);
 
 /** Whether other requests may fail the same way: there was no usable response, or the credential was rejected. */
 function mayAffectAllLists(error: FleetError): boolean {

@@ -7,12 +7,12 @@ const releaseDelayMs = 10_000;
 /** A reference count that becomes inactive a short time after its last release. */
 export class DelayedRefCount implements Disposable {
   readonly #clock: Clock;
-  readonly #setActive: (on: boolean) => void;
+  readonly #setActive: (isActive: boolean) => void;
   #count = 0;
   #releaseTimer: Disposable | null = null;
   #disposed = false;
 
-  constructor(clock: Clock, setActive: (on: boolean) => void) {
+  constructor(clock: Clock, setActive: (isActive: boolean) => void) {
     this.#clock = clock;
     this.#setActive = setActive;
   }

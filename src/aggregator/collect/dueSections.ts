@@ -23,7 +23,7 @@ export function dueSections(context: RoundContext): SectionName[] {
   const due: SectionName[] = ['status', 'haStatus', 'resources', 'haResources'];
   // The HA model in use is read every round. The other one is read occasionally, in case a migration starts.
   const isMigrated = sections.haGroups.state === 'movedToRules';
-  const areGroupsDue = isFullRound && (!isMigrated || mayHaveGroupsAgain(context));
+  const areGroupsDue = isFullRound && (!isMigrated || mayHaveGroups(context));
   if (areGroupsDue || sections.haGroups.state === 'read' || sections.haGroups.state === 'failed')
     due.push('haGroups');
   if (isFullRound || isMigrated || sections.haRules.state === 'read' || sections.haRules.state === 'failed')
@@ -46,7 +46,7 @@ export function dueSections(context: RoundContext): SectionName[] {
  * Whether HA groups may exist although they were migrated to rules. Only a node that still runs Proxmox VE 8 reports
  * them, and they matter only if a resource refers to one.
  */
-function mayHaveGroupsAgain({ parts, hasEndpointChanged }: RoundContext): boolean {
+function mayHaveGroups({ parts, hasEndpointChanged }: RoundContext): boolean {
   return hasEndpointChanged || parts.haResources?.some(({ group }) => group !== null) === true;
 }
 

@@ -14,8 +14,8 @@ import type { ConsoleOptions, PveConsole, PveConsoles } from '../../pve/pveConso
 import { redactResponse } from '../../pve/redactResponse.ts';
 import { mayHaveTakenEffect } from '../../pve/writeOutcome.ts';
 import {
-  type AddressSlot,
-  backoffAfter,
+  type AddressConfig,
+  probeBackoffMs,
   ClusterAddress,
   type StatusResponse,
   statusPath,
@@ -27,11 +27,11 @@ import { classifyFailure } from './failureCategory.ts';
 /** Failover between the addresses of one cluster. */
 
 /** A cluster address that is used for both reads and writes. */
-export type EndpointSlot = AddressSlot<PveEndpoint>;
+export type EndpointAddressConfig = AddressConfig<PveEndpoint>;
 
 type Address = ClusterAddress<PveEndpoint>;
 
-interface ElectionRules {
+interface ElectionOptions {
   /** Whether the failover is still needed by the time another address is found. */
   readonly isStillNeeded?: () => boolean;
   /** Skips addresses that failed recently, because they are likely to fail for the same reason. */
@@ -61,7 +61,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   /** Callbacks that abandon requests to the preferred address after a failover. */
   readonly #pendingRequests = new Set<() => void>();
   /** The number of overdue critical requests. */
-  #overdue = 0;
+  #overdueCount = 0;
   /** The duration of the last critical request. It starts high because the first requests must open connections. */
   #typicalMs = failoverDelayMs;
   /** Paths that fail at every address, with the end of their failover backoff on the monotonic clock. */
@@ -72,15 +72,15 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
    * invalidates cached responses. Only these responses keep secrets in notes and comments, because a change must
    * compare and preserve the original.
    */
-  readonly forChanges: Pick<PveEndpoint, 'get' | 'write'> = {
+  readonly changeClient: Pick<PveEndpoint, 'get' | 'write'> = {
     get: (path) => this.#getUnredacted(path).finally(() => this.#recordWrite()),
     write: (method, path, params) => this.write(method, path, params),
   };
 
-  constructor(slots: readonly EndpointSlot[], clock: Clock) {
+  constructor(configs: readonly EndpointAddressConfig[], clock: Clock) {
     const identity = this.#identity;
-    const caCheck = slots.length > 1 ? new ClusterCaCheck(clock) : null;
-    const [first, ...others] = slots.map((slot) => new ClusterAddress(slot, identity, caCheck, clock));
+    const caCheck = configs.length > 1 ? new ClusterCaCheck(clock) : null;
+    const [first, ...others] = configs.map((config) => new ClusterAddress(config, identity, caCheck, clock));
     if (first === undefined) throw new Error('a cluster needs at least one endpoint');
     this.#addresses = [first, ...others];
     this.#preferred = first;
@@ -114,24 +114,24 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
    * which endpoint is used.
    */
   getWithoutFailover(path: string, deadlineMs?: number): Promise<unknown> {
-    const { slot, wrongClusterError } = this.#preferred;
+    const { config, wrongClusterError } = this.#preferred;
     return wrongClusterError === null
-      ? slot.reader.get(path, deadlineMs).then(redactResponse)
+      ? config.reader.get(path, deadlineMs).then(redactResponse)
       : Promise.reject(wrongClusterError);
   }
 
   /** Sends a write to the preferred endpoint. It fails over only if the write certainly had no effect. */
   write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown> {
-    return this.#change(path, (endpoint) => endpoint.write(method, path, params));
+    return this.#sendWrite(path, (endpoint) => endpoint.write(method, path, params));
   }
 
   [sendDestroy](path: string): Promise<unknown> {
-    return this.#change(path, (endpoint) => endpoint[sendDestroy](path));
+    return this.#sendWrite(path, (endpoint) => endpoint[sendDestroy](path));
   }
 
   /** Opens a console at the preferred endpoint. Only the host that issued a console ticket accepts it. */
   openConsole(request: ConsoleOptions): Promise<PveConsole> {
-    return this.#change(request.path, (endpoint) => endpoint.openConsole(request));
+    return this.#sendWrite(request.path, (endpoint) => endpoint.openConsole(request));
   }
 
   /**
@@ -141,17 +141,17 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   async probeOthers(preferredQuorate: boolean | null, preferredNode: string | null): Promise<void> {
     const preferred = this.#preferred;
     preferred.recordView(preferredQuorate, preferredNode);
-    if (preferred.error?.code === 'unauthorized' && preferred.slot.canLockAccount) return;
+    if (preferred.error?.code === 'unauthorized' && preferred.config.canLockAccount) return;
     const probes: Promise<void>[] = [];
     for (const address of this.#addresses) {
       if (address === preferred) continue;
       if (address.error === null) probes.push(address.probe());
-      else if (address.shouldMark) void address.probe();
+      else if (address.isProbeDue) void address.probe();
     }
     await Promise.all(probes);
     if (preferredQuorate !== false || this.#preferred !== preferred) return;
-    const better = this.#addresses.find(({ view }) => view?.quorate === true);
-    if (better !== undefined) this.#prefer(better);
+    const quorateAddress = this.#addresses.find(({ view }) => view?.quorate === true);
+    if (quorateAddress !== undefined) this.#prefer(quorateAddress);
   }
 
   /** When a change was last sent or polled, on the monotonic clock. Earlier responses are stale. */
@@ -192,7 +192,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   }
 
   dispose(): void {
-    for (const { slot } of this.#addresses) slot.reader.dispose();
+    for (const { config } of this.#addresses) config.reader.dispose();
   }
 
   #recordWrite(): void {
@@ -232,7 +232,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
         ? this.#clock.setTimeout(
             () => {
               isOverdue = true;
-              this.#overdue += 1;
+              this.#overdueCount += 1;
               this.#startFailover();
             },
             Math.max(failoverDelayMs, failoverFactor * this.#typicalMs),
@@ -240,7 +240,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
         : null;
       const cleanUp = (): void => {
         failoverTimer?.dispose();
-        if (isOverdue) this.#overdue -= 1;
+        if (isOverdue) this.#overdueCount -= 1;
         isOverdue = false;
         this.#pendingRequests.delete(abandon);
       };
@@ -268,7 +268,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   #startFailover(): void {
     if (this.#election !== null) return;
     const unresponsive = this.#preferred;
-    this.#election = this.#startElection(unresponsive, null, { isStillNeeded: () => this.#overdue > 0 });
+    this.#election = this.#startElection(unresponsive, null, { isStillNeeded: () => this.#overdueCount > 0 });
     void this.#election.then((elected) => {
       if (elected !== null && elected !== unresponsive) unresponsive.recordTimeout();
     });
@@ -284,13 +284,13 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     const isUnauthorized = category === 'refused';
     // Each address can have its own token, and a reinstalled node has none, so a rejected token is worth trying
     // elsewhere.
-    if (isUnauthorized ? failed.slot.canLockAccount : category !== 'address' && category !== 'call')
+    if (isUnauthorized ? failed.config.canLockAccount : category !== 'address' && category !== 'call')
       return null;
     const isAddressFailure =
       category === 'address' || path === statusPath || failed.wrongClusterError !== null;
-    const running = this.#election;
-    if (running !== null) {
-      const elected = await running;
+    const pendingElection = this.#election;
+    if (pendingElection !== null) {
+      const elected = await pendingElection;
       return elected ?? (isAddressFailure ? null : this.#findFailoverTarget(failed, path, error));
     }
     if (isAddressFailure) {
@@ -303,7 +303,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     this.#election = this.#startElection(failed, path);
     const elected = await this.#election;
     const failures = (known?.failures ?? 0) + 1;
-    if (elected === null) this.#failingPaths.set(path, { failures, untilMs: nowMs + backoffAfter(failures) });
+    if (elected === null) this.#failingPaths.set(path, { failures, untilMs: nowMs + probeBackoffMs(failures) });
     else if (elected !== failed) failed.recordPathFailure(path, error);
     return elected;
   }
@@ -317,8 +317,8 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     return this.#preferred === original ? null : this.#preferred;
   }
 
-  #startElection(failed: Address, path: string | null, rules: ElectionRules = {}): Promise<Address | null> {
-    return this.#elect(failed, path, rules).finally(() => {
+  #startElection(failed: Address, path: string | null, options: ElectionOptions = {}): Promise<Address | null> {
+    return this.#elect(failed, path, options).finally(() => {
       this.#election = null;
     });
   }
@@ -331,10 +331,10 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   async #elect(
     failed: Address,
     path: string | null,
-    { isStillNeeded = () => true, onlyDue = path !== null }: ElectionRules,
+    { isStillNeeded = () => true, onlyDue = path !== null }: ElectionOptions,
   ): Promise<Address | null> {
     const others = this.#addresses.filter(
-      (address) => address !== failed && (!onlyDue || address.shouldMark),
+      (address) => address !== failed && (!onlyDue || address.isProbeDue),
     );
     const elected = await new Promise<Address | null>((resolve) => {
       const probes = others.map(async (address) => {
@@ -360,11 +360,11 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     for (const abandon of [...this.#pendingRequests]) abandon();
   }
 
-  async #change<T>(path: string, send: (endpoint: PveEndpoint) => Promise<T>): Promise<T> {
+  async #sendWrite<T>(path: string, send: (endpoint: PveEndpoint) => Promise<T>): Promise<T> {
     const original = this.#preferred;
     try {
       if (original.wrongClusterError !== null) throw original.wrongClusterError;
-      return await original.track(path, send(original.slot.reader));
+      return await original.track(path, send(original.config.reader));
     } catch (error) {
       if (this.count === 1 || !(error instanceof HttpFailure)) throw error;
       const isUnsent =
@@ -372,7 +372,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
         (classifyFailure(error, path) === 'address' && !mayHaveTakenEffect(error));
       const other = isUnsent ? await this.#findFailoverTarget(original, statusPath, error) : null;
       if (other === null) throw error;
-      return await other.track(path, send(other.slot.reader));
+      return await other.track(path, send(other.config.reader));
     } finally {
       this.#recordWrite();
     }

@@ -16,7 +16,7 @@ import type { ClusterApiClient } from '../clusterApiClient.ts';
 import type { FleetCollector } from '../collector.ts';
 import { toClusterTasks } from '../history/taskEvents.ts';
 import { diffRecords } from '../model/diff.ts';
-import { comparisonKey, findDuplicates, fingerprintCluster } from '../model/duplicates.ts';
+import { duplicateCheckKey, findDuplicates, fingerprintCluster } from '../model/duplicates.ts';
 import { AdaptivePollInterval, type AdaptivePollIntervalOptions } from './adaptivePollInterval.ts';
 import { CachedReader } from './cachedReader.ts';
 import { readClusterAddresses } from './clusterAddresses.ts';
@@ -36,7 +36,7 @@ export interface FleetCollectorOptions {
   readonly random: () => number;
   readonly pollIntervalMs: number;
   /** Returns the CPU time used by this process. If omitted, the poll interval never adapts to the load. */
-  readonly busyMs?: AdaptivePollIntervalOptions['busyMs'];
+  readonly cpuTimeMs?: AdaptivePollIntervalOptions['cpuTimeMs'];
 }
 
 /** This many clusters start polling at once. Each further cluster starts one stagger interval later. */
@@ -66,11 +66,11 @@ interface Member {
   readonly tasks: ConfigChangeDetector;
   readonly apiClient: ClusterApiClient;
   /** Changes when the cluster must be checked for duplicates again. */
-  comparison: string;
+  duplicateKey: string;
 }
 
 /** A collector whose clusters can be added and removed at runtime. */
-export interface ChangingFleetCollector extends FleetCollector {
+export interface MutableFleetCollector extends FleetCollector {
   /** Starts collecting another cluster. Its key must not be in use. */
   add(reader: PveClusterReader): void;
   /** Removes a cluster and closes its connections. */
@@ -78,7 +78,7 @@ export interface ChangingFleetCollector extends FleetCollector {
 }
 
 /** Creates a collector that polls each cluster in its own loop and emits every change as a delta. */
-export function createFleetCollector(options: FleetCollectorOptions): ChangingFleetCollector {
+export function createFleetCollector(options: FleetCollectorOptions): MutableFleetCollector {
   const { clock, logger } = options;
   const epoch = randomBytes(8).toString('hex');
   const changed = new Emitter<FleetDelta>((error) =>
@@ -90,7 +90,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
   const pollInterval = new AdaptivePollInterval({
     clock,
     intervalMs: options.pollIntervalMs,
-    busyMs: options.busyMs ?? null,
+    cpuTimeMs: options.cpuTimeMs ?? null,
   });
 
   const guestThrottle = new GuestReadThrottle(() => pollInterval.load);
@@ -112,22 +112,22 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
   };
 
   /** Marks duplicate clusters and publishes the changes. The caller publishes the given cluster itself. */
-  const markDuplicates = (read: Member | null): void => {
+  const markDuplicates = (polledMember: Member | null): void => {
     const duplicates = findDuplicates(
       members.flatMap(({ collector }) => fingerprintCluster(collector.records) ?? []),
     );
     for (const member of members) {
       const { collector } = member;
       collector.setDuplicateOf(duplicates.get(collector.reader.key) ?? null);
-      if (member !== read) publish(member);
+      if (member !== polledMember) publish(member);
     }
   };
 
-  const compareIfChanged = (read: Member): void => {
-    const comparison = comparisonKey(read.collector.records);
-    if (comparison === read.comparison) return;
-    read.comparison = comparison;
-    markDuplicates(read);
+  const recheckDuplicates = (polledMember: Member): void => {
+    const duplicateKey = duplicateCheckKey(polledMember.collector.records);
+    if (duplicateKey === polledMember.duplicateKey) return;
+    polledMember.duplicateKey = duplicateKey;
+    markDuplicates(polledMember);
   };
 
   /** The maximum age of a response while the cluster is polled on schedule. */
@@ -156,7 +156,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
         const startedMs = clock.monotonicMs();
         const { outcome } = await collector.round();
         lastRound.durationMs = clock.monotonicMs() - startedMs;
-        compareIfChanged(member);
+        recheckDuplicates(member);
         publish(member);
         pollInterval.update();
         return outcome;
@@ -178,7 +178,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
         key: reader.key,
         get: (path, deadlineMs) => reader.endpoints.getWithoutFailover(path, deadlineMs),
       },
-      comparison: '',
+      duplicateKey: '',
     };
     return member;
   };
@@ -195,17 +195,17 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
     members.find(({ collector }) => collector.reader.key === key);
 
   /** Returns the cluster with this key, or all clusters if no key is given. */
-  const chosenMembers = (key: string | undefined): readonly Member[] =>
+  const selectMembers = (key: string | undefined): readonly Member[] =>
     members.filter(({ collector }) => key === undefined || collector.reader.key === key);
 
   const active = { loops: false, guestConfigs: false };
-  const loops = new DelayedRefCount(clock, (on) => {
-    active.loops = on;
-    for (const { loop } of members) loop.setEnabled(on);
+  const loops = new DelayedRefCount(clock, (isActive) => {
+    active.loops = isActive;
+    for (const { loop } of members) loop.setEnabled(isActive);
   });
-  const guestConfigs = new DelayedRefCount(clock, (on) => {
-    active.guestConfigs = on;
-    for (const { collector } of members) collector.setGuestReadsEnabled(on);
+  const guestConfigs = new DelayedRefCount(clock, (isActive) => {
+    active.guestConfigs = isActive;
+    for (const { collector } of members) collector.setGuestReadsEnabled(isActive);
   });
   const finish = ({ collector, loop, lists }: Member): void => {
     loop.dispose();
@@ -259,11 +259,11 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
       });
     },
     async refresh(clusterKey) {
-      const chosen = chosenMembers(clusterKey);
-      const isRead = ({ collector }: Member): boolean =>
+      const selected = selectMembers(clusterKey);
+      const hasResponded = ({ collector }: Member): boolean =>
         collector.records.clusters[0]?.freshness.error === null;
       await Promise.all(
-        chosen.map(async (member) => {
+        selected.map(async (member) => {
           const hasRequestInFlight = member.collector.reader.isBusy;
           // The user may have just changed privileges, which affect what this round reads.
           await waitWithTimeout(member.collector.metadata.readNow(), clock, metadataTimeoutMs);
@@ -271,17 +271,17 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
           if (!hasRequestInFlight) return;
           // The round shared a request that was sent before the refresh. If anything failed, try once more.
           await member.collector.settled();
-          if (hasFailedPart(member)) await member.loop.runNow();
+          if (hasFailedSection(member)) await member.loop.runNow();
         }),
       );
-      return chosen.filter(isRead).map(({ collector }) => collector.reader.key);
+      return selected.filter(hasResponded).map(({ collector }) => collector.reader.key);
     },
     async ensureFresh(maxAgeMs, waitMs, clusterKey) {
       // A cluster that is polled on schedule does not need an extra round shortly before its next one.
       const isFresh = ({ collector, loop, lastRound }: Member): boolean =>
         collector.freshness.ageMs <= Math.max(maxAgeMs, loop.isEnabled ? expectedAgeMs(lastRound) : 0);
-      const due = chosenMembers(clusterKey).filter((member) => !isFresh(member));
-      const waits = due.flatMap((member) => {
+      const due = selectMembers(clusterKey).filter((member) => !isFresh(member));
+      const rounds = due.flatMap((member) => {
         const { collector, loop } = member;
         const failing = collector.records.clusters[0]?.freshness.error !== null;
         // Subtract the time that the round has already been running, so that a hanging cluster does not delay every
@@ -290,7 +290,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
         const run = loop.runIfDue();
         return failing || remainingMs <= 0 ? [] : [{ member, run, remainingMs }];
       });
-      if (waits.length > 0) await waitTogether(waits, isFresh, clock);
+      if (rounds.length > 0) await waitForRounds(rounds, isFresh, clock);
     },
     async ensureLocalResources(clusterKey, vmids, waitMs) {
       const member = memberOf(clusterKey);
@@ -330,14 +330,14 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
   };
 }
 
-interface Wait {
+interface PendingRound {
   readonly member: Member;
   readonly run: Promise<void>;
   /** The maximum time to wait for this cluster. */
   readonly remainingMs: number;
 }
 
-function hasFailedPart({ collector }: Member): boolean {
+function hasFailedSection({ collector }: Member): boolean {
   const [cluster] = collector.records.clusters;
   return cluster !== undefined && Object.values(cluster.sections).some(({ state }) => state === 'failed');
 }
@@ -346,13 +346,13 @@ function hasFailedPart({ collector }: Member): boolean {
  * Waits for rounds to finish. Once one cluster is fresh, the others get only a grace period and are then reported
  * with their age.
  */
-function waitTogether(
-  waits: readonly Wait[],
+function waitForRounds(
+  rounds: readonly PendingRound[],
   isFresh: (member: Member) => boolean,
   clock: Clock,
 ): Promise<void> {
   return new Promise((resolve) => {
-    const pending = new Set(waits);
+    const pending = new Set(rounds);
     let grace: Disposable | null = null;
     const finish = (): void => {
       limit.dispose();
@@ -360,8 +360,8 @@ function waitTogether(
       pending.clear();
       resolve();
     };
-    const limit = clock.setTimeout(finish, Math.max(...waits.map(({ remainingMs }) => remainingMs)));
-    for (const wait of waits)
+    const limit = clock.setTimeout(finish, Math.max(...rounds.map(({ remainingMs }) => remainingMs)));
+    for (const wait of rounds)
       void wait.run.then(() => {
         if (!pending.delete(wait)) return;
         if (pending.size === 0) finish();

@@ -3,7 +3,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { collectMessages } from './collectMessages.ts';
 import { createSharedReadSchedule, GuestConfigView, type SharedReadSchedule } from './guestConfigView.ts';
-import type { PlacedGuest } from './guestQueue.ts';
+import type { GuestLocation } from './guestQueue.ts';
 import { GuestReadThrottle } from './guestReadThrottle.ts';
 
 export interface GuestConfigCacheOptions {
@@ -24,7 +24,7 @@ export interface ViewDefinition<T> {
    *
    * @param path `/nodes/{node}/{qemu|lxc}/{vmid}`, for follow-up requests.
    */
-  readonly derive: (config: unknown, guest: PlacedGuest, path: string) => T | null | Promise<T | null>;
+  readonly derive: (config: unknown, guest: GuestLocation, path: string) => T | null | Promise<T | null>;
   /** Whether to ignore pending changes. By default they are included, because they apply when the guest next starts. */
   readonly currentOnly?: boolean;
   readonly refreshAfterMs: number | ((value: T) => number);

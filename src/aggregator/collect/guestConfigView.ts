@@ -2,7 +2,7 @@ import { backoffDelayMs } from '../../base/backoff.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
-import { type FailureScope, GuestQueue, type PlacedGuest, type QueuedGuest } from './guestQueue.ts';
+import { type FailureScope, GuestQueue, type GuestLocation, type QueuedGuest } from './guestQueue.ts';
 import { GuestReadThrottle } from './guestReadThrottle.ts';
 import { waitWithTimeout } from './waitWithTimeout.ts';
 
@@ -16,7 +16,7 @@ export interface CachedGuestValue<T> {
 
 export interface GuestConfigViewOptions<T> {
   /** Reads the value for one guest, or rejects. @param path `/nodes/{node}/{qemu|lxc}/{vmid}` */
-  readonly read: (path: string, guest: PlacedGuest) => Promise<T>;
+  readonly read: (path: string, guest: GuestLocation) => Promise<T>;
   readonly clock: Clock;
   readonly random: () => number;
   /** Called after a batch of values was updated. */
@@ -101,7 +101,7 @@ export class GuestConfigView<T> implements Disposable {
   }
 
   /** Replaces the list of guests that this view covers. */
-  setGuests(guests: readonly PlacedGuest[], availability: ClusterAvailability): void {
+  setGuests(guests: readonly GuestLocation[], availability: ClusterAvailability): void {
     const removed = this.#queue.setGuests(guests, availability);
     for (const vmid of removed) this.#entries.delete(vmid);
     this.#pump();

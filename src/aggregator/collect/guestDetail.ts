@@ -32,8 +32,8 @@ export async function readGuestDetail(
   const guest = records.guests.find((candidate) => candidate.vmid === vmid) ?? null;
   const resource = records.resources.find((candidate) => candidate.vmid === vmid) ?? null;
   const node = guest?.node ?? null;
-  const nodes = new NodeCalls(collector, clock);
-  const getGuestPart = (path: string): Promise<Part> =>
+  const nodes = new NodeClient(collector, clock);
+  const getGuestPart = (path: string): Promise<PartResult> =>
     guest === null || node === null
       ? Promise.resolve(emptyPart)
       : nodes.get(node, `/${guest.kind}/${vmid}${path}`);
@@ -80,15 +80,15 @@ export async function readGuestDetail(
   };
 }
 
-interface Part {
+interface PartResult {
   readonly data: unknown;
   readonly error: FleetError | null;
 }
 
-const emptyPart: Part = { data: undefined, error: null };
+const emptyPart: PartResult = { data: undefined, error: null };
 
 /** Sends requests that a specific node must handle. */
-class NodeCalls {
+class NodeClient {
   readonly #collector: ClusterCollector;
   readonly #clock: Clock;
 
@@ -103,7 +103,7 @@ class NodeCalls {
   }
 
   /** Never rejects. Offline nodes are skipped, because pveproxy would wait 30 seconds for them. */
-  async get(node: string, path: string): Promise<Part> {
+  async get(node: string, path: string): Promise<PartResult> {
     const { records, reader } = this.#collector;
     const sinceMs = records.nodes.find(({ name, online }) => name === node && online === false)?.lostSinceMs;
     if (sinceMs !== undefined)
@@ -133,7 +133,7 @@ function attributeToNode(node: string, error: FleetError): FleetError {
  * Reads a guest's tasks from all nodes, because tasks stay on the node that ran them. Offline nodes are skipped
  * without an error, unless the guest is on one.
  */
-async function readTasks(nodes: NodeCalls, vmid: number, guestNode: string): Promise<Part> {
+async function readTasks(nodes: NodeClient, vmid: number, guestNode: string): Promise<PartResult> {
   const path = `/tasks?vmid=${vmid}&source=all&limit=${taskLimit}`;
   const parts = await Promise.all(
     [...new Set([guestNode, ...nodes.online])].map((node) => nodes.get(node, path)),

@@ -3,7 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 /** The schedule for reading the guest configurations of one cluster. */
 
 /** A guest whose type and node are known. */
-export interface PlacedGuest {
+export interface GuestLocation {
   readonly vmid: number;
   readonly kind: 'qemu' | 'lxc';
   readonly node: string;
@@ -14,18 +14,18 @@ export type FailureScope = 'guest' | 'node' | 'cluster';
 
 /** A guest that was taken from the queue. Pass it back with the result. */
 export interface QueuedGuest {
-  readonly guest: PlacedGuest;
+  readonly guest: GuestLocation;
   /** Whether a request is waiting for it. */
   readonly wasRequested: boolean;
 }
 
 interface Entry {
-  guest: PlacedGuest;
+  guest: GuestLocation;
   /** The last generation of the guest list that included this guest. */
   generation: number;
   /** When the guest is due, on the monotonic clock. */
   dueMs: number;
-  isKnown: boolean;
+  hasValue: boolean;
   isInFlight: boolean;
   failures: number;
 }
@@ -66,7 +66,7 @@ export class GuestQueue {
    * @returns the VMIDs that were removed or now belong to a different guest.
    */
   setGuests(
-    guests: readonly PlacedGuest[],
+    guests: readonly GuestLocation[],
     availability: { readonly online: ReadonlySet<string>; readonly isReadable: boolean },
   ): number[] {
     this.#online = availability.online;
@@ -90,7 +90,7 @@ export class GuestQueue {
           guest: { vmid, kind, node },
           generation: this.#generation,
           dueMs: nowMs,
-          isKnown: false,
+          hasValue: false,
           isInFlight: false,
           failures: 0,
         };
@@ -115,7 +115,7 @@ export class GuestQueue {
   /** Prioritizes a guest for a waiting request, unless its cached value is fresh. */
   request(vmid: number): void {
     const entry = this.#entries.get(vmid);
-    if (entry !== undefined && (!entry.isKnown || entry.dueMs <= this.#clock.monotonicMs()))
+    if (entry !== undefined && (!entry.hasValue || entry.dueMs <= this.#clock.monotonicMs()))
       this.#requested.add(entry);
   }
 
@@ -128,14 +128,14 @@ export class GuestQueue {
    * Returns the next guest to read: requested guests first, then due guests if `mode` is `all`. Requests that cannot
    * be attempted now are dropped.
    */
-  take(which: 'requested' | 'all', nowMs: number, mayTakeDue: boolean): QueuedGuest | null {
+  take(mode: 'requested' | 'all', nowMs: number, includeDue: boolean): QueuedGuest | null {
     const canStart = (entry: Entry): boolean =>
       !entry.isInFlight && entry.dueMs <= nowMs && this.#canReach(entry, nowMs);
     for (const entry of this.#requested) {
       if (canStart(entry)) return this.#markInFlight(entry);
       if (!entry.isInFlight) this.#requested.delete(entry);
     }
-    if (which === 'requested' || !mayTakeDue) return null;
+    if (mode === 'requested' || !includeDue) return null;
     this.#collectDue(nowMs);
     for (const entry of this.#due) if (canStart(entry)) return this.#markInFlight(entry);
     return null;
@@ -162,7 +162,7 @@ export class GuestQueue {
     if (entry?.guest !== guest) return false;
     entry.isInFlight = false;
     this.#requested.delete(entry);
-    entry.isKnown = true;
+    entry.hasValue = true;
     entry.failures = 0;
     // Add jitter, so that guests that were read together do not stay in lockstep.
     this.#setDue(entry, this.#clock.monotonicMs() + refreshAfterMs * (0.9 + 0.2 * this.#random()));

@@ -44,12 +44,12 @@ export interface ListOutcome {
 export class ListTimings {
   readonly #clock: Clock;
   readonly #callDeadlineMs: number;
-  readonly #typical = new Map<PveListName, number>();
+  readonly #typicalMs = new Map<PveListName, number>();
   /** When each in-flight request was sent, on the monotonic clock. */
   readonly #inFlight = new Map<PveListName, number>();
   readonly #slowFailures = new Map<PveListName, FleetError>();
   /** Timeouts that exceed the configured one. */
-  readonly #extended = new Map<PveListName, number>();
+  readonly #extendedTimeouts = new Map<PveListName, number>();
   /** Consecutive timeouts during which no list got a response. */
   readonly #timeoutCounts = new Map<PveListName, number>();
 
@@ -66,16 +66,16 @@ export class ListTimings {
 
   /** Returns the current timeout for a list: the configured one, or more if the list is typically slow. */
   deadlineMs(list: PveListName): number {
-    return this.#extended.get(list) ?? this.#callDeadlineMs;
+    return this.#extendedTimeouts.get(list) ?? this.#callDeadlineMs;
   }
 
   /** @param clusterFailure the failure of the whole cluster, which also applies to lists that were not requested yet. */
   timing(list: PveListName, clusterFailure: FleetError | null): ListTiming {
     const sentMs = this.#inFlight.get(list);
-    const slow = this.#slowFailures.get(list);
+    const slowFailure = this.#slowFailures.get(list);
     return {
-      typicalMs: this.#typical.get(list) ?? null,
-      slowFailure: slow ?? [...this.#slowFailures.values()].find((error) => error === clusterFailure) ?? null,
+      typicalMs: this.#typicalMs.get(list) ?? null,
+      slowFailure: slowFailure ?? [...this.#slowFailures.values()].find((error) => error === clusterFailure) ?? null,
       inFlightMs: sentMs === undefined ? null : this.#clock.monotonicMs() - sentMs,
     };
   }
@@ -93,8 +93,8 @@ export class ListTimings {
     else this.#slowFailures.delete(list);
     if (error?.code === 'timeout') this.#extendAfterTimeout(list, outcome.othersResponded);
     if (error !== null || !isRepresentative) return;
-    const typicalMs = this.#typical.get(list) ?? durationMs;
-    this.#typical.set(list, Math.min(durationMs, 2 * Math.max(minTypicalMs, typicalMs)));
+    const typicalMs = this.#typicalMs.get(list) ?? durationMs;
+    this.#typicalMs.set(list, Math.min(durationMs, 2 * Math.max(minTypicalMs, typicalMs)));
     this.#timeoutCounts.delete(list);
     // A single fast response at most halves the timeout.
     this.#extend(list, Math.max(deadlineFactor * durationMs, this.deadlineMs(list) / 2), maxListFactor);
@@ -116,7 +116,7 @@ export class ListTimings {
   #extend(list: PveListName, desiredMs: number, maxFactor: number): void {
     // Timers require whole milliseconds.
     const deadlineMs = Math.ceil(Math.min(desiredMs, maxFactor * this.#callDeadlineMs, maxDeadlineMs));
-    if (deadlineMs > this.#callDeadlineMs) this.#extended.set(list, deadlineMs);
-    else this.#extended.delete(list);
+    if (deadlineMs > this.#callDeadlineMs) this.#extendedTimeouts.set(list, deadlineMs);
+    else this.#extendedTimeouts.delete(list);
   }
 }

@@ -7,7 +7,7 @@ import { type ConfiguredLocalResources, parseLocalResources } from '../../pve/lo
 import type { KnownLocalResources } from '../model/localResourceRecords.ts';
 import type { GuestConfigCache } from './guestConfigCache.ts';
 import type { GuestConfigView } from './guestConfigView.ts';
-import type { PlacedGuest } from './guestQueue.ts';
+import type { GuestLocation } from './guestQueue.ts';
 import { ReplicationPoller } from './replicationPoller.ts';
 import { waitWithTimeout } from './waitWithTimeout.ts';
 
@@ -98,7 +98,7 @@ export class LocalResourceTracker implements Disposable {
 }
 
 /** @param atRisk nodes with a storage that is nearly full or unavailable. */
-function isTracked(guest: Guest, atRisk: ReadonlySet<string>): guest is Guest & PlacedGuest {
+function isTracked(guest: Guest, atRisk: ReadonlySet<string>): guest is Guest & GuestLocation {
   if (guest.kind === 'unknown' || guest.node === null) return false;
   return (
     guest.haManaged === 'managed' ||

@@ -4,7 +4,7 @@ import { type BackupSelection, isSelected, selectionOfJob } from '../../pve/back
 import { readBackupJobs } from '../../pve/clusterRecords.ts';
 
 /** The guest fields by which backup jobs select guests. */
-export interface PlacedGuest {
+export interface BackupCandidate {
   readonly vmid: number;
   readonly node: string | null;
   readonly pool: string | null;
@@ -15,29 +15,29 @@ export interface PlacedGuest {
  * selection comes from its log. A job that cannot reach its storage ends before logging it, so the jobs scheduled for
  * its node are used instead. Never rejects.
  */
-export async function missedBackups(
+export async function findMissedBackups(
   { node, status }: FailedBackup,
   log: BackupLog | null,
-  guests: readonly PlacedGuest[],
+  guests: readonly BackupCandidate[],
   get: (path: string) => Promise<unknown>,
 ): Promise<Pick<FailedBackup, 'guests' | 'mayBeFewer'> | null> {
   const logged = log?.selection ?? null;
-  const choices = logged === null ? await scheduledChoices(node, status ?? '', get) : [logged];
+  const selections = logged === null ? await scheduledSelections(node, status ?? '', get) : [logged];
   const missed = guests.flatMap((guest) => {
     const reason = log?.guests.get(guest.vmid);
-    const isDue = guest.node === node && choices.some((choice) => isSelected(choice, guest));
-    return reason === null || (reason === undefined && !isDue)
+    const isInSelection = guest.node === node && selections.some((selection) => isSelected(selection, guest));
+    return reason === null || (reason === undefined && !isInSelection)
       ? []
       : [{ vmid: guest.vmid, reason: reason ?? status ?? '' }];
   });
-  return missed.length === 0 || choices.length === 0 ? null : { guests: missed, mayBeFewer: logged === null };
+  return missed.length === 0 || selections.length === 0 ? null : { guests: missed, mayBeFewer: logged === null };
 }
 
 /**
  * Returns the selections of a node's scheduled jobs. If the error names a storage, only jobs for that storage are
  * used.
  */
-async function scheduledChoices(
+async function scheduledSelections(
   node: string,
   error: string,
   get: (path: string) => Promise<unknown>,
@@ -45,6 +45,6 @@ async function scheduledChoices(
   const jobs = (readBackupJobs(await get('/cluster/backup').catch(() => null)) ?? []).filter(
     (job) => job.enabled !== false && (job.node ?? node) === node,
   );
-  const named = jobs.filter(({ storage }) => error.includes(`storage '${storage}'`));
-  return (named.length > 0 ? named : jobs).map(selectionOfJob);
+  const storageJobs = jobs.filter(({ storage }) => error.includes(`storage '${storage}'`));
+  return (storageJobs.length > 0 ? storageJobs : jobs).map(selectionOfJob);
 }

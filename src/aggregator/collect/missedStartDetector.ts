@@ -9,7 +9,7 @@ import { toClusterTasks } from '../history/taskEvents.ts';
 import { collectMessages } from './collectMessages.ts';
 import type { GuestConfigCache } from './guestConfigCache.ts';
 import type { GuestConfigView } from './guestConfigView.ts';
-import type { PlacedGuest } from './guestQueue.ts';
+import type { GuestLocation } from './guestQueue.ts';
 
 /** How long a node may take to start its guests after booting, including their start delays. */
 const bootGraceS = 10 * 60;
@@ -25,7 +25,7 @@ const refreshAfterMs = { missed: 30 * 60_000, fine: 6 * 60 * 60_000 };
 const taskLimit = 200;
 
 /** Proxmox task types that start a guest. */
-const startsGuest = /^(?:qm|vz)(?:start|resume)$/;
+const startTaskPattern = /^(?:qm|vz)(?:start|resume)$/;
 
 /** Whether a task stops a guest on purpose. A backup may stop a guest, but starts it again. */
 const isDeliberateStop = (type: string): boolean => guestStopTaskPattern.test(type) && type !== 'vzdump';
@@ -61,9 +61,9 @@ export class MissedStartDetector {
     const before = this.#bootTimes;
     this.#bootTimes = new Map(nodes.flatMap((node) => bootTimeOf(node, nowMs)));
     // Without this privilege, nodes list only the token's own tasks, so deliberate stops cannot be seen.
-    const seesTasks = clusters[0]?.missingRights?.some(({ part }) => part === 'load') !== true;
+    const canSeeTasks = clusters[0]?.missingRights?.some(({ part }) => part === 'load') !== true;
     const stopped = guests.filter(
-      (guest): guest is Guest & PlacedGuest => seesTasks && this.#isCandidate(guest),
+      (guest): guest is Guest & GuestLocation => canSeeTasks && this.#isCandidate(guest),
     );
     this.#view.setGuests(stopped, {
       online: new Set(this.#bootTimes.keys()),
@@ -88,10 +88,10 @@ export class MissedStartDetector {
     );
   }
 
-  async #isMissed(config: unknown, { kind, node, vmid }: PlacedGuest): Promise<boolean | null> {
-    const configured = parseGuestHardware(kind, config);
-    if (configured === null) return null;
-    if (!configured.startsOnBoot) return false;
+  async #isMissed(config: unknown, { kind, node, vmid }: GuestLocation): Promise<boolean | null> {
+    const hardware = parseGuestHardware(kind, config);
+    if (hardware === null) return null;
+    if (!hardware.startsOnBoot) return false;
     const bootedAtMs = this.#bootTimes.get(node) ?? 0;
     // Tasks stay on the node that ran them, and a stopped guest may have been migrated.
     let newest: ClusterTask | null = null;
@@ -117,7 +117,7 @@ export class MissedStartDetector {
     if (!Array.isArray(rows))
       throw new HttpFailure('unexpectedShape', '', collectMessages.malformedTaskList());
     return toClusterTasks(rows)
-      .filter(({ type }) => startsGuest.test(type) || isDeliberateStop(type))
+      .filter(({ type }) => startTaskPattern.test(type) || isDeliberateStop(type))
       .reduce<ClusterTask | null>((last, task) => (task.startMs > (last?.startMs ?? 0) ? task : last), null);
   }
 }

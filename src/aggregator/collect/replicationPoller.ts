@@ -28,9 +28,9 @@ export class ReplicationPoller implements Disposable {
   #replicas: ReadonlyMap<number, readonly string[]> | null = null;
   #failed: readonly FailedReplication[] | null = null;
   /** The jobs that were failing at their node's last report, and the guests that have ever had a report. */
-  #known: readonly FailedReplication[] = [];
+  #knownFailures: readonly FailedReplication[] = [];
   #reported: ReadonlySet<number> = new Set();
-  #on = false;
+  #isEnabled = false;
   #isReadable = false;
   readonly #poller: Poller;
 
@@ -55,8 +55,8 @@ export class ReplicationPoller implements Disposable {
     return this.#failed;
   }
 
-  setEnabled(on: boolean): void {
-    this.#on = on;
+  setEnabled(isEnabled: boolean): void {
+    this.#isEnabled = isEnabled;
     this.#startOrStop();
   }
 
@@ -77,7 +77,7 @@ export class ReplicationPoller implements Disposable {
   }
 
   #startOrStop(): void {
-    if (this.#on && this.#isReadable) this.#poller.start();
+    if (this.#isEnabled && this.#isReadable) this.#poller.start();
     else this.#poller.stop();
   }
 
@@ -117,12 +117,12 @@ export class ReplicationPoller implements Disposable {
     const hasResponse = (vmid: number): boolean => responses.has(nodeByVmid.get(vmid) ?? '');
     const reported = [...replicas.keys()].filter((vmid) => hasResponse(vmid) || this.#reported.has(vmid));
     this.#reported = new Set(reported);
-    this.#known = [
-      ...this.#known.filter(({ vmid }) => replicas.has(vmid) && !hasResponse(vmid)),
-      ...[...responses.values()].flat().filter(isFailing).map(toFailed),
+    this.#knownFailures = [
+      ...this.#knownFailures.filter(({ vmid }) => replicas.has(vmid) && !hasResponse(vmid)),
+      ...[...responses.values()].flat().filter(isFailing).map(toFailedReplication),
     ];
     // Failures are reported at once. "No failures" is reported only when every job has a state.
-    this.#failed = this.#known.length > 0 || reported.length === replicas.size ? this.#known : null;
+    this.#failed = this.#knownFailures.length > 0 || reported.length === replicas.size ? this.#knownFailures : null;
     this.#changed();
   }
 }
@@ -131,7 +131,7 @@ function isFailing({ fail_count, disable }: ReplicationState): boolean {
   return (fail_count ?? 0) > 0 && disable !== true;
 }
 
-function toFailed({ id, guest, target, error, last_sync }: ReplicationState): FailedReplication {
+function toFailedReplication({ id, guest, target, error, last_sync }: ReplicationState): FailedReplication {
   // Proxmox uses zero for "never".
   return { id, vmid: guest, target, error, lastSyncMs: last_sync ? last_sync * 1000 : null };
 }

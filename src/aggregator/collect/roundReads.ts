@@ -7,7 +7,7 @@ export const quorumSections = ['status', 'haStatus'] as const satisfies SectionN
 /** The requests of one polling round. Results are collected as they arrive. */
 export class RoundReads {
   /** Resolves when the quorum lists have completed. */
-  readonly head: Promise<unknown>;
+  readonly quorum: Promise<unknown>;
   /** Resolves when all lists have completed. */
   readonly all: Promise<unknown>;
   readonly #pending: Set<SectionName>;
@@ -26,8 +26,8 @@ export class RoundReads {
       this.#results = { ...this.#results, [name]: result };
       this.#onLate?.(name);
     });
-    const isQuorumSection = (name: SectionName): boolean => quorumSections.some((head) => head === name);
-    this.head = Promise.all(reads.filter((_, index) => isQuorumSection(names[index] as SectionName)));
+    const isQuorumSection = (name: SectionName): boolean => quorumSections.some((quorum) => quorum === name);
+    this.quorum = Promise.all(reads.filter((_, index) => isQuorumSection(names[index] as SectionName)));
     this.all = Promise.all(reads);
   }
 

@@ -9,7 +9,7 @@ import { shiftBy } from '../model/shiftTimestamps.ts';
 const longGapMs = 10 * 60_000;
 
 /** The cluster's task list holds this many of each node's newest tasks. */
-const listedPerNode = 25;
+const listedTasksPerNode = 25;
 
 /** Allows for a guest that is still reported as stopped after a backup, and for clock skew. */
 const backupMarginMs = 60_000;
@@ -19,7 +19,7 @@ interface Stop extends UnexpectedStop {
   /** When the guest was last seen running, or `null` if that is unknown. */
   readonly afterMs: number | null;
   /** When the guest was first seen running. */
-  readonly ranSinceMs: number;
+  readonly runningSinceMs: number;
   /** Since when the guest has been stopped without a backup lock. `null` while it has the lock. */
   unlockedSinceMs: number | null;
   isConfirmed: boolean;
@@ -37,7 +37,7 @@ export class UnexpectedStopDetector {
   readonly #running = new Map<number, number | null>();
   readonly #runningSince = new Map<number, number>();
   readonly #stops = new Map<number, Stop>();
-  #seen: readonly Guest[] = [];
+  #previousGuests: readonly Guest[] = [];
   /** The times of the last two reads of the guest list. */
   #readAtMs: number | null = null;
   #previousReadMs: number | null = null;
@@ -54,10 +54,10 @@ export class UnexpectedStopDetector {
    * @param readAtMs when Proxmox reported them, or `null` if it never has.
    */
   observe(guests: readonly Guest[], nowMs: number, readAtMs: number | null): void {
-    const seen = this.#seen;
+    const seen = this.#previousGuests;
     if (readAtMs !== this.#readAtMs) this.#previousReadMs = this.#readAtMs;
     this.#readAtMs = readAtMs;
-    this.#seen = guests;
+    this.#previousGuests = guests;
     guests.forEach((guest, index) => {
       if (guest !== seen[index]) this.#observeGuest(guest, nowMs);
     });
@@ -74,7 +74,7 @@ export class UnexpectedStopDetector {
       // A backup restores the guest's previous state. It temporarily runs a stopped VM to read its disks.
       const wasRequested = stopTasks.some(
         ({ type, startMs }) =>
-          type !== 'vzdump' || (stop.ranSinceMs > startMs - backupMarginMs && startMs < stop.sinceMs),
+          type !== 'vzdump' || (stop.runningSinceMs > startMs - backupMarginMs && startMs < stop.sinceMs),
       );
       const dueMs =
         stopTasks.length === 0
@@ -95,7 +95,7 @@ export class UnexpectedStopDetector {
         ...stop,
         sinceMs: stop.sinceMs + byMs,
         afterMs: shift(stop.afterMs),
-        ranSinceMs: stop.ranSinceMs + byMs,
+        runningSinceMs: stop.runningSinceMs + byMs,
         unlockedSinceMs: shift(stop.unlockedSinceMs),
       });
     for (const [vmid, sinceMs] of this.#runningSince) this.#runningSince.set(vmid, sinceMs + byMs);
@@ -111,7 +111,7 @@ export class UnexpectedStopDetector {
       const unlockedSinceMs = lock === 'backup' ? null : (known?.unlockedSinceMs ?? nowMs);
       if (known !== undefined) known.unlockedSinceMs = unlockedSinceMs;
       if (lastMs === undefined) return;
-      const ranSinceMs = this.#runningSince.get(vmid) ?? nowMs;
+      const runningSinceMs = this.#runningSince.get(vmid) ?? nowMs;
       this.#runningSince.delete(vmid);
       this.#running.delete(vmid);
       const afterMs = lastMs ?? this.#previousReadMs;
@@ -120,7 +120,7 @@ export class UnexpectedStopDetector {
         node,
         sinceMs: nowMs,
         afterMs,
-        ranSinceMs,
+        runningSinceMs,
         unlockedSinceMs,
         isConfirmed: false,
       });
@@ -136,5 +136,5 @@ export class UnexpectedStopDetector {
 function mayHaveLeftTaskList(tasks: readonly ClusterTask[], { node, sinceMs, afterMs }: Stop): boolean {
   if (afterMs === null || sinceMs - afterMs < longGapMs) return false;
   const listed = tasks.filter((task) => task.node === node);
-  return listed.length >= listedPerNode && listed.every(({ startMs }) => startMs > afterMs);
+  return listed.length >= listedTasksPerNode && listed.every(({ startMs }) => startMs > afterMs);
 }

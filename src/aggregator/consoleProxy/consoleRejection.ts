@@ -5,7 +5,7 @@ import { consoleProxyMessages } from './consoleProxyMessages.ts';
 import type { ConsoleTarget } from './consoleTarget.ts';
 
 /** The first versions whose terminals accept an API token, by target type. */
-const tokenVersions: Readonly<Record<string, () => string>> = {
+const minVersionMessages: Readonly<Record<string, () => string>> = {
   node: consoleProxyMessages.nodeShellVersion,
   qemu: consoleProxyMessages.vmTerminalVersion,
   lxc: consoleProxyMessages.containerTerminalVersion,
@@ -15,7 +15,7 @@ const tokenVersions: Readonly<Record<string, () => string>> = {
  * Matches Proxmox's errors for a token where it expects a user. A token ID can also exceed the maximum user name
  * length.
  */
-const tokenAsUser =
+const tokenAsUserPattern =
   /look like a valid user name|user name '[^']*![^']*' is too long|not available with API token/i;
 
 /** Converts a Proxmox error into a rejection that explains why the console did not open and what to do. */
@@ -26,8 +26,8 @@ export function consoleRejection(
 ): ChangeRejectedError {
   const { endpoint, message: reason } = failure;
   const summary = consoleProxyMessages.proxmoxFailed({ cluster, target, node, reason });
-  const requirement = tokenVersions[target.split('/', 1)[0] ?? '']?.();
-  if (tokenAsUser.test(failure.message))
+  const requirement = minVersionMessages[target.split('/', 1)[0] ?? '']?.();
+  if (tokenAsUserPattern.test(failure.message))
     return new ChangeRejectedError(
       403,
       'token_not_allowed',

@@ -90,7 +90,7 @@ async function findGuest(
   const selected =
     guest.type === 'lxc'
       ? { display: 'terminal' as const, serial: undefined, hasTerminal: true }
-      : await withNodeErrors(node, label, displayOf({ key, api }, guest, node, display));
+      : await withNodeErrors(node, label, chooseDisplay({ key, api }, guest, node, display));
   return {
     consoleRequest: {
       path: guestPath(node, guest.type, vmid),
@@ -125,7 +125,7 @@ async function withNodeErrors<T>(node: string, label: string, read: Promise<T>):
 }
 
 /** Chooses the console type of a VM. It has a graphical console unless its display is a serial port or `none`. */
-async function displayOf(
+async function chooseDisplay(
   { key, api }: Pick<IntentCluster, 'key' | 'api'>,
   guest: PveGuestRow,
   node: string,

@@ -16,7 +16,7 @@ import type { OperationName } from '../../contract/operate/operationNames.ts';
 export type Flag = 0 | 1;
 
 /** A column that cannot be updated after insertion. */
-type Fixed<T> = ColumnType<T, T, never>;
+type Immutable<T> = ColumnType<T, T, never>;
 
 export interface KeysTable {
   /** The public part of the key, twelve characters. */
@@ -188,23 +188,23 @@ export interface IntentRunEventsTable {
 
 export interface DeletionRequestsTable extends LeaseColumns {
   id: Generated<number>;
-  action: Fixed<RequestAction>;
+  action: Immutable<RequestAction>;
   /** The parameters of the action, such as the snapshot to roll back to. */
-  target_json: Fixed<string | null>;
-  cluster: Fixed<string>;
+  target_json: Immutable<string | null>;
+  cluster: Immutable<string>;
   endpoint_id: number | null;
-  vmid: Fixed<number>;
+  vmid: Immutable<number>;
   node: string;
-  kind: Fixed<GuestKind>;
+  kind: Immutable<GuestKind>;
   name: string | null;
   /** Changed only by `UPDATE … WHERE id = ? AND state = ? AND version = ?`. */
   state: Exclude<DeletionState, 'unknown'>;
   version: Generated<number>;
-  created_at_ms: Fixed<number>;
+  created_at_ms: Immutable<number>;
   updated_at_ms: number;
   expires_at_ms: number;
-  requested_by: Fixed<string>;
-  reason: Fixed<string | null>;
+  requested_by: Immutable<string>;
+  reason: Immutable<string | null>;
   /** The approver. */
   authorizer: string | null;
   approved_at_ms: number | null;
@@ -226,7 +226,7 @@ export interface DeletionRequestsTable extends LeaseColumns {
   /** Whether the guest has the pending-deletion tag. `null` if that is unknown. */
   tagged: Flag | null;
   /** The state of the guest when the request was created. */
-  snapshot_json: Fixed<string>;
+  snapshot_json: Immutable<string>;
   /** A fingerprint of the guest's state at approval. It must be unchanged at execution. */
   approved_material: string | null;
   /** The execution's entry in the audit journal. */

@@ -14,14 +14,14 @@ const inFlightLimit = 4;
  * @param read returns `null` on failure and never rejects.
  * @param vmid limits the result to one guest.
  */
-export async function readBackupsOn(
+export async function readStorageBackups(
   storages: readonly StorageRecord[],
   nodes: FleetRecords['nodes'],
   read: <T>(path: string, parse: (data: unknown) => T | null) => Promise<T | null>,
   vmid: number | null = null,
 ): Promise<Pick<ClusterExtras, 'backups' | 'hasAllBackups'>> {
   const permissions = await read('/access/permissions', parsePermissions);
-  let hasAllBackups = permissions !== null && showsAllBackups(permissions);
+  let hasAllBackups = permissions !== null && canSeeAllBackups(permissions);
   const locations = storages
     .filter(({ content, disable }) => disable !== true && content?.split(',').includes('backup') === true)
     .flatMap(({ name, shared, type, nodes: allowedNodes }) => {
@@ -56,7 +56,7 @@ export async function readBackupsOn(
 }
 
 /** Proxmox silently omits backups that the token is not allowed to restore. */
-function showsAllBackups(permissions: PvePermissions): boolean {
+function canSeeAllBackups(permissions: PvePermissions): boolean {
   const hasPrivilege = (path: string, privilege: string): boolean =>
     permissions.get(path)?.get(privilege) === true;
   return (

@@ -61,17 +61,17 @@ export async function readFailedTasks(
   const timedOut: NodeResult = {
     error: fleetError('timeout', detailReadMessages.timedOut({ seconds: timeoutMs / 1000 })),
   };
-  const reported = queried.map(({ name }) => ({
+  const nodeResults = queried.map(({ name }) => ({
     cluster: key,
     node: name,
     result: results.get(name) ?? timedOut,
   }));
   return {
-    tasks: reported.flatMap(({ result }) => ('tasks' in result ? result.tasks : [])),
-    unread: reported.flatMap(({ result, ...location }) =>
+    tasks: nodeResults.flatMap(({ result }) => ('tasks' in result ? result.tasks : [])),
+    unread: nodeResults.flatMap(({ result, ...location }) =>
       'error' in result ? [{ ...location, error: result.error }] : [],
     ),
-    cut: reported.flatMap(({ result, ...location }) =>
+    cut: nodeResults.flatMap(({ result, ...location }) =>
       'tasks' in result && result.tasks.length >= tasksPerNode ? [location] : [],
     ),
   };

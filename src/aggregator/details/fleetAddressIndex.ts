@@ -44,11 +44,11 @@ export class FleetAddressIndex implements Disposable {
   async search(address: string, clusters: readonly string[]): Promise<GuestSearch> {
     const query = normalizeAddress(address);
     const hits: GuestSearch['hits'] = [];
-    let guestsAsked = 0;
+    let guestCount = 0;
     let guestsRead = 0;
     for (const cluster of clusters) {
       const index = this.open(cluster);
-      guestsAsked += this.#collector.records(cluster)?.guests.length ?? 0;
+      guestCount += this.#collector.records(cluster)?.guests.length ?? 0;
       guestsRead += index?.entries.size ?? 0;
       for (const [vmid, { value }] of index?.entries ?? []) {
         const best = value.addresses.includes(query)
@@ -60,7 +60,7 @@ export class FleetAddressIndex implements Disposable {
     }
     const rank = (hit: { readonly address: string }): number => (hit.address === query ? 0 : 1);
     hits.sort((a, b) => rank(a) - rank(b));
-    return { hits: hits.slice(0, hitLimit), total: hits.length, guestsAsked, guestsRead };
+    return { hits: hits.slice(0, hitLimit), total: hits.length, guestsAsked: guestCount, guestsRead };
   }
 
   dispose(): void {

@@ -5,7 +5,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import { parseGuestHardware, sizesByStorage } from '../../pve/guestHardware.ts';
 import type { GuestConfigCache } from '../collect/guestConfigCache.ts';
 import type { GuestConfigView } from '../collect/guestConfigView.ts';
-import type { PlacedGuest } from '../collect/guestQueue.ts';
+import type { GuestLocation } from '../collect/guestQueue.ts';
 import type { GuestReadThrottle } from '../collect/guestReadThrottle.ts';
 import { readGuestRuntimeInfo } from './guestRuntimeInfo.ts';
 
@@ -30,7 +30,7 @@ export class GuestAddressIndex implements Disposable {
   readonly #onExpired: () => void;
   /** The last seen status of each guest. */
   readonly #statuses = new Map<number, string | null>();
-  #seen: readonly Guest[] | null = null;
+  #lastGuests: readonly Guest[] | null = null;
   #idleTimer: Disposable | null = null;
 
   /** @param onExpired called when the retention time is over. The owner then disposes of the index. */
@@ -54,7 +54,7 @@ export class GuestAddressIndex implements Disposable {
 
   /** Keeps the index updating, starting with guests that are new or have started or stopped. */
   touch(records: FleetRecords): void {
-    if (records.guests !== this.#seen) this.#update(records);
+    if (records.guests !== this.#lastGuests) this.#update(records);
     this.#view.setEnabled(true);
     this.#idleTimer?.dispose();
     const { clock } = this.#cache;
@@ -75,28 +75,28 @@ export class GuestAddressIndex implements Disposable {
   }
 
   #update({ clusters, nodes, guests }: FleetRecords): void {
-    this.#seen = guests;
-    const placed = guests.filter(
-      (guest): guest is Guest & PlacedGuest => guest.kind !== 'unknown' && guest.node !== null,
+    this.#lastGuests = guests;
+    const located = guests.filter(
+      (guest): guest is Guest & GuestLocation => guest.kind !== 'unknown' && guest.node !== null,
     );
     const changed: number[] = [];
-    for (const { vmid, status } of placed) {
+    for (const { vmid, status } of located) {
       if (this.#statuses.get(vmid) === status) continue;
       this.#statuses.set(vmid, status);
       if (this.entries.has(vmid)) changed.push(vmid);
     }
-    this.#view.setGuests(placed, {
+    this.#view.setGuests(located, {
       online: new Set(nodes.flatMap(({ name, online }) => (online === true ? [name] : []))),
       isReadable: clusters[0]?.freshness.error === null,
     });
     this.#view.invalidate(changed);
   }
 
-  async #toEntry(config: unknown, { kind, vmid }: PlacedGuest, path: string): Promise<IndexEntry | null> {
-    const configured = parseGuestHardware(kind, config);
-    if (configured === null) return null;
+  async #toEntry(config: unknown, { kind, vmid }: GuestLocation, path: string): Promise<IndexEntry | null> {
+    const hardware = parseGuestHardware(kind, config);
+    if (hardware === null) return null;
     const isRunning = this.#statuses.get(vmid) === 'running';
-    const { nics } = await readGuestRuntimeInfo(kind, path, configured, isRunning, this.#cache.get);
+    const { nics } = await readGuestRuntimeInfo(kind, path, hardware, isRunning, this.#cache.get);
     return {
       disks: sizesByStorage(kind, config),
       addresses: nics.flatMap(({ mac, addresses }) => [

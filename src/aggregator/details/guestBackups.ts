@@ -3,7 +3,7 @@ import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { GuestBackups } from '../../contract/model/guestFacts.ts';
 import { readStorages } from '../../pve/clusterRecords.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
-import { readBackupsOn } from './backups.ts';
+import { readStorageBackups } from './backups.ts';
 
 /** How many of a guest's newest backups are returned. */
 const backupLimit = 5;
@@ -24,7 +24,7 @@ export async function readGuestBackups(
   const read = async <T>(path: string, parse: (data: unknown) => T | null): Promise<T | null> =>
     get(path, deadlineMs).then(parse, () => null);
   const storages = await read('/storage', readStorages);
-  const found = storages === null ? null : await readBackupsOn(storages, nodes, read, vmid);
+  const found = storages === null ? null : await readStorageBackups(storages, nodes, read, vmid);
   const guestBackups = found?.backups
     .filter((backup) => backup.vmid === vmid)
     .map(({ storage, timeSeconds, sizeBytes, verification }) => ({

@@ -60,12 +60,12 @@ async function readRuntime(
   clock: Clock,
 ): Promise<RuntimeInfo> {
   try {
-    const configured = parseGuestHardware(kind, await get(`${path}/config?current=1`));
-    if (configured === null) return { ...emptyRuntimeInfo, insideError: malformedResponse };
-    const runtime = await readGuestRuntimeInfo(kind, path, configured, isRunning, get);
+    const hardware = parseGuestHardware(kind, await get(`${path}/config?current=1`));
+    if (hardware === null) return { ...emptyRuntimeInfo, insideError: malformedResponse };
+    const runtime = await readGuestRuntimeInfo(kind, path, hardware, isRunning, get);
     const { nics, agent } = runtime;
     const [hostName, os] = await Promise.all([
-      readHostName(path, configured, runtime, get),
+      readHostName(path, hardware, runtime, get),
       agent === 'answering' ? get(`${path}/agent/get-osinfo`).catch(() => null) : null,
     ]);
     return {

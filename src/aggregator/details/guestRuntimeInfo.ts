@@ -27,7 +27,7 @@ export interface GuestRuntimeInfo {
 export async function readGuestRuntimeInfo(
   kind: 'qemu' | 'lxc',
   path: string,
-  configured: GuestHardware,
+  hardware: GuestHardware,
   isRunning: boolean,
   get: ClusterApiClient['get'],
 ): Promise<GuestRuntimeInfo> {
@@ -37,13 +37,13 @@ export async function readGuestRuntimeInfo(
   ): GuestRuntimeInfo => ({
     agent,
     reported,
-    nics: configured.nics.map((nic) => withAddresses(nic, reported)),
+    nics: hardware.nics.map((nic) => withAddresses(nic, reported)),
   });
   if (kind === 'lxc') {
     const response = isRunning ? await get(`${path}/interfaces`).catch(() => null) : null;
     return toInfo(null, containerInterfaces(response));
   }
-  if (!configured.hasAgent) return toInfo('off', null);
+  if (!hardware.hasAgent) return toInfo('off', null);
   if (!isRunning) return toInfo('stopped', null);
   try {
     const reported = agentInterfaces(await get(`${path}/agent/network-get-interfaces`));
@@ -63,11 +63,11 @@ function agentStateAfterError(error: unknown): GuestRuntimeInfo['agent'] {
 /** Returns the host name from the guest agent, or from a container's configuration. `null` if it is unknown. */
 export async function readHostName(
   path: string,
-  configured: GuestHardware,
+  hardware: GuestHardware,
   { agent }: GuestRuntimeInfo,
   get: ClusterApiClient['get'],
 ): Promise<string | null> {
-  if (agent !== 'answering') return configured.hostName;
+  if (agent !== 'answering') return hardware.hostName;
   return agentHostName(await get(`${path}/agent/get-host-name`).catch(() => null));
 }
 

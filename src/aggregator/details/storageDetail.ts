@@ -14,7 +14,7 @@ import type { GuestAddressIndex } from './guestAddressIndex.ts';
 /** How long to wait for guest configurations. Late ones appear in the next response. */
 const guestsTimeoutMs = 2_000;
 
-interface Part<T> {
+interface PartResult<T> {
   readonly value: T | null;
   readonly error: FleetError | null;
 }
@@ -36,7 +36,7 @@ export async function readStorageDetail(
   );
   // Prefer a node that reports the storage, because other nodes would block on it.
   const node = reachable.find(({ name }) => !storage.silentNodes.includes(name)) ?? reachable[0];
-  const read = async <T>(path: string, parse: (data: unknown) => T | null): Promise<Part<T>> => {
+  const read = async <T>(path: string, parse: (data: unknown) => T | null): Promise<PartResult<T>> => {
     if (node === undefined)
       return {
         value: null,
@@ -51,7 +51,7 @@ export async function readStorageDetail(
   };
   const nodePath = `/nodes/${encodeURIComponent(node?.name ?? '')}`;
   const path = `${nodePath}/storage/${encodeURIComponent(storage.name)}`;
-  const candidates = records.guests.filter(({ node: at }) => at !== null && storage.nodes.includes(at));
+  const candidates = records.guests.filter(({ node: guestNode }) => guestNode !== null && storage.nodes.includes(guestNode));
   const [usage, growth, thinPool] = await Promise.all([
     read(`${path}/status`, (data) => readStorageUsage([data])?.[0] ?? null),
     read(`${path}/rrddata?timeframe=${timeframe}&cf=AVERAGE`, readStorageUsage),
@@ -88,8 +88,8 @@ const malformedResponse = fleetError('unexpectedShape', detailReadMessages.malfo
 async function readThinPool(
   name: string,
   nodePath: string,
-  read: <T>(path: string, parse: (data: unknown) => T | null) => Promise<Part<T>>,
-): Promise<Part<ThinPool>> {
+  read: <T>(path: string, parse: (data: unknown) => T | null) => Promise<PartResult<T>>,
+): Promise<PartResult<ThinPool>> {
   const [locations, pools] = await Promise.all([
     read('/storage', readThinPoolLocations),
     read(`${nodePath}/disks/lvmthin`, readThinPools),

@@ -4,7 +4,7 @@ import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
 import { type FleetListName, fleetListNames } from '../../contract/model/fleetLists.ts';
 import { compareCluster, type LastReported } from './compareSnapshots.ts';
 import { completenessOf } from './completeness.ts';
-import { type HistoryStore, isSame, type LastState, type StateChange } from './historyStore.ts';
+import { type HistoryStore, isSameState, type LastState, type StateChange } from './historyStore.ts';
 import { pollingEvents } from './pollingEvents.ts';
 import { TaskRecorder, type TaskRecorderOptions } from './taskRecorder.ts';
 
@@ -45,8 +45,8 @@ export class ClusterEventRecorder implements Disposable {
   #isDirty = true;
   #completenessKey = '';
   readonly #lastReported: LastReported = new Map();
-  #lastGoodMs: number | null = null;
-  #lastSeenMs = 0;
+  #lastSuccessMs: number | null = null;
+  #lastHeartbeatMs = 0;
   #pending: StateChange[] = [];
   #writing: Promise<void> | null = null;
   #retry: Disposable | null = null;
@@ -102,7 +102,7 @@ export class ClusterEventRecorder implements Disposable {
     try {
       const lastStates = await this.#options.store.lastStates(this.#options.key);
       this.#lastStates = new Map(lastStates.map((last) => [last.subject, last]));
-      this.#lastGoodMs = this.#lastStates.get('reading')?.seenAtMs ?? this.#lastGoodMs;
+      this.#lastSuccessMs = this.#lastStates.get('reading')?.seenAtMs ?? this.#lastSuccessMs;
     } catch (error) {
       this.#handleFailure(error);
     }
@@ -121,32 +121,32 @@ export class ClusterEventRecorder implements Disposable {
     // Use the time of the round, because the comparison may run later.
     const atMs = freshness.lastAttemptMs;
     if (atMs === null) return;
-    const lostNodes = this.#lostNodes();
-    const completenessKey = JSON.stringify([completenessOf(cluster), ...lostNodes]);
+    const offlineNodes = this.#offlineNodes();
+    const completenessKey = JSON.stringify([completenessOf(cluster), ...offlineNodes]);
     const isFull = this.#isDirty || completenessKey !== this.#completenessKey;
     this.#isDirty = false;
     this.#completenessKey = completenessKey;
     const changes = [
-      ...pollingEvents(lastStates.get('reading'), cluster, this.#lastGoodMs),
+      ...pollingEvents(lastStates.get('reading'), cluster, this.#lastSuccessMs),
       ...compareCluster(lastStates, {
         cluster,
-        offlineNodes: lostNodes,
+        offlineNodes,
         lastReported: this.#lastReported,
-        records: isFull ? this.#all() : changed,
+        records: isFull ? this.#allRecords() : changed,
         isFull,
         removed,
         removedNames,
         atMs,
-        afterMs: this.#lastGoodMs,
+        afterMs: this.#lastSuccessMs,
       }),
     ];
     for (const change of changes)
-      lastStates.set(change.subject, stateAfter(change, lastStates.get(change.subject)));
+      lastStates.set(change.subject, toLastState(change, lastStates.get(change.subject)));
     for (const change of changes) this.#pending.push(change);
-    const isGood = freshness.error === null && freshness.lastSuccessMs !== null;
-    if (isGood) this.#lastGoodMs = freshness.lastSuccessMs;
+    const isPollSuccessful = freshness.error === null && freshness.lastSuccessMs !== null;
+    if (isPollSuccessful) this.#lastSuccessMs = freshness.lastSuccessMs;
     if (this.#retry !== null && this.#pending.length > maxPending) this.#discardPending();
-    this.#writing ??= this.#write(isGood, changes.length > 0).finally(() => {
+    this.#writing ??= this.#write(isPollSuccessful, changes.length > 0).finally(() => {
       this.#writing = null;
       if (this.#pending.length > 0 && this.#retry === null && !this.#isDisposed) this.#compareAgain();
     });
@@ -158,14 +158,14 @@ export class ClusterEventRecorder implements Disposable {
       this.#compare(this.#cluster, this.#lastStates, emptyRecords(), []);
   }
 
-  #lostNodes(): Set<string> {
+  #offlineNodes(): Set<string> {
     const nodes = [...this.#records.nodes.values()];
     return new Set(
       nodes.filter(({ online, haState }) => online === false || haState === 'fence').map(({ name }) => name),
     );
   }
 
-  #all(): FleetRecords {
+  #allRecords(): FleetRecords {
     const records = emptyRecords();
     for (const name of fleetListNames) {
       const list: unknown[] = records[name];
@@ -174,7 +174,7 @@ export class ClusterEventRecorder implements Disposable {
     return records;
   }
 
-  async #write(isGood: boolean, hasChanged: boolean): Promise<void> {
+  async #write(isPollSuccessful: boolean, hasChanged: boolean): Promise<void> {
     const { store, key, clock } = this.#options;
     const nowMs = clock.now();
     if (this.#retry !== null) return;
@@ -186,16 +186,16 @@ export class ClusterEventRecorder implements Disposable {
         pending.splice(0, batch.length);
         this.#mergeStored(stored);
       }
-      if (isGood && (hasChanged || Math.abs(nowMs - this.#lastSeenMs) >= heartbeatIntervalMs)) {
-        this.#lastSeenMs = nowMs;
-        const pollState = await store.recordPoll(key, this.#lastGoodMs ?? nowMs);
+      if (isPollSuccessful && (hasChanged || Math.abs(nowMs - this.#lastHeartbeatMs) >= heartbeatIntervalMs)) {
+        this.#lastHeartbeatMs = nowMs;
+        const pollState = await store.recordPoll(key, this.#lastSuccessMs ?? nowMs);
         if (pollState !== null) this.#mergeStored([pollState]);
       }
     } catch (error) {
       this.#handleFailure(error);
       return;
     }
-    if (isGood) this.#tasks.readIfDue(hasChanged);
+    if (isPollSuccessful) this.#tasks.readIfDue(hasChanged);
   }
 
   /** Adopts the stored states. If another aggregator has changed one, the next comparison covers every record. */
@@ -204,7 +204,7 @@ export class ClusterEventRecorder implements Disposable {
     for (const stored of lastStates) {
       const local = this.#lastStates?.get(stored.subject);
       if (waiting.has(stored.subject)) continue;
-      if (local === undefined || !isSame(local, stored)) this.#isDirty = true;
+      if (local === undefined || !isSameState(local, stored)) this.#isDirty = true;
       this.#lastStates?.set(stored.subject, stored);
     }
   }
@@ -233,7 +233,7 @@ export class ClusterEventRecorder implements Disposable {
   }
 }
 
-function stateAfter(change: StateChange, known: LastState | undefined): LastState {
+function toLastState(change: StateChange, known: LastState | undefined): LastState {
   return {
     subject: change.subject,
     state: change.state,

@@ -3,7 +3,7 @@ import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import { type Completeness, completenessOf, type WatchedList } from './completeness.ts';
-import { isSame, type LastState, type StateChange } from './historyStore.ts';
+import { isSameState, type LastState, type StateChange } from './historyStore.ts';
 import {
   type Observation,
   observeCluster,
@@ -27,7 +27,7 @@ export type KnownStates = ReadonlyMap<string, LastState>;
  */
 export type LastReported = Map<string, number | null>;
 
-export interface Comparison {
+export interface ComparisonInput {
   readonly cluster: Cluster;
   /** The names of offline nodes. Proxmox keeps reporting their guests' last status for minutes. */
   readonly offlineNodes: ReadonlySet<string>;
@@ -67,7 +67,7 @@ const kinds: Readonly<Record<WatchedList, FleetEventKind>> = {
 };
 
 /** Returns the state changes in a snapshot, in no particular order. */
-export function compareCluster(known: KnownStates, comparison: Comparison): StateChange[] {
+export function compareCluster(known: KnownStates, comparison: ComparisonInput): StateChange[] {
   const { cluster, atMs, afterMs, lastReported } = comparison;
   const completeness = completenessOf(cluster);
   const changes: StateChange[] = [];
@@ -80,7 +80,7 @@ export function compareCluster(known: KnownStates, comparison: Comparison): Stat
     }
     const reportedMs = lastReported.get(observed.subject);
     if (observed.state !== '') lastReported.delete(observed.subject);
-    if (before !== undefined && isSame(observed, before)) return;
+    if (before !== undefined && isSameState(observed, before)) return;
     const isFencing = observed.kind === 'node' && (observed.state === 'fence' || before?.state === 'fence');
     changes.push({
       ...observed,
@@ -97,21 +97,21 @@ export function compareCluster(known: KnownStates, comparison: Comparison): Stat
   for (const node of comparison.records.nodes) record(observeLrm(node, completeness), true, afterMs);
   for (const resource of comparison.records.resources)
     record(observeRequestedState(resource, completeness), true, afterMs);
-  for (const { list, observations } of listsOf(known, comparison, completeness)) {
-    const all = `all:${list}`;
+  for (const { list, observations } of observeLists(known, comparison, completeness)) {
+    const baselineSubject = `all:${list}`;
     if (completeness[list] === 'none') {
-      if (!lastReported.has(all)) lastReported.set(all, afterMs);
+      if (!lastReported.has(baselineSubject)) lastReported.set(baselineSubject, afterMs);
       continue;
     }
-    const isFirst = !known.has(all);
+    const isFirst = !known.has(baselineSubject);
     // A partial list cannot serve as the baseline.
     if (isFirst && (!comparison.isFull || completeness[list] !== 'whole')) continue;
-    const listReportedMs = lastReported.get(all) ?? afterMs;
+    const listReportedMs = lastReported.get(baselineSubject) ?? afterMs;
     for (const observed of observations) record(observed, isFirst, listReportedMs);
     for (const change of findRemovals(known, comparison, completeness, list))
       changes.push({ ...change, afterMs: listReportedMs });
-    lastReported.delete(all);
-    if (isFirst) changes.push(baselineMarker(all, atMs));
+    lastReported.delete(baselineSubject);
+    if (isFirst) changes.push(baselineMarker(baselineSubject, atMs));
   }
   return changes;
 }
@@ -120,9 +120,9 @@ function earliest(a: number | null, b: number | null): number | null {
   return a === null || b === null ? null : Math.min(a, b);
 }
 
-function listsOf(
+function observeLists(
   known: KnownStates,
-  { records, offlineNodes }: Comparison,
+  { records, offlineNodes }: ComparisonInput,
   completeness: Completeness,
 ): ObservedList[] {
   const before = ({ vmid }: Guest): string => known.get(`guest:${vmid}`)?.state ?? '';
@@ -141,7 +141,7 @@ function listsOf(
 /** Returns the subjects that were removed from a list. This requires a complete list from a quorate node. */
 function findRemovals(
   known: KnownStates,
-  comparison: Comparison,
+  comparison: ComparisonInput,
   completeness: Completeness,
   list: WatchedList,
 ): StateChange[] {

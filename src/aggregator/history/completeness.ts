@@ -24,7 +24,7 @@ export type WatchedList = Exclude<keyof Completeness, 'isQuorate'>;
 
 /** Returns the completeness of a cluster's lists. */
 export function completenessOf(cluster: Cluster): Completeness {
-  const isQuorate = quorateOf(cluster);
+  const isQuorate = isClusterQuorate(cluster);
   const combine = (...names: readonly SectionName[]): ListCompleteness => {
     const levels = names.map((name) => sectionCompleteness(cluster, name));
     return levels.includes('none') ? 'none' : levels.includes('partial') ? 'partial' : 'whole';
@@ -32,12 +32,12 @@ export function completenessOf(cluster: Cluster): Completeness {
   const ifQuorate = (level: ListCompleteness): ListCompleteness => (isQuorate === true ? level : 'none');
   // Before 8.3, only the manager status has the HA state of nodes.
   const { managerStatus, resources } = cluster.sections;
-  const managerFails = managerStatus.state === 'failed';
+  const hasManagerFailed = managerStatus.state === 'failed';
   const nodeStates =
     resources.state === 'failed' && managerStatus.state === 'read' ? 'managerStatus' : 'resources';
   return {
     isQuorate,
-    nodes: isQuorate === null || managerFails ? 'none' : combine('status', nodeStates),
+    nodes: isQuorate === null || hasManagerFailed ? 'none' : combine('status', nodeStates),
     guests: ifQuorate(combine('resources')),
     // States come from the status rows, but only the configuration proves that a missing resource was removed.
     services: ifQuorate(withConfiguration(combine('haStatus'), combine('haResources'))),
@@ -51,7 +51,7 @@ function withConfiguration(rows: ListCompleteness, configuration: ListCompletene
   return rows === 'whole' && configuration !== 'whole' ? 'partial' : rows;
 }
 
-function quorateOf(cluster: Cluster): boolean | null {
+function isClusterQuorate(cluster: Cluster): boolean | null {
   if (sectionCompleteness(cluster, 'status') === 'none') return null;
   switch (cluster.quorum.state) {
     case 'quorate':

@@ -3,7 +3,7 @@ import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import { csvCell } from '../audit/auditExport.ts';
 import type { HistoryFilter, HistoryPosition, HistoryStore } from './historyStore.ts';
 
-const pageRows = 1_000;
+const pageSize = 1_000;
 
 const columns = [
   'time',
@@ -37,7 +37,7 @@ export async function* exportEvents(
     const { events, next }: Awaited<ReturnType<HistoryStore['page']>> = await store.page(
       filter,
       before,
-      pageRows,
+      pageSize,
     );
     for (const event of events) {
       text += isCsv ? csvLine(event) : `${isFirst ? '\n' : ',\n'}${JSON.stringify(event)}`;

@@ -56,7 +56,7 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
     closing = Promise.all([closing, recorder.flush()]);
   };
   const apply = (records: FleetRecords, removed: readonly string[]): void => {
-    const parts = byCluster(records, removed);
+    const parts = groupByCluster(records, removed);
     for (const id of removed) {
       const key = /^cluster:(.+)$/.exec(id)?.[1];
       if (key === undefined) continue;
@@ -69,27 +69,27 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
   const changes = collector.onDidChange((delta) => apply(delta.upserted, delta.removed));
   const watch = config.readAlways ? collector.watch() : null;
 
-  let pruning: Disposable | null = null;
-  let running: Promise<void> = Promise.resolve();
+  let pruneTimer: Disposable | null = null;
+  let pendingPrune: Promise<void> = Promise.resolve();
   let isDisposed = false;
   const retentionMs = config.retentionDays * 86_400_000;
   /**
    * Prunes by age only if a cluster's clock agrees, because this machine may have started with a wrong clock. No
    * cluster is queried unless some events look old enough.
    */
-  const removeOld = async (): Promise<void> => {
+  const pruneOldEvents = async (): Promise<void> => {
     const recorded = await store.recorded().catch(() => []);
-    const hasOld = recorded.some(({ sinceMs }) => sinceMs < clock.now() - retentionMs);
-    const timeMs = hasOld && !isDisposed ? await options.readClusterTime() : null;
+    const hasExpiredEvents = recorded.some(({ sinceMs }) => sinceMs < clock.now() - retentionMs);
+    const timeMs = hasExpiredEvents && !isDisposed ? await options.readClusterTime() : null;
     if (isDisposed) return;
     const beforeMs = timeMs === null ? 0 : Math.min(timeMs, clock.now()) - retentionMs;
-    pruning = clock.setTimeout(prune, hasOld && timeMs === null ? timeRetryMs : pruneIntervalMs);
-    running = store
+    pruneTimer = clock.setTimeout(prune, hasExpiredEvents && timeMs === null ? timeRetryMs : pruneIntervalMs);
+    pendingPrune = store
       .prune(beforeMs, config.maxRows)
       .catch((error) => logger.warn('could not prune the timeline', { error }));
   };
   const prune = (): void => {
-    void removeOld();
+    void pruneOldEvents();
   };
   prune();
 
@@ -104,22 +104,22 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
       isDisposed = true;
       changes.dispose();
       watch?.dispose();
-      pruning?.dispose();
+      pruneTimer?.dispose();
       for (const recorder of recorders.values()) recorder.dispose();
       await flush();
-      await running;
+      await pendingPrune;
     },
   };
 }
 
-interface Part {
+interface ClusterDelta {
   readonly records: FleetRecords;
   readonly removed: string[];
 }
 
-function byCluster(records: FleetRecords, removed: readonly string[]): Map<string, Part> {
-  const parts = new Map<string, Part>();
-  const partOf = (key: string): Part => {
+function groupByCluster(records: FleetRecords, removed: readonly string[]): Map<string, ClusterDelta> {
+  const parts = new Map<string, ClusterDelta>();
+  const partOf = (key: string): ClusterDelta => {
     const part = parts.get(key) ?? { records: emptyRecords(), removed: [] };
     parts.set(key, part);
     return part;

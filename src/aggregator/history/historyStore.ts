@@ -33,7 +33,7 @@ export interface StateChange {
   /** True if there is no previous state, so the state is stored without an event. */
   readonly isSilent: boolean;
   /** Skip this change if any aggregator read the cluster successfully after this time, in epoch milliseconds. */
-  readonly unlessSeenAfterMs?: number;
+  readonly skipIfSeenAfterMs?: number;
 }
 
 /** A Proxmox task. Its UPID identifies it, so it is stored once across all aggregators. */
@@ -106,17 +106,17 @@ export function classifyChange(
 ): ChangeAction {
   if (known === undefined) return change.isSilent ? 'silent' : 'event';
   if (known.state === '') return 'silent';
-  if (change.isSilent || isSame(change, known)) return 'skip';
+  if (change.isSilent || isSameState(change, known)) return 'skip';
   const latestMs = nowMs + clockSkewMs;
   if (change.atMs < known.atMs && known.atMs <= latestMs) return 'skip';
-  const { unlessSeenAfterMs } = change;
+  const { skipIfSeenAfterMs } = change;
   const seenMs = known.seenAtMs ?? 0;
-  if (unlessSeenAfterMs !== undefined && seenMs > unlessSeenAfterMs && seenMs <= latestMs) return 'skip';
+  if (skipIfSeenAfterMs !== undefined && seenMs > skipIfSeenAfterMs && seenMs <= latestMs) return 'skip';
   return 'event';
 }
 
 /** Whether two states are equal. An unknown node matches any node. */
-export function isSame(
+export function isSameState(
   a: { readonly state: string; readonly node: string | null },
   b: { readonly state: string; readonly node: string | null },
 ): boolean {

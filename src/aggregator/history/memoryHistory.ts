@@ -25,11 +25,11 @@ interface Row {
  *
  * @param maxRows the maximum number of events.
  */
-export function memoryHistory(maxRows: number, clock: Pick<Clock, 'now'> = systemClock): HistoryStore {
+export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> = systemClock): HistoryStore {
   const clusters = new Map<string, Map<string, LastState & { readonly seq: number }>>();
   const rows: Row[] = [];
   const taskRows = new Map<string, Row>();
-  let written = 0;
+  let lastRowId = 0;
   /** Events before this time may have been dropped. */
   let droppedBeforeMs = 0;
 
@@ -40,11 +40,11 @@ export function memoryHistory(maxRows: number, clock: Pick<Clock, 'now'> = syste
   };
   /** Inserts an event in chronological order. */
   const insert = (event: FleetEvent): Row => {
-    written += 1;
-    const row = { row: written, event };
-    let at = rows.length;
-    while (at > 0 && (rows[at - 1]?.event.atMs ?? 0) > event.atMs) at -= 1;
-    rows.splice(at, 0, row);
+    lastRowId += 1;
+    const row = { row: lastRowId, event };
+    let index = rows.length;
+    while (index > 0 && (rows[index - 1]?.event.atMs ?? 0) > event.atMs) index -= 1;
+    rows.splice(index, 0, row);
     if (rows.length > maxRows) drop(rows.length - maxRows);
     return row;
   };
@@ -55,9 +55,9 @@ export function memoryHistory(maxRows: number, clock: Pick<Clock, 'now'> = syste
     }
   };
   const replace = (before: Row, event: FleetEvent): Row => {
-    const at = rows.indexOf(before);
+    const index = rows.indexOf(before);
     const row = { row: before.row, event };
-    if (at !== -1) rows[at] = row;
+    if (index !== -1) rows[index] = row;
     return row;
   };
 
@@ -167,8 +167,8 @@ function pageOf(
 ): HistoryPage {
   const events: FleetEvent[] = [];
   let last: Row | null = null;
-  for (let at = rows.length - 1; at >= 0; at -= 1) {
-    const row = rows[at];
+  for (let index = rows.length - 1; index >= 0; index -= 1) {
+    const row = rows[index];
     if (row === undefined || !isBefore(row, before) || !matchesFilter(row.event, filter)) continue;
     if (events.length === limit)
       return { events, next: last === null ? null : { atMs: last.event.atMs, row: last.row } };

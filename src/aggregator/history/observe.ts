@@ -127,14 +127,14 @@ export function observeService(resource: HaResource): Observation {
  *
  * @param before the guest's last known state.
  */
-export function observeGuest(guest: Guest, lostNodes: ReadonlySet<string>, before: string): Observation {
-  const isOnLostNode = guest.node !== null && lostNodes.has(guest.node);
+export function observeGuest(guest: Guest, offlineNodes: ReadonlySet<string>, before: string): Observation {
+  const isOnOfflineNode = guest.node !== null && offlineNodes.has(guest.node);
   const reported = guest.status === 'unknown' ? '' : (guest.status ?? '');
   return {
     ...defaults,
     subject: `guest:${guest.vmid}`,
     kind: 'guest',
-    state: isOnLostNode ? (isOff(before || reported) ? '' : 'nodeLost') : reported,
+    state: isOnOfflineNode ? (isNotRunning(before || reported) ? '' : 'nodeLost') : reported,
     node: guest.node,
     vmid: guest.vmid,
     name: guest.name,
@@ -142,7 +142,7 @@ export function observeGuest(guest: Guest, lostNodes: ReadonlySet<string>, befor
 }
 
 /** Whether a guest is unaffected by the failure of its node. */
-function isOff(state: string): boolean {
+function isNotRunning(state: string): boolean {
   return state === '' || state === 'stopped' || state === 'removed';
 }
 
@@ -166,7 +166,7 @@ export function observeRule(rule: HaRule): Observation {
     rule.disabled === null ? 'disabled: not told' : rule.disabled ? 'disabled' : null,
     Object.keys(rule.errors).length > 0 ? 'infeasible' : null,
   ];
-  return { ...defaults, subject: `rule:${rule.name}`, kind: 'rule', state: definition(parts) };
+  return { ...defaults, subject: `rule:${rule.name}`, kind: 'rule', state: formatDefinition(parts) };
 }
 
 /** Observes the definition of an HA group. As with rules, the text must stay stable. */
@@ -176,7 +176,7 @@ export function observeGroup(group: HaGroup): Observation {
     group.restricted === null ? 'restricted: not told' : group.restricted ? 'restricted' : null,
     group.nofailback === null ? 'failback: not told' : group.nofailback ? 'no failback' : null,
   ];
-  return { ...defaults, subject: `group:${group.name}`, kind: 'rule', state: definition(parts) };
+  return { ...defaults, subject: `group:${group.name}`, kind: 'rule', state: formatDefinition(parts) };
 }
 
 function affinityConstraint(isStrict: boolean | null): string {
@@ -197,7 +197,7 @@ const maxDefinitionLength = 400;
  * Joins a definition into one line. A truncated definition gets a hash, so that changes beyond the limit are still
  * detected.
  */
-function definition(parts: readonly (string | null)[]): string {
+function formatDefinition(parts: readonly (string | null)[]): string {
   const text = parts.filter((part) => part !== null).join('; ');
   if (text.length <= maxDefinitionLength) return text;
   const hash = createHash('sha256').update(text).digest('hex').slice(0, 8);

@@ -10,7 +10,7 @@ import type { LastState, StateChange } from './historyStore.ts';
 const minGapMs = 60_000;
 
 /** How many rounds must fail before the connection counts as lost. */
-const failuresForLost = 2;
+const failureThreshold = 2;
 
 const pollingChange = {
   subject: 'reading',
@@ -30,20 +30,20 @@ const pollingChange = {
 export function pollingEvents(
   known: LastState | undefined,
   cluster: Cluster,
-  lastGoodMs: number | null,
+  previousSuccessMs: number | null,
 ): StateChange[] {
   const { freshness } = cluster;
   if (freshness.error !== null) {
     if (known === undefined || known.state !== 'read') return [];
-    if (freshness.consecutiveFailures < failuresForLost || freshness.lastAttemptMs === null) return [];
+    if (freshness.consecutiveFailures < failureThreshold || freshness.lastAttemptMs === null) return [];
     return [
       {
         ...pollingChange,
         state: 'lost',
         atMs: freshness.lastAttemptMs,
-        afterMs: lastGoodMs,
+        afterMs: previousSuccessMs,
         detail: freshness.error.code,
-        ...(lastGoodMs === null ? {} : { unlessSeenAfterMs: lastGoodMs }),
+        ...(previousSuccessMs === null ? {} : { skipIfSeenAfterMs: previousSuccessMs }),
       },
     ];
   }
@@ -53,7 +53,7 @@ export function pollingEvents(
     ...pollingChange,
     state: 'read',
     atMs: readMs,
-    afterMs: lastGoodMs,
+    afterMs: previousSuccessMs,
     detail: null,
   };
   if (known === undefined)
@@ -63,15 +63,15 @@ export function pollingEvents(
     ];
   if (known.state !== 'read') return [read];
   const maxGapMs = Math.max(minGapMs, 3 * (freshness.intervalMs ?? 0));
-  if (lastGoodMs === null || readMs - lastGoodMs <= maxGapMs) return [];
+  if (previousSuccessMs === null || readMs - previousSuccessMs <= maxGapMs) return [];
   return [
     {
       ...pollingChange,
       state: 'paused',
-      atMs: lastGoodMs,
-      afterMs: lastGoodMs,
+      atMs: previousSuccessMs,
+      afterMs: previousSuccessMs,
       detail: null,
-      unlessSeenAfterMs: lastGoodMs,
+      skipIfSeenAfterMs: previousSuccessMs,
     },
     read,
   ];

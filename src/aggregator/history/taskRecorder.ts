@@ -21,7 +21,7 @@ const idleIntervalMs = 30_000;
 /** Adds a cluster's tasks to its timeline. It runs in the background, so a slow task list does not delay other events. */
 export class TaskRecorder {
   readonly #options: TaskRecorderOptions;
-  #lastMs = Number.NEGATIVE_INFINITY;
+  #lastReadMs = Number.NEGATIVE_INFINITY;
   #changedMs = Number.NEGATIVE_INFINITY;
   #isReading = false;
   /** The UPIDs of finished tasks that are already stored. */
@@ -37,10 +37,10 @@ export class TaskRecorder {
     if (hasChanged) this.#changedMs = nowMs;
     if (
       this.#isReading ||
-      nowMs - this.#lastMs < (this.#isCaughtUp(nowMs) ? idleIntervalMs : afterChangeIntervalMs)
+      nowMs - this.#lastReadMs < (this.#isCaughtUp(nowMs) ? idleIntervalMs : afterChangeIntervalMs)
     )
       return;
-    this.#lastMs = nowMs;
+    this.#lastReadMs = nowMs;
     this.#isReading = true;
     const { key, logger } = this.#options;
     this.#read()
@@ -53,7 +53,7 @@ export class TaskRecorder {
   /** Whether tasks were read after the last change, and again after Proxmox had time to list all related tasks. */
   #isCaughtUp(nowMs: number): boolean {
     const listedMs = this.#changedMs + taskListDelayMs;
-    return this.#lastMs >= (nowMs < listedMs ? this.#changedMs : listedMs);
+    return this.#lastReadMs >= (nowMs < listedMs ? this.#changedMs : listedMs);
   }
 
   async #read(): Promise<void> {
@@ -62,8 +62,8 @@ export class TaskRecorder {
     // Without the privilege to see tasks, the timeline simply has none.
     if (result.state !== 'read') return;
     const tasks = toClusterTasks(result.rows);
-    const fresh = tasks.filter(({ upid }) => !this.#finished.has(upid));
-    if (fresh.length > 0) await store.saveTasks(key, fresh);
+    const unsaved = tasks.filter(({ upid }) => !this.#finished.has(upid));
+    if (unsaved.length > 0) await store.saveTasks(key, unsaved);
     this.#finished = new Set(tasks.filter(({ endMs }) => endMs !== null).map(({ upid }) => upid));
   }
 }

@@ -91,12 +91,12 @@ export class KeyRepository {
   }
 
   /** Creates a key. The result holds the only copy of its secret. */
-  async create(spec: NewKey, by: AuditActor): Promise<{ readonly key: string; readonly stored: StoredKey }> {
+  async create(spec: NewKey, auditActor: AuditActor): Promise<{ readonly key: string; readonly stored: StoredKey }> {
     const { id, key } = mintKey();
-    const action = { ...by, action: 'key_create', target: `key:${id}`, details: describe(spec) };
+    const action = { ...auditActor, action: 'key_create', target: `key:${id}`, details: auditDetailsOf(spec) };
     return this.#options.audit.change(action, async (db) => ({
       key,
-      stored: await this.#insert(db, id, key, spec, by),
+      stored: await this.#insert(db, id, key, spec, auditActor),
     }));
   }
 
@@ -109,21 +109,21 @@ export class KeyRepository {
   async bootstrap(
     key: string | null,
     spec: NewKey,
-    by: AuditActor,
+    auditActor: AuditActor,
   ): Promise<{ readonly key: string; readonly stored: StoredKey }> {
     const minted = key === null ? mintKey() : { id: keyIdOf(key), key };
     const action = {
-      ...by,
+      ...auditActor,
       action: 'key_bootstrap',
       target: `key:${minted.id}`,
-      details: describe(spec),
+      details: auditDetailsOf(spec),
     };
     return this.#options.audit.change(action, async (db) => {
       await this.#lockKeys(db);
       if (await hasAny(db)) {
         throw new KeyChangeError('bootstrap_consumed', apiKeyMessages.alreadyBootstrapped());
       }
-      return { key: minted.key, stored: await this.#insert(db, minted.id, minted.key, spec, by) };
+      return { key: minted.key, stored: await this.#insert(db, minted.id, minted.key, spec, auditActor) };
     });
   }
 
@@ -133,8 +133,8 @@ export class KeyRepository {
   }
 
   /** Replaces a key's secret, effective immediately. @throws KeyChangeError for unknown and revoked keys. */
-  async rotate(id: string, by: AuditActor): Promise<{ readonly key: string; readonly stored: StoredKey }> {
-    const action = { ...by, action: 'key_rotate', target: `key:${id}` };
+  async rotate(id: string, auditActor: AuditActor): Promise<{ readonly key: string; readonly stored: StoredKey }> {
+    const action = { ...auditActor, action: 'key_rotate', target: `key:${id}` };
     return this.#options.audit.change(action, async (db) => {
       await this.#lockKeys(db);
       const before = toStoredKey(requireActive(await find(db, id)));
@@ -144,7 +144,7 @@ export class KeyRepository {
         .set({
           digest: digestOf(key),
           rotated_at_ms: await this.#changeTimestamp(db),
-          rotated_by: by.actor,
+          rotated_by: auditActor.actor,
           earlier_rotations_json: JSON.stringify(rotationsOf(before)),
         })
         .where('id', '=', id)
@@ -161,8 +161,8 @@ export class KeyRepository {
    * @param keepAdmin reject the change if no other admin key would remain.
    * @throws KeyChangeError for unknown and revoked keys, and for the last admin key.
    */
-  async revoke(id: string, by: AuditActor, keepAdmin: boolean): Promise<StoredKey> {
-    const action = { ...by, action: 'key_revoke', target: `key:${id}` };
+  async revoke(id: string, auditActor: AuditActor, keepAdmin: boolean): Promise<StoredKey> {
+    const action = { ...auditActor, action: 'key_revoke', target: `key:${id}` };
     return this.#options.audit.change(action, async (db) => {
       await this.#lockKeys(db);
       const row = requireActive(await find(db, id));
@@ -171,7 +171,7 @@ export class KeyRepository {
       }
       const changed = await db
         .updateTable('keys')
-        .set({ revoked_at_ms: this.#options.clock.now(), revoked_by: by.actor })
+        .set({ revoked_at_ms: this.#options.clock.now(), revoked_by: auditActor.actor })
         .where('id', '=', id)
         .returningAll()
         .executeTakeFirstOrThrow();
@@ -195,7 +195,7 @@ export class KeyRepository {
     id: string,
     key: string,
     spec: NewKey,
-    by: AuditActor,
+    auditActor: AuditActor,
   ): Promise<StoredKey> {
     const row = await db
       .insertInto('keys')
@@ -206,7 +206,7 @@ export class KeyRepository {
         permissions_json: JSON.stringify(spec.permissions),
         digest: digestOf(key),
         created_at_ms: await this.#changeTimestamp(db),
-        created_by: by.actor,
+        created_by: auditActor.actor,
         expires_at_ms: spec.expiresAtMs,
       })
       .returningAll()
@@ -272,7 +272,7 @@ function requireActive(row: KeyRow | undefined): KeyRow {
   return row;
 }
 
-function describe(spec: NewKey): Readonly<Record<string, unknown>> {
+function auditDetailsOf(spec: NewKey): Readonly<Record<string, unknown>> {
   return {
     for_actor: spec.actor,
     label: spec.label,

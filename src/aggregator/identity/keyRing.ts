@@ -24,8 +24,8 @@ const usageFlushIntervalMs = 60_000;
  */
 export class KeyRing implements ApiKeyVerifier, Disposable {
   readonly #options: KeyRingOptions;
-  readonly #known = new Map<string, StoredKey>();
-  readonly #used = new Set<string>();
+  readonly #keysById = new Map<string, StoredKey>();
+  readonly #usedIds = new Set<string>();
   readonly #expired = new Set<string>();
   readonly #revoked = new Emitter<string>();
   readonly #added = new Emitter<string>();
@@ -38,12 +38,12 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
 
   constructor(options: KeyRingOptions) {
     this.#options = options;
-    this.#poller = new Poller(options.clock, () => this.#round().then(() => refreshIntervalMs));
+    this.#poller = new Poller(options.clock, () => this.#poll().then(() => refreshIntervalMs));
     this.#usageFlushedAtMs = options.clock.monotonicMs();
   }
 
   get isConfigured(): boolean {
-    return this.#known.size > 0;
+    return this.#keysById.size > 0;
   }
 
   get onDidRevoke(): Event<string> {
@@ -63,18 +63,18 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
 
   async verify(presented: string, bypassCache: boolean): Promise<KeyIdentity | null> {
     const id = keyIdOf(presented);
-    const known = this.#known.get(id);
+    const known = this.#keysById.get(id);
     if (known === undefined || !matchesDigest(presented, known.digest)) await this.#reload();
     else if (bypassCache) {
       const current = await this.#options.keys.find(id);
       if (current !== null) this.#update(current);
     }
-    const stored = this.#known.get(id);
+    const stored = this.#keysById.get(id);
     if (stored === undefined || !matchesDigest(presented, stored.digest)) return null;
     if (!isUsable(stored, this.#options.clock.now())) return null;
-    this.#used.add(id);
+    this.#usedIds.add(id);
     const { label, actor, permissions } = stored;
-    const all = this.#known;
+    const all = this.#keysById;
     return {
       id,
       label,
@@ -113,21 +113,21 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
   }
 
   #update(stored: StoredKey): void {
-    const before = this.#known.get(stored.id);
-    this.#known.set(stored.id, stored);
+    const before = this.#keysById.get(stored.id);
+    this.#keysById.set(stored.id, stored);
     if (before === undefined) this.#added.fire(stored.id);
     if (before === undefined || before.revokedAtMs !== null) return;
     if (stored.revokedAtMs !== null || stored.digest !== before.digest) this.#revoked.fire(stored.id);
   }
 
-  async #round(): Promise<void> {
+  async #poll(): Promise<void> {
     const { clock, keys, logger } = this.#options;
     this.#revokeExpired();
     try {
       await this.refresh();
-      if (this.#used.size > 0 && clock.monotonicMs() - this.#usageFlushedAtMs >= usageFlushIntervalMs) {
-        const used = [...this.#used];
-        this.#used.clear();
+      if (this.#usedIds.size > 0 && clock.monotonicMs() - this.#usageFlushedAtMs >= usageFlushIntervalMs) {
+        const used = [...this.#usedIds];
+        this.#usedIds.clear();
         this.#usageFlushedAtMs = clock.monotonicMs();
         await keys.recordUse(used, clock.now());
       }
@@ -142,7 +142,7 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
   /** Reports expired keys as revoked, so that their open streams are closed. */
   #revokeExpired(): void {
     const nowMs = this.#options.clock.now();
-    for (const { id, expiresAtMs } of this.#known.values()) {
+    for (const { id, expiresAtMs } of this.#keysById.values()) {
       if (expiresAtMs === null || expiresAtMs > nowMs) this.#expired.delete(id);
       else if (!this.#expired.has(id)) {
         this.#expired.add(id);

@@ -8,7 +8,7 @@ import type { KnownLocalResources } from './localResourceRecords.ts';
 /** Slowly changing cluster data that is read in the background. Fields are `null` until they have been read. */
 export interface KnownMetadata {
   /** The privileges that the credential lacks for reading the whole cluster. */
-  readonly missingRights: readonly MissingPrivilege[] | null;
+  readonly missingReadPrivileges: readonly MissingPrivilege[] | null;
   /** The privileges that the credential lacks for operations. */
   readonly missingPrivileges: readonly string[];
   readonly certificates: {
@@ -20,16 +20,16 @@ export interface KnownMetadata {
     readonly endNode: string | null;
   } | null;
   readonly failedBackups: readonly FailedBackup[] | null;
-  readonly unaskedStops: readonly UnexpectedStop[];
+  readonly unexpectedStops: readonly UnexpectedStop[];
   readonly missedStarts: readonly number[];
 }
 
 export const emptyMetadata: KnownMetadata = {
-  missingRights: null,
+  missingReadPrivileges: null,
   missingPrivileges: [],
   certificates: null,
   failedBackups: null,
-  unaskedStops: [],
+  unexpectedStops: [],
   missedStarts: [],
 };
 
@@ -40,7 +40,7 @@ export interface BuildContext {
   readonly pveVersion: string | null;
   readonly views: readonly QuorumView[];
   /** Whether all responses came from the same side of a split cluster. */
-  readonly isSideKnown?: boolean;
+  readonly isSinglePartition?: boolean;
   readonly endpoints: readonly ClusterEndpoint[];
   readonly freshness: {
     readonly lastSuccessMs: number | null;

@@ -78,10 +78,10 @@ export type SectionResult<Name extends SectionName = SectionName> =
 export type RoundResults = { readonly [Name in SectionName]?: SectionResult<Name> };
 
 /** The sections whose rows are all of one kind. */
-type ListedSection = Exclude<SectionName, 'resources'>;
+type UniformSection = Exclude<SectionName, 'resources'>;
 
 /** The row type of a section. */
-type RowOf<Name extends ListedSection> = ParsedLists[Name]['rows'][number];
+type RowOf<Name extends UniformSection> = ParsedLists[Name]['rows'][number];
 
 /**
  * Merges the results of a round into the known lists. A failed list keeps its last good rows and records the error. A
@@ -90,7 +90,7 @@ type RowOf<Name extends ListedSection> = ParsedLists[Name]['rows'][number];
  */
 export function applyRound(known: ClusterParts, results: RoundResults, nowMs: number): ClusterParts {
   const parts = { ...known, sections: { ...known.sections } };
-  const merge = <Name extends ListedSection>(
+  const merge = <Name extends UniformSection>(
     name: Name,
     isUsable: (rows: readonly RowOf<Name>[]) => boolean = () => true,
   ): readonly RowOf<Name>[] | undefined => {
@@ -111,7 +111,7 @@ export function applyRound(known: ClusterParts, results: RoundResults, nowMs: nu
     }
     const { rows, dropped }: PveRows<RowOf<Name>> = result.parsed;
     const usable = isUsable(rows) ? rows.length : 0;
-    const reason = unusableReason(usable, dropped + rows.length - usable, !neverEmpty.includes(name));
+    const reason = unusableReason(usable, dropped + rows.length - usable, !neverEmptySections.includes(name));
     if (reason !== null) {
       parts.sections[name] = failedSection(
         known.sections[name],
@@ -135,7 +135,7 @@ export function applyRound(known: ClusterParts, results: RoundResults, nowMs: nu
     parts.configNodesVersion = configVersion(parts.status);
   }
   const device = merge('qdevice')?.[0];
-  if (device !== undefined) Object.assign(parts, deviceAfter(known, device, configVersion(parts.status)));
+  if (device !== undefined) Object.assign(parts, mergeQuorumDevice(known, device, configVersion(parts.status)));
   const manager = merge('managerStatus')?.[0]?.manager_status;
   parts.managerNodes = manager?.node_status ?? known.managerNodes;
   parts.managerServices = manager?.service_status ?? known.managerServices;
@@ -150,7 +150,7 @@ export function clearManagerStatus(parts: ClusterParts): ClusterParts {
 }
 
 /** Lists that always include the responding node, so an empty response is invalid. */
-const neverEmpty: readonly SectionName[] = ['status', 'haStatus'];
+const neverEmptySections: readonly SectionName[] = ['status', 'haStatus'];
 
 /** Returns why a response is unusable, or `null` if it is usable. A legitimately empty list is usable. */
 function unusableReason(usable: number, dropped: number, mayBeEmpty: boolean): string | null {
@@ -188,11 +188,11 @@ function mergeResources(
   const reasonOf = ({ rows, dropped }: PveRows<unknown>): string | null =>
     unusableReason(rows.length, dropped + untyped, true);
   const reason = unusableReason(usable, droppedRows, false) ?? reasonOf(guests) ?? reasonOf(nodes);
-  const isReported = (rows: PveRows<unknown>): boolean => usable > 0 && reasonOf(rows) === null;
-  if (isReported(guests)) parts.guests = guests.rows;
-  if (isReported(nodes)) parts.nodeRows = nodes.rows;
+  const hasUsableRows = (rows: PveRows<unknown>): boolean => usable > 0 && reasonOf(rows) === null;
+  if (hasUsableRows(guests)) parts.guests = guests.rows;
+  if (hasUsableRows(nodes)) parts.nodeRows = nodes.rows;
   // Malformed storages do not fail the list or affect the other kinds.
-  if (isReported(storages)) parts.storages = storages.rows;
+  if (hasUsableRows(storages)) parts.storages = storages.rows;
   parts.sections.resources =
     reason === null
       ? { state: 'read', readAtMs: nowMs, error: null, droppedRows }
@@ -204,7 +204,7 @@ function mergeResources(
  * node. Removing a device changes the corosync configuration version, so a device that disappears without such a
  * change still exists, in an unknown state.
  */
-function deviceAfter(
+function mergeQuorumDevice(
   known: ClusterParts,
   reported: PveQdevice,
   version: number | null,

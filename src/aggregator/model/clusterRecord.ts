@@ -34,7 +34,7 @@ export function buildCluster(
       mode: quorumMode(parts),
       ...quorumFlags(parts),
       answeringNode:
-        context.isSideKnown === false
+        context.isSinglePartition === false
           ? null
           : (quorumRow?.node ?? nodes.find((node) => node.local === true)?.name ?? null),
       members: quorumMembers(parts),
@@ -47,9 +47,9 @@ export function buildCluster(
     endpoints: [...context.endpoints],
     duplicateOf: context.duplicateOf,
     authority: context.metadata.certificates?.authority ?? null,
-    missingRights: context.metadata.missingRights === null ? null : [...context.metadata.missingRights],
+    missingRights: context.metadata.missingReadPrivileges === null ? null : [...context.metadata.missingReadPrivileges],
     failedBackups: context.metadata.failedBackups === null ? null : [...context.metadata.failedBackups],
-    unaskedStops: [...context.metadata.unaskedStops],
+    unaskedStops: [...context.metadata.unexpectedStops],
     missingPrivileges: [...context.metadata.missingPrivileges],
     missedStarts: [...context.metadata.missedStarts],
     failedReplications: context.localResources.failed == null ? null : [...context.localResources.failed],

@@ -31,7 +31,7 @@ export function fingerprintCluster(records: FleetRecords): FingerprintedCluster 
 }
 
 /** Returns a string that changes whenever a cluster must be checked for duplicates again. */
-export function comparisonKey(records: FleetRecords): string {
+export function duplicateCheckKey(records: FleetRecords): string {
   const [cluster] = records.clusters;
   const urls = cluster?.endpoints.map(({ url, error }) => [url, error?.code === 'unexpectedShape']);
   // Proxmox returns nodes in varying order.
@@ -50,20 +50,20 @@ function isMisrouted({ freshness }: Cluster): boolean {
  * that share an address, a CA or a certificate are compared.
  */
 export function findDuplicates(clusters: readonly FingerprintedCluster[]): ReadonlyMap<string, string> {
-  const byEvidence = new Map<string, FingerprintedCluster[]>();
+  const byIdentifier = new Map<string, FingerprintedCluster[]>();
   const duplicates = new Map<string, string>();
   for (const cluster of clusters) {
-    const evidence = evidenceOf(cluster);
-    const original = evidence
-      .flatMap((item) => byEvidence.get(item) ?? [])
-      .find((other) => isSame(cluster, other));
+    const identifiers = identifiersOf(cluster);
+    const original = identifiers
+      .flatMap((item) => byIdentifier.get(item) ?? [])
+      .find((other) => isSameCluster(cluster, other));
     if (original !== undefined) duplicates.set(cluster.key, duplicates.get(original.key) ?? original.key);
-    for (const item of evidence) byEvidence.set(item, [...(byEvidence.get(item) ?? []), cluster]);
+    for (const item of identifiers) byIdentifier.set(item, [...(byIdentifier.get(item) ?? []), cluster]);
   }
   return duplicates;
 }
 
-function evidenceOf({ urls, fingerprint: { authority, nodes } }: FingerprintedCluster): string[] {
+function identifiersOf({ urls, fingerprint: { authority, nodes } }: FingerprintedCluster): string[] {
   return [
     ...urls,
     ...(authority === null ? [] : [`authority ${authority}`]),
@@ -73,7 +73,7 @@ function evidenceOf({ urls, fingerprint: { authority, nodes } }: FingerprintedCl
   ];
 }
 
-function isSame(first: FingerprintedCluster, other: FingerprintedCluster): boolean {
+function isSameCluster(first: FingerprintedCluster, other: FingerprintedCluster): boolean {
   return first.urls.some((url) => other.urls.includes(url))
     ? haveSameGuests(first.fingerprint.guests, other.fingerprint.guests)
     : looksLikeOne(first.fingerprint, other.fingerprint);

@@ -29,7 +29,7 @@ type ResourceSources = Pick<ClusterParts, 'guests' | 'haResources' | 'managerSer
 };
 
 /** The inputs that each list of HA resources was built from. */
-const sourcesOf = new WeakMap<readonly HaResource[], ResourceSources>();
+const resourceSourcesCache = new WeakMap<readonly HaResource[], ResourceSources>();
 
 /** Builds the HA resources of a cluster. Returns the previous array if no input has changed. */
 export function buildResources(
@@ -47,12 +47,12 @@ export function buildResources(
     isListComplete: sections.haResources.state === 'read' && sections.haResources.droppedRows === 0,
     areGroupsComplete: haGroups !== null && sections.haGroups.droppedRows === 0,
   };
-  const before = sourcesOf.get(previous.resources);
+  const before = resourceSourcesCache.get(previous.resources);
   const resources =
     before !== undefined && isSameSource(before, sources)
       ? previous.resources
       : createResources(parts, sources, context, previous);
-  sourcesOf.set(resources, sources);
+  resourceSourcesCache.set(resources, sources);
   return resources;
 }
 
@@ -80,7 +80,7 @@ function createResources(
   const configs = new Map(parts.haResources?.map((config) => [config.sid, config]));
   const rows = new Map<string, PveHaStatusRow>();
   for (const row of sources.services) if (row.sid !== null) rows.set(row.sid, row);
-  const failback = failbackOfGroups(sources);
+  const failback = createFailbackResolver(sources);
   const { isListComplete } = sources;
   const sids = new Set([...rows.keys(), ...configs.keys()]);
   return [...sids].map((sid) => {
@@ -91,8 +91,8 @@ function createResources(
     const vmid = /^\d+$/.test(number) ? Number(number) : null;
     const state = row?.state ?? null;
     const group = row?.group ?? config?.group ?? null;
-    const setting = <T>(inRow: T | null | undefined, inConfig: T | null | undefined, unset: T): T | null =>
-      settingOf([inRow, inConfig], config === undefined ? null : unset);
+    const setting = <T>(inRow: T | null | undefined, inConfig: T | null | undefined, defaultValue: T): T | null =>
+      resolveSetting([inRow, inConfig], config === undefined ? null : defaultValue);
     return reuseIfEqual<HaResource>(known, {
       id: `ha:${context.key}/${sid}`,
       cluster: context.key,
@@ -125,16 +125,16 @@ function createResources(
  *
  * @param defaultValue the default, or `null` if the configuration was not read.
  */
-function settingOf<T>(reported: readonly (T | null | undefined)[], unset: T | null): T | null {
+function resolveSetting<T>(reported: readonly (T | null | undefined)[], defaultValue: T | null): T | null {
   if (reported.includes(null)) return null;
-  return reported.find((value) => value !== undefined) ?? unset;
+  return reported.find((value) => value !== undefined) ?? defaultValue;
 }
 
 /**
  * Returns a function that resolves failback from a resource's group and own setting. It is unknown if the group was
  * not read.
  */
-function failbackOfGroups({
+function createFailbackResolver({
   groups,
   areGroupsComplete: isComplete,
 }: ResourceSources): (group: string | null, own: boolean | null) => boolean | null {
@@ -151,7 +151,7 @@ interface GuestSources extends LocalResourceSources {
 }
 
 /** The inputs that each list of guests was built from. The rows are in the same order as the guests. */
-const guestSourcesOf = new WeakMap<
+const guestSourcesCache = new WeakMap<
   readonly Guest[],
   GuestSources & { readonly rows: readonly PveGuestRow[] }
 >();
@@ -166,7 +166,7 @@ export function buildGuests(
   resources: readonly HaResource[],
   previous: FleetRecords,
 ): Guest[] {
-  const knownGuest = createGuestLookup(previous.guests);
+  const guestLookup = createGuestLookup(previous.guests);
   const shared = sharedStorages(parts.storages);
   const managed = managedGuests(resources);
   // A dropped row could be the HA resource of any guest.
@@ -175,7 +175,7 @@ export function buildGuests(
   const guests: Guest[] = [];
   const rows = parts.guests ?? [];
   const sources = { rows, managed, configRead, ...localResourceSources(context.localResources, shared) };
-  const before = guestSourcesOf.get(previous.guests);
+  const before = guestSourcesCache.get(previous.guests);
   const rowsBefore = before?.rows ?? [];
   const changedVmids =
     before?.managed === managed && before.configRead === configRead
@@ -188,21 +188,21 @@ export function buildGuests(
     if (
       changedVmids !== null &&
       rowsBefore[index] === row &&
-      knownGuest.areInPlace &&
+      guestLookup.areInPlace &&
       !changedVmids.has(row.vmid)
     ) {
       guests.push(previous.guests[index] as Guest);
       continue;
     }
-    const known = knownGuest.find(row.vmid, index);
+    const known = guestLookup.find(row.vmid, index);
     const haManaged =
       managed.has(row.vmid) || row.hastate !== undefined ? 'managed' : configRead ? 'notManaged' : 'unknown';
-    const ties = guestLocalResources(row.vmid, context.localResources, shared);
+    const localResources = guestLocalResources(row.vmid, context.localResources, shared);
     const isSame =
       known !== undefined &&
       known.haManaged === haManaged &&
       ((rowsBefore[index] === row && previous.guests[index] === known) || matchesRow(known, row)) &&
-      deepEqual(known.ties, ties);
+      deepEqual(known.ties, localResources);
     isSameList &&= isSame && previous.guests[index] === known;
     guests.push(
       isSame
@@ -226,17 +226,17 @@ export function buildGuests(
             memoryBytes: row.mem,
             maxMemoryBytes: row.maxmem,
             maxDiskBytes: row.maxdisk,
-            ties,
+            ties: localResources,
           },
     );
   }
   if (isSameList) {
-    guestSourcesOf.set(previous.guests, sources);
+    guestSourcesCache.set(previous.guests, sources);
     return previous.guests;
   }
   // If every VMID kept its position, the list is still free of duplicates.
-  if (!knownGuest.areInPlace) return uniqueByVmid(guests);
-  guestSourcesOf.set(guests, sources);
+  if (!guestLookup.areInPlace) return uniqueByVmid(guests);
+  guestSourcesCache.set(guests, sources);
   return guests;
 }
 

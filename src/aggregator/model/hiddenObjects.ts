@@ -4,11 +4,11 @@ import { hiddenGuests, type MissingPrivilege } from '../../contract/model/missin
 /** Infers missing privileges from guests and node metrics that Proxmox hides. */
 
 /** Cached per array of HA resources, which is rebuilt whenever a guest is added or removed. */
-const hiddenByList = new WeakMap<FleetRecords['resources'], readonly number[]>();
+const hiddenVmidsCache = new WeakMap<FleetRecords['resources'], readonly number[]>();
 
-function hiddenIn({ resources, guests }: FleetRecords): readonly number[] {
-  const hidden = hiddenByList.get(resources) ?? hiddenGuests(resources, guests);
-  hiddenByList.set(resources, hidden);
+function hiddenVmids({ resources, guests }: FleetRecords): readonly number[] {
+  const hidden = hiddenVmidsCache.get(resources) ?? hiddenGuests(resources, guests);
+  hiddenVmidsCache.set(resources, hidden);
   return hidden;
 }
 
@@ -20,8 +20,8 @@ function hiddenIn({ resources, guests }: FleetRecords): readonly number[] {
  * requests.
  */
 export function inferMissingPrivileges(current: FleetRecords, previous: FleetRecords): MissingPrivilege[] {
-  const hidden = hiddenIn(current);
-  const before = hidden.length === 0 ? [] : hiddenIn(previous);
+  const hidden = hiddenVmids(current);
+  const before = hidden.length === 0 ? [] : hiddenVmids(previous);
   const vmid = hidden.find((candidate) => before.includes(candidate));
   const online = current.nodes.filter(({ status }) => status === 'online');
   const withoutMetrics = online.filter(
@@ -29,13 +29,13 @@ export function inferMissingPrivileges(current: FleetRecords, previous: FleetRec
   );
   // If no node has metrics, another cause is more likely.
   const node = withoutMetrics.length < online.length ? withoutMetrics[0] : undefined;
-  const some = { extent: 'some' } as const;
+  const partial = { extent: 'some' } as const;
   return [
     ...(vmid === undefined
       ? []
-      : [{ part: 'guests', ...some, privilege: 'VM.Audit', path: `/vms/${vmid}` } as const]),
+      : [{ part: 'guests', ...partial, privilege: 'VM.Audit', path: `/vms/${vmid}` } as const]),
     ...(node === undefined
       ? []
-      : [{ part: 'load', ...some, privilege: 'Sys.Audit', path: `/nodes/${node.name}` } as const]),
+      : [{ part: 'load', ...partial, privilege: 'Sys.Audit', path: `/nodes/${node.name}` } as const]),
   ];
 }

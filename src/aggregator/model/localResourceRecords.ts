@@ -47,23 +47,23 @@ export function storagesByNode(
   );
 }
 
-const sharedByRows = new WeakMap<readonly PveStorageRow[], ReadonlyMap<string, boolean | null>>();
-const noneShared: ReadonlyMap<string, boolean | null> = new Map();
+const sharedStoragesCache = new WeakMap<readonly PveStorageRow[], ReadonlyMap<string, boolean | null>>();
+const noStorages: ReadonlyMap<string, boolean | null> = new Map();
 
 /**
  * Returns whether each storage is shared. A storage counts as not shared if any node reports it that way. Cached per
  * array of rows.
  */
 export function sharedStorages(rows: readonly PveStorageRow[] | null): ReadonlyMap<string, boolean | null> {
-  if (rows === null) return noneShared;
-  const known = sharedByRows.get(rows);
+  if (rows === null) return noStorages;
+  const known = sharedStoragesCache.get(rows);
   if (known !== undefined) return known;
-  const shared = sharedOf(rows);
-  sharedByRows.set(rows, shared);
+  const shared = computeSharedStorages(rows);
+  sharedStoragesCache.set(rows, shared);
   return shared;
 }
 
-function sharedOf(rows: readonly PveStorageRow[]): Map<string, boolean | null> {
+function computeSharedStorages(rows: readonly PveStorageRow[]): Map<string, boolean | null> {
   const shared = new Map<string, boolean | null>();
   for (const row of rows) {
     const known = shared.get(row.storage);

@@ -19,7 +19,7 @@ const readPrivileges: readonly (readonly [part: HiddenDataKind, privilege: strin
 ];
 
 /** Returns the privileges that are missing for reading the whole cluster. */
-export function missingRights(permissions: PvePermissions): MissingPrivilege[] {
+export function missingReadPrivileges(permissions: PvePermissions): MissingPrivilege[] {
   return readPrivileges.flatMap(([part, privilege, path]): MissingPrivilege[] => {
     const isGranted = permissions.get(path)?.get(privilege);
     const objects =
@@ -36,8 +36,8 @@ export function missingRights(permissions: PvePermissions): MissingPrivilege[] {
 }
 
 /** Returns the privileges for operations that the credential does not have on any relevant path. */
-export function missingPrivileges(permissions: PvePermissions): string[] {
-  const required = operationNames.flatMap((verb) => requiredPrivileges(verb, { vmid: null, node: null }));
+export function missingOperationPrivileges(permissions: PvePermissions): string[] {
+  const required = operationNames.flatMap((operation) => requiredPrivileges(operation, { vmid: null, node: null }));
   const missing = required.flatMap(({ privileges, path }) => {
     const granted = path === '/' ? [permissions.get('/')] : [...permissions.values()];
     return privileges.filter((privilege) => !granted.some((onPath) => onPath?.has(privilege) === true));

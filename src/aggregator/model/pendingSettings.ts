@@ -6,11 +6,11 @@ import { clusterRecordMessages } from './clusterRecordMessages.ts';
 /** Returns the settings that will change when a guest next starts. The values of secrets are hidden. */
 export function pendingSettings({ live, next }: Pick<PendingConfig, 'live' | 'next'>): PendingSetting[] {
   const [now, afterRestart] = [redactedConfig(live), redactedConfig(next)];
-  const reported = (value: string | undefined, shown: string | undefined): string | null =>
-    value === undefined ? null : (shown ?? clusterRecordMessages.hiddenValue());
+  const displayValue = (value: string | undefined, readable: string | undefined): string | null =>
+    value === undefined ? null : (readable ?? clusterRecordMessages.hiddenValue());
   return pendingKeys({ live, next }).map((key) => ({
     key,
-    now: reported(live[key], now?.[key]),
-    next: reported(next[key], afterRestart?.[key]),
+    now: displayValue(live[key], now?.[key]),
+    next: displayValue(next[key], afterRestart?.[key]),
   }));
 }

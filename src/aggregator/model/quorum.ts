@@ -97,15 +97,15 @@ function deviceVotes(algorithm: string | null, nodeCount: number | null): number
 type Votes = Pick<Quorum, 'votes' | 'expectedVotes' | 'neededVotes' | 'margin'>;
 
 function countVotes(input: QuorumInput, device: Quorum['device']): Votes {
-  const unreported: Votes = { votes: null, expectedVotes: null, neededVotes: null, margin: null };
+  const unknownVotes: Votes = { votes: null, expectedVotes: null, neededVotes: null, margin: null };
   const { members } = input;
-  if (input.mode !== 'cluster' || members === null || members.length === 0) return unreported;
-  if (device.state === 'unknown' || device.votes === null) return unreported;
+  if (input.mode !== 'cluster' || members === null || members.length === 0) return unknownVotes;
+  if (device.state === 'unknown' || device.votes === null) return unknownVotes;
   const counted = members.flatMap(({ votes, online }) => (votes === 'unreadable' ? [] : [{ votes, online }]));
-  if (counted.length < members.length) return unreported;
+  if (counted.length < members.length) return unknownVotes;
   const expectedVotes = counted.reduce((sum, member) => sum + member.votes, 0) + device.votes;
   const neededVotes = Math.floor(expectedVotes / 2) + 1;
-  if (counted.some((member) => member.online === null)) return { ...unreported, expectedVotes, neededVotes };
+  if (counted.some((member) => member.online === null)) return { ...unknownVotes, expectedVotes, neededVotes };
   const present = counted.flatMap(({ votes, online }) => (online === true ? [votes] : []));
   if (device.state === 'connected') present.push(device.votes);
   const votes = present.reduce((sum, count) => sum + count, 0);

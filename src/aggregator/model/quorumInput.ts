@@ -22,9 +22,9 @@ export function quorumFlags(parts: ClusterParts): Pick<QuorumInput, 'statusQuora
   const row = haRow(parts, 'quorum');
   // Without a flag, the status text is trusted to report a loss of quorum, but not its presence.
   const haQuorate = row?.quorate ?? (/^no quorum/i.test(row?.status ?? '') ? false : null);
-  const isStatusOld = haQuorate !== null && isStale(parts, 'status', 'haStatus');
-  const isHaOld = statusQuorate !== null && isStale(parts, 'haStatus', 'status');
-  return { statusQuorate: isStatusOld ? null : statusQuorate, haQuorate: isHaOld ? null : haQuorate };
+  const isStatusStale = haQuorate !== null && isStale(parts, 'status', 'haStatus');
+  const isHaStale = statusQuorate !== null && isStale(parts, 'haStatus', 'status');
+  return { statusQuorate: isStatusStale ? null : statusQuorate, haQuorate: isHaStale ? null : haQuorate };
 }
 
 /** Whether the votes were read at the current corosync configuration version. */

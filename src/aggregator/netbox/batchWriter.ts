@@ -54,7 +54,7 @@ export class BatchWriter {
     objects: readonly Body[],
     isExclusive = true,
   ): Promise<(number | WriteFailure)[]> {
-    const outcome: (number | WriteFailure)[] = [];
+    const results: (number | WriteFailure)[] = [];
     await forEachBounded(
       this.#batches(
         method,
@@ -68,25 +68,25 @@ export class BatchWriter {
         const responses = await this.#writeBatch(method, path, list);
         const msPerObject = (this.#clock.monotonicMs() - startedMs) / list.length;
         this.#msPerObject.set(path, Math.max(msPerObject, this.#msPerObject.get(path) ?? 0));
-        for (const [index, response] of responses.entries()) outcome[start + index] = response;
+        for (const [index, response] of responses.entries()) results[start + index] = response;
       },
     );
-    return outcome;
+    return results;
   }
 
   /** Yields batches lazily, so that each size reflects the latest measured speed. */
   *#batches(method: Method, path: string, objects: readonly Body[], targetSize: number) {
     for (let start = 0; start < objects.length; ) {
-      const list = objects.slice(start, start + this.#sizeOf(method, path, objects.length, targetSize));
+      const list = objects.slice(start, start + this.#batchSize(method, path, objects.length, targetSize));
       yield { start, list };
       start += list.length;
     }
   }
 
-  #sizeOf(method: Method, path: string, count: number, targetSize: number): number {
-    const lists = Math.min(this.#client.maxConcurrency, Math.max(1, Math.round(count / targetSize)));
+  #batchSize(method: Method, path: string, count: number, targetSize: number): number {
+    const batchCount = Math.min(this.#client.maxConcurrency, Math.max(1, Math.round(count / targetSize)));
     const maxForDuration = Math.max(1, Math.floor(targetDurationMs / (this.#msPerObject.get(path) ?? 1)));
-    return Math.min(maxBatchSizes[method], Math.ceil(count / lists), maxForDuration);
+    return Math.min(maxBatchSizes[method], Math.ceil(count / batchCount), maxForDuration);
   }
 
   async #writeBatch(

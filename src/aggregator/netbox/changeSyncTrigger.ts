@@ -107,21 +107,21 @@ export class ChangeSyncTrigger implements Disposable {
     this.#syncTimer = this.#options.clock.setTimeout(() => {
       this.#syncTimer = null;
       // Changes during a running sync are left for the next one.
-      if (!this.#update()) this.#scheduleSync();
+      if (!this.#startSync()) this.#scheduleSync();
     }, this.#throttle.waitMs);
   }
 
-  #update(): boolean {
+  #startSync(): boolean {
     const { config, collector, update } = this.#options;
     const changed = [...new Set([...this.#changed, ...this.#ownChanges])];
     const isIncremental = !this.#isFullSyncDue && changed.length <= maxIncrementalChanges;
-    const isRead = collector
+    const isPolled = collector
       .snapshot()
       .clusters.every(({ freshness }) => freshness.lastSuccessMs !== null || freshness.error !== null);
     const hasStarted = config.followChanges
       ? update(
           { ...(isIncremental ? { changed } : {}), startedBy: 'a change in Proxmox' },
-          isRead && this.#ownChanges.size === 0,
+          isPolled && this.#ownChanges.size === 0,
         )
       : update({ subjects: changed, startedBy: 'a change by this server' }, false);
     if (!hasStarted) return false;

@@ -10,7 +10,7 @@ import { withoutDisabledModes } from '../../netbox/syncModes.ts';
 import { allSettledOrThrow } from './allSettledOrThrow.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { readRelease } from './openNetBox.ts';
-import { endpointsOfClusters, readPluginEndpoints } from './pluginEndpoints.ts';
+import { matchClusterEndpoints, readPluginEndpoints } from './pluginEndpoints.ts';
 import { applyPluginRules } from './pluginRules.ts';
 import {
   canFilterByGuest,
@@ -19,11 +19,11 @@ import {
   readFilters,
   readGuests,
   readMatchCandidates,
-  readMembers,
+  readClusterMembers,
 } from './readNetBox.ts';
 import { readTenants } from './readTenants.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
-import { recordsOf, subjectOfGuest } from './subjects.ts';
+import { selectRecords, subjectOfGuest } from './subjects.ts';
 
 /** The steps of a sync, in order. */
 export type SyncStep = 'waiting' | 'clusters' | 'guests' | 'netbox' | 'writing';
@@ -44,7 +44,7 @@ export interface FleetAccess {
    *
    * @param withExtras whether to also read the data that only the plugin stores
    */
-  readParts(records: FleetRecords, withExtras: boolean): Promise<FleetSource>;
+  readDetails(records: FleetRecords, withExtras: boolean): Promise<FleetSource>;
 }
 
 export interface ComparisonOptions {
@@ -93,14 +93,14 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   });
   const release = await readRelease(client);
   // Both sides are slow and mostly independent, so they are read in parallel.
-  const [all, registered, tenants] = await allSettledOrThrow([
+  const [allRecords, registered, tenants] = await allSettledOrThrow([
     fleet.refresh(),
     readPluginEndpoints(client, actual, config.readsSyncOptions === true),
     readTenants(client, config.tenants ?? {}),
     readFilters(client, actual, changed !== null),
   ]);
-  const only = canFilterByGuest(actual) ? changed : null;
-  const records = only === null ? all : recordsOf(all, only);
+  const changedSubjects = canFilterByGuest(actual) ? changed : null;
+  const records = changedSubjects === null ? allRecords : selectRecords(allRecords, changedSubjects);
   const { clusters } = records;
   const settings = {
     overwrite: config.overwrite,
@@ -110,7 +110,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     excludePrefixes: config.excludePrefixes ?? [],
     includeTemplates: config.includeTemplates ?? true,
     hasVmTypes: release.hasVmTypes,
-    endpoints: registered === null ? null : await endpointsOfClusters(client, registered, all, actual),
+    endpoints: registered === null ? null : await matchClusterEndpoints(client, registered, allRecords, actual),
     withRecords: changed === null,
   };
   const isCompared = (cluster: (typeof clusters)[number]): boolean =>
@@ -118,10 +118,10 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   const matchOptions = {
     adopts: options.adopts,
     mappings: new Map(Object.entries(config.mappings ?? {})),
-    readClusters: new Set(only === null ? clusters.filter(isCompared).map(({ key }) => key) : []),
+    readClusters: new Set(changedSubjects === null ? clusters.filter(isCompared).map(({ key }) => key) : []),
   };
-  const none = { guests: new Map(), nodes: new Map(), extras: new Map(), tagColors: new Map() };
-  const sourcePromise = fleet.readParts(
+  const emptySource = { guests: new Map(), nodes: new Map(), extras: new Map(), tagColors: new Map() };
+  const sourcePromise = fleet.readDetails(
     records,
     changed === null && registered !== null && registered.length > 0,
   );
@@ -131,8 +131,8 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   });
   const [desired] = await allSettledOrThrow([
     desiredPromise,
-    only === null
-      ? readMembers(client, buildDesiredObjects({ records, ...none }, settings), actual)
+    changedSubjects === null
+      ? readClusterMembers(client, buildDesiredObjects({ records, ...emptySource }, settings), actual)
       : desiredPromise.then((objects) =>
           readGuests(client, objects, actual, (settings.endpoints?.size ?? 0) > 0, matchOptions),
         ),

@@ -1,7 +1,7 @@
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { SyncProgress } from './compareWithNetBox.ts';
-import type { RunFleet } from './netboxRun.ts';
+import type { SyncFleetAccess } from './netboxRun.ts';
 import { readFleetSource } from './readFleetSource.ts';
 
 /** A cluster's key, and a way to read its API outside the regular polls. */
@@ -11,16 +11,16 @@ interface OnDemandReader {
 }
 
 /** Returns cluster access that polls for each run. It polls a second time if a guest list missed the first poll. */
-export function fleetAccess(
+export function createFleetAccess(
   collector: Pick<FleetCollector, 'refresh' | 'snapshot'>,
   readers: readonly OnDemandReader[],
   onProgress: (progress: SyncProgress) => void,
-): RunFleet {
-  const paths = readers.map(
+): SyncFleetAccess {
+  const apiClients = readers.map(
     ({ key, endpoints }): ClusterApiClient => ({ key, get: (path) => endpoints.getWithoutFailover(path) }),
   );
   return {
-    paths,
+    apiClients,
     async refresh() {
       onProgress({ step: 'clusters', done: 0, of: null });
       await collector.refresh();
@@ -32,13 +32,13 @@ export function fleetAccess(
       if (isIncomplete) await collector.refresh();
       return collector.snapshot();
     },
-    readParts(records, withExtras) {
+    readDetails(records, withExtras) {
       let done = 0;
       const onRead = (): void => {
         done += 1;
         onProgress({ step: 'guests', done, of: records.guests.length });
       };
-      return readFleetSource(records, paths, onRead, withExtras);
+      return readFleetSource(records, apiClients, onRead, withExtras);
     },
   };
 }

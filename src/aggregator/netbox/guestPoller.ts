@@ -49,20 +49,20 @@ export class GuestPoller implements Disposable {
     this.#timer = clock.setTimeout(() => this.start(), tickMs);
     const nodes = collector.readers.flatMap(({ key }) => {
       const records = collector.records(key);
-      const isRead = records?.clusters.every((cluster) => unreadReason(cluster) === null) === true;
-      return isRead ? records.nodes.filter(({ online }) => online === true) : [];
+      const isReadable = records?.clusters.every((cluster) => unreadReason(cluster) === null) === true;
+      return isReadable ? records.nodes.filter(({ online }) => online === true) : [];
     });
     if (nodes.length > maxNodes) return;
     const nowMs = clock.monotonicMs();
     const polledAtMs = ({ cluster, name }: ClusterNode): number =>
       this.#polledAtMs.get(`${cluster}/${name}`) ?? Number.NEGATIVE_INFINITY;
-    const pending = nodes
+    const dueNodes = nodes
       .filter(
         (node) =>
           nowMs - polledAtMs(node) >= pollIntervalMs && !this.#inFlight.has(`${node.cluster}/${node.name}`),
       )
       .sort((a, b) => polledAtMs(a) - polledAtMs(b));
-    for (const { cluster, name } of pending.slice(0, nodesPerTick)) void this.#poll(cluster, name);
+    for (const { cluster, name } of dueNodes.slice(0, nodesPerTick)) void this.#poll(cluster, name);
   }
 
   /** Returns the guest with its node's latest values, unless the cluster's list has caught up since. */
@@ -80,12 +80,12 @@ export class GuestPoller implements Disposable {
   async #poll(cluster: string, node: string): Promise<void> {
     const { collector, clock, onPoll } = this.#options;
     const nodeKey = `${cluster}/${node}`;
-    const paths = collector.apiClient(cluster);
-    if (paths === null) return;
+    const apiClient = collector.apiClient(cluster);
+    if (apiClient === null) return;
     this.#inFlight.add(nodeKey);
     const atMs = clock.monotonicMs();
     this.#polledAtMs.set(nodeKey, atMs);
-    const live = await readLiveGuests(node, collector.records(cluster)?.guests ?? [], paths.get);
+    const live = await readLiveGuests(node, collector.records(cluster)?.guests ?? [], apiClient.get);
     this.#inFlight.delete(nodeKey);
     if (this.#disposed) return;
     if (live === null) this.#lastResults.delete(nodeKey);

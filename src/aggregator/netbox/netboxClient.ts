@@ -61,7 +61,7 @@ export class NetBoxClient implements Disposable {
   #branch: string | null = null;
   #apiVersion: string | null = null;
   /** The number of read and write requests sent so far. */
-  readonly sent = { reads: 0, writes: 0 };
+  readonly requestCounts = { reads: 0, writes: 0 };
 
   constructor(options: NetBoxClientOptions) {
     const url = new URL(options.url);
@@ -110,7 +110,7 @@ export class NetBoxClient implements Disposable {
       const page = await this.get(
         `${path}?${queryText([...query, ['ordering', 'id'], ['limit', pageSize], ...(last === 0 ? [] : [['id__gt', last] as const])])}`,
       );
-      const { results, next } = this.#page(page);
+      const { results, next } = this.#parsePage(page);
       const lastId = idOf(results.at(-1));
       rows.push(...results);
       if (next === null || results.length === 0) return rows;
@@ -147,8 +147,8 @@ export class NetBoxClient implements Disposable {
     while (this.#inFlight >= this.#options.maxConcurrency)
       await new Promise<void>((resolve) => this.#waiting.push(resolve));
     this.#inFlight += 1;
-    if (method === 'GET') this.sent.reads += 1;
-    else this.sent.writes += 1;
+    if (method === 'GET') this.requestCounts.reads += 1;
+    else this.requestCounts.writes += 1;
     try {
       const reply = await this.#http.request({
         method,
@@ -163,14 +163,14 @@ export class NetBoxClient implements Disposable {
         deadlineMs: this.#options.deadlineMs,
       });
       this.#apiVersion = reply.headers['api-version'] ?? this.#apiVersion;
-      return this.#data(reply);
+      return this.#parseReply(reply);
     } finally {
       this.#inFlight -= 1;
       this.#waiting.shift()?.();
     }
   }
 
-  #data(reply: RawReply): unknown {
+  #parseReply(reply: RawReply): unknown {
     const { endpoint } = this;
     const details = { httpStatus: reply.status };
     if (reply.status >= 300 && reply.status < 400)
@@ -189,17 +189,17 @@ export class NetBoxClient implements Disposable {
     try {
       body = JSON.parse(reply.body);
     } catch {
-      const isPage = looksLikeHtml(reply.contentType, reply.body);
+      const isHtml = looksLikeHtml(reply.contentType, reply.body);
       // A traceback page means that this request hit a bug in NetBox. Other requests may still succeed.
-      if (isPage && reply.status === 500)
+      if (isHtml && reply.status === 500)
         throw new NetBoxRejectionError(500, {
-          detail: netboxSyncMessages.serverError({ title: quoted(htmlTitle(reply.body)) }),
+          detail: netboxSyncMessages.serverError({ title: titleSuffix(htmlTitle(reply.body)) }),
         });
-      throw isPage
+      throw isHtml
         ? new HttpFailure(
             'htmlInsteadOfJson',
             endpoint,
-            netboxSyncMessages.htmlResponse({ status: reply.status, title: quoted(htmlTitle(reply.body)) }),
+            netboxSyncMessages.htmlResponse({ status: reply.status, title: titleSuffix(htmlTitle(reply.body)) }),
             details,
           )
         : new HttpFailure(
@@ -213,7 +213,7 @@ export class NetBoxClient implements Disposable {
     return body;
   }
 
-  #page(page: unknown): { readonly results: readonly unknown[]; readonly next: unknown } {
+  #parsePage(page: unknown): { readonly results: readonly unknown[]; readonly next: unknown } {
     const fields = typeof page === 'object' && page !== null ? (page as Record<string, unknown>) : {};
     if (!Array.isArray(fields.results))
       throw new HttpFailure('unexpectedShape', this.endpoint, netboxSyncMessages.unexpectedList());
@@ -241,6 +241,6 @@ function redirectText(location: string | undefined): string {
   return netboxSyncMessages.redirectedTo({ target: plainText(redactText(target), 120) });
 }
 
-function quoted(title: string | null): string {
+function titleSuffix(title: string | null): string {
   return title === null ? '' : ` ("${title}")`;
 }

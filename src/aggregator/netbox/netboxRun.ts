@@ -39,14 +39,14 @@ export interface RunRequest {
 }
 
 /** A run's access to the Proxmox clusters. */
-export interface RunFleet extends FleetAccess {
-  readonly paths: readonly ClusterApiClient[];
+export interface SyncFleetAccess extends FleetAccess {
+  readonly apiClients: readonly ClusterApiClient[];
 }
 
 export interface RunOptions {
   readonly client: NetBoxClient;
   readonly config: ResolvedNetBox;
-  readonly fleet: RunFleet;
+  readonly fleet: SyncFleetAccess;
   readonly request: RunRequest;
   readonly clock: Clock;
   readonly onProgress: (progress: SyncProgress) => void;
@@ -63,7 +63,7 @@ export class SweepRejectedError extends Error {}
  *
  * @throws NetBoxRunError, SweepRejectedError
  */
-export async function runNetBoxUpdate(options: RunOptions): Promise<NetBoxReport> {
+export async function runNetBoxSync(options: RunOptions): Promise<NetBoxReport> {
   const { client, fleet, request, clock, onProgress } = options;
   const startedMs = clock.monotonicMs();
   const { branch = null } = options.config;
@@ -80,7 +80,7 @@ export async function runNetBoxUpdate(options: RunOptions): Promise<NetBoxReport
       onProgress,
     });
   });
-  const orphans = await confirmOrphans(comparison.plan.orphans, fleet.paths);
+  const orphans = await confirmOrphans(comparison.plan.orphans, fleet.apiClients);
   const plan = planFor(request, { ...comparison.plan, orphans });
   const run = randomBytes(4).toString('hex');
   const outcome = request.isDryRun
@@ -89,7 +89,7 @@ export async function runNetBoxUpdate(options: RunOptions): Promise<NetBoxReport
         writePlan(plan, client, {
           clock,
           message: `Proxbox run ${run}, started by ${request.startedBy}`,
-          onWritten: (done, of) => onProgress({ step: 'writing', done, of }),
+          onWritten: (done, total) => onProgress({ step: 'writing', done, of: total }),
         }),
       );
   return toReport({
@@ -99,7 +99,7 @@ export async function runNetBoxUpdate(options: RunOptions): Promise<NetBoxReport
     branch,
     comparison: { ...comparison, plan },
     outcome,
-    requests: { ...client.sent },
+    requests: { ...client.requestCounts },
     endedAtMs: clock.now(),
     durationMs: clock.monotonicMs() - startedMs,
   });

@@ -11,21 +11,21 @@ import type { SyncProgress } from './compareWithNetBox.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import {
   NetBoxRunError,
-  type RunFleet,
+  type SyncFleetAccess,
   type RunRequest,
-  runNetBoxUpdate,
+  runNetBoxSync,
   withNetBoxError,
 } from './netboxRun.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { readObjects } from './readObjects.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
-import { takeUpdateLock } from './updateLock.ts';
+import { tryAcquireSyncLock } from './updateLock.ts';
 
 export interface NetBoxSyncServiceOptions {
   readonly config: ResolvedNetBox;
   readonly collector: FleetCollector;
   /** Creates the cluster access for one run. */
-  readonly openFleet: (onProgress: (progress: SyncProgress) => void) => RunFleet;
+  readonly openFleet: (onProgress: (progress: SyncProgress) => void) => SyncFleetAccess;
   /** Creates the client for one run. */
   readonly openClient: () => NetBoxClient;
   readonly clock: Clock;
@@ -49,14 +49,14 @@ export class NetBoxSyncService implements Disposable {
   #lastUpdate: NetBoxReport | null = null;
   #lastError: string | null = null;
   #nextUpdateAtMs: number | null = null;
-  #scheduled: Disposable | null = null;
+  #scheduleTimer: Disposable | null = null;
   #disposed = false;
 
   constructor(options: NetBoxSyncServiceOptions) {
     this.#options = options;
     this.#changeTrigger = new ChangeSyncTrigger({
       ...options,
-      update: (request, isSnapshotFresh) => this.#tryUpdate(request, isSnapshotFresh),
+      update: (request, isSnapshotFresh) => this.#trySync(request, isSnapshotFresh),
     });
   }
 
@@ -103,7 +103,7 @@ export class NetBoxSyncService implements Disposable {
    */
   update(request: Omit<RunRequest, 'isDryRun'>, isSnapshotFresh = false): Promise<void> {
     const { clock, config, logger } = this.#options;
-    const lock = this.#running === null ? takeUpdateLock(config.url, clock) : null;
+    const lock = this.#running === null ? tryAcquireSyncLock(config.url, clock) : null;
     if (lock === null) throw new NetBoxBusyError(netboxSyncMessages.busy());
     const startedMs = clock.monotonicMs();
     let comparedMs: number | null = null;
@@ -144,7 +144,7 @@ export class NetBoxSyncService implements Disposable {
   dispose(): void {
     this.#disposed = true;
     for (const client of this.#clients) client.dispose();
-    this.#scheduled?.dispose();
+    this.#scheduleTimer?.dispose();
     this.#changeTrigger.dispose();
   }
 
@@ -154,10 +154,10 @@ export class NetBoxSyncService implements Disposable {
     isSnapshotFresh = false,
   ): Promise<NetBoxReport> {
     const { config, clock, openFleet, collector } = this.#options;
-    const read = openFleet(onProgress);
-    const fleet = isSnapshotFresh ? { ...read, refresh: async () => collector.snapshot() } : read;
+    const fleetAccess = openFleet(onProgress);
+    const fleet = isSnapshotFresh ? { ...fleetAccess, refresh: async () => collector.snapshot() } : fleetAccess;
     return this.#withClient((client) =>
-      runNetBoxUpdate({ client, config, fleet, request, clock, onProgress }),
+      runNetBoxSync({ client, config, fleet, request, clock, onProgress }),
     );
   }
 
@@ -188,16 +188,16 @@ export class NetBoxSyncService implements Disposable {
   #schedule(): void {
     const { clock, config } = this.#options;
     if (config.everyMinutes === undefined || this.#disposed) return;
-    const pauseMs = config.everyMinutes * 60_000;
-    this.#nextUpdateAtMs = clock.now() + pauseMs;
-    this.#scheduled = clock.setTimeout(() => {
-      this.#tryUpdate({ startedBy: 'the schedule' });
+    const intervalMs = config.everyMinutes * 60_000;
+    this.#nextUpdateAtMs = clock.now() + intervalMs;
+    this.#scheduleTimer = clock.setTimeout(() => {
+      this.#trySync({ startedBy: 'the schedule' });
       this.#schedule();
-    }, pauseMs);
+    }, intervalMs);
   }
 
   /** Starts a sync unless one is running, and returns whether it started. */
-  #tryUpdate(request: TriggeredRequest, isSnapshotFresh = false): boolean {
+  #trySync(request: TriggeredRequest, isSnapshotFresh = false): boolean {
     try {
       void this.update({ ...fullSync, ...request }, isSnapshotFresh);
       return true;

@@ -12,11 +12,11 @@ export async function confirmOrphans(
   clusters: readonly ClusterApiClient[],
 ): Promise<OrphanedVm[]> {
   const confirmed: OrphanedVm[] = [];
-  for (const guest of orphans) {
-    const cluster = clusters.find(({ key }) => key === guest.cluster);
+  for (const orphan of orphans) {
+    const cluster = clusters.find(({ key }) => key === orphan.cluster);
     if (cluster === undefined) continue;
-    const isDeleted = guest.isReplaced || (await isVmidFree(cluster, guest.vmid).catch(() => false));
-    if (isDeleted) confirmed.push(guest);
+    const isDeleted = orphan.isReplaced || (await isVmidFree(cluster, orphan.vmid).catch(() => false));
+    if (isDeleted) confirmed.push(orphan);
   }
   return confirmed;
 }

@@ -25,13 +25,13 @@ export async function readPluginSettings(
 }
 
 /** Returns the device name template of the first row that has one. */
-export function deviceNameIn(...rows: readonly Row[]): string | null {
+export function firstDeviceNameTemplate(...rows: readonly Row[]): string | null {
   const templates = rows.map(({ node_device_name_template: template }) => String(template ?? '').trim());
   return templates.find((template) => template !== '') ?? null;
 }
 
 /** Returns the default role for each guest type, from the first row that has one. */
-export function rolesIn(...rows: readonly Row[]): DefaultRoles {
+export function firstDefaultRoles(...rows: readonly Row[]): DefaultRoles {
   const first = (field: string): number | null =>
     rows.map(({ [field]: role }) => (isRecord(role) ? role.id : role)).find((id) => typeof id === 'number') ??
     null;

@@ -6,7 +6,7 @@ import type { PluginEndpoint } from '../../netbox/settings.ts';
 import { allSettledOrThrow } from './allSettledOrThrow.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
-import { defaultFields, deviceNameIn, readPluginSettings, rolesIn } from './pluginDefaults.ts';
+import { defaultFields, firstDeviceNameTemplate, readPluginSettings, firstDefaultRoles } from './pluginDefaults.ts';
 import { syncOptionFields, syncOptionsOf } from './pluginSyncOptions.ts';
 import { readRecords } from './readNetBox.ts';
 
@@ -47,12 +47,12 @@ export async function readPluginEndpoints(
   const globalSettings = isRejected ? {} : settings;
   return rows.map((row) => ({
     ...toEndpoint(row),
-    deviceName: deviceNameIn(row, globalSettings) ?? (isRejected ? null : '{node}'),
-    roles: rolesIn(row, globalSettings),
+    deviceName: firstDeviceNameTemplate(row, globalSettings) ?? (isRejected ? null : '{node}'),
+    roles: firstDefaultRoles(row, globalSettings),
     nodeRoles: new Map(
       nodes
         .filter((node) => fieldOf(node, 'endpoint') === row.id)
-        .map((node) => [textOf(node, 'name'), rolesIn(node.row)]),
+        .map((node) => [textOf(node, 'name'), firstDefaultRoles(node.row)]),
     ),
     marksOrphans: globalSettings.delete_orphans === true,
     features: featuresOf(row, globalSettings),
@@ -86,7 +86,7 @@ function toEndpoint({
  * Matches each cluster to an endpoint by address, or else by the cluster name in the plugin's records. Clusters with
  * no match or with several are omitted.
  */
-export async function endpointsOfClusters(
+export async function matchClusterEndpoints(
   client: NetBoxClient,
   registered: readonly RegisteredEndpoint[],
   { clusters, nodes }: Pick<FleetRecords, 'clusters' | 'nodes'>,
@@ -100,11 +100,11 @@ export async function endpointsOfClusters(
     );
     return registered.filter(({ id }) => records.some((record) => fieldOf(record, 'endpoint') === id));
   };
-  const endpointsAt = (targets: readonly string[]): RegisteredEndpoint[] =>
+  const endpointsWithAddress = (targets: readonly string[]): RegisteredEndpoint[] =>
     registered.filter(({ addresses }) => addresses.some((address) => targets.includes(address)));
   const urlsOf = ({ endpoints }: (typeof clusters)[number]): string[] =>
     endpoints.map(({ url }) => addressOf(url));
-  const byUrl = new Set(endpointsAt(clusters.flatMap(urlsOf)));
+  const byUrl = new Set(endpointsWithAddress(clusters.flatMap(urlsOf)));
   const distinct = new Set(clusters.filter(({ duplicateOf }) => duplicateOf === null).map(({ key }) => key));
   for (const cluster of clusters) {
     const { key, name } = cluster;
@@ -115,11 +115,11 @@ export async function endpointsOfClusters(
     const nodeAddresses = nodes
       .filter((node) => node.cluster === key && !otherClusterIps.has(node.ip))
       .map(({ ip }) => `${ip}:8006`);
-    const byConfiguredUrl = endpointsAt(urlsOf(cluster));
+    const byConfiguredUrl = endpointsWithAddress(urlsOf(cluster));
     const candidates =
       byConfiguredUrl.length > 0
         ? byConfiguredUrl
-        : endpointsAt(nodeAddresses).filter((endpoint) => !byUrl.has(endpoint));
+        : endpointsWithAddress(nodeAddresses).filter((endpoint) => !byUrl.has(endpoint));
     const [first, other] = candidates.length > 0 ? candidates : await byName(name);
     if (first !== undefined && other === undefined) found.set(key, first);
   }

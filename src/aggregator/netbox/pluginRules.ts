@@ -52,7 +52,7 @@ export async function applyPluginRules(desired: DesiredObjects, options: PluginR
   const synced = new Map<string, ActualObject>();
   for (const object of (['cluster', 'device', 'vm'] as const).flatMap((kind) => actual.all(kind)))
     synced.set(`${object.kind}:${sourceInfoOf(object)?.id}`, object);
-  const idIn = (key: string, field: string): number | null => {
+  const relatedId = (key: string, field: string): number | null => {
     const object = synced.get(key);
     const id = object === undefined ? null : fieldOf(object, field);
     return typeof id === 'number' ? id : null;
@@ -67,8 +67,8 @@ export async function applyPluginRules(desired: DesiredObjects, options: PluginR
     });
     if (features !== undefined)
       await assignTenants(
-        guests.filter(({ vm }) => idIn(vm.key, 'tenant') === null),
-        { client, desired, features, clusterTenant: idIn(`cluster:${key}`, 'tenant') },
+        guests.filter(({ vm }) => relatedId(vm.key, 'tenant') === null),
+        { client, desired, features, clusterTenant: relatedId(`cluster:${key}`, 'tenant') },
       );
     if (options.parsesMetadata || features?.parsesMetadata === true) {
       parsesMetadata = true;

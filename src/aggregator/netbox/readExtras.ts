@@ -10,7 +10,7 @@ import {
 } from '../../pve/clusterRecords.ts';
 import { parseSnapshots } from '../../pve/guestSnapshots.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
-import { readBackupsOn } from '../details/backups.ts';
+import { readStorageBackups } from '../details/backups.ts';
 
 /**
  * Reads the cluster data that only the plugin stores. Never rejects: an unreadable list is `null` and stays unchanged
@@ -33,7 +33,7 @@ export async function readExtras(
     storages: storages?.map(toStorage) ?? null,
     ...(storages === null
       ? { backups: [], hasAllBackups: false }
-      : await readBackupsOn(storages, clusterNodes, read)),
+      : await readStorageBackups(storages, clusterNodes, read)),
     tasks:
       tasks?.flatMap(({ upid, node, type, id, user, starttime, endtime, status }) =>
         endtime === null || !/^\d+$/.test(id ?? '')

@@ -43,21 +43,21 @@ export async function readFleetSource(
     clusters.map(async ({ key, get }) => {
       const cluster = records.clusters.find((record) => record.key === key);
       if (cluster === undefined || unreadReason(cluster) !== null) return;
-      const ownNodes = records.nodes.filter((node) => node.cluster === key);
-      const offlineNodes = new Set(ownNodes.filter(({ online }) => online === false).map(({ name }) => name));
-      const onlineNodes = ownNodes.filter(({ online }) => online === true);
+      const clusterNodes = records.nodes.filter((node) => node.cluster === key);
+      const offlineNodes = new Set(clusterNodes.filter(({ online }) => online === false).map(({ name }) => name));
+      const onlineNodes = clusterNodes.filter(({ online }) => online === true);
       const recorded = records.guests.filter((guest) => guest.cluster === key);
       const live = new Map<string | null, LiveGuests | null>();
       await forEachBounded(onlineNodes, inFlightLimit, async ({ name }) => {
         live.set(name, await readLiveGuests(name, recorded, get));
       });
-      const ownGuests = recorded.map((guest) => withLiveValues(guest, live.get(guest.node)?.get(guest.vmid)));
-      for (const guest of ownGuests) current.set(guest.id, guest);
+      const clusterGuests = recorded.map((guest) => withLiveValues(guest, live.get(guest.node)?.get(guest.vmid)));
+      for (const guest of clusterGuests) current.set(guest.id, guest);
       const tasks = [
         ...onlineNodes.map((node) => async () => {
           nodes.set(node.id, await readNode(node.name, get));
         }),
-        ...ownGuests
+        ...clusterGuests
           .filter(({ kind, node }) => kind !== 'unknown' && node !== null)
           .map((guest) => async () => {
             // Each request to an offline node takes Proxmox several seconds.
@@ -72,7 +72,7 @@ export async function readFleetSource(
           }),
       ];
       await forEachBounded(tasks, inFlightLimit, (work) => work());
-      if (ownGuests.some(({ tags }) => tags.length > 0))
+      if (clusterGuests.some(({ tags }) => tags.length > 0))
         tagColors.set(key, parseTagColors(await get('/cluster/options').catch(() => null)));
       if (withExtras) extras.set(key, await readExtras({ key, get }, records));
     }),
@@ -100,17 +100,17 @@ async function readGuest(
 ): Promise<GuestParts | ReadFailure> {
   const kind = guest.kind === 'lxc' ? 'lxc' : 'qemu';
   const path = `/nodes/${encodeURIComponent(guest.node ?? '')}/${kind}/${guest.vmid}`;
-  let configured: GuestHardware | null;
+  let hardware: GuestHardware | null;
   try {
-    configured = parseGuestHardware(kind, await get(`${path}/config?current=1`));
+    hardware = parseGuestHardware(kind, await get(`${path}/config?current=1`));
   } catch (error) {
     return { readError: reasonOf(error) };
   }
-  if (configured === null) return { readError: netboxSyncMessages.unexpectedConfig() };
-  const agentData = await readGuestRuntimeInfo(kind, path, configured, guest.status === 'running', get);
+  if (hardware === null) return { readError: netboxSyncMessages.unexpectedConfig() };
+  const agentData = await readGuestRuntimeInfo(kind, path, hardware, guest.status === 'running', get);
   return {
-    ...configured,
-    hostName: await readHostName(path, configured, agentData, get),
+    ...hardware,
+    hostName: await readHostName(path, hardware, agentData, get),
     nics: agentData.nics,
     agentInterfaces: kind === 'qemu' ? agentData.reported : null,
     snapshots: withSnapshots ? await readGuestSnapshots(path, get) : null,

@@ -172,10 +172,10 @@ export async function readFilters(
   actual: ActualObjects,
   forSingleGuests: boolean,
 ): Promise<void> {
-  const read = new ObjectReader(client, actual);
+  const reader = new ObjectReader(client, actual);
   await Promise.all([
-    isSyncTagKnown(actual) ? null : read.all('tag'),
-    forSingleGuests ? read.all('customField') : null,
+    isSyncTagKnown(actual) ? null : reader.all('tag'),
+    forSingleGuests ? reader.all('customField') : null,
   ]);
 }
 
@@ -189,36 +189,36 @@ function isSyncTagKnown(actual: ActualObjects): boolean {
  *
  * @param desired the desired objects that follow from the fleet's records alone
  */
-export async function readMembers(
+export async function readClusterMembers(
   client: NetBoxClient,
   desired: DesiredObjects,
   actual: ActualObjects,
 ): Promise<void> {
-  const read = new ObjectReader(client, actual);
+  const reader = new ObjectReader(client, actual);
   // The plugin may have linked a cluster of any name.
   if (desired.ofKind('pluginCluster').length > 0 && untracked('cluster', desired, actual).length > 0)
     await readRecords(client, actual, 'pluginCluster');
   const clusters = clusterIds(desired, actual);
-  const marked = isSyncTagKnown(actual) ? [syncTagSlug] : [];
+  const syncTags = isSyncTagKnown(actual) ? [syncTagSlug] : [];
   // The slowest requests start first, so that none is left running alone at the end.
   await Promise.all([
-    read.byValues('vmInterface', 'cluster_id', clusters),
-    read.byValues('vm', 'cluster_id', clusters),
-    read.byValues('ipAddress', 'tag', marked),
-    read.byValues('disk', 'tag', marked),
-    read.byValues('device', 'cluster_id', clusters),
-    read.byValues('deviceInterface', 'tag', marked),
-    read.records(desired),
+    reader.byValues('vmInterface', 'cluster_id', clusters),
+    reader.byValues('vm', 'cluster_id', clusters),
+    reader.byValues('ipAddress', 'tag', syncTags),
+    reader.byValues('disk', 'tag', syncTags),
+    reader.byValues('device', 'cluster_id', clusters),
+    reader.byValues('deviceInterface', 'tag', syncTags),
+    reader.records(desired),
   ]);
 }
 
 /** Reads the synced VMs that description metadata has placed in clusters that are not synced from Proxmox. */
 export async function readRelocatedVms(client: NetBoxClient, actual: ActualObjects): Promise<void> {
   if (!isSyncTagKnown(actual)) return;
-  const read = new ObjectReader(client, actual);
+  const reader = new ObjectReader(client, actual);
   const ids = actual.all('cluster').flatMap((cluster) => (sourceInfoOf(cluster) === null ? cluster.id : []));
   await Promise.all(
-    queryChunks('cluster_id', ids).map((chunk) => read.all('vm', [['tag', syncTagSlug], ...chunk])),
+    queryChunks('cluster_id', ids).map((chunk) => reader.all('vm', [['tag', syncTagSlug], ...chunk])),
   );
 }
 
@@ -238,7 +238,7 @@ export function canFilterByGuest(actual: ActualObjects): boolean {
 }
 
 /**
- * Like {@link readMembers}, but for a few guests, which are queried by VMID. VMs with similar names are read too, to
+ * Like {@link readClusterMembers}, but for a few guests, which are queried by VMID. VMs with similar names are read too, to
  * detect name conflicts. The whole cluster is read before a guest is treated as new.
  *
  * @param hasRecords whether the plugin has records of these guests, which can block the removal of an address
@@ -250,25 +250,25 @@ export async function readGuests(
   hasRecords: boolean,
   options: MatchOptions,
 ): Promise<void> {
-  const read = new ObjectReader(client, actual);
+  const reader = new ObjectReader(client, actual);
   const matched = (kind: TrackedKind): number[] =>
     matchedIds(kind, desired, tentativeMatches(desired, actual, options));
   const clusters = matched('cluster');
   const guests = desired.ofKind('vm');
   const vmids = guests.map(({ customFields }) => Number(customFields[vmidField]));
   await Promise.all([
-    read.byValues('device', 'cluster_id', clusters),
-    read.byValues('vm', `cf_${vmidField}`, vmids),
-    read.byValues('vm', 'name__isw', [...new Set(guests.map(({ label }) => label.slice(0, 50)))]),
+    reader.byValues('device', 'cluster_id', clusters),
+    reader.byValues('vm', `cf_${vmidField}`, vmids),
+    reader.byValues('vm', 'name__isw', [...new Set(guests.map(({ label }) => label.slice(0, 50)))]),
   ]);
-  if (untracked('vm', desired, actual).length > 0) await read.byValues('vm', 'cluster_id', clusters);
+  if (untracked('vm', desired, actual).length > 0) await reader.byValues('vm', 'cluster_id', clusters);
   const vmIds = matched('vm');
   await Promise.all([
-    read.byValues('vmInterface', 'virtual_machine_id', vmIds),
-    read.byValues('ipAddress', 'virtual_machine_id', vmIds),
-    read.byValues('disk', 'virtual_machine_id', vmIds),
-    read.byValues('guestAddress', 'virtual_machine', hasRecords ? vmIds : []),
-    read.byValues('deviceInterface', 'device_id', matched('device')),
+    reader.byValues('vmInterface', 'virtual_machine_id', vmIds),
+    reader.byValues('ipAddress', 'virtual_machine_id', vmIds),
+    reader.byValues('disk', 'virtual_machine_id', vmIds),
+    reader.byValues('guestAddress', 'virtual_machine', hasRecords ? vmIds : []),
+    reader.byValues('deviceInterface', 'device_id', matched('device')),
   ]);
 }
 
@@ -294,7 +294,7 @@ export async function readMatchCandidates(
   actual: ActualObjects,
   options: MatchOptions,
 ): Promise<void> {
-  const read = new ObjectReader(client, actual);
+  const reader = new ObjectReader(client, actual);
   const knownClusters = clusterIds(desired, actual);
   collectNestedObjects(actual);
   let subjects = tentativeMatches(desired, actual, options);
@@ -307,8 +307,8 @@ export async function readMatchCandidates(
   await Promise.all([
     ...(['tag', 'role', 'vmType', 'customField'] as const)
       .filter((kind) => isListNeeded(kind, desired, actual))
-      .map((kind) => read.all(kind)),
-    read.byValues(
+      .map((kind) => reader.all(kind)),
+    reader.byValues(
       'deviceType',
       'slug',
       isListNeeded('deviceType', desired, actual) ? slugsOf('deviceType', desired) : [],
@@ -322,26 +322,26 @@ export async function readMatchCandidates(
         ...targets.filter((target) => typeof target === 'string' && target !== createNewMapping),
       ];
       return [
-        read.byValues(kind, 'name__isw', [
+        reader.byValues(kind, 'name__isw', [
           ...new Set(names.map((name) => shortName(String(name)).slice(0, 64))),
         ]),
-        read.byId(kind, [
+        reader.byId(kind, [
           ...(kind === 'device' ? linkedIds(kind, desired, actual) : []),
           ...targets.filter((target) => typeof target === 'number'),
         ]),
       ];
     }),
-    read.byValues('macAddress', 'mac_address', [
+    reader.byValues('macAddress', 'mac_address', [
       ...new Set(unknown('vm').flatMap(({ identity }) => identity?.macs ?? [])),
     ]),
-    read.byValues('ipAddress', 'address', [...new Set([...hosts, ...nodeHosts])]),
-    read.ipam(desired, [...new Set(hosts)]),
+    reader.byValues('ipAddress', 'address', [...new Set([...hosts, ...nodeHosts])]),
+    reader.ipam(desired, [...new Set(hosts)]),
     ...(needsReferenceLists(desired, actual, subjects)
       ? [
-          read.byValues('manufacturer', 'slug', slugsOf('manufacturer', desired)),
-          read.all('site'),
-          read.all('platform'),
-          read.all('clusterType'),
+          reader.byValues('manufacturer', 'slug', slugsOf('manufacturer', desired)),
+          reader.all('site'),
+          reader.all('platform'),
+          reader.all('clusterType'),
         ]
       : []),
   ]);
@@ -349,22 +349,22 @@ export async function readMatchCandidates(
     subjects = tentativeMatches(desired, actual, options);
     await Promise.all(
       (['device', 'vm'] as const).map((kind) =>
-        read.byId(kind, inferredOwnerIds(kind, desired, actual, subjects)),
+        reader.byId(kind, inferredOwnerIds(kind, desired, actual, subjects)),
       ),
     );
     subjects = tentativeMatches(desired, actual, options);
     const clusters = matchedIds('cluster', desired, subjects).filter((id) => !knownClusters.includes(id));
     await Promise.all(
-      (['vmInterface', 'vm', 'device'] as const).map((kind) => read.byValues(kind, 'cluster_id', clusters)),
+      (['vmInterface', 'vm', 'device'] as const).map((kind) => reader.byValues(kind, 'cluster_id', clusters)),
     );
     if (clusters.length > 0) subjects = tentativeMatches(desired, actual, options);
   }
   await Promise.all([
-    read.records(desired),
-    read.parts({ vm: matchedIds('vm', desired, subjects), device: matchedIds('device', desired, subjects) }),
+    reader.records(desired),
+    reader.parts({ vm: matchedIds('vm', desired, subjects), device: matchedIds('device', desired, subjects) }),
   ]);
   collectNestedObjects(actual);
-  await read.vlans(desired, subjects);
+  await reader.vlans(desired, subjects);
 }
 
 /**
@@ -378,10 +378,10 @@ export async function readDeletionCascade(
   plan: NetBoxPlan,
   vms: readonly number[],
 ): Promise<boolean> {
-  const read = new ObjectReader(client, actual);
+  const reader = new ObjectReader(client, actual);
   await Promise.all([
-    read.parts({ vm: vms, device: [] }),
-    read.byValues('ipAddress', 'virtual_machine_id', vms),
+    reader.parts({ vm: vms, device: [] }),
+    reader.byValues('ipAddress', 'virtual_machine_id', vms),
   ]);
   const changes = [...plan.changes, ...plan.questions.flatMap((question) => question.changes)];
   const removedIds = (kind: NetBoxKind): number[] =>

@@ -80,10 +80,10 @@ function toChange(change: Change, url: string): NetBoxChange {
     url: change.id === null ? null : objectUrl(url, change.kind, change.id),
     reason: change.reason,
     ...(change.isSweep === true ? { isSweep: true } : {}),
-    fields: change.fields.flatMap((written) => {
-      const { field, before, afterText } = written;
+    fields: change.fields.flatMap((fieldChange) => {
+      const { field, before, afterText } = fieldChange;
       if (field !== 'custom_fields') return [{ field, before, after: afterText }];
-      const displayed = formatCustomValues(written.after);
+      const displayed = formatCustomValues(fieldChange.after);
       return displayed === '' && change.fields.length > 1
         ? []
         : [{ field, before: null, after: displayed === '' ? internalFieldLabel(change) : displayed }];

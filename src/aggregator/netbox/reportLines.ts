@@ -28,7 +28,7 @@ export function reportLines(report: NetBoxReport): string[] {
     ...report.questions.flatMap((question) => questionLines(question, dryRun)),
     ...report.gone
       .filter(({ netboxId }) => !swept.has(netboxId))
-      .flatMap((gone) => orphanLines(gone, dryRun)),
+      .flatMap((orphan) => orphanLines(orphan, dryRun)),
     ...(report.sweepCode === null || !dryRun
       ? []
       : [

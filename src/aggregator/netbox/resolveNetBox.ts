@@ -16,7 +16,7 @@ export interface ResolvedNetBox extends Omit<NetBoxConfig, 'token' | 'tokenEnv'>
  */
 export function resolveNetBox(
   { token, tokenEnv, ...rest }: NetBoxConfig,
-  variable: (name: string, path: string) => string,
+  readVariable: (name: string, path: string) => string,
 ): ResolvedNetBox {
-  return { ...rest, token: (token ?? variable(tokenEnv ?? '', 'netbox.tokenEnv')).trim() };
+  return { ...rest, token: (token ?? readVariable(tokenEnv ?? '', 'netbox.tokenEnv')).trim() };
 }

@@ -13,7 +13,7 @@ export function subjectOfNode({ cluster, name }: Pick<ClusterNode, 'cluster' | '
 }
 
 /** Returns the records of these guests and nodes, plus the guests' nodes and their clusters. */
-export function recordsOf(records: FleetRecords, subjects: ReadonlySet<string>): FleetRecords {
+export function selectRecords(records: FleetRecords, subjects: ReadonlySet<string>): FleetRecords {
   const guests = records.guests.filter((guest) => subjects.has(subjectOfGuest(guest)));
   const hostKeys = new Set(guests.map(({ cluster, node }) => `device:${cluster}/${node}`));
   const nodes = records.nodes.filter((node) => {

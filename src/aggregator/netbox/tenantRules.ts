@@ -53,7 +53,7 @@ export async function assignTenants(
   let unassigned = guests;
   for (const { pattern, tenantSlug } of unassigned.length === 0 ? [] : features.tenantRules) {
     const displayed = plainText(pattern, 80);
-    const compiled = compiledOrNull(pattern);
+    const compiled = tryCompile(pattern);
     if (compiled === null) {
       desired.problem(
         guests[0]?.guest.cluster ?? null,
@@ -138,7 +138,7 @@ function addTenant(slug: string, group: number | Ref, desired: DesiredObjects): 
   });
 }
 
-function compiledOrNull(pattern: string): RegExp | null {
+function tryCompile(pattern: string): RegExp | null {
   try {
     return compilePythonPattern(pattern);
   } catch {

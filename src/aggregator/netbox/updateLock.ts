@@ -13,7 +13,7 @@ const staleAfterMs = 60_000;
  * Acquires a machine-wide lock for syncing a NetBox, or returns `null` if another process holds it. NetBox does not
  * enforce unique MAC addresses, so concurrent syncs would create duplicates.
  */
-export function takeUpdateLock(netboxUrl: string, clock: Clock): Disposable | null {
+export function tryAcquireSyncLock(netboxUrl: string, clock: Clock): Disposable | null {
   const { host, pathname } = new URL(netboxUrl);
   const address = `${host}${pathname.replace(/\/+$/, '')}`;
   const name = createHash('sha256').update(address).digest('hex').slice(0, 16);

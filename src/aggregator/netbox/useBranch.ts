@@ -8,7 +8,7 @@ const path = '/plugins/branching/branches/';
 
 /** NetBox copies its tables for a new branch. */
 const readyTimeoutMs = 120_000;
-const pauseMs = 1_000;
+const pollIntervalMs = 1_000;
 
 /**
  * Switches a client to a netbox-branching branch, so that the changes can be reviewed before they are merged. A
@@ -31,7 +31,7 @@ export async function useBranch(
     if (isDryRun) return;
     await client.post(path, { name, description: 'Changes from Proxmox, to be looked at and merged' });
   }
-  for (const endMs = clock.monotonicMs() + readyTimeoutMs; ; await delay(clock, pauseMs)) {
+  for (const endMs = clock.monotonicMs() + readyTimeoutMs; ; await delay(clock, pollIntervalMs)) {
     branch = await find();
     const state = isRecord(branch?.status) ? branch.status.value : null;
     if (branch !== undefined && state === 'ready') break;

@@ -14,13 +14,13 @@ import { allSettledOrThrow } from './allSettledOrThrow.ts';
 import { BatchWriter, type WriteFailure } from './batchWriter.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
-import { inWritingOrder, isWrittenExclusively } from './writingOrder.ts';
+import { forEachInWriteOrder, isWrittenExclusively } from './writingOrder.ts';
 
 export interface WriteOptions {
   readonly clock: Clock;
   /** The change log message for every write. It identifies the run and who started it. */
   readonly message: string;
-  readonly onWritten: (done: number, of: number) => void;
+  readonly onWritten: (done: number, total: number) => void;
 }
 
 /** A change that NetBox rejected, or that was skipped because another one failed. */
@@ -74,25 +74,25 @@ class PlanWriter {
   async run(): Promise<WriteOutcome> {
     const { changes, releases } = this.#plan;
     for (const kind of ['device', 'vm'] as const) {
-      const ofThisKind = releases.filter((release) => release.kind === kind);
+      const matching = releases.filter((release) => release.kind === kind);
       await this.#batches.send(
         'PATCH',
         kindDefinitions[kind].path,
-        ofThisKind.map(({ id, field }) => this.#body({ id, [field]: null })),
+        matching.map(({ id, field }) => this.#body({ id, [field]: null })),
       );
     }
     const ofKind = (kind: NetBoxKind): Change[] => changes.filter((change) => change.kind === kind);
     const remove = (kind: NetBoxKind): Promise<void> =>
       this.#remove(ofKind(kind).filter(({ action }) => action === 'remove'));
     for (const kind of firstRemovedKinds) await remove(kind);
-    await inWritingOrder(changes, async (kind) => {
-      const ofThisKind = ofKind(kind);
-      const created = ofThisKind.filter(({ action }) => action === 'create');
+    await forEachInWriteOrder(changes, async (kind) => {
+      const matching = ofKind(kind);
+      const created = matching.filter(({ action }) => action === 'create');
       await this.#write(
         created.filter(({ rejectionRemark }) => rejectionRemark === undefined).map(immediatePart),
       );
       await this.#write(
-        ofThisKind
+        matching
           .filter(({ action }) => action === 'update')
           .map(immediatePart)
           .filter(hasFields),
@@ -101,7 +101,7 @@ class PlanWriter {
       await this.#write(
         created.filter(({ rejectionRemark }) => rejectionRemark !== undefined).map(immediatePart),
       );
-      this.#report();
+      this.#reportProgress();
     });
     await allSettledOrThrow(
       netBoxKinds.map((kind) => this.#write(ofKind(kind).map(deferredPart).filter(hasFields), true)),
@@ -173,7 +173,7 @@ class PlanWriter {
       if (typeof response === 'number') this.#done.add(change);
       else this.#recordFailure(change, response, netboxSyncMessages.removalFailed);
     }
-    this.#report();
+    this.#reportProgress();
   }
 
   #recordFailure(
@@ -195,7 +195,7 @@ class PlanWriter {
       if (id === null) return null;
       body.id = id;
     }
-    const needed = neededFields(change.kind);
+    const required = requiredRelations(change.kind);
     for (const { field, after } of fields) {
       if (Array.isArray(after)) {
         body[field] = after.flatMap((value) => {
@@ -216,8 +216,8 @@ class PlanWriter {
       }
       const id = this.#ids.get(after.ref);
       if (id !== undefined) body[field] = id;
-      else if ([...this.#declined].some(({ key }) => key === after.ref) && needed.has(field)) return null;
-      else if (needed.has(field) && (isCreation || field === 'assigned_object_id')) {
+      else if ([...this.#declined].some(({ key }) => key === after.ref) && required.has(field)) return null;
+      else if (required.has(field) && (isCreation || field === 'assigned_object_id')) {
         this.#failed.set(change, {
           message: netboxSyncMessages.dependencyFailed({
             field: field.replace(/_id$/, '').replaceAll('_', ' '),
@@ -246,7 +246,7 @@ class PlanWriter {
     return { ...fields, changelog_message: this.#options.message };
   }
 
-  #report(): void {
+  #reportProgress(): void {
     this.#options.onWritten(this.#done.size + this.#failed.size, this.#plan.changes.length);
   }
 }
@@ -264,7 +264,7 @@ function hasFields({ fields }: Part): boolean {
 }
 
 /** Returns the relation fields without which an object cannot be written. */
-function neededFields(kind: NetBoxKind): ReadonlySet<string> {
+function requiredRelations(kind: NetBoxKind): ReadonlySet<string> {
   const { requiredFields = [] }: KindDefinition = kindDefinitions[kind];
   return new Set([...requiredFields, 'virtual_machine', 'device', 'cluster', 'assigned_object_id']);
 }

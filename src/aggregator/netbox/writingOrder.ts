@@ -42,7 +42,7 @@ export function isWrittenExclusively(kind: NetBoxKind): boolean {
   return writeRankOf(kind) <= writeRankOf('vmInterface');
 }
 
-function stepBefore(kind: NetBoxKind): readonly NetBoxKind[] {
+function prerequisiteKinds(kind: NetBoxKind): readonly NetBoxKind[] {
   const early = earlyRecords[kind];
   if (early !== undefined) return [early];
   const stepIndex = steps.findIndex((step) => step.includes(kind));
@@ -53,29 +53,29 @@ function stepBefore(kind: NetBoxKind): readonly NetBoxKind[] {
  * Runs the work for each kind as soon as its dependencies are written. After a failure, nothing new starts, and the
  * promise rejects once the running work has finished.
  */
-export async function inWritingOrder(
+export async function forEachInWriteOrder(
   changes: readonly Change[],
   work: (kind: NetBoxKind) => Promise<void>,
 ): Promise<void> {
-  const kindsOfKeys = new Map(changes.map(({ key, kind }) => [key, kind]));
+  const kindByKey = new Map(changes.map(({ key, kind }) => [key, kind]));
   const completions = new Map<NetBoxKind | undefined, Promise<void>>();
-  let isFailed = false;
+  let hasFailed = false;
   for (const kind of netBoxKinds) {
     const referenced = changes
       .filter((change) => change.kind === kind)
       .flatMap(({ fields }) =>
-        fields.flatMap(({ after }) => (isRef(after) ? kindsOfKeys.get(after.ref) : [])),
+        fields.flatMap(({ after }) => (isRef(after) ? kindByKey.get(after.ref) : [])),
       );
     // Disks and interfaces both lock their VM's row, so writing them concurrently gains nothing.
     const before = new Set([
-      ...stepBefore(kind),
+      ...prerequisiteKinds(kind),
       ...referenced,
       ...(kind === 'disk' ? (['vmInterface'] as const) : []),
     ]);
     const completion = Promise.all([...before].map((other) => completions.get(other)))
-      .then(() => (isFailed ? undefined : work(kind)))
+      .then(() => (hasFailed ? undefined : work(kind)))
       .catch((error: unknown) => {
-        isFailed = true;
+        hasFailed = true;
         throw error;
       });
     completions.set(kind, completion);

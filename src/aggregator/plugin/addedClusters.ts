@@ -35,7 +35,7 @@ export class AddedClusters {
       (record) =>
         isActiveAddedCluster(record) &&
         clusterOf(record, clusters) === record.cluster &&
-        !clusters.configured.has(record.cluster ?? ''),
+        !clusters.configuredKeys.has(record.cluster ?? ''),
     );
     for (const key of this.#opened.keys())
       if (key !== this.probingKey && !desired.some(({ cluster }) => cluster === key)) this.close(key);
@@ -80,8 +80,8 @@ export function credentialScopeOf(fields: PluginRecord['fields']): string {
 export function clusterOf({ cluster, isAdded, fields }: PluginRecord, clusters: ClusterSet): string | null {
   if (!isAdded) return cluster;
   const address = pluginProxmoxSchema.parse(fields);
-  const configured = clusters.configuredAt(hostOf(address), address.port);
-  return configured ?? (cluster !== null && clusters.configured.has(cluster) ? null : cluster);
+  const configured = clusters.findConfiguredCluster(hostOf(address), address.port);
+  return configured ?? (cluster !== null && clusters.configuredKeys.has(cluster) ? null : cluster);
 }
 
 /** Whether a record's cluster is polled only because of that record. */

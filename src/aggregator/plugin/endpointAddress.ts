@@ -12,8 +12,8 @@ export interface EndpointAddress {
  * loopback IP address when it has none.
  */
 export function hostOf({ domain, ip_address: address }: EndpointAddress): string | null {
-  const written = [domain, address].map((text) => text?.trim() ?? '').find((text) => text !== '') ?? '';
-  const host = written
+  const rawHost = [domain, address].map((text) => text?.trim() ?? '').find((text) => text !== '') ?? '';
+  const host = rawHost
     .replace(/\/\d+$/, '')
     .replace(/^\[(.*)\]$/, '$1')
     .toLowerCase();

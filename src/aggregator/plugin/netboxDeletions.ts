@@ -43,11 +43,11 @@ export class NetBoxDeletions {
       const record = await executor.execute(netboxId, actor, target);
       return { upid: record.upid, run_uuid: record.executor_run_uuid ?? '' };
     }
-    const id = await this.#fileFor(netboxId, target, actor);
-    const filed = await deletions.find(id);
+    const id = await this.#findOrCreateRequest(netboxId, target, actor);
+    const request = await deletions.find(id);
     // The open request of this key may be a rollback, which NetBox's approval does not cover.
-    requireTarget(filed, target);
-    if (filed.state === 'pending') {
+    requireTarget(request, target);
+    if (request.state === 'pending') {
       if (!isTrusted || !actor.has(decidePermission))
         throw new ChangeRejectedError(
           409,
@@ -60,7 +60,7 @@ export class NetBoxDeletions {
         );
       await deletions.approve(id, approverOf(actor), target);
     }
-    if (filed.state !== 'executing') await executor.execute(id, actor, target);
+    if (request.state !== 'executing') await executor.execute(id, actor, target);
     await executor.settled(id);
     const { state, error, executor_run_uuid: executorRunUuid, upid } = await deletions.find(id);
     if (state === 'succeeded') return { run_uuid: executorRunUuid ?? '', upid };
@@ -82,7 +82,7 @@ export class NetBoxDeletions {
    * @throws ChangeRejectedError
    */
   markPending(target: DeletionTarget, actor: IntentActor): Promise<number> {
-    return this.#fileFor(null, target, actor);
+    return this.#findOrCreateRequest(null, target, actor);
   }
 
   /**
@@ -108,7 +108,7 @@ export class NetBoxDeletions {
   }
 
   /** Returns the ID of the approval request for a NetBox deletion, filing one unless an earlier call did. */
-  async #fileFor(netboxId: number | null, target: DeletionTarget, actor: IntentActor): Promise<number> {
+  async #findOrCreateRequest(netboxId: number | null, target: DeletionTarget, actor: IntentActor): Promise<number> {
     const { deletions } = this.#options.intent;
     const cluster = await this.#options.clusterOf(target, netboxId);
     try {

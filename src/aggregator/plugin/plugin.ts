@@ -20,7 +20,7 @@ import { PluginEndpoints } from './pluginEndpoints.ts';
 import { PluginNetBoxRegistration } from './pluginNetBox.ts';
 import { previousBackendId } from './previousBackendId.ts';
 import { RegistrationError } from './registrationError.ts';
-import { stageFleet } from './stages/stageFleet.ts';
+import { createStageFleet } from './stages/stageFleet.ts';
 import { StageRunner } from './stages/stageRunner.ts';
 
 export interface PluginOptions {
@@ -38,7 +38,7 @@ export interface PluginOptions {
 }
 
 /** Maximum age of a cluster's node list, and the maximum wait for a new one. */
-const nodesFreshMs = 60_000;
+const nodesMaxAgeMs = 60_000;
 const nodesWaitMs = 3_000;
 
 /** How often the store is checked for clusters that NetBox registered with another aggregator. */
@@ -97,13 +97,13 @@ export class Plugin implements Disposable {
       clock,
       openClient: (config) => openNetBox(config, readFileSync),
       openFleet: (keys, onProgress) =>
-        stageFleet(keys, { collector, readers: clusters.readers, clock, onProgress }),
+        createStageFleet(keys, { collector, readers: clusters.readers, clock, onProgress }),
     });
   }
 
   /** Returns the clusters that have a node with this name. */
-  async withNode(readers: readonly PveClusterReader[], node: string): Promise<readonly PveClusterReader[]> {
-    await Promise.all(readers.map(({ key }) => this.#collector.ensureFresh(nodesFreshMs, nodesWaitMs, key)));
+  async filterByNode(readers: readonly PveClusterReader[], node: string): Promise<readonly PveClusterReader[]> {
+    await Promise.all(readers.map(({ key }) => this.#collector.ensureFresh(nodesMaxAgeMs, nodesWaitMs, key)));
     return readers.filter(
       ({ key }) => this.#collector.records(key)?.nodes.some(({ name }) => name === node) === true,
     );

@@ -26,7 +26,7 @@ export interface PluginEndpointsOptions {
 }
 
 /** Maximum age of the snapshot used to match an address, and the maximum wait for a cluster. */
-const freshMs = 60_000;
+const maxAgeMs = 60_000;
 const waitMs = 2_000;
 
 /**
@@ -72,7 +72,7 @@ export class PluginEndpoints {
   }
 
   /** Whether the credentials of all endpoints can be decrypted with the configured key. */
-  async areReadable(): Promise<boolean> {
+  async canDecryptAll(): Promise<boolean> {
     const { vault } = this.#options;
     return (await this.list()).every((record) => record.sealed === null || secretsOf(record, vault) !== null);
   }
@@ -115,8 +115,8 @@ export class PluginEndpoints {
     if (hostOf(fields) === null)
       throw new RegistrationError(pluginBackendMessages.invalidAddress({ name: fields.name }));
     const record =
-      (await this.#configured(existing, fields)) ??
-      (await this.#added(existing, fields, { password, token_name, token_value }));
+      (await this.#recordForKnownCluster(existing, fields)) ??
+      (await this.#recordForNewCluster(existing, fields, { password, token_name, token_value }));
     if (deepEqual(record, existing)) return record;
     const withId = existing === null ? { ...record, id: await this.#newId(record) } : record;
     await this.#options.store.save(withId, registrant);
@@ -126,7 +126,7 @@ export class PluginEndpoints {
   }
 
   /** Returns the record for an endpoint whose cluster is already polled, or `null` if there is no such cluster. */
-  async #configured(existing: PluginRecord | null, fields: PluginProxmox): Promise<PluginRecord | null> {
+  async #recordForKnownCluster(existing: PluginRecord | null, fields: PluginProxmox): Promise<PluginRecord | null> {
     const { clusters, collector } = this.#options;
     const toRecord = (cluster: string): PluginRecord => ({
       kind: 'proxmox',
@@ -142,22 +142,22 @@ export class PluginEndpoints {
       clusters.has(existing.cluster ?? '') &&
       credentialScopeOf(existing.fields) === credentialScopeOf(fields);
     if (isUnchanged) return toRecord(existing.cluster ?? '');
-    const ownKey = this.#ownCluster(existing);
+    const ownKey = this.#addedClusterKey(existing);
     const original = ownKey === null ? null : this.#originalOf(ownKey);
     if (original !== null) return toRecord(original);
     const host = hostOf(fields);
     const others = clusters.readers.filter(({ key }) => key !== ownKey);
-    const named = others.find(({ addresses }) =>
+    const byAddress = others.find(({ addresses }) =>
       addresses.some((address) => address.host.toLowerCase() === host && address.port === fields.port),
     );
-    if (named !== undefined) return toRecord(named.key);
+    if (byAddress !== undefined) return toRecord(byAddress.key);
     if (
       ownKey !== null &&
       existing !== null &&
       credentialScopeOf(existing.fields) === credentialScopeOf(fields)
     )
       return null;
-    await collector.ensureFresh(freshMs, waitMs);
+    await collector.ensureFresh(maxAgeMs, waitMs);
     // Identically configured sites can use the same private addresses.
     const [member, duplicate] = others.filter(
       ({ key, addresses }) =>
@@ -169,7 +169,7 @@ export class PluginEndpoints {
   }
 
   /** Returns the record for an endpoint that adds a new cluster. */
-  async #added(
+  async #recordForNewCluster(
     existing: PluginRecord | null,
     fields: PluginProxmox,
     provided: EndpointSecrets,
@@ -196,7 +196,7 @@ export class PluginEndpoints {
     const record: PluginRecord = {
       kind: 'proxmox',
       id: existing?.id ?? 0,
-      cluster: this.#ownCluster(existing) ?? (await this.#freeKey(fields.name)),
+      cluster: this.#addedClusterKey(existing) ?? (await this.#uniqueKey(fields.name)),
       isAdded: true,
       fields,
       sealed: isUnchanged
@@ -218,9 +218,9 @@ export class PluginEndpoints {
   }
 
   /** Returns the key of the cluster that a record added, unless the configuration now contains that key. */
-  #ownCluster(existing: PluginRecord | null): string | null {
+  #addedClusterKey(existing: PluginRecord | null): string | null {
     const key = existing?.isAdded === true ? existing.cluster : null;
-    return key !== null && this.#options.clusters.configured.has(key) ? null : key;
+    return key !== null && this.#options.clusters.configuredKeys.has(key) ? null : key;
   }
 
   /** Returns the key of the cluster that this one duplicates, if any. */
@@ -229,14 +229,14 @@ export class PluginEndpoints {
   }
 
   /** Derives a unique cluster key from an endpoint's name. */
-  async #freeKey(name: string): Promise<string> {
+  async #uniqueKey(name: string): Promise<string> {
     const registered = new Set((await this.#options.store.list('proxmox')).map(({ cluster }) => cluster));
-    const plain = name
+    const sanitized = name
       .replace(/ \(nb:\d+\)$/, '')
       .replace(/[^A-Za-z0-9._-]+/g, '-')
       .replace(/^[^A-Za-z0-9]+/, '')
       .slice(0, 50);
-    const base = plain === '' ? 'cluster' : plain;
+    const base = sanitized === '' ? 'cluster' : sanitized;
     let key = base;
     for (let count = 2; this.#options.clusters.has(key) || registered.has(key); count += 1)
       key = `${base}-${count}`;
@@ -253,8 +253,8 @@ export class PluginEndpoints {
       if (reader !== undefined) previous = await previousId(await reader.name());
     };
     await waitWithTimeout(lookUp(), clock, waitMs);
-    const free = [previous, netboxIdOf(String(fields.name))].find((id) => id !== null && !taken.has(id));
-    return free ?? Math.max(0, ...taken) + 1;
+    const freeId = [previous, netboxIdOf(String(fields.name))].find((id) => id !== null && !taken.has(id));
+    return freeId ?? Math.max(0, ...taken) + 1;
   }
 }
 

@@ -63,7 +63,7 @@ export class PluginNetBoxRegistration {
   }
 
   /** Whether its token can be decrypted with the configured key. */
-  async isReadable(): Promise<boolean> {
+  async canDecrypt(): Promise<boolean> {
     const record = await this.find();
     return record === null || record.sealed === null || this.#tokenOf(record) !== null;
   }

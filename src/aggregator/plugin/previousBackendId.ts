@@ -11,5 +11,5 @@ export async function previousBackendId(client: NetBoxClient, clusterName: strin
   const ids = rows.flatMap((row) =>
     isRecord(row) && row.proxmox_cluster_name === clusterName ? [Number(row.proxmox_endpoint_raw_id)] : [],
   );
-  return ids.find((number) => Number.isInteger(number) && number > 0) ?? null;
+  return ids.find((id) => Number.isInteger(id) && id > 0) ?? null;
 }

@@ -36,12 +36,12 @@ export function registerPluginRoutes(
   registerProxmoxReads(registrar, plugin);
   const { endpoints, netbox, settings } = plugin;
   const toRows = async (records: readonly PluginRecord[]): Promise<PluginProxmoxRow[]> => {
-    const { netbox_to_proxmox_enabled: isEnabled, endpoints: switches } = await settings.read();
+    const { netbox_to_proxmox_enabled: isEnabled, endpoints: endpointSettings } = await settings.read();
     return records.map(({ id, cluster, fields }) => ({
       ...pluginProxmoxSchema.parse(fields),
       id,
       enabled: fields.enabled !== false,
-      allow_writes: isEnabled && switches.some((each) => each.cluster === cluster && each.allow_writes === 1),
+      allow_writes: isEnabled && endpointSettings.some((setting) => setting.cluster === cluster && setting.allow_writes === 1),
     }));
   };
   const toRow = async (record: PluginRecord): Promise<PluginProxmoxRow | undefined> =>
@@ -76,7 +76,7 @@ export function registerPluginRoutes(
   registrar.route(pluginRoutes.encryptionStatus, async () => ({
     attestation_version: 1,
     active_key_source: 'env',
-    encrypted_credentials_verified: (await endpoints.areReadable()) && (await netbox.isReadable()),
+    encrypted_credentials_verified: (await endpoints.canDecryptAll()) && (await netbox.canDecrypt()),
   }));
 
   for (const route of [pluginRoutes.setUpStatus, pluginRoutes.repairSetUp])
@@ -97,8 +97,8 @@ export function registerPluginRoutes(
     const keys = new Set((await registrar.select(request, query)).map(({ key }) => key));
     const readers = plugin.clusters.readers.filter(({ key }) => keys.has(key));
     const responses = await Promise.allSettled(readers.map(fetch));
-    const successes = responses.flatMap((action) => (action.status === 'fulfilled' ? [action.value] : []));
-    const [firstError] = responses.flatMap((action) => (action.status === 'rejected' ? [action.reason] : []));
+    const successes = responses.flatMap((attempt) => (attempt.status === 'fulfilled' ? [attempt.value] : []));
+    const [firstError] = responses.flatMap((attempt) => (attempt.status === 'rejected' ? [attempt.reason] : []));
     if (successes.length === 0 && firstError !== undefined)
       throw ReplyError.application(
         502,
@@ -151,9 +151,9 @@ function toNetBoxRow({ id, fields }: PluginRecord): PluginNetBoxRow {
   return { ...pluginNetBoxSchema.parse(fields), id, enabled: fields.enabled !== false };
 }
 
-async function mapRegistrationErrors<T>(action: () => Promise<T>): Promise<T> {
+async function mapRegistrationErrors<T>(attempt: () => Promise<T>): Promise<T> {
   try {
-    return await action();
+    return await attempt();
   } catch (error) {
     if (!(error instanceof RegistrationError)) throw error;
     throw error.code === 'unknown'

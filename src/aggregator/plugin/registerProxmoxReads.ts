@@ -29,8 +29,8 @@ export function registerProxmoxReads(registrar: RouteRegistrar, plugin: Plugin):
             .filter(({ fields }) => fields.name === endpointName)
             .map(({ id }) => id);
     const keys = new Set(ids.map((id) => clusters.get(id)));
-    const named = plugin.clusters.readers.filter(({ key }) => keys.has(key));
-    const [reader, ...others] = named.length > 1 ? await plugin.withNode(named, node) : named;
+    const selected = plugin.clusters.readers.filter(({ key }) => keys.has(key));
+    const [reader, ...others] = selected.length > 1 ? await plugin.filterByNode(selected, node) : selected;
     if (reader !== undefined && others.length === 0) return reader;
     throw ReplyError.application(422, pluginBackendMessages.endpointAmbiguous({ node }));
   };

@@ -10,7 +10,7 @@ import { PluginNetBoxRegistration } from './pluginNetBox.ts';
  *
  * @throws RegistrationError if neither has a usable NetBox
  */
-export async function withRegistered(
+export async function withRegisteredEndpoints(
   config: ResolvedConfig,
   store: PluginRepository,
   vault: CredentialVault,

@@ -38,7 +38,7 @@ export function registerAcknowledgementRoutes(
   { repository, journal, collector, clock, logger }: AcknowledgementsOptions,
 ): Disposable {
   let reloadedMs = Number.NEGATIVE_INFINITY;
-  let last: Promise<void> = Promise.resolve();
+  let lastReload: Promise<void> = Promise.resolve();
   const publish = async (): Promise<void> => {
     const byCluster = await repository.list(clock.now() - retentionMs);
     for (const { key } of collector.readers)
@@ -47,8 +47,8 @@ export function registerAcknowledgementRoutes(
   /** Reloads sequentially, so that an older list never replaces a newer one. */
   const reload = (): Promise<void> => {
     reloadedMs = clock.monotonicMs();
-    last = last.catch(() => undefined).then(publish);
-    return last;
+    lastReload = lastReload.catch(() => undefined).then(publish);
+    return lastReload;
   };
   const reloadIfDue = (): void => {
     if (clock.monotonicMs() - reloadedMs < reloadIntervalMs) return;
@@ -69,16 +69,16 @@ export function registerAcknowledgementRoutes(
 
   registrar.route(acknowledgementRoutes.acknowledge, async ({ params: { cluster }, body }, request) => {
     requireCluster(cluster);
-    const by = auditActorOf(request);
+    const auditActor = auditActorOf(request);
     const { alarm } = body;
     const guests = await existingGuests(cluster, body.guests);
-    const acknowledgement = { alarm, guests, by: by.actor, atMs: clock.now() };
+    const acknowledgement = { alarm, guests, by: auditActor.actor, atMs: clock.now() };
     const current = (await repository.list(clock.now() - retentionMs)).get(cluster) ?? [];
     const all = [...current.filter((existing) => existing.alarm !== alarm), acknowledgement];
     if (withinLimits(all).length < all.length) throw limitReached(cluster);
     const details = { guests: guests.length };
     const entry = await journal.begin({
-      ...by,
+      ...auditActor,
       action: 'alarm_acknowledge',
       cluster,
       target: alarm,

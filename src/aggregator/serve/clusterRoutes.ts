@@ -11,7 +11,7 @@ import {
   toWireNodes,
 } from './clusterRows.ts';
 import { flatMapYielding } from './flatMapYielding.ts';
-import { failureOf, malformedEntriesText, malformedOf, rowsOf } from './queryClusters.ts';
+import { failureOf, malformedEntriesText, malformedCount, rowsOf } from './queryClusters.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import { rejectIfAllFailed } from './unreachableClusters.ts';
 
@@ -23,7 +23,7 @@ const noStatus = fleetError('notOffered', apiErrorMessages.noClusterStatus());
  * proxbox-api fails the whole request.
  */
 export function registerClusterRoutes(registrar: RouteRegistrar): void {
-  registrar.reference(routes.clusterStatus, ['status'], (responses) => {
+  registrar.proxboxApiRoute(routes.clusterStatus, ['status'], (responses) => {
     rejectIfAllFailed(responses, 'status');
     return responses.map(({ clusterName, reader, results: { status } }) =>
       status.state === 'read'
@@ -31,7 +31,7 @@ export function registerClusterRoutes(registrar: RouteRegistrar): void {
         : toClusterStatusError(clusterName, failureOf(status) ?? noStatus, reader),
     );
   });
-  registrar.reference(routes.clusterResources, ['resources'], (responses, _params, { type }) => {
+  registrar.proxboxApiRoute(routes.clusterResources, ['resources'], (responses, _params, { type }) => {
     rejectIfAllFailed(responses, 'resources');
     const allowedTypes: readonly string[] | null = type === undefined ? null : resourceTypesByFilter[type];
     return flatMapYielding(responses, ({ clusterName, results }) => {
@@ -42,13 +42,13 @@ export function registerClusterRoutes(registrar: RouteRegistrar): void {
         allowedTypes === null
           ? rows
           : rows.filter((row) => row.type !== null && allowedTypes.includes(row.type));
-      const malformed = malformedOf(results.resources);
+      const malformed = malformedCount(results.resources);
       // Mark an incomplete list, so that a missing guest is not mistaken for a deleted one.
       const errorRows = malformed === 0 ? [] : [toClusterResourceError(malformedEntriesText(malformed))];
       return [{ [clusterName]: [...filtered, ...errorRows] }];
     });
   });
-  registrar.reference(routes.nodes, ['nodes'], (responses) => {
+  registrar.proxboxApiRoute(routes.nodes, ['nodes'], (responses) => {
     rejectIfAllFailed(responses, 'nodes');
     return responses.flatMap(({ clusterName, results }) => {
       const failure = failureOf(results.nodes);

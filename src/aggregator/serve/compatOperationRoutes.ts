@@ -26,7 +26,7 @@ export interface CompatOperationsOptions {
   readonly actorOf: (request: FastifyRequest) => IntentActor;
   /** Resolves the cluster of a request from the IDs that its sender uses. */
   readonly chooseCluster: (
-    choice: { readonly cluster?: string | undefined; readonly endpoint_id?: number | undefined },
+    selector: { readonly cluster?: string | undefined; readonly endpoint_id?: number | undefined },
     vmid: number,
     request: FastifyRequest,
   ) => Promise<IntentCluster>;
@@ -82,7 +82,7 @@ function registerRoutesFor(
 
   registrar.route(routes.verb, async (input, request, reply) =>
     translateErrors(async ({ params, query, body }: typeof input): Promise<DispatchedOperation> => {
-      const { verb, vmid } = params;
+      const { verb: operation, vmid } = params;
       const cluster = await chooseCluster(query, vmid, request);
       const actor = actorOf(request);
       // If the guest cannot be read, the step reports that.
@@ -97,14 +97,14 @@ function registerRoutesFor(
       const uuid = await idempotentRunId(
         runs,
         intent.clock,
-        typeof key === 'string' && key !== '' ? [key, actor.actor, cluster.key, verb, vmid].join('\n') : null,
+        typeof key === 'string' && key !== '' ? [key, actor.actor, cluster.key, operation, vmid].join('\n') : null,
       );
       // A repeated idempotency key returns the first run, even if its snapshot name was derived from the time.
       if ((await runs.find(uuid)) === null)
         await intent.operate
           .start(cluster, actor, {
             runUuid: uuid,
-            steps: [{ verb, vmid, options: optionsOf(verb, body ?? {}) }],
+            steps: [{ verb: operation, vmid, options: optionsOf(operation, body ?? {}) }],
             concurrency: 1,
           })
           .catch((error: unknown) => {
@@ -117,28 +117,28 @@ function registerRoutesFor(
           : null;
       requireDispatched(item, preflight === null ? {} : { preflight });
       const upid = item.upid;
-      if (verb === 'migrate' && item.status !== 'skipped') reply.code(202);
+      if (operation === 'migrate' && item.status !== 'skipped') reply.code(202);
       return {
-        verb,
+        verb: operation,
         vmid,
         vm_type: kind,
         endpoint_id: query.endpoint_id ?? cluster.endpointIds[0] ?? null,
-        result: item.status === 'skipped' ? (noOpResults[verb] ?? 'already_so') : 'ok',
+        result: item.status === 'skipped' ? (noOpResults[operation] ?? 'already_so') : 'ok',
         proxmox_task_upid: upid,
         journal_entry_url: `/intent/runs/${encodeURIComponent(uuid)}`,
         dispatched_at: new Date(item.started_at_ms ?? 0).toISOString(),
-        task_upid: verb === 'migrate' ? upid : null,
+        task_upid: operation === 'migrate' ? upid : null,
         sse_url:
-          verb === 'migrate' && upid !== null
+          operation === 'migrate' && upid !== null
             ? `/proxmox/${kind}/${vmid}/migrate/${encodeURIComponent(upid)}/stream`
             : null,
-        target: verb === 'migrate' && typeof body?.target === 'string' ? body.target : null,
+        target: operation === 'migrate' && typeof body?.target === 'string' ? body.target : null,
       };
     })(input, request),
   );
 
   /** Returns the newest run that started this task. */
-  const runOf = async (upid: string): Promise<RunWithItems> => {
+  const findRunByTask = async (upid: string): Promise<RunWithItems> => {
     const page = await runs.list({ limit: 200 });
     const found = page.runs.find(({ items }) => items.some((item) => item.upid === upid));
     if (found !== undefined) return found;
@@ -149,7 +149,7 @@ function registerRoutesFor(
     routes.cancelMigration,
     translateErrors(async ({ params }, request) => {
       const actor = actorOf(request);
-      const found = await runOf(params.upid);
+      const found = await findRunByTask(params.upid);
       requireRunPermissions(actor, found);
       await intent.runs.cancel(found.run.run_uuid, actor);
       return { cancelled: true };
@@ -158,23 +158,23 @@ function registerRoutesFor(
 
   registrar.route(routes.migrationStream, async (input, request, reply) => {
     const { params } = input;
-    const { run_uuid: uuid } = (await translateErrors(() => runOf(params.upid))(input, request)).run;
+    const { run_uuid: uuid } = (await translateErrors(() => findRunByTask(params.upid))(input, request)).run;
     reply.hijack();
     streamMigration(reply.raw, intent, { uuid, vmid: params.vmid, upid: params.upid });
   });
 }
 
 /** Maps a proxbox-api request body to operation options. Options that the operation does not accept are dropped. */
-function optionsOf(verb: GuestOperation, body: Readonly<Record<string, unknown>>): Record<string, unknown> {
+function optionsOf(operation: GuestOperation, body: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const { snapname, vmstate, ...rest } = body;
   const provided: Record<string, unknown> = {
     ...(snapname === undefined ? {} : { name: snapname }),
     ...(vmstate === undefined ? {} : { with_memory: vmstate === true || vmstate === 1 }),
     ...rest,
   };
-  if (verb === 'snapshot')
+  if (operation === 'snapshot')
     provided.name ??= `netbox-${new Date().toISOString().slice(0, 19).replaceAll(/[:T]/g, '-')}`;
-  const { options: accepted } = guestOperations[verb];
+  const { options: accepted } = guestOperations[operation];
   return Object.fromEntries(Object.entries(provided).filter(([name]) => Object.hasOwn(accepted, name)));
 }
 

@@ -23,7 +23,7 @@ import {
   type ClusterResponse,
   failureOf,
   malformedEntriesText,
-  malformedOf,
+  malformedCount,
   rowsOf,
 } from './queryClusters.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
@@ -33,34 +33,34 @@ type HaResponse<List extends ClusterList> = Pick<ClusterResponse<List>, 'cluster
 
 /** Registers the proxbox-api-compatible HA routes. Each request reads each list of a cluster once. */
 export function registerHaRoutes(registrar: RouteRegistrar): void {
-  registrar.reference(routes.haStatus, ['haStatus'], (responses) => flatMapYielding(responses, statusItems));
-  registrar.reference(routes.haResources, ['haStatus', 'haResources'], (responses) =>
-    flatMapYielding(responses, resources),
+  registrar.proxboxApiRoute(routes.haStatus, ['haStatus'], (responses) => flatMapYielding(responses, statusItems));
+  registrar.proxboxApiRoute(routes.haResources, ['haStatus', 'haResources'], (responses) =>
+    flatMapYielding(responses, resourceRows),
   );
-  registrar.reference(routes.haGroups, ['haGroups'], (responses) => flatMapYielding(responses, groups));
-  registrar.reference(routes.haRules, ['haRules'], (responses) => flatMapYielding(responses, rules));
-  registrar.reference(
+  registrar.proxboxApiRoute(routes.haGroups, ['haGroups'], (responses) => flatMapYielding(responses, groupRows));
+  registrar.proxboxApiRoute(routes.haRules, ['haRules'], (responses) => flatMapYielding(responses, ruleRows));
+  registrar.proxboxApiRoute(
     routes.haSummary,
     ['haStatus', 'haResources', 'haGroups', 'haRules'],
     async (responses): Promise<HaSummary> => ({
       status: await flatMapYielding(responses, statusItems),
-      groups: await flatMapYielding(responses, groups),
-      resources: await flatMapYielding(responses, resources),
-      rules: await flatMapYielding(responses, rules),
+      groups: await flatMapYielding(responses, groupRows),
+      resources: await flatMapYielding(responses, resourceRows),
+      rules: await flatMapYielding(responses, ruleRows),
       errors: await flatMapYielding(responses, sectionErrors),
     }),
   );
-  registrar.reference(
+  registrar.proxboxApiRoute(
     routes.haResourceByVm,
     ['haStatus', 'haResources'],
     (responses, { vmid }) => findOrNull(responses, 'haResources', (response) => resourceOf(response, vmid)),
-    (responses, { vmid }) => isDecided(responses, (response) => resourceOf(response, vmid)),
+    (responses, { vmid }) => isMatchFinal(responses, (response) => resourceOf(response, vmid)),
   );
-  registrar.reference(
+  registrar.proxboxApiRoute(
     routes.haGroup,
     ['haGroups'],
     (responses, { group }) => findOrNull(responses, 'haGroups', (response) => groupOf(response, group)),
-    (responses, { group }) => isDecided(responses, (response) => groupOf(response, group)),
+    (responses, { group }) => isMatchFinal(responses, (response) => groupOf(response, group)),
   );
 }
 
@@ -72,7 +72,7 @@ function statusItems({ clusterName, results }: HaResponse<'haStatus'>): HaStatus
 }
 
 /** If only the status failed, the rows are returned with `null` in their runtime fields. */
-function resources({ clusterName, results }: HaResponse<'haStatus' | 'haResources'>): HaWireResource[] {
+function resourceRows({ clusterName, results }: HaResponse<'haStatus' | 'haResources'>): HaWireResource[] {
   const runtime = runtimeBySid(rowsOf(results.haStatus));
   return rowsOf(results.haResources).map((row) =>
     toHaWireResource(clusterName, row, runtimeOf(runtime, row)),
@@ -83,11 +83,11 @@ function runtimeOf(runtime: ReadonlyMap<string, RawRow>, row: RawRow): RawRow | 
   return typeof row.sid === 'string' ? runtime.get(row.sid) : undefined;
 }
 
-function groups({ clusterName, results }: HaResponse<'haGroups'>): HaWireGroup[] {
+function groupRows({ clusterName, results }: HaResponse<'haGroups'>): HaWireGroup[] {
   return rowsOf(results.haGroups).map((row) => toHaWireGroup(clusterName, row));
 }
 
-function rules({ clusterName, results }: HaResponse<'haRules'>): HaWireRule[] {
+function ruleRows({ clusterName, results }: HaResponse<'haRules'>): HaWireRule[] {
   return rowsOf(results.haRules).map((row) => toHaWireRule(clusterName, row));
 }
 
@@ -150,14 +150,14 @@ function findOrNull<List extends ClusterList, Row>(
 function incompleteReason(result: ListResult, idKey: string): string | null {
   const failure = failureOf(result);
   if (failure !== null) return failure.message;
-  const malformed = malformedOf(result);
+  const malformed = malformedCount(result);
   if (malformed > 0) return malformedEntriesText(malformed);
   const isReadable = rowsOf(result).every((row) => typeof row[idKey] === 'string');
   return isReadable ? null : apiErrorMessages.rowsWithoutId({ field: idKey });
 }
 
 /** Whether a match is final, because all earlier clusters have responded. */
-function isDecided<List extends ClusterList>(
+function isMatchFinal<List extends ClusterList>(
   responses: readonly (ClusterResponse<List> | undefined)[],
   find: (response: ClusterResponse<List>) => unknown,
 ): boolean {

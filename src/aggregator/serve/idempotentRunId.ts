@@ -5,7 +5,7 @@ import type { Clock } from '../../base/clock.ts';
 const idempotencyWindowMs = 60_000;
 
 interface StoredRuns {
-  find(name: string): Promise<{ readonly run: { readonly created_at_ms: number } } | null>;
+  find(runId: string): Promise<{ readonly run: { readonly created_at_ms: number } } | null>;
 }
 
 /**
@@ -22,8 +22,8 @@ export async function idempotentRunId(
   if (requestKey === null) return randomUUID();
   const digest = createHash('sha256').update(requestKey).digest('hex').slice(0, 32);
   for (let count = 1; ; count += 1) {
-    const name = `verb-${digest}-${count}`;
-    const found = await runs.find(name);
-    if (found === null || Math.abs(clock.now() - found.run.created_at_ms) < idempotencyWindowMs) return name;
+    const runId = `verb-${digest}-${count}`;
+    const found = await runs.find(runId);
+    if (found === null || Math.abs(clock.now() - found.run.created_at_ms) < idempotencyWindowMs) return runId;
   }
 }

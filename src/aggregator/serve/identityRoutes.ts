@@ -15,10 +15,10 @@ import type { RouteRegistrar } from './routeRegistrar.ts';
 export interface IdentityRoutesOptions {
   /** `null` on a read-only aggregator. */
   readonly store: Store | null;
-  readonly ring: KeyRing | null;
+  readonly keyRing: KeyRing | null;
   /** All keys, including those in the configuration. */
   readonly keys: Pick<ApiKeyVerifier, 'isConfigured'>;
-  readonly firstKey: BootstrapSecret | null;
+  readonly bootstrapSecret: BootstrapSecret | null;
 }
 
 const dayMs = 24 * 3600_000;
@@ -57,7 +57,7 @@ export function registerIdentityRoutes(registrar: RouteRegistrar, options: Ident
     const stored = (await store?.keys.list()) ?? [];
     return { keys: stored.map((key) => toRow(key, store?.clock.now() ?? 0)) };
   });
-  if (store !== null && options.ring !== null) registerKeyRoutes(registrar, store, options.ring, options);
+  if (store !== null && options.keyRing !== null) registerKeyRoutes(registrar, store, options.keyRing, options);
 }
 
 /** Returns the caller's key in the format of the NetBox plugin. The creation time of a configured key is 0. */
@@ -75,12 +75,12 @@ async function toPluginRow({ id, label, actor }: KeyIdentity, store: Store | nul
 function registerKeyRoutes(
   registrar: RouteRegistrar,
   { keys, clock }: Store,
-  ring: KeyRing,
-  { firstKey, keys: known }: IdentityRoutesOptions,
+  keyRing: KeyRing,
+  { bootstrapSecret, keys: allKeys }: IdentityRoutesOptions,
 ): void {
   registrar.route(identityRoutes.registerKey, async ({ body }, _request, reply) => {
     // Configured keys count too, because their holders can create other keys.
-    if (known.isConfigured)
+    if (allKeys.isConfigured)
       throw ReplyError.detail(409, {
         code: 'bootstrap_consumed',
         message: apiKeyMessages.alreadyBootstrapped(),
@@ -88,7 +88,7 @@ function registerKeyRoutes(
     // NetBox cannot send a separate secret, so the user enters the secret itself as the key.
     const isPlugin = body.bootstrap_secret === undefined;
     // Any local program could call first. Only the administrator can read the file with the secret.
-    if (firstKey?.matches(body.bootstrap_secret ?? body.api_key) !== true)
+    if (bootstrapSecret?.matches(body.bootstrap_secret ?? body.api_key) !== true)
       throw ReplyError.detail(403, apiKeyMessages.bootstrapSecretRequired());
     const label = body.label ?? null;
     const parsedActor = actorSchema.safeParse(label);
@@ -100,7 +100,7 @@ function registerKeyRoutes(
         { actor, keyId: null },
       ),
     );
-    await ring.refresh();
+    await keyRing.refresh();
     reply.code(201);
     return { detail: 'API key registered.' };
   });
@@ -118,20 +118,20 @@ function registerKeyRoutes(
         auditActorOf(request),
       ),
     );
-    await ring.refresh();
+    await keyRing.refresh();
     reply.code(201);
     return { ...toRow(stored, clock.now()), raw_key: key, note: permissionWarning(permissions) };
   });
 
   registrar.route(identityRoutes.rotateKey, async ({ params }, request) => {
     const { key, stored } = await translateErrors(() => keys.rotate(params.id, auditActorOf(request)));
-    await ring.refresh();
+    await keyRing.refresh();
     return { ...toRow(stored, clock.now()), raw_key: key, note: permissionWarning(stored.permissions) };
   });
 
   registrar.route(identityRoutes.revokeKey, async ({ params }, request, reply) => {
     await translateErrors(() => keys.revoke(params.id, auditActorOf(request), true));
-    await ring.refresh();
+    await keyRing.refresh();
     await reply.code(204).send();
   });
 }

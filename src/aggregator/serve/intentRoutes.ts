@@ -32,7 +32,7 @@ import type { RunEventStreams } from './stream/runEventStreams.ts';
 /** Handles requests from the NetBox plugin, which identify guests by their NetBox IDs. */
 interface PluginChanges {
   plan(diffs: readonly IntentDiff[], branchId: number | null, actor: IntentActor): Promise<PlanReply>;
-  apply(request: ApplyRequest, waits: boolean, actor: IntentActor): Promise<IntentRun>;
+  apply(request: ApplyRequest, shouldWait: boolean, actor: IntentActor): Promise<IntentRun>;
   clusterOfOperation(endpointId: number, vmid: number): Promise<IntentCluster>;
 }
 
@@ -47,14 +47,14 @@ export interface IntentRoutesOptions {
   readonly intent: IntentService;
   readonly streams: RunEventStreams;
   /** Verifies the request's key again. Returns `null` if it is no longer valid. */
-  readonly renewIdentity: (request: FastifyRequest) => Promise<KeyIdentity | null>;
+  readonly reverifyIdentity: (request: FastifyRequest) => Promise<KeyIdentity | null>;
   /** Handles the changes that the NetBox plugin sends. Omit it if there is no plugin support. */
   readonly pluginChanges?: PluginChanges | undefined;
   /** Handles the deletions that were requested in NetBox, which have NetBox's request IDs. */
   readonly pluginDeletions?: NetBoxDeletions | undefined;
 }
 
-type ClusterChoice = Parameters<IntentService['resolveCluster']>[0];
+type ClusterSelector = Parameters<IntentService['resolveCluster']>[0];
 
 const defaultLimit = 50;
 
@@ -66,9 +66,9 @@ const maxApplyWaitMs = 120_000;
  * writes.
  */
 export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentRoutesOptions): void {
-  const { intent, streams, renewIdentity } = options;
+  const { intent, streams, reverifyIdentity } = options;
   const actorOf = (request: FastifyRequest): IntentActor =>
-    toActor(identityOf(request), () => renewIdentity(request));
+    toActor(identityOf(request), () => reverifyIdentity(request));
   const translateErrors =
     <Input, Result>(handler: (input: Input, request: FastifyRequest) => Promise<Result>) =>
     async (input: Input, request: FastifyRequest): Promise<Result> => {
@@ -79,8 +79,8 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
       }
     };
   /** Returns the plugin's handler for a request from the NetBox plugin, unless the request selects its cluster by key. */
-  const pluginFor = (choice: ClusterChoice, request: FastifyRequest): PluginChanges | undefined =>
-    isPluginKey(identityOf(request)) && (choice.endpoint_id !== undefined || choice.cluster === undefined)
+  const pluginFor = (selector: ClusterSelector, request: FastifyRequest): PluginChanges | undefined =>
+    isPluginKey(identityOf(request)) && (selector.endpoint_id !== undefined || selector.cluster === undefined)
       ? options.pluginChanges
       : undefined;
   const diffsOf = ({ diffs }: { readonly diffs: readonly IntentDiff[] }, request: FastifyRequest) =>
@@ -149,11 +149,11 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     intent,
     actorOf,
     translateErrors,
-    chooseCluster: async (choice, vmid, request) => {
-      const plugin = pluginFor(choice, request);
-      return plugin === undefined || choice.endpoint_id === undefined
-        ? intent.resolveCluster(choice)
-        : plugin.clusterOfOperation(choice.endpoint_id, vmid);
+    chooseCluster: async (selector, vmid, request) => {
+      const plugin = pluginFor(selector, request);
+      return plugin === undefined || selector.endpoint_id === undefined
+        ? intent.resolveCluster(selector)
+        : plugin.clusterOfOperation(selector.endpoint_id, vmid);
     },
   });
 
@@ -230,9 +230,9 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     [intentRoutes.pauseRun, 'pause'],
     [intentRoutes.resumeRun, 'resume'],
   ] as const;
-  for (const [row, change] of runChanges)
+  for (const [route, change] of runChanges)
     registrar.route(
-      row,
+      route,
       translateErrors(async ({ params }, request) => {
         const actor = actorOf(request);
         requireRunPermissions(actor, await findRun(params.run_uuid));
@@ -319,12 +319,12 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   const { pluginDeletions } = options;
   if (pluginDeletions !== undefined)
-    for (const [row, step] of [
+    for (const [route, step] of [
       [pluginRoutes.tagPendingDeletion, 'markPending'],
       [pluginRoutes.untagPendingDeletion, 'withdraw'],
     ] as const)
       registrar.route(
-        row,
+        route,
         translateErrors(async ({ body: { vmid, node, kind } }, request) => ({
           ok: true,
           deletion_request_id: await pluginDeletions[step]({ vmid, node, kind }, actorOf(request)),
@@ -338,7 +338,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 }
 
 /** Builds the actor from the API key alone. Nothing else in a request affects it. */
-function toActor(identity: KeyIdentity, renew: () => Promise<KeyIdentity | null>): IntentActor {
+function toActor(identity: KeyIdentity, reverify: () => Promise<KeyIdentity | null>): IntentActor {
   const { actor, id, permissions, issuedBy, issuers } = identity;
   return {
     actor,
@@ -347,10 +347,10 @@ function toActor(identity: KeyIdentity, renew: () => Promise<KeyIdentity | null>
     keyIssuers: issuers,
     has: (permission) => permissions.some((granted) => granted === permission),
     refresh: async () => {
-      const current = await renew();
+      const current = await reverify();
       return current === null || current.id !== id || current.actor !== actor
         ? null
-        : toActor(current, renew);
+        : toActor(current, reverify);
     },
   };
 }

@@ -45,10 +45,10 @@ function* listParts(list: readonly unknown[], depth: number): Generator<string, 
   const [first] = list;
   // Items that contain lists, such as clusters, are few but large, so they are split further.
   const isFlat = depth >= maxListDepth || list.length > rowsPerBatch || !isRow(first) || !hasList(first);
-  for (let at = 0; at < list.length; at += isFlat ? rowsPerBatch : 1) {
-    yield at === 0 ? '[' : ',';
-    if (isFlat) yield JSON.stringify(list.slice(at, at + rowsPerBatch)).slice(1, -1);
-    else yield* partsOf(list[at], depth + 1);
+  for (let index = 0; index < list.length; index += isFlat ? rowsPerBatch : 1) {
+    yield index === 0 ? '[' : ',';
+    if (isFlat) yield JSON.stringify(list.slice(index, index + rowsPerBatch)).slice(1, -1);
+    else yield* partsOf(list[index], depth + 1);
   }
   yield ']';
 }

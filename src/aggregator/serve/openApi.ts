@@ -45,10 +45,10 @@ const componentNames = new Map<object, string>(
 );
 
 /** Returns the OpenAPI 3.1 document for these routes. */
-export function openApiDocument(rows: readonly AnyRoute[]): JsonSchema {
+export function openApiDocument(routes: readonly AnyRoute[]): JsonSchema {
   const paths: Record<string, Record<string, JsonSchema>> = {};
-  for (const row of rows) {
-    paths[row.path] = { ...paths[row.path], [row.method.toLowerCase()]: operation(row) };
+  for (const route of routes) {
+    paths[route.path] = { ...paths[route.path], [route.method.toLowerCase()]: toOperation(route) };
   }
   return {
     openapi: '3.1.0',
@@ -67,39 +67,39 @@ export function openApiDocument(rows: readonly AnyRoute[]): JsonSchema {
   };
 }
 
-function operation(row: AnyRoute): JsonSchema {
-  const failure = (description: string): JsonSchema => ({
+function toOperation(route: AnyRoute): JsonSchema {
+  const errorResponse = (description: string): JsonSchema => ({
     description,
     content: { 'application/json': { schema: { type: 'object', additionalProperties: {} } } },
   });
-  const permission = row.keyless || row.permission === null ? null : (row.permission ?? 'view');
-  const description = describePermissions(permission, row);
+  const permission = route.keyless || route.permission === null ? null : (route.permission ?? 'view');
+  const description = describePermissions(permission, route);
   return {
-    summary: row.summary,
+    summary: route.summary,
     ...(description === '' ? {} : { description }),
     ...(permission === null ? {} : { 'x-permission': permission }),
-    ...(row.oneOf === undefined ? {} : { 'x-permission-one-of': row.oneOf }),
-    parameters: [...parameters(row.params, 'path'), ...parameters(row.query, 'query')],
-    ...(row.body === undefined
+    ...(route.oneOf === undefined ? {} : { 'x-permission-one-of': route.oneOf }),
+    parameters: [...toParameters(route.params, 'path'), ...toParameters(route.query, 'query')],
+    ...(route.body === undefined
       ? {}
       : {
           requestBody: {
             required: true,
-            content: { 'application/json': { schema: toSchema(row.body, 'input') } },
+            content: { 'application/json': { schema: toSchema(route.body, 'input') } },
           },
         }),
     responses: {
-      ...Object.fromEntries((row.statuses ?? [200]).map((status) => [status, success(status, row)])),
-      422: failure(openApiMessages.validationError()),
-      ...(row.keyless
+      ...Object.fromEntries((route.statuses ?? [200]).map((status) => [status, successResponse(status, route)])),
+      422: errorResponse(openApiMessages.validationError()),
+      ...(route.keyless
         ? {}
         : {
-            ...(description === '' ? {} : { 403: failure(openApiMessages.forbidden()) }),
-            401: failure(openApiMessages.unauthorized({ header: apiKeyHeader })),
-            429: failure(openApiMessages.tooManyRequests()),
+            ...(description === '' ? {} : { 403: errorResponse(openApiMessages.forbidden()) }),
+            401: errorResponse(openApiMessages.unauthorized({ header: apiKeyHeader })),
+            429: errorResponse(openApiMessages.tooManyRequests()),
           }),
     },
-    security: row.keyless ? [] : [{ apiKey: [] }],
+    security: route.keyless ? [] : [{ apiKey: [] }],
   };
 }
 
@@ -111,12 +111,12 @@ const successDescriptions = {
   204: openApiMessages.noContent,
 } as const;
 
-function success(status: keyof typeof successDescriptions, row: AnyRoute): JsonSchema {
+function successResponse(status: keyof typeof successDescriptions, route: AnyRoute): JsonSchema {
   const description = successDescriptions[status]();
   if (status === 101 || status === 204) return { description };
-  const content = (row.mediaTypes ?? ['application/json']).map((type) => [
+  const content = (route.mediaTypes ?? ['application/json']).map((type) => [
     type,
-    { schema: type === 'application/json' ? toSchema(row.reply) : { type: 'string' } },
+    { schema: type === 'application/json' ? toSchema(route.reply) : { type: 'string' } },
   ]);
   return { description, content: Object.fromEntries(content) };
 }
@@ -130,7 +130,7 @@ function describePermissions(permission: string | null, { oneOf, permissionRule 
   return sentences.join(' ');
 }
 
-function parameters(schema: z.ZodType, location: 'path' | 'query'): JsonSchema[] {
+function toParameters(schema: z.ZodType, location: 'path' | 'query'): JsonSchema[] {
   if (!(schema instanceof z.ZodObject)) return [];
   return Object.entries(schema.shape as Record<string, z.ZodType>).map(([name, field]) => ({
     name,

@@ -25,7 +25,7 @@ export interface QueryOptions<List extends ClusterList> {
   /** Always send requests to Proxmox, even if a recent response is cached. */
   readonly bypassCache?: boolean;
   /** Ends the wait early. Receives the responses in reader order, with `undefined` for pending ones. */
-  readonly isEnough?: (responses: readonly (ClusterResponse<List> | undefined)[]) => boolean;
+  readonly canStopEarly?: (responses: readonly (ClusterResponse<List> | undefined)[]) => boolean;
 }
 
 /** The grace period for a cluster that is known to be fast. */
@@ -58,10 +58,10 @@ export async function queryClusters<List extends ClusterList>(
       const isDone =
         queries.every((query) => query.isSettled) ||
         (settled?.isSettled === true &&
-          options.isEnough?.(queries.map((query) => (query.isSettled ? query.toResponse() : undefined))));
+          options.canStopEarly?.(queries.map((query) => (query.isSettled ? query.toResponse() : undefined))));
       // A failure does not indicate that the others are late, so it does not start the grace period.
       if (isDone === true) resolve();
-      else if (settled?.hasRead === true) startGraceTimer();
+      else if (settled?.hasSucceeded === true) startGraceTimer();
     };
     timers.limit = options.clock.setTimeout(resolve, options.maxWaitMs);
     for (const query of queries) query.onSettled = () => checkDone(query);
@@ -105,9 +105,9 @@ class ClusterQuery<List extends ClusterList> {
     this.#clock = clock;
     this.#startedMs = clock.monotonicMs();
     for (const list of lists) {
-      const { slowFailure: slow, inFlightMs } = reader.timing(list);
+      const { slowFailure, inFlightMs } = reader.timing(list);
       this.#waitedMs.set(list, inFlightMs ?? 0);
-      if (slow !== null) this.#slowFailures.set(list, slow);
+      if (slowFailure !== null) this.#slowFailures.set(list, slowFailure);
     }
     // The name comes from the status, so do not wait for it if the status is known to be failing.
     this.#isNameSlow =
@@ -138,7 +138,7 @@ class ClusterQuery<List extends ClusterList> {
   }
 
   /** Whether the query has settled with at least one successful list. */
-  get hasRead(): boolean {
+  get hasSucceeded(): boolean {
     return this.isSettled && [...this.#results.values()].some((result) => result.state !== 'failed');
   }
 
@@ -146,26 +146,26 @@ class ClusterQuery<List extends ClusterList> {
    * Returns how long to wait for this cluster after another has responded. `defaultMs` applies if it has never
    * responded.
    */
-  graceMs(unknownMs: number): number {
+  graceMs(defaultMs: number): number {
     const pending = this.#lists.filter((list) => this.#isAwaited(list));
-    const graces = pending.map((list) => {
+    const gracePeriods = pending.map((list) => {
       const { typicalMs } = this.#reader.timing(list);
-      const graceMs = typicalMs === null ? unknownMs : Math.max(quickGraceMs, graceFactor * typicalMs);
+      const graceMs = typicalMs === null ? defaultMs : Math.max(quickGraceMs, graceFactor * typicalMs);
       return graceMs - (this.#waitedMs.get(list) ?? 0);
     });
-    return graces.length === 0 ? unknownMs : Math.max(0, ...graces);
+    return gracePeriods.length === 0 ? defaultMs : Math.max(0, ...gracePeriods);
   }
 
   toResponse(): ClusterResponse<List> {
     const results = Object.fromEntries(
-      this.#lists.map((list) => [list, this.#results.get(list) ?? this.#missing(list)]),
+      this.#lists.map((list) => [list, this.#results.get(list) ?? this.#missingResult(list)]),
     ) as ClusterResponse<List>['results'];
     return { reader: this.#reader, clusterName: this.#name ?? this.#reader.key, results };
   }
 
-  #missing(list: List): ListResult {
-    const slow = this.#slowFailures.get(list);
-    if (slow !== undefined) return { state: 'failed', error: slow };
+  #missingResult(list: List): ListResult {
+    const slowFailure = this.#slowFailures.get(list);
+    if (slowFailure !== undefined) return { state: 'failed', error: slowFailure };
     const waitedMs = this.#waitedMs.get(list) ?? 0;
     const elapsedMs = Math.round(this.#clock.monotonicMs() - this.#startedMs + waitedMs);
     const sinceMs = this.#clock.now() - elapsedMs;
@@ -182,7 +182,7 @@ export function rowsOf(result: ListResult): readonly RawRow[] {
 }
 
 /** Returns the number of malformed entries that were dropped from a result. */
-export function malformedOf(result: ListResult): number {
+export function malformedCount(result: ListResult): number {
   return result.state === 'read' ? (result.malformed ?? 0) : 0;
 }
 

@@ -56,7 +56,7 @@ export class RouteRegistrar {
     Reply extends z.ZodType,
     Body extends z.ZodType = z.ZodNever,
   >(
-    row: Route<Params, Query, Reply, Body>,
+    route: Route<Params, Query, Reply, Body>,
     handler: (
       input: {
         readonly params: z.output<Params>;
@@ -67,12 +67,12 @@ export class RouteRegistrar {
       reply: FastifyReply,
     ) => unknown,
   ): void {
-    this.#add(row, (request, reply) =>
+    this.#add(route, (request, reply) =>
       handler(
         {
-          params: readParams(row.params, request),
-          query: readInput(row.query, 'query', request.query) as z.output<Query>,
-          body: readBody(row.body, request) as z.output<Body>,
+          params: readParams(route.params, request),
+          query: readInput(route.query, 'query', request.query) as z.output<Query>,
+          body: readBody(route.body, request) as z.output<Body>,
         },
         request,
         reply,
@@ -84,36 +84,36 @@ export class RouteRegistrar {
    * Registers a proxbox-api-compatible route that is built from lists of the selected clusters. Unknown query
    * parameters are ignored. `Cache-Control: no-cache` bypasses the cache.
    */
-  reference<
+  proxboxApiRoute<
     Params extends z.ZodType,
     Query extends z.ZodObject & z.ZodType<SelectorQuery>,
     Reply extends z.ZodType,
     List extends ClusterList,
   >(
-    row: Route<Params, Query, Reply>,
+    route: Route<Params, Query, Reply>,
     lists: readonly List[],
     toBody: (
       responses: readonly ClusterResponse<List>[],
       params: z.output<Params>,
       query: z.output<Query>,
     ) => z.output<Reply> | Promise<z.output<Reply>>,
-    isEnough: (
+    canStopEarly: (
       responses: readonly (ClusterResponse<List> | undefined)[],
       params: z.output<Params>,
     ) => boolean = () => false,
   ): void {
     const { clock, stragglerGraceMs, maxWaitMs } = this.#options;
-    this.#add(row, async (request) => {
-      const params = readParams(row.params, request);
-      const knownParams = knownKeysOf(row.query, lastOfRepeated(request.query as Record<string, unknown>));
-      const query = readInput(row.query, 'query', knownParams) as z.output<Query>;
+    this.#add(route, async (request) => {
+      const params = readParams(route.params, request);
+      const knownParams = knownKeysOf(route.query, lastOfRepeated(request.query as Record<string, unknown>));
+      const query = readInput(route.query, 'query', knownParams) as z.output<Query>;
       const selected = await this.select(request, query);
       const responses = await queryClusters(selected, lists, {
         clock,
         stragglerGraceMs,
         maxWaitMs,
         bypassCache: /\bno-cache\b/i.test(request.headers['cache-control'] ?? ''),
-        isEnough: (soFar) => isEnough(soFar, params),
+        canStopEarly: (soFar) => canStopEarly(soFar, params),
       });
       this.#logFailures(lists, responses);
       return toBody(responses, params, query);
@@ -151,14 +151,14 @@ export class RouteRegistrar {
     }
   }
 
-  #add(row: AnyRoute, handle: (request: FastifyRequest, reply: FastifyReply) => unknown): void {
-    this.#registered.push(row);
+  #add(route: AnyRoute, handle: (request: FastifyRequest, reply: FastifyReply) => unknown): void {
+    this.#registered.push(route);
     this.#options.app.route({
       // Load balancers use HEAD for health checks.
-      method: row.method === 'GET' && row.keyless ? ['GET', 'HEAD'] : row.method,
-      url: row.path.replace(/\{(\w+)\}/g, ':$1'),
-      config: { keyless: row.keyless, permission: row.permission === undefined ? 'view' : row.permission },
-      bodyLimit: row.body === undefined ? ignoredBodyLimitBytes : (row.maxBodyBytes ?? defaultBodyLimitBytes),
+      method: route.method === 'GET' && route.keyless ? ['GET', 'HEAD'] : route.method,
+      url: route.path.replace(/\{(\w+)\}/g, ':$1'),
+      config: { keyless: route.keyless, permission: route.permission === undefined ? 'view' : route.permission },
+      bodyLimit: route.body === undefined ? ignoredBodyLimitBytes : (route.maxBodyBytes ?? defaultBodyLimitBytes),
       handler: async (request, reply) => {
         const body = await handle(request, reply);
         // The handler has already streamed its response, or the client has disconnected.

@@ -38,17 +38,17 @@ export function selectReaders(
         );
 
   if (query.ip_address !== undefined) {
-    const requested = plainHost(query.ip_address);
+    const requested = normalizeHost(query.ip_address);
     return firstMatch(inScope, 'ip_address', (reader) =>
       reader.addresses.some(
-        (address) => isIP(plainHost(address.host)) !== 0 && plainHost(address.host) === requested,
+        (address) => isIP(normalizeHost(address.host)) !== 0 && normalizeHost(address.host) === requested,
       ),
     );
   }
   if (query.domain !== undefined) {
     const requested = query.domain;
     return firstMatch(inScope, 'domain', (reader) =>
-      reader.addresses.some((address) => isIP(plainHost(address.host)) === 0 && address.host === requested),
+      reader.addresses.some((address) => isIP(normalizeHost(address.host)) === 0 && address.host === requested),
     );
   }
   if (query.name !== undefined) {
@@ -75,7 +75,7 @@ function firstMatch(
 
 /** Returns `null` if there is no ID filter. The plugin's alias takes precedence if both parameters are given. */
 function readIds(query: SelectorQuery): ReadonlySet<number> | null {
-  const [parameter, text] = isGiven(query.proxmox_endpoint_ids)
+  const [parameter, text] = hasValue(query.proxmox_endpoint_ids)
     ? ['proxmox_endpoint_ids', query.proxmox_endpoint_ids]
     : ['endpoint_ids', query.endpoint_ids ?? ''];
   if (text.trim() === '') return null;
@@ -87,23 +87,23 @@ function readIds(query: SelectorQuery): ReadonlySet<number> | null {
       apiErrorMessages.tooManyIds({ parameter, max: maxIds }),
     );
   }
-  const reported = parts.filter((part) => part !== '');
+  const ids = parts.filter((part) => part !== '');
   // A value of only commas would otherwise select every cluster.
-  if (reported.length === 0 || reported.some((part) => !/^[+-]?\d{1,15}$/.test(part))) {
+  if (ids.length === 0 || ids.some((part) => !/^[+-]?\d{1,15}$/.test(part))) {
     throw ReplyError.application(
       400,
       `Invalid Proxmox ${parameter} query parameter`,
       `${parameter} must be a comma-separated list of integers.`,
     );
   }
-  return new Set(reported.map(Number));
+  return new Set(ids.map(Number));
 }
 
-function isGiven(value: string | undefined): value is string {
+function hasValue(value: string | undefined): value is string {
   return value !== undefined && value.trim() !== '';
 }
 
 /** Normalizes a host, so that `[::1]` equals `::1`. */
-function plainHost(host: string): string {
+function normalizeHost(host: string): string {
   return host.replace(/^\[(.*)\]$/, '$1').toLowerCase();
 }

@@ -6,7 +6,7 @@ import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
 /** A configured cluster, as the settings refer to it. */
-export interface SettableCluster {
+export interface ClusterRef {
   readonly key: string;
   readonly endpointIds: readonly number[];
 }
@@ -15,7 +15,7 @@ export interface SettableCluster {
 export function registerSettingsRoutes(
   registrar: RouteRegistrar,
   settings: SettingsRepository,
-  clusters: readonly SettableCluster[],
+  clusters: readonly ClusterRef[],
 ): void {
   registrar.route(settingsRoutes.intentSettings, async () => toWire(await settings.read(), clusters));
 
@@ -44,19 +44,19 @@ export function registerSettingsRoutes(
 }
 
 /** Lists every configured cluster, and also removed clusters that still have a stored setting. */
-function toWire(settings: Settings, clusters: readonly SettableCluster[]) {
-  const { endpoints, updated_at_ms: updatedMs, updated_by, ...switches } = settings;
+function toWire(settings: Settings, clusters: readonly ClusterRef[]) {
+  const { endpoints, updated_at_ms: updatedMs, updated_by, ...flags } = settings;
   const keys = new Set([...clusters.map(({ key }) => key), ...endpoints.map(({ cluster }) => cluster)]);
   return {
-    ...switches,
+    ...flags,
     endpoints: [...keys].map((key) => {
-      const set = endpoints.find(({ cluster }) => cluster === key);
+      const setting = endpoints.find(({ cluster }) => cluster === key);
       return {
         cluster: key,
         endpoint_id: clusters.find((cluster) => cluster.key === key)?.endpointIds[0] ?? null,
-        allow_writes: set?.allow_writes === 1,
-        updated_at: set === undefined ? null : set.updated_at_ms / 1000,
-        updated_by: set?.updated_by ?? null,
+        allow_writes: setting?.allow_writes === 1,
+        updated_at: setting === undefined ? null : setting.updated_at_ms / 1000,
+        updated_by: setting?.updated_by ?? null,
       };
     }),
     updated_at: updatedMs === null ? null : updatedMs / 1000,

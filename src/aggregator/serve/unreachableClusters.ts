@@ -9,11 +9,11 @@ type QueriedCluster = Pick<ClusterResponse<ClusterList>, 'reader' | 'clusterName
 export function unreachableError(
   failures: readonly { readonly from: QueriedCluster; readonly reason: string }[],
 ): ReplyError {
-  const reported = failures.map(({ from, reason }) => ({ name: nameOf(from), reason }));
+  const entries = failures.map(({ from, reason }) => ({ name: nameOf(from), reason }));
   return ReplyError.application(
     502,
-    apiErrorMessages.clustersUnreachable({ clusters: reported.map(({ name }) => name).join(', ') }),
-    reported.map(({ name, reason }) => `${name}: ${reason}`).join('; '),
+    apiErrorMessages.clustersUnreachable({ clusters: entries.map(({ name }) => name).join(', ') }),
+    entries.map(({ name, reason }) => `${name}: ${reason}`).join('; '),
   );
 }
 

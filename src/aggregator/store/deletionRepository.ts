@@ -55,9 +55,9 @@ export type DeletionStore = ReturnType<typeof deletionRepository>;
  *
  * @param scrub removes secrets from user-entered reasons, which anyone with `view` can read.
  */
-export function deletionRepository(db: Kysely<StoreSchema>, clean: (text: string) => string) {
-  const cleaned = <Text extends string | null | undefined>(text: Text) =>
-    typeof text === 'string' ? clean(text) : text;
+export function deletionRepository(db: Kysely<StoreSchema>, scrub: (text: string) => string) {
+  const scrubOptional = <Text extends string | null | undefined>(text: Text) =>
+    typeof text === 'string' ? scrub(text) : text;
   const select = () => db.selectFrom('deletion_requests').selectAll();
   const records = async (query: ReturnType<typeof select>): Promise<DeletionRecord[]> =>
     (await query.execute()).map(toRecord);
@@ -71,7 +71,7 @@ export function deletionRepository(db: Kysely<StoreSchema>, clean: (text: string
     await tx
       .insertInto('deletion_history')
       .values({
-        ...{ ...step, note: cleaned(step.note) },
+        ...{ ...step, note: scrubOptional(step.note) },
         ...{ request_id: id, at_ms: updated_at_ms, from_state: from, to_state: state },
         seq: steps.select((eb) => eb(eb.fn.coalesce(eb.fn.max('seq'), eb.lit(0)), '+', 1).as('seq')),
       })
@@ -94,7 +94,7 @@ export function deletionRepository(db: Kysely<StoreSchema>, clean: (text: string
       step: DeletionStep,
     ): Promise<DeletionRecord | null> {
       const target_json = target === null ? null : JSON.stringify(target);
-      const columns = { ...fields, reason: cleaned(fields.reason), snapshot_json: JSON.stringify(snapshot) };
+      const columns = { ...fields, reason: scrubOptional(fields.reason), snapshot_json: JSON.stringify(snapshot) };
       return db.transaction().execute(async (tx) => {
         const row = await tx
           .insertInto('deletion_requests')
@@ -139,7 +139,7 @@ export function deletionRepository(db: Kysely<StoreSchema>, clean: (text: string
       return db.transaction().execute(async (tx) => {
         const row = await tx
           .updateTable('deletion_requests')
-          .set({ ...patch, reject_reason: cleaned(patch.reject_reason), version: expected.version + 1 })
+          .set({ ...patch, reject_reason: scrubOptional(patch.reject_reason), version: expected.version + 1 })
           .where('id', '=', expected.id)
           .where('version', '=', expected.version)
           .returningAll()
@@ -171,7 +171,7 @@ export function deletionRepository(db: Kysely<StoreSchema>, clean: (text: string
 function toRecord({ snapshot_json, target_json, ...row }: DeletionRequestRow): DeletionRecord {
   return {
     ...row,
-    snapshot: guestSnapshotSchema.safeParse(parseStoredJson(snapshot_json)).data ?? unreadable(row),
+    snapshot: guestSnapshotSchema.safeParse(parseStoredJson(snapshot_json)).data ?? placeholderSnapshot(row),
     target: requestTargetSchema.safeParse(parseStoredJson(target_json)).data ?? null,
   };
 }
@@ -180,7 +180,7 @@ function toRecord({ snapshot_json, target_json, ...row }: DeletionRequestRow): D
  * Returns a placeholder for an unreadable guest state, so that the request can still be listed. It never matches the
  * live guest.
  */
-function unreadable({ vmid, kind, node, name, created_at_ms }: Omit<DeletionRecord, keyof JsonFields>) {
+function placeholderSnapshot({ vmid, kind, node, name, created_at_ms }: Omit<DeletionRecord, keyof JsonFields>) {
   const message = storeMessages.unreadableGuestRecord();
   const id = `${kind === 'lxc' ? 'ct' : 'vm'}:${vmid}`;
   const ha = [{ subject: 'resource', id, effect: 'unknown', message }];

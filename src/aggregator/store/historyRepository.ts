@@ -25,12 +25,12 @@ import { taskEvent } from '../history/taskEvents.ts';
 /** The rows per insert. SQLite allows 32,766 parameters per statement, and PostgreSQL 65,535. */
 const rowsPerStatement = 500;
 /** The rows per delete. SQLite is synchronous, so a large delete would block everything else. */
-const rowsPerRemoval = 500;
+const rowsPerDelete = 500;
 /** How often to retry when another aggregator changes a subject concurrently. */
 const maxAttempts = 10;
 
 /** The key of the row that records up to when events were pruned. */
-const pruned = { cluster: '', lane: 'pruned' } as const;
+const prunedMarker = { cluster: '', lane: 'pruned' } as const;
 
 type NewEvent = Omit<TimelineEventsTable, 'id'>;
 
@@ -91,10 +91,10 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
       await db.transaction().execute(async (tx) => {
         const rows = tasks.map((task) => taskRow(cluster, task)).filter(({ at_ms }) => at_ms >= beforeMs);
         rows.sort((a, b) => (a.lane < b.lane ? -1 : 1));
-        for (const part of chunks(rows, rowsPerStatement)) {
+        for (const chunk of chunks(rows, rowsPerStatement)) {
           await tx
             .insertInto('timeline_events')
-            .values(part)
+            .values(chunk)
             .onConflict((conflict) =>
               conflict
                 .columns(['cluster', 'lane', 'seq'])
@@ -161,8 +161,8 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
       for (;;) {
         const removed = await db
           .deleteFrom('timeline_events')
-          .where('id', 'in', (old) =>
-            old.selectFrom('timeline_events').select('id').where('at_ms', '<', untilMs).limit(rowsPerRemoval),
+          .where('id', 'in', (eb) =>
+            eb.selectFrom('timeline_events').select('id').where('at_ms', '<', untilMs).limit(rowsPerDelete),
           )
           .executeTakeFirst();
         if (removed.numDeletedRows === 0n) break;
@@ -188,12 +188,12 @@ async function readStates(
 ): Promise<StoredStates> {
   const names = [...new Set(changes.map(({ subject }) => subject))];
   const known: StoredStates = new Map();
-  for (const part of chunks(names, rowsPerStatement)) {
+  for (const chunk of chunks(names, rowsPerStatement)) {
     const rows = await db
       .selectFrom('timeline_lanes')
       .selectAll()
       .where('cluster', '=', cluster)
-      .where('lane', 'in', part)
+      .where('lane', 'in', chunk)
       .execute();
     for (const row of rows) known.set(row.lane, row);
   }
@@ -211,13 +211,13 @@ async function insertNewStates(
   for (const change of changes)
     if (change.isSilent && !known.has(change.subject) && !first.has(change.subject))
       first.set(change.subject, change);
-  for (const part of chunks([...first.values()], rowsPerStatement)) {
+  for (const chunk of chunks([...first.values()], rowsPerStatement)) {
     await db
       .insertInto('timeline_lanes')
-      .values(part.map((change) => stateRow(cluster, change, null)))
+      .values(chunk.map((change) => stateRow(cluster, change, null)))
       .onConflict((conflict) => conflict.columns(['cluster', 'lane']).doNothing())
       .execute();
-    for (const [subject, row] of await readStates(db, cluster, part)) known.set(subject, row);
+    for (const [subject, row] of await readStates(db, cluster, chunk)) known.set(subject, row);
   }
 }
 
@@ -270,15 +270,15 @@ async function compareAndSet(
 }
 
 async function writeEvents(db: Transaction<StoreSchema>, events: readonly NewEvent[]): Promise<void> {
-  for (const part of chunks(events, rowsPerStatement))
-    await db.insertInto('timeline_events').values(part).execute();
+  for (const chunk of chunks(events, rowsPerStatement))
+    await db.insertInto('timeline_events').values(chunk).execute();
 }
 
 async function prunedBefore(db: Kysely<StoreSchema>): Promise<number> {
   const row = await db
     .selectFrom('timeline_lanes')
     .select('at_ms')
-    .where((where) => where.and(pruned))
+    .where((where) => where.and(prunedMarker))
     .executeTakeFirst();
   return row?.at_ms ?? 0;
 }
@@ -286,7 +286,7 @@ async function prunedBefore(db: Kysely<StoreSchema>): Promise<number> {
 async function recordPruned(db: Kysely<StoreSchema>, untilMs: number): Promise<void> {
   await db
     .insertInto('timeline_lanes')
-    .values({ ...pruned, seq: 1, state: 'pruned', node: null, at_ms: untilMs, seen_at_ms: null })
+    .values({ ...prunedMarker, seq: 1, state: 'pruned', node: null, at_ms: untilMs, seen_at_ms: null })
     .onConflict((conflict) =>
       conflict
         .columns(['cluster', 'lane'])

@@ -51,13 +51,13 @@ function migrationsOf(dialect: Dialect): Record<string, Migration> {
  */
 export async function migrate(db: Kysely<StoreSchema>, dialect: Dialect): Promise<void> {
   const migrations = migrationsOf(dialect);
-  const run = async (on: Kysely<StoreSchema>): Promise<void> => {
+  const run = async (connection: Kysely<StoreSchema>): Promise<void> => {
     const { error } = await new Migrator({
-      db: on,
+      db: connection,
       provider: { getMigrations: () => Promise.resolve(migrations) },
     }).migrateToLatest();
     if (error === undefined) return;
-    throw (await isNewer(on, migrations))
+    throw (await hasUnknownMigrations(connection, migrations))
       ? new StoreError(storeMessages.newerVersion())
       : new StoreError(storeMessages.migrationFailed(), error);
   };
@@ -67,7 +67,7 @@ export async function migrate(db: Kysely<StoreSchema>, dialect: Dialect): Promis
   else await run(db);
 }
 
-async function isNewer(db: Kysely<StoreSchema>, known: Record<string, Migration>): Promise<boolean> {
+async function hasUnknownMigrations(db: Kysely<StoreSchema>, known: Record<string, Migration>): Promise<boolean> {
   try {
     const { rows } = await sql<{ name: string }>`select name from kysely_migration`.execute(db);
     return rows.some(({ name }) => !(name in known));

@@ -20,7 +20,7 @@ import { StoreError } from './storeError.ts';
 import { storeMessages } from './storeMessages.ts';
 
 /** Connects to the database, migrates it and creates the repositories. {@link openStore} loads this module lazily. */
-export async function openTables(
+export async function openDatabase(
   config: ResolvedStore,
   { clock: systemClock, logger, secrets, forbidsSelfApproval = false }: StoreOptions,
 ): Promise<Omit<Store, 'processId'>> {

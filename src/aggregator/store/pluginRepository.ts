@@ -29,9 +29,9 @@ export function pluginRepository(options: {
       }));
     },
 
-    async save({ kind, id, cluster, isAdded, fields, sealed }, by) {
+    async save({ kind, id, cluster, isAdded, fields, sealed }, registrant) {
       const action = {
-        ...by,
+        ...registrant,
         action: 'netbox_registration',
         target: `${kind}:${id}`,
         cluster,
@@ -43,7 +43,7 @@ export function pluginRepository(options: {
         fields_json: JSON.stringify(fields),
         sealed,
         updated_at_ms: clock.now(),
-        updated_by: by.actor,
+        updated_by: registrant.actor,
       };
       await audit.change(action, (tx) =>
         tx

@@ -17,7 +17,7 @@ const connectTimeoutMs = 5_000;
 const statementTimeoutMs = 15_000;
 const lockTimeoutMs = 10_000;
 
-const bigintType = 20;
+const bigintOid = 20;
 
 /**
  * Opens a connection pool and verifies that PostgreSQL responds.
@@ -84,7 +84,7 @@ function withOutageTracking(pool: pg.Pool, outages: OutageLogger, clock: Clock):
       return {
         // The cursor overload of `query` is never used.
         query: query as unknown as PostgresPoolClient['query'],
-        release: (destroys) => client.release(destroys === true || isBroken),
+        release: (shouldDestroy) => client.release(shouldDestroy === true || isBroken),
       };
     },
   };
@@ -101,7 +101,7 @@ function isConnectionError(error: unknown): boolean {
 
 /** Parses bigint columns as numbers instead of strings. Our timestamps, IDs and counts stay below 2^53. */
 function typeParserFor(type: number, format?: 'text' | 'binary'): (value: string) => unknown {
-  if (type === bigintType && format !== 'binary') return Number;
+  if (type === bigintOid && format !== 'binary') return Number;
   return pg.types.getTypeParser(type, format ?? 'text');
 }
 

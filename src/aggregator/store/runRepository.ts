@@ -15,7 +15,7 @@ import { migrationClaims } from './migrationClaims.ts';
 /** A stored run. */
 export type RunRecord = Omit<IntentRunRow, 'id' | 'version'>;
 
-export type Overall = NonNullable<RunRecord['overall']>;
+export type OverallResult = NonNullable<RunRecord['overall']>;
 
 /** A stored item of a run. */
 export type RunItemRecord = IntentRunItemRow;
@@ -76,7 +76,7 @@ export function runRepository(db: Kysely<StoreSchema>) {
     ...migrationClaims(db),
 
     /** Creates a run with its first event. Returns `false` and writes nothing if the ID already exists. */
-    async create(run: RunRecord, items: readonly RunItemRecord[], first: RunEvent): Promise<boolean> {
+    async create(run: RunRecord, items: readonly RunItemRecord[], firstEvent: RunEvent): Promise<boolean> {
       return db.transaction().execute(async (tx) => {
         const { numInsertedOrUpdatedRows } = await tx
           .insertInto('intent_runs')
@@ -85,7 +85,7 @@ export function runRepository(db: Kysely<StoreSchema>) {
           .executeTakeFirst();
         if (numInsertedOrUpdatedRows !== 1n) return false;
         for (const item of items) await tx.insertInto('intent_run_items').values(item).execute();
-        await addEvent(tx, run.run_uuid, first);
+        await addEvent(tx, run.run_uuid, firstEvent);
         return true;
       });
     },

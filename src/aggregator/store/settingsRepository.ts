@@ -17,7 +17,7 @@ const storedSchema = z.object({
   intent_warn_plaintext_password: z.boolean().catch(true),
   intent_deletion_request_ttl_days: z.number().int().min(1).catch(7),
 });
-type Stored = z.infer<typeof storedSchema>;
+type StoredSettings = z.infer<typeof storedSchema>;
 
 /** The current write settings, under their API names. */
 export type Settings = Awaited<ReturnType<typeof readSettings>>;
@@ -60,22 +60,22 @@ export function settingsRepository(
      */
     async change(
       patch: IntentSettingsPatch,
-      by: { readonly actor: string; readonly keyId: string | null },
+      auditActor: { readonly actor: string; readonly keyId: string | null },
     ): Promise<Settings> {
       const { netbox_to_proxmox_typed_confirmation: phrase, ...changes } = patch;
-      const details = { to: changes, was: valuesOf(await readSettings(db), changes) };
-      const action = { ...by, action: 'settings_change', target: 'settings:intent', details };
+      const details = { to: changes, was: currentValues(await readSettings(db), changes) };
+      const action = { ...auditActor, action: 'settings_change', target: 'settings:intent', details };
       return audit.change(action, async (tx) => {
         // An incorrect phrase is rejected even if none is required, because the user intended to enable something.
-        const isWrong = phrase !== undefined && phrase !== '' && phrase !== enableWritesPhrase;
-        if (isWrong || (changes.netbox_to_proxmox_enabled === true && phrase !== enableWritesPhrase))
+        const isWrongPhrase = phrase !== undefined && phrase !== '' && phrase !== enableWritesPhrase;
+        if (isWrongPhrase || (changes.netbox_to_proxmox_enabled === true && phrase !== enableWritesPhrase))
           throw new SettingsChangeError(
             'typed_confirmation_missing',
             storeMessages.confirmationMissing({ phrase: enableWritesPhrase }),
           );
         if (forbidsSelfApproval && changes.intent_apply_authorization_self_approve_allowed === true)
           throw new SettingsChangeError('self_approval_forbidden', storeMessages.selfApprovalForbidden());
-        await write(tx, changes, { updated_at_ms: clock.now(), updated_by: by.actor });
+        await write(tx, changes, { updated_at_ms: clock.now(), updated_by: auditActor.actor });
         return read(tx);
       });
     },
@@ -104,7 +104,7 @@ async function write(
   { endpoints, ...changes }: IntentSettingsPatch,
   stamp: Pick<EndpointSettingRow, 'updated_at_ms' | 'updated_by'>,
 ): Promise<void> {
-  const values: Partial<Stored> = { ...changes };
+  const values: Partial<StoredSettings> = { ...changes };
   // The phrase is stored and cleared with the flag, so that neither works alone.
   if (changes.netbox_to_proxmox_enabled !== undefined)
     values.netbox_to_proxmox_typed_confirmation = changes.netbox_to_proxmox_enabled ? enableWritesPhrase : '';
@@ -128,7 +128,7 @@ async function write(
 }
 
 /** Returns the current values of the settings in a patch. */
-function valuesOf(settings: Settings, changes: IntentSettingsPatch): Readonly<Record<string, unknown>> {
+function currentValues(settings: Settings, changes: IntentSettingsPatch): Readonly<Record<string, unknown>> {
   const endpoints = (changes.endpoints ?? []).map(({ cluster }) => ({
     cluster,
     allow_writes: settings.endpoints.some((row) => row.cluster === cluster && row.allow_writes === 1),

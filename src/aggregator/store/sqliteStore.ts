@@ -44,10 +44,10 @@ export async function openSqlite(file: string): Promise<Kysely<StoreSchema>> {
     // SQLite creates its -wal and -shm files with the mode of the main file.
     closeSync(openSync(absolute, 'a', 0o600));
     chmodSync(absolute, 0o600);
-    const opening = new sqlite.DatabaseSync(absolute, { enableForeignKeyConstraints: true });
-    database = opening;
+    const opened = new sqlite.DatabaseSync(absolute, { enableForeignKeyConstraints: true });
+    database = opened;
     // The file is locked while the first process switches its journal mode or the last one cleans up.
-    await retryWhileBusy(async () => opening.exec('pragma journal_mode = wal; pragma synchronous = full'));
+    await retryWhileBusy(async () => opened.exec('pragma journal_mode = wal; pragma synchronous = full'));
   } catch (error) {
     database?.close();
     throw new StoreError(
@@ -115,8 +115,8 @@ function adaptStatement(statement: StatementSync): SqliteStatement {
   let names = columnNames();
   // The built-in row objects have no prototype and are slow to read, so rows are built from arrays.
   statement.setReturnArrays(true);
-  const toRow = (reported: unknown): Record<string, unknown> => {
-    const values = reported as readonly unknown[];
+  const toRow = (rawRow: unknown): Record<string, unknown> => {
+    const values = rawRow as readonly unknown[];
     // A column may have been added since the statement was prepared.
     if (values.length !== names.length) names = columnNames();
     const row: Record<string, unknown> = {};

@@ -12,8 +12,8 @@ export class StoreUnreachableError extends Error {
 
 /** Whether an error or one of its causes is an unreachable database. */
 export function isStoreUnreachable(error: unknown): boolean {
-  for (let at = error; at instanceof Error; at = at.cause)
-    if (at instanceof StoreUnreachableError) return true;
+  for (let current = error; current instanceof Error; current = current.cause)
+    if (current instanceof StoreUnreachableError) return true;
   return false;
 }
 
@@ -22,7 +22,7 @@ export function isStoreUnreachable(error: unknown): boolean {
  * already logs each outage once.
  */
 export function demoteStoreOutageLogs(logger: Logger): Logger {
-  const lowered =
+  const demote =
     (level: 'info' | 'warn' | 'error'): Logger['info'] =>
     (message, data) =>
       logger[data !== undefined && Object.values(data).some(isStoreUnreachable) ? 'debug' : level](
@@ -32,8 +32,8 @@ export function demoteStoreOutageLogs(logger: Logger): Logger {
   return {
     trace: (message, data) => logger.trace(message, data),
     debug: (message, data) => logger.debug(message, data),
-    info: lowered('info'),
-    warn: lowered('warn'),
-    error: lowered('error'),
+    info: demote('info'),
+    warn: demote('warn'),
+    error: demote('error'),
   };
 }

@@ -42,12 +42,12 @@ class DirectClient extends NetBoxClient {
   }
 
   override get(path: string): Promise<unknown> {
-    this.sent.reads += 1;
+    this.requestCounts.reads += 1;
     return this.#call('GET', path);
   }
 
   override send(method: string, path: string, objects: readonly object[]): Promise<unknown> {
-    this.sent.writes += 1;
+    this.requestCounts.writes += 1;
     return this.#call(method, path, objects);
   }
 }

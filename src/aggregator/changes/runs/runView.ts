@@ -3,7 +3,7 @@ import type { Outcome } from '../../../contract/intent/outcome.ts';
 import { type IntentRun, type RunItem, remainingGuestsSchema } from '../../../contract/intent/run.ts';
 import type { AuditCompletion } from '../../audit/auditJournal.ts';
 import { pick, seconds } from '../../database/rowMapping.ts';
-import type { Overall, RunEvent, RunItemRecord, RunWithItems } from '../../store/runRepository.ts';
+import type { OverallResult, RunEvent, RunItemRecord, RunWithItems } from '../../store/runRepository.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 
 /** Converts stored runs to API replies, events and audit log results. */
@@ -64,7 +64,7 @@ export function doneEvent(run: RunWithItems): RunEvent {
 }
 
 /** Returns the overall result of a run. An item that created a deletion request counts as successful. */
-export function overallResultOf(items: readonly Pick<RunItemRecord, 'status'>[]): Overall {
+export function overallResultOf(items: readonly Pick<RunItemRecord, 'status'>[]): OverallResult {
   if (items.length === 0) return 'no_op';
   const successStatuses = new Set(['succeeded', 'skipped', 'delete-pending-approval']);
   if (items.every(({ status }) => successStatuses.has(status))) return 'succeeded';
@@ -85,7 +85,7 @@ export function outcomeOf(items: readonly Pick<RunItemRecord, 'status' | 'outcom
 /** Returns the audit log completion for a finished run. */
 export function runCompletion(
   items: readonly Pick<RunItemRecord, 'status' | 'outcome'>[],
-  overall: Overall = overallResultOf(items),
+  overall: OverallResult = overallResultOf(items),
 ): AuditCompletion {
   const outcome = outcomeOf(items);
   const isSuccess = overall === 'succeeded' || overall === 'no_op';

@@ -27,11 +27,11 @@ export interface HardwareInfo {
 }
 
 /** Placeholders that firmware reports for fields that the vendor left empty. */
-const placeholder =
+const placeholderPattern =
   /^(not specified|not applicable|none|n\/a|default string|to be filled by o\.e\.m\.|system (serial number|manufacturer|product name)|chassis serial number|0+|0123456789)$/i;
 
 /** Interface names become part of a command line, so only these characters are accepted. */
-const linkLine = /^\d+: ([A-Za-z0-9][\w.-]{0,14}): .*\blink\/ether ((?:[\da-f]{2}:){5}[\da-f]{2})/;
+const linkLinePattern = /^\d+: ([A-Za-z0-9][\w.-]{0,14}): .*\blink\/ether ((?:[\da-f]{2}:){5}[\da-f]{2})/;
 
 /**
  * Reads a node's hardware with the read-only commands `dmidecode -t 1`, `dmidecode -t 3`, `ip -o link show` and
@@ -58,12 +58,12 @@ export async function readHardware(
     );
     return null;
   };
-  const asRoot = usesSudo ? 'sudo -n ' : '/usr/sbin/';
-  const system = await output('dmidecode -t 1', asRoot);
-  const chassis = await output('dmidecode -t 3', asRoot);
+  const rootPrefix = usesSudo ? 'sudo -n ' : '/usr/sbin/';
+  const system = await output('dmidecode -t 1', rootPrefix);
+  const chassis = await output('dmidecode -t 3', rootPrefix);
   const nics: NicInfo[] = [];
   for (const line of ((await output('ip -o link show', '/usr/sbin/')) ?? '').split('\n')) {
-    const [, name, current] = linkLine.exec(line.slice(0, 1_000)) ?? [];
+    const [, name, current] = linkLinePattern.exec(line.slice(0, 1_000)) ?? [];
     if (
       name === undefined ||
       current === undefined ||
@@ -74,30 +74,30 @@ export async function readHardware(
     // A member of a bond carries the bond's address and reports its own as `permaddr`.
     const mac = /\bpermaddr ((?:[\da-f]{2}:){5}[\da-f]{2})/.exec(line)?.[1] ?? current;
     const settings = await output(`ethtool ${name}`, '/usr/sbin/');
-    nics.push({ name, mac: mac.toUpperCase(), link: settings === null ? null : linkOf(settings) });
+    nics.push({ name, mac: mac.toUpperCase(), link: settings === null ? null : parseLink(settings) });
   }
   return {
-    serial: fieldIn(chassis, 'Serial Number') ?? fieldIn(system, 'Serial Number'),
-    manufacturer: fieldIn(system, 'Manufacturer'),
-    product: fieldIn(system, 'Product Name'),
+    serial: fieldValue(chassis, 'Serial Number') ?? fieldValue(system, 'Serial Number'),
+    manufacturer: fieldValue(system, 'Manufacturer'),
+    product: fieldValue(system, 'Product Name'),
     nics,
     errors: [...errors.values()],
   };
 }
 
-function linkOf(ethtool: string): NicInfo['link'] {
-  const megabits = /^(\d{1,7})Mb\/s$/.exec(fieldIn(ethtool, 'Speed') ?? '')?.[1];
-  const detected = fieldIn(ethtool, 'Link detected');
+function parseLink(ethtool: string): NicInfo['link'] {
+  const megabits = /^(\d{1,7})Mb\/s$/.exec(fieldValue(ethtool, 'Speed') ?? '')?.[1];
+  const detected = fieldValue(ethtool, 'Link detected');
   return {
     speedGbps: megabits === undefined ? null : Math.floor(Number(megabits) / 1000),
-    duplex: /^(full|half)$/.exec(fieldIn(ethtool, 'Duplex')?.toLowerCase() ?? '')?.[0] ?? null,
+    duplex: /^(full|half)$/.exec(fieldValue(ethtool, 'Duplex')?.toLowerCase() ?? '')?.[0] ?? null,
     isUp: detected === null ? null : detected.startsWith('yes'),
   };
 }
 
 /** Returns the value of the first `Name: value` line. */
-function fieldIn(output: string | null, name: string): string | null {
+function fieldValue(output: string | null, name: string): string | null {
   const line = output?.split('\n').find((candidate) => candidate.trimStart().startsWith(`${name}:`));
   const value = plainText(line?.slice(line.indexOf(':') + 1).trim() ?? '', 250);
-  return value === '' || placeholder.test(value) ? null : value;
+  return value === '' || placeholderPattern.test(value) ? null : value;
 }

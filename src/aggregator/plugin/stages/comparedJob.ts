@@ -2,7 +2,7 @@ import type { NetBoxPlan } from '../../../netbox/plan.ts';
 import type { PluginEndpoint } from '../../../netbox/settings.ts';
 import { compareWithNetBox, type SyncProgress } from '../../netbox/compareWithNetBox.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
-import type { RunFleet } from '../../netbox/netboxRun.ts';
+import type { SyncFleetAccess } from '../../netbox/netboxRun.ts';
 import { confirmOrphans } from '../../netbox/orphanConfirmation.ts';
 import { SyncOptionsUnreadableError } from '../../netbox/pluginEndpoints.ts';
 import type { ClusterOrphans } from './orphanTracker.ts';
@@ -27,7 +27,7 @@ export interface JobComparison {
   readonly request: StageRequest;
   readonly scope: JobScope;
   /** The clusters of the scope. */
-  readonly fleet: RunFleet;
+  readonly fleet: SyncFleetAccess;
   readonly onProgress: (progress: SyncProgress) => void;
 }
 
@@ -54,7 +54,7 @@ export async function compareJob(options: JobComparison): Promise<ComparedJob | 
       endpoints.get(key)?.id === request.registered.get(key) &&
       !unread.some(({ cluster }) => cluster === key),
   );
-  const orphans = await confirmOrphans(plan.orphans, fleet.paths);
+  const orphans = await confirmOrphans(plan.orphans, fleet.apiClients);
   const orphansOf = (key: string): ClusterOrphans => ({
     orphans: orphans.filter(({ cluster }) => cluster === key),
     marksOrphans: endpoints.get(key)?.marksOrphans === true,

@@ -3,14 +3,14 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { netboxSyncMessages } from '../../netbox/netboxSyncMessages.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
-import { takeUpdateLock } from '../../netbox/updateLock.ts';
+import { tryAcquireSyncLock } from '../../netbox/updateLock.ts';
 
 /** Maximum wait for a job's next stage. The plugin pauses for up to 16 seconds before retrying one. */
-export const nextStageMs = 20_000;
+export const nextStageTimeoutMs = 20_000;
 
 /** Maximum wait for another sync of the same NetBox, and the retry interval. */
 const lockWaitMs = 30 * 60_000;
-const lockPauseMs = 500;
+const lockRetryMs = 500;
 
 export interface JobLockOptions<State> {
   readonly openClient: (netbox: ResolvedNetBox) => NetBoxClient;
@@ -31,7 +31,7 @@ export interface JobSession<State> {
 export class JobLock<State> implements Disposable {
   readonly #options: JobLockOptions<State>;
   #session: (JobSession<State> & { readonly sessionKey: string; readonly lock: Disposable }) | null = null;
-  #isTaken = false;
+  #isInUse = false;
   #isOutdated = false;
   #expiryTimer: Disposable | null = null;
 
@@ -54,24 +54,24 @@ export class JobLock<State> implements Disposable {
     const { clock } = this.#options;
     const untilMs = clock.monotonicMs() + lockWaitMs;
     for (;;) {
-      const session = this.#isTaken ? null : this.#tryAcquire(netbox, branch);
+      const session = this.#isInUse ? null : this.#tryAcquire(netbox, branch);
       if (session !== null) {
-        this.#isTaken = true;
+        this.#isInUse = true;
         this.#expiryTimer?.dispose();
         return session;
       }
       if (clock.monotonicMs() > untilMs) throw new Error(netboxSyncMessages.lockTimeout());
       onWaiting();
-      await delay(clock, lockPauseMs);
+      await delay(clock, lockRetryMs);
       signal.throwIfAborted();
     }
   }
 
   /** Ends a stage. NetBox stays locked briefly if another stage may follow. */
   release(keepLock: boolean): void {
-    this.#isTaken = false;
+    this.#isInUse = false;
     if (keepLock && this.#session !== null)
-      this.#expiryTimer = this.#options.clock.setTimeout(() => this.dispose(), nextStageMs);
+      this.#expiryTimer = this.#options.clock.setTimeout(() => this.dispose(), nextStageTimeoutMs);
     else this.dispose();
   }
 
@@ -98,7 +98,7 @@ export class JobLock<State> implements Disposable {
     this.dispose();
     this.#isOutdated = false;
     const client = openClient(netbox);
-    const lock = takeUpdateLock(netbox.url, clock);
+    const lock = tryAcquireSyncLock(netbox.url, clock);
     if (lock === null) {
       client.dispose();
       return null;

@@ -27,12 +27,12 @@ export class OrphanTracker {
   shouldMark(requester: Requester, { orphans, marksOrphans }: ClusterOrphans): boolean {
     const reported = this.#reported.get(keyOf(requester));
     if (!marksOrphans || reported === undefined || requester.job === null) return false;
-    return reported.job !== requester.job && reported.code === sweepCodeOf(unmarkedOf(orphans));
+    return reported.job !== requester.job && reported.code === sweepCodeOf(unmarkedOrphans(orphans));
   }
 
   /** Returns the job log lines about the unmarked orphans, and records that they were reported. */
   report(requester: Requester, { orphans, marksOrphans }: ClusterOrphans): string[] {
-    const unmarked = unmarkedOf(orphans);
+    const unmarked = unmarkedOrphans(orphans);
     this.forget(requester);
     if (unmarked.length === 0) return [];
     const sync = `proxbox-aggregator sync --cluster ${requester.cluster}`;
@@ -55,12 +55,12 @@ export class OrphanTracker {
 }
 
 /** Returns the job log line about the VMs that were marked. */
-export function markedText(marked: readonly OrphanedVm[]): string {
+export function markedOrphansText(marked: readonly OrphanedVm[]): string {
   return syncStageMessages.orphansMarked({ names: namesOf(marked) });
 }
 
 /** Returns the orphans that are not marked yet. */
-export function unmarkedOf(orphans: readonly OrphanedVm[]): OrphanedVm[] {
+export function unmarkedOrphans(orphans: readonly OrphanedVm[]): OrphanedVm[] {
   return orphans.filter(({ isMarked }) => !isMarked);
 }
 

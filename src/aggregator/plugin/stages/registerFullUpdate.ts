@@ -9,7 +9,7 @@ import type { RouteRegistrar } from '../../serve/routeRegistrar.ts';
 import { type StageResult, StageStream } from '../../serve/stream/stageStream.ts';
 import type { StageRoutesOptions } from './registerStageRoutes.ts';
 import { ClusterUnavailableError, type StageRequest } from './stageRequest.ts';
-import { sumOf, warningsOf } from './stageResult.ts';
+import { mergeResults, warningsOf } from './stageResult.ts';
 import { stageOrder } from './stageScope.ts';
 import { stageTargets } from './stageTargets.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
@@ -112,7 +112,7 @@ async function runAll(
       if (!(error instanceof ClusterUnavailableError)) break;
     }
   }
-  const total = sumOf(results);
+  const total = mergeResults(results);
   const warnings = [...new Set(total.warnings)];
   const errors = [...failures.values(), ...total.failed];
   // The scheduler records only success or failure, so the details go to the log.
@@ -152,7 +152,7 @@ async function previewAll(
   const count = (action: Change['action']): number =>
     [...actions.values()].filter((other) => other === action).length;
   return {
-    ...sumOf([]),
+    ...mergeResults([]),
     created: count('create'),
     updated: count('update'),
     deleted: count('remove'),

@@ -25,7 +25,7 @@ export function registerObjectSync(registrar: RouteRegistrar, plugin: Plugin): v
         'backup-routines': `cluster:${cluster}`,
       };
       const object = objects[kind] ?? vmKey;
-      const isPart: Readonly<Record<ObjectKind, (change: Change) => boolean>> = {
+      const changeFilters: Readonly<Record<ObjectKind, (change: Change) => boolean>> = {
         cluster: ({ subject }) => subject === object,
         node: ({ subject }) => subject === object,
         vm: ({ subject }) => subject === object,
@@ -41,7 +41,7 @@ export function registerObjectSync(registrar: RouteRegistrar, plugin: Plugin): v
       const stageRequest = {
         ...target,
         stage: 'devices' as const,
-        selection: { name: JSON.stringify([kind, requested]), object, isSelected: isPart[kind] },
+        selection: { name: JSON.stringify([kind, requested]), object, isSelected: changeFilters[kind] },
         startedBy: identityOf(request).actor,
       };
       const result = await plugin.stages

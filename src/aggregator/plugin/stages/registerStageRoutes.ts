@@ -10,10 +10,10 @@ import type { RouteRegistrar } from '../../serve/routeRegistrar.ts';
 import { type StageResult, StageStream } from '../../serve/stream/stageStream.ts';
 import type { Plugin } from '../plugin.ts';
 import { ClusterUnavailableError, type StageRequest, type StageSelection } from './stageRequest.ts';
-import { sumOf } from './stageResult.ts';
+import { mergeResults } from './stageResult.ts';
 import type { StageRunner } from './stageRunner.ts';
 import { stageOf, stageOrder } from './stageScope.ts';
-import { idsOf, stageTargets } from './stageTargets.ts';
+import { parseIds, stageTargets } from './stageTargets.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 
 export interface StageRoutesOptions {
@@ -23,7 +23,7 @@ export interface StageRoutesOptions {
   readonly logger: Logger;
 }
 
-const steps: Readonly<Record<SyncStep, string>> = {
+const stepLabels: Readonly<Record<SyncStep, string>> = {
   waiting: syncStageMessages.waiting(),
   clusters: syncStageMessages.readingCluster(),
   guests: syncStageMessages.readingGuests(),
@@ -35,7 +35,7 @@ const steps: Readonly<Record<SyncStep, string>> = {
 export function registerStageRoutes(registrar: RouteRegistrar, options: StageRoutesOptions): void {
   for (const stage of stageOrder)
     registrar.route(stageRoutes[stage], async ({ query }, request, reply) => {
-      const ids = idsOf(query.netbox_vm_ids);
+      const ids = parseIds(query.netbox_vm_ids);
       const selection = ids === null ? null : selectVms(ids, (change) => stageOf(change) === stage);
       await streamStage(options, request, reply, query, { stage, selection });
     });
@@ -48,12 +48,12 @@ export function registerStageRoutes(registrar: RouteRegistrar, options: StageRou
 }
 
 /** Selects the changes that belong to the VMs with these NetBox IDs. */
-function selectVms(vmIds: ReadonlySet<number>, isPart: (change: Change) => boolean): StageSelection {
+function selectVms(vmIds: ReadonlySet<number>, matches: (change: Change) => boolean): StageSelection {
   return {
     name: `machines ${[...vmIds].join()}`,
     object: null,
     isSelected: (change, ids) =>
-      change.subject?.startsWith('vm:') === true && vmIds.has(ids.get(change.subject) ?? 0) && isPart(change),
+      change.subject?.startsWith('vm:') === true && vmIds.has(ids.get(change.subject) ?? 0) && matches(change),
   };
 }
 
@@ -75,7 +75,7 @@ async function streamStage(
       'progress',
       step === 'writing' && of !== null
         ? syncStageMessages.writingProgress({ done, total: of })
-        : steps[step],
+        : stepLabels[step],
     );
   stream.step(
     'started',
@@ -94,7 +94,7 @@ async function streamStage(
         skipped.push(error.message);
       }
     if (results.length === 0) throw new Error(skipped.join('; '));
-    stream.complete(sumOf(results), skipped);
+    stream.complete(mergeResults(results), skipped);
   } catch (error) {
     const message = error instanceof Error ? error.message : netboxSyncMessages.unexpectedError();
     logger.warn('a NetBox sync stage failed', { stage: stageSelection.stage, cause: message });

@@ -5,7 +5,7 @@ import type { JobScope, StageRequest } from './stageRequest.ts';
 import { stageOrder } from './stageScope.ts';
 
 /** Returns the scope of a job for all clusters and stages. */
-export function fullUpdateOf({ registered }: Pick<StageRequest, 'registered'>): JobScope {
+export function fullUpdateScope({ registered }: Pick<StageRequest, 'registered'>): JobScope {
   return {
     clusters: [...registered].flatMap(([key, id]) => (id === null ? [] : key)),
     stages: stageOrder,
@@ -35,7 +35,7 @@ export async function readRunningJob(
   { cluster, stage, registered }: Pick<StageRequest, 'cluster' | 'stage' | 'registered'>,
 ): Promise<JobScope | null> {
   const scopes: JobScope[] = [];
-  for (const row of await listRunning(client)) {
+  for (const row of await listRunningJobs(client)) {
     const job = jobSchema.safeParse(row).data;
     if (job === undefined) continue;
     const parameters = parametersSchema.safeParse(job.data.proxbox_sync.params).data;
@@ -58,7 +58,7 @@ export async function readRunningJob(
   return stages.includes(stage) ? { clusters, stages } : null;
 }
 
-async function listRunning(client: NetBoxClient): Promise<unknown[]> {
+async function listRunningJobs(client: NetBoxClient): Promise<unknown[]> {
   try {
     return await client.list('/core/jobs/', [
       ['status', 'running'],

@@ -3,8 +3,8 @@ import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { PveClusterReader } from '../../collect/clusterReader.ts';
 import type { FleetCollector } from '../../collector.ts';
 import type { SyncProgress } from '../../netbox/compareWithNetBox.ts';
-import { fleetAccess } from '../../netbox/fleetAccess.ts';
-import type { RunFleet } from '../../netbox/netboxRun.ts';
+import { createFleetAccess } from '../../netbox/fleetAccess.ts';
+import type { SyncFleetAccess } from '../../netbox/netboxRun.ts';
 import { ClusterUnavailableError } from './stageRequest.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 
@@ -22,18 +22,18 @@ const listTimeoutMs = 60_000;
  * Returns access to these clusters only. One whose guest list times out is skipped. If none is left, reading fails
  * with {@link ClusterUnavailableError}.
  */
-export function stageFleet(keys: readonly string[], options: StageFleetOptions): RunFleet {
+export function createStageFleet(keys: readonly string[], options: StageFleetOptions): SyncFleetAccess {
   const { collector, readers, clock, onProgress } = options;
-  let read: string[] = [];
+  let refreshedKeys: string[] = [];
   const refresh = async (): Promise<string[]> => {
-    const areRead = await Promise.all(keys.map((key) => refreshCluster(key, collector, clock)));
-    read = keys.filter((_key, index) => areRead[index]);
-    if (read.length === 0)
+    const refreshResults = await Promise.all(keys.map((key) => refreshCluster(key, collector, clock)));
+    refreshedKeys = keys.filter((_key, index) => refreshResults[index]);
+    if (refreshedKeys.length === 0)
       throw new ClusterUnavailableError(syncStageMessages.guestListTimeout({ clusters: keys.join(', ') }));
-    return read;
+    return refreshedKeys;
   };
   const snapshot = () => {
-    const parts = read.flatMap((key) => collector.records(key) ?? []);
+    const parts = refreshedKeys.flatMap((key) => collector.records(key) ?? []);
     const all = <List extends keyof FleetRecords>(list: List) =>
       parts.flatMap((part): FleetRecords[List][number][] => part[list]);
     return {
@@ -47,7 +47,7 @@ export function stageFleet(keys: readonly string[], options: StageFleetOptions):
       guests: all('guests'),
     };
   };
-  return fleetAccess(
+  return createFleetAccess(
     { refresh, snapshot },
     readers.filter(({ key }) => keys.includes(key)),
     onProgress,

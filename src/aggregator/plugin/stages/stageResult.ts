@@ -6,7 +6,7 @@ import type { StageResult } from '../../serve/stream/stageStream.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 
 /** Converts a write outcome to the stage result for the plugin. */
-export function resultOf(outcome: WriteOutcome, warnings: readonly string[]): StageResult {
+export function toStageResult(outcome: WriteOutcome, warnings: readonly string[]): StageResult {
   const count = (action: Change['action']): number =>
     outcome.written.filter((change) => change.action === action).length;
   return {
@@ -34,8 +34,8 @@ function hasFailed({ written, failed, ids }: WriteOutcome): boolean {
 /** Returns the reason why NetBox has no object for this key. */
 export function missingReason(key: string, { questions }: NetBoxPlan): string {
   const name = nameOfKey(key);
-  const requested = questions.find((question) => `${name}/`.startsWith(`${nameOfKey(question.key)}/`));
-  return requested === undefined ? syncStageMessages.objectMissing({ name }) : questionText(requested);
+  const openQuestion = questions.find((question) => `${name}/`.startsWith(`${nameOfKey(question.key)}/`));
+  return openQuestion === undefined ? syncStageMessages.objectMissing({ name }) : questionText(openQuestion);
 }
 
 function questionText({ key, label, origin }: AdoptionQuestion): string {
@@ -57,7 +57,7 @@ export function warningsOf(
 }
 
 /** Combines several stage results into one. */
-export function sumOf(results: readonly StageResult[]): StageResult {
+export function mergeResults(results: readonly StageResult[]): StageResult {
   return {
     created: results.reduce((sum, { created }) => sum + created, 0),
     updated: results.reduce((sum, { updated }) => sum + updated, 0),

@@ -9,7 +9,7 @@ import type { PluginEndpoint } from '../../../netbox/settings.ts';
 import { withoutDisabledModes } from '../../../netbox/syncModes.ts';
 import { compareWithNetBox, type SyncProgress } from '../../netbox/compareWithNetBox.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
-import type { RunFleet } from '../../netbox/netboxRun.ts';
+import type { SyncFleetAccess } from '../../netbox/netboxRun.ts';
 import { confirmOrphans } from '../../netbox/orphanConfirmation.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
 import { type WriteOutcome, writePlan } from '../../netbox/writePlan.ts';
@@ -17,11 +17,11 @@ import type { StageResult } from '../../serve/stream/stageStream.ts';
 import { discoverHardware } from '../hardware/discoverHardware.ts';
 import { type ComparedJob, compareJob } from './comparedJob.ts';
 import { JobLock, type JobSession } from './jobLock.ts';
-import { type ClusterOrphans, markedText, OrphanTracker, unmarkedOf } from './orphanTracker.ts';
-import { fullUpdateOf, readRunningJob } from './runningJob.ts';
+import { type ClusterOrphans, markedOrphansText, OrphanTracker, unmarkedOrphans } from './orphanTracker.ts';
+import { fullUpdateScope, readRunningJob } from './runningJob.ts';
 import { StagedPlan } from './stagedPlan.ts';
 import { ClusterUnavailableError, type JobScope, type StageRequest } from './stageRequest.ts';
-import { missingReason, resultOf, sumOf, warningsOf } from './stageResult.ts';
+import { missingReason, toStageResult, mergeResults, warningsOf } from './stageResult.ts';
 import { stageOf, stageOrder } from './stageScope.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 import { WrittenJob } from './writtenJob.ts';
@@ -29,7 +29,7 @@ import { WrittenJob } from './writtenJob.ts';
 export interface StageRunnerOptions {
   readonly openClient: (netbox: ResolvedNetBox) => NetBoxClient;
   /** Creates access to these clusters only. */
-  readonly openFleet: (clusters: readonly string[], onProgress: (progress: SyncProgress) => void) => RunFleet;
+  readonly openFleet: (clusters: readonly string[], onProgress: (progress: SyncProgress) => void) => SyncFleetAccess;
   readonly clock: Clock;
 }
 
@@ -85,7 +85,7 @@ export class StageRunner implements Disposable {
    * restored if that job turns out to be a full update too.
    */
   #fullUpdateFirstCluster: string | null = null;
-  #wroteAtMs: number | null = null;
+  #lastWriteAtMs: number | null = null;
   #publishedAtMs: number | null = null;
 
   constructor(options: StageRunnerOptions) {
@@ -103,8 +103,8 @@ export class StageRunner implements Disposable {
   }
 
   /** The time of the last write by a finished job, in epoch milliseconds, or `null` if there was none. */
-  get wroteAtMs(): number | null {
-    if (!this.#jobLock.isHeld) this.#publishedAtMs = this.#wroteAtMs;
+  get lastWriteAtMs(): number | null {
+    if (!this.#jobLock.isHeld) this.#publishedAtMs = this.#lastWriteAtMs;
     return this.#publishedAtMs;
   }
 
@@ -137,14 +137,14 @@ export class StageRunner implements Disposable {
       const orphanResults =
         stage === 'virtual-machines' && selection === null ? [await this.#handleOrphans(context)] : [];
       const hardwareResults =
-        stage === 'network-interfaces' && selection === null ? await this.#discover(context, signal) : [];
+        stage === 'network-interfaces' && selection === null ? await this.#discoverHardware(context, signal) : [];
       const { scope, ended } = session.state;
       if (stage === (scope?.stages ?? stageOrder).at(-1)) ended.add(cluster);
       const isFinished = (scope?.clusters ?? [...registered.keys()]).every((key) => ended.has(key));
       if (isFinished)
         this.#fullUpdateFirstCluster = session.state.fullUpdateFirstCluster ?? this.#fullUpdateFirstCluster;
       keepLock = !isFinished && (selection?.object ?? null) === null;
-      return sumOf([result, ...orphanResults, ...hardwareResults]);
+      return mergeResults([result, ...orphanResults, ...hardwareResults]);
     } catch (error) {
       keepLock = error instanceof ClusterUnavailableError && session.state.written !== null;
       throw error;
@@ -199,18 +199,18 @@ export class StageRunner implements Disposable {
       request.cluster === this.#fullUpdateFirstCluster &&
       request.stage === stageOrder[0];
     if (isRepeated) this.#fullUpdateFirstCluster = null;
-    const full = fullUpdateOf(request);
-    const expected = isRepeated ? await compare(full) : null;
-    const isAsExpected = expected?.part.changes.length === 0;
-    const existing = request.scope !== undefined ? request.scope : isAsExpected ? full : undefined;
+    const full = fullUpdateScope(request);
+    const fullComparison = isRepeated ? await compare(full) : null;
+    const hasNoChanges = fullComparison?.part.changes.length === 0;
+    const existing = request.scope !== undefined ? request.scope : hasNoChanges ? full : undefined;
     const scope = existing === undefined ? await readRunningJob(client, request) : existing;
     state.scope = scope;
     if (scope === null) return;
-    const job = isRepeated && isDeepStrictEqual(scope, full) ? expected : await compare(scope);
+    const job = isRepeated && isDeepStrictEqual(scope, full) ? fullComparison : await compare(scope);
     if (job === null) return;
     for (const [cluster, orphans] of job.orphans) state.orphans.set(cluster, orphans);
     for (const [cluster, endpoint] of job.endpoints) state.endpoints.set(cluster, endpoint);
-    state.written = new WrittenJob(job.scope, job.plan, await this.#write(context, job.part, newRun()));
+    state.written = new WrittenJob(job.scope, job.plan, await this.#write(context, job.part, newRunId()));
     if (isDeepStrictEqual(scope, full)) state.fullUpdateFirstCluster = request.cluster;
   }
 
@@ -219,10 +219,10 @@ export class StageRunner implements Disposable {
     const { stage, selection } = request;
     const key = JSON.stringify([request.cluster, request.netbox, request.disabledModes, selection?.name]);
     const existing = state.comparisons.get(key);
-    const isNext =
+    const isReusable =
       existing !== undefined &&
       [...existing.done].every((done) => stageOrder.indexOf(done) < stageOrder.indexOf(stage));
-    const comparison = isNext ? existing : await this.#compare(context);
+    const comparison = isReusable ? existing : await this.#compare(context);
     const { run, plan, staged } = comparison;
     const { ids } = staged;
     const part = staged.take((change) =>
@@ -232,7 +232,7 @@ export class StageRunner implements Disposable {
     staged.updateIds(outcome.ids);
     comparison.done.add(stage);
     if (outcome.failed.length === 0) state.comparisons.set(key, comparison);
-    const result = resultOf(outcome, isNext ? [] : warningsOf(plan));
+    const result = toStageResult(outcome, isReusable ? [] : warningsOf(plan));
     const object = selection?.object ?? null;
     return object === null || outcome.ids.has(object)
       ? result
@@ -240,7 +240,7 @@ export class StageRunner implements Disposable {
   }
 
   /** Runs hardware discovery where the plugin's settings turn it on. It follows the stage that writes the nodes' interfaces. */
-  async #discover({ client, state, request }: StageContext, signal: AbortSignal): Promise<StageResult[]> {
+  async #discoverHardware({ client, state, request }: StageContext, signal: AbortSignal): Promise<StageResult[]> {
     const endpoint = state.endpoints.get(request.cluster);
     const isDisabled = [...request.disabledModes, ...(endpoint?.syncOptions?.disabledModes ?? [])].some(
       (mode) => /_(node|cluster)$/.test(mode),
@@ -254,22 +254,22 @@ export class StageRunner implements Disposable {
   /** Reports or marks the orphaned VMs. */
   async #handleOrphans(context: StageContext): Promise<StageResult> {
     const { request, state } = context;
-    const found = (): ClusterOrphans => {
+    const currentOrphans = (): ClusterOrphans => {
       const { orphans = [], marksOrphans = false } = state.orphans.get(request.cluster) ?? {};
       return { orphans, marksOrphans: marksOrphans && !request.disabledModes.includes('sync_mode_vm') };
     };
-    const shouldMark = (): boolean => this.#orphanTracker.shouldMark(request, found());
+    const shouldMark = (): boolean => this.#orphanTracker.shouldMark(request, currentOrphans());
     // The job's comparison may be outdated by now.
     const fresh = shouldMark() ? await this.#compare(context) : null;
     if (fresh === null || !shouldMark())
-      return { ...sumOf([]), warnings: this.#orphanTracker.report(request, found()) };
-    const pending = unmarkedOf(found().orphans);
+      return { ...mergeResults([]), warnings: this.#orphanTracker.report(request, currentOrphans()) };
+    const pending = unmarkedOrphans(currentOrphans().orphans);
     const outcome = await this.#write(context, sweepPlan(pending, false, fresh.plan), fresh.run);
     const marked = pending.filter(({ id }) =>
       outcome.written.some((change) => change.kind === 'vm' && change.id === id),
     );
     this.#orphanTracker.forget(request);
-    return resultOf(outcome, marked.length === 0 ? [] : [markedText(marked)]);
+    return toStageResult(outcome, marked.length === 0 ? [] : [markedOrphansText(marked)]);
   }
 
   async #compare({ client, state, request, onProgress }: StageContext): Promise<Comparison> {
@@ -292,11 +292,11 @@ export class StageRunner implements Disposable {
     for (const [key, endpoint] of endpoints) state.endpoints.set(key, endpoint);
     if (selection === null)
       state.orphans.set(cluster, {
-        orphans: await confirmOrphans(plan.orphans, fleet.paths),
+        orphans: await confirmOrphans(plan.orphans, fleet.apiClients),
         marksOrphans: endpoints.get(cluster)?.marksOrphans === true,
       });
     return {
-      run: newRun(),
+      run: newRunId(),
       plan,
       staged: new StagedPlan(withoutDisabledModes(plan, () => disabledModes, templates)),
       done: new Set(),
@@ -316,11 +316,11 @@ export class StageRunner implements Disposable {
       message: `Proxbox run ${run}, started in NetBox by ${request.startedBy}`,
       onWritten: (done, of) => onProgress({ step: 'writing', done, of }),
     });
-    if (outcome.written.length > 0) this.#wroteAtMs = clock.now();
+    if (outcome.written.length > 0) this.#lastWriteAtMs = clock.now();
     return outcome;
   }
 }
 
-function newRun(): string {
+function newRunId(): string {
   return randomBytes(4).toString('hex');
 }

@@ -6,7 +6,7 @@ import type { Change } from '../../../netbox/plan.ts';
 export const stageOrder = Object.keys(stagePaths) as readonly StageName[];
 
 /** Objects of guests, by the stage that writes them. */
-const stagesOfGuests: Partial<Record<NetBoxKind, StageName>> = {
+const guestStages: Partial<Record<NetBoxKind, StageName>> = {
   vm: 'virtual-machines',
   disk: 'vm-disks',
   vmInterface: 'vm-interfaces',
@@ -15,7 +15,7 @@ const stagesOfGuests: Partial<Record<NetBoxKind, StageName>> = {
 };
 
 /** Objects of clusters and nodes. */
-const stagesOfNodes: Partial<Record<NetBoxKind, StageName>> = {
+const nodeStages: Partial<Record<NetBoxKind, StageName>> = {
   cluster: 'devices',
   device: 'devices',
   deviceInterface: 'network-interfaces',
@@ -24,7 +24,7 @@ const stagesOfNodes: Partial<Record<NetBoxKind, StageName>> = {
 };
 
 /** The plugin's own records. */
-const stagesOfRecords: Partial<Record<NetBoxKind, StageName>> = {
+const recordStages: Partial<Record<NetBoxKind, StageName>> = {
   pluginCluster: 'devices',
   clusterState: 'devices',
   pluginNode: 'devices',
@@ -48,6 +48,6 @@ export function stageOf({ action, kind, subject }: Change): StageName | null {
   if (kind === 'tag' && action === 'update') return 'virtual-machines';
   // The record would otherwise block the removal of the address and its interface.
   if (kind === 'guestAddress' && action === 'remove') return 'vm-interfaces';
-  const stages = subject?.startsWith('vm:') === true ? stagesOfGuests : stagesOfNodes;
-  return stagesOfRecords[kind] ?? stages[kind] ?? null;
+  const stages = subject?.startsWith('vm:') === true ? guestStages : nodeStages;
+  return recordStages[kind] ?? stages[kind] ?? null;
 }

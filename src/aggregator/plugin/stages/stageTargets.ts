@@ -23,7 +23,7 @@ export async function stageTargets(
   const endpoints = await plugin.endpoints.list();
   const clusters = await plugin.endpoints.clustersById();
   const selected = new Set(
-    [...(idsOf(query.proxmox_endpoint_ids) ?? clusters.keys())].flatMap((id) => clusters.get(id) ?? []),
+    [...(parseIds(query.proxmox_endpoint_ids) ?? clusters.keys())].flatMap((id) => clusters.get(id) ?? []),
   );
   if (selected.size === 0) throw ReplyError.application(422, syncStageMessages.noEndpoint());
   const registered = new Map<string, number | null>();
@@ -46,14 +46,14 @@ export async function stageTargets(
       // The request already contains the overwrite flags and sync modes.
       readsSyncOptions: false,
       parsesMetadata: query.parse_description_metadata === 'true',
-      overwrite: overwritesOf(netbox.overwrite, query),
+      overwrite: overwriteFlagsOf(netbox.overwrite, query),
       sites,
     },
   }));
 }
 
 /** Parses comma-separated IDs. Returns `null`, meaning all, if there are none. */
-export function idsOf(text: string | undefined): ReadonlySet<number> | null {
+export function parseIds(text: string | undefined): ReadonlySet<number> | null {
   if (text === undefined || text.trim() === '') return null;
   const ids = text.split(',').map((part) => part.trim());
   if (ids.some((id) => !/^\d{1,15}$/.test(id)))
@@ -62,7 +62,7 @@ export function idsOf(text: string | undefined): ReadonlySet<number> | null {
 }
 
 /** Returns the request's overwrite flags, with the configured ones as defaults. */
-function overwritesOf(configured: OverwriteFlags, query: StageQuery): OverwriteFlags {
+function overwriteFlagsOf(configured: OverwriteFlags, query: StageQuery): OverwriteFlags {
   const provided = Object.keys(overwriteParameters.shape).flatMap((name) => {
     const value = query[name as keyof StageQuery];
     return value === undefined ? [] : [[name.replace('overwrite_', ''), value === 'true']];

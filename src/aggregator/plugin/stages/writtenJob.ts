@@ -3,7 +3,7 @@ import type { Change, NetBoxPlan } from '../../../netbox/plan.ts';
 import type { WriteOutcome } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
 import type { JobScope } from './stageRequest.ts';
-import { resultOf, warningsOf } from './stageResult.ts';
+import { toStageResult, warningsOf } from './stageResult.ts';
 import { stageOf } from './stageScope.ts';
 
 /** A job that was written at once. Each stage that the plugin requests afterward gets its part of the result, once. */
@@ -11,7 +11,7 @@ export class WrittenJob {
   readonly #plan: NetBoxPlan;
   readonly #outcome: WriteOutcome;
   /** The stages that have not been requested yet, by cluster. */
-  readonly #open: Map<string, readonly StageName[]>;
+  readonly #remainingStages: Map<string, readonly StageName[]>;
   readonly #stages: readonly StageName[];
   #isFirst = true;
 
@@ -19,7 +19,7 @@ export class WrittenJob {
     this.#plan = plan;
     this.#outcome = outcome;
     this.#stages = stages;
-    this.#open = new Map(clusters.map((cluster) => [cluster, stages]));
+    this.#remainingStages = new Map(clusters.map((cluster) => [cluster, stages]));
   }
 
   /**
@@ -27,31 +27,31 @@ export class WrittenJob {
    * cluster.
    */
   take(cluster: string, stage: StageName): StageResult | null {
-    const open = this.#open.get(cluster) ?? [];
-    const position = open.indexOf(stage);
-    this.#open.set(cluster, position < 0 ? [] : open.slice(position + 1));
+    const remaining = this.#remainingStages.get(cluster) ?? [];
+    const position = remaining.indexOf(stage);
+    this.#remainingStages.set(cluster, position < 0 ? [] : remaining.slice(position + 1));
     if (position < 0) return null;
     // The plugin skips the stages of disabled sync modes.
-    const pending = open.slice(0, position + 1);
-    const isFirstOfCluster = open.length === this.#stages.length;
+    const pending = remaining.slice(0, position + 1);
+    const isFirstOfCluster = remaining.length === this.#stages.length;
     const isFirst = this.#isFirst;
     this.#isFirst = false;
-    const concerns = (key: string | null): boolean => (key === null ? isFirst : key === cluster);
+    const includesCluster = (key: string | null): boolean => (key === null ? isFirst : key === cluster);
     const belongsToStage = (change: Change): boolean => {
-      if (change.cluster !== cluster) return concerns(change.cluster);
+      if (change.cluster !== cluster) return includesCluster(change.cluster);
       const changeStage = stageOf(change);
       return changeStage !== null && this.#stages.includes(changeStage)
         ? pending.includes(changeStage)
         : isFirstOfCluster;
     };
     const { written, failed, ids } = this.#outcome;
-    return resultOf(
+    return toStageResult(
       {
         written: written.filter(belongsToStage),
         failed: failed.filter(({ change }) => belongsToStage(change)),
         ids,
       },
-      isFirstOfCluster ? warningsOf(this.#plan, concerns) : [],
+      isFirstOfCluster ? warningsOf(this.#plan, includesCluster) : [],
     );
   }
 }

@@ -48,10 +48,10 @@ export class AccessCheck {
       });
     }
     if (identity !== null) {
-      this.#lockout.succeed(client);
+      this.#lockout.recordSuccess(client);
       return identity;
     }
-    const lockedS = this.#lockout.lockedForS(client);
+    const lockedS = this.#lockout.remainingLockoutS(client);
     if (lockedS !== null) {
       throw ReplyError.detail(429, `Too many failed attempts. Try again in ${lockedS} s.`, {
         'retry-after': String(lockedS),
@@ -60,10 +60,10 @@ export class AccessCheck {
     if (!this.#keys.isConfigured) {
       throw ReplyError.detail(401, 'No API key configured. Add one to the configuration of the aggregator.');
     }
-    const remaining = this.#lockout.fail(client);
+    const remaining = this.#lockout.recordFailure(client);
     if (remaining === 0)
       this.#logger.warn('locked out a client address after repeated invalid keys', { address, client });
-    const start = key === null ? 'API key required in header X-Proxbox-API-Key' : 'Invalid API key';
-    throw ReplyError.detail(401, `${start}. ${remaining} attempts remaining before this address is locked.`);
+    const reason = key === null ? 'API key required in header X-Proxbox-API-Key' : 'Invalid API key';
+    throw ReplyError.detail(401, `${reason}. ${remaining} attempts remaining before this address is locked.`);
   }
 }

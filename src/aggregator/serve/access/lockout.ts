@@ -17,14 +17,14 @@ export class Lockout {
   }
 
   /** Returns the remaining lockout in whole seconds, or `null` if the client is not locked out. */
-  lockedForS(address: string): number | null {
+  remainingLockoutS(address: string): number | null {
     const failures = this.#current(address);
     if (failures === undefined || failures.count < threshold) return null;
     return Math.max(1, Math.ceil((failures.firstMs + windowMs - this.#clock.monotonicMs()) / 1000));
   }
 
   /** Counts a failure and returns the number of remaining attempts. */
-  fail(address: string): number {
+  recordFailure(address: string): number {
     const failures = this.#current(address) ?? { count: 0, firstMs: this.#clock.monotonicMs() };
     failures.count += 1;
     this.#failures.set(address, failures);
@@ -36,8 +36,8 @@ export class Lockout {
   }
 
   /** A valid key resets the count but not an active lockout, which other clients at the same address may have caused. */
-  succeed(address: string): void {
-    if (this.lockedForS(address) === null) this.#failures.delete(address);
+  recordSuccess(address: string): void {
+    if (this.remainingLockoutS(address) === null) this.#failures.delete(address);
   }
 
   #current(address: string): { count: number; readonly firstMs: number } | undefined {

@@ -9,7 +9,7 @@ import { ReplyError } from '../replyError.ts';
 export const loopbackHosts: readonly string[] = ['localhost', '127.0.0.1', '[::1]'];
 
 /** The names under which the aggregator accepts requests. */
-export interface SiteNames {
+export interface HostPolicy {
   /** Host names without ports. `null` accepts any name. */
   readonly hosts: readonly string[] | null;
   /** The origin of the reverse proxy, which may forward a different Host header. `null` without a proxy. */
@@ -23,15 +23,15 @@ export interface SiteNames {
  * @param host the address that it listens on.
  * @param publicUrl the URL of the reverse proxy.
  */
-export function siteNamesOf(
+export function createHostPolicy(
   host: string,
   isLoopback: boolean,
   publicUrl: string | null,
   extraHosts: readonly string[],
-): SiteNames {
+): HostPolicy {
   const url = publicUrl === null ? null : new URL(publicUrl);
-  const named = [...(url === null ? [] : [url.hostname]), ...extraHosts];
-  const hosts = isLoopback || named.length > 0 ? [...loopbackHosts, host, ...named] : null;
+  const configuredHosts = [...(url === null ? [] : [url.hostname]), ...extraHosts];
+  const hosts = isLoopback || configuredHosts.length > 0 ? [...loopbackHosts, host, ...configuredHosts] : null;
   return { hosts: hosts?.map(toHostHeader) ?? null, publicOrigin: url?.origin ?? null };
 }
 
@@ -45,12 +45,12 @@ function toHostHeader(host: string): string {
  * cross-origin page in the Origin header. Requests without Host are allowed, because browsers always send it and load
  * balancer health checks may not.
  */
-export function rejectCrossSiteRequests(headers: IncomingHttpHeaders, names: SiteNames): void {
+export function rejectCrossSiteRequests(headers: IncomingHttpHeaders, policy: HostPolicy): void {
   const { host, origin } = headers;
-  if (host !== undefined && names.hosts !== null && !names.hosts.includes(withoutPort(host))) {
+  if (host !== undefined && policy.hosts !== null && !policy.hosts.includes(withoutPort(host))) {
     throw ReplyError.detail(403, apiErrorMessages.hostNotAllowed());
   }
-  const allowedOrigins = [`http://${host}`, `https://${host}`, names.publicOrigin];
+  const allowedOrigins = [`http://${host}`, `https://${host}`, policy.publicOrigin];
   if (origin !== undefined && !allowedOrigins.includes(origin)) {
     throw ReplyError.detail(403, apiErrorMessages.crossOrigin());
   }

@@ -10,7 +10,7 @@ describe('the poll interval', () => {
   async function intervals(shares: readonly number[]): Promise<number[]> {
     const clock = new FakeClock();
     let busyMs = 0;
-    const interval = new AdaptivePollInterval({ clock, intervalMs: 5_000, busyMs: () => busyMs });
+    const interval = new AdaptivePollInterval({ clock, intervalMs: 5_000, cpuTimeMs: () => busyMs });
     const seen: number[] = [];
     for (const share of shares) {
       const { intervalMs } = interval;
@@ -33,7 +33,7 @@ describe('the poll interval', () => {
 
   it('stays constant if the load is unknown', async () => {
     const clock = new FakeClock();
-    const interval = new AdaptivePollInterval({ clock, intervalMs: 5_000, busyMs: null });
+    const interval = new AdaptivePollInterval({ clock, intervalMs: 5_000, cpuTimeMs: null });
     await clock.advance(60_000);
     interval.update();
     assert.deepEqual([interval.intervalMs, interval.load], [5_000, 0]);

@@ -1,7 +1,7 @@
 import type { ListResult } from '../../../../src/aggregator/collector.ts';
 import { type HistoryRecorder, recordHistory } from '../../../../src/aggregator/history/historyRecorder.ts';
 import type { HistoryStore } from '../../../../src/aggregator/history/historyStore.ts';
-import { memoryHistory } from '../../../../src/aggregator/history/memoryHistory.ts';
+import { createMemoryHistory } from '../../../../src/aggregator/history/memoryHistory.ts';
 import { diffRecords } from '../../../../src/aggregator/model/diff.ts';
 import { Emitter } from '../../../../src/base/event.ts';
 import { toDisposable } from '../../../../src/base/lifecycle.ts';
@@ -29,7 +29,7 @@ export class RecordedFleet {
   #seq = 0;
 
   constructor(
-    store: HistoryStore = memoryHistory(1_000),
+    store: HistoryStore = createMemoryHistory(1_000),
     clock = new FakeClock(),
     options: { readonly readAlways?: boolean; readonly clusterTimeMs?: number } = {},
   ) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { HistoryStore } from '../../../../src/aggregator/history/historyStore.ts';
-import { memoryHistory } from '../../../../src/aggregator/history/memoryHistory.ts';
+import { createMemoryHistory } from '../../../../src/aggregator/history/memoryHistory.ts';
 import { emptyRecords, type FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import {
@@ -40,7 +40,7 @@ describe("a cluster's timeline", () => {
   it('loses no events when the clock is wrong at startup', async () => {
     let clock = new FakeClock();
     const rightMs = clock.now();
-    const store = memoryHistory(1_000, { now: () => clock.now() });
+    const store = createMemoryHistory(1_000, { now: () => clock.now() });
     const lost = fleetWith({ nodes: [buildNode('pve1'), buildNode('pve2', { online: false })] });
     /** Starts a recorder with its own clock, applies one snapshot and stops. */
     const start = async (startMs: number, snapshot: FleetRecords): Promise<number> => {
@@ -483,7 +483,7 @@ describe("a cluster's timeline", () => {
 
 describe('the timeline across a restart', () => {
   it('repeats no events and records the changes in between', async () => {
-    const store = memoryHistory(1_000);
+    const store = createMemoryHistory(1_000);
     const first = new RecordedFleet(store);
     await first.see(fleetWith());
     await first.see(withPve3(buildOfflineNode('pve3', 0)));
@@ -511,7 +511,7 @@ describe('the timeline across a restart', () => {
 
 describe('the timeline of two aggregators with one store', () => {
   it('records each change once', async () => {
-    const store = memoryHistory(1_000);
+    const store = createMemoryHistory(1_000);
     const clock = new FakeClock();
     const [one, two] = [new RecordedFleet(store, clock), new RecordedFleet(store, clock)];
     for (const fleet of [one, two]) await fleet.see(fleetWith(), 1_000);
@@ -529,7 +529,7 @@ describe('the timeline of two aggregators with one store', () => {
   });
 
   it('records no lost connection while the other aggregator can read', async () => {
-    const store = memoryHistory(1_000);
+    const store = createMemoryHistory(1_000);
     const clock = new FakeClock();
     const [one, two] = [new RecordedFleet(store, clock), new RecordedFleet(store, clock)];
     for (const fleet of [one, two]) await fleet.see(fleetWith(), 1_000);
@@ -543,7 +543,7 @@ describe('the timeline of two aggregators with one store', () => {
 
 describe('a temporarily failing store', () => {
   it('receives the queued changes when it recovers', async () => {
-    const store = memoryHistory(1_000);
+    const store = createMemoryHistory(1_000);
     let isDown = false;
     const failing: HistoryStore = {
       ...store,
@@ -595,7 +595,7 @@ describe('tasks in the timeline', () => {
 describe('polling for the timeline', () => {
   it('runs continuously only with readAlways', async () => {
     assert.equal(new RecordedFleet().watchers, 0);
-    const fleet = new RecordedFleet(memoryHistory(10), new FakeClock(), { readAlways: true });
+    const fleet = new RecordedFleet(createMemoryHistory(10), new FakeClock(), { readAlways: true });
     assert.equal(fleet.watchers, 1);
     await fleet.recorder.dispose();
     assert.equal(fleet.watchers, 0);

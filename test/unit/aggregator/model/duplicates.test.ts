@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { comparisonKey } from '../../../../src/aggregator/model/duplicates.ts';
+import { duplicateCheckKey } from '../../../../src/aggregator/model/duplicates.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 
@@ -8,7 +8,7 @@ describe('the comparison key of a cluster', () => {
     buildNode(name, { sslFingerprint: `print of ${name}` }),
   );
   const keyWith = (change: object): string =>
-    comparisonKey({
+    duplicateCheckKey({
       ...emptyRecords(),
       clusters: [buildCluster()],
       nodes,

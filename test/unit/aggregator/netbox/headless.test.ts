@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { cliMessages } from '../../../../src/aggregator/cli/cliMessages.ts';
-import { showProgress } from '../../../../src/aggregator/cli/syncProgress.ts';
+import { createProgressPrinter } from '../../../../src/aggregator/cli/syncProgress.ts';
 import type { FleetCollector } from '../../../../src/aggregator/collector.ts';
 import type { SyncProgress } from '../../../../src/aggregator/netbox/compareWithNetBox.ts';
 import { NetBoxSyncService } from '../../../../src/aggregator/netbox/netboxSyncService.ts';
 import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
-import { takeUpdateLock } from '../../../../src/aggregator/netbox/updateLock.ts';
+import { tryAcquireSyncLock } from '../../../../src/aggregator/netbox/updateLock.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
@@ -28,7 +28,7 @@ describe('scheduled NetBox syncs', () => {
       config,
       // Only the change trigger uses the collector.
       collector: {} as FleetCollector,
-      openFleet: () => ({ paths: [], refresh: async () => source.records, readParts: async () => source }),
+      openFleet: () => ({ apiClients: [], refresh: async () => source.records, readDetails: async () => source }),
       openClient: () => openNetBox(config, () => new Uint8Array()),
       clock,
       logger: nullLogger,
@@ -60,7 +60,7 @@ describe('scheduled NetBox syncs', () => {
   });
 
   it('are skipped while another sync is running', async () => {
-    const other = takeUpdateLock(netbox.url, clock) ?? assert.fail();
+    const other = tryAcquireSyncLock(netbox.url, clock) ?? assert.fail();
     await pass(everyMs);
     other.dispose();
     assert.equal(netbox.standIn?.requests.length, 0);
@@ -77,7 +77,7 @@ describe('the progress output of the sync command', () => {
       { step: 'writing', done: 2, of: 2 },
     ];
     let text = '';
-    const progress = showProgress((more) => {
+    const progress = createProgressPrinter((more) => {
       text += more;
     }, isTerminal);
     for (const step of steps) progress.show(step);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { FleetCollector } from '../../../../src/aggregator/collector.ts';
-import { fleetAccess } from '../../../../src/aggregator/netbox/fleetAccess.ts';
+import { createFleetAccess } from '../../../../src/aggregator/netbox/fleetAccess.ts';
 import { NetBoxSyncService } from '../../../../src/aggregator/netbox/netboxSyncService.ts';
 import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
 import { Emitter } from '../../../../src/base/event.ts';
@@ -51,7 +51,7 @@ describe('a guest that a user stops in Proxmox', () => {
       config,
       collector,
       openFleet: (onProgress) =>
-        fleetAccess(collector, [{ key: 'prod', endpoints: { getWithoutFailover: get } }], onProgress),
+        createFleetAccess(collector, [{ key: 'prod', endpoints: { getWithoutFailover: get } }], onProgress),
       openClient: () => openNetBox(config, () => new Uint8Array()),
       clock,
       logger: nullLogger,

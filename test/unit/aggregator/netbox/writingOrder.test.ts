@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
-import { inWritingOrder } from '../../../../src/aggregator/netbox/writingOrder.ts';
+import { forEachInWriteOrder } from '../../../../src/aggregator/netbox/writingOrder.ts';
 import type { NetBoxKind } from '../../../../src/netbox/kinds.ts';
 import { netboxChangeMessages } from '../../../../src/netbox/netboxChangeMessages.ts';
 import type { Change } from '../../../../src/netbox/plan.ts';
@@ -39,7 +39,7 @@ const defaultChanges = [
 /** Starts writing the changes. Each kind runs until the test finishes it. */
 function write(changes = defaultChanges) {
   const inFlight = new Map<NetBoxKind, { resolve(): void; reject(error: Error): void }>();
-  const completion = inWritingOrder(changes, async (kind) => {
+  const completion = forEachInWriteOrder(changes, async (kind) => {
     if (!changes.some((change) => change.kind === kind)) return;
     const work = new Promise<void>((resolve, reject) => inFlight.set(kind, { resolve, reject }));
     await work.finally(() => inFlight.delete(kind));

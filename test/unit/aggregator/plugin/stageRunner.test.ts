@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
-import { takeUpdateLock } from '../../../../src/aggregator/netbox/updateLock.ts';
-import { nextStageMs } from '../../../../src/aggregator/plugin/stages/jobLock.ts';
+import { tryAcquireSyncLock } from '../../../../src/aggregator/netbox/updateLock.ts';
+import { nextStageTimeoutMs } from '../../../../src/aggregator/plugin/stages/jobLock.ts';
 import type { StageSelection } from '../../../../src/aggregator/plugin/stages/stageRequest.ts';
 import { StageRunner } from '../../../../src/aggregator/plugin/stages/stageRunner.ts';
 import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
@@ -37,7 +37,7 @@ describe("the stages of a plugin job that is not in NetBox's job list", () => {
       openClient: (target) => openNetBox(target, () => new Uint8Array()),
       openFleet: ([cluster = '']) => {
         const source = fleets[cluster] ?? assert.fail();
-        return { paths: [], refresh: async () => source.records, readParts: async () => source };
+        return { apiClients: [], refresh: async () => source.records, readDetails: async () => source };
       },
     });
   });
@@ -76,7 +76,7 @@ describe("the stages of a plugin job that is not in NetBox's job list", () => {
     return requests.slice(before).map(({ method, path }) => `${method} ${path}`);
   };
   const isFree = (): boolean => {
-    const lock = takeUpdateLock(netbox.url, clock);
+    const lock = tryAcquireSyncLock(netbox.url, clock);
     lock?.dispose();
     return lock !== null;
   };
@@ -110,7 +110,7 @@ describe("the stages of a plugin job that is not in NetBox's job list", () => {
 
   const results: [string, () => unknown][] = [
     ['a new job has started', () => runner.startNewJob()],
-    ['the wait for the next stage has expired', () => clock.advance(nextStageMs)],
+    ['the wait for the next stage has expired', () => clock.advance(nextStageTimeoutMs)],
     ['a stage is repeated', () => run('west', ['devices'])],
   ];
   for (const [when, end] of results)
@@ -126,7 +126,7 @@ describe("the stages of a plugin job that is not in NetBox's job list", () => {
   it('block other syncs until the last stage has finished or the wait has expired', async () => {
     await run('east', ['devices']);
     assert.equal(isFree(), false);
-    await clock.advance(nextStageMs);
+    await clock.advance(nextStageTimeoutMs);
     assert.equal(isFree(), true);
     await run('east');
     assert.equal(isFree(), false);

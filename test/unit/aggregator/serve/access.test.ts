@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { InjectOptions } from 'fastify';
 import { createConfiguredKeys } from '../../../../src/aggregator/identity/apiKeys.ts';
-import { siteNamesOf } from '../../../../src/aggregator/serve/access/sameSite.ts';
+import { createHostPolicy } from '../../../../src/aggregator/serve/access/sameSite.ts';
 import type { Logger } from '../../../../src/base/logger.ts';
 import { configuredKey, startTestServer, type TestServer, testKey } from './harness.ts';
 
@@ -222,7 +222,7 @@ describe('access', () => {
   });
 
   it('accepts the host names of a reverse proxy', async () => {
-    const names = siteNamesOf('127.0.0.1', true, 'https://Aggregator.example.net', ['ha.example']);
+    const names = createHostPolicy('127.0.0.1', true, 'https://Aggregator.example.net', ['ha.example']);
     const server = startTestServer([], { allowedHosts: names.hosts, publicOrigin: names.publicOrigin });
     const origin = 'https://aggregator.example.net';
     for (const [headers, status] of [
@@ -240,10 +240,10 @@ describe('access', () => {
         status,
         JSON.stringify(headers),
       );
-    assert.equal(siteNamesOf('0.0.0.0', false, null, []).hosts, null);
-    const six = siteNamesOf('2001:DB8::5', false, null, ['fd00::1', 'ha.example']).hosts;
+    assert.equal(createHostPolicy('0.0.0.0', false, null, []).hosts, null);
+    const six = createHostPolicy('2001:DB8::5', false, null, ['fd00::1', 'ha.example']).hosts;
     assert.ok(six?.includes('[2001:db8::5]') && six.includes('[fd00::1]'), String(six));
-    assert.ok(siteNamesOf('0.0.0.0', false, null, ['ha.example']).hosts?.includes('ha.example'));
+    assert.ok(createHostPolicy('0.0.0.0', false, null, ['ha.example']).hosts?.includes('ha.example'));
   });
 
   it('accepts any host name when it listens beyond loopback', async () => {

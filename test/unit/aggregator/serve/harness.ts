@@ -4,7 +4,7 @@ import {
   type AggregatorOptions,
   createAggregator,
 } from '../../../../src/aggregator/createAggregator.ts';
-import { memoryHistory } from '../../../../src/aggregator/history/memoryHistory.ts';
+import { createMemoryHistory } from '../../../../src/aggregator/history/memoryHistory.ts';
 import {
   type ApiKeyVerifier,
   type ConfiguredKey,
@@ -50,13 +50,13 @@ export function startTestServer(
     collector,
     // The timeline has its own tests.
     history: {
-      store: memoryHistory(1_000),
+      store: createMemoryHistory(1_000),
       config: { retentionDays: 30, maxRows: 1_000, readAlways: false },
       flush: () => Promise.resolve(),
       dispose: () => Promise.resolve(),
     },
     keys: createConfiguredKeys([configuredKey(testKey)]),
-    writeSide: null,
+    writeServices: null,
     clock,
     logger: nullLogger,
     rateLimitPerMinute: 300,

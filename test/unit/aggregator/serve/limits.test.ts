@@ -34,13 +34,13 @@ describe('limits per client address', () => {
     const limit = new RateLimit(clock, 1);
     const lockout = new Lockout(clock);
     limit.take('a');
-    for (let i = 0; i < 5; i += 1) lockout.fail('a');
+    for (let i = 0; i < 5; i += 1) lockout.recordFailure('a');
     clock.set(-3_600_000);
-    assert.deepEqual([limit.take('a'), lockout.lockedForS('a')], [60, 300]);
+    assert.deepEqual([limit.take('a'), lockout.remainingLockoutS('a')], [60, 300]);
     clock.set(7_200_000);
-    assert.deepEqual([limit.take('a'), lockout.lockedForS('a')], [60, 300]);
+    assert.deepEqual([limit.take('a'), lockout.remainingLockoutS('a')], [60, 300]);
     await clock.advance(300_000);
-    assert.deepEqual([limit.take('a'), lockout.lockedForS('a')], [null, null]);
+    assert.deepEqual([limit.take('a'), lockout.remainingLockoutS('a')], [null, null]);
   });
 
   it('track only the most recent addresses', () => {
@@ -49,23 +49,23 @@ describe('limits per client address', () => {
     const lockout = new Lockout(clock);
     for (const address of addresses) {
       limit.take(address);
-      lockout.fail(address);
+      lockout.recordFailure(address);
     }
     assert.equal(limit.take(addresses[0]!), null);
     assert.equal(limit.take(addresses.at(-1)!), 60);
-    assert.equal(lockout.fail(addresses[0]!), 4);
-    assert.equal(lockout.fail(addresses.at(-1)!), 3);
+    assert.equal(lockout.recordFailure(addresses[0]!), 4);
+    assert.equal(lockout.recordFailure(addresses.at(-1)!), 3);
   });
 
   it('lock out for five minutes from the first failure', async () => {
     const clock = new FakeClock();
     const lockout = new Lockout(clock);
-    lockout.fail('a');
+    lockout.recordFailure('a');
     await clock.advance(299_000);
-    for (let i = 0; i < 4; i += 1) lockout.fail('a');
-    assert.equal(lockout.lockedForS('a'), 1);
+    for (let i = 0; i < 4; i += 1) lockout.recordFailure('a');
+    assert.equal(lockout.remainingLockoutS('a'), 1);
     await clock.advance(1_000);
-    assert.equal(lockout.lockedForS('a'), null);
-    assert.equal(lockout.fail('a'), 4);
+    assert.equal(lockout.remainingLockoutS('a'), null);
+    assert.equal(lockout.recordFailure('a'), 4);
   });
 });
