@@ -37,7 +37,7 @@ export function addCluster(
   const tenant = settings.tenants?.get(cluster.key) ?? endpoint?.tenantId;
   const owner: DesiredCluster['owner'] = tenant == null ? {} : { tenant: onCreate(tenant) };
   const siteSlug = settings.sites.get(cluster.key) ?? endpoint?.siteSlug ?? undefined;
-  const site = siteSlug === undefined ? shared.defaultSite(cluster.name) : shared.expectedSite(siteSlug);
+  const site = siteSlug === undefined ? shared.defaultSite(cluster.name) : shared.existingSite(siteSlug);
   const isStandalone = cluster.mode === 'standalone';
   // If several tags have the same slug, the first one determines the color.
   const colors = [...(source.tagColors.get(cluster.key) ?? [])]
@@ -120,7 +120,7 @@ function addNode(
   const interfaces = source.nodes.get(node.id);
   const isRead = interfaces !== undefined && !('readError' in interfaces);
   if (interfaces !== undefined && 'readError' in interfaces)
-    objects.problem(
+    objects.addProblem(
       node.cluster,
       node.name,
       netboxFindingMessages.nodeInterfacesUnreadable.message({ reason: interfaces.readError }),
@@ -130,7 +130,7 @@ function addNode(
         addInterface(nic, node, addVlan(nic.vlan, scope, objects), objects, settings),
       )
     : [];
-  const main = addresses.find(({ host }) => host === node.ip);
+  const primaryAddress = addresses.find(({ host }) => host === node.ip);
   return objects.add({
     kind: 'device',
     key,
@@ -154,7 +154,7 @@ function addNode(
           ? onCreate('offline')
           : overwritable(overwrite.device_status, node.online ? 'active' : 'offline'),
       description: overwritable(overwrite.device_description, `Proxmox node ${node.name}`),
-      ...(main === undefined ? {} : { [main.isV6 ? 'primary_ip6' : 'primary_ip4']: ifEmpty(main.ref) }),
+      ...(primaryAddress === undefined ? {} : { [primaryAddress.isV6 ? 'primary_ip6' : 'primary_ip4']: ifEmpty(primaryAddress.ref) }),
     },
   });
 }

@@ -64,7 +64,7 @@ export function withPlacement(
       ...object.fields,
       ...(object.kind === 'device'
         ? { site: onCreate(deviceSite(object, desired, matching)) }
-        : movedFields(object, found, desired, matching)),
+        : fieldsForMovedVm(object, found, desired, matching)),
     },
   };
 }
@@ -97,7 +97,7 @@ export function deferUndecidedSites(desired: DesiredObjects, subjects: SubjectMa
 }
 
 /** Returns the site and device of a VM that moves. NetBox rejects values that conflict with the new cluster or device. */
-function movedFields(
+function fieldsForMovedVm(
   vm: DesiredObject,
   found: ActualObject | null,
   desired: DesiredObjects,

@@ -29,7 +29,7 @@ export interface DesiredField {
   /** True if Proxmox is the source of truth. Other fields are not written on manually entered objects. */
   readonly isAuthoritative: boolean;
   /** NetBox's default value, if it is not `null`. */
-  readonly blank?: Scalar;
+  readonly defaultValue?: Scalar;
   /** Alternative references, in order of preference, in case the first target cannot be written. */
   readonly fallbacks?: readonly Ref[];
 }
@@ -139,7 +139,7 @@ export class DesiredObjects {
   }
 
   /** Adds or replaces fields of an object that was added before. */
-  amend(key: string, fields: Readonly<Record<string, DesiredField>>): void {
+  setFields(key: string, fields: Readonly<Record<string, DesiredField>>): void {
     const object = this.#objects.get(key);
     if (object !== undefined) this.#objects.set(key, { ...object, fields: { ...object.fields, ...fields } });
   }
@@ -179,11 +179,11 @@ export class DesiredObjects {
     return null;
   }
 
-  remark(cluster: string | null, label: string, message: Message): void {
+  addRemark(cluster: string | null, label: string, message: Message): void {
     this.remarks.push({ cluster, label, ...message });
   }
 
-  problem(cluster: string | null, label: string, message: Message): void {
+  addProblem(cluster: string | null, label: string, message: Message): void {
     this.problems.push({ cluster, label, ...message });
   }
 }

@@ -19,7 +19,7 @@ export function buildDesiredObjects(source: FleetSource, globalSettings: NetBoxS
     if (unreadReason(cluster) !== null) continue;
     const tenant = globalSettings.tenants?.get(cluster.key);
     if (typeof tenant === 'string') {
-      objects.problem(
+      objects.addProblem(
         cluster.key,
         cluster.name,
         netboxFindingMessages.clusterSkipped.message({ reason: tenant }),
@@ -38,9 +38,9 @@ export function buildDesiredObjects(source: FleetSource, globalSettings: NetBoxS
         ? null
         : new PluginRecords(scope, endpoint.id, objects, settings.overwrite);
     if (records === null && settings.withRecords && settings.endpoints !== null)
-      objects.remark(cluster.key, cluster.name, netboxFindingMessages.noPluginEndpoint.message());
+      objects.addRemark(cluster.key, cluster.name, netboxFindingMessages.noPluginEndpoint.message());
     if (endpoint?.settingsError != null)
-      objects.remark(
+      objects.addRemark(
         cluster.key,
         cluster.name,
         netboxFindingMessages.settingsUnreadable.message({ reason: endpoint.settingsError }),

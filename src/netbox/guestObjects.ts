@@ -32,24 +32,24 @@ export function addGuest(
   settings: NetBoxSettings,
 ): Ref | null {
   const { kind } = guest;
-  const read = parts === undefined || 'readError' in parts ? null : parts;
-  const configuredName = read?.name ?? guest.name;
+  const knownParts = parts === undefined || 'readError' in parts ? null : parts;
+  const configuredName = knownParts?.name ?? guest.name;
   const name = configuredName ?? defaultGuestName(guest.vmid);
   if (kind === 'unknown') {
-    objects.remark(guest.cluster, name, netboxFindingMessages.unknownGuestType.message());
+    objects.addRemark(guest.cluster, name, netboxFindingMessages.unknownGuestType.message());
     return null;
   }
   const { overwrite } = settings;
   const id = `${guest.cluster}/${guest.vmid}`;
   const key = `vm:${id}`;
   if (parts !== undefined && 'readError' in parts)
-    objects.problem(
+    objects.addProblem(
       guest.cluster,
       name,
       netboxFindingMessages.guestConfigUnreadable.message({ reason: parts.readError }),
     );
   const device = guest.node === null ? undefined : desiredCluster.devices.get(guest.node);
-  const platform = platformOf(read?.osType ?? null);
+  const platform = platformOf(knownParts?.osType ?? null);
   const proxmoxTags = overwrite.vm_proxmox_tags ? guest.tags : [];
   const endpoint = settings.endpoints?.get(guest.cluster);
   const role = endpoint?.nodeRoles.get(guest.node ?? '')?.[kind] ?? endpoint?.roles[kind] ?? null;
@@ -63,11 +63,11 @@ export function addGuest(
     tagUpdatePolicy: overwrite.vm_tags ? 'always' : 'once',
     sourceInfo: { id, name: configuredName ?? '' },
     identity:
-      read === null
+      knownParts === null
         ? null
-        : { ...identityOf(read.nics), uuid: read.uuid ?? null, isContainer: kind === 'lxc' },
+        : { ...identityOf(knownParts.nics), uuid: knownParts.uuid ?? null, isContainer: kind === 'lxc' },
     customFields: { [vmidField]: guest.vmid },
-    completeKinds: read === null ? [] : read.disks === null ? ['vmInterface'] : ['vmInterface', 'disk'],
+    completeKinds: knownParts === null ? [] : knownParts.disks === null ? ['vmInterface'] : ['vmInterface', 'disk'],
     fields: {
       name: authoritative(name),
       cluster: authoritative(desiredCluster.ref),
@@ -80,10 +80,10 @@ export function addGuest(
       ...(platform === null
         ? {}
         : { platform: overwritable(overwrite.vm_platform, shared.platform(platform)) }),
-      ...(read === null ? {} : configFields(guest, read, overwrite.vm_description)),
-      ...(read === null
+      ...(knownParts === null ? {} : configFields(guest, knownParts, overwrite.vm_description)),
+      ...(knownParts === null
         ? {}
-        : addParts({ guest, name, key, desiredCluster, parts: read }, objects, settings)),
+        : addParts({ guest, name, key, desiredCluster, parts: knownParts }, objects, settings)),
     },
   });
 }
@@ -155,7 +155,7 @@ function addParts(
   const { guest, name, key, parts } = guestWithParts;
   const common = { cluster: guest.cluster, parent: key, tags: [syncTag] };
   if (parts.disks === null)
-    objects.problem(guest.cluster, name, netboxFindingMessages.disksUnparsable.message());
+    objects.addProblem(guest.cluster, name, netboxFindingMessages.disksUnparsable.message());
   for (const disk of parts.disks ?? [])
     objects.add({
       ...common,
@@ -171,7 +171,7 @@ function addParts(
     });
   const hostName = parts.hostName === null ? null : dnsNameOf(parts.hostName);
   if (parts.hostName !== null && hostName === null)
-    objects.remark(
+    objects.addRemark(
       guest.cluster,
       name,
       netboxFindingMessages.invalidHostName.message({ hostName: plainText(parts.hostName, 80) }),

@@ -42,7 +42,7 @@ export class Identities {
   constructor(desired: DesiredObjects, actual: ActualObjects) {
     this.#actual = actual;
     this.#desired = desired;
-    const others = new Map([
+    const syncStateNames = new Map([
       ...namesInSyncStates('deviceState', 'device', 'proxmox_node_name', actual),
       ...namesInSyncStates('vmState', 'virtual_machine', 'proxmox_vm_id', actual),
     ]);
@@ -52,7 +52,7 @@ export class Identities {
         if (id !== undefined) this.#tracked.add(`${kind}:${id}`, object);
         const name =
           id === undefined
-            ? (others.get(`${kind}:${object.id}`) ?? (hasSyncTag(object) ? legacyVmidOf(object) : undefined))
+            ? (syncStateNames.get(`${kind}:${object.id}`) ?? (hasSyncTag(object) ? legacyVmidOf(object) : undefined))
             : localName(id);
         if (name === undefined) continue;
         this.#names.set(`${kind}:${object.id}`, name);

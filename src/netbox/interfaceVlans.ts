@@ -64,7 +64,7 @@ export function vidsToQuery(
  * Assigns an interface to a VLAN. A mode that a user chose is kept, because changing it makes NetBox drop the tagged
  * VLANs.
  */
-export function inVlan(nic: DesiredObject, vlan: Ref): DesiredObject {
+export function withVlan(nic: DesiredObject, vlan: Ref): DesiredObject {
   return { ...nic, fields: { ...nic.fields, mode: ifEmpty('access'), untagged_vlan: authoritative(vlan) } };
 }
 
@@ -75,7 +75,7 @@ export function withoutVlan(nic: DesiredObject): DesiredObject {
 }
 
 /** Clears the VLAN of an interface that has no tag in Proxmox, unless a user assigned that VLAN. */
-export function untagged(nic: DesiredObject, found: ActualObject, ownership: Ownership): DesiredObject {
+export function withVlanCleared(nic: DesiredObject, found: ActualObject, ownership: Ownership): DesiredObject {
   if (!ownsField(ownership, found, 'untagged_vlan')) return nic;
   return { ...nic, fields: { ...nic.fields, mode: whileOwned(null), untagged_vlan: whileOwned(null) } };
 }

@@ -30,7 +30,7 @@ interface Sources {
 /** Returns the match rules for a kind, strongest first: stable identifiers, then names. */
 export function matchRulesFor(kind: 'cluster' | 'device' | 'vm', sources: Sources): MatchRule[] {
   const { actual, matchIndex } = sources;
-  const named = (isExact: boolean): MatchRule['find'] => {
+  const findByName = (isExact: boolean): MatchRule['find'] => {
     return (desired, clusterId) =>
       namesOf(desired)
         .flatMap((name) =>
@@ -44,8 +44,8 @@ export function matchRulesFor(kind: 'cluster' | 'device' | 'vm', sources: Source
         )
         .sort((a, b) => Number(fieldOf(a, 'cluster') === null) - Number(fieldOf(b, 'cluster') === null));
   };
-  const byName = { describe: netboxChangeMessages.originManualAs, find: named(true) };
-  const byShortName = { describe: netboxChangeMessages.originSameShortName, find: named(false) };
+  const byName = { describe: netboxChangeMessages.originManualAs, find: findByName(true) };
+  const byShortName = { describe: netboxChangeMessages.originSameShortName, find: findByName(false) };
   if (kind === 'cluster')
     return [
       {
@@ -127,12 +127,12 @@ function clustersWithMembers(cluster: DesiredObject, sources: Sources): ActualOb
     const members = desired.ofKind(kind).filter(({ parent }) => parent === cluster.key);
     const votes = new Map<unknown, number>();
     for (const member of members) {
-      const duplicates = [
+      const candidates = [
         ...namesOf(member).flatMap((name) => matchIndex.named(kind, name)),
         ...matchIndex.withMacs(member.identity?.macs ?? []).flatMap(({ id }) => actual.get('vm', id) ?? []),
         ...(kind === 'device' ? ownersOfAddresses(member, null, sources) : []),
       ];
-      for (const id of new Set(duplicates.map((duplicate) => fieldOf(duplicate, 'cluster'))))
+      for (const id of new Set(candidates.map((candidate) => fieldOf(candidate, 'cluster'))))
         votes.set(id, (votes.get(id) ?? 0) + 1);
     }
     return [...votes]

@@ -164,7 +164,7 @@ export function recordKindsToQuery(desired: DesiredObjects, actual: ActualObject
 }
 
 /** For each kind of part: its owner's kind, the owner's count field, and the part's owner field. */
-const counts = {
+const partCountFields = {
   disk: { ownerKind: 'vm', count: 'virtual_disk_count', owner: 'virtual_machine' },
   vmInterface: { ownerKind: 'vm', count: 'interface_count', owner: 'virtual_machine' },
   deviceInterface: { ownerKind: 'device', count: 'interface_count', owner: 'device' },
@@ -172,11 +172,11 @@ const counts = {
 
 /** Returns the IDs of the owners that have more parts than were read, because some parts lack the sync tag. */
 export function ownersOfUnreadParts(
-  kind: keyof typeof counts,
+  kind: keyof typeof partCountFields,
   owners: Readonly<Record<'device' | 'vm', readonly number[]>>,
   actual: ActualObjects,
 ): number[] {
-  const { ownerKind, count, owner } = counts[kind];
+  const { ownerKind, count, owner } = partCountFields[kind];
   const read = new Map<unknown, number>();
   for (const part of actual.all(kind)) {
     const id = fieldOf(part, owner);

@@ -5,7 +5,7 @@ import { type DesiredObject, type DesiredObjects, isRef } from './desired.ts';
 import { type KindDefinition, kindDefinitions, type NetBoxKind } from './kinds.ts';
 import { deferred, found, isWritable, type Match, type MatchOptions, missing } from './match.ts';
 import type { MatchResults } from './matchResults.ts';
-import { isInUse } from './nestedObjects.ts';
+import { isCustomFieldInUse } from './nestedObjects.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { ownershipOf, ownsField } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
@@ -29,17 +29,17 @@ export class Matching implements MatchResults {
   readonly #awaitingAdoption = new Set<ActualObject>();
   readonly #records = new Map<NetBoxKind, ReadonlyMap<string, ActualObject>>();
   /** Objects by kind and field, then by the field's lower-case value. */
-  readonly #texts = new Map<string, ReadonlyMap<string, readonly ActualObject[]>>();
+  readonly #textIndexes = new Map<string, ReadonlyMap<string, readonly ActualObject[]>>();
   readonly #dnsNames: ReadonlySet<unknown>;
 
-  constructor(desired: DesiredObjects, assignedTypes: ActualObjects, options: MatchOptions) {
+  constructor(desired: DesiredObjects, actual: ActualObjects, options: MatchOptions) {
     this.options = options;
-    this.#actual = assignedTypes;
+    this.#actual = actual;
     this.#dnsNames = new Set(desired.ofKind('ipAddress').map(({ fields }) => fields.dns_name?.value));
-    this.subjects = new SubjectMatching(desired, assignedTypes, options);
+    this.subjects = new SubjectMatching(desired, actual, options);
     this.#matches = deferUndecidedSites(desired, this.subjects);
-    this.#parts = new PartMatching(desired, assignedTypes, this);
-    this.addresses = new AddressMatching(desired, assignedTypes, this);
+    this.#parts = new PartMatching(desired, actual, this);
+    this.addresses = new AddressMatching(desired, actual, this);
   }
 
   /**
@@ -119,16 +119,16 @@ export class Matching implements MatchResults {
       case 'deviceInterface':
         return this.#parts.search(object);
       case 'macAddress':
-        return this.#macAddress(object);
+        return this.#matchMacAddress(object);
       case 'ipAddress':
         return this.addresses.search(object);
       case 'customField':
-        return this.#customField(object);
+        return this.#matchCustomField(object);
       case 'guestInterface':
-        return this.#guestInterface(object);
+        return this.#matchGuestInterface(object);
       default: {
         const { keyFields }: KindDefinition = kindDefinitions[object.kind];
-        return keyFields === undefined ? this.#bySlug(object) : this.#record(object, keyFields);
+        return keyFields === undefined ? this.#matchBySlug(object) : this.#matchRecord(object, keyFields);
       }
     }
   }
@@ -140,13 +140,13 @@ export class Matching implements MatchResults {
   }
 
   /** Matches by slug, then by name. Both are unique within a kind. */
-  #bySlug(desired: DesiredObject): Match {
+  #matchBySlug(desired: DesiredObject): Match {
     const field = desired.kind === 'deviceType' ? 'model' : 'name';
     const slug = String(desired.fields.slug?.value);
     const name = desired.fields[field]?.value;
     const match = found(
-      this.#withText(desired.kind, 'slug', slug).find((object) => textOf(object, 'slug') === slug) ??
-        (typeof name === 'string' ? this.#withText(desired.kind, field, name)[0] : undefined),
+      this.#findByText(desired.kind, 'slug', slug).find((object) => textOf(object, 'slug') === slug) ??
+        (typeof name === 'string' ? this.#findByText(desired.kind, field, name)[0] : undefined),
     );
     // Sites are read only when an object is created in one.
     return match.state === 'missing' && desired.mustExist && this.#actual.wasRequested(desired.kind)
@@ -158,8 +158,8 @@ export class Matching implements MatchResults {
   }
 
   /** Returns the objects whose field has this value, ignoring case, ordered by ID. */
-  #withText(kind: NetBoxKind, field: string, text: string): readonly ActualObject[] {
-    let known = this.#texts.get(`${kind} ${field}`);
+  #findByText(kind: NetBoxKind, field: string, text: string): readonly ActualObject[] {
+    let known = this.#textIndexes.get(`${kind} ${field}`);
     if (known === undefined) {
       const objects = new Map<string, ActualObject[]>();
       for (const object of this.#actual.all(kind)) {
@@ -169,16 +169,16 @@ export class Matching implements MatchResults {
         else others.push(object);
       }
       known = objects;
-      this.#texts.set(`${kind} ${field}`, known);
+      this.#textIndexes.set(`${kind} ${field}`, known);
     }
     return known.get(text.toLowerCase()) ?? [];
   }
 
   /** Matches a plugin record by its key fields. */
-  #record(desired: DesiredObject, keyFields: readonly string[]): Match {
-    const named = keyFields.map((field) => desired.fields[field]?.value);
-    if (named.some((value) => isRef(value) && this.of(value.ref).state === 'held')) return { state: 'held' };
-    const values = named.map((value) => (isRef(value) ? this.idOf(value.ref) : value));
+  #matchRecord(desired: DesiredObject, keyFields: readonly string[]): Match {
+    const keyValues = keyFields.map((field) => desired.fields[field]?.value);
+    if (keyValues.some((value) => isRef(value) && this.of(value.ref).state === 'held')) return { state: 'held' };
+    const values = keyValues.map((value) => (isRef(value) ? this.idOf(value.ref) : value));
     // A record cannot exist before its owner does.
     if (values.includes(null)) return missing;
     return found(this.#recordsOf(desired.kind, keyFields).get(JSON.stringify(values)));
@@ -188,8 +188,8 @@ export class Matching implements MatchResults {
    * A guest interface whose NIC has changed is recreated. The link is unique, so two records could not swap their
    * NICs.
    */
-  #guestInterface(desired: DesiredObject): Match {
-    const match = this.#record(desired, kindDefinitions.guestInterface.keyFields);
+  #matchGuestInterface(desired: DesiredObject): Match {
+    const match = this.#matchRecord(desired, kindDefinitions.guestInterface.keyFields);
     const currentNicId = match.state === 'found' ? fieldOf(match.object, 'vm_interface') : null;
     const nic = desired.fields.vm_interface?.value;
     return currentNicId === null || (isRef(nic) && currentNicId === this.idOf(nic.ref)) ? match : missing;
@@ -207,9 +207,9 @@ export class Matching implements MatchResults {
     return records;
   }
 
-  #customField(desired: DesiredObject): Match {
+  #matchCustomField(desired: DesiredObject): Match {
     // No field refers to a custom field by ID, so a placeholder is enough.
-    if (!this.#actual.wasRequested('customField') && isInUse(desired, this.#actual))
+    if (!this.#actual.wasRequested('customField') && isCustomFieldInUse(desired, this.#actual))
       return found({ kind: 'customField', id: 0, row: {} });
     const { name, type, object_types: types } = desired.fields;
     const object = this.#actual.all('customField').find((field) => textOf(field, 'name') === name?.value);
@@ -222,9 +222,9 @@ export class Matching implements MatchResults {
           type: textOf(object, 'type'),
         }),
       };
-    const assignedTypes = fieldOf(object, 'object_types');
+    const actual = fieldOf(object, 'object_types');
     const missingTypes = (Array.isArray(types?.value) ? types.value : []).filter(
-      (objectType) => Array.isArray(assignedTypes) && !assignedTypes.includes(objectType),
+      (objectType) => Array.isArray(actual) && !actual.includes(objectType),
     );
     return missingTypes.length === 0
       ? found(object)
@@ -238,7 +238,7 @@ export class Matching implements MatchResults {
   }
 
   /** Matches the interface's existing MAC address, or else the primary one that the sync set, which is then updated. */
-  #macAddress(desired: DesiredObject): Match {
+  #matchMacAddress(desired: DesiredObject): Match {
     const owner = this.of(desired.parent ?? '');
     if (owner.state !== 'found') return missing;
     const { mac_addresses: listed, primary_mac_address: primary } = owner.object.row;

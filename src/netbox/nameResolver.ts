@@ -44,20 +44,20 @@ export class NameResolver {
       if (sourceInfo?.label !== undefined && desired.sourceInfo?.label === undefined)
         return { name: currentName, reason: null };
       // An object without source info was matched by its name.
-      const last = sourceInfo?.label ?? sourceInfo?.name ?? desired.sourceInfo?.name ?? '';
-      const isNameUnchanged = proxmoxName === '' || last === proxmoxName;
+      const previousName = sourceInfo?.label ?? sourceInfo?.name ?? desired.sourceInfo?.name ?? '';
+      const isNameUnchanged = proxmoxName === '' || previousName === proxmoxName;
       const limit = maxLength[desired.kind];
       const plainName = withSuffix(desired.label, 1, limit);
       const isNumbered = currentName.toLowerCase() !== plainName.toLowerCase();
       const isFree = isNumbered && !this.#namesInScope(desired, actual).has(plainName.toLowerCase());
-      const isCaseChanged = currentName !== last && isSameName(currentName, last);
-      if (isCaseChanged || !isDerivedFrom(currentName, last, limit) || (isNameUnchanged && !isFree))
+      const isCaseChanged = currentName !== previousName && isSameName(currentName, previousName);
+      if (isCaseChanged || !isDerivedFrom(currentName, previousName, limit) || (isNameUnchanged && !isFree))
         return { name: currentName, reason: null };
     }
-    return this.#freeName(desired, desired.label, actual);
+    return this.#uniqueName(desired, desired.label, actual);
   }
 
-  #freeName(
+  #uniqueName(
     desired: DesiredObject & { readonly kind: NamedKind },
     requestedName: string,
     actual: ActualObject | null,
@@ -98,7 +98,7 @@ export class NameResolver {
 }
 
 /** Appends a number greater than 1 to a name, and truncates the name so that the result fits the limit. */
-function withSuffix(name: string, number: number, limit: number): string {
+function withSuffix(name: string, number, limit: number): string {
   const suffix = number === 1 ? '' : ` (${number})`;
   return `${[...name]
     .slice(0, limit - suffix.length)

@@ -23,7 +23,7 @@ const nestingFields = {
 const nestingKinds = ['cluster', 'device', 'vm', 'deviceInterface', 'vmInterface', 'disk'] as const;
 
 /** The kinds that have the sync's custom fields, by NetBox object type. */
-const kindsOfTypes = new Map<string, NetBoxKind>(
+const kindsByObjectType = new Map<string, NetBoxKind>(
   Object.entries(objectTypes).map(([kind, type]) => [type, kind as NetBoxKind]),
 );
 
@@ -45,7 +45,7 @@ export function isListNeeded(
 ): boolean {
   if (actual.wasRequested(kind)) return false;
   if (kind === 'customField')
-    return hasForeignFields(actual) || !desired.ofKind(kind).every((field) => isInUse(field, actual));
+    return hasForeignFields(actual) || !desired.ofKind(kind).every((field) => isCustomFieldInUse(field, actual));
   if (kind === 'tag' && needsTagDetails(desired, actual)) return true;
   // The plugin refers to roles by ID, but the report shows their names.
   const isUnnamed = ({ fields: { role } }: DesiredObject): boolean =>
@@ -64,7 +64,7 @@ export function isListNeeded(
 
 /** Defaults of users' custom fields are set on new objects, and do not count as user data. */
 function hasForeignFields(actual: ActualObjects): boolean {
-  return [...kindsOfTypes.values()].some((kind) => {
+  return [...kindsByObjectType.values()].some((kind) => {
     const [object] = actual.all(kind);
     return (
       object !== undefined &&
@@ -98,10 +98,10 @@ function needsTagDetails(desired: DesiredObjects, actual: ActualObjects): boolea
  * Whether the rows show that a custom field is set up correctly: all of its object types have it, and one has a value
  * of the right type.
  */
-export function isInUse({ label, fields }: DesiredObject, actual: ActualObjects): boolean {
+export function isCustomFieldInUse({ label, fields }: DesiredObject, actual: ActualObjects): boolean {
   const types = fields.object_types?.value;
   const values = (Array.isArray(types) ? types : []).map((type) => {
-    const kind = kindsOfTypes.get(type);
+    const kind = kindsByObjectType.get(type);
     return (kind === undefined ? [] : actual.all(kind)).flatMap(({ row }) =>
       isRecord(row.custom_fields) && label in row.custom_fields ? [row.custom_fields[label]] : [],
     );

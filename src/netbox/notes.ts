@@ -1,7 +1,7 @@
 import { plainText } from '../base/text.ts';
 
 /** Maximum length of a NetBox description, in characters. */
-const maxDescription = 200;
+const maxDescriptionLength = 200;
 
 /** A guest's notes, separated into their text and their fenced `netbox-metadata` block. */
 export interface SplitNotes {
@@ -29,7 +29,7 @@ export function splitNotes(notes: string | null): SplitNotes {
 export function notesOf(notes: string | null): { readonly title: string; readonly rest: string | null } {
   const text = splitNotes(notes).text;
   const [firstLine = ''] = text.split('\n', 1);
-  const title = plainText(firstLine.trim(), maxDescription).trim();
+  const title = plainText(firstLine.trim(), maxDescriptionLength).trim();
   return { title, rest: title === text ? null : text };
 }
 

@@ -53,32 +53,32 @@ export class ObjectDiff {
   }
 
   /** Returns the fields of a new object. */
-  created(object: DesiredObject): FieldChange[] {
+  forCreate(object: DesiredObject): FieldChange[] {
     const fields = this.#writableFields(object);
     const tags = this.#allowedTags(object);
     const custom = {
       ...this.#defaultsOf(object),
       ...this.#customValues(object, null, false),
-      ...this.#recordValue(object, this.#record(object, { origin: 'created', fields: {} }, fields, tags)),
+      ...this.#recordValue(object, this.#buildOwnership(object, { origin: 'created', fields: {} }, fields, tags)),
     };
     return [
-      ...fields.map(([name, { value }]) => this.#change(object, name, undefined, value)),
+      ...fields.map(([name, { value }]) => this.#fieldChange(object, name, undefined, value)),
       ...(tags.length === 0
         ? []
         : [
-            this.#change(
+            this.#fieldChange(
               object,
               'tags',
               undefined,
               tags.map((ref) => ({ ref })),
             ),
           ]),
-      ...(Object.keys(custom).length === 0 ? [] : [this.#change(object, 'custom_fields', undefined, custom)]),
+      ...(Object.keys(custom).length === 0 ? [] : [this.#fieldChange(object, 'custom_fields', undefined, custom)]),
     ];
   }
 
   /** Returns the fields of an existing object that differ and may be written. */
-  updated(object: DesiredObject, actual: ActualObject, isAdopted: boolean): FieldChange[] {
+  forUpdate(object: DesiredObject, actual: ActualObject, isAdopted: boolean): FieldChange[] {
     const before = this.#matching.ownership(actual);
     const ownership: Ownership = isAdopted ? { ...before, origin: 'adopted' } : before;
     const differing = this.#writableFields(object).filter(([name, field]) =>
@@ -100,10 +100,10 @@ export class ObjectDiff {
       this.#customValues(object, sourceInfoOf(actual), ownership.origin === 'adopted'),
     ).filter(([name, value]) => !isSame(value, stored[name] ?? null));
     const changes = [
-      ...writable.map(([name, { value }]) => this.#change(object, name, fieldOf(actual, name), value)),
+      ...writable.map(([name, { value }]) => this.#fieldChange(object, name, fieldOf(actual, name), value)),
       ...tags.changes,
     ];
-    const record = this.#record(object, ownership, writable, tags.ownedTagKeys);
+    const record = this.#buildOwnership(object, ownership, writable, tags.ownedTagKeys);
     // Only a decision justifies a separate write. Everything else is recorded with the next change, so an upgrade
     // writes nothing.
     const isDecision =
@@ -114,7 +114,7 @@ export class ObjectDiff {
       custom.push(...Object.entries(this.#recordValue(object, record)));
     if (custom.length === 0) return changes;
     const previousValues = Object.fromEntries(custom.map(([name]) => [name, stored[name] ?? null]));
-    return [...changes, this.#change(object, 'custom_fields', previousValues, Object.fromEntries(custom))];
+    return [...changes, this.#fieldChange(object, 'custom_fields', previousValues, Object.fromEntries(custom))];
   }
 
   /** Returns the desired fields, except references to objects that neither exist nor will be created. */
@@ -193,7 +193,7 @@ export class ObjectDiff {
   }
 
   /** Returns the ownership record after these fields are written. */
-  #record(object: DesiredObject, before: Ownership, written: Fields, tags: readonly string[]): Ownership {
+  #buildOwnership(object: DesiredObject, before: Ownership, written: Fields, tags: readonly string[]): Ownership {
     const fields = { ...before.fields };
     for (const [name, field] of written) {
       const value = this.#comparable(name, field.value);
@@ -207,7 +207,7 @@ export class ObjectDiff {
     const uuid = object.identity === null ? before.uuid : object.identity.uuid;
     const isManualPart = before.origin !== 'created' && object.sourceInfo === null;
     const part = isManualPart ? object.fields.name?.value : undefined;
-    const attempted = this.#attempted(object);
+    const attempted = this.#attemptedHosts(object);
     return {
       origin: before.origin,
       fields,
@@ -219,14 +219,14 @@ export class ObjectDiff {
   }
 
   /** Returns the addresses of an interface that this or an earlier run tried to create as duplicates. */
-  #attempted({ key, identity }: DesiredObject): string[] {
+  #attemptedHosts({ key, identity }: DesiredObject): string[] {
     const actual = this.#matching.objectOf(key);
     const before = actual === null ? [] : (this.#matching.ownership(actual).attempted ?? []);
-    const now = (identity?.hosts ?? []).filter((host) => {
+    const current = (identity?.hosts ?? []).filter((host) => {
       const match = this.#matching.of(`ipAddress:${host}@${key}`);
       return match.state === 'missing' && match.rejectionRemark !== undefined;
     });
-    return [...new Set([...before, ...now])].slice(-maxAttempts);
+    return [...new Set([...before, ...current])].slice(-maxAttempts);
   }
 
   #recordValue({ kind }: DesiredObject, record: Ownership): Values {
@@ -246,7 +246,7 @@ export class ObjectDiff {
     const isChanged = added.length > 0 || preserved.length < before.length;
     return {
       changes: isChanged
-        ? [this.#change(object, 'tags', before, [...preserved, ...added.map((ref) => ({ ref }))])]
+        ? [this.#fieldChange(object, 'tags', before, [...preserved, ...added.map((ref) => ({ ref }))])]
         : [],
       ownedTagKeys: object.tags.filter((key) => added.includes(key) || ownedTags.includes(key)),
     };
@@ -313,7 +313,7 @@ export class ObjectDiff {
   }
 
   /** @param before `undefined` for an object that is created */
-  #change(object: DesiredObject, field: string, before: unknown, after: WrittenValue): FieldChange {
+  #fieldChange(object: DesiredObject, field: string, before: unknown, after: WrittenValue): FieldChange {
     const target = isRef(after) ? this.#desired.get(after.ref) : undefined;
     return {
       field,

@@ -52,8 +52,8 @@ export function addressRecordsByVm(actual: ActualObjects): ReadonlyMap<unknown, 
   const records = new Map<unknown, ActualObject[]>();
   for (const link of actual.all('guestAddress')) {
     const nic = guestInterfaceOf(link, actual);
-    const vmKey = nic === undefined ? null : fieldOf(nic, 'virtual_machine');
-    records.set(vmKey, [...(records.get(vmKey) ?? []), link]);
+    const vmId = nic === undefined ? null : fieldOf(nic, 'virtual_machine');
+    records.set(vmId, [...(records.get(vmId) ?? []), link]);
   }
   return records;
 }

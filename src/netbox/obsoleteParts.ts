@@ -7,12 +7,12 @@ import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import type { Change } from './plan.ts';
 
 /** The parts that can become obsolete, children first, with their owner field. */
-const parts = {
+const partDefinitions = {
   ipAddress: { owner: 'assigned_object_id', reason: netboxChangeMessages.notReported() },
   disk: { owner: 'virtual_machine', reason: netboxChangeMessages.notConfigured() },
   vmInterface: { owner: 'virtual_machine', reason: netboxChangeMessages.notConfigured() },
 } as const;
-type PartKind = keyof typeof parts;
+type PartKind = keyof typeof partDefinitions;
 
 export interface ObsoleteParts {
   readonly removals: readonly Change[];
@@ -64,7 +64,7 @@ export function findObsoleteParts(
           cluster,
           subject: desired.subjectOf(owner.key),
           label,
-          reason: [parts[kind].reason, ...cascadeOf(object, addresses.get(object.id), matching)].join('; '),
+          reason: [partDefinitions[kind].reason, ...describeCascade(object, addresses.get(object.id), matching)].join('; '),
           fields: [],
         });
     }
@@ -89,7 +89,7 @@ export function hasUnreadAddresses(nic: ActualObject, read: readonly ActualObjec
 function ownerOf(kind: PartKind, object: ActualObject, desired: DesiredObjects, matching: MatchResults) {
   if (kind === 'ipAddress' && fieldOf(object, 'assigned_object_type') !== 'virtualization.vminterface')
     return undefined;
-  const id = Number(fieldOf(object, parts[kind].owner));
+  const id = Number(fieldOf(object, partDefinitions[kind].owner));
   return desired.get(matching.keyOf(kind === 'ipAddress' ? 'vmInterface' : 'vm', id) ?? '');
 }
 
@@ -125,16 +125,16 @@ function attachedData(
         matching.keyOf('ipAddress', address.id) === null &&
         (matching.ownership(address).origin !== 'created' || matching.userData(address).length > 0),
     );
-  const isNamed = actual
+  const hasChildInterfaces = actual
     .all('vmInterface')
     .some((other) => fieldOf(other, 'parent') === nic.id || fieldOf(other, 'bridge') === nic.id);
   return [
     ...(hasUserAddress ? [netboxChangeMessages.ipAddresses()] : []),
-    ...(isNamed ? [netboxChangeMessages.childInterfaces()] : []),
+    ...(hasChildInterfaces ? [netboxChangeMessages.childInterfaces()] : []),
   ];
 }
 
-function cascadeOf(
+function describeCascade(
   object: ActualObject,
   addresses: readonly ActualObject[],
   matching: MatchResults,

@@ -47,8 +47,8 @@ export function ownsField(ownership: Ownership, object: ActualObject, name: stri
 }
 
 /** Whether a value is what NetBox stores for a field that was left empty. */
-export function isBlank(value: unknown, blank: Scalar = null): boolean {
-  return value == null || value === '' || value === blank || (Array.isArray(value) && value.length === 0);
+export function isBlank(value: unknown, defaultValue: Scalar = null): boolean {
+  return value == null || value === '' || value === defaultValue || (Array.isArray(value) && value.length === 0);
 }
 
 /** Whether the sync may write a field of an existing object. Every update is decided here. */
@@ -59,7 +59,7 @@ export function mayWrite(
   field: DesiredField,
 ): boolean {
   const { origin } = ownership;
-  const isEmpty = isBlank(fieldOf(object, name), field.blank);
+  const isEmpty = isBlank(fieldOf(object, name), field.defaultValue);
   const mayFill = isEmpty && (origin === 'created' || field.isAuthoritative);
   switch (field.updatePolicy) {
     case 'once':

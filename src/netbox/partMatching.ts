@@ -52,32 +52,32 @@ export class PartMatching {
         !names.includes(ownership.part)
       );
     });
-    const isOnly = manualParts.length === 1 && siblings.length === 1;
+    const isOnlyCandidate = manualParts.length === 1 && siblings.length === 1;
     const part =
       kind === 'disk'
-        ? this.#disk(desired, manualParts, isOnly)
-        : this.#interface(desired, manualParts, isOnly);
+        ? this.#findDisk(desired, manualParts, isOnlyCandidate)
+        : this.#findInterface(desired, manualParts, isOnlyCandidate);
     if (part !== undefined) return this.#matching.linked(desired, part);
-    return kind === 'disk' ? this.#newDisk(desired, manualParts, siblings, ownerId) : missing;
+    return kind === 'disk' ? this.#matchNewDisk(desired, manualParts, siblings, ownerId) : missing;
   }
 
-  #disk({ fields }: DesiredObject, disks: readonly ActualObject[], isOnly: boolean) {
-    return disks.find((disk) => isOnly || hasSize(disk, fields.size?.value));
+  #findDisk({ fields }: DesiredObject, disks: readonly ActualObject[], isOnlyCandidate: boolean) {
+    return disks.find((disk) => isOnlyCandidate || hasSize(disk, fields.size?.value));
   }
 
-  #interface({ key, identity }: DesiredObject, nics: readonly ActualObject[], isOnly: boolean) {
+  #findInterface({ key, identity }: DesiredObject, nics: readonly ActualObject[], isOnlyCandidate: boolean) {
     const hasAddress = (nic: ActualObject): boolean =>
       this.#addresses
         .get(nic.id)
         .some((address) => this.#desired.has(`ipAddress:${hostOf(textOf(address, 'address'))}@${key}`));
     return (
       nics.find((nic) => macsOf(nic).some((mac) => identity?.macs.includes(mac))) ??
-      nics.find((nic) => (isOnly && macsOf(nic).length === 0) || hasAddress(nic))
+      nics.find((nic) => (isOnlyCandidate && macsOf(nic).length === 0) || hasAddress(nic))
     );
   }
 
   /** NetBox adds up a VM's disks, so none is added next to unmatched disks that may describe the same storage. */
-  #newDisk(
+  #matchNewDisk(
     desired: DesiredObject,
     manualParts: readonly ActualObject[],
     siblings: readonly DesiredObject[],

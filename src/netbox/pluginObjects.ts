@@ -14,7 +14,7 @@ import { GuestRecords } from './guestRecords.ts';
 import { type NetBoxKind, optionalGuestFields } from './kinds.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { syncTag } from './sharedObjects.ts';
-import type { ClusterExtras, FleetSource, GuestParts, Seconds } from './source.ts';
+import type { ClusterExtras, FleetSource, GuestParts, EpochSeconds } from './source.ts';
 
 /**
  * Builds the netbox-proxbox plugin's records for a cluster. They link Proxmox objects to NetBox objects, and the
@@ -308,6 +308,6 @@ function labelOf({ vmid, name }: Guest): string {
 }
 
 /** Formats epoch seconds as NetBox formats times. */
-function toIsoTime(seconds: Seconds): string | undefined {
+function toIsoTime(seconds: EpochSeconds): string | undefined {
   return seconds === null ? undefined : `${new Date(seconds * 1000).toISOString().slice(0, 19)}Z`;
 }

@@ -3,7 +3,7 @@ import { type ActualObject, type ActualObjects, fieldOf, sourceInfoOf } from './
 import { withAdoptionPreview } from './adoptionPreview.ts';
 import { withPlacement } from './clusterSite.ts';
 import { type DesiredObject, type DesiredObjects, isRef, type Remark } from './desired.ts';
-import { desiredVlan, inVlan, untagged, vidOf, withoutVlan } from './interfaceVlans.ts';
+import { desiredVlan, withVlan, withVlanCleared, vidOf, withoutVlan } from './interfaceVlans.ts';
 import { type KindDefinition, kindDefinitions, netBoxKinds } from './kinds.ts';
 import { isWritable, type Match, type MatchOptions } from './match.ts';
 import { Matching } from './matching.ts';
@@ -33,13 +33,13 @@ export function reconcile(desired: DesiredObjects, actual: ActualObjects, option
     adopts: (key, isPrompted) => isPrompted || options.adopts(key, false),
   });
   const { changes } = adopting.plan();
-  const unanswered = adopting.adoptionOrigin.filter(({ key }) => !options.adopts(key, true));
+  const unanswered = adopting.answeredQuestions.filter(({ key }) => !options.adopts(key, true));
   return withAdoptionPreview(plan, unanswered, changes, desired);
 }
 
 class Reconciler {
   /** The questions that the options answer. */
-  readonly adoptionOrigin: AdoptionQuestion[] = [];
+  readonly answeredQuestions: AdoptionQuestion[] = [];
   readonly #desired: DesiredObjects;
   readonly #actual: ActualObjects;
   readonly #matching: Matching;
@@ -69,7 +69,7 @@ class Reconciler {
   }
 
   plan(): NetBoxPlan {
-    const ranked = netBoxKinds.flatMap((kind) => this.#desired.ofKind(kind));
+    const orderedObjects = netBoxKinds.flatMap((kind) => this.#desired.ofKind(kind));
     // All objects are matched before any is compared, because a field may refer to an object of a later kind.
     for (const kind of netBoxKinds) {
       for (const object of this.#desired.ofKind(kind))
@@ -82,7 +82,7 @@ class Reconciler {
       this.#matching,
     );
     const diff = new ObjectDiff(this.#desired, this.#actual, this.#matching, obsoleteParts);
-    for (const object of ranked) this.#compare(object, diff);
+    for (const object of orderedObjects) this.#compare(object, diff);
     // Shared objects are created only if another change refers to them.
     const changes = withDependencies(
       this.#changes,
@@ -110,7 +110,7 @@ class Reconciler {
         ...reportOrphanedDevices(this.#actual, this.#matching),
       ],
       ids: new Map(
-        ranked.flatMap(({ key }): [string, number][] => {
+        orderedObjects.flatMap(({ key }): [string, number][] => {
           const id = this.#matching.idOf(key);
           return id === null ? [] : [[key, id]];
         }),
@@ -165,10 +165,10 @@ class Reconciler {
 
   #withVlan(nic: DesiredObject, actual: ActualObject | null): DesiredObject {
     const vlan = desiredVlan(nic, this.#desired);
-    if (vlan === null) return actual === null ? nic : untagged(nic, actual, this.#matching.ownership(actual));
+    if (vlan === null) return actual === null ? nic : withVlanCleared(nic, actual, this.#matching.ownership(actual));
     if (vidOf(actual) === vlan.vid && !this.#needsNewVlan(nic, actual)) return withoutVlan(nic);
     const match = this.#matching.of(vlan.ref.ref);
-    if (isWritable(match)) return inVlan(nic, this.#vlans.canonicalRef(vlan.ref));
+    if (isWritable(match)) return withVlan(nic, this.#vlans.canonicalRef(vlan.ref));
     if (match.state === 'blocked') this.#addProblem(nic, match.reason);
     return withoutVlan(nic);
   }
@@ -205,19 +205,19 @@ class Reconciler {
       this.#addProblem(object, netboxFindingMessages.requiredFieldMissing.message({ field: missingField }));
     else if (rejectionRemark === undefined)
       this.#changes.push(
-        this.#change(object, null, netboxChangeMessages.notInNetBox(), diff.created(object)),
+        this.#change(object, null, netboxChangeMessages.notInNetBox(), diff.forCreate(object)),
       );
     else
       this.#changes.push({
-        ...this.#change(object, null, netboxChangeMessages.duplicateAddress(), diff.created(object)),
+        ...this.#change(object, null, netboxChangeMessages.duplicateAddress(), diff.forCreate(object)),
         rejectionRemark,
       });
   }
 
   #update(object: DesiredObject, match: Extract<Match, { state: 'found' }>, diff: ObjectDiff): void {
     if (match.adoptionOrigin !== undefined)
-      this.adoptionOrigin.push(toQuestion(object, match.object, match.adoptionOrigin));
-    const fields = diff.updated(object, match.object, match.isAdopted);
+      this.answeredQuestions.push(toQuestion(object, match.object, match.adoptionOrigin));
+    const fields = diff.forUpdate(object, match.object, match.isAdopted);
     if (fields.length === 0) this.#unchanged += 1;
     else
       this.#changes.push(

@@ -44,36 +44,36 @@ export function detachReplacedObjects(actual: ActualObjects, matching: Matching)
         kind: object.kind,
         key: `${object.kind}#${object.id}`,
         id: object.id,
-        fields: [cleared('custom_fields', custom)],
+        fields: [clearingChange('custom_fields', custom)],
       },
       ...links.map(({ kind, id }) => ({
         ...common,
         kind,
         key: `${kind}#${id}`,
         id,
-        fields: [cleared('proxmox_vm_id', null)],
+        fields: [clearingChange('proxmox_vm_id', null)],
       })),
     ];
   });
 }
 
-function cleared(field: string, after: WrittenValue): FieldChange {
+function clearingChange(field: string, after: WrittenValue): FieldChange {
   return { field, before: null, after, afterText: netboxChangeMessages.noValue(), isDeferred: false };
 }
 
 /** Reports duplicate records of a cluster, node or guest. Only a user can decide which to keep. */
 export function duplicateProblems(matching: Matching): Remark[] {
   return matching.subjects.displaced().flatMap(({ object, desired, isReplaced }) => {
-    const preserved = matching.objectOf(desired.key);
-    if (isReplaced || preserved === null) return [];
+    const synced = matching.objectOf(desired.key);
+    if (isReplaced || synced === null) return [];
     const { noun } = kindDefinitions[object.kind];
     return {
       cluster: desired.cluster,
       label: desired.label,
       ...netboxFindingMessages.duplicateObject.message({
         kind: noun,
-        syncedId: preserved.id,
-        syncedName: textOf(preserved, 'name'),
+        syncedId: synced.id,
+        syncedName: textOf(synced, 'name'),
         otherId: object.id,
         otherName: textOf(object, 'name'),
       }),

@@ -13,13 +13,13 @@ export function selectChanges(plan: NetBoxPlan, subjects: ReadonlySet<string>): 
     ...subjects,
     ...plan.changes.flatMap(({ key, subject }) => (subjects.has(key) ? (subject ?? []) : [])),
   ]);
-  const preserved = withDependencies(
+  const included = withDependencies(
     plan.changes,
     ({ subject }) => subject !== null && selected.has(subject),
   );
-  const addresses = new Set(preserved.filter(({ kind }) => kind === 'ipAddress').map(({ id }) => id));
+  const addresses = new Set(included.filter(({ kind }) => kind === 'ipAddress').map(({ id }) => id));
   const releases = plan.releases.filter(({ addressId }) => addresses.has(addressId));
-  return { ...plan, changes: preserved, releases };
+  return { ...plan, changes: included, releases };
 }
 
 /**
@@ -34,7 +34,7 @@ export function withDependencies(
   // Tag updates go with the cluster, which records the tag colors. Otherwise an old color would later look like a
   // user's choice.
   let hasCluster = false;
-  const preserved = [...changes].reverse().filter((change) => {
+  const included = [...changes].reverse().filter((change) => {
     const isNeeded =
       change.action === 'create' ? needed.has(change.key) : change.kind === 'tag' && hasCluster;
     if (!isSelected(change) && !isNeeded) return false;
@@ -47,5 +47,5 @@ export function withDependencies(
     }
     return true;
   });
-  return preserved.reverse();
+  return included.reverse();
 }

@@ -89,7 +89,7 @@ export class SharedObjects {
         Object.entries(orphanTagFields).map(([field, value]) => [field, onCreate(value)]),
       ),
     });
-    this.#customField(sourceInfoField, {
+    this.#addCustomField(sourceInfoField, {
       label: onCreate('Proxbox'),
       type: onCreate('json'),
       object_types: onCreate(['virtualization.cluster', 'dcim.device', 'virtualization.virtualmachine']),
@@ -98,7 +98,7 @@ export class SharedObjects {
       ui_editable: onCreate('hidden'),
       filter_logic: onCreate('disabled'),
     });
-    this.#customField(vmidField, {
+    this.#addCustomField(vmidField, {
       label: onCreate('VMID'),
       type: onCreate('integer'),
       object_types: onCreate(['virtualization.virtualmachine']),
@@ -107,7 +107,7 @@ export class SharedObjects {
       ui_editable: onCreate('no'),
       filter_logic: onCreate('exact'),
     });
-    this.#customField(ownershipField, {
+    this.#addCustomField(ownershipField, {
       label: onCreate('Proxbox ownership'),
       type: onCreate('json'),
       object_types: onCreate(Object.values(objectTypes)),
@@ -136,7 +136,7 @@ export class SharedObjects {
   }
 
   manufacturer(): Ref {
-    return this.#named('manufacturer', 'proxmox', 'Proxmox');
+    return this.#addNamed('manufacturer', 'proxmox', 'Proxmox');
   }
 
   deviceType(): Ref {
@@ -157,31 +157,31 @@ export class SharedObjects {
   }
 
   nodeRole(): Ref {
-    return this.#named('role', 'proxmox-node', 'Proxmox Node', { color: '00bcd4', vm_role: false });
+    return this.#addNamed('role', 'proxmox-node', 'Proxmox Node', { color: '00bcd4', vm_role: false });
   }
 
   clusterType(isStandalone: boolean): Ref {
     return isStandalone
-      ? this.#named('clusterType', 'standalone', 'Standalone', { description: 'Proxmox node on its own' })
-      : this.#named('clusterType', 'cluster', 'Cluster', { description: 'Proxmox cluster' });
+      ? this.#addNamed('clusterType', 'standalone', 'Standalone', { description: 'Proxmox node on its own' })
+      : this.#addNamed('clusterType', 'cluster', 'Cluster', { description: 'Proxmox cluster' });
   }
 
   /** Adds the VM type for a guest type (NetBox 4.6 and later). */
   vmType(kind: 'qemu' | 'lxc'): Ref {
     return kind === 'qemu'
-      ? this.#named('vmType', 'qemu-virtual-machine', 'QEMU Virtual Machine')
-      : this.#named('vmType', 'lxc-container', 'LXC Container');
+      ? this.#addNamed('vmType', 'qemu-virtual-machine', 'QEMU Virtual Machine')
+      : this.#addNamed('vmType', 'lxc-container', 'LXC Container');
   }
 
   /** Adds the role for a guest type (before NetBox 4.6). */
   guestRole(kind: 'qemu' | 'lxc'): Ref {
     return kind === 'qemu'
-      ? this.#named('role', 'virtual-machine-qemu', 'Virtual Machine (QEMU)', { color: '00ffff' })
-      : this.#named('role', 'container-lxc', 'Container (LXC)', { color: '7fffd4' });
+      ? this.#addNamed('role', 'virtual-machine-qemu', 'Virtual Machine (QEMU)', { color: '00ffff' })
+      : this.#addNamed('role', 'container-lxc', 'Container (LXC)', { color: '7fffd4' });
   }
 
   platform(name: string): Ref {
-    return this.#named('platform', slugOf(name), name);
+    return this.#addNamed('platform', slugOf(name), name);
   }
 
   /**
@@ -189,7 +189,7 @@ export class SharedObjects {
    * device.
    */
   defaultSite(clusterName: string): Ref {
-    return this.#named(
+    return this.#addNamed(
       'site',
       slugOf(`proxmox-default-site-${clusterName}`),
       `Proxmox Default Site - ${clusterName}`.slice(0, 100),
@@ -197,7 +197,7 @@ export class SharedObjects {
   }
 
   /** Adds a reference to an existing site that the configuration names by slug. */
-  expectedSite(slug: string): Ref {
+  existingSite(slug: string): Ref {
     return this.#objects.add({
       kind: 'site',
       key: `site:${slug}`,
@@ -208,7 +208,7 @@ export class SharedObjects {
     });
   }
 
-  #named(
+  #addNamed(
     kind: 'manufacturer' | 'role' | 'clusterType' | 'vmType' | 'platform' | 'site',
     slug: string,
     name: string,
@@ -229,7 +229,7 @@ export class SharedObjects {
     });
   }
 
-  #customField(name: string, fields: Parameters<DesiredObjects['add']>[0]['fields']): void {
+  #addCustomField(name: string, fields: Parameters<DesiredObjects['add']>[0]['fields']): void {
     this.#objects.add({
       kind: 'customField',
       key: `customField:${name}`,

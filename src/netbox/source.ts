@@ -81,12 +81,12 @@ export interface GuestParts {
 }
 
 /** Epoch seconds, or `null` if not reported. */
-export type Seconds = number | null;
+export type EpochSeconds = number | null;
 
 export interface GuestSnapshot {
   readonly name: string;
   readonly description: string | null;
-  readonly timeSeconds: Seconds;
+  readonly timeSeconds: EpochSeconds;
   readonly parent: string | null;
 }
 
@@ -112,7 +112,7 @@ export interface GuestBackup {
   readonly volume: string;
   readonly storage: string;
   readonly vmid: number;
-  readonly timeSeconds: Seconds;
+  readonly timeSeconds: EpochSeconds;
   readonly sizeBytes: number | null;
   readonly format: string | null;
   readonly subtype: string | null;
@@ -127,7 +127,7 @@ export interface GuestTask {
   readonly vmid: number;
   readonly user: string;
   readonly startSeconds: number;
-  readonly endSeconds: Seconds;
+  readonly endSeconds: EpochSeconds;
   /** `OK`, or the error message. */
   readonly result: string;
 }

@@ -189,17 +189,17 @@ export class SubjectMatching {
   #matchByIdentity(kind: TrackedKind, desired: DesiredObject): Match | null {
     const clusterId = this.#idOf(desired.parent);
     const tracked = this.identities.tracked(desired.key);
-    const member =
+    const members =
       clusterId === null
         ? []
         : this.identities.members(kind, clusterId, localName(desired.sourceInfo?.id ?? ''));
-    const others = [...member, this.identities.linked(desired) ?? []]
+    const others = [...members, this.identities.linked(desired) ?? []]
       .flat()
       .filter((candidate) => this.#isUnclaimed(candidate));
     const candidates = [
       ...new Set([
         ...tracked,
-        ...(tracked.length > 0 ? member.filter((candidate) => this.#isUnclaimed(candidate)) : others),
+        ...(tracked.length > 0 ? members.filter((candidate) => this.#isUnclaimed(candidate)) : others),
       ]),
     ].filter((object) => !this.#claimed.has(object));
     const verdicts = candidates.map((object): Verdict => {

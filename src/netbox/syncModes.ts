@@ -5,7 +5,7 @@ import type { Change, NetBoxPlan } from './plan.ts';
 import { withDependencies } from './selection.ts';
 
 /** The sync modes that disable each kind of guest part, including the modes of its parent. */
-const modesOfParts: Partial<Record<NetBoxKind, readonly string[]>> = {
+const modesByPartKind: Partial<Record<NetBoxKind, readonly string[]>> = {
   vmInterface: ['sync_mode_vm_interface'],
   vmInterfaceState: ['sync_mode_vm_interface'],
   guestInterface: ['sync_mode_vm_interface'],
@@ -16,7 +16,7 @@ const modesOfParts: Partial<Record<NetBoxKind, readonly string[]>> = {
 };
 
 /** The sync modes that disable a cluster's records. The cluster itself is always written, because VMs need it. */
-const modesOfRecords: Partial<Record<NetBoxKind, string>> = {
+const modesByRecordKind: Partial<Record<NetBoxKind, string>> = {
   pluginCluster: 'sync_mode_cluster',
   clusterState: 'sync_mode_cluster',
   pluginStorage: 'sync_mode_storage',
@@ -69,7 +69,7 @@ function isModeDisabled(
 ): boolean {
   if (subject?.startsWith('device:') === true)
     return disabledModes.includes('sync_mode_node') || disabledModes.includes('sync_mode_cluster');
-  if (subject?.startsWith('vm:') !== true) return disabledModes.includes(modesOfRecords[kind] ?? '');
+  if (subject?.startsWith('vm:') !== true) return disabledModes.includes(modesByRecordKind[kind] ?? '');
   const guestMode = templates.has(subject) ? 'sync_mode_vm_template' : 'sync_mode_vm';
-  return [guestMode, ...(modesOfParts[kind] ?? [])].some((name) => disabledModes.includes(name));
+  return [guestMode, ...(modesByPartKind[kind] ?? [])].some((name) => disabledModes.includes(name));
 }

@@ -5,7 +5,7 @@ import type { NetBoxKind } from './kinds.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 
 /** The kind of object that each relation field refers to. */
-const kindsOfFields: Readonly<Record<string, NetBoxKind>> = {
+const kindsByField: Readonly<Record<string, NetBoxKind>> = {
   tags: 'tag',
   cluster: 'cluster',
   device: 'device',
@@ -34,11 +34,11 @@ export function valueText(value: unknown, field: string, actual: ActualObjects):
     return value.length === 0
       ? netboxChangeMessages.noValue()
       : value.map((entry) => valueText(entry, field, actual)).join(', ');
-  const kind = kindsOfFields[field];
-  const named = typeof value === 'number' && kind !== undefined ? actual.get(kind, value) : undefined;
-  if (named !== undefined)
+  const kind = kindsByField[field];
+  const related = typeof value === 'number' && kind !== undefined ? actual.get(kind, value) : undefined;
+  if (related !== undefined)
     return (
-      ['name', 'model', 'address'].map((name) => textOf(named, name)).find((text) => text !== '') ??
+      ['name', 'model', 'address'].map((name) => textOf(related, name)).find((text) => text !== '') ??
       String(value)
     );
   return plainText(isRecord(value) ? JSON.stringify(value) : String(value).replace(/\s+/g, ' '), 120);

@@ -7,12 +7,12 @@ import {
   AdminError,
   type AdminRoute,
   type AdminServices,
-  command,
+  runCommand,
   emptyBody,
   post,
   requireCluster,
   route,
-  type Segments,
+  type PathParameters,
 } from './admin/adminRoute.ts';
 import { scenarioRoutes } from './admin/scenarioRoutes.ts';
 import { writeFaultRoutes } from './admin/writeFaultRoutes.ts';
@@ -46,64 +46,64 @@ const routes: readonly AdminRoute[] = [
     await services.updateListeners();
     return { ok: true, faults: cluster.faults.list };
   }),
-  post('/clusters/{name}/nodes/{node}/power', z.strictObject({ on: z.boolean() }), (services, at, { on }) =>
-    command(services, at, (behavior, nowMs) => behavior.setNodePower(at.node ?? '', on, nowMs)),
+  post('/clusters/{name}/nodes/{node}/power', z.strictObject({ on: z.boolean() }), (services, segments, { on }) =>
+    runCommand(services, segments, (behavior, nowMs) => behavior.setNodePower(segments.node ?? '', on, nowMs)),
   ),
   post(
     '/clusters/{name}/nodes/{node}/partition',
     z.strictObject({ isolated: z.boolean() }),
-    (services, at, input) =>
-      command(services, at, (behavior, nowMs) =>
-        behavior.setNodeIsolated(at.node ?? '', input.isolated, nowMs),
+    (services, segments, input) =>
+      runCommand(services, segments, (behavior, nowMs) =>
+        behavior.setNodeIsolated(segments.node ?? '', input.isolated, nowMs),
       ),
   ),
   post(
     '/clusters/{name}/nodes/{node}/maintenance',
     z.strictObject({ enabled: z.boolean() }),
-    (services, at, input) =>
-      command(services, at, (behavior, nowMs) =>
-        behavior.setNodeMaintenance(at.node ?? '', input.enabled, nowMs),
+    (services, segments, input) =>
+      runCommand(services, segments, (behavior, nowMs) =>
+        behavior.setNodeMaintenance(segments.node ?? '', input.enabled, nowMs),
       ),
   ),
   post(
     '/clusters/{name}/nodes/{node}/shutdown',
     z.strictObject({ kind: z.enum(['shutdown', 'reboot']) }),
-    (services, at, { kind }) =>
-      command(services, at, (behavior, nowMs) => behavior.shutDownNode(at.node ?? '', kind, nowMs)),
+    (services, segments, { kind }) =>
+      runCommand(services, segments, (behavior, nowMs) => behavior.shutDownNode(segments.node ?? '', kind, nowMs)),
   ),
   post(
     '/clusters/{name}/nodes/{node}/load',
     z.strictObject({ share: z.number().min(0).max(1) }),
-    (services, at, { share }) =>
-      command(services, at, (behavior, nowMs) => behavior.setNodeLoad(at.node ?? '', share, nowMs)),
+    (services, segments, { share }) =>
+      runCommand(services, segments, (behavior, nowMs) => behavior.setNodeLoad(segments.node ?? '', share, nowMs)),
   ),
   post(
     '/clusters/{name}/qdevice',
     z.strictObject({ state: z.enum(['none', 'connected', 'disconnected']) }),
-    (services, at, input) =>
-      command(services, at, (behavior, nowMs) => behavior.setQdevice(input.state, nowMs)),
+    (services, segments, input) =>
+      runCommand(services, segments, (behavior, nowMs) => behavior.setQdevice(input.state, nowMs)),
   ),
   post(
     '/clusters/{name}/guests/{vmid}/migrate',
     z.strictObject({ target: z.string().min(1) }),
-    (services, at, input) =>
-      command(services, at, (behavior, nowMs) => behavior.migrateGuest(Number(at.vmid), input.target, nowMs)),
+    (services, segments, input) =>
+      runCommand(services, segments, (behavior, nowMs) => behavior.migrateGuest(Number(segments.vmid), input.target, nowMs)),
   ),
   post(
     '/clusters/{name}/ha/disarm',
     z.strictObject({ mode: z.enum(['freeze', 'ignore']) }),
-    (services, at, input) => command(services, at, (behavior, nowMs) => behavior.disarm(input.mode, nowMs)),
+    (services, segments, input) => runCommand(services, segments, (behavior, nowMs) => behavior.disarm(input.mode, nowMs)),
   ),
-  post('/clusters/{name}/ha/arm', emptyBody, (services, at) =>
-    command(services, at, (behavior, nowMs) => behavior.arm(nowMs)),
+  post('/clusters/{name}/ha/arm', emptyBody, (services, segments) =>
+    runCommand(services, segments, (behavior, nowMs) => behavior.arm(nowMs)),
   ),
   post(
     '/clusters/{name}/ha/{sid}',
     z.strictObject({ state: z.enum(requestStates).optional(), crmState: z.enum(serviceStates).optional() }),
-    (services, at, input) =>
-      command(services, at, (behavior, nowMs) =>
+    (services, segments, input) =>
+      runCommand(services, segments, (behavior, nowMs) =>
         behavior.setHaResource(
-          at.sid ?? '',
+          segments.sid ?? '',
           {
             ...(input.state === undefined ? {} : { state: input.state }),
             ...(input.crmState === undefined ? {} : { crmState: input.crmState }),
@@ -253,7 +253,7 @@ export class AdminServer {
       .split('/')
       .slice(1)
       .map((part) => decodeURIComponent(part));
-    const found = routes.find((candidate) => segmentsOf(candidate, request.method, parts) !== null);
+    const found = routes.find((candidate) => matchSegments(candidate, request.method, parts) !== null);
     if (found === undefined) throw new AdminError(404, `There is no admin route ${request.method} ${path}.`);
     const text = await readText(request);
     let body: unknown;
@@ -264,15 +264,15 @@ export class AdminServer {
         throw new AdminError(400, 'The request body is not JSON.');
       }
     }
-    return found.run(this.#services, segmentsOf(found, request.method, parts) ?? {}, body);
+    return found.run(this.#services, matchSegments(found, request.method, parts) ?? {}, body);
   }
 }
 
-function segmentsOf(
+function matchSegments(
   candidate: AdminRoute,
   method: string | undefined,
   parts: readonly string[],
-): Segments | null {
+): PathParameters | null {
   if (candidate.method !== method || candidate.segments.length !== parts.length) return null;
   const values: Record<string, string> = {};
   for (const [index, segment] of candidate.segments.entries()) {

@@ -9,7 +9,7 @@ export interface Identity {
   /** Separates cached responses that depend on privileges. */
   readonly cacheKey: string;
   /** Whether the caller authenticated with a ticket, and so needs the CSRF header for writes. */
-  readonly byTicket: boolean;
+  readonly usesTicket: boolean;
   /** Paths on which the caller has privileges. */
   readonly grantedPaths: readonly string[];
   hasPrivilege(path: string, privilege: string): boolean;
@@ -91,23 +91,23 @@ export class AccessControl {
     const renewed = this.#tickets.get(password);
     const isRenewal = renewed !== undefined && renewed.user === user && this.#isFresh(renewed, nowMs);
     const expected = this.#passwords.get(user);
-    if (!isRenewal && (expected === undefined || !isSame(expected, password))) {
+    if (!isRenewal && (expected === undefined || !constantTimeEquals(expected, password))) {
       throw new PveError(401, 'authentication failure\n');
     }
-    const stamp = Math.floor(nowMs / 1000)
+    const timestamp = Math.floor(nowMs / 1000)
       .toString(16)
       .toUpperCase();
-    const ticket = `PVE:${user}:${stamp}::${randomBytes(192).toString('base64')}`;
-    const csrfToken = `${stamp}:${createHmac('sha256', this.#signingKey).update(`${stamp}:${user}`).digest('base64').replaceAll('=', '')}`;
+    const ticket = `PVE:${user}:${timestamp}::${randomBytes(192).toString('base64')}`;
+    const csrfToken = `${timestamp}:${createHmac('sha256', this.#signingKey).update(`${timestamp}:${user}`).digest('base64').replaceAll('=', '')}`;
     this.#tickets.set(ticket, { user, csrfToken, issuedAtMs: nowMs });
-    const all = { 'Sys.Audit': 1, 'Sys.Console': 1, 'Sys.Modify': 1 } as const;
+    const systemPrivileges = { 'Sys.Audit': 1, 'Sys.Console': 1, 'Sys.Modify': 1 } as const;
     return {
       username: user,
       ticket,
       CSRFPreventionToken: csrfToken,
       cap: {
-        dc: all,
-        nodes: all,
+        dc: systemPrivileges,
+        nodes: systemPrivileges,
         vms: { 'VM.Audit': 1, 'VM.Migrate': 1, 'VM.PowerMgmt': 1 },
         sdn: { 'SDN.Audit': 1 },
         access: {},
@@ -124,41 +124,41 @@ export class AccessControl {
     method: string,
     nowMs: number,
   ): Identity {
-    const authorization = text(headers.authorization);
+    const authorization = headerValue(headers.authorization);
     const prefix = /^PVEAPIToken[= ]/;
     if (authorization !== null && prefix.test(authorization)) {
-      return this.#byToken(authorization.replace(prefix, ''));
+      return this.#authenticateToken(authorization.replace(prefix, ''));
     }
-    const cookie = /(?:^|;\s*)PVEAuthCookie=([^;]*)/.exec(text(headers.cookie) ?? '')?.[1];
+    const cookie = /(?:^|;\s*)PVEAuthCookie=([^;]*)/.exec(headerValue(headers.cookie) ?? '')?.[1];
     if (cookie === undefined) throw new PveError(401, 'No ticket', { body: 'none' });
-    return this.#byTicket(decodeCookie(cookie), text(headers.csrfpreventiontoken), method, nowMs);
+    return this.#authenticateTicket(decodeCookie(cookie), headerValue(headers.csrfpreventiontoken), method, nowMs);
   }
 
-  #byToken(value: string): Identity {
+  #authenticateToken(value: string): Identity {
     const [, id, secret] = /^([^=]+)=(.+)$/.exec(value) ?? [];
     if (id === undefined || secret === undefined || !id.includes('!')) throw unauthorized();
     const token = this.#tokens.get(id);
-    if (token === undefined || !isSame(token.secret, secret)) throw unauthorized();
+    if (token === undefined || !constantTimeEquals(token.secret, secret)) throw unauthorized();
     const { permissions, version } = token;
     return {
       user: id,
       cacheKey: permissions === null ? '' : `${id} ${version}`,
-      byTicket: false,
+      usesTicket: false,
       grantedPaths: permissions?.map(({ path }) => path) ?? [],
       hasPrivilege: (path, privilege) => permissions === null || isGranted(permissions, path, privilege),
     };
   }
 
-  #byTicket(value: string, csrfToken: string | null, method: string, nowMs: number): Identity {
+  #authenticateTicket(value: string, csrfToken: string | null, method: string, nowMs: number): Identity {
     const ticket = this.#tickets.get(value);
     if (ticket === undefined || !this.#isFresh(ticket, nowMs)) {
       this.#tickets.delete(value);
       throw unauthorized();
     }
-    if (method !== 'GET' && (csrfToken === null || !isSame(ticket.csrfToken, csrfToken))) {
+    if (method !== 'GET' && (csrfToken === null || !constantTimeEquals(ticket.csrfToken, csrfToken))) {
       throw unauthorized();
     }
-    return { user: ticket.user, cacheKey: '', byTicket: true, grantedPaths: [], hasPrivilege: () => true };
+    return { user: ticket.user, cacheKey: '', usesTicket: true, grantedPaths: [], hasPrivilege: () => true };
   }
 
   #isFresh(ticket: Ticket, nowMs: number): boolean {
@@ -173,19 +173,19 @@ function unauthorized(): PveError {
 
 function isGranted(permissions: readonly TokenPermission[], path: string, privilege: string): boolean {
   return permissions.some((permission) => {
-    const isBelow =
+    const coversPath =
       permission.path === '/' || path === permission.path || path.startsWith(`${permission.path}/`);
-    return isBelow && permission.privileges.includes(privilege);
+    return coversPath && permission.privileges.includes(privilege);
   });
 }
 
-function isSame(a: string, b: string): boolean {
+function constantTimeEquals(a: string, b: string): boolean {
   const left = Buffer.from(a);
   const right = Buffer.from(b);
   return left.length === right.length && timingSafeEqual(left, right);
 }
 
-function text(header: string | string[] | undefined): string | null {
+function headerValue(header: string | string[] | undefined): string | null {
   return typeof header === 'string' ? header : null;
 }
 

@@ -18,7 +18,7 @@ export interface Certificate {
 }
 
 /** The CA that signs a cluster's node certificates: `/etc/pve/pve-root-ca.pem` and its key. */
-export interface Authority {
+export interface CertificateAuthority {
   /** PEM. */
   readonly cert: string;
   readonly subject: string;
@@ -32,8 +32,8 @@ const signingAlgorithm = { name: 'ECDSA', hash: 'SHA-256' };
 const dayMs = 24 * 3_600_000;
 
 /** Creates a cluster CA with the subject that Proxmox uses. `id` distinguishes the CAs of different clusters. */
-export async function createAuthority(id: string): Promise<Authority> {
-  const keys = await newKeys();
+export async function createAuthority(id: string): Promise<CertificateAuthority> {
+  const keys = await generateKeyPair();
   const created = await X509CertificateGenerator.createSelfSigned({
     ...validity(),
     name: [{ CN: ['Proxmox Virtual Environment'] }, { OU: [id] }, { O: ['PVE Cluster Manager CA'] }],
@@ -53,12 +53,12 @@ export async function createAuthority(id: string): Promise<Authority> {
  * @param daysValid the remaining validity; between -1 and 0 for an expired certificate
  */
 export async function createNodeCertificate(
-  authority: Authority,
+  authority: CertificateAuthority,
   node: string,
   hosts: readonly string[],
   daysValid?: number,
 ): Promise<Certificate> {
-  const keys = await newKeys();
+  const keys = await generateKeyPair();
   const created = await X509CertificateGenerator.create({
     ...validity(daysValid),
     subject: [{ OU: ['PVE Cluster Node'] }, { O: ['Proxmox Virtual Environment'] }, { CN: [node] }],
@@ -85,7 +85,7 @@ export async function createNodeCertificate(
   };
 }
 
-function newKeys(): Promise<webcrypto.CryptoKeyPair> {
+function generateKeyPair(): Promise<webcrypto.CryptoKeyPair> {
   return webcrypto.subtle.generateKey(keyAlgorithm, true, ['sign', 'verify']);
 }
 

@@ -3,11 +3,11 @@ import type { Clock } from '../base/clock.ts';
 import type { Disposable } from '../base/lifecycle.ts';
 
 /** pveproxy closes a connection without notice after it has been idle for this long. */
-export const realIdleMs = 5000;
+export const pveproxyIdleTimeoutMs = 5000;
 
 interface Connection {
   readonly socket: Socket;
-  idle: Disposable | null;
+  idleTimer: Disposable | null;
 }
 
 /**
@@ -26,10 +26,10 @@ export class Connections {
 
   add(socket: Socket): void {
     const peer = peerOf(socket);
-    const connection: Connection = { socket, idle: null };
+    const connection: Connection = { socket, idleTimer: null };
     this.#byPeer.set(peer, connection);
     socket.once('close', () => {
-      connection.idle?.dispose();
+      connection.idleTimer?.dispose();
       if (this.#byPeer.get(peer) === connection) this.#byPeer.delete(peer);
     });
     this.#startIdleTimer(connection);
@@ -38,8 +38,8 @@ export class Connections {
   /** Keeps the connection open until the current response has been sent. */
   markBusy(socket: Socket): void {
     const connection = this.#byPeer.get(peerOf(socket));
-    connection?.idle?.dispose();
-    if (connection !== undefined) connection.idle = null;
+    connection?.idleTimer?.dispose();
+    if (connection !== undefined) connection.idleTimer = null;
   }
 
   /** Starts the idle timer after a response. */
@@ -59,8 +59,8 @@ export class Connections {
   }
 
   #startIdleTimer(connection: Connection): void {
-    connection.idle?.dispose();
-    connection.idle = this.#clock.setTimeout(() => connection.socket.destroy(), this.#idleMs);
+    connection.idleTimer?.dispose();
+    connection.idleTimer = this.#clock.setTimeout(() => connection.socket.destroy(), this.#idleMs);
   }
 }
 

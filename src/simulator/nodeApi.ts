@@ -18,7 +18,7 @@ import { matchWrite } from './writes/writeTable.ts';
 
 const maxBodyBytes = 512 * 1024;
 const maxCacheEntries = 400;
-const parserPlace = '/usr/share/perl5/PVE/APIServer/AnyEvent.pm line 934.';
+const perlSourceLocation = '/usr/share/perl5/PVE/APIServer/AnyEvent.pm line 934.';
 
 /** The cluster services that a node's API needs. */
 export interface ApiServices {
@@ -241,7 +241,7 @@ function readFields(contentType: string | undefined, body: string): Record<strin
     } catch {
       throw new PveError(
         500,
-        `malformed JSON string, neither tag, array, object, number, string or atom, at character offset 0 (before "${body.slice(0, 20)}") at ${parserPlace}\n`,
+        `malformed JSON string, neither tag, array, object, number, string or atom, at character offset 0 (before "${body.slice(0, 20)}") at ${perlSourceLocation}\n`,
         { body: 'text' },
       );
     }

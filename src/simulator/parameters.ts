@@ -29,7 +29,7 @@ const maxIndex: Readonly<Record<string, number>> = {
   mp: 255,
 };
 
-export const text = (more: Omit<Rule, 'type'> = {}): Rule => ({ type: 'string', ...more });
+export const text = (options: Omit<Rule, 'type'> = {}): Rule => ({ type: 'string', ...options });
 export const integer = (minimum?: number, maximum?: number): Rule => ({
   type: 'integer',
   ...(minimum === undefined ? {} : { minimum }),

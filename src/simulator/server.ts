@@ -19,7 +19,7 @@ import type { SimNode } from './world/model.ts';
 import { matchWrite } from './writes/writeTable.ts';
 
 const apiPrefix = '/api2/json';
-const gzipFromBytes = 1024;
+const gzipThresholdBytes = 1024;
 const defaultSlowMs = 5000;
 
 /** The services and settings that all listeners of one cluster share. */
@@ -47,7 +47,7 @@ export class NodeListener {
   #server: Server | null = null;
   #port = 0;
   #wanted = false;
-  #working: Promise<void> = Promise.resolve();
+  #transition: Promise<void> = Promise.resolve();
 
   /**
    * @param host name or address to listen on
@@ -94,19 +94,19 @@ export class NodeListener {
   /** Opens or closes the listener according to the node's power and the active faults. */
   update(): Promise<void> {
     this.#consoles.step();
-    const requested = this.node.power === 'on' && !this.#services.faults.isDown(this.index);
-    if (requested !== this.#wanted) {
-      this.#wanted = requested;
-      this.#working = this.#working
+    const shouldListen = this.node.power === 'on' && !this.#services.faults.isDown(this.index);
+    if (shouldListen !== this.#wanted) {
+      this.#wanted = shouldListen;
+      this.#transition = this.#transition
         .catch(() => undefined)
         .then(() => (this.#wanted ? this.#open() : this.#close()));
     }
-    return this.#working;
+    return this.#transition;
   }
 
   async close(): Promise<void> {
     this.#wanted = false;
-    await this.#working.catch(() => undefined);
+    await this.#transition.catch(() => undefined);
     await this.#close();
   }
 
@@ -154,7 +154,7 @@ export class NodeListener {
   }
 
   #onConnection(socket: Socket): void {
-    const fault = this.#services.faults.of(this.index);
+    const fault = this.#services.faults.forEndpoint(this.index);
     if (fault.kind === 'refuse' && fault.path === undefined) {
       socket.resetAndDestroy();
       return;
@@ -170,8 +170,8 @@ export class NodeListener {
     const target = new URL(request.url ?? '/', 'http://node');
     const path = target.pathname.startsWith(`${apiPrefix}/`) ? target.pathname.slice(apiPrefix.length) : null;
     const method = request.method ?? 'GET';
-    const known = path === null ? null : (matchRoute(method, path) ?? matchWrite(method, path));
-    const template = known?.route.template ?? path ?? target.pathname;
+    const match = path === null ? null : (matchRoute(method, path) ?? matchWrite(method, path));
+    const template = match?.route.template ?? path ?? target.pathname;
     requests.count(`${method} ${template}`, this.index);
     const fault = faults.matching(this.index, path ?? target.pathname);
     if (fault?.kind === 'hang') {
@@ -235,7 +235,7 @@ export class NodeListener {
     else response.setHeader('Connection', reply.isProxied ? ['close', 'Keep-Alive'] : 'Keep-Alive');
     if (payload.length > 0 && reply.contentType !== '') response.setHeader('Content-Type', reply.contentType);
     const acceptsGzip = /\bgzip\b/.test(String(request.headers['accept-encoding'] ?? ''));
-    if (acceptsGzip && payload.length > gzipFromBytes) {
+    if (acceptsGzip && payload.length > gzipThresholdBytes) {
       payload = gzipSync(payload, { level: 1 });
       response.setHeader('Content-Encoding', 'gzip');
     }

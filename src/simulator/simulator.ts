@@ -4,7 +4,7 @@ import type { AdminCluster } from './admin/adminRoute.ts';
 import { AdminServer } from './admin.ts';
 import { AccessControl } from './auth.ts';
 import { type Certificate, createAuthority, createNodeCertificate } from './certificate.ts';
-import { realIdleMs } from './connections.ts';
+import { pveproxyIdleTimeoutMs } from './connections.ts';
 import { FaultRegistry } from './faults/fault.ts';
 import { RequestLog } from './requestLog.ts';
 import type { ScenarioId } from './scenario/scenario.ts';
@@ -12,7 +12,7 @@ import { ScenarioRunner } from './scenario/scenarioRunner.ts';
 import { type ClusterServices, NodeListener } from './server.ts';
 import type { ClusterSpec } from './world/clusterSpec.ts';
 import { defaultClusterSpecs } from './world/defaultWorld.ts';
-import { sizedClusterSpecs } from './world/generatedClusters.ts';
+import { generateClusterSpecs } from './world/generatedClusters.ts';
 import type { SimCluster, SimNode } from './world/model.ts';
 import type { ReleaseName } from './world/release.ts';
 import { World } from './world/world.ts';
@@ -21,7 +21,7 @@ import { World } from './world/world.ts';
 const tokenId = 'root@pam!console';
 const userName = 'root@pam';
 const loopback = '127.0.0.1';
-const realUnauthorizedDelayMs = 3000;
+const pveproxyUnauthorizedDelayMs = 3000;
 
 /** Options for the simulator. All have defaults. */
 export interface SimulatorOptions {
@@ -121,14 +121,14 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
     speed: options.speed ?? 1,
     calm: options.calm ?? false,
   });
-  const parts = new Map<string, AdminCluster & { readonly token: string; readonly password: string }>();
+  const clusterParts = new Map<string, AdminCluster & { readonly token: string; readonly password: string }>();
   const listeners: NodeListener[] = [];
   const updateListeners = async (): Promise<void> => {
     await Promise.all(listeners.map((listener) => listener.update()));
   };
   const adminToken = randomBytes(24).toString('base64url');
   const scenario = new ScenarioRunner(world);
-  const admin = new AdminServer({ world, clusters: parts, scenario, token: adminToken, updateListeners });
+  const admin = new AdminServer({ world, clusters: clusterParts, scenario, token: adminToken, updateListeners });
   try {
     for (const [name, cluster] of world.clusters) {
       const access = new AccessControl(cluster.world.standalone ? null : name);
@@ -142,8 +142,8 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
         requests: new RequestLog(),
         clock,
         latencyMs: options.latencyMs ?? 0,
-        unauthorizedDelayMs: options.unauthorizedDelayMs ?? realUnauthorizedDelayMs,
-        idleMs: realIdleMs,
+        unauthorizedDelayMs: options.unauthorizedDelayMs ?? pveproxyUnauthorizedDelayMs,
+        idleMs: pveproxyIdleTimeoutMs,
       };
       const count = options.listenersPerCluster ?? (options.ownAddresses === true ? undefined : 1);
       const nodes = [...cluster.world.nodes.values()].slice(0, count);
@@ -152,16 +152,16 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
         options.http === true ? [] : nodes,
         options.host,
       );
-      const own: NodeListener[] = [];
+      const clusterListeners: NodeListener[] = [];
       for (const [index, node] of nodes.entries()) {
         const certificate = certificates.get(node.name) ?? null;
         const host = options.ownAddresses === true ? node.ip : (options.host ?? loopback);
-        own.push(new NodeListener(index, node, host, certificate, services));
+        clusterListeners.push(new NodeListener(index, node, host, certificate, services));
       }
-      parts.set(name, { ...services, listeners: own, token, password });
-      listeners.push(...own);
+      clusterParts.set(name, { ...services, listeners: clusterListeners, token, password });
+      listeners.push(...clusterListeners);
     }
-    await listen([...parts.values()], admin, options);
+    await listen([...clusterParts.values()], admin, options);
     if (options.scenario !== undefined) scenario.start(options.scenario);
     world.onDidChange = () => {
       scenario.step();
@@ -169,9 +169,9 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
       updateListeners().catch(() => undefined);
     };
     return {
-      clusters: [...parts].map(([name, { listeners: own, token, password }]) => {
+      clusters: [...clusterParts].map(([name, { listeners: clusterListeners, token, password }]) => {
         const { world: cluster } = world.cluster(name);
-        const endpoints = own.map((listener) => ({
+        const endpoints = clusterListeners.map((listener) => ({
           url: listener.url,
           node: listener.node.name,
           fingerprint: listener.fingerprint,
@@ -191,8 +191,8 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
       }),
       admin: { url: admin.url, token: adminToken },
       world,
-      requests: new Map([...parts].map(([name, part]) => [name, part.requests])),
-      faults: new Map([...parts].map(([name, part]) => [name, part.faults])),
+      requests: new Map([...clusterParts].map(([name, part]) => [name, part.requests])),
+      faults: new Map([...clusterParts].map(([name, part]) => [name, part.faults])),
       updateListeners,
       async close() {
         world.dispose();
@@ -232,33 +232,33 @@ async function issueCertificates(
 
 /** Opens each cluster's first listener, then the admin listener, then the remaining ones. */
 async function listen(
-  parts: readonly { readonly listeners: readonly NodeListener[] }[],
+  clusterParts: readonly { readonly listeners: readonly NodeListener[] }[],
   admin: AdminServer,
   options: SimulatorOptions,
 ): Promise<void> {
   const first = options.port ?? 0;
   let next = first;
-  const take = (): number => (first === 0 ? 0 : next++);
-  for (const { listeners } of parts) await listeners[0]?.start(take());
-  await admin.start(options.adminPort ?? take());
-  for (const { listeners } of parts) {
-    const shared = options.ownAddresses === true ? listeners[0]?.port : undefined;
-    for (const listener of listeners.slice(1)) await listener.start(shared ?? take());
+  const nextPort = (): number => (first === 0 ? 0 : next++);
+  for (const { listeners } of clusterParts) await listeners[0]?.start(nextPort());
+  await admin.start(options.adminPort ?? nextPort());
+  for (const { listeners } of clusterParts) {
+    const sharedPort = options.ownAddresses === true ? listeners[0]?.port : undefined;
+    for (const listener of listeners.slice(1)) await listener.start(sharedPort ?? nextPort());
   }
 }
 
 function specsFor(options: SimulatorOptions): readonly ClusterSpec[] {
-  const specs = chosenSpecs(options);
+  const specs = selectSpecs(options);
   return options.ownAddresses === true ? specs.map(withOwnAddresses) : specs;
 }
 
 /** Assigns each node a loopback address of the form `127.<1 and up>.<cluster>.<node>`. */
 function withOwnAddresses(spec: ClusterSpec, index: number): ClusterSpec {
   const network = `127.${1 + Math.floor(index / 250)}.${index % 250}`;
-  return { ...spec, nodes: spec.nodes.map((node, at) => ({ ...node, ip: `${network}.${at + 1}` })) };
+  return { ...spec, nodes: spec.nodes.map((node, position) => ({ ...node, ip: `${network}.${position + 1}` })) };
 }
 
-function chosenSpecs(options: SimulatorOptions): readonly ClusterSpec[] {
+function selectSpecs(options: SimulatorOptions): readonly ClusterSpec[] {
   if (options.specs !== undefined) return options.specs;
   const { clusters } = options;
   const isSized = options.nodes !== undefined || options.guests !== undefined || options.ha !== undefined;
@@ -277,9 +277,9 @@ function chosenSpecs(options: SimulatorOptions): readonly ClusterSpec[] {
   const clusterNames =
     typeof clusters === 'object'
       ? clusters
-      : Array.from({ length: count }, (_, at) => `cluster-${String(at + 1).padStart(2, '0')}`);
+      : Array.from({ length: count }, (_, position) => `cluster-${String(position + 1).padStart(2, '0')}`);
   const guests = options.guests ?? 20;
-  return sizedClusterSpecs({
+  return generateClusterSpecs({
     clusterNames,
     nodes: options.nodes ?? 3,
     guests,

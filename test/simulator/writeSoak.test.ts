@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { disksOf, unusedOf } from '../../src/simulator/world/guestDisks.ts';
+import { disksOf, unusedVolumes } from '../../src/simulator/world/guestDisks.ts';
 import type { SimCluster } from '../../src/simulator/world/model.ts';
 import { createRandom } from '../../src/simulator/world/random.ts';
 import { passTime } from './support/passTime.ts';
@@ -26,7 +26,7 @@ function checkInvariants(cluster: SimCluster): void {
     if (guest.lock === 'create' || guest.lock === 'clone') continue;
     for (const { volid } of disksOf(guest.type, guest.config))
       assert.ok(cluster.volumes.find(node, volid), `${guest.vmid} has its ${volid} on ${node}`);
-    for (const [, volid] of unusedOf(guest.config)) assert.ok(cluster.volumes.find(node, volid), volid);
+    for (const [, volid] of unusedVolumes(guest.config)) assert.ok(cluster.volumes.find(node, volid), volid);
   }
   for (const volume of cluster.volumes.all) {
     if (volume.vmid !== null)

@@ -64,7 +64,7 @@ export function applyPlacement(
   const isOtherDevice = device !== null && device !== matchedObject(nodeKey, context);
   if (otherCluster === null && !isOtherDevice) return errors;
 
-  desired.amend(vm.key, {
+  desired.setFields(vm.key, {
     ...(otherCluster === null ? {} : { cluster: authoritative(otherCluster.id) }),
     device: authoritative(device?.id ?? null),
     site: site === null ? onCreate(impliedSite) : authoritative(site),
@@ -74,7 +74,7 @@ export function applyPlacement(
     for (const { key, parent } of desired.ofKind('vmInterface'))
       if (parent === vm.key) desired.removeField(key, 'untagged_vlan');
   if (otherCluster === null && device !== null && nodeKey !== null)
-    desired.remark(
+    desired.addRemark(
       vm.cluster,
       vm.label,
       pluginRuleMessages.deviceDiffers.message({ node: nameOfKey(nodeKey), device: textOf(device, 'name') }),

@@ -48,7 +48,7 @@ export async function applyPluginRules(desired: DesiredObjects, options: PluginR
   for (const warning of new Map(
     warnings.map((message) => [JSON.stringify(message.params), message]),
   ).values())
-    desired.remark(null, pluginSettingMessages.label(), warning);
+    desired.addRemark(null, pluginSettingMessages.label(), warning);
   const synced = new Map<string, ActualObject>();
   for (const object of (['cluster', 'device', 'vm'] as const).flatMap((kind) => actual.all(kind)))
     synced.set(`${object.kind}:${sourceInfoOf(object)?.id}`, object);
@@ -119,11 +119,11 @@ async function applyMetadata(
       else if (!existing.has(`${field}:${id}`)) invalid.push(pluginRuleMessages.idNotFound({ field, id }));
       else {
         const updatePolicy = target.flag === undefined || overwrite[target.flag] ? 'ifOurs' : 'once';
-        desired.amend(vm.key, { [field]: { value: id, updatePolicy, isAuthoritative: true } });
+        desired.setFields(vm.key, { [field]: { value: id, updatePolicy, isAuthoritative: true } });
       }
     }
     if (invalid.length > 0)
-      desired.problem(
+      desired.addProblem(
         guest.cluster,
         vm.label,
         pluginRuleMessages.metadataInvalid.message({ errors: plainText(invalid.join(' '), 300) }),

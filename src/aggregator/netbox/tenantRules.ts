@@ -49,13 +49,13 @@ export async function assignTenants(
   const slugs = new Map<DesiredObject, string>();
   const taggedVms = new Set<DesiredObject>();
   const report = ({ cluster, label }: DesiredObject, reason: Message): void =>
-    desired.problem(cluster, label, reason);
+    desired.addProblem(cluster, label, reason);
   let unassigned = guests;
   for (const { pattern, tenantSlug } of unassigned.length === 0 ? [] : features.tenantRules) {
     const displayed = plainText(pattern, 80);
     const compiled = tryCompile(pattern);
     if (compiled === null) {
-      desired.problem(
+      desired.addProblem(
         guests[0]?.guest.cluster ?? null,
         pluginRuleMessages.tenantRules(),
         pluginRuleMessages.patternInvalid.message({ pattern: displayed }),
@@ -81,7 +81,7 @@ export async function assignTenants(
       slugs.set(vm, slug);
       taggedVms.add(vm);
     } else if (features.assignsTenantOfCluster && clusterTenant !== null)
-      desired.amend(vm.key, { tenant: ifEmpty(clusterTenant) });
+      desired.setFields(vm.key, { tenant: ifEmpty(clusterTenant) });
   }
   const lists = await ifAvailable(
     Promise.all(
@@ -94,12 +94,12 @@ export async function assignTenants(
   let group: number | Ref | undefined;
   for (const [vm, slug] of slugs) {
     const id = ids.get(slug);
-    if (id !== undefined) desired.amend(vm.key, { tenant: ifEmpty(id) });
+    if (id !== undefined) desired.setFields(vm.key, { tenant: ifEmpty(id) });
     else if (lists === null) report(vm, pluginRuleMessages.tenantsForbidden.message());
     else if (taggedVms.has(vm)) {
       group ??= await findCustomerGroup(client, desired);
       if (group === undefined) report(vm, pluginRuleMessages.tenantGroupsForbidden.message());
-      else desired.amend(vm.key, { tenant: ifEmpty(addTenant(slug, group, desired)) });
+      else desired.setFields(vm.key, { tenant: ifEmpty(addTenant(slug, group, desired)) });
     } else report(vm, pluginRuleMessages.tenantNotFound.message({ slug: plainText(slug, 100) }));
   }
 }

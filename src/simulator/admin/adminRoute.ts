@@ -36,19 +36,19 @@ export class AdminError extends Error {
   }
 }
 
-export type Segments = Readonly<Record<string, string>>;
+export type PathParameters = Readonly<Record<string, string>>;
 
 export interface AdminRoute {
   readonly method: 'GET' | 'POST';
   readonly segments: readonly string[];
-  run(services: AdminServices, segments: Segments, body: unknown): unknown;
+  run(services: AdminServices, segments: PathParameters, body: unknown): unknown;
 }
 
 /** Defines a route without a body. */
 export function route(
   method: 'GET' | 'POST',
   template: string,
-  run: (services: AdminServices, segments: Segments) => unknown,
+  run: (services: AdminServices, segments: PathParameters) => unknown,
 ): AdminRoute {
   return { method, segments: template.split('/').slice(1), run };
 }
@@ -57,7 +57,7 @@ export function route(
 export function post<S extends z.ZodType>(
   template: string,
   schema: S,
-  run: (services: AdminServices, segments: Segments, input: z.output<S>) => unknown,
+  run: (services: AdminServices, segments: PathParameters, input: z.output<S>) => unknown,
 ): AdminRoute {
   return {
     method: 'POST',
@@ -91,9 +91,9 @@ export function requireCluster({ clusters }: AdminServices, name: string): Admin
 }
 
 /** Runs a command on a cluster. Throws 409 with the reason if the command is rejected. */
-export async function command(
+export async function runCommand(
   services: AdminServices,
-  { name = '' }: Segments,
+  { name = '' }: PathParameters,
   run: (behavior: WorldBehavior, nowMs: number) => void,
 ): Promise<unknown> {
   requireCluster(services, name);

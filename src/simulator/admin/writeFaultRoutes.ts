@@ -12,20 +12,20 @@ import {
   emptyBody,
   post,
   requireCluster,
-  type Segments,
+  type PathParameters,
 } from './adminRoute.ts';
 
 const dayMs = 86_400_000;
 
 /** Admin routes that make writes fail: failing and slow tasks, full storages, backup retention and locked guests. */
 export const writeFaultRoutes: readonly AdminRoute[] = [
-  post('/clusters/{name}/tasks/fault', taskFaultSchema, (services, at, fault) => {
-    const { workers } = live(services, at);
+  post('/clusters/{name}/tasks/fault', taskFaultSchema, (services, segments, fault) => {
+    const { workers } = requireLiveCluster(services, segments);
     workers.faults.add(fault);
     return { ok: true, taskFaults: workers.faults.list };
   }),
-  post('/clusters/{name}/tasks/faults/clear', emptyBody, (services, at) => {
-    live(services, at).workers.faults.clear();
+  post('/clusters/{name}/tasks/faults/clear', emptyBody, (services, segments) => {
+    requireLiveCluster(services, segments).workers.faults.clear();
     return { ok: true };
   }),
   // Sets the free space of a storage.
@@ -37,14 +37,14 @@ export const writeFaultRoutes: readonly AdminRoute[] = [
       /** Limits the change to this node's local storage. Applies to every node when absent. */
       node: z.string().optional(),
     }),
-    (services, at, { freeBytes, node }) => {
-      const { world } = live(services, at);
-      const storage = requireStorage(world, at.storage ?? '');
-      const places = [...storage.usedBytes.keys()].filter(
-        (place) => node === undefined || storage.shared || place === node,
+    (services, segments, { freeBytes, node }) => {
+      const { world } = requireLiveCluster(services, segments);
+      const storage = requireStorage(world, segments.storage ?? '');
+      const nodeKeys = [...storage.usedBytes.keys()].filter(
+        (nodeKey) => node === undefined || storage.shared || nodeKey === node,
       );
-      if (places.length === 0) throw new AdminError(404, `'${at.name}' has no node '${node}'.`);
-      for (const place of places) storage.usedBytes.set(place, Math.max(0, storage.totalBytes - freeBytes));
+      if (nodeKeys.length === 0) throw new AdminError(404, `'${segments.name}' has no node '${node}'.`);
+      for (const nodeKey of nodeKeys) storage.usedBytes.set(nodeKey, Math.max(0, storage.totalBytes - freeBytes));
       world.revision += 1;
       return { ok: true };
     },
@@ -55,9 +55,9 @@ export const writeFaultRoutes: readonly AdminRoute[] = [
       /** As `prune-backups` in the storage configuration, such as `keep-last=2`. */
       pruneBackups: z.string().regex(/^keep-[a-z]+=\d+(?:,keep-[a-z]+=\d+)*$/),
     }),
-    (services, at, { pruneBackups }) => {
-      const { world } = live(services, at);
-      requireStorage(world, at.storage ?? '').configuration['prune-backups'] = pruneBackups;
+    (services, segments, { pruneBackups }) => {
+      const { world } = requireLiveCluster(services, segments);
+      requireStorage(world, segments.storage ?? '').configuration['prune-backups'] = pruneBackups;
       world.revision += 1;
       return { ok: true };
     },
@@ -69,10 +69,10 @@ export const writeFaultRoutes: readonly AdminRoute[] = [
       /** One backup is added for each of this many past days. */
       days: z.int().min(1).max(400),
     }),
-    (services, at, { vmid, days }) => {
-      const { world } = live(services, at);
+    (services, segments, { vmid, days }) => {
+      const { world } = requireLiveCluster(services, segments);
       const guest = requireGuest(world, vmid);
-      const { storage } = requireStorage(world, at.storage ?? '');
+      const { storage } = requireStorage(world, segments.storage ?? '');
       const node = world.store.guestNodes.get(vmid) ?? '';
       const backup = { guest, node, storage, sizeBytes: 1024 ** 2, notes: null, isProtected: false };
       const volids = Array.from(
@@ -87,9 +87,9 @@ export const writeFaultRoutes: readonly AdminRoute[] = [
   post(
     '/clusters/{name}/guests/{vmid}/lock',
     z.strictObject({ lock: z.enum(guestLocks).nullable() }),
-    (services, at, { lock }) => {
-      const { world } = live(services, at);
-      requireGuest(world, Number(at.vmid)).lock = lock;
+    (services, segments, { lock }) => {
+      const { world } = requireLiveCluster(services, segments);
+      requireGuest(world, Number(segments.vmid)).lock = lock;
       world.revision += 1;
       return { ok: true };
     },
@@ -108,7 +108,7 @@ function requireGuest(world: SimCluster, vmid: number): SimGuest {
   return guest;
 }
 
-function live(services: AdminServices, { name = '' }: Segments): LiveCluster {
+function requireLiveCluster(services: AdminServices, { name = '' }: PathParameters): LiveCluster {
   requireCluster(services, name);
   return services.world.cluster(name);
 }

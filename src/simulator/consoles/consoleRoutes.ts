@@ -21,19 +21,19 @@ const shellRules: Rules = {
  */
 export const consoleRoutes: readonly WriteRoute[] = [
   ...forBothTypes((type) => {
-    const console = { method: 'POST', isHandledLocally: true } as const;
+    const common = { method: 'POST', isHandledLocally: true } as const;
     const privileges = [{ path: '/vms/{vmid}', privileges: ['VM.Console'] }];
     const template = `/nodes/{node}/${type}/{vmid}`;
     return [
       {
-        ...console,
+        ...common,
         template: `${template}/termproxy`,
         privileges,
         rules: type === 'qemu' ? { serial: allowedValues('serial0', 'serial1', 'serial2', 'serial3') } : {},
         handle: (context) => openGuest(context, 'terminal'),
       },
       {
-        ...console,
+        ...common,
         template: `${template}/vncproxy`,
         privileges,
         rules: vncRules,

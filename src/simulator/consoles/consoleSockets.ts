@@ -4,7 +4,7 @@ import { type WebSocket, WebSocketServer } from 'ws';
 import type { AccessControl, Identity } from '../auth.ts';
 import { checkParams, integer, type Rules, required, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
-import { matchIn, prepareRoutes } from '../routes/routeTable.ts';
+import { findRoute, prepareRoutes } from '../routes/routeTable.ts';
 import type { SimGuest, SimNode } from '../world/model.ts';
 import type { LiveCluster } from '../world/world.ts';
 import type { ConsoleTicket } from './consoleTickets.ts';
@@ -21,7 +21,7 @@ export interface ConsoleSocketsOptions {
   readonly now: () => number;
 }
 
-const places = prepareRoutes(
+const websocketRoutes = prepareRoutes(
   ['/nodes/{node}', '/nodes/{node}/qemu/{vmid}', '/nodes/{node}/lxc/{vmid}'].map((path) => ({
     method: 'GET',
     template: `${path}/vncwebsocket`,
@@ -61,7 +61,7 @@ export class ConsoleSockets {
   open(request: IncomingMessage, socket: Duplex, head: Buffer, path: string, query: URLSearchParams): number {
     let ticket: ConsoleTicket | 'silent';
     try {
-      ticket = this.#ticketFor(request, path, query);
+      ticket = this.#claimTicket(request, path, query);
     } catch (error) {
       if (!(error instanceof PveError)) throw error;
       reject(socket, error);
@@ -72,7 +72,7 @@ export class ConsoleSockets {
       return 0;
     }
     const claimed = ticket;
-    this.#server.handleUpgrade(request, socket, head, (opened) => this.#begin(opened, claimed));
+    this.#server.handleUpgrade(request, socket, head, (webSocket) => this.#startSession(webSocket, claimed));
     return 101;
   }
 
@@ -81,26 +81,26 @@ export class ConsoleSockets {
     for (const { guest, socket } of this.#sessions) if (guest?.startedAtMs === null) socket.close();
   }
 
-  #ticketFor(request: IncomingMessage, path: string, query: URLSearchParams): ConsoleTicket | 'silent' {
+  #claimTicket(request: IncomingMessage, path: string, query: URLSearchParams): ConsoleTicket | 'silent' {
     const { access, cluster, node, now } = this.#options;
-    const match = matchIn(places, 'GET', path);
+    const match = findRoute(websocketRoutes, 'GET', path);
     if (match === null) throw new PveError(501, `Method 'GET ${path}' not implemented`);
     const identity = access.authenticate(request.headers, 'GET', now());
-    const description =
+    const requiredAccess =
       match.parameters.vmid === undefined
         ? { path: `/nodes/${match.parameters.node}`, privilege: 'Sys.Console' }
         : { path: `/vms/${match.parameters.vmid}`, privilege: 'VM.Console' };
-    requirePrivilege(identity, description);
+    requirePrivilege(identity, requiredAccess);
     const { port, vncticket = '' } = checkParams(Object.fromEntries(query), rules);
-    const found = cluster.consoles.take(
-      { ticket: vncticket, port: Number(port), user: identity.user, path: description.path, host: node.name },
+    const found = cluster.consoles.claim(
+      { ticket: vncticket, port: Number(port), user: identity.user, path: requiredAccess.path, host: node.name },
       now(),
     );
     if (found === 'refused') throw new PveError(401, 'permission denied - invalid PVEVNC ticket\n');
     return found;
   }
 
-  #begin(socket: WebSocket, ticket: ConsoleTicket): void {
+  #startSession(socket: WebSocket, ticket: ConsoleTicket): void {
     const { cluster, now } = this.#options;
     const guest = cluster.world.guests.get(Number(/^\/vms\/(\d+)$/.exec(ticket.path)?.[1])) ?? null;
     const session: Session = { ticket, socket, guest };
@@ -114,14 +114,14 @@ export class ConsoleSockets {
       socket.close();
       return;
     }
-    const reader = ticket.kind === 'picture' ? this.#screen(session) : this.#terminal(session);
+    const reader = ticket.kind === 'picture' ? this.#createVncServer(session) : this.#createTerminalReader(session);
     socket.on('message', (data) => {
       // Messages are Buffers unless another binary type is configured.
       if (!reader.read(data as Buffer)) socket.close();
     });
   }
 
-  #terminal(session: Session): { read(bytes: Buffer): boolean } {
+  #createTerminalReader(session: Session): { read(bytes: Buffer): boolean } {
     const { ticket, socket, guest } = session;
     // Older terminal processes check the ticket as a user's password, which fails for a token.
     const acceptsTokens =
@@ -131,15 +131,15 @@ export class ConsoleSockets {
       (line) => (acceptsTokens || !ticket.user.includes('!')) && line === `${ticket.user}:${ticket.ticket}`,
       () => {
         write('OK');
-        return this.#shell(session, write);
+        return this.#createShell(session, write);
       },
     );
   }
 
-  #screen(session: Session): { read(bytes: Buffer): boolean } {
+  #createVncServer(session: Session): { read(bytes: Buffer): boolean } {
     const { ticket, socket, guest } = session;
     const screen = new TextScreen();
-    let shell = this.#shell(session, (output) => screen.write(output));
+    let shell = this.#createShell(session, (output) => screen.write(output));
     return new RfbServer({
       name: guest?.name ?? '',
       password: ticket.password,
@@ -148,13 +148,13 @@ export class ConsoleSockets {
       onReset: () => {
         screen.clear();
         screen.write('Restarting: Ctrl+Alt+Del was pressed.\n');
-        shell = this.#shell(session, (output) => screen.write(output));
+        shell = this.#createShell(session, (output) => screen.write(output));
       },
       send: (bytes) => socket.send(bytes),
     });
   }
 
-  #shell({ ticket, socket, guest }: Session, write: (text: string) => void): SimulatedTerminal {
+  #createShell({ ticket, socket, guest }: Session, write: (text: string) => void): SimulatedTerminal {
     const { cluster, now } = this.#options;
     const node = cluster.world.nodes.get(ticket.path.replace(/^\/nodes\//, ''));
     return new SimulatedTerminal(

@@ -41,18 +41,18 @@ export class ConsoleTickets {
     requested: Pick<ConsoleTicket, 'kind' | 'user' | 'host' | 'path'> & { readonly task: Task },
     nowMs: number,
   ): ConsoleTicket {
-    const claimed = new Set(
+    const usedPorts = new Set(
       [...this.#tickets].flatMap(({ host, port, state }) =>
         host === requested.host && state !== 'over' ? [port] : [],
       ),
     );
     let port = firstPort;
-    while (claimed.has(port)) port += 1;
-    const stamp = Math.floor(nowMs / 1000)
+    while (usedPorts.has(port)) port += 1;
+    const timestamp = Math.floor(nowMs / 1000)
       .toString(16)
       .toUpperCase();
     const password = requested.kind === 'picture' ? randomBytes(6).toString('base64url') : '';
-    const signed = `PVEVNC:${stamp}::${randomBytes(256).toString('base64')}`;
+    const signed = `PVEVNC:${timestamp}::${randomBytes(256).toString('base64')}`;
     const ticket: ConsoleTicket = {
       ...requested,
       port,
@@ -69,16 +69,16 @@ export class ConsoleTickets {
    * Claims the console for a WebSocket. Returns `refused` for an invalid ticket, and `silent` if no process is
    * listening: after the timeout, on a second connection, or on the wrong node.
    */
-  take(
-    shown: Pick<ConsoleTicket, 'ticket' | 'port' | 'user' | 'path' | 'host'>,
+  claim(
+    presented: Pick<ConsoleTicket, 'ticket' | 'port' | 'user' | 'path' | 'host'>,
     nowMs: number,
   ): ConsoleTicket | 'refused' | 'silent' {
     const found = [...this.#tickets].find(
       ({ ticket, port, user, path }) =>
-        ticket === shown.ticket && port === shown.port && user === shown.user && path === shown.path,
+        ticket === presented.ticket && port === presented.port && user === presented.user && path === presented.path,
     );
     if (found === undefined || nowMs - found.issuedAtMs > ticketLifetimeMs) return 'refused';
-    if (found.host !== shown.host || found.state !== 'waiting' || nowMs - found.issuedAtMs > connectTimeoutMs)
+    if (found.host !== presented.host || found.state !== 'waiting' || nowMs - found.issuedAtMs > connectTimeoutMs)
       return 'silent';
     found.state = 'open';
     return found;

@@ -20,12 +20,12 @@ interface PixelFormat {
 
 /** X11 keysyms of non-character keys. */
 const keys = { backspace: 0xff08, enter: 0xff0d, delete: 0xffff };
-const controls = [0xffe3, 0xffe4];
-const alts = [0xffe9, 0xffea];
+const controlKeys = [0xffe3, 0xffe4];
+const altKeys = [0xffe9, 0xffea];
 
 const maxBufferBytes = 1024 * 1024;
 
-type Step = 'version' | 'security' | 'response' | 'init' | 'open';
+type ProtocolPhase = 'version' | 'security' | 'response' | 'init' | 'open';
 
 /** A VNC server like QEMU's: RFB 3.8 (RFC 6143) with password authentication, 32-bit pixels and raw encoding. */
 export class RfbServer {
@@ -33,7 +33,7 @@ export class RfbServer {
   readonly #challenge = randomBytes(16);
   readonly #pressedKeys = new Set<number>();
   #buffer = Buffer.alloc(0);
-  #step: Step = 'version';
+  #phase: ProtocolPhase = 'version';
   #pixelFormat: PixelFormat = { isBigEndian: false, shifts: [16, 8, 0] };
   /** The client requested an incremental update, and nothing has changed since. */
   #isUpdateRequested = false;
@@ -52,7 +52,7 @@ export class RfbServer {
       if (this.#buffer.length < length || length === 0) return this.#buffer.length <= maxBufferBytes;
       const message = this.#buffer.subarray(0, length);
       this.#buffer = this.#buffer.subarray(length);
-      if (!this.#take(message)) return false;
+      if (!this.#handleMessage(message)) return false;
     }
   }
 
@@ -65,8 +65,8 @@ export class RfbServer {
 
   /** Returns the length of the next message: 0 if more bytes are needed, `null` for an unknown message type. */
   #nextMessageLength(): number | null {
-    const steps = { version: 12, security: 1, response: 16, init: 1 } as const;
-    if (this.#step !== 'open') return steps[this.#step];
+    const handshakeLengths = { version: 12, security: 1, response: 16, init: 1 } as const;
+    if (this.#phase !== 'open') return handshakeLengths[this.#phase];
     const { length } = this.#buffer;
     switch (this.#buffer[0]) {
       case undefined:
@@ -88,16 +88,16 @@ export class RfbServer {
     }
   }
 
-  #take(message: Buffer): boolean {
+  #handleMessage(message: Buffer): boolean {
     const { send, screen, name } = this.#options;
-    switch (this.#step) {
+    switch (this.#phase) {
       case 'version':
-        this.#step = 'security';
+        this.#phase = 'security';
         // Offers one security type: 2, VNC authentication.
         send(Buffer.from([1, 2]));
         return message.toString('latin1') === 'RFB 003.008\n';
       case 'security':
-        this.#step = 'response';
+        this.#phase = 'response';
         send(this.#challenge);
         return message[0] === 2;
       case 'response': {
@@ -106,28 +106,28 @@ export class RfbServer {
           send(Buffer.concat([Buffer.from([0, 0, 0, 1, 0, 0, 0, reason.length]), reason]));
           return false;
         }
-        this.#step = 'init';
+        this.#phase = 'init';
         send(Buffer.alloc(4));
         return true;
       }
       case 'init': {
-        this.#step = 'open';
+        this.#phase = 'open';
         const title = Buffer.from(name);
-        const head = Buffer.alloc(24);
-        head.writeUInt16BE(screen.width, 0);
-        head.writeUInt16BE(screen.height, 2);
+        const header = Buffer.alloc(24);
+        header.writeUInt16BE(screen.width, 0);
+        header.writeUInt16BE(screen.height, 2);
         // 32 bits per pixel, depth 24, true color with 8 bits per channel.
-        head.set([32, 24, 0, 1, 0, 255, 0, 255, 0, 255, 16, 8, 0], 4);
-        head.writeUInt32BE(title.length, 20);
-        send(Buffer.concat([head, title]));
+        header.set([32, 24, 0, 1, 0, 255, 0, 255, 0, 255, 16, 8, 0], 4);
+        header.writeUInt32BE(title.length, 20);
+        send(Buffer.concat([header, title]));
         return true;
       }
       case 'open':
-        return this.#command(message);
+        return this.#handleClientMessage(message);
     }
   }
 
-  #command(message: Buffer): boolean {
+  #handleClientMessage(message: Buffer): boolean {
     const { screen } = this.#options;
     if (message[0] === 0) {
       if (message[4] !== 32) return false;
@@ -142,7 +142,7 @@ export class RfbServer {
       this.#isUpdateRequested = area === null;
       if (area !== null) this.#sendArea(area);
     } else if (message[0] === 4) {
-      this.#press(message.readUInt32BE(4), message[1] === 1);
+      this.#handleKey(message.readUInt32BE(4), message[1] === 1);
       this.refresh();
     }
     return true;
@@ -167,18 +167,18 @@ export class RfbServer {
     send(bytes);
   }
 
-  #press(key: number, isDown: boolean): void {
+  #handleKey(key: number, isDown: boolean): void {
     if (!isDown) {
       this.#pressedKeys.delete(key);
       return;
     }
     this.#pressedKeys.add(key);
-    const holds = (either: readonly number[]): boolean => either.some((one) => this.#pressedKeys.has(one));
+    const isPressed = (keysyms: readonly number[]): boolean => keysyms.some((keysym) => this.#pressedKeys.has(keysym));
     const { input, onReset } = this.#options;
-    if (key === keys.delete && holds(controls) && holds(alts)) onReset();
+    if (key === keys.delete && isPressed(controlKeys) && isPressed(altKeys)) onReset();
     else if (key === keys.enter) input.type('\r');
     else if (key === keys.backspace) input.type('\x7f');
-    else if (key >= 0x20 && key <= 0xff) input.type(String.fromCharCode(holds(controls) ? key & 0x1f : key));
+    else if (key >= 0x20 && key <= 0xff) input.type(String.fromCharCode(isPressed(controlKeys) ? key & 0x1f : key));
   }
 }
 

@@ -24,7 +24,7 @@ export class SimulatedTerminal {
   readonly #onEnd: () => void;
   #mode: Mode;
   #line = '';
-  #name = 'root';
+  #username = 'root';
   #size = { columns: 80, rows: 24 };
   #wasReturn = false;
 
@@ -44,14 +44,14 @@ export class SimulatedTerminal {
   type(text: string): void {
     const [first = '', ...others] = text.split('\x1b');
     for (const character of [first, ...others.map((part) => part.replace(specialKey, ''))].join(''))
-      this.#key(character);
+      this.#handleKey(character);
   }
 
-  #key(character: string): void {
+  #handleKey(character: string): void {
     const isReturn = character === '\r';
     if (character === '\n' && this.#wasReturn) return;
     this.#wasReturn = isReturn;
-    if (isReturn || character === '\n') this.#enter();
+    if (isReturn || character === '\n') this.#submitLine();
     else if (character === '\x7f' || character === '\b') {
       if (this.#line !== '' && this.#mode !== 'password') this.#write('\b \b');
       this.#line = [...this.#line].slice(0, -1).join('');
@@ -60,25 +60,25 @@ export class SimulatedTerminal {
       this.#write('^C\r\n');
       this.#prompt();
     } else if (character === '\x04') {
-      if (this.#line === '') this.#leave();
+      if (this.#line === '') this.#logOut();
     } else if (character >= ' ' && this.#line.length < maxLineLength) {
       this.#line += character;
       if (this.#mode !== 'password') this.#write(character);
     }
   }
 
-  #enter(): void {
+  #submitLine(): void {
     const line = this.#line.trim();
     this.#line = '';
     this.#write('\r\n');
     if (this.#mode === 'name') {
       if (line !== '') {
-        this.#name = line;
+        this.#username = line;
         this.#mode = 'password';
       }
     } else if (this.#mode === 'password') this.#mode = 'shell';
     else if (line === 'exit' || line === 'logout') {
-      this.#leave();
+      this.#logOut();
       return;
     } else if (line !== '') {
       const response = this.#run(line);
@@ -89,23 +89,23 @@ export class SimulatedTerminal {
 
   #prompt(): void {
     const { hostname } = this.#target;
-    const promptSign = this.#name === 'root' ? '#' : '$';
+    const promptSign = this.#username === 'root' ? '#' : '$';
     const texts: Readonly<Record<Mode, string>> = {
       name: `${hostname} login: `,
       password: 'Password: ',
-      shell: `${this.#name}@${hostname}:~${promptSign} `,
+      shell: `${this.#username}@${hostname}:~${promptSign} `,
     };
     this.#write(texts[this.#mode]);
   }
 
-  #leave(): void {
+  #logOut(): void {
     this.#write('logout\r\n');
     if (!this.#target.requiresLogin) {
       this.#onEnd();
       return;
     }
     this.#mode = 'name';
-    this.#name = 'root';
+    this.#username = 'root';
     this.#write('\r\n');
     this.#prompt();
   }
@@ -123,7 +123,7 @@ export class SimulatedTerminal {
       case 'hostname':
         return hostname;
       case 'seq':
-        return Array.from({ length: Math.min(100_000, Number(args[0]) || 0) }, (_none, at) => at + 1).join(
+        return Array.from({ length: Math.min(100_000, Number(args[0]) || 0) }, (_value, index) => index + 1).join(
           '\n',
         );
       case 'stty':
@@ -131,7 +131,7 @@ export class SimulatedTerminal {
       case 'uptime':
         return `up ${Math.floor((now() - upSinceMs) / 60_000)} min,  1 user`;
       case 'whoami':
-        return this.#name;
+        return this.#username;
       default:
         return `-bash: ${command}: command not found`;
     }

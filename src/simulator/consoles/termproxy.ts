@@ -33,7 +33,7 @@ export class TermproxyReader {
       if (end < 0) return this.#buffer.length <= maxBufferBytes;
       if (
         !this.#isAuthorized(
-          this.#take(end + 1)
+          this.#consume(end + 1)
             .toString('utf8')
             .trimEnd(),
         )
@@ -43,37 +43,37 @@ export class TermproxyReader {
       this.#input = this.#open();
     }
     for (;;) {
-      const claimed = this.#message();
-      if (claimed !== 'taken') return claimed === 'incomplete' && this.#buffer.length <= maxBufferBytes;
+      const result = this.#readMessage();
+      if (result !== 'taken') return result === 'incomplete' && this.#buffer.length <= maxBufferBytes;
     }
   }
 
-  #message(): 'taken' | 'incomplete' | 'wrong' {
+  #readMessage(): 'taken' | 'incomplete' | 'wrong' {
     if (this.#buffer.length === 0) return 'incomplete';
     // Headers are short; only input data can be longer.
-    const head = this.#buffer.toString('latin1', 0, 24);
-    if (head.startsWith('2')) {
-      this.#take(1);
+    const header = this.#buffer.toString('latin1', 0, 24);
+    if (header.startsWith('2')) {
+      this.#consume(1);
       return 'taken';
     }
-    const size = /^1:(\d{1,5}):(\d{1,5}):/.exec(head);
+    const size = /^1:(\d{1,5}):(\d{1,5}):/.exec(header);
     if (size !== null) {
-      this.#take(size[0].length);
+      this.#consume(size[0].length);
       this.#input?.resize(Number(size[1]), Number(size[2]));
       return 'taken';
     }
-    const input = /^0:(\d{1,8}):/.exec(head);
-    if (input === null) return /^(?:0(?::\d{0,8})?|1(?::\d{0,5}){0,2})$/.test(head) ? 'incomplete' : 'wrong';
+    const input = /^0:(\d{1,8}):/.exec(header);
+    if (input === null) return /^(?:0(?::\d{0,8})?|1(?::\d{0,5}){0,2})$/.test(header) ? 'incomplete' : 'wrong';
     const length = Number(input[1]);
     if (this.#buffer.length < input[0].length + length) return 'incomplete';
-    this.#take(input[0].length);
-    this.#input?.type(this.#take(length).toString('utf8'));
+    this.#consume(input[0].length);
+    this.#input?.type(this.#consume(length).toString('utf8'));
     return 'taken';
   }
 
-  #take(length: number): Buffer {
-    const claimed = this.#buffer.subarray(0, length);
+  #consume(length: number): Buffer {
+    const result = this.#buffer.subarray(0, length);
     this.#buffer = this.#buffer.subarray(length);
-    return claimed;
+    return result;
   }
 }

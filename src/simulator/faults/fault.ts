@@ -47,20 +47,20 @@ export class FaultRegistry {
   }
 
   /** Returns an endpoint's fault, regardless of its path. */
-  of(endpoint: number): Fault {
+  forEndpoint(endpoint: number): Fault {
     return this.#byEndpoint.get(endpoint) ?? this.#forAll;
   }
 
   /** Returns the fault that applies to a request, if any. */
   matching(endpoint: number, path: string): Fault | null {
-    const fault = this.of(endpoint);
+    const fault = this.forEndpoint(endpoint);
     if (fault.kind === 'none' || (fault.path !== undefined && !path.startsWith(fault.path))) return null;
     return fault;
   }
 
   /** Whether the endpoint's listener must be closed. */
   isDown(endpoint: number): boolean {
-    const fault = this.of(endpoint);
+    const fault = this.forEndpoint(endpoint);
     return fault.kind === 'down' && fault.path === undefined;
   }
 

@@ -62,10 +62,10 @@ export const taskListLockError = "can't lock file '/var/log/pve/tasks/.active.lo
 
 /** The task faults of one cluster, newest first. */
 export class TaskFaults {
-  #faults: { readonly fault: TaskFault; left: number }[] = [];
+  #faults: { readonly fault: TaskFault; remaining: number }[] = [];
 
   add(fault: TaskFault): void {
-    this.#faults.unshift({ fault, left: fault.times ?? Number.POSITIVE_INFINITY });
+    this.#faults.unshift({ fault, remaining: fault.times ?? Number.POSITIVE_INFINITY });
   }
 
   clear(): void {
@@ -77,19 +77,19 @@ export class TaskFaults {
    * fault that ends the task.
    */
   take(
-    kinds: TaskFault['kind'] | 'badEnd',
+    kind: TaskFault['kind'] | 'badEnd',
     type: string,
     ...vmids: readonly (number | undefined)[]
   ): TaskFault | null {
     const found = this.#faults.find(
       ({ fault }) =>
-        (fault.kind === kinds || (kinds === 'badEnd' && failureKinds.has(fault.kind))) &&
+        (fault.kind === kind || (kind === 'badEnd' && failureKinds.has(fault.kind))) &&
         (fault.type === undefined || fault.type === type) &&
         (fault.vmid === undefined || vmids.includes(fault.vmid)),
     );
     if (found === undefined) return null;
-    found.left -= 1;
-    this.#faults = this.#faults.filter(({ left }) => left > 0);
+    found.remaining -= 1;
+    this.#faults = this.#faults.filter(({ remaining }) => remaining > 0);
     return found.fault;
   }
 

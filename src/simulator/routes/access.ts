@@ -14,10 +14,10 @@ const standardPaths = ['/', '/access', '/access/groups', '/nodes', '/pool', '/sd
 /** Routes that list the caller's privileges by path. The unauthenticated ticket call is handled in `nodeApi.ts`. */
 export const accessRoutes: readonly Route[] = [
   get('/access/permissions', null, ({ view, query, hasPrivilege, grantedPaths }) => {
-    const only = query.get('path');
+    const requestedPath = query.get('path');
     const all = [...privileges, ...(view.cluster.release.haRules ? agentPrivileges : ['VM.Monitor'])];
     const permissions: Record<string, Record<string, 1>> = {};
-    for (const path of only === null ? new Set([...standardPaths, ...grantedPaths]) : [only]) {
+    for (const path of requestedPath === null ? new Set([...standardPaths, ...grantedPaths]) : [requestedPath]) {
       const granted = all.filter((privilege) => hasPrivilege(path, privilege));
       if (granted.length > 0)
         permissions[path] = Object.fromEntries(granted.map((privilege) => [privilege, 1]));

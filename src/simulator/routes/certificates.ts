@@ -20,8 +20,8 @@ function certificateRow(filename: string, pem: string): Record<string, unknown> 
   return {
     filename,
     fingerprint: certificate.fingerprint256,
-    subject: oneLine(certificate.subject),
-    issuer: oneLine(certificate.issuer),
+    subject: formatDistinguishedName(certificate.subject),
+    issuer: formatDistinguishedName(certificate.issuer),
     notbefore: Date.parse(certificate.validFrom) / 1000,
     notafter: Date.parse(certificate.validTo) / 1000,
     'public-key-type': 'id-ecPublicKey',
@@ -35,6 +35,6 @@ function certificateRow(filename: string, pem: string): Record<string, unknown> 
 }
 
 /** Formats a name as `/OU=PVE Cluster Node/O=…`, the OpenSSL form that Proxmox returns. */
-function oneLine(name: string): string {
+function formatDistinguishedName(name: string): string {
   return `/${name.replaceAll('\n', '/')}`;
 }

@@ -89,13 +89,13 @@ function qdevice(view: ClusterView): Record<string, string> {
   const { cluster } = view;
   if (cluster.qdevice === 'none') return {};
   const isConnected = cluster.qdevice === 'connected' && view.node.member;
-  const stamp = new Date(Math.floor(view.nowMs / 10_000) * 10_000).toISOString().slice(0, 19);
+  const timestamp = new Date(Math.floor(view.nowMs / 10_000) * 10_000).toISOString().slice(0, 19);
   return {
     Model: 'Net',
     Algorithm: qdeviceVotes(cluster.nodes.size) === 1 ? 'Fifty-Fifty split' : 'LMS',
     State: isConnected ? 'Connected' : 'Connect failed',
     'QNetd host': '192.0.2.90:5403',
     'Tie-breaker': 'Node with lowest node ID',
-    ...(isConnected ? { 'Last poll call': `${stamp} (cast vote)`, 'Echo reply': 'ACK' } : {}),
+    ...(isConnected ? { 'Last poll call': `${timestamp} (cast vote)`, 'Echo reply': 'ACK' } : {}),
   };
 }

@@ -5,10 +5,10 @@ const digest = createHash('sha1').update('').digest('hex');
 
 /** Firewall routes of the cluster, its nodes and its guests. No firewall is configured. */
 export const firewallRoutes: readonly Route[] = [
-  ...firewallOf('/cluster/firewall', ['/', 'Sys.Audit'], ['aliases', 'groups', 'ipset', 'rules']),
-  ...firewallOf('/nodes/{node}/firewall', ['/nodes/{node}', 'Sys.Audit'], ['rules']),
+  ...firewallRoutesFor('/cluster/firewall', ['/', 'Sys.Audit'], ['aliases', 'groups', 'ipset', 'rules']),
+  ...firewallRoutesFor('/nodes/{node}/firewall', ['/nodes/{node}', 'Sys.Audit'], ['rules']),
   ...(['qemu', 'lxc'] as const).flatMap((type) =>
-    firewallOf(
+    firewallRoutesFor(
       `/nodes/{node}/${type}/{vmid}/firewall`,
       ['/vms/{vmid}', 'VM.Audit'],
       ['aliases', 'ipset', 'rules'],
@@ -17,19 +17,19 @@ export const firewallRoutes: readonly Route[] = [
   ),
 ];
 
-function firewallOf(
+function firewallRoutesFor(
   path: string,
   privilege: readonly [path: string, privilege: string],
   lists: readonly string[],
   check: (context: RouteContext) => unknown = () => undefined,
 ): Route[] {
-  const checked = (data: unknown) => (context: RouteContext) => {
+  const handlerFor = (data: unknown) => (context: RouteContext) => {
     check(context);
     return reply(data);
   };
   return [
-    get(path, null, checked([...lists, 'options'].map((name) => ({ name })))),
-    get(`${path}/options`, privilege, checked({ digest })),
-    ...lists.map((list) => get(`${path}/${list}`, privilege, checked([]))),
+    get(path, null, handlerFor([...lists, 'options'].map((name) => ({ name })))),
+    get(`${path}/options`, privilege, handlerFor({ digest })),
+    ...lists.map((list) => get(`${path}/${list}`, privilege, handlerFor([]))),
   ];
 }

@@ -13,8 +13,8 @@ export const guestAgentRoutes: readonly Route[] = [
     const privilege = view.cluster.release.haRules ? 'VM.GuestAgent.Audit' : 'VM.Monitor';
     if (!hasPrivilege(path, privilege))
       throw new PveError(403, `Permission check failed (${path}, ${privilege})\n`);
-    const response = isAgentRunning[parameters.command ?? ''];
-    if (response === undefined)
+    const handler = agentCommands[parameters.command ?? ''];
+    if (handler === undefined)
       throw new PveError(
         501,
         `Method 'GET /nodes/${parameters.node}/qemu/${parameters.vmid}/agent/${parameters.command}' not implemented`,
@@ -23,7 +23,7 @@ export const guestAgentRoutes: readonly Route[] = [
     if (!/^1|enabled=1/.test(guest.config.get('agent') ?? ''))
       throw new PveError(500, 'No QEMU guest agent configured\n');
     if (guest.startedAtMs === null) throw new PveError(500, `VM ${guest.vmid} is not running\n`);
-    return reply({ result: response(guest, view.cluster.name) });
+    return reply({ result: handler(guest, view.cluster.name) });
   }),
   get('/nodes/{node}/lxc/{vmid}/interfaces', ['/vms/{vmid}', 'VM.Audit'], (context) => {
     const guest = pathGuest({ ...context, parameters: { ...context.parameters, type: 'lxc' } });
@@ -39,7 +39,7 @@ export const guestAgentRoutes: readonly Route[] = [
   }),
 ];
 
-const isAgentRunning: Readonly<Record<string, (guest: SimGuest, cluster: string) => unknown>> = {
+const agentCommands: Readonly<Record<string, (guest: SimGuest, cluster: string) => unknown>> = {
   'get-host-name': ({ name }) => ({ 'host-name': name }),
   'get-osinfo': ({ osType }) =>
     osType.startsWith('w')
@@ -75,7 +75,7 @@ function interfacesOf(
   { vmid, config }: SimGuest,
   cluster: string,
 ): { name: string; mac: string; address: string }[] {
-  const place = [...cluster].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 200, 7);
+  const clusterOctet = [...cluster].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 200, 7);
   return [...config]
     .filter(([key]) => /^net\d+$/.test(key))
     .map(([key, value]) => {
@@ -84,7 +84,7 @@ function interfacesOf(
       return {
         name: options.get('name') ?? `ens${18 + index}`,
         mac: /(?:[0-9A-F]{2}:){5}[0-9A-F]{2}/i.exec(value)?.[0] ?? '',
-        address: `10.${20 + place}.${Math.floor(vmid / 250) % 250}.${(vmid % 250) + 1}`,
+        address: `10.${20 + clusterOctet}.${Math.floor(vmid / 250) % 250}.${(vmid % 250) + 1}`,
       };
     });
 }

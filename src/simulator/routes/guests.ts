@@ -15,7 +15,7 @@ type Row = Record<string, unknown>;
 
 /** Routes for guest lists, configuration, status and metrics, for both VMs and containers. */
 export const guestRoutes: readonly Route[] = (['qemu', 'lxc'] as const).flatMap((type) => {
-  const typed = (handle: (context: RouteContext) => unknown) => (context: RouteContext) =>
+  const withGuestType = (handle: (context: RouteContext) => unknown) => (context: RouteContext) =>
     reply(handle({ ...context, parameters: { ...context.parameters, type } }));
   const path = `/nodes/{node}/${type}/{vmid}`;
   const audit = ['/vms/{vmid}', 'VM.Audit'] as const;
@@ -23,12 +23,12 @@ export const guestRoutes: readonly Route[] = (['qemu', 'lxc'] as const).flatMap(
     get(
       `/nodes/{node}/${type}`,
       null,
-      typed((context) => guestList(context, type)),
+      withGuestType((context) => guestList(context, type)),
     ),
     get(
       path,
       null,
-      typed((context) => {
+      withGuestType((context) => {
         pathGuest(context);
         return ['config', 'status', 'rrddata', 'pending', 'snapshot', 'migrate'].map((subdir) => ({
           subdir,
@@ -38,7 +38,7 @@ export const guestRoutes: readonly Route[] = (['qemu', 'lxc'] as const).flatMap(
     get(
       `${path}/config`,
       audit,
-      typed((context) => {
+      withGuestType((context) => {
         const guest = pathGuest(context);
         const name = context.query.get('snapshot');
         return name === null
@@ -49,12 +49,12 @@ export const guestRoutes: readonly Route[] = (['qemu', 'lxc'] as const).flatMap(
     get(
       `${path}/snapshot`,
       audit,
-      typed((context) => snapshotRows(pathGuest(context))),
+      withGuestType((context) => snapshotRows(pathGuest(context))),
     ),
     get(
       `${path}/snapshot/{snapname}/config`,
       ['/vms/{vmid}', 'VM.Audit'],
-      typed((context) => {
+      withGuestType((context) => {
         const { digest: _digest, ...config } = snapshotConfig(
           pathGuest(context),
           context.parameters.snapname ?? '',
@@ -65,17 +65,17 @@ export const guestRoutes: readonly Route[] = (['qemu', 'lxc'] as const).flatMap(
     get(
       `${path}/feature`,
       audit,
-      typed((context) => featureOf(context, pathGuest(context))),
+      withGuestType((context) => featureRow(context, pathGuest(context))),
     ),
     get(
       `${path}/pending`,
       audit,
-      typed((context) => pendingRows(pathGuest(context))),
+      withGuestType((context) => pendingRows(pathGuest(context))),
     ),
     get(
       `${path}/status`,
       null,
-      typed((context) => {
+      withGuestType((context) => {
         pathGuest(context);
         return ['current', 'start', 'stop', 'shutdown', 'reboot', 'suspend', 'resume'].map((subdir) => ({
           subdir,
@@ -85,12 +85,12 @@ export const guestRoutes: readonly Route[] = (['qemu', 'lxc'] as const).flatMap(
     get(
       `${path}/status/current`,
       audit,
-      typed((context) => guestStatus(pathGuest(context), context.view)),
+      withGuestType((context) => guestStatus(pathGuest(context), context.view)),
     ),
     get(
       `${path}/rrddata`,
       audit,
-      typed((context) => {
+      withGuestType((context) => {
         const timeframe = enumParameter(context.query, 'timeframe', timeframes);
         if (timeframe === null)
           throw parameterError({ timeframe: 'property is missing and it is not optional' });
@@ -102,14 +102,14 @@ export const guestRoutes: readonly Route[] = (['qemu', 'lxc'] as const).flatMap(
 });
 
 /** Reports whether a guest supports snapshots, clones or copies, and for VMs, which nodes have its disks. */
-function featureOf({ query, view }: RouteContext, guest: SimGuest): Row {
+function featureRow({ query, view }: RouteContext, guest: SimGuest): Row {
   const { cluster } = view;
-  const can = query.get('feature') === 'snapshot' ? canSnapshot(cluster, guest) : true;
-  if (guest.type === 'lxc') return { hasFeature: can ? 1 : 0 };
+  const isSupported = query.get('feature') === 'snapshot' ? canSnapshot(cluster, guest) : true;
+  if (guest.type === 'lxc') return { hasFeature: isSupported ? 1 : 0 };
   const isLocal = disksOf(guest.type, guest.config).some(
     ({ volid }) => cluster.volumes.storage(storageOf(volid))?.shared === false,
   );
-  return { hasFeature: can ? 1 : 0, nodes: isLocal ? [view.nodeOf(guest)] : [...cluster.nodes.keys()] };
+  return { hasFeature: isSupported ? 1 : 0, nodes: isLocal ? [view.nodeOf(guest)] : [...cluster.nodes.keys()] };
 }
 
 function guestList(context: RouteContext, type: GuestType): Row[] {
@@ -130,11 +130,11 @@ function guestList(context: RouteContext, type: GuestType): Row[] {
 
 /** Returns the fields that guest lists and the current status share. */
 function guestSummary(guest: SimGuest, view: ClusterView): Row {
-  const runs = guest.startedAtMs !== null;
+  const isRunning = guest.startedAtMs !== null;
   const row: Row = {
     vmid: guest.vmid,
     name: guest.name,
-    status: runs ? 'running' : 'stopped',
+    status: isRunning ? 'running' : 'stopped',
     cpus: guest.cores,
     cpu: guest.cpu,
     maxmem: guest.memoryBytes,
@@ -154,7 +154,7 @@ function guestSummary(guest: SimGuest, view: ClusterView): Row {
   }
   if (view.cluster.release.memhost) {
     if (guest.type === 'qemu') row.memhost = hostMemory(guest);
-    if (runs) {
+    if (isRunning) {
       const pressures = [
         'pressurecpusome',
         'pressurecpufull',
@@ -166,7 +166,7 @@ function guestSummary(guest: SimGuest, view: ClusterView): Row {
       for (const key of pressures) row[key] = 0;
     }
   }
-  if (runs) row.pid = guest.pid;
+  if (isRunning) row.pid = guest.pid;
   if (guest.template) row.template = 1;
   if (guest.tags.length > 0) row.tags = guest.tags.join(';');
   if (guest.lock !== null) row.lock = guest.lock;

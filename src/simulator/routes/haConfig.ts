@@ -107,7 +107,7 @@ function ruleRows(view: ClusterView): { rule: HaRule; row: Row }[] {
 function rulesOfGroups({ store }: ClusterView): HaRule[] {
   return [...store.groups.values()].flatMap(({ group, nodes, restricted, comment }): HaRule[] => {
     const resources = [...store.resources.values()]
-      .filter((one) => one.group === group)
+      .filter((resource) => resource.group === group)
       .map(({ sid }) => sid);
     if (resources.length === 0) return [];
     return [
@@ -135,8 +135,8 @@ export function digestOfSections(sections: Map<string, HaResource | HaGroup | Ha
   const text = JSON.stringify([...sections.values()], (_key, value: unknown) =>
     value instanceof Map ? [...value] : value,
   );
-  const known = digests.get(sections);
-  if (known?.text === text) return known.digest;
+  const cached = digests.get(sections);
+  if (cached?.text === text) return cached.digest;
   const digest = createHash('sha1').update(text).digest('hex');
   digests.set(sections, { text, digest });
   return digest;

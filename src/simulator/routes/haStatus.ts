@@ -31,13 +31,13 @@ type Row = Record<string, unknown>;
 /** Returns rows in Proxmox's order: quorum, master, fencing, nodes, known services, new services. */
 function currentRows(view: ClusterView): Row[] {
   const { managerStatus: manager, lrmStatus, resources } = view.store;
-  const answering = view.node.name;
+  const localNode = view.node.name;
   const rows: Row[] = [
     {
       id: 'quorum',
       type: 'quorum',
-      node: answering,
-      status: view.quorate ? 'OK' : `No quorum on node '${answering}'!`,
+      node: localNode,
+      status: view.quorate ? 'OK' : `No quorum on node '${localNode}'!`,
       quorate: view.quorate ? 1 : 0,
     },
   ];

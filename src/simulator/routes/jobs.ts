@@ -11,10 +11,10 @@ export const jobRoutes: readonly Route[] = [
   get('/nodes/{node}/replication', null, (context) => {
     const { view, query } = context;
     const node = pathNode(context).name;
-    const only = query.get('guest');
+    const guestFilter = query.get('guest');
     return reply(
       view.cluster.replications
-        .filter((job) => canView(context, job) && (only === null || String(job.guest) === only))
+        .filter((job) => canView(context, job) && (guestFilter === null || String(job.guest) === guestFilter))
         .filter(({ guest }) => view.store.guestNodes.get(guest) === node)
         .map((job) => ({
           ...jobRow(job),

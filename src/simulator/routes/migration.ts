@@ -14,8 +14,8 @@ type Row = Record<string, unknown>;
  */
 export const migrationRoutes: readonly Route[] = (['qemu', 'lxc'] as const).map((type) =>
   get(`/nodes/{node}/${type}/{vmid}/migrate`, ['/vms/{vmid}', 'VM.Migrate'], (context) => {
-    const typed = { ...context, parameters: { ...context.parameters, type } };
-    return reply(type === 'qemu' ? checkVm(typed) : checkContainer(typed));
+    const typedContext = { ...context, parameters: { ...context.parameters, type } };
+    return reply(type === 'qemu' ? checkVm(typedContext) : checkContainer(typedContext));
   }),
 );
 
@@ -23,8 +23,8 @@ function checkVm(context: RouteContext): Row {
   const { view, random } = context;
   const guest = pathGuest(context);
   if (guest.lock !== null) throw new PveError(500, `VM is locked (${guest.lock})\n`);
-  const runs = guest.startedAtMs !== null;
-  const { haRules: isNew, name: release } = view.cluster.release;
+  const isRunning = guest.startedAtMs !== null;
+  const { haRules: isVersion9, name: release } = view.cluster.release;
   const mapped = mappedDevices(view.cluster, guest);
   const others = otherNodes(context, guest).map((node): [node: string, against: Row] => {
     const missing = missingStorages(view.cluster, guest, node);
@@ -34,12 +34,12 @@ function checkVm(context: RouteContext): Row {
       {
         ...(missing.length === 0 ? {} : { unavailable_storages: missing }),
         ...(unmapped.length === 0 ? {} : { 'unavailable-resources': unmapped }),
-        ...blocking(context, guest, node),
+        ...blockingResources(context, guest, node),
       },
     ];
   });
   return {
-    running: runs ? 1 : 0,
+    running: isRunning ? 1 : 0,
     local_disks: localVolumes(view.cluster, guest).map(({ key, volid, sizeBytes, isImage, isUnused }) => ({
       volid,
       drivename: key,
@@ -57,12 +57,12 @@ function checkVm(context: RouteContext): Row {
       ...localDevices(guest),
       // Mapped USB devices and directories are listed even for a stopped VM, which Proxmox migrates.
       ...mapped
-        .filter(({ key, isLiveMigratable }) => !key.startsWith('hostpci') || (runs && !isLiveMigratable))
+        .filter(({ key, isLiveMigratable }) => !key.startsWith('hostpci') || (isRunning && !isLiveMigratable))
         .map(({ key }) => key),
     ],
     'mapped-resources': mapped.map(({ key }) => key).sort(),
     // Before 8.4, Proxmox checks the nodes for stopped VMs only.
-    ...(release !== '8.3' || !runs
+    ...(release !== '8.3' || !isRunning
       ? {
           allowed_nodes: random.shuffle(
             others.filter(([, blockers]) => Object.keys(blockers).length === 0).map(([node]) => node),
@@ -80,7 +80,7 @@ function checkVm(context: RouteContext): Row {
             ]),
           ),
         }),
-    ...(isNew ? { 'has-dbus-vmstate': 1, ...dependent(context, guest) } : {}),
+    ...(isVersion9 ? { 'has-dbus-vmstate': 1, ...dependentResourceFields(context, guest) } : {}),
   };
 }
 
@@ -91,14 +91,14 @@ function checkContainer(context: RouteContext): Row {
   const guest = pathGuest(context);
   if (guest.lock !== null) throw new PveError(500, `CT is locked (${guest.lock})\n`);
   const blocked = otherNodes(context, guest)
-    .map((node) => [node, blocking(context, guest, node)] as const)
+    .map((node) => [node, blockingResources(context, guest, node)] as const)
     .filter(([, blockers]) => Object.keys(blockers).length > 0);
   const names = new Set(blocked.map(([node]) => node));
   return {
     running: guest.startedAtMs === null ? 0 : 1,
     'allowed-nodes': random.shuffle(otherNodes(context, guest).filter((node) => !names.has(node))),
     'not-allowed-nodes': Object.fromEntries(blocked),
-    ...dependent(context, guest),
+    ...dependentResourceFields(context, guest),
   };
 }
 
@@ -106,15 +106,15 @@ function otherNodes({ view }: RouteContext, guest: SimGuest): string[] {
   return [...view.cluster.nodes.keys()].filter((node) => node !== view.nodeOf(guest));
 }
 
-function blocking({ view }: RouteContext, guest: SimGuest, node: string): Row {
+function blockingResources({ view }: RouteContext, guest: SimGuest, node: string): Row {
   if (!isManaged(view.store, guest)) return {};
-  const { blocking } = moveEffects(view.store, sidOf(guest), node);
-  return blocking.length === 0
+  const { blocking: blockingResources } = moveEffects(view.store, sidOf(guest), node);
+  return blockingResources.length === 0
     ? {}
-    : { 'blocking-ha-resources': blocking.map((sid) => ({ sid, cause: 'resource-affinity' })) };
+    : { 'blocking-ha-resources': blockingResources.map((sid) => ({ sid, cause: 'resource-affinity' })) };
 }
 
-function dependent({ view }: RouteContext, guest: SimGuest): Row {
+function dependentResourceFields({ view }: RouteContext, guest: SimGuest): Row {
   return isManaged(view.store, guest)
     ? { 'dependent-ha-resources': dependentResources(view.store, sidOf(guest)) }
     : {};

@@ -5,8 +5,8 @@ import { get, type Route, type RouteContext, reply } from './route.ts';
 /** `/pools`: the list, and one pool with its members. */
 export const poolRoutes: readonly Route[] = [
   get('/pools', null, (context) => {
-    const only = context.query.get('poolid');
-    if (only !== null) return reply([{ poolid: only, ...poolOf(context, only) }]);
+    const requestedPool = context.query.get('poolid');
+    if (requestedPool !== null) return reply([{ poolid: requestedPool, ...poolOf(context, requestedPool) }]);
     return reply(
       [...context.view.cluster.pools]
         .filter(([pool]) => context.hasPrivilege(`/pool/${pool}`, 'Pool.Audit'))

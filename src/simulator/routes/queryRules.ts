@@ -1,7 +1,7 @@
 import { allowedValues, flag, integer, type Rules, text } from '../parameters.ts';
 
 const none: Rules = {};
-const series: Rules = {
+const rrdRules: Rules = {
   timeframe: { ...allowedValues('hour', 'day', 'week', 'month', 'year'), required: true },
   cf: allowedValues('AVERAGE', 'MAX'),
 };
@@ -37,9 +37,9 @@ const byTemplate: Readonly<Record<string, Rules>> = {
     ),
   },
   '/nodes/{node}/replication': { guest: integer(100) },
-  '/nodes/{node}/rrddata': series,
+  '/nodes/{node}/rrddata': rrdRules,
   '/nodes/{node}/storage': { content: text(), enabled: flag, format: flag, storage: text(), target: text() },
-  '/nodes/{node}/storage/{storage}/rrddata': series,
+  '/nodes/{node}/storage/{storage}/rrddata': rrdRules,
   '/nodes/{node}/storage/{storage}/content': { content: text(), vmid: integer(100, 999_999_999) },
   '/nodes/{node}/tasks': {
     errors: flag,
@@ -61,11 +61,11 @@ const byTemplate: Readonly<Record<string, Rules>> = {
     snapname: text({ maxLength: 40 }),
   },
   '/nodes/{node}/guest/migrate': { target: text() },
-  '/nodes/{node}/guest/rrddata': series,
+  '/nodes/{node}/guest/rrddata': rrdRules,
 };
 
 /** Returns the query rules for a path template. */
 export function queryRules(template: string): Rules {
-  const ofGuest = template.replace(/\/(?:qemu|lxc)\/\{vmid\}\//, '/guest/');
-  return byTemplate[ofGuest] ?? none;
+  const genericTemplate = template.replace(/\/(?:qemu|lxc)\/\{vmid\}\//, '/guest/');
+  return byTemplate[genericTemplate] ?? none;
 }

@@ -44,7 +44,7 @@ export interface RouteMatch<R> {
   readonly parameters: Record<string, string>;
 }
 
-interface Shaped {
+interface RouteSignature {
   readonly method: string;
   readonly template: string;
 }
@@ -55,27 +55,27 @@ export type PreparedRoutes<R> = ReadonlyMap<
   readonly { readonly route: R; readonly segments: readonly string[] }[]
 >;
 
-export function prepareRoutes<R extends Shaped>(list: readonly R[]): PreparedRoutes<R> {
-  const byShape = new Map<string, { route: R; segments: string[] }[]>();
+export function prepareRoutes<R extends RouteSignature>(list: readonly R[]): PreparedRoutes<R> {
+  const buckets = new Map<string, { route: R; segments: string[] }[]>();
   for (const route of list) {
     const segments = route.template.split('/').slice(1);
     const key = `${route.method} ${segments.length}`;
-    const shaped = byShape.get(key) ?? [];
-    shaped.push({ route, segments });
-    byShape.set(key, shaped);
+    const bucket = buckets.get(key) ?? [];
+    bucket.push({ route, segments });
+    buckets.set(key, bucket);
   }
-  return byShape;
+  return buckets;
 }
 
-const reads = prepareRoutes(routes);
+const readRouteIndex = prepareRoutes(routes);
 
 /** Finds the route for a method and a path below `/api2/json`. */
 export function matchRoute(method: string, path: string): RouteMatch<Route> | null {
-  return matchIn(reads, method, path);
+  return findRoute(readRouteIndex, method, path);
 }
 
 /** Finds the route for a method and a path among prepared ones. */
-export function matchIn<R>(prepared: PreparedRoutes<R>, method: string, path: string): RouteMatch<R> | null {
+export function findRoute<R>(prepared: PreparedRoutes<R>, method: string, path: string): RouteMatch<R> | null {
   // Proxmox skips empty parts of a path.
   const parts = joinVolumeSegments(path.split('/').filter((part) => part !== ''));
   for (const { route, segments } of prepared.get(`${method} ${parts.length}`) ?? []) {

@@ -30,21 +30,21 @@ export function guestSeries(
 export function nodeSeries(node: SimNode, timeframe: Timeframe, view: ClusterView): Record<string, number>[] {
   return timesOf(timeframe, view).map((time) => {
     if (time * 1000 < node.bootedAtMs) return { time };
-    const share = 0.8 + 0.4 * smoothNoise(node.loadKey, time * 1000, 1_800_000);
+    const factor = 0.8 + 0.4 * smoothNoise(node.loadSeed, time * 1000, 1_800_000);
     const point: Record<string, number> = {
       time,
-      cpu: Math.min(1, node.cpu * share),
+      cpu: Math.min(1, node.cpu * factor),
       maxcpu: node.cores,
-      iowait: node.cpu * share * 0.02,
-      loadavg: node.cpu * node.cores * share,
+      iowait: node.cpu * factor * 0.02,
+      loadavg: node.cpu * node.cores * factor,
       memtotal: node.memoryBytes,
-      memused: Math.min(node.memoryBytes, node.usedMemoryBytes * share),
+      memused: Math.min(node.memoryBytes, node.usedMemoryBytes * factor),
       swaptotal: 8_589_930_496,
       swapused: 0,
       roottotal: node.rootBytes,
       rootused: node.usedRootBytes,
-      netin: 260_000 * share,
-      netout: 410_000 * share,
+      netin: 260_000 * factor,
+      netout: 410_000 * factor,
     };
     if (!view.cluster.release.memhost) return point;
     point.memavailable = node.memoryBytes - (point.memused ?? 0);
@@ -87,8 +87,8 @@ function pointAt(guest: SimGuest, time: number, view: ClusterView): Record<strin
     maxdisk: guest.diskBytes,
     disk: guest.usedDiskBytes,
   };
-  const ran = guest.startedAtMs !== null && timeMs >= guest.startedAtMs - 59_000;
-  const load = ran ? guestLoadAt(guest, timeMs) : null;
+  const wasRunning = guest.startedAtMs !== null && timeMs >= guest.startedAtMs - 59_000;
+  const load = wasRunning ? guestLoadAt(guest, timeMs) : null;
   point.cpu = load?.cpu ?? 0;
   point.mem = load?.memoryBytes ?? 0;
   point.netin = load?.netInBytesPerSecond ?? 0;

@@ -1,6 +1,6 @@
 import { get, type Route, reply } from './route.ts';
 
-const running = [
+const serviceNames = [
   'corosync',
   'cron',
   'pve-cluster',
@@ -20,14 +20,14 @@ const running = [
 export const serviceRoutes: readonly Route[] = [
   get('/nodes/{node}/services', ['/nodes/{node}', 'Sys.Audit'], ({ view }) =>
     reply(
-      running.map((name) => {
-        const runs = name !== 'corosync' || !view.cluster.standalone;
+      serviceNames.map((name) => {
+        const isRunning = name !== 'corosync' || !view.cluster.standalone;
         return {
           service: name,
           name,
           desc: name,
-          state: runs ? 'running' : 'dead',
-          'active-state': runs ? 'active' : 'inactive',
+          state: isRunning ? 'running' : 'dead',
+          'active-state': isRunning ? 'active' : 'inactive',
           'unit-state': 'enabled',
         };
       }),

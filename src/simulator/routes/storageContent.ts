@@ -13,11 +13,11 @@ export const storageRoutes: readonly Route[] = [
     const node = pathNode(context).name;
     const { query, view } = context;
     const content = query.get('content')?.split(',') ?? null;
-    const only = query.get('storage');
+    const storageFilter = query.get('storage');
     return reply(
       view.cluster.storages
         .filter((storage) => isOnNode(storage, node))
-        .filter((storage) => canView(context, storage) && (only === null || only === storage.storage))
+        .filter((storage) => canView(context, storage) && (storageFilter === null || storageFilter === storage.storage))
         .filter((storage) => content?.every((kind) => storage.content.split(',').includes(kind)) ?? true)
         .map((storage) => {
           const row = stateRow(storage, node);
@@ -68,10 +68,10 @@ function canView({ hasPrivilege }: RouteContext, { storage }: SimStorage): boole
 
 /** Guest disks are visible only to callers who may modify the storage, and backups to those who may restore them. */
 function canViewVolume({ hasPrivilege }: RouteContext, { storage, content, vmid }: Volume): boolean {
-  const place = `/storage/${storage}`;
-  if (hasPrivilege(place, 'Datastore.Allocate')) return true;
+  const aclPath = `/storage/${storage}`;
+  if (hasPrivilege(aclPath, 'Datastore.Allocate')) return true;
   if (content !== 'backup') return content !== 'images' && content !== 'rootdir';
-  return hasPrivilege(place, 'Datastore.AllocateSpace') && hasPrivilege(`/vms/${vmid}`, 'VM.Backup');
+  return hasPrivilege(aclPath, 'Datastore.AllocateSpace') && hasPrivilege(`/vms/${vmid}`, 'VM.Backup');
 }
 
 function pathStorage(context: RouteContext): SimStorage {

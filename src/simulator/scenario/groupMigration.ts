@@ -11,10 +11,10 @@ export const groupMigration: Scenario = {
   title: scenarioMessages.groupMigrationTitle(),
   description: scenarioMessages.groupMigrationDescription(),
   isApplicable: (cluster) =>
-    cluster.release.haRules && cluster.nodes.size >= 3 && free(cluster.store).length > 0,
-  *play({ cluster, report }) {
+    cluster.release.haRules && cluster.nodes.size >= 3 && unconstrainedResources(cluster.store).length > 0,
+  *run({ cluster, report }) {
     const { store } = cluster;
-    const members = free(store).slice(0, 2);
+    const members = unconstrainedResources(store).slice(0, 2);
     const nodes = parseNodePriorities(
       [...cluster.nodes.keys()].map((node, index) => (index === 0 ? `${node}:2` : node)).join(','),
     );
@@ -37,13 +37,13 @@ export const groupMigration: Scenario = {
 };
 
 /** Returns the resources that are in no rule. */
-function free({
+function unconstrainedResources({
   resources,
   rules,
 }: {
   readonly resources: ReadonlyMap<string, HaResource>;
   readonly rules: ReadonlyMap<string, { readonly resources: readonly string[] }>;
 }): HaResource[] {
-  const bound = new Set([...rules.values()].flatMap((rule) => rule.resources));
-  return [...resources.values()].filter(({ sid, state }) => state === 'started' && !bound.has(sid));
+  const constrained = new Set([...rules.values()].flatMap((rule) => rule.resources));
+  return [...resources.values()].filter(({ sid, state }) => state === 'started' && !constrained.has(sid));
 }

@@ -7,7 +7,7 @@ export const nodeFailure: Scenario = {
   title: scenarioMessages.nodeFailureTitle(),
   description: scenarioMessages.nodeFailureDescription(),
   isApplicable: (cluster) => cluster.nodes.size >= 3 && cluster.store.resources.size > 0,
-  *play({ cluster, report, do: act }) {
+  *run({ cluster, report, runCommand: act }) {
     const master = cluster.store.managerStatus?.master_node;
     const node = busyNodes(cluster).find((name) => name !== master) ?? [...cluster.nodes.keys()][0] ?? '';
     try {

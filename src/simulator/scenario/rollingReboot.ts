@@ -1,4 +1,4 @@
-import { isSettled, type Scenario, type Stage, seconds, until, type Wait } from './scenario.ts';
+import { isSettled, type Scenario, type ScenarioContext, seconds, until, type Wait } from './scenario.ts';
 import { scenarioMessages } from './scenarioMessages.ts';
 
 /** Scenario: each node that can be drained is drained, rebooted and returned to service in turn. */
@@ -7,14 +7,14 @@ export const rollingReboot: Scenario = {
   title: scenarioMessages.rollingRebootTitle(),
   description: scenarioMessages.rollingRebootDescription(),
   isApplicable: (cluster) => cluster.nodes.size >= 3 && cluster.store.managerStatus !== null,
-  *play(stage) {
-    for (const node of [...stage.cluster.nodes.keys()]) yield* rebootOne(stage, node);
-    stage.report(scenarioMessages.rollingRebootCompleted());
+  *run(context) {
+    for (const node of [...context.cluster.nodes.keys()]) yield* rebootNode(context, node);
+    context.report(scenarioMessages.rollingRebootCompleted());
   },
 };
 
-function* rebootOne({ cluster, report, do: act }: Stage, node: string): Generator<Wait, void, void> {
-  const servicesLeft = (): number =>
+function* rebootNode({ cluster, report, runCommand: act }: ScenarioContext, node: string): Generator<Wait, void, void> {
+  const countRemainingServices = (): number =>
     Object.values(cluster.store.managerStatus?.service_status ?? {}).filter(
       (record) => record.node === node && !['stopped', 'error'].includes(record.state),
     ).length;
@@ -23,11 +23,11 @@ function* rebootOne({ cluster, report, do: act }: Stage, node: string): Generato
     report(scenarioMessages.draining({ node }));
     act((behavior, nowMs) => behavior.setNodeMaintenance(node, true, nowMs));
     yield until(() => cluster.store.managerStatus?.node_status[node] === 'maintenance', 60);
-    yield until(() => servicesLeft() === 0, 180);
-    const left = servicesLeft();
-    if (left > 0) {
+    yield until(() => countRemainingServices() === 0, 180);
+    const remaining = countRemainingServices();
+    if (remaining > 0) {
       // The node's LRM would wait for these guests forever, which would block the reboot.
-      report(scenarioMessages.nodeSkipped({ node, count: left }));
+      report(scenarioMessages.nodeSkipped({ node, count: remaining }));
       return;
     }
     report(scenarioMessages.rebooting({ node }));

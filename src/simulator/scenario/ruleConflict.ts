@@ -9,13 +9,13 @@ export const ruleConflict: Scenario = {
   id: 'rule-conflict',
   title: scenarioMessages.ruleConflictTitle(),
   description: scenarioMessages.ruleConflictDescription(),
-  isApplicable: (cluster) => cluster.release.haRules && keptApart(cluster.store.rules) !== null,
-  *play({ cluster, report }) {
-    const apart = keptApart(cluster.store.rules);
-    if (apart === null) return;
-    const resources = apart.resources.slice(0, 2);
+  isApplicable: (cluster) => cluster.release.haRules && findSeparationRule(cluster.store.rules) !== null,
+  *run({ cluster, report }) {
+    const separationRule = findSeparationRule(cluster.store.rules);
+    if (separationRule === null) return;
+    const resources = separationRule.resources.slice(0, 2);
     try {
-      report(scenarioMessages.conflictAdded({ resources: resources.join(' and '), rule: apart.rule }));
+      report(scenarioMessages.conflictAdded({ resources: resources.join(' and '), rule: separationRule.rule }));
       cluster.store.rules.set(name, {
         type: 'resource-affinity',
         rule: name,
@@ -24,14 +24,14 @@ export const ruleConflict: Scenario = {
         comment: 'contradicts another rule on purpose',
       });
       yield seconds(240);
-      report(scenarioMessages.conflictRemoved({ rule: apart.rule }));
+      report(scenarioMessages.conflictRemoved({ rule: separationRule.rule }));
     } finally {
       cluster.store.rules.delete(name);
     }
   },
 };
 
-function keptApart(rules: ReadonlyMap<string, HaRule>): HaRule | null {
+function findSeparationRule(rules: ReadonlyMap<string, HaRule>): HaRule | null {
   for (const rule of rules.values())
     if (rule.type === 'resource-affinity' && rule.affinity === 'negative' && rule.disable !== 1) return rule;
   return null;

@@ -13,11 +13,11 @@ export type Wait =
     };
 
 /** The context in which a scenario acts on a cluster and reports its progress. */
-export interface Stage {
+export interface ScenarioContext {
   readonly cluster: SimCluster;
   /** Reports the current step to the user. */
   report(text: string): void;
-  do(act: (behavior: WorldBehavior, nowMs: number) => void): void;
+  runCommand(action: (behavior: WorldBehavior, nowMs: number) => void): void;
 }
 
 /** A scripted incident that can be run on a simulated cluster. */
@@ -28,7 +28,7 @@ export interface Scenario {
   /** Whether the cluster has what the scenario needs. */
   isApplicable(cluster: SimCluster): boolean;
   /** The scenario's steps. It undoes its changes in `finally`, so it can be stopped at any point. */
-  play(stage: Stage): Generator<Wait, void, void>;
+  run(context: ScenarioContext): Generator<Wait, void, void>;
 }
 
 export const scenarioIds = [

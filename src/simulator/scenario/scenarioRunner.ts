@@ -49,9 +49,9 @@ export class ScenarioRunner {
   start(id: ScenarioId, clusterName?: string): void {
     if (this.#active?.isOver === false)
       throw new WorldCommandError(scenarioMessages.alreadyRunning({ id: this.#active.id }));
-    const scenario = scenarios.find((known) => known.id === id);
+    const scenario = scenarios.find((candidate) => candidate.id === id);
     if (scenario === undefined) throw new WorldCommandError(scenarioMessages.unknownScenario({ id }));
-    const cluster = this.#clusters(clusterName).find((known) => scenario.isApplicable(known));
+    const cluster = this.#candidateClusters(clusterName).find((candidate) => scenario.isApplicable(candidate));
     if (cluster === undefined)
       throw new WorldCommandError(
         clusterName === undefined
@@ -59,10 +59,10 @@ export class ScenarioRunner {
           : scenarioMessages.unsuitableCluster({ cluster: clusterName, id }),
       );
     const said: ActiveScenario['said'] = [];
-    const steps = scenario.play({
+    const steps = scenario.run({
       cluster,
       report: (text) => void said.push({ atMs: this.#world.nowMs, text }),
-      do: (act) => this.#world.command(cluster.name, act),
+      runCommand: (action) => this.#world.command(cluster.name, action),
     });
     this.#active = {
       id,
@@ -96,7 +96,7 @@ export class ScenarioRunner {
     if (active === null || active.isOver || this.#isStepping) return;
     this.#isStepping = true;
     try {
-      while (!active.isOver && this.#isDone(active)) {
+      while (!active.isOver && this.#isWaitOver(active)) {
         const next = active.steps.next();
         active.isOver = next.done === true;
         active.wait = next.done === true ? null : next.value;
@@ -107,7 +107,7 @@ export class ScenarioRunner {
     }
   }
 
-  #isDone({ wait, waitSinceMs }: ActiveScenario): boolean {
+  #isWaitOver({ wait, waitSinceMs }: ActiveScenario): boolean {
     if (wait === null) return true;
     const elapsedSeconds = ((this.#world.nowMs - waitSinceMs) / 1000) * this.#world.speed;
     return wait.kind === 'time'
@@ -116,7 +116,7 @@ export class ScenarioRunner {
   }
 
   /** Returns the named cluster, or all clusters. Larger ones come first, because they demonstrate a scenario better. */
-  #clusters(name: string | undefined): SimCluster[] {
+  #candidateClusters(name: string | undefined): SimCluster[] {
     return [...this.#world.clusters.values()]
       .map(({ world }) => world)
       .filter((world) => name === undefined || world.name === name)

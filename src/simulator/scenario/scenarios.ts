@@ -3,12 +3,12 @@ import { nodeFailure } from './nodeFailure.ts';
 import { rollingReboot } from './rollingReboot.ts';
 import { ruleConflict } from './ruleConflict.ts';
 import type { Scenario } from './scenario.ts';
-import { split } from './split.ts';
+import { networkPartition } from './split.ts';
 
 /** All scenarios, in the order in which they are offered. */
 export const scenarios: readonly Scenario[] = [
   nodeFailure,
-  split,
+  networkPartition,
   rollingReboot,
   ruleConflict,
   groupMigration,

@@ -2,12 +2,12 @@ import { isSettled, type Scenario, seconds, until } from './scenario.ts';
 import { scenarioMessages } from './scenarioMessages.ts';
 
 /** Scenario: a network partition leaves a minority without quorum while the majority continues. */
-export const split: Scenario = {
+export const networkPartition: Scenario = {
   id: 'split',
   title: scenarioMessages.splitTitle(),
   description: scenarioMessages.splitDescription(),
   isApplicable: (cluster) => cluster.nodes.size >= 3 && !cluster.standalone,
-  *play({ cluster, report, do: act }) {
+  *run({ cluster, report, runCommand: act }) {
     const master = cluster.store.managerStatus?.master_node ?? '';
     const names = [...cluster.nodes.keys()];
     const minority = [master, ...names.filter((name) => name !== master)]

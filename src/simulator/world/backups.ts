@@ -17,20 +17,20 @@ export interface NewBackup {
 /** Stores a backup under the name that its storage type uses. Throws `StorageError` if the storage is full. */
 export function storeBackup({ volumes }: SimCluster, backup: NewBackup): Volume {
   const { guest, node, storage, startedMs, sizeBytes, notes, isProtected } = backup;
-  const world = volumes.storage(storage);
+  const storageConfig = volumes.storage(storage);
   const isVm = guest.type === 'qemu';
-  const isServer = world?.type === 'pbs';
+  const isBackupServer = storageConfig?.type === 'pbs';
   const plainFormat = isVm ? 'vma.zst' : 'tar.zst';
   const time = logStamp(startedMs);
-  const name = isServer
+  const name = isBackupServer
     ? `${isVm ? 'vm' : 'ct'}/${guest.vmid}/${time.replace(' ', 'T')}Z`
     : `vzdump-${guest.type}-${guest.vmid}-${time.replaceAll('-', '_').replace(' ', '-').replaceAll(':', '_')}.${plainFormat}`;
   const volume: Volume = {
     volid: `${storage}:backup/${name}`,
     storage,
-    node: world?.shared === true ? '' : node,
+    node: storageConfig?.shared === true ? '' : node,
     content: 'backup',
-    format: isServer ? `pbs-${isVm ? 'vm' : 'ct'}` : plainFormat,
+    format: isBackupServer ? `pbs-${isVm ? 'vm' : 'ct'}` : plainFormat,
     vmid: guest.vmid,
     ctime: Math.floor(startedMs / 1000),
     parent: null,

@@ -126,14 +126,14 @@ function buildNode(
     memoryBytes: (node.memoryGib ?? 64) * gib,
     rootBytes: 100_861_726_720,
     cpuModel: node.cpuModel ?? 'AMD EPYC 7313P 16-Core Processor',
-    loadKey: hashText(`${spec.name}/${node.name}`),
+    loadSeed: hashText(`${spec.name}/${node.name}`),
     power: 'on',
     isolated: false,
     member: true,
     lostAtMs: null,
     bootedAtMs: nowMs - random.between(40, 2400) * hourMs,
     readyAtMs: 0,
-    frozen: null,
+    frozenStore: null,
     cpu: 0,
     usedMemoryBytes: 0,
     usedRootBytes: 0,
@@ -167,8 +167,8 @@ function initializeHa(cluster: SimCluster, master: string, random: Random, nowMs
     }
     store.managerStatus.service_status[sid] = { state: 'started', node, uid, running: 1 };
     busyNodes.add(node);
-    const ofNode = results.get(node) ?? new Map();
-    results.set(node, ofNode.set(uid, { sid, state: 'started', exit_code: 0 }));
+    const nodeResults = results.get(node) ?? new Map();
+    results.set(node, nodeResults.set(uid, { sid, state: 'started', exit_code: 0 }));
   }
   for (const node of cluster.nodes.values()) {
     store.lrmStatus.set(node.name, {
@@ -186,7 +186,7 @@ function addPastTasks(cluster: SimCluster, random: Random, nowMs: number): void 
     const guests = [...(cluster.guestsByNode.get(node.name) ?? [])]
       .filter((guest) => !guest.template)
       .slice(0, 6);
-    const kinds: [type: string, id: string, ageHours: number, seconds: number][] = [
+    const pastTasks: [type: string, id: string, ageHours: number, seconds: number][] = [
       ['aptupdate', '', 20, 7],
       ['vzdump', '', 9, 1640],
       ...guests.map((guest, index): [string, string, number, number] => [
@@ -196,7 +196,7 @@ function addPastTasks(cluster: SimCluster, random: Random, nowMs: number): void 
         3,
       ]),
     ];
-    for (const [type, id, ageHours, seconds] of kinds) {
+    for (const [type, id, ageHours, seconds] of pastTasks) {
       const startMs = nowMs - ageHours * hourMs - random.between(0, 1800) * 1000;
       const task = cluster.tasks.start(node.name, type, id, startMs);
       cluster.tasks.finish(

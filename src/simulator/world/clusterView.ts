@@ -17,21 +17,21 @@ export class ClusterView {
     this.nowMs = nowMs;
   }
 
-  get #inMain(): boolean {
+  get #isInMainPartition(): boolean {
     return this.node.member;
   }
 
   get quorate(): boolean {
-    return this.cluster.standalone || (this.#inMain && this.cluster.quorate);
+    return this.cluster.standalone || (this.#isInMainPartition && this.cluster.quorate);
   }
 
   get store(): ClusterStore {
-    return this.node.frozen ?? this.cluster.store;
+    return this.node.frozenStore ?? this.cluster.store;
   }
 
   /** Whether this node sees the other as a member. */
   isOnline(node: SimNode): boolean {
-    return node === this.node || (this.#inMain && node.member);
+    return node === this.node || (this.#isInMainPartition && node.member);
   }
 
   /** Returns the view of another node, which must be reachable. */

@@ -18,41 +18,41 @@ export interface WorldSize {
 const roles = ['web', 'db', 'app', 'cache', 'mail', 'dns', 'ci-runner', 'queue', 'search', 'backup'];
 
 /** Generates clusters of a given size, for benchmarks and for trying large fleets. */
-export function sizedClusterSpecs(size: WorldSize): ClusterSpec[] {
+export function generateClusterSpecs(size: WorldSize): ClusterSpec[] {
   return size.clusterNames.map((name, index) =>
-    sizedClusterSpec(name, index, size, size.releases[index % size.releases.length] ?? '9.2'),
+    generateClusterSpec(name, index, size, size.releases[index % size.releases.length] ?? '9.2'),
   );
 }
 
-function sizedClusterSpec(name: string, index: number, size: WorldSize, release: ReleaseName): ClusterSpec {
-  const nodes = Array.from({ length: size.nodes }, (_, at) => ({
-    name: `${name}-n${String(at + 1).padStart(2, '0')}`,
-    ip: `10.${index % 256}.${Math.floor(at / 250)}.${(at % 250) + 1}`,
+function generateClusterSpec(name: string, index: number, size: WorldSize, release: ReleaseName): ClusterSpec {
+  const nodes = Array.from({ length: size.nodes }, (_, position) => ({
+    name: `${name}-n${String(position + 1).padStart(2, '0')}`,
+    ip: `10.${index % 256}.${Math.floor(position / 250)}.${(position % 250) + 1}`,
     cores: 64,
     memoryGib: 512,
   }));
-  const guests = Array.from({ length: size.guests }, (_, at): GuestSpec => {
-    const isContainer = at % 4 === 3;
+  const guests = Array.from({ length: size.guests }, (_, position): GuestSpec => {
+    const isContainer = position % 4 === 3;
     return {
-      vmid: 100 + at,
+      vmid: 100 + position,
       type: isContainer ? 'lxc' : 'qemu',
-      name: `${roles[at % roles.length]}-${String(Math.floor(at / roles.length) + 1).padStart(3, '0')}`,
-      node: nodes[at % nodes.length]?.name ?? '',
-      cores: 1 + (at % 4),
-      memoryGib: 1 + (at % 8),
-      tags: [roles[at % roles.length] ?? 'misc'],
+      name: `${roles[position % roles.length]}-${String(Math.floor(position / roles.length) + 1).padStart(3, '0')}`,
+      node: nodes[position % nodes.length]?.name ?? '',
+      cores: 1 + (position % 4),
+      memoryGib: 1 + (position % 8),
+      tags: [roles[position % roles.length] ?? 'misc'],
       storage: 'ceph-vm',
-      averageCpu: 0.1 + 0.05 * (at % 7),
-      ...(at % 17 === 16 && at >= size.ha ? { status: 'stopped' } : {}),
-      ...(at % 97 === 96 && at >= size.ha ? { template: true } : {}),
-      ...(at < size.ha ? { ha: { state: 'started' as const } } : {}),
+      averageCpu: 0.1 + 0.05 * (position % 7),
+      ...(position % 17 === 16 && position >= size.ha ? { status: 'stopped' } : {}),
+      ...(position % 97 === 96 && position >= size.ha ? { template: true } : {}),
+      ...(position < size.ha ? { ha: { state: 'started' as const } } : {}),
     };
   });
   const isStandalone = size.nodes === 1;
   const groups: HaGroup[] = [];
   const rules: HaRule[] = [];
   if (size.ha >= 2 && size.nodes >= 3) {
-    const preferred = new Map(nodes.slice(0, 3).map((node, at) => [node.name, 3 - at]));
+    const preferred = new Map(nodes.slice(0, 3).map((node, position) => [node.name, 3 - position]));
     if (release.startsWith('8')) groups.push({ group: 'preferred', nodes: preferred });
     else
       rules.push({

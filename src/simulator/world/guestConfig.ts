@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { isDiskKey, mainDisk, markUnused, volumeOf } from './guestDisks.ts';
+import { isDiskKey, bootDisk, markUnused, volumeOf } from './guestDisks.ts';
 import type { SimGuest } from './model.ts';
 
 /** Keys that Proxmox returns as numbers. All others are strings, including a VM's memory. */
@@ -31,7 +31,7 @@ export function refreshDerivedFields(guest: SimGuest, nodeCores: number = guest.
   guest.protected = config.get('protection') === '1';
   guest.cores = type === 'qemu' ? number('cores', 1) * number('sockets', 1) : number('cores', nodeCores);
   guest.memoryBytes = number('memory', 512) * 1024 ** 2;
-  guest.diskBytes = mainDisk(type, config)?.sizeBytes ?? 0;
+  guest.diskBytes = bootDisk(type, config)?.sizeBytes ?? 0;
 }
 
 /** Returns the name of a guest that has none configured. */

@@ -49,7 +49,7 @@ export function disksOf(type: GuestType, config: ReadonlyMap<string, string>): G
 }
 
 /** Returns the volumes that were detached but not deleted. */
-export function unusedOf(config: ReadonlyMap<string, string>): [key: string, volid: string][] {
+export function unusedVolumes(config: ReadonlyMap<string, string>): [key: string, volid: string][] {
   return [...config].flatMap(([key, text]): [string, string][] =>
     /^unused\d+$/.test(key) ? [[key, text.split(',')[0] ?? '']] : [],
   );
@@ -62,11 +62,11 @@ export function parseAllocation(volid: string): { readonly storage: string; read
 }
 
 /** Returns the boot disk, whose size guest lists report. */
-export function mainDisk(type: GuestType, config: ReadonlyMap<string, string>): GuestDisk | undefined {
+export function bootDisk(type: GuestType, config: ReadonlyMap<string, string>): GuestDisk | undefined {
   const disks = disksOf(type, config);
   if (type === 'lxc') return disks.find(({ key }) => key === 'rootfs');
-  const command = /order=([^,]+)/.exec(config.get('boot') ?? '')?.[1]?.split(';') ?? [];
-  const first = command
+  const bootOrder = /order=([^,]+)/.exec(config.get('boot') ?? '')?.[1]?.split(';') ?? [];
+  const first = bootOrder
     .map((key) => disks.find((disk) => disk.key === key))
     .find((disk) => disk !== undefined);
   return first ?? disks.find(({ key }) => /^(?:scsi|virtio|sata|ide)/.test(key));
@@ -85,7 +85,7 @@ export function volumeOf(type: GuestType, value: string): string {
 export function markUnused(type: GuestType, config: Map<string, string>, value: string): string | null {
   const volid = volumeOf(type, value);
   if (!volid.includes(':') || isCdrom(parseDisk(type, value))) return null;
-  const taken = new Set(unusedOf(config).map(([key]) => key));
+  const taken = new Set(unusedVolumes(config).map(([key]) => key));
   for (let index = 0; ; index += 1) {
     const key = `unused${index}`;
     if (taken.has(key)) continue;

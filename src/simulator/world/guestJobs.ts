@@ -77,15 +77,15 @@ export class GuestJobs {
     const type = taskType(kind, guest);
     const task = this.#cluster.tasks.start(node, type, String(guest.vmid), nowMs);
     const slow = this.#faults.take('slow', type, guest.vmid);
-    const fail = this.#faults.take('badEnd', type, guest.vmid);
-    const lengthMs =
-      durationMs * (slow === null ? 1 : (slow.factor ?? 10)) * (fail === null ? 1 : failureProgress);
+    const failure = this.#faults.take('badEnd', type, guest.vmid);
+    const effectiveMs =
+      durationMs * (slow === null ? 1 : (slow.factor ?? 10)) * (failure === null ? 1 : failureProgress);
     if (target !== null) {
       guest.lock = 'migrate';
       const ip = this.#cluster.nodes.get(target)?.ip ?? '';
-      const what = guest.type === 'qemu' ? 'VM' : 'CT';
+      const typeLabel = guest.type === 'qemu' ? 'VM' : 'CT';
       task.log.push(
-        `${logStamp(nowMs)} starting migration of ${what} ${guest.vmid} to node '${target}' (${ip})`,
+        `${logStamp(nowMs)} starting migration of ${typeLabel} ${guest.vmid} to node '${target}' (${ip})`,
       );
     } else {
       task.log.push(
@@ -97,11 +97,11 @@ export class GuestJobs {
       guest,
       node,
       target,
-      endsAtMs: nowMs + lengthMs,
+      endsAtMs: nowMs + effectiveMs,
       stopsAtMs:
         kind === 'relocate' && guest.startedAtMs !== null ? nowMs + this.#cluster.timings.guestStopMs : null,
       task,
-      fault: fail === null ? null : failureStatus(fail, interruptedJob(kind)),
+      fault: failure === null ? null : failureStatus(failure, interruptedStatus(kind)),
       onEnd,
     });
   }
@@ -110,7 +110,7 @@ export class GuestJobs {
   cancel(upid: string, nowMs: number): boolean {
     const job = [...this.#jobs.values()].find(({ task }) => task.upid === upid);
     if (job === undefined) return false;
-    this.#fail(job, nowMs, interruptedJob(job.kind));
+    this.#fail(job, nowMs, interruptedStatus(job.kind));
     return true;
   }
 
@@ -157,7 +157,7 @@ export class GuestJobs {
       kind === 'start' || kind === 'migrate' ? missingBridge(this.#cluster, guest, target ?? node) : null;
     if (bridge === null) return null;
     task.log.push(`bridge '${bridge}' does not exist`);
-    return kind === 'migrate' ? 'migration problems' : failedStart(guest);
+    return kind === 'migrate' ? 'migration problems' : startFailureStatus(guest);
   }
 
   #fail(job: GuestJob, nowMs: number, status: string): void {
@@ -188,7 +188,7 @@ export function renewProcess(guest: SimGuest, nowMs: number, random: Random): vo
 }
 
 /** Returns the status of a start task whose guest did not come up. The cause is only in the task's log. */
-export function failedStart({ type, vmid }: SimGuest): string {
+export function startFailureStatus({ type, vmid }: SimGuest): string {
   return type === 'lxc' ? `startup for container '${vmid}' failed` : 'start failed: QEMU exited with code 1';
 }
 
@@ -211,7 +211,7 @@ export function stopGuest(guest: SimGuest): void {
 }
 
 /** Returns the task status of a job that was canceled. */
-function interruptedJob(kind: JobKind): string {
+function interruptedStatus(kind: JobKind): string {
   if (kind === 'migrate') return 'migration problems';
   return kind === 'relocate' ? 'migration aborted' : 'received interrupt';
 }

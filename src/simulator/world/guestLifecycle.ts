@@ -35,7 +35,7 @@ export function addGuest(cluster: SimCluster, { vmid, type, node, lock, pool, no
     pending: new Map(),
     snapshots: new Map(),
     averageCpu: 0.05 + (hashText(`${cluster.name}/${vmid}/busyness`) % 200) / 1000,
-    loadKey: hashText(`${cluster.name}/${vmid}/${nowMs}`) & 0x7fffffff,
+    loadSeed: hashText(`${cluster.name}/${vmid}/${nowMs}`) & 0x7fffffff,
     createdAtMs: nowMs,
     lock,
     status: 'stopped',

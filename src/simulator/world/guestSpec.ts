@@ -7,7 +7,7 @@ import type { HaResource, SimCluster, SimGuest } from './model.ts';
 import { printSize } from './propertyString.ts';
 import type { Random } from './random.ts';
 import { createSnapshot } from './snapshots.ts';
-import { fileName, formatOf, type Volume } from './volumes.ts';
+import { fileName, defaultFormat, type Volume } from './volumes.ts';
 
 const gib = 1024 ** 3;
 const hourMs = 3_600_000;
@@ -58,8 +58,8 @@ export interface GuestSpec {
 export function buildGuest(spec: GuestSpec, cluster: SimCluster, random: Random, nowMs: number): SimGuest {
   const type = spec.type ?? 'qemu';
   const status = spec.template === true ? 'stopped' : (spec.status ?? 'running');
-  const runs = status !== 'stopped';
-  const startedAtMs = runs ? nowMs - random.between(1, 900) * hourMs - random.between(0, 3599) * 1000 : null;
+  const isRunning = status !== 'stopped';
+  const startedAtMs = isRunning ? nowMs - random.between(1, 900) * hourMs - random.between(0, 3599) * 1000 : null;
   const diskBytes = (spec.diskGib ?? (type === 'qemu' ? 32 : 8)) * gib;
   const guest: SimGuest = {
     vmid: spec.vmid,
@@ -75,19 +75,19 @@ export function buildGuest(spec: GuestSpec, cluster: SimCluster, random: Random,
     cores: spec.cores ?? 2,
     memoryBytes: (spec.memoryGib ?? 4) * gib,
     diskBytes,
-    onboot: spec.onboot ?? runs,
+    onboot: spec.onboot ?? isRunning,
     description: spec.description ?? null,
     osType: spec.osType ?? (type === 'qemu' ? 'l26' : 'debian'),
     averageCpu: spec.averageCpu ?? 0.05 + 0.3 * random.next(),
-    loadKey: random.between(1, 0x7ffffff0),
+    loadSeed: random.between(1, 0x7ffffff0),
     createdAtMs: nowMs - random.between(1000, 20_000) * hourMs,
     lock: spec.lock ?? null,
     status,
     startedAtMs,
-    pid: runs ? random.between(1500, 3_900_000) : 0,
+    pid: isRunning ? random.between(1500, 3_900_000) : 0,
     cpu: 0,
     usedMemoryBytes: 0,
-    usedDiskBytes: type === 'lxc' && runs ? Math.floor(diskBytes * (0.1 + 0.5 * random.next())) : 0,
+    usedDiskBytes: type === 'lxc' && isRunning ? Math.floor(diskBytes * (0.1 + 0.5 * random.next())) : 0,
     netInBytes: 0,
     netOutBytes: 0,
     diskReadBytes: 0,
@@ -138,7 +138,7 @@ function addVolume(
     storage: storageName,
     node: storage.shared ? '' : node,
     content: guest.type === 'qemu' ? 'images' : 'rootdir',
-    format: formatOf(storage, guest.type),
+    format: defaultFormat(storage, guest.type),
     vmid: guest.vmid,
     ctime: Math.floor(guest.createdAtMs / 1000),
     parent: null,

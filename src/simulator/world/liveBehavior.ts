@@ -129,10 +129,10 @@ class LiveBehavior implements WorldBehavior {
     const sid = sidOf(guest);
     const resource = this.#cluster.store.resources.get(sid);
     if (resource === undefined || resource.state === 'ignored') {
-      const ran = guest.startedAtMs !== null;
-      const isLive = guest.type === 'qemu' && ran;
+      const wasRunning = guest.startedAtMs !== null;
+      const isLive = guest.type === 'qemu' && wasRunning;
       this.#jobs.move(isLive ? 'migrate' : 'relocate', guest, target, nowMs, (_ok, endMs) => {
-        if (ran && !isLive) startGuest(guest, endMs, this.#random);
+        if (wasRunning && !isLive) startGuest(guest, endMs, this.#random);
       });
     } else {
       const task = this.#cluster.tasks.start(source ?? target, 'hamigrate', String(vmid), nowMs);
@@ -172,12 +172,12 @@ class LiveBehavior implements WorldBehavior {
   }
 
   disarm(mode: DisarmMode): void {
-    this.#requireFencingRow();
+    this.#requireDisarmSupport();
     this.#ha.queue.push(`disarm-ha ${mode}`);
   }
 
   arm(): void {
-    this.#requireFencingRow();
+    this.#requireDisarmSupport();
     this.#ha.queue.push('arm-ha');
   }
 
@@ -212,7 +212,7 @@ class LiveBehavior implements WorldBehavior {
     this.#ha.restartManager();
   }
 
-  #requireFencingRow(): void {
+  #requireDisarmSupport(): void {
     if (!this.#cluster.release.fencingRow) {
       throw new WorldCommandError(`Proxmox VE ${this.#cluster.release.name} cannot disarm HA.`);
     }
@@ -282,13 +282,13 @@ class LiveBehavior implements WorldBehavior {
     if (reachable) {
       node.lostAtMs = null;
       node.member = true;
-      node.frozen = null;
+      node.frozenStore = null;
       return;
     }
     node.lostAtMs ??= nowMs;
     if (node.member && nowMs - node.lostAtMs >= this.#cluster.timings.membershipMs) {
       node.member = false;
-      if (!this.#cluster.standalone) node.frozen = copyStore(this.#cluster.store);
+      if (!this.#cluster.standalone) node.frozenStore = copyStore(this.#cluster.store);
     }
   }
 

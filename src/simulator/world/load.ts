@@ -18,15 +18,15 @@ export interface GuestLoad {
 /** Load of a running guest at a time: a daily curve, an hourly drift and a short ripple. */
 export function guestLoadAt(guest: SimGuest, timeMs: number): GuestLoad {
   const day = 0.5 - 0.5 * Math.cos(((timeMs / (24 * hourMs)) % 1) * 2 * Math.PI - 0.6);
-  const drift = smoothNoise(guest.loadKey, timeMs, 2 * hourMs);
-  const ripple = smoothNoise(guest.loadKey ^ 0x5bd1, timeMs, 2 * minuteMs);
+  const drift = smoothNoise(guest.loadSeed, timeMs, 2 * hourMs);
+  const ripple = smoothNoise(guest.loadSeed ^ 0x5bd1, timeMs, 2 * minuteMs);
   const activity = 0.35 + 0.35 * day + 0.5 * drift + 0.6 * (ripple - 0.4);
   const cpu = clamp(guest.averageCpu * Math.max(0.05, activity), 0.001, 1);
-  const memoryShare = clamp(0.32 + 0.35 * guest.averageCpu + 0.2 * drift + 0.02 * ripple, 0.08, 0.97);
+  const memoryFraction = clamp(0.32 + 0.35 * guest.averageCpu + 0.2 * drift + 0.02 * ripple, 0.08, 0.97);
   const traffic = guest.averageCpu * activity * guest.cores;
   return {
     cpu,
-    memoryBytes: Math.floor(guest.memoryBytes * memoryShare),
+    memoryBytes: Math.floor(guest.memoryBytes * memoryFraction),
     netInBytesPerSecond: Math.max(40, traffic * 260_000),
     netOutBytesPerSecond: Math.max(30, traffic * 410_000),
     diskReadBytesPerSecond: guest.type === 'qemu' || ripple > 0.3 ? Math.max(0, traffic * 90_000) : 0,
@@ -62,8 +62,8 @@ export function clearGuestLoad(guest: SimGuest): void {
 
 /** Recomputes a node's values from the guests that run on it. */
 export function refreshNode(node: SimNode, guests: Iterable<SimGuest>, nowMs: number): void {
-  let busyCores = 0.02 * node.cores * (0.5 + smoothNoise(node.loadKey, nowMs, 5 * minuteMs));
-  let memory = 2_600_000_000 + 400_000_000 * smoothNoise(node.loadKey ^ 0x77, nowMs, hourMs);
+  let busyCores = 0.02 * node.cores * (0.5 + smoothNoise(node.loadSeed, nowMs, 5 * minuteMs));
+  let memory = 2_600_000_000 + 400_000_000 * smoothNoise(node.loadSeed ^ 0x77, nowMs, hourMs);
   for (const guest of guests) {
     busyCores += guest.cpu * guest.cores;
     memory += guest.usedMemoryBytes * 1.04;
@@ -71,7 +71,7 @@ export function refreshNode(node: SimNode, guests: Iterable<SimGuest>, nowMs: nu
   node.cpu = roundLikePerl(clamp(busyCores / node.cores, 0.002, 1));
   node.usedMemoryBytes = Math.floor(Math.min(memory, node.memoryBytes * 0.985));
   node.usedRootBytes = Math.floor(
-    node.rootBytes * (0.08 + 0.05 * smoothNoise(node.loadKey ^ 0x33, nowMs, 48 * hourMs)),
+    node.rootBytes * (0.08 + 0.05 * smoothNoise(node.loadSeed ^ 0x33, nowMs, 48 * hourMs)),
   );
 }
 

@@ -1,4 +1,4 @@
-import { isCdrom, isCloudInit, isDiskKey, parseDisk, unusedOf, volumeOf } from './guestDisks.ts';
+import { isCdrom, isCloudInit, isDiskKey, parseDisk, unusedVolumes, volumeOf } from './guestDisks.ts';
 import type { SimCluster, SimGuest } from './model.ts';
 import { parseOptions } from './propertyString.ts';
 import { isOnNode } from './storage.ts';
@@ -26,7 +26,7 @@ export function localVolumes(cluster: SimCluster, guest: SimGuest): LocalVolume[
       ? [{ key, volid: volumeOf(guest.type, value), isCd: isCdrom(parseDisk(guest.type, value)) }]
       : [],
   );
-  const unused = unusedOf(guest.config).map(([key, volid]) => ({ key, volid, isCd: false }));
+  const unused = unusedVolumes(guest.config).map(([key, volid]) => ({ key, volid, isCd: false }));
   return [...attached, ...unused].flatMap(({ key, volid, isCd }) => {
     if (cluster.volumes.storage(storageOf(volid))?.shared !== false) return [];
     const volume = cluster.volumes.find(node, volid);

@@ -93,7 +93,7 @@ export interface SimNode {
   readonly rootBytes: number;
   readonly cpuModel: string;
   /** The seed of the node's simulated load curve. */
-  readonly loadKey: number;
+  readonly loadSeed: number;
   power: NodePower;
   /** Isolated from the other nodes, whether or not it is running. */
   isolated: boolean;
@@ -106,7 +106,7 @@ export interface SimNode {
   /** When a booting node will be up. */
   readyAtMs: number;
   /** The node's last copy of the cluster file system; null while the node is in the main partition. */
-  frozen: ClusterStore | null;
+  frozenStore: ClusterStore | null;
   /** CPU share 0..1, refreshed with the node's statistics. */
   cpu: number;
   usedMemoryBytes: number;
@@ -152,7 +152,7 @@ export interface SimGuest {
   osType: string;
   /** The guest's average CPU usage, as a fraction of its cores. */
   averageCpu: number;
-  readonly loadKey: number;
+  readonly loadSeed: number;
   readonly createdAtMs: number;
   lock: string | null;
   /** QEMU run state or container state. */

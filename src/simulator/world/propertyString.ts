@@ -9,9 +9,9 @@ export function parseOptions(text: string, defaultKey: string): Options {
   const options: Options = new Map();
   for (const part of text.split(',')) {
     if (part === '') continue;
-    const at = part.indexOf('=');
-    if (at === -1) options.set(defaultKey, part);
-    else options.set(part.slice(0, at), part.slice(at + 1));
+    const separatorIndex = part.indexOf('=');
+    if (separatorIndex === -1) options.set(defaultKey, part);
+    else options.set(part.slice(0, separatorIndex), part.slice(separatorIndex + 1));
   }
   return options;
 }

@@ -19,14 +19,14 @@ export function canSnapshot({ volumes }: SimCluster, guest: SimGuest): boolean {
 export function createSnapshot(
   guest: SimGuest,
   name: string,
-  about: Pick<SimSnapshot, 'takenAtS' | 'description' | 'withMemory'>,
+  metadata: Pick<SimSnapshot, 'takenAtS' | 'description' | 'withMemory'>,
 ): void {
   const config = new Map(guest.config);
   const parent = config.get('parent') ?? null;
   config.delete('parent');
   // A snapshot has a description of its own.
   config.delete('description');
-  guest.snapshots.set(name, { ...about, parent, config });
+  guest.snapshots.set(name, { ...metadata, parent, config });
   guest.config.set('parent', name);
 }
 
@@ -34,12 +34,12 @@ export function createSnapshot(
 export function snapshotRows(guest: SimGuest): Record<string, unknown>[] {
   const parent = guest.config.get('parent');
   return [
-    ...[...guest.snapshots].map(([name, one]) => ({
+    ...[...guest.snapshots].map(([name, snapshot]) => ({
       name,
-      description: one.description,
-      snaptime: one.takenAtS,
-      ...(guest.type === 'qemu' ? { vmstate: one.withMemory ? 1 : 0 } : {}),
-      ...(one.parent === null ? {} : { parent: one.parent }),
+      description: snapshot.description,
+      snaptime: snapshot.takenAtS,
+      ...(guest.type === 'qemu' ? { vmstate: snapshot.withMemory ? 1 : 0 } : {}),
+      ...(snapshot.parent === null ? {} : { parent: snapshot.parent }),
     })),
     {
       name: 'current',

@@ -22,15 +22,15 @@ export class SpontaneousMoves {
     if (!quorate || nowMs < this.#nextAtMs) return null;
     this.#nextAtMs = nowMs + this.#delayMs();
     if ([...nodes.values()].some(({ member }) => !member)) return null;
-    if (Object.values(store.managerStatus?.node_status ?? {}).some((view) => view !== 'online')) return null;
-    const bound = new Set([...store.rules.values()].flatMap(({ resources }) => resources));
+    if (Object.values(store.managerStatus?.node_status ?? {}).some((status) => status !== 'online')) return null;
+    const constrained = new Set([...store.rules.values()].flatMap(({ resources }) => resources));
     const movable = [...guests.values()].filter((guest) => {
       const sid = sidOf(guest);
       if (guest.status !== 'running' || guest.lock !== null || isBusy(guest.vmid)) return false;
       const resource = store.resources.get(sid);
       if (resource === undefined) return guest.type === 'qemu';
       const state = store.managerStatus?.service_status[sid]?.state;
-      return state === 'started' && resource.group === undefined && !bound.has(sid);
+      return state === 'started' && resource.group === undefined && !constrained.has(sid);
     });
     if (movable.length === 0) return null;
     const { vmid } = this.#random.pick(movable);

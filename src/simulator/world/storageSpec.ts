@@ -69,18 +69,18 @@ export function addFiles(cluster: SimCluster, specs: readonly StorageSpec[], now
 
 /** Sets each storage's usage from its volumes, capped at 90%. */
 export function initializeUsage(cluster: SimCluster): void {
-  const taken = new Map<string, number>();
+  const allocated = new Map<string, number>();
   for (const volume of cluster.volumes.all) {
     const key = `${volume.node} ${volume.storage}`;
-    taken.set(key, (taken.get(key) ?? 0) + volume.allocatedBytes);
+    allocated.set(key, (allocated.get(key) ?? 0) + volume.allocatedBytes);
   }
   for (const storage of cluster.storages) {
     for (const [node, used] of storage.usedBytes) {
-      const least = Math.min(
-        taken.get(`${node} ${storage.storage}`) ?? 0,
+      const minUsedBytes = Math.min(
+        allocated.get(`${node} ${storage.storage}`) ?? 0,
         Math.floor(storage.totalBytes * 0.9),
       );
-      if (used < least) storage.usedBytes.set(node, least);
+      if (used < minUsedBytes) storage.usedBytes.set(node, minUsedBytes);
     }
   }
 }

@@ -75,8 +75,8 @@ export class VolumeStore {
   ofStorage(node: string, name: string): Volume[] {
     const storage = this.#storages.get(name);
     if (storage === undefined) return [];
-    const place = storage.shared ? '' : node;
-    return [...this.#byKey.values()].filter((volume) => volume.storage === name && volume.node === place);
+    const nodeKey = storage.shared ? '' : node;
+    return [...this.#byKey.values()].filter((volume) => volume.storage === name && volume.node === nodeKey);
   }
 
   get all(): Iterable<Volume> {
@@ -102,18 +102,18 @@ export class VolumeStore {
   allocate(node: string, name: string, requested: NewVolume): Volume {
     const storage = this.#storages.get(name);
     if (storage === undefined) throw new StorageError(`storage '${name}' does not exist`);
-    const place = storage.shared ? '' : node;
+    const nodeKey = storage.shared ? '' : node;
     const ownBytes = requested.parent === undefined ? requested.sizeBytes : 0;
     const content = requested.type === 'qemu' ? 'images' : 'rootdir';
     const allocatedBytes = isThin(storage, content) ? Math.min(ownBytes, thinInitialBytes) : ownBytes;
-    const format = newFormat(storage, requested);
-    const file = this.#freeName(storage, place, requested, format);
-    if (this.#byKey.has(keyOf(place, `${name}:${file}`)))
+    const format = formatForNewVolume(storage, requested);
+    const file = this.#nextFreeName(storage, nodeKey, requested, format);
+    if (this.#byKey.has(keyOf(nodeKey, `${name}:${file}`)))
       throw new StorageError(`disk image '${name}:${file}' already exists`);
     const volume: Volume = {
       volid: `${name}:${requested.parent === undefined ? '' : `${nameOf(requested.parent.volid)}/`}${file}`,
       storage: name,
-      node: place,
+      node: nodeKey,
       content,
       format,
       vmid: requested.vmid,
@@ -133,25 +133,25 @@ export class VolumeStore {
     if (volume.allocatedBytes > this.freeBytes(volume.node, volume.storage))
       throw new StorageError(outOfSpaceMessage(storage, nameOf(volume.volid)));
     this.put(volume);
-    this.#use(storage, volume.node, volume.allocatedBytes);
+    this.#adjustUsage(storage, volume.node, volume.allocatedBytes);
   }
 
   /** Throws {@link StorageError} if there is not enough space for the growth. */
   resize(volume: Volume, sizeBytes: number): void {
     const storage = this.#storages.get(volume.storage);
     if (storage === undefined) throw new StorageError(`storage '${volume.storage}' does not exist`);
-    const more = isThin(storage, volume.content) ? 0 : sizeBytes - volume.sizeBytes;
-    if (more > this.freeBytes(volume.node, volume.storage))
+    const growthBytes = isThin(storage, volume.content) ? 0 : sizeBytes - volume.sizeBytes;
+    if (growthBytes > this.freeBytes(volume.node, volume.storage))
       throw new StorageError(outOfSpaceMessage(storage, nameOf(volume.volid)));
-    this.#use(storage, volume.node, more);
+    this.#adjustUsage(storage, volume.node, growthBytes);
     volume.sizeBytes = sizeBytes;
-    volume.allocatedBytes += more;
+    volume.allocatedBytes += growthBytes;
   }
 
   free(volume: Volume): void {
     if (!this.#byKey.delete(keyOf(volume.node, volume.volid))) return;
     const storage = this.#storages.get(volume.storage);
-    if (storage !== undefined) this.#use(storage, volume.node, -volume.allocatedBytes);
+    if (storage !== undefined) this.#adjustUsage(storage, volume.node, -volume.allocatedBytes);
   }
 
   rename(volume: Volume, volid: string): void {
@@ -172,20 +172,20 @@ export class VolumeStore {
       this.put({ ...volume, node: to });
       const storage = this.#storages.get(volume.storage);
       if (storage === undefined) continue;
-      this.#use(storage, from, -volume.allocatedBytes);
-      this.#use(storage, to, volume.allocatedBytes);
+      this.#adjustUsage(storage, from, -volume.allocatedBytes);
+      this.#adjustUsage(storage, to, volume.allocatedBytes);
     }
   }
 
-  #use(storage: SimStorage, place: string, bytes: number): void {
-    const used = storage.usedBytes.get(place) ?? 0;
-    storage.usedBytes.set(place, Math.min(storage.totalBytes, Math.max(0, used + bytes)));
+  #adjustUsage(storage: SimStorage, nodeKey: string, bytes: number): void {
+    const used = storage.usedBytes.get(nodeKey) ?? 0;
+    storage.usedBytes.set(nodeKey, Math.min(storage.totalBytes, Math.max(0, used + bytes)));
   }
 
-  #freeName(storage: SimStorage, place: string, requested: NewVolume, format: string): string {
+  #nextFreeName(storage: SimStorage, nodeKey: string, requested: NewVolume, format: string): string {
     if (requested.suffix !== undefined)
       return fileName(storage, requested.type, requested.vmid, 'vm', requested.suffix, format);
-    const taken = new Set([...this.#byKey.values()].filter(({ node }) => node === place).map(baseName));
+    const taken = new Set([...this.#byKey.values()].filter(({ node }) => node === nodeKey).map(baseName));
     for (let index = 0; ; index += 1) {
       const file = fileName(storage, requested.type, requested.vmid, 'vm', `disk-${index}`, format);
       if (!taken.has(`${storage.storage} ${file.slice(file.lastIndexOf('/') + 1)}`)) return file;
@@ -230,14 +230,14 @@ function isFileStorage({ type }: SimStorage): boolean {
 }
 
 /** Disks created through the API are raw by default. Linked clones need another format. */
-function newFormat(storage: SimStorage, { type, format, parent, suffix }: NewVolume): string {
+function formatForNewVolume(storage: SimStorage, { type, format, parent, suffix }: NewVolume): string {
   if (!isFileStorage(storage) || type === 'lxc' || parent !== undefined || suffix !== undefined)
-    return formatOf(storage, type);
+    return defaultFormat(storage, type);
   return format ?? 'raw';
 }
 
 /** Returns the format that Proxmox's web interface selects by default. */
-export function formatOf(storage: SimStorage, type: GuestType): string {
+export function defaultFormat(storage: SimStorage, type: GuestType): string {
   if (isFileStorage(storage)) return type === 'qemu' ? 'qcow2' : 'raw';
   return storage.type === 'zfspool' && type === 'lxc' ? 'subvol' : 'raw';
 }
@@ -249,7 +249,7 @@ export function fileName(
   vmid: number,
   prefix: 'vm' | 'base',
   suffix: string,
-  format: string = formatOf(storage, type),
+  format: string = defaultFormat(storage, type),
 ): string {
   if (isFileStorage(storage)) return `${vmid}/${prefix}-${vmid}-${suffix}.${format}`;
   return `${format === 'subvol' && prefix === 'vm' ? 'subvol' : prefix}-${vmid}-${suffix}`;

@@ -33,8 +33,8 @@ export interface TaskSpec {
   isWaiting?(): boolean;
   /** Set if the task does not write to the cluster file system, and so works without quorum. */
   readonly isLocal?: boolean;
-  /** The status of the task if it is stopped. Defaults to {@link interrupted}. */
-  readonly interrupted?: string;
+  /** The status of the task if it is stopped. Defaults to {@link interruptedStatus}. */
+  readonly interruptedStatus?: string;
   /** Cleans up when the task fails or is stopped. Not called when its node dies or loses quorum. */
   undo?(task: Task, nowMs: number): void;
   /** Called after the task has succeeded. */
@@ -48,11 +48,11 @@ interface RunningTask extends TaskSpec {
   lockDeadlineMs: number | null;
   readonly fault: TaskFault | null;
   readonly warning: TaskFault | null;
-  done: number;
+  completedStages: number;
 }
 
 /** The default status of a stopped task. */
-const interrupted = 'received interrupt';
+const interruptedStatus = 'received interrupt';
 
 /** How long Proxmox waits for a lock, in seconds. */
 const lockWaitS = 10;
@@ -75,25 +75,25 @@ export class Workers {
    * Starts a task. Its first steps run immediately, unless it has to wait for a guest's lock. Throws if the node
    * cannot record the task, which then runs anyway.
    */
-  start(work: TaskSpec, nowMs: number): Task {
-    const task = this.#cluster.tasks.start(work.node, work.type, work.id, nowMs, work.user);
-    const isBusy = work.holds.some((held) => this.holds(held));
+  start(job: TaskSpec, nowMs: number): Task {
+    const task = this.#cluster.tasks.start(job.node, job.type, job.id, nowMs, job.user);
+    const isBusy = job.holds.some((lockedVmid) => this.holds(lockedVmid));
     if (isBusy) task.log.push('trying to acquire lock...');
     // A clone task's ID is the template, while it locks the new guest.
-    const vmids = [...work.holds, Number(work.id)];
-    const slow = this.faults.take('slow', work.type, ...vmids);
+    const vmids = [...job.holds, Number(job.id)];
+    const slow = this.faults.take('slow', job.type, ...vmids);
     const running: RunningTask = {
-      ...work,
-      durationMs: work.durationMs * (slow === null ? 1 : (slow.factor ?? 10)),
+      ...job,
+      durationMs: job.durationMs * (slow === null ? 1 : (slow.factor ?? 10)),
       task,
       startedAtMs: nowMs,
       lockDeadlineMs: isBusy ? nowMs + lockWaitS * this.#cluster.timings.secondMs : null,
-      fault: this.faults.take('badEnd', work.type, ...vmids),
-      warning: this.faults.take('warn', work.type, ...vmids),
-      done: 0,
+      fault: this.faults.take('badEnd', job.type, ...vmids),
+      warning: this.faults.take('warn', job.type, ...vmids),
+      completedStages: 0,
     };
     this.#running.set(task.upid, running);
-    const unlisted = this.faults.take('unlisted', work.type, ...vmids);
+    const unlisted = this.faults.take('unlisted', job.type, ...vmids);
     if (unlisted !== null) this.#cluster.tasks.unlist(task);
     this.#advance(running, nowMs);
     if (unlisted !== null)
@@ -116,90 +116,90 @@ export class Workers {
   /** Returns the running tasks of a type for a guest. */
   running(type: string, vmid: number): Task[] {
     return [...this.#running.values()]
-      .filter((work) => work.type === type && work.holds.includes(vmid))
+      .filter((job) => job.type === type && job.holds.includes(vmid))
       .map(({ task }) => task);
   }
 
   /** Stops a task. Returns false if it is not running here. */
   stop(upid: string, nowMs: number): boolean {
-    const work = this.#running.get(upid);
-    if (work === undefined) return false;
-    this.#fail(work, nowMs, work.interrupted ?? interrupted);
+    const job = this.#running.get(upid);
+    if (job === undefined) return false;
+    this.#fail(job, nowMs, job.interruptedStatus ?? interruptedStatus);
     return true;
   }
 
   step(nowMs: number): void {
-    for (const work of [...this.#running.values()]) this.#advance(work, nowMs);
+    for (const job of [...this.#running.values()]) this.#advance(job, nowMs);
   }
 
   /** Tries to acquire the task's guests, and fails the task after the lock timeout. */
-  #acquireGuests(work: RunningTask, nowMs: number): boolean {
-    if (work.lockDeadlineMs === null) return true;
-    const busy = work.holds.find((held) => this.holds(held));
+  #acquireGuests(job: RunningTask, nowMs: number): boolean {
+    if (job.lockDeadlineMs === null) return true;
+    const busy = job.holds.find((lockedVmid) => this.holds(lockedVmid));
     if (busy === undefined) {
-      work.lockDeadlineMs = null;
-      work.startedAtMs = nowMs;
-      work.task.log.push(' OK');
+      job.lockDeadlineMs = null;
+      job.startedAtMs = nowMs;
+      job.task.log.push(' OK');
       return true;
     }
-    if (nowMs >= work.lockDeadlineMs) this.#end(work, nowMs, lockTimeout(this.#cluster, busy));
+    if (nowMs >= job.lockDeadlineMs) this.#end(job, nowMs, lockTimeout(this.#cluster, busy));
     return false;
   }
 
   /** Returns the elapsed fraction of the task's duration, which stays below 1 while it waits. */
-  #progressOf(work: RunningTask, nowMs: number): number {
-    const share = work.durationMs <= 0 ? 1 : (nowMs - work.startedAtMs) / work.durationMs;
-    const isBlocked = share >= 1 && work.isWaiting?.() === true;
+  #progressOf(job: RunningTask, nowMs: number): number {
+    const share = job.durationMs <= 0 ? 1 : (nowMs - job.startedAtMs) / job.durationMs;
+    const isBlocked = share >= 1 && job.isWaiting?.() === true;
     return isBlocked ? Math.min(share, 0.99) : share;
   }
 
-  #advance(work: RunningTask, nowMs: number): void {
-    const node = this.#cluster.nodes.get(work.node);
+  #advance(job: RunningTask, nowMs: number): void {
+    const node = this.#cluster.nodes.get(job.node);
     if (node?.power !== 'on') {
-      this.#end(work, nowMs, 'unexpected status');
+      this.#end(job, nowMs, 'unexpected status');
       return;
     }
-    if (!this.#acquireGuests(work, nowMs)) return;
-    const share = this.#progressOf(work, nowMs);
-    for (const stage of work.stages.slice(work.done)) {
-      if (work.fault !== null && stage.share > failureProgress) break;
+    if (!this.#acquireGuests(job, nowMs)) return;
+    const share = this.#progressOf(job, nowMs);
+    for (const stage of job.stages.slice(job.completedStages)) {
+      if (job.fault !== null && stage.share > failureProgress) break;
       if (stage.share > share) return;
       // The cluster file system is read-only without quorum.
-      if (work.isLocal !== true && (!node.member || !this.#cluster.quorate)) {
-        const type = work.type.startsWith('vz') ? 'lxc' : 'qemu';
-        const path = configPath(work.node, type, Number(work.holds[0] ?? work.id));
-        this.#end(work, nowMs, `unable to open file '${path}.tmp.${work.task.pid}' - Permission denied`);
+      if (job.isLocal !== true && (!node.member || !this.#cluster.quorate)) {
+        const type = job.type.startsWith('vz') ? 'lxc' : 'qemu';
+        const path = configPath(job.node, type, Number(job.holds[0] ?? job.id));
+        this.#end(job, nowMs, `unable to open file '${path}.tmp.${job.task.pid}' - Permission denied`);
         return;
       }
-      work.done += 1;
+      job.completedStages += 1;
       try {
-        stage.run(work.task, nowMs);
+        stage.run(job.task, nowMs);
       } catch (error) {
-        this.#fail(work, nowMs, error instanceof Error ? error.message : String(error));
+        this.#fail(job, nowMs, error instanceof Error ? error.message : String(error));
         return;
       }
     }
-    if (work.fault !== null && share >= failureProgress) {
-      const end = failureStatus(work.fault, work.interrupted ?? interrupted);
-      if (work.fault.kind === 'die') this.#end(work, nowMs, end);
-      else this.#fail(work, nowMs, end);
+    if (job.fault !== null && share >= failureProgress) {
+      const failure = failureStatus(job.fault, job.interruptedStatus ?? interruptedStatus);
+      if (job.fault.kind === 'die') this.#end(job, nowMs, failure);
+      else this.#fail(job, nowMs, failure);
       return;
     }
     if (share < 1) return;
-    if (work.warning !== null) warn(work.task, work.warning.error ?? 'something looks odd');
-    const { warnings } = work.task;
-    this.#end(work, nowMs, warnings === 0 ? 'OK' : `WARNINGS: ${warnings}`);
-    work.onDone?.(nowMs);
+    if (job.warning !== null) warn(job.task, job.warning.error ?? 'something looks odd');
+    const { warnings } = job.task;
+    this.#end(job, nowMs, warnings === 0 ? 'OK' : `WARNINGS: ${warnings}`);
+    job.onDone?.(nowMs);
   }
 
-  #fail(work: RunningTask, nowMs: number, message: string): void {
-    work.undo?.(work.task, nowMs);
-    this.#end(work, nowMs, message.replace(/\n$/, ''));
+  #fail(job: RunningTask, nowMs: number, message: string): void {
+    job.undo?.(job.task, nowMs);
+    this.#end(job, nowMs, message.replace(/\n$/, ''));
   }
 
-  #end(work: RunningTask, nowMs: number, status: string): void {
-    this.#running.delete(work.task.upid);
-    this.#cluster.tasks.finish(work.task, nowMs, status);
+  #end(job: RunningTask, nowMs: number, status: string): void {
+    this.#running.delete(job.task.upid);
+    this.#cluster.tasks.finish(job.task, nowMs, status);
     this.#cluster.revision += 1;
   }
 }

@@ -62,13 +62,13 @@ export class World implements Disposable {
     const random = createRandom(seed);
     const clusters = new Map<string, LiveCluster>();
     for (const spec of specs) {
-      const ownRandom = random.fork(spec.name);
-      const world = buildCluster(spec, ownRandom.fork('build'), nowMs, speed);
+      const clusterRandom = random.fork(spec.name);
+      const world = buildCluster(spec, clusterRandom.fork('build'), nowMs, speed);
       const faults = new TaskFaults();
       const behavior = createLiveBehavior({
         cluster: world,
         faults,
-        random: ownRandom.fork('behaviour'),
+        random: clusterRandom.fork('behaviour'),
         spontaneousMoves: !calm,
         speed,
         nowMs,
@@ -79,7 +79,7 @@ export class World implements Disposable {
         workers: new Workers(world, faults, (vmid) => behavior.isBusy(vmid)),
         consoles: new ConsoleTickets(world.tasks),
         writes: new Emitter(),
-        random: ownRandom.fork('order'),
+        random: clusterRandom.fork('order'),
       });
     }
     this.clusters = clusters;

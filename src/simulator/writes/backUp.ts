@@ -66,10 +66,10 @@ function backUp(context: WriteContext): string {
   for (const vmid of requested)
     requirePrivileges(context, { path: `/vms/${vmid}`, privileges: ['VM.Backup'] });
   // Guests on other nodes are silently skipped.
-  const here = requested.filter((vmid) => [node, undefined].includes(cluster.store.guestNodes.get(vmid)));
-  if (here.length === 0) return 'OK';
+  const localVmids = requested.filter((vmid) => [node, undefined].includes(cluster.store.guestNodes.get(vmid)));
+  if (localVmids.length === 0) return 'OK';
 
-  const backups = here.map((vmid) => new GuestBackup(context, vmid, storage));
+  const backups = localVmids.map((vmid) => new GuestBackup(context, vmid, storage));
   const totalMs = backups.reduce((sum, { durationMs }) => sum + durationMs, 0);
   let startedMs = 0;
   const stages = backups.flatMap((backup) => {
@@ -81,7 +81,7 @@ function backUp(context: WriteContext): string {
     {
       node,
       type: 'vzdump',
-      id: here.length === 1 ? String(here[0]) : '',
+      id: localVmids.length === 1 ? String(localVmids[0]) : '',
       user,
       holds: [],
       durationMs: totalMs,
@@ -94,7 +94,7 @@ function backUp(context: WriteContext): string {
           run(task) {
             requireBackupStorage(context, storage);
             task.log.push(
-              `INFO: starting new backup job: vzdump ${here.join(' ')} --storage ${storage} --node ${node}`,
+              `INFO: starting new backup job: vzdump ${localVmids.join(' ')} --storage ${storage} --node ${node}`,
             );
           },
         },
@@ -115,17 +115,17 @@ function backUp(context: WriteContext): string {
 }
 
 function selectedGuests({ params, view }: WriteContext, node: string): number[] {
-  const listed = (list: string | undefined): number[] =>
+  const parseVmids = (list: string | undefined): number[] =>
     (list ?? '')
       .split(/[;,\s]+/)
       .filter((vmid) => vmid !== '')
       .map(Number);
-  if (params.vmid !== undefined) return listed(params.vmid);
-  const left = new Set(listed(params.exclude));
+  if (params.vmid !== undefined) return parseVmids(params.vmid);
+  const excluded = new Set(parseVmids(params.exclude));
   return [...(view.cluster.guestsByNode.get(node) ?? [])]
     .filter(({ pool }) => params.pool === undefined || pool === params.pool)
     .map(({ vmid }) => vmid)
-    .filter((vmid) => !left.has(vmid))
+    .filter((vmid) => !excluded.has(vmid))
     .sort((a, b) => a - b);
 }
 
@@ -151,8 +151,8 @@ class GuestBackup {
   readonly #storage: string;
   readonly #writtenBytes: number;
   /** Present while the guest is locked for this backup. */
-  #held: SimGuest | null = null;
-  #isDown = false;
+  #lockedGuest: SimGuest | null = null;
+  #wasStopped = false;
   #startedMs = 0;
 
   constructor(context: WriteContext, vmid: number, storage: string) {
@@ -201,11 +201,11 @@ class GuestBackup {
 
   /** Unlocks the guest and restores its previous state. */
   release(nowMs: number): void {
-    const guest = this.#held;
+    const guest = this.#lockedGuest;
     if (guest === null) return;
-    this.#held = null;
+    this.#lockedGuest = null;
     guest.lock = null;
-    if (this.#isDown) startGuest(guest, nowMs, this.#context.random);
+    if (this.#wasStopped) startGuest(guest, nowMs, this.#context.random);
   }
 
   #begin(guest: SimGuest, task: Task, nowMs: number): void {
@@ -227,30 +227,30 @@ class GuestBackup {
     task.log.push(`INFO: Backup started at ${logStamp(nowMs)}`);
     if (guest.lock !== null) throw new Error(`${guestTypeLabel(guest.type)} is locked (${guest.lock})`);
     guest.lock = 'backup';
-    this.#held = guest;
+    this.#lockedGuest = guest;
     this.#startedMs = nowMs;
-    const runs = guest.startedAtMs !== null;
-    task.log.push(`INFO: status = ${runs ? 'running' : 'stopped'}`);
-    if (runs && !isVm && mode === 'snapshot' && !canSnapshot(view.cluster, guest)) {
+    const isRunning = guest.startedAtMs !== null;
+    task.log.push(`INFO: status = ${isRunning ? 'running' : 'stopped'}`);
+    if (isRunning && !isVm && mode === 'snapshot' && !canSnapshot(view.cluster, guest)) {
       task.log.push(
         'INFO: mode failure - some volumes do not support snapshots',
         "INFO: trying 'suspend' mode instead",
       );
       mode = 'suspend';
     }
-    task.log.push(`INFO: backup mode: ${runs ? mode : 'stop'}`);
+    task.log.push(`INFO: backup mode: ${isRunning ? mode : 'stop'}`);
     task.log.push(`INFO: ${isVm ? 'VM' : 'CT'} Name: ${guest.name}`);
-    if (mode === 'suspend' && runs)
+    if (mode === 'suspend' && isRunning)
       task.log.push(
         'INFO: suspending guest',
         'INFO: resuming guest',
         'INFO: guest is online again after <1 seconds',
       );
-    if (mode !== 'stop' || !runs) return;
+    if (mode !== 'stop' || !isRunning) return;
     stopGuest(guest);
     // A VM is restarted while its disks are read; a container is not.
     if (isVm) startGuest(guest, nowMs, this.#context.random);
-    else this.#isDown = true;
+    else this.#wasStopped = true;
   }
 
   #finish(guest: SimGuest, task: Task, nowMs: number): void {

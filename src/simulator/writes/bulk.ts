@@ -5,8 +5,8 @@ import type { SimGuest } from '../world/model.ts';
 import { type Task, warn } from '../world/tasks.ts';
 import { nodeName } from './formats.ts';
 import { migrateGuest } from './migrateGuest.ts';
-import { pause } from './pauseGuest.ts';
-import { power } from './power.ts';
+import { suspendOrResume } from './pauseGuest.ts';
+import { runPowerAction } from './power.ts';
 import { guestTypeLabel, requirePrivileges, type WriteContext, type WriteRoute } from './writeContext.ts';
 
 type BulkAction = 'start' | 'shutdown' | 'suspend' | 'migrate';
@@ -36,7 +36,7 @@ const nodeRoutes = (
     method: 'POST',
     template: `/nodes/{node}/${type}`,
     rules,
-    handle: (context) => runAll(context, type, action, false),
+    handle: (context) => runBulkAction(context, type, action, false),
   }),
 );
 
@@ -53,22 +53,22 @@ const clusterRoutes = (
     method: 'POST',
     template: `/cluster/bulk-action/guest/${action}`,
     rules: { ...rules, 'max-workers': integer(1, 64) },
-    handle: (context) => runAll(context, `bulk-${action}`, action, true),
+    handle: (context) => runBulkAction(context, `bulk-${action}`, action, true),
   }),
 );
 
 export const bulkRoutes: readonly WriteRoute[] = [...nodeRoutes, ...clusterRoutes];
 
-function runAll(context: WriteContext, type: string, action: BulkAction, isCluster: boolean): string {
+function runBulkAction(context: WriteContext, type: string, action: BulkAction, isClusterWide: boolean): string {
   const { params, parameters, view, live, user } = context;
-  if (isCluster && !view.cluster.release.haRules)
+  if (isClusterWide && !view.cluster.release.haRules)
     throw new PveError(501, `Method 'POST /cluster/bulk-action/guest/${action}' not implemented`);
   const vmids = (params.vms ?? '').split(/[\0,;\s]+/).filter((vmid) => vmid !== '');
   const privilege = action === 'migrate' ? 'VM.Migrate' : 'VM.PowerMgmt';
   const paths = vmids.length === 0 ? ['/'] : vmids.map((vmid) => `/vms/${vmid}`);
   for (const path of paths) requirePrivileges(context, { path, privileges: [privilege] });
   const node = parameters.node ?? view.node.name;
-  if (action === 'migrate' && !isCluster) {
+  if (action === 'migrate' && !isClusterWide) {
     if (params.target === node) throw parameterError({ target: 'target is local node.' });
     if (params.maxworkers === undefined)
       throw new PveError(
@@ -91,9 +91,9 @@ function runAll(context: WriteContext, type: string, action: BulkAction, isClust
         {
           share: 0,
           run(task) {
-            if (isCluster) task.log.push(`${headings[action]}${params.target ?? ''}: ${vmids.join(', ')}`);
-            for (const guest of selectedGuests(context, vmids, isCluster ? null : node)) {
-              const upid = startGuestTask(context, guest, action, isCluster, task);
+            if (isClusterWide) task.log.push(`${headings[action]}${params.target ?? ''}: ${vmids.join(', ')}`);
+            for (const guest of selectedGuests(context, vmids, isClusterWide ? null : node)) {
+              const upid = startGuestTask(context, guest, action, isClusterWide, task);
               if (upid !== null) started.push(upid);
             }
           },
@@ -131,14 +131,14 @@ function startGuestTask(
   context: WriteContext,
   guest: SimGuest,
   action: BulkAction,
-  isCluster: boolean,
+  isClusterWide: boolean,
   task: Task,
 ): string | null {
   const { params, view } = context;
   const { vmid, type } = guest;
   const name = `${guestTypeLabel(type)} ${vmid}`;
-  const runs = guest.startedAtMs !== null;
-  const own = (given: Params): WriteContext => ({
+  const isRunning = guest.startedAtMs !== null;
+  const guestContext = (given: Params): WriteContext => ({
     ...context,
     parameters: { node: view.nodeOf(guest), vmid: String(vmid), type },
     params: given,
@@ -146,33 +146,33 @@ function startGuestTask(
   try {
     switch (action) {
       case 'start':
-        if (runs) {
-          if (isCluster) warn(task, `Skipping ${name}, already running.`);
+        if (isRunning) {
+          if (isClusterWide) warn(task, `Skipping ${name}, already running.`);
           return null;
         }
-        if (!isCluster && params.force !== '1' && !guest.onboot) return null;
+        if (!isClusterWide && params.force !== '1' && !guest.onboot) return null;
         task.log.push(`Starting ${name}`);
-        return power(own({}), 'start');
+        return runPowerAction(guestContext({}), 'start');
       case 'shutdown': {
-        if (!runs) return null;
+        if (!isRunning) return null;
         const timeout = params.timeout ?? String(defaultTimeoutS);
         task.log.push(
-          isCluster
+          isClusterWide
             ? `Shutting down ${name} (Timeout = ${timeout} seconds)`
             : `Stopping ${name} (timeout = ${timeout} seconds)`,
         );
-        return power(own({ timeout, forceStop: params['force-stop'] ?? '1' }), 'shutdown');
+        return runPowerAction(guestContext({ timeout, forceStop: params['force-stop'] ?? '1' }), 'shutdown');
       }
       case 'suspend':
         if (type === 'lxc') {
           warn(task, `skipping ${vmid}, only VMs can be suspended`);
           return null;
         }
-        if (!runs) return null;
+        if (!isRunning) return null;
         task.log.push(`Suspending ${name}`);
-        return pause(own({ todisk: params['to-disk'] ?? '0' }), 'suspend');
+        return suspendOrResume(guestContext({ todisk: params['to-disk'] ?? '0' }), 'suspend');
       default:
-        return moveOne(own, context, guest, isCluster, task);
+        return startMigrationTask(guestContext, context, guest, isClusterWide, task);
     }
   } catch (error) {
     // One guest's failure does not affect the others.
@@ -181,11 +181,11 @@ function startGuestTask(
   }
 }
 
-function moveOne(
-  own: (given: Params) => WriteContext,
+function startMigrationTask(
+  guestContext: (given: Params) => WriteContext,
   { params, view }: WriteContext,
   guest: SimGuest,
-  isCluster: boolean,
+  isClusterWide: boolean,
   task: Task,
 ): string | null {
   const { target = '' } = params;
@@ -195,7 +195,7 @@ function moveOne(
     return null;
   }
   const local = guest.type === 'qemu' ? localVolumes(view.cluster, guest) : [];
-  if (!isCluster && guest.type === 'qemu') {
+  if (!isClusterWide && guest.type === 'qemu') {
     if (local.length > 0 && params['with-local-disks'] !== '1') {
       task.log.push(
         `Check ${name}: skip ${name} - precondition check failed:`,
@@ -206,12 +206,12 @@ function moveOne(
     task.log.push(`Check ${name}: precondition check passed`);
   }
   task.log.push(`Migrating ${name}`);
-  const runs = guest.startedAtMs !== null ? '1' : '0';
+  const isRunning = guest.startedAtMs !== null ? '1' : '0';
   return migrateGuest(
-    own(
+    guestContext(
       guest.type === 'qemu'
-        ? { target, online: runs, 'with-local-disks': params['with-local-disks'] ?? '0' }
-        : { target, restart: runs },
+        ? { target, online: isRunning, 'with-local-disks': params['with-local-disks'] ?? '0' }
+        : { target, restart: isRunning },
     ),
   );
 }

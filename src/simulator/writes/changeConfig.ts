@@ -29,29 +29,29 @@ export const configRoutes: readonly WriteRoute[] = [
     template: '/nodes/{node}/qemu/{vmid}/config',
     rules: qemuRules,
     privileges,
-    handle: (context) => changeNow(typed(context, 'qemu')),
+    handle: (context) => updateSynchronously(withGuestType(context, 'qemu')),
   },
   {
     method: 'POST',
     template: '/nodes/{node}/qemu/{vmid}/config',
     rules: { ...qemuRules, background_delay: integer(1, 30) },
     privileges,
-    handle: (context) => changeInTask(typed(context, 'qemu')),
+    handle: (context) => updateInTask(withGuestType(context, 'qemu')),
   },
   {
     method: 'PUT',
     template: '/nodes/{node}/lxc/{vmid}/config',
     rules: { ...configRules.lxc, ...controlRules },
     privileges,
-    handle: (context) => changeNow(typed(context, 'lxc')),
+    handle: (context) => updateSynchronously(withGuestType(context, 'lxc')),
   },
 ];
 
-function typed(context: WriteContext, type: GuestType): WriteContext {
+function withGuestType(context: WriteContext, type: GuestType): WriteContext {
   return { ...context, parameters: { ...context.parameters, type } };
 }
 
-function changeNow(context: WriteContext): null {
+function updateSynchronously(context: WriteContext): null {
   const guest = pathGuest(context);
   const change = checkChange(context, guest);
   requireIdle(context, guest);
@@ -60,12 +60,12 @@ function changeNow(context: WriteContext): null {
   return null;
 }
 
-function changeInTask(context: WriteContext): string | null {
+function updateInTask(context: WriteContext): string | null {
   const { params, view, live, user } = context;
   const guest = pathGuest(context);
   const node = view.nodeOf(guest);
   const change = checkChange(context, guest);
-  const waits = params.background_delay !== undefined;
+  const waitsForTask = params.background_delay !== undefined;
   const task = live.workers.start(
     {
       node,
@@ -73,7 +73,7 @@ function changeInTask(context: WriteContext): string | null {
       id: String(guest.vmid),
       user,
       holds: [guest.vmid],
-      durationMs: waits ? 0 : view.cluster.timings.guestCreateMs / 3,
+      durationMs: waitsForTask ? 0 : view.cluster.timings.guestCreateMs / 3,
       stages: [
         {
           share: 1,
@@ -87,7 +87,7 @@ function changeInTask(context: WriteContext): string | null {
     },
     view.nowMs,
   );
-  if (!waits || task.status === undefined) return task.upid;
+  if (!waitsForTask || task.status === undefined) return task.upid;
   if (task.status !== 'OK') throw new PveError(500, `failed to update VM ${guest.vmid}: ${task.status}\n`);
   return null;
 }
@@ -146,14 +146,14 @@ function checkChange(context: WriteContext, guest: SimGuest): ConfigChange {
 /** Checks the lock and the digest. This runs at the call, and again in the task. */
 function checkLockAndDigest(context: WriteContext, guest: SimGuest): void {
   const { params } = context;
-  const isSame = params.digest === undefined || params.digest === digestOfGuest(guest);
+  const digestMatches = params.digest === undefined || params.digest === digestOfGuest(guest);
   if (guest.type === 'lxc') {
     requireUnlocked(context, guest);
-    if (!isSame)
+    if (!digestMatches)
       throw new PveError(500, 'detected modified configuration - file changed by other user? Try again.\n');
     return;
   }
-  if (!isSame) throw new PveError(500, 'checksum mismatch (file change by other user?)\n');
+  if (!digestMatches) throw new PveError(500, 'checksum mismatch (file change by other user?)\n');
   requireUnlocked(context, guest);
 }
 

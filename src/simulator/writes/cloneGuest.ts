@@ -164,8 +164,8 @@ function checkClone(context: WriteContext): ClonePlan {
     throw new PveError(500, "parameter 'format' not allowed for linked clones\n");
   const disks = disksOf(type, config);
   for (const { key, volid } of disks) {
-    const onStorage = requireDiskStorage(context, type, storage ?? storageOf(volid));
-    if (target !== node && !onStorage.shared)
+    const diskStorage = requireDiskStorage(context, type, storage ?? storageOf(volid));
+    if (target !== node && !diskStorage.shared)
       throw new PveError(
         500,
         `can't clone ${guestTypeLabel(type)} to node '${target}' (${guestTypeLabel(type)} uses local storage)\n`,
@@ -186,8 +186,8 @@ function checkClone(context: WriteContext): ClonePlan {
         ? 'Full clone of a running container is only possible from a snapshot\n'
         : 'Cannot do full clones on a running container without snapshots\n',
     );
-  const taken = view.cluster.guests.get(newid);
-  if (type === 'qemu' && taken?.type === 'qemu' && view.nodeOf(taken) === node)
+  const existing = view.cluster.guests.get(newid);
+  if (type === 'qemu' && existing?.type === 'qemu' && view.nodeOf(existing) === node)
     throw new PveError(500, `unable to create VM ${newid}: config file already exists\n`);
   requireFreeVmid(context, newid);
   return { source, config, newid, node, target, full, disks };
@@ -235,19 +235,19 @@ function copyDisk(
   task.log.push(
     `create ${full ? 'full' : 'linked'} clone of ${source.type === 'qemu' ? 'drive' : 'mountpoint'} ${disk.key} (${disk.volid})`,
   );
-  const isFresh = isCloudInit(disk.volid);
+  const isCloudInitDrive = isCloudInit(disk.volid);
   const volume = world.volumes.allocate(node, full ? (params.storage ?? base.storage) : base.storage, {
     vmid: newid,
     type: source.type,
     sizeBytes: base.sizeBytes,
     format: params.format ?? base.format,
     nowMs,
-    ...(full || isFresh ? {} : { parent: base }),
-    ...(isFresh ? { suffix: 'cloudinit' } : {}),
+    ...(full || isCloudInitDrive ? {} : { parent: base }),
+    ...(isCloudInitDrive ? { suffix: 'cloudinit' } : {}),
   });
   volumes.push(volume);
   const options = new Map(disk.options);
   options.set(diskDefaultKey[source.type], volume.volid);
-  if (!isFresh) options.set('size', printSize(volume.sizeBytes));
+  if (!isCloudInitDrive) options.set('size', printSize(volume.sizeBytes));
   return printOptions(options, diskDefaultKey[source.type]);
 }

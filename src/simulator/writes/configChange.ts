@@ -9,12 +9,12 @@ import { uniqueTags, withHwaddr, withMac } from './storedValues.ts';
 import type { WriteContext } from './writeContext.ts';
 
 /** Keys that apply immediately to a running guest. Other changes stay pending until its next start. */
-const hotKeys: Readonly<Record<GuestType, RegExp>> = {
+const hotpluggableKeys: Readonly<Record<GuestType, RegExp>> = {
   qemu: /^(?:description|hookscript|lock|migrate_downtime|migrate_speed|name|onboot|protection|shares|startup|tags|vmstatestorage|ci\w+|nameserver|searchdomain|sshkeys|ipconfig\d+|balloon|cpulimit|cpuunits|net\d+|usb\d+|(?:scsi|virtio)\d+|unused\d+)$/,
   lxc: /^(?:description|hookscript|hostname|lock|onboot|protection|startup|tags|cores|cpulimit|cpuunits|memory|swap|net\d+|mp\d+|dev\d+|unused\d+)$/,
 };
 
-const neededByContainers = new Set(['memory', 'ostype', 'rootfs']);
+const requiredContainerKeys = new Set(['memory', 'ostype', 'rootfs']);
 
 /** A validated configuration change. */
 export interface ConfigChange {
@@ -42,30 +42,30 @@ export function applyChange(
     if (guest.startedAtMs === null && guest.type === 'qemu') applyPending(guest);
     for (const key of change.deletions) deleteKey(context, guest, node, key, log);
     const stored = storeSettings(context, guest, node, nowMs, change.settings);
-    const refused = rejectedSetting(context, guest, stored);
-    if (refused !== null && guest.type === 'lxc') throw refused.error;
-    for (const [key, value] of stored) if (key !== refused?.key) applySetting(guest, key, value);
-    if (refused !== null) throw refused.error;
+    const rejected = rejectedSetting(context, guest, stored);
+    if (rejected !== null && guest.type === 'lxc') throw rejected.error;
+    for (const [key, value] of stored) if (key !== rejected?.key) applySetting(guest, key, value);
+    if (rejected !== null) throw rejected.error;
   } finally {
     // Changes made before a failure are kept.
     refreshDerivedFields(guest, context.view.cluster.nodes.get(node)?.cores);
   }
 }
 
-function waits(guest: SimGuest, key: string, value: string): boolean {
+function staysPending(guest: SimGuest, key: string, value: string): boolean {
   if (guest.startedAtMs === null) return false;
   // CD images can be changed while the guest is running.
   if (isDiskKey(guest.type, key) && isCdrom(parseDisk(guest.type, value)) && guest.config.has(key))
     return false;
   return (
-    !hotKeys[guest.type].test(key) || (guest.type === 'lxc' && /^mp\d+$/.test(key) && guest.config.has(key))
+    !hotpluggableKeys[guest.type].test(key) || (guest.type === 'lxc' && /^mp\d+$/.test(key) && guest.config.has(key))
   );
 }
 
 function deleteKey({ view }: WriteContext, guest: SimGuest, node: string, key: string, log: string[]): void {
   if (setFlagKey(guest, key, null)) return;
   if (guest.type === 'lxc') {
-    if (neededByContainers.has(key)) throw new PveError(500, `unable to delete required option '${key}'\n`);
+    if (requiredContainerKeys.has(key)) throw new PveError(500, `unable to delete required option '${key}'\n`);
     requireUnprotectedDrive(guest, key, 'remove');
   }
   const value = guest.config.get(key) ?? guest.pending.get(key) ?? undefined;
@@ -86,7 +86,7 @@ function deleteKey({ view }: WriteContext, guest: SimGuest, node: string, key: s
   }
   if (!guest.config.has(key)) return;
   if (
-    waits(guest, key, value) ||
+    staysPending(guest, key, value) ||
     (guest.type === 'lxc' && guest.startedAtMs !== null && isDiskKey('lxc', key))
   ) {
     guest.pending.set(key, null);
@@ -114,11 +114,11 @@ function dropPending(guest: SimGuest, key: string): void {
 /** Removes a deleted device from the boot order. */
 function dropFromBootOrder(guest: SimGuest, key: string): void {
   const boot = guest.config.get('boot');
-  const command = /^order=(.*)$/.exec(boot ?? '')?.[1]?.split(';');
-  if (command?.includes(key) !== true) return;
-  const left = `order=${command.filter((device) => device !== key).join(';')}`;
-  if (guest.startedAtMs === null) guest.config.set('boot', left);
-  else guest.pending.set('boot', left);
+  const bootOrder = /^order=(.*)$/.exec(boot ?? '')?.[1]?.split(';');
+  if (bootOrder?.includes(key) !== true) return;
+  const remainingOrder = `order=${bootOrder.filter((device) => device !== key).join(';')}`;
+  if (guest.startedAtMs === null) guest.config.set('boot', remainingOrder);
+  else guest.pending.set('boot', remainingOrder);
 }
 
 /** Converts settings to their stored form, creating new volumes. */
@@ -153,14 +153,14 @@ function rejectedSetting(
   const key = fault?.key ?? [...stored.keys()].at(-1);
   if (fault === null || key === undefined || !stored.has(key)) return null;
   const reason = fault.error ?? 'device is busy';
-  const said = {
+  const message = {
     qemu:
       startedAtMs === null
         ? `unable to apply pending change ${key} : ${reason}`
         : `hotplug problem - ${reason}`,
     lxc: `unable to hotplug ${key}: ${reason}`,
   }[type];
-  return { key, error: parameterError({ [key]: `${said}\n` }) };
+  return { key, error: parameterError({ [key]: `${message}\n` }) };
 }
 
 function markPending(guest: SimGuest, key: string, stored: string): void {
@@ -170,7 +170,7 @@ function markPending(guest: SimGuest, key: string, stored: string): void {
 
 function applySetting(guest: SimGuest, key: string, stored: string): void {
   if (setFlagKey(guest, key, stored)) return;
-  if (waits(guest, key, stored)) {
+  if (staysPending(guest, key, stored)) {
     markPending(guest, key, stored);
     return;
   }
@@ -199,13 +199,13 @@ function storedValue(
   if (/^net\d+$/.test(key))
     return type === 'lxc' ? withHwaddr(value, context.random) : withMac(value, context.random);
   if (!isDiskKey(type, key)) return value;
-  const present = config.get(key);
+  const current = config.get(key);
   // Changing only the options of a volume keeps the volume and its size.
   if (
-    present !== undefined &&
-    parseDisk(type, present).get(diskDefaultKey[type]) === parseDisk(type, value).get(diskDefaultKey[type])
+    current !== undefined &&
+    parseDisk(type, current).get(diskDefaultKey[type]) === parseDisk(type, value).get(diskDefaultKey[type])
   ) {
-    const size = parseDisk(type, present).get('size');
+    const size = parseDisk(type, current).get('size');
     return size === undefined || parseDisk(type, value).has('size') ? value : `${value},size=${size}`;
   }
   return createDisks(context, type, vmid, node, nowMs, [[key, value]]).entries.get(key) ?? value;

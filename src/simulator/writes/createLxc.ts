@@ -24,7 +24,7 @@ const lxcCreationRules: Rules = {
   'ssh-public-keys': text(),
 };
 
-const templateGib = 4;
+const defaultRootDiskGib = 4;
 
 /** `POST /nodes/{node}/lxc`: creates a container from a template. Restoring a backup is not supported. */
 export const createLxcRoute: WriteRoute = {
@@ -44,7 +44,7 @@ function createLxc(context: WriteContext): string {
   if (unprivileged === '0' && view.cluster.release.haRules)
     requirePrivileges(context, { path: '/', privileges: ['Sys.Modify'] });
   requireFreeVmid(context, vmid);
-  checkKeys(params['ssh-public-keys']);
+  checkSshKeys(params['ssh-public-keys']);
   checkCreation(context, vmid);
   checkTemplate(context, ostemplate);
   const settings = settingsOf(context);
@@ -66,7 +66,7 @@ function createLxc(context: WriteContext): string {
   });
 }
 
-function checkKeys(keys: string | undefined): void {
+function checkSshKeys(keys: string | undefined): void {
   if (keys === undefined) return;
   const isKey = /^(?:#.*|\s*|(?:[^\s]+\s+)?(?:ssh-(?:rsa|dss|ed25519)|ecdsa-sha2-\S+|sk-\S+)\s+\S+.*)$/;
   if (!keys.split(/\r?\n/).every((line) => isKey.test(line)))
@@ -100,7 +100,7 @@ function settingsOf(context: WriteContext): [key: string, value: string][] {
   if (entries.some(([key]) => isDiskKey('lxc', key)))
     throw new PveError(500, "mount points configured, but 'rootfs' not set - aborting\n");
   requireDiskStorage(context, 'lxc', storage);
-  return [...entries, ['rootfs', `${storage}:${templateGib}`]];
+  return [...entries, ['rootfs', `${storage}:${defaultRootDiskGib}`]];
 }
 
 /** Adds the values that Proxmox generates or reads from the template. */

@@ -1,7 +1,7 @@
 import { flag, type Rules } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { pathGuest } from '../routes/route.ts';
-import { disksOf, unusedOf } from '../world/guestDisks.ts';
+import { disksOf, unusedVolumes } from '../world/guestDisks.ts';
 import { stopGuest } from '../world/guestJobs.ts';
 import { removeGuest } from '../world/guestLifecycle.ts';
 import type { GuestType } from '../world/guestType.ts';
@@ -98,22 +98,22 @@ function checkRemovable(context: WriteContext, guest: SimGuest, inTask: boolean)
 /** Frees the guest's volumes. Until the task ends, a placeholder configuration marks it as being destroyed. */
 function freeDisks({ params, live }: WriteContext, guest: SimGuest, node: string, task: Task): void {
   const { volumes } = live.world;
-  const named = new Set([
+  const referenced = new Set([
     ...disksOf(guest.type, guest.config).map(({ volid }) => volid),
     ...disksOf(guest.type, pendingValues(guest)).map(({ volid }) => volid),
-    ...unusedOf(guest.config).map(([, volid]) => volid),
+    ...unusedVolumes(guest.config).map(([, volid]) => volid),
   ]);
-  const own = volumes
+  const volumesToFree = volumes
     .ofGuest(guest.vmid)
-    .filter(({ volid }) => named.has(volid) || params['destroy-unreferenced-disks'] === '1');
-  const base = own.find((volume) => volumes.isBaseInUse(volume));
+    .filter(({ volid }) => referenced.has(volid) || params['destroy-unreferenced-disks'] === '1');
+  const base = volumesToFree.find((volume) => volumes.isBaseInUse(volume));
   if (base !== undefined)
     throw new PveError(500, `base volume '${base.volid}' is still in use by linked cloned`);
   // A destroy that is interrupted here leaves the configuration unchanged, even if some disks are gone.
   const fault = live.workers.faults.take('partly', task.type, guest.vmid);
   const blocked = fault === null ? undefined : guest.config.get(fault.key ?? '')?.split(',', 1)[0];
-  for (const volume of own) {
-    if (fault !== null && volume.volid === (blocked ?? own.at(-1)?.volid))
+  for (const volume of volumesToFree) {
+    if (fault !== null && volume.volid === (blocked ?? volumesToFree.at(-1)?.volid))
       throw new PveError(500, fault.error ?? `cannot destroy '${volume.volid}': dataset is busy`);
     volumes.free(volume);
     task.log.push(`successfully removed '${volume.volid}'`);

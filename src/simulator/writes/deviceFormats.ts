@@ -16,7 +16,7 @@ import {
  * schema (`x-pve-format` of `/nodes/{node}/{qemu|lxc}/{vmid}/config`).
  */
 
-interface Names {
+interface OptionNames {
   /** The option that the unnamed first part sets. */
   readonly first?: string;
   /** Option aliases. */
@@ -26,17 +26,17 @@ interface Names {
 }
 
 /** A value of the form `first,option=value,…`. */
-function optionsRule(rules: Rules, { first, alias = {}, models = [] }: Names = {}): Rule {
+function optionsRule(rules: Rules, { first, alias = {}, models = [] }: OptionNames = {}): Rule {
   return text({
     format(value, key) {
       const options = new Map<string, string>();
       for (const part of value.split(',')) {
         if (part.trim() === '') continue;
-        const at = part.indexOf('=');
-        if (at === 0 || at === part.length - 1) return 'missing key in comma-separated list property';
-        if (at === -1 && first === undefined)
+        const separatorIndex = part.indexOf('=');
+        if (separatorIndex === 0 || separatorIndex === part.length - 1) return 'missing key in comma-separated list property';
+        if (separatorIndex === -1 && first === undefined)
           return 'value without key, but schema does not define a default key';
-        const name = at === -1 ? (first ?? '') : part.slice(0, at);
+        const name = separatorIndex === -1 ? (first ?? '') : part.slice(0, separatorIndex);
         if (models.includes(name)) {
           if (options.has('model')) return "key alias 'model' is already defined";
           options.set('model', name);
@@ -44,7 +44,7 @@ function optionsRule(rules: Rules, { first, alias = {}, models = [] }: Names = {
         const option = models.includes(name) ? 'macaddr' : (alias[name] ?? name);
         if (options.has(option)) return `duplicate key in comma-separated list property: ${name}`;
         if (rules[option] === undefined) return `invalid key in comma-separated list property: ${name}`;
-        options.set(option, at === -1 ? part : part.slice(at + 1));
+        options.set(option, separatorIndex === -1 ? part : part.slice(separatorIndex + 1));
       }
       for (const [name, rule] of Object.entries(rules)) {
         const given = options.get(name);
@@ -102,7 +102,7 @@ const drive: Rules = {
   ...throttle,
 };
 const wwn = text({ pattern: /^0x[0-9a-fA-F]{16}/ });
-const driveNames: Names = { first: 'file', alias: { volume: 'file' } };
+const driveNames: OptionNames = { first: 'file', alias: { volume: 'file' } };
 
 export const ide = optionsRule({ ...drive, model: encoded(120), ssd: flag, wwn }, driveNames);
 export const sata = optionsRule({ ...drive, ssd: flag, wwn }, driveNames);
@@ -183,21 +183,21 @@ export const qemuNet = optionsRule(
   { first: 'model', models },
 );
 
-const configured = (family: 'ipv4' | 'ipv6', others: readonly string[]): Rule =>
+const ipConfigRule = (family: 'ipv4' | 'ipv6', keywordsDisk: readonly string[]): Rule =>
   text({
     format(value) {
       const [address = '', bits = '', ...rest] = value.split('/');
       const isValid = family === 'ipv4' ? isIPv4(address) : isIPv6(address) && !address.includes('%');
       const isPrefix =
         /^\d+$/.test(bits) && Number(bits) > 7 && Number(bits) <= (family === 'ipv4' ? 32 : 128);
-      return others.includes(value) || (isValid && isPrefix && rest.length === 0)
+      return keywordsDisk.includes(value) || (isValid && isPrefix && rest.length === 0)
         ? null
         : `value does not look like a valid ${family} network configuration`;
     },
   });
 const addresses: Rules = {
-  ip: configured('ipv4', ['dhcp', 'manual']),
-  ip6: configured('ipv6', ['auto', 'dhcp', 'manual']),
+  ip: ipConfigRule('ipv4', ['dhcp', 'manual']),
+  ip6: ipConfigRule('ipv6', ['auto', 'dhcp', 'manual']),
   gw: text({ format: (value) => (isIPv4(value) ? null : 'value does not look like a valid IPv4 address') }),
   gw6: text({ format: (value) => (isIPv6(value) ? null : 'value does not look like a valid IPv6 address') }),
 };
@@ -218,12 +218,12 @@ export const lxcNet = optionsRule({
   type: allowedValues('veth'),
 });
 
-const anyIpConfig = optionsRule(addresses);
+const ipConfigOptions = optionsRule(addresses);
 
 /** Address settings of cloud-init. */
 export const ipConfig = text({
   format(value, key) {
-    const wrong = anyIpConfig.format?.(value, key) ?? null;
+    const wrong = ipConfigOptions.format?.(value, key) ?? null;
     if (wrong !== null) return wrong;
     const has = (name: string): boolean => new RegExp(`(?:^|,)${name}=`).test(value);
     for (const [gateway, address] of [

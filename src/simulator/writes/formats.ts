@@ -60,13 +60,13 @@ const isAddress = (value: string): boolean => isIP(value) !== 0 && !value.includ
 /** Name servers of a VM: addresses or names. */
 export const addressList: Rule = text({
   format: (value) => {
-    const wrong = listOf(value).find((address) => !isAddress(address) && !dnsName.test(address));
+    const wrong = splitList(value).find((address) => !isAddress(address) && !dnsName.test(address));
     return wrong === undefined ? null : `value does not look like a valid address: ${wrong}`;
   },
 });
 /** Name servers of a container. */
 export const ipList: Rule = text({
-  format: (value) => (listOf(value).every(isAddress) ? null : 'value does not look like a valid IP address'),
+  format: (value) => (splitList(value).every(isAddress) ? null : 'value does not look like a valid IP address'),
 });
 
 /** Snippets that replace the generated cloud-init data. */
@@ -77,6 +77,6 @@ export const ciCustom: Rule = text({
       : 'format error\nproperty is not defined in schema and the schema does not allow additional properties',
 });
 
-function listOf(value: string): string[] {
+function splitList(value: string): string[] {
   return value.split(/[;,\s]+/).filter((part) => part !== '');
 }

@@ -63,23 +63,23 @@ function changeGroup(context: WriteContext): null {
   const { groups } = view.cluster.store;
   requireGroupSupport(context, prefix);
   requireHaLock(context, prefix);
-  const { delete: dropped = '', digest, ...changes } = params;
+  const { delete: deletedKeys = '', digest, ...changes } = params;
   if (digest !== undefined && digest !== digestOfSections(groups))
     throw new PveError(
       500,
       `${prefix}detected modified configuration - file changed by other user? Try again.\n`,
     );
   const id = parameters.group ?? '';
-  const present = groups.get(id);
-  if (present === undefined) throw new PveError(500, `${prefix}no such ha group '${id}'\n`);
+  const existing = groups.get(id);
+  if (existing === undefined) throw new PveError(500, `${prefix}no such ha group '${id}'\n`);
   const fields: Record<string, string> = {
-    nodes: [...present.nodes].map(([node, priority]) => `${node}:${priority}`).join(','),
-    restricted: String(present.restricted ?? 0),
-    nofailback: String(present.nofailback ?? 0),
-    ...(present.comment === undefined ? {} : { comment: present.comment }),
+    nodes: [...existing.nodes].map(([node, priority]) => `${node}:${priority}`).join(','),
+    restricted: String(existing.restricted ?? 0),
+    nofailback: String(existing.nofailback ?? 0),
+    ...(existing.comment === undefined ? {} : { comment: existing.comment }),
     ...changes,
   };
-  for (const key of dropped.split(/[;,\s]+/)) delete fields[key];
+  for (const key of deletedKeys.split(/[;,\s]+/)) delete fields[key];
   groups.set(id, groupOf(context, id, fields, prefix));
   return null;
 }
@@ -91,8 +91,8 @@ function removeGroup(context: WriteContext): null {
   requireGroupSupport(context, prefix);
   requireHaLock(context, prefix);
   const id = parameters.group ?? '';
-  const user = [...resources.values()].find(({ group }) => group === id);
-  if (user !== undefined) throw new PveError(500, `${prefix}ha group is used by service '${user.sid}'\n`);
+  const usedBy = [...resources.values()].find(({ group }) => group === id);
+  if (usedBy !== undefined) throw new PveError(500, `${prefix}ha group is used by service '${usedBy.sid}'\n`);
   groups.delete(id);
   return null;
 }

@@ -5,7 +5,7 @@ import { guestTypeLabel, type WriteContext } from './writeContext.ts';
 
 /** Starts a guest through HA. The task only sets the requested state, which the HA manager applies later. */
 export function requestHaStart(context: WriteContext, guest: SimGuest): string {
-  return request(context, guest, 'hastart', (task, nowMs) => {
+  return startHaTask(context, guest, 'hastart', (task, nowMs) => {
     const sid = sidOf(guest);
     task.log.push(`Requesting HA start for ${guestTypeLabel(guest.type)} ${guest.vmid}`);
     requireNoError(context, task, guest, `set ${sid} --state started`);
@@ -18,7 +18,7 @@ export function requestHaStart(context: WriteContext, guest: SimGuest): string {
  * the command, so nothing changes while the resource is frozen. HA powers the guest off after `timeoutS`.
  */
 export function requestHaStop(context: WriteContext, guest: SimGuest, timeoutS: number): string {
-  return request(context, guest, 'hastop', (task) => {
+  return startHaTask(context, guest, 'hastop', (task) => {
     const sid = sidOf(guest);
     task.log.push(`Requesting HA stop for ${guestTypeLabel(guest.type)} ${guest.vmid}`);
     requireNoError(context, task, guest, `crm-command stop ${sid} ${timeoutS}`);
@@ -28,7 +28,7 @@ export function requestHaStop(context: WriteContext, guest: SimGuest, timeoutS: 
 
 /** Moves a guest through HA. The manager silently drops a request that it cannot fulfill. */
 export function requestHaMove(context: WriteContext, guest: SimGuest, target: string): string {
-  return request(context, guest, 'hamigrate', (task) => {
+  return startHaTask(context, guest, 'hamigrate', (task) => {
     const sid = sidOf(guest);
     const command = `migrate ${sid} ${target}`;
     task.log.push(
@@ -58,7 +58,7 @@ function requireNoError({ view }: WriteContext, task: Task, guest: SimGuest, com
   throw new Error(`command 'ha-manager ${command}' failed: exit code 255`);
 }
 
-function request(
+function startHaTask(
   { view, live, user }: WriteContext,
   guest: SimGuest,
   type: string,

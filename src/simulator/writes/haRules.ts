@@ -20,7 +20,7 @@ const settings: Rules = {
   type,
 };
 const controlRules: Rules = { delete: { ...configIdList, maxLength: 4096 }, digest: text({ maxLength: 64 }) };
-const keysOf: Readonly<Record<HaRule['type'], readonly string[]>> = {
+const allowedKeys: Readonly<Record<HaRule['type'], readonly string[]>> = {
   'node-affinity': ['comment', 'disable', 'nodes', 'resources', 'strict'],
   'resource-affinity': ['affinity', 'comment', 'disable', 'resources'],
 };
@@ -75,18 +75,18 @@ function updateRule(context: WriteContext): null {
   const prefix = 'update HA rules failed: ';
   requireRuleSupport(context);
   requireHaLock(context, prefix);
-  const { delete: dropped = '', digest, ...changes } = params;
+  const { delete: deletedKeys = '', digest, ...changes } = params;
   if (digest !== undefined && digest !== digestOfSections(rules))
     throw new PveError(
       500,
       `${prefix}detected modified configuration - file changed by other user? Try again.\n`,
     );
   const id = parameters.rule ?? '';
-  const present = rules.get(id);
-  if (present === undefined) throw new PveError(500, `${prefix}HA rule '${id}' does not exist\n`);
-  const properties: Record<string, string> = { ...sectionOfRule(present).properties, ...changes };
-  for (const key of dropped.split(/[;,\s]+/)) delete properties[key];
-  storeRule(context, id, { ...properties, type: present.type }, prefix);
+  const existing = rules.get(id);
+  if (existing === undefined) throw new PveError(500, `${prefix}HA rule '${id}' does not exist\n`);
+  const properties: Record<string, string> = { ...sectionOfRule(existing).properties, ...changes };
+  for (const key of deletedKeys.split(/[;,\s]+/)) delete properties[key];
+  storeRule(context, id, { ...properties, type: existing.type }, prefix);
   return null;
 }
 
@@ -101,9 +101,9 @@ function storeRule(
   const { store } = cluster;
   const comment: Params = given.comment === undefined ? {} : { comment: storedComment(given.comment) };
   const rule = ruleOfSection({ type: kind, id, properties: { ...given, ...comment } });
-  const stray =
-    rule === null ? undefined : Object.keys(given).find((key) => !keysOf[rule.type].includes(key));
-  if (stray !== undefined) throw new PveError(500, `${prefix}unexpected property '${stray}'\n`);
+  const unexpectedKey =
+    rule === null ? undefined : Object.keys(given).find((key) => !allowedKeys[rule.type].includes(key));
+  if (unexpectedKey !== undefined) throw new PveError(500, `${prefix}unexpected property '${unexpectedKey}'\n`);
   if (rule === null) throw new PveError(500, `${prefix}missing value for required option 'affinity'\n`);
   const unmanaged = rule.resources.filter((sid) => !store.resources.has(sid));
   if (unmanaged.length > 0)
@@ -115,7 +115,7 @@ function storeRule(
   const others = new Map([...store.rules].filter(([name]) => name !== id));
   const errors = [
     ...(ruleErrors(rule, { ...store, rules: others })?.resources ?? []),
-    ...sharedResources(rule, others.values()),
+    ...sharedResourceErrors(rule, others.values()),
   ];
   if (errors.length > 0)
     throw new PveError(500, `${prefix}400 Rule '${id}' is invalid.\nresources: ${errors.join('\n')}\n`);
@@ -130,7 +130,7 @@ function storedComment(comment: string): string {
 }
 
 /** A resource can be in only one node affinity rule. */
-function sharedResources(rule: HaRule, others: Iterable<HaRule>): string[] {
+function sharedResourceErrors(rule: HaRule, others: Iterable<HaRule>): string[] {
   if (rule.type !== 'node-affinity') return [];
   const taken = new Set([...others].flatMap((other) => (other.type === rule.type ? other.resources : [])));
   return rule.resources

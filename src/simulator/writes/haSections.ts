@@ -10,9 +10,9 @@ export function requireHaLock({ view }: WriteContext, prefix: string): void {
 /** Adds a guest to HA, or sets the requested state of an existing resource. */
 export function addToHa(cluster: SimCluster, guest: SimGuest, state: RequestState): void {
   const sid = sidOf(guest);
-  const present = cluster.store.resources.get(sid);
-  if (present === undefined) cluster.store.resources.set(sid, { sid, state });
-  else present.state = state;
+  const existing = cluster.store.resources.get(sid);
+  if (existing === undefined) cluster.store.resources.set(sid, { sid, state });
+  else existing.state = state;
 }
 
 /** Removes a resource from HA and, on versions with rules, from the rules that name it. */

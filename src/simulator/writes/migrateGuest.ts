@@ -30,7 +30,7 @@ import {
 
 const gib = 1024 ** 3;
 const progressLines = 5;
-const scanProblem = "Problem found while scanning volumes - can't migrate VM - check log";
+const volumeScanError = "Problem found while scanning volumes - can't migrate VM - check log";
 
 const rules: Readonly<Record<GuestType, Rules>> = {
   qemu: {
@@ -76,7 +76,7 @@ interface Migration {
   /** The guest runs and keeps running. */
   readonly isLive: boolean;
   /** A container that is stopped, moved and started again. */
-  readonly restarts: boolean;
+  readonly isRestartMigration: boolean;
   readonly local: readonly LocalVolume[];
   /** Maps a source storage to the target storage. */
   readonly storageFor: (storage: string) => string;
@@ -91,9 +91,9 @@ export function migrateGuest(context: WriteContext): string {
   if (!view.cluster.nodes.has(target)) throw new PveError(500, `no such cluster node '${target}'\n`);
   const guest = pathGuest(context);
   requireUnlocked(context, guest);
-  const runs = guest.startedAtMs !== null;
+  const isRunning = guest.startedAtMs !== null;
   const isVm = guest.type === 'qemu';
-  if (runs && params.online !== '1' && params.restart !== '1')
+  if (isRunning && params.online !== '1' && params.restart !== '1')
     throw new PveError(
       500,
       isVm
@@ -109,8 +109,8 @@ export function migrateGuest(context: WriteContext): string {
     guest,
     source: view.nodeOf(guest),
     target,
-    isLive: runs && isVm,
-    restarts: runs && !isVm,
+    isLive: isRunning && isVm,
+    isRestartMigration: isRunning && !isVm,
     local: localVolumes(view.cluster, guest),
     storageFor,
   });
@@ -134,16 +134,16 @@ function storageMap(context: WriteContext, type: GuestType): Migration['storageF
 
 function startMigration(context: WriteContext, migration: Migration): string {
   const { view, live, user, random } = context;
-  const { guest, source, target, isLive, restarts, local } = migration;
+  const { guest, source, target, isLive, isRestartMigration, local } = migration;
   const { timings } = view.cluster;
   const isReachable = canReach(view.cluster, target);
   const bytes = local.reduce((total, { sizeBytes, isImage }) => total + (isImage ? 0 : sizeBytes), 0);
-  const stopMs = restarts ? timings.guestStopMs : 0;
+  const stopMs = isRestartMigration ? timings.guestStopMs : 0;
   const moveMs = isLive
     ? timings.migrationMinMs + random.next() * (timings.migrationMaxMs - timings.migrationMinMs)
     : timings.secondMs;
   const durationMs = isReachable
-    ? stopMs + moveMs + (bytes / gib) * timings.copyMsPerGib + (restarts ? timings.guestStartMs : 0)
+    ? stopMs + moveMs + (bytes / gib) * timings.copyMsPerGib + (isRestartMigration ? timings.guestStartMs : 0)
     : timings.noRouteMs;
   const log = (task: Task, nowMs: number, line: string): void => {
     task.log.push(`${logStamp(nowMs)} ${line}`);
@@ -191,7 +191,7 @@ function startMigration(context: WriteContext, migration: Migration): string {
       user,
       holds: [guest.vmid],
       durationMs,
-      interrupted: isLive ? 'migration problems' : 'migration aborted',
+      interruptedStatus: isLive ? 'migration problems' : 'migration aborted',
       undo(task, nowMs) {
         guest.lock = null;
         // Other failures have already logged their error.
@@ -202,7 +202,7 @@ function startMigration(context: WriteContext, migration: Migration): string {
         }
         // Once its configuration has moved, the container stays on the target, running or not.
         const hasMoved = view.cluster.store.guestNodes.get(guest.vmid) !== source;
-        if (!restarts || hasMoved || guest.startedAtMs !== null) return;
+        if (!isRestartMigration || hasMoved || guest.startedAtMs !== null) return;
         log(task, nowMs, 'start container on source node');
         startGuest(guest, nowMs, random);
       },
@@ -213,16 +213,16 @@ function startMigration(context: WriteContext, migration: Migration): string {
               run(task: Task, nowMs: number) {
                 const blocker = localResourceBlocker(context, migration);
                 if (blocker !== null) abort(task, nowMs, blocker);
-                if (restarts) log(task, nowMs, `shutdown CT ${guest.vmid}`);
+                if (isRestartMigration) log(task, nowMs, `shutdown CT ${guest.vmid}`);
                 const ip = view.cluster.nodes.get(target)?.ip;
                 const name = `${guestTypeLabel(guest.type)} ${guest.vmid}`;
                 log(task, nowMs, `starting migration of ${name} to node '${target}' (${ip})`);
                 const blocked = volumeBlockers(context, migration);
                 if (blocked.length > 0) {
                   for (const line of blocked) log(task, nowMs, line);
-                  log(task, nowMs, `ERROR: ${scanProblem}`);
+                  log(task, nowMs, `ERROR: ${volumeScanError}`);
                   log(task, nowMs, 'aborting phase 1 - cleanup resources');
-                  abort(task, nowMs, scanProblem);
+                  abort(task, nowMs, volumeScanError);
                 }
                 guest.lock = 'migrate';
                 if (!isLive) return;
@@ -243,14 +243,14 @@ function startMigration(context: WriteContext, migration: Migration): string {
                 );
               },
             },
-            ...(restarts ? [{ share: stopMs / durationMs, run: () => stopGuest(guest) }] : []),
+            ...(isRestartMigration ? [{ share: stopMs / durationMs, run: () => stopGuest(guest) }] : []),
             ...(isLive || bytes > 0 ? progress : []),
             {
               share: 1,
               run(task: Task, nowMs: number) {
                 requireTarget(task, nowMs);
                 completeMove(context, migration, nowMs);
-                if (restarts) startOnTarget(task, nowMs);
+                if (isRestartMigration) startOnTarget(task, nowMs);
                 log(task, nowMs, `migration finished successfully (duration ${runTime(task, nowMs)})`);
               },
             },
@@ -278,19 +278,19 @@ function canReach(cluster: SimCluster, name: string): boolean {
 /** Returns the error for a local resource that prevents the migration from starting. */
 function localResourceBlocker(
   { params, view }: WriteContext,
-  { guest, target, isLive, restarts }: Migration,
+  { guest, target, isLive, isRestartMigration }: Migration,
 ): string | null {
-  if (restarts && params.restart !== '1') return 'lxc live migration is currently not implemented';
+  if (isRestartMigration && params.restart !== '1') return 'lxc live migration is currently not implemented';
   const devices = localDevices(guest);
   if (devices.length > 0) return `can't migrate VM which uses local devices: ${devices.join(', ')}`;
   const mapped = mappedDevices(view.cluster, guest);
   const missing = mapped.filter(({ nodes }) => !nodes.includes(target)).map(({ key }) => key);
   if (missing.length > 0) return `can't migrate to '${target}': missing mapped devices ${missing.join(', ')}`;
-  const fixed = mapped
+  const notLiveMigratable = mapped
     .filter((device) => !device.isLiveMigratable)
     .map(({ key, mapping }) => `${key}:${mapping}`);
-  return isLive && fixed.length > 0
-    ? `can't live migrate running VM which uses following mapped devices: ${fixed.join(', ')}`
+  return isLive && notLiveMigratable.length > 0
+    ? `can't live migrate running VM which uses following mapped devices: ${notLiveMigratable.join(', ')}`
     : null;
 }
 

@@ -13,7 +13,7 @@ import {
 import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest } from '../world/model.ts';
 import { parseSize, printOptions, printSize } from '../world/propertyString.ts';
-import { formatOf, storageOf, type Volume } from '../world/volumes.ts';
+import { defaultFormat, storageOf, type Volume } from '../world/volumes.ts';
 import { progressStages } from './copyProgress.ts';
 import { freeVolumes, requireDiskStorage } from './diskWrites.ts';
 import { storageId } from './formats.ts';
@@ -139,7 +139,7 @@ function checkMove(context: WriteContext, guest: SimGuest): GuestDisk {
   const volid = options.get(diskDefaultKey[type]) ?? '';
   if (isCdrom(options)) throw new PveError(500, "you can't move a cdrom\n");
   const volume = view.cluster.volumes.find(view.nodeOf(guest), volid);
-  const format = params.format ?? volume?.format ?? formatOf(target, type);
+  const format = params.format ?? volume?.format ?? defaultFormat(target, type);
   if (storageOf(volid) === storage && (type === 'lxc' || format === volume?.format))
     throw new PveError(500, "you can't move to the same storage with same format\n");
   const isInSnapshot = [...guest.snapshots.values()].some(({ config }) =>

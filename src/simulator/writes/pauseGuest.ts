@@ -24,20 +24,20 @@ export const pauseRoutes = forBothTypes((type) =>
     template: `/nodes/{node}/${type}/{vmid}/status/${action}`,
     rules: rules[type][action],
     privileges: [{ path: '/vms/{vmid}', privileges: ['VM.PowerMgmt'] }],
-    handle: (context: WriteContext) => pause(context, action),
+    handle: (context: WriteContext) => suspendOrResume(context, action),
   })),
 );
 
 /** Suspends or resumes a guest, and returns the task ID. */
-export function pause(context: WriteContext, action: Action): string {
+export function suspendOrResume(context: WriteContext, action: Action): string {
   const guest = pathGuest(context);
   const { view, params } = context;
-  const runs = guest.startedAtMs !== null;
+  const isRunning = guest.startedAtMs !== null;
   const name = `${guestTypeLabel(guest.type)} ${guest.vmid}`;
   if (guest.type === 'lxc') {
-    if (action === 'resume' && runs) throw new PveError(500, `${name} already running\n`);
-    if (!runs) throw new PveError(500, `${name} not running\n`);
-    return work(context, guest, `vz${action}`, 0, [
+    if (action === 'resume' && isRunning) throw new PveError(500, `${name} already running\n`);
+    if (!isRunning) throw new PveError(500, `${name} not running\n`);
+    return startTask(context, guest, `vz${action}`, 0, [
       {
         share: 0,
         run() {
@@ -47,15 +47,15 @@ export function pause(context: WriteContext, action: Action): string {
       },
     ]);
   }
-  const isOnDisk = guest.lock === 'suspended';
-  if (!runs && !(action === 'resume' && isOnDisk)) throw new PveError(500, `${name} not running\n`);
+  const isHibernated = guest.lock === 'suspended';
+  if (!isRunning && !(action === 'resume' && isHibernated)) throw new PveError(500, `${name} not running\n`);
   const { secondMs, copyMsPerGib } = view.cluster.timings;
   const memoryMs = secondMs + (guest.memoryBytes / gib) * copyMsPerGib;
-  if (action === 'resume' && isOnDisk)
-    return work(context, guest, 'qmresume', memoryMs, wake(context, guest));
+  if (action === 'resume' && isHibernated)
+    return startTask(context, guest, 'qmresume', memoryMs, resumeFromDisk(context, guest));
   if (params.todisk === '1' && action === 'suspend')
-    return work(context, guest, 'qmsuspend', memoryMs, suspendToDisk(context, guest));
-  return work(context, guest, action === 'suspend' ? 'qmpause' : 'qmresume', secondMs, [
+    return startTask(context, guest, 'qmsuspend', memoryMs, suspendToDisk(context, guest));
+  return startTask(context, guest, action === 'suspend' ? 'qmpause' : 'qmresume', secondMs, [
     { share: 0, run: () => requireUnlocked(context, guest) },
     {
       share: 1,
@@ -86,7 +86,7 @@ function suspendToDisk(context: WriteContext, guest: SimGuest): Stage[] {
   ];
 }
 
-function wake({ random }: WriteContext, guest: SimGuest): Stage[] {
+function resumeFromDisk({ random }: WriteContext, guest: SimGuest): Stage[] {
   return [
     { share: 0, run: (task) => void task.log.push('Resuming suspended VM') },
     {
@@ -100,7 +100,7 @@ function wake({ random }: WriteContext, guest: SimGuest): Stage[] {
   ];
 }
 
-function work(
+function startTask(
   { view, live, user }: WriteContext,
   guest: SimGuest,
   type: string,

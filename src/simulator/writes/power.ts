@@ -1,7 +1,7 @@
 import { flag, integer, type Rules, text } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { pathGuest } from '../routes/route.ts';
-import { failedStart, startGuest, stopGuest } from '../world/guestJobs.ts';
+import { startFailureStatus, startGuest, stopGuest } from '../world/guestJobs.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { isManaged } from '../world/ha/isManaged.ts';
 import { missingBridge } from '../world/migration.ts';
@@ -51,12 +51,12 @@ export const powerRoutes = forBothTypes((type) =>
     template: `/nodes/{node}/${type}/{vmid}/status/${action}`,
     rules: rules[action],
     privileges: [{ path: '/vms/{vmid}', privileges: ['VM.PowerMgmt'] }],
-    handle: (context: WriteContext) => power(context, action),
+    handle: (context: WriteContext) => runPowerAction(context, action),
   })),
 );
 
 /** Runs a power action, and returns the task ID. */
-export function power(context: WriteContext, action: Action): string {
+export function runPowerAction(context: WriteContext, action: Action): string {
   if (action === 'start') requireQuorum(context);
   const guest = findGuest(context, action);
   if (typeof guest === 'string') return guest;
@@ -70,7 +70,7 @@ export function power(context: WriteContext, action: Action): string {
       return stop(context, guest);
     case 'reset':
       // A reset keeps the VM's process and restarts only the guest system.
-      return work(context, guest, action, context.view.cluster.timings.secondMs, () => {});
+      return startPowerTask(context, guest, action, context.view.cluster.timings.secondMs, () => {});
     default:
       return shutDown(context, guest, action);
   }
@@ -123,16 +123,16 @@ function findGuest(context: WriteContext, action: Action): SimGuest | string {
 
 /** Runs the checks that fail before a task is created. They differ between VMs and containers. */
 function checkBeforeTask(guest: SimGuest, action: Action): void {
-  const runs = guest.startedAtMs !== null;
+  const isRunning = guest.startedAtMs !== null;
   const name = `${guestTypeLabel(guest.type)} ${guest.vmid}`;
   if (guest.type === 'lxc') {
-    if (action === 'start' && runs) throw new PveError(500, `${name} already running\n`);
-    if ((action === 'stop' || action === 'shutdown') && !runs)
+    if (action === 'start' && isRunning) throw new PveError(500, `${name} already running\n`);
+    if ((action === 'stop' || action === 'shutdown') && !isRunning)
       throw new PveError(500, `${name} not running\n`);
   }
   if (guest.type === 'qemu' && guest.status === 'paused' && (action === 'shutdown' || action === 'reboot'))
     throw new PveError(500, 'VM is paused - cannot shutdown\n');
-  if ((action === 'reboot' || action === 'reset') && !runs)
+  if ((action === 'reboot' || action === 'reset') && !isRunning)
     throw new PveError(500, `VM ${guest.vmid} not running\n`);
 }
 
@@ -161,11 +161,11 @@ function start(context: WriteContext, guest: SimGuest, user: string): string {
         {
           share: 1,
           run(task, nowMs) {
-            if (isElsewhere(context, guest, node)) return;
+            if (isOnOtherNode(context, guest, node)) return;
             const bridge = missingBridge(view.cluster, guest, node);
             if (bridge !== null) {
               task.log.push(`bridge '${bridge}' does not exist`);
-              throw new Error(failedStart(guest));
+              throw new Error(startFailureStatus(guest));
             }
             if (guest.lock === 'suspended') {
               task.log.push('Resumed VM, removing state');
@@ -185,7 +185,7 @@ function stop(context: WriteContext, guest: SimGuest): string {
   const type = `${guest.type === 'qemu' ? 'qm' : 'vz'}shutdown`;
   const overruled = params['overrule-shutdown'] === '1' ? live.workers.running(type, guest.vmid) : [];
   for (const { upid } of overruled) live.workers.stop(upid, view.nowMs);
-  return work(context, guest, 'stop', view.cluster.timings.secondMs, (task) => {
+  return startPowerTask(context, guest, 'stop', view.cluster.timings.secondMs, (task) => {
     if (overruled.length > 0)
       task.log.push(`overruled ${type} tasks: ${overruled.map(({ upid }) => upid).join(', ')}`);
     stopGuest(guest);
@@ -197,14 +197,14 @@ function shutDown(context: WriteContext, guest: SimGuest, action: 'shutdown' | '
   const { params, view, random } = context;
   const { guestStartMs, guestStopMs, secondMs } = view.cluster.timings;
   const isVm = guest.type === 'qemu';
-  const ownTimeoutS = isVm ? parseOptions(guest.config.get('startup') ?? '', 'order').get('down') : undefined;
-  const timeoutMs = Number(params.timeout ?? ownTimeoutS ?? defaultTimeoutS) * secondMs;
+  const configuredTimeoutS = isVm ? parseOptions(guest.config.get('startup') ?? '', 'order').get('down') : undefined;
+  const timeoutMs = Number(params.timeout ?? configuredTimeoutS ?? defaultTimeoutS) * secondMs;
   const isDown = guest.startedAtMs === null;
-  const isInTime = isDown || !isVm || (handlesShutdown(guest) && guestStopMs <= timeoutMs);
-  const stopMs = isDown ? 0 : isInTime ? Math.min(guestStopMs, timeoutMs) : timeoutMs;
+  const stopsInTime = isDown || !isVm || (handlesShutdown(guest) && guestStopMs <= timeoutMs);
+  const stopMs = isDown ? 0 : stopsInTime ? Math.min(guestStopMs, timeoutMs) : timeoutMs;
   const startMs = action === 'reboot' && !isVm ? guestStartMs : 0;
   const finish = (task: Task, nowMs: number): void => {
-    if (!isInTime) {
+    if (!stopsInTime) {
       if (params.forceStop !== '1') throw new Error('VM quit/powerdown failed - got timeout');
       task.log.push('VM still running - terminating now with SIGTERM');
     }
@@ -217,7 +217,7 @@ function shutDown(context: WriteContext, guest: SimGuest, action: 'shutdown' | '
   const startAgain = (): void => {
     start(context, guest, 'root@pam');
   };
-  return work(
+  return startPowerTask(
     context,
     guest,
     action,
@@ -232,7 +232,7 @@ function handlesShutdown({ config }: SimGuest): boolean {
   return config.get('acpi') !== '0' || /^(?:1|enabled=1)/.test(config.get('agent') ?? '');
 }
 
-function work(
+function startPowerTask(
   context: WriteContext,
   guest: SimGuest,
   action: Action,
@@ -264,7 +264,7 @@ function work(
         {
           share: 1,
           run(task, nowMs) {
-            if (!isElsewhere(context, guest, node)) finish(task, nowMs);
+            if (!isOnOtherNode(context, guest, node)) finish(task, nowMs);
           },
         },
       ],
@@ -274,6 +274,6 @@ function work(
 }
 
 /** An isolated node may still list a guest that now runs on another node. */
-function isElsewhere({ view }: WriteContext, { vmid }: SimGuest, node: string): boolean {
+function isOnOtherNode({ view }: WriteContext, { vmid }: SimGuest, node: string): boolean {
   return view.cluster.store.guestNodes.get(vmid) !== node;
 }

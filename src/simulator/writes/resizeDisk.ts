@@ -38,7 +38,7 @@ function resizeDisk(context: WriteContext): string {
   const guest = pathGuest(context);
   const node = view.nodeOf(guest);
   // A container's disk is validated before the task starts, and a VM's only in the task.
-  if (guest.type === 'lxc') plan(context, guest, node);
+  if (guest.type === 'lxc') checkResize(context, guest, node);
   const task = live.workers.start(
     {
       node,
@@ -51,7 +51,7 @@ function resizeDisk(context: WriteContext): string {
         {
           share: 1,
           run() {
-            const { volume, newBytes } = plan(context, guest, node);
+            const { volume, newBytes } = checkResize(context, guest, node);
             if (newBytes === volume.sizeBytes) return;
             view.cluster.volumes.resize(volume, newBytes);
             const key = context.params.disk ?? '';
@@ -69,7 +69,7 @@ function resizeDisk(context: WriteContext): string {
 }
 
 /** Returns the volume and its new size, or throws if it cannot be resized. */
-function plan(
+function checkResize(
   context: WriteContext,
   guest: SimGuest,
   node: string,

@@ -38,7 +38,7 @@ export function runWrite({ match, view, live, identity, given }: WriteCall): unk
     user: identity.user,
     params: given,
   };
-  const rejection = live.workers.faults.take('refuse', '', ...guestsOf(parameters, given));
+  const rejection = live.workers.faults.take('refuse', '', ...affectedVmids(parameters, given));
   if (rejection !== null)
     throw new PveError(rejection.status ?? 500, `${rejection.error ?? 'got timeout'}\n`);
   for (const check of route.privileges ?? []) requirePrivileges(context, check);
@@ -57,8 +57,8 @@ export function runWrite({ match, view, live, identity, given }: WriteCall): unk
 }
 
 /** Returns the guests that a call affects, including one that it creates. */
-function guestsOf({ vmid, sid }: Readonly<Record<string, string>>, given: Params): number[] {
+function affectedVmids({ vmid, sid }: Readonly<Record<string, string>>, given: Params): number[] {
   return [vmid, (sid ?? given.sid)?.replace(/^\w+:/, ''), given.vmid, given.newid]
-    .filter((number) => number !== undefined)
+    .filter((id) => id !== undefined)
     .map(Number);
 }

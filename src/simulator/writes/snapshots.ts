@@ -7,7 +7,7 @@ import { startGuest, stopGuest } from '../world/guestJobs.ts';
 import type { SimGuest } from '../world/model.ts';
 import { canSnapshot, createSnapshot } from '../world/snapshots.ts';
 import { storageOf } from '../world/volumes.ts';
-import { power } from './power.ts';
+import { runPowerAction } from './power.ts';
 import {
   forBothTypes,
   requirePrivileges,
@@ -20,7 +20,7 @@ const snapshotName: Rule = {
   ...text({ minLength: 2, maxLength: 40 }),
   format: (value) => (/^[a-z][a-z0-9_-]+$/i.test(value) ? null : `invalid configuration ID '${value}'`),
 };
-const writable: Rules = { snapname: required(snapshotName), description: text() };
+const createRules: Rules = { snapname: required(snapshotName), description: text() };
 
 /** Routes that create, delete and roll back snapshots, each as a task. */
 export const snapshotRoutes = forBothTypes((type): readonly WriteRoute[] => {
@@ -30,7 +30,7 @@ export const snapshotRoutes = forBothTypes((type): readonly WriteRoute[] => {
     {
       method: 'POST',
       template: path,
-      rules: type === 'qemu' ? { ...writable, vmstate: flag } : writable,
+      rules: type === 'qemu' ? { ...createRules, vmstate: flag } : createRules,
       privileges: [{ path: '/vms/{vmid}', privileges: ['VM.Snapshot'] }],
       handle: takeSnapshot,
     },
@@ -53,7 +53,7 @@ export const snapshotRoutes = forBothTypes((type): readonly WriteRoute[] => {
       template: `${path}/{snapname}/config`,
       rules: { description: text() },
       privileges: [{ path: '/vms/{vmid}', privileges: ['VM.Snapshot'] }],
-      handle: describeSnapshot,
+      handle: updateSnapshotDescription,
     },
   ];
 });
@@ -91,10 +91,10 @@ function takeSnapshot(context: WriteContext): string {
       },
     },
   ];
-  return work(context, guest, 'snapshot', stages, undo);
+  return startSnapshotTask(context, guest, 'snapshot', stages, undo);
 }
 
-function describeSnapshot(context: WriteContext): null {
+function updateSnapshotDescription(context: WriteContext): null {
   const { parameters, params } = context;
   const guest = pathGuest(context);
   const name = parameters.snapname ?? '';
@@ -108,7 +108,7 @@ function describeSnapshot(context: WriteContext): null {
 function deleteSnapshot(context: WriteContext): string {
   const guest = pathGuest(context);
   const name = context.parameters.snapname ?? '';
-  return work(context, guest, 'delsnapshot', [
+  return startSnapshotTask(context, guest, 'delsnapshot', [
     {
       share: 0,
       run() {
@@ -143,13 +143,13 @@ function rollBack(context: WriteContext): string {
   if (params.start === '1' && guest.type === 'qemu' && view.cluster.release.haRules)
     requirePrivileges(context, { path: '/vms/{vmid}', privileges: ['VM.PowerMgmt'] });
   const name = parameters.snapname ?? '';
-  return work(context, guest, 'rollback', [
+  return startSnapshotTask(context, guest, 'rollback', [
     {
       share: 0,
       run() {
         if (guest.template) throw new PveError(500, "you can't rollback if vm is a template");
         const { takenAtS } = requireSnapshot(guest, name);
-        const newer = [...guest.snapshots].find(([, one]) => one.takenAtS > takenAtS)?.[0];
+        const newer = [...guest.snapshots].find(([, snapshot]) => snapshot.takenAtS > takenAtS)?.[0];
         const blocked = disksOf(guest.type, guest.config).find(
           ({ volid }) => context.view.cluster.volumes.storage(storageOf(volid))?.type === 'zfspool',
         );
@@ -178,7 +178,7 @@ function rollBack(context: WriteContext): string {
         guest.lock = null;
         refreshDerivedFields(guest);
         if (withMemory) startGuest(guest, nowMs, random);
-        else if (params.start === '1') power({ ...context, view: view.at(nowMs), params: {} }, 'start');
+        else if (params.start === '1') runPowerAction({ ...context, view: view.at(nowMs), params: {} }, 'start');
       },
     },
   ]);
@@ -186,7 +186,7 @@ function rollBack(context: WriteContext): string {
 
 type Stages = Parameters<WriteContext['live']['workers']['start']>[0]['stages'];
 
-function work(
+function startSnapshotTask(
   context: WriteContext,
   guest: SimGuest,
   action: string,

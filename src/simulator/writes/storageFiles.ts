@@ -17,9 +17,9 @@ function removeVolume(context: WriteContext): string {
   const { view, live, user } = context;
   const { volumes, timings } = view.cluster;
   const node = pathNode(context).name;
-  const volid = namedVolume(context);
+  const volid = pathVolumeId(context);
   const volume = volumes.find(node, volid);
-  canModify(context, volume);
+  requireModifyPrivilege(context, volume);
   return live.workers.start(
     {
       node,
@@ -33,12 +33,12 @@ function removeVolume(context: WriteContext): string {
         {
           share: 1,
           run(task) {
-            const present = volumes.find(node, volid);
-            if (present?.backup?.isProtected === true)
+            const existing = volumes.find(node, volid);
+            if (existing?.backup?.isProtected === true)
               throw new Error(
-                `cannot remove protected volume '${volid.slice(volid.indexOf(':') + 1)}' on '${present.storage}'`,
+                `cannot remove protected volume '${volid.slice(volid.indexOf(':') + 1)}' on '${existing.storage}'`,
               );
-            if (present !== undefined) volumes.free(present);
+            if (existing !== undefined) volumes.free(existing);
             task.log.push(`Removed volume '${volid}'`);
           },
         },
@@ -50,8 +50,8 @@ function removeVolume(context: WriteContext): string {
 
 function changeBackup(context: WriteContext): null {
   const { params, view } = context;
-  const volume = view.cluster.volumes.find(pathNode(context).name, namedVolume(context));
-  canModify(context, volume);
+  const volume = view.cluster.volumes.find(pathNode(context).name, pathVolumeId(context));
+  requireModifyPrivilege(context, volume);
   if (volume?.backup === undefined) throw new PveError(500, 'volume is no backup\n');
   if (params.notes !== undefined) volume.backup.notes = params.notes === '' ? null : params.notes;
   if (params.protected !== undefined) volume.backup.isProtected = params.protected === '1';
@@ -59,7 +59,7 @@ function changeBackup(context: WriteContext): null {
 }
 
 /** Returns the volume ID from the path, where the storage prefix is optional. */
-function namedVolume(context: WriteContext): string {
+function pathVolumeId(context: WriteContext): string {
   const { storage = '', volume = '' } = context.parameters;
   requireStorage(context, storage);
   if (!volume.includes(':')) return `${storage}:${volume}`;
@@ -69,7 +69,7 @@ function namedVolume(context: WriteContext): string {
 }
 
 /** Callers who may modify the storage can change any volume. Others can change only backups that they may create. */
-function canModify(context: WriteContext, volume: Volume | undefined): void {
+function requireModifyPrivilege(context: WriteContext, volume: Volume | undefined): void {
   const path = `/storage/${context.parameters.storage}`;
   if (context.hasPrivilege(path, 'Datastore.Allocate')) return;
   requirePrivileges(context, { path, privileges: ['Datastore.AllocateSpace'] });

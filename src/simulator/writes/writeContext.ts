@@ -38,9 +38,9 @@ export interface PrivilegeCheck {
 }
 
 /** Defines routes for both guest types. The handler receives the type in `parameters.type`. */
-export function forBothTypes(make: (type: GuestType) => readonly WriteRoute[]): WriteRoute[] {
+export function forBothTypes(createRoutes: (type: GuestType) => readonly WriteRoute[]): WriteRoute[] {
   return (['qemu', 'lxc'] as const).flatMap((type) =>
-    make(type).map((route) => ({
+    createRoutes(type).map((route) => ({
       ...route,
       handle: (context: WriteContext) =>
         route.handle({ ...context, parameters: { ...context.parameters, type } }),
@@ -53,12 +53,12 @@ export function requirePrivileges(
   { hasPrivilege, parameters }: Pick<WriteContext, 'hasPrivilege' | 'parameters'>,
   { path, privileges, any }: PrivilegeCheck,
 ): void {
-  const filled = path.replace(/\{(\w+)\}/g, (_all, name: string) => parameters[name] ?? '');
+  const resolvedPath = path.replace(/\{(\w+)\}/g, (_all, name: string) => parameters[name] ?? '');
   const granted =
     any === true
-      ? privileges.some((privilege) => hasPrivilege(filled, privilege))
-      : privileges.every((privilege) => hasPrivilege(filled, privilege));
-  if (!granted) throw new PveError(403, `Permission check failed (${filled}, ${privileges.join('|')})\n`);
+      ? privileges.some((privilege) => hasPrivilege(resolvedPath, privilege))
+      : privileges.every((privilege) => hasPrivilege(resolvedPath, privilege));
+  if (!granted) throw new PveError(403, `Permission check failed (${resolvedPath}, ${privileges.join('|')})\n`);
 }
 
 /** Throws the cluster file system's 500 error if the node has no quorum. */

@@ -1,5 +1,5 @@
 import { consoleRoutes } from '../consoles/consoleRoutes.ts';
-import { matchIn, prepareRoutes, type RouteMatch } from '../routes/routeTable.ts';
+import { findRoute, prepareRoutes, type RouteMatch } from '../routes/routeTable.ts';
 import { backupRoute } from './backUp.ts';
 import { bulkRoutes } from './bulk.ts';
 import { configRoutes } from './changeConfig.ts';
@@ -49,9 +49,9 @@ export const writeRoutes: readonly WriteRoute[] = [
   ...consoleRoutes,
 ];
 
-const writes = prepareRoutes(writeRoutes);
+const writeRouteIndex = prepareRoutes(writeRoutes);
 
 /** Finds the write for a method and a path below `/api2/json`. */
 export function matchWrite(method: string, path: string): RouteMatch<WriteRoute> | null {
-  return matchIn(writes, method, path);
+  return findRoute(writeRouteIndex, method, path);
 }

@@ -22,11 +22,11 @@ export function sectionOfRule(rule: HaRule): Section {
     ...(rule.disable === 1 ? { disable: '1' } : {}),
     ...(rule.comment === undefined ? {} : { comment: rule.comment }),
   };
-  const own: Section['properties'] =
+  const specific: Section['properties'] =
     rule.type === 'resource-affinity'
       ? { affinity: rule.affinity }
       : { nodes: nodesText(rule.nodes), ...(rule.strict === 1 ? { strict: '1' } : {}) };
-  return { type: rule.type, id: rule.rule, properties: { ...common, ...own } };
+  return { type: rule.type, id: rule.rule, properties: { ...common, ...specific } };
 }
 
 /** Converts a section that the engine wrote to a rule; `null` if it is not a rule. */

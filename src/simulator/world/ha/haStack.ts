@@ -68,8 +68,8 @@ export class HaStack implements HaHost {
     const { managerStatus, lrmStatus } = this.cluster.store;
     for (const node of this.cluster.nodes.values()) {
       const isMaster = managerStatus?.master_node === node.name;
-      const spreadS = node.nodeId % crmRoundS;
-      this.#start(node, isMaster ? 0 : spreadS, spreadS);
+      const offsetS = node.nodeId % crmRoundS;
+      this.#start(node, isMaster ? 0 : offsetS, offsetS);
       // The stack has been running for a while, so its locks are held before the first round of their holders.
       if (isMaster) this.locks.acquire(managerLock, node.name, 0);
       if (lrmStatus.get(node.name)?.state === 'active')
@@ -126,7 +126,7 @@ export class HaStack implements HaHost {
       const node = this.cluster.nodes.get(name);
       if (node === undefined || daemons.crm.state !== 'master') continue;
       daemons.crm.requestExit();
-      this.#attempt(node, 'crm', () => daemons.crm.iterate());
+      this.#tryIteration(node, 'crm', () => daemons.crm.iterate());
       this.locks.acquire(managerLock, name, this.#nowS);
       this.#daemons.set(name, { ...daemons, crm: this.#newCrm(node) });
     }
@@ -149,21 +149,21 @@ export class HaStack implements HaHost {
 
   #run(node: SimNode, daemons: Daemons): void {
     if (!daemons.hasLrmStopped && this.#nowS >= daemons.nextLrmS) {
-      daemons.hasLrmStopped = this.#attempt(node, 'lrm', () => daemons.lrm.iterate());
+      daemons.hasLrmStopped = this.#tryIteration(node, 'lrm', () => daemons.lrm.iterate());
       const isIdle = daemons.lrm.state === 'wait_for_agent_lock';
       daemons.nextLrmS = this.#nowS + (isIdle ? idleLrmRoundS : lrmRoundS);
       if (daemons.hasLrmStopped && daemons.pendingShutdown !== null) daemons.crm.requestExit();
     }
     if (this.#nowS < daemons.nextCrmS) return;
     daemons.nextCrmS = this.#nowS + crmRoundS;
-    const isOver = this.#attempt(node, 'crm', () => daemons.crm.iterate());
-    if (!isOver || daemons.pendingShutdown === null) return;
+    const hasExited = this.#tryIteration(node, 'crm', () => daemons.crm.iterate());
+    if (!hasExited || daemons.pendingShutdown === null) return;
     this.#daemons.delete(node.name);
     this.#options.onDown(node, daemons.pendingShutdown, this.#nowMs);
   }
 
   /** Runs one iteration. Read and write failures are logged and retried in the next one. */
-  #attempt(node: SimNode, daemon: 'crm' | 'lrm', iterate: () => boolean): boolean {
+  #tryIteration(node: SimNode, daemon: 'crm' | 'lrm', iterate: () => boolean): boolean {
     try {
       return iterate();
     } catch (error) {

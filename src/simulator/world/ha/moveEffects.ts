@@ -12,7 +12,7 @@ export interface MoveEffects {
 
 /** Returns the resources that block a move and those that move with it. */
 export function moveEffects(store: ClusterStore, sid: string, node: string): MoveEffects {
-  const { together, apart } = compiled(store);
+  const { together, apart } = compileStoreRules(store);
   const services = store.managerStatus?.service_status ?? {};
   const isOnTarget = (other: string): boolean =>
     services[other]?.node === node || services[other]?.target === node;
@@ -26,10 +26,10 @@ export function moveEffects(store: ClusterStore, sid: string, node: string): Mov
 
 /** Returns the resources that are kept together with this one. */
 export function dependentResources(store: ClusterStore, sid: string): string[] {
-  return [...(compiled(store).together.get(sid) ?? [])].sort();
+  return [...(compileStoreRules(store).together.get(sid) ?? [])].sort();
 }
 
-function compiled(store: ClusterStore): ReturnType<typeof compileRules> {
+function compileStoreRules(store: ClusterStore): ReturnType<typeof compileRules> {
   const nodes = Object.keys(store.managerStatus?.node_status ?? {});
   return compileRules([...store.rules.values()].map(sectionOfRule), [], {}, nodes);
 }

@@ -54,14 +54,14 @@ export interface HaHost {
 export class NodeEnvironment implements HaEnvironment {
   readonly node: string;
   readonly #host: HaHost;
-  readonly #own: SimNode;
+  readonly #simNode: SimNode;
   readonly #source: string;
 
-  constructor(host: HaHost, own: SimNode, daemon: 'crm' | 'lrm') {
-    this.node = own.name;
+  constructor(host: HaHost, simNode: SimNode, daemon: 'crm' | 'lrm') {
+    this.node = simNode.name;
     this.#host = host;
-    this.#own = own;
-    this.#source = `${own.name}/${daemon}`;
+    this.#simNode = simNode;
+    this.#source = `${simNode.name}/${daemon}`;
   }
 
   now(): number {
@@ -86,7 +86,7 @@ export class NodeEnvironment implements HaEnvironment {
   }
 
   isQuorate(): boolean {
-    return this.#cluster.standalone || (this.#own.member && this.#cluster.quorate);
+    return this.#cluster.standalone || (this.#simNode.member && this.#cluster.quorate);
   }
 
   isClusterUpdated(): boolean {
@@ -94,12 +94,12 @@ export class NodeEnvironment implements HaEnvironment {
   }
 
   readManager(): ManagerRecord {
-    return { ...newManagerRecord(), ...this.#seen.managerStatus };
+    return { ...newManagerRecord(), ...this.#readableStore.managerStatus };
   }
 
   writeManager(record: ManagerRecord): void {
     const { node_request: requests, ...rest } = deepCopy(record);
-    this.#writable.managerStatus = {
+    this.#writableStore.managerStatus = {
       ...rest,
       ...(Object.keys(requests).length === 0 ? {} : { node_request: requests }),
       master_node: this.node,
@@ -108,11 +108,11 @@ export class NodeEnvironment implements HaEnvironment {
   }
 
   readLrm(node: string): LrmRecord {
-    return this.#seen.lrmStatus.get(node) ?? { results: new Map() };
+    return this.#readableStore.lrmStatus.get(node) ?? { results: new Map() };
   }
 
   writeLrm(record: LrmRecord): void {
-    this.#writable.lrmStatus.set(this.node, {
+    this.#writableStore.lrmStatus.set(this.node, {
       state: 'wait_for_agent_lock',
       mode: 'active',
       ...record,
@@ -122,7 +122,7 @@ export class NodeEnvironment implements HaEnvironment {
 
   /** Omits resources whose guest does not exist, as Proxmox does. */
   readServices(): Readonly<Record<string, ServiceConfig>> {
-    const store = this.#seen;
+    const store = this.#readableStore;
     const services: Record<string, ServiceConfig> = {};
     for (const [sid, resource] of store.resources) {
       const guest = guestOfSid(this.#cluster, sid);
@@ -144,9 +144,9 @@ export class NodeEnvironment implements HaEnvironment {
   }
 
   setServiceState(sid: string, state: string): void {
-    const known = requestStates.find((word) => word === state);
-    if (known === undefined) throw new RoundError(`${state} is no state to ask for`);
-    this.#resource(sid).state = known;
+    const requestState = requestStates.find((word) => word === state);
+    if (requestState === undefined) throw new RoundError(`${state} is no state to ask for`);
+    this.#resource(sid).state = requestState;
   }
 
   setServiceFailback(sid: string, failback: boolean): void {
@@ -164,7 +164,7 @@ export class NodeEnvironment implements HaEnvironment {
 
   /** Takes a guest from a fenced node, where it is known to be stopped. */
   moveService(sid: string, from: string, to: string): void {
-    const store = this.#writable;
+    const store = this.#writableStore;
     const guest = guestOfSid(this.#cluster, sid);
     if (guest === undefined || store.guestNodes.get(guest.vmid) !== from)
       throw new RoundError(`${sid} is not on ${from}`);
@@ -173,22 +173,22 @@ export class NodeEnvironment implements HaEnvironment {
   }
 
   readRules(): Section[] {
-    return [...this.#seen.rules.values()].map(sectionOfRule);
+    return [...this.#readableStore.rules.values()].map(sectionOfRule);
   }
 
   writeRules(sections: readonly Section[]): void {
-    const { rules } = this.#writable;
+    const { rules } = this.#writableStore;
     rules.clear();
     for (const rule of sections.map(ruleOfSection).filter((rule): rule is HaRule => rule !== null))
       rules.set(rule.rule, rule);
   }
 
   readGroups(): Section[] {
-    return [...this.#seen.groups.values()].map(sectionOfGroup);
+    return [...this.#readableStore.groups.values()].map(sectionOfGroup);
   }
 
   dropGroups(): void {
-    this.#writable.groups.clear();
+    this.#writableStore.groups.clear();
   }
 
   takeQueue(): string[] {
@@ -225,7 +225,7 @@ export class NodeEnvironment implements HaEnvironment {
   isRunning(sid: string, node: string): boolean {
     const guest = guestOfSid(this.#cluster, sid);
     return (
-      guest !== undefined && guest.startedAtMs !== null && this.#seen.guestNodes.get(guest.vmid) === node
+      guest !== undefined && guest.startedAtMs !== null && this.#readableStore.guestNodes.get(guest.vmid) === node
     );
   }
 
@@ -255,16 +255,16 @@ export class NodeEnvironment implements HaEnvironment {
   }
 
   startService(sid: string): void {
-    this.#begin(sid, (guest) => this.#host.jobs.start(guest, this.#host.nowMs));
+    this.#startJob(sid, (guest) => this.#host.jobs.start(guest, this.#host.nowMs));
   }
 
   stopService(sid: string): void {
-    this.#begin(sid, (guest) => this.#host.jobs.stop(guest, this.#host.nowMs));
+    this.#startJob(sid, (guest) => this.#host.jobs.stop(guest, this.#host.nowMs));
   }
 
   /** Running VMs migrate live. Other guests are stopped, moved, and started by the target's LRM. */
   transferService(sid: string, target: string, mode: 'migrate' | 'relocate'): boolean {
-    return this.#begin(sid, (guest) => {
+    return this.#startJob(sid, (guest) => {
       const isLive = mode === 'migrate' && guest.type === 'qemu' && guest.startedAtMs !== null;
       this.#host.jobs.move(isLive ? 'migrate' : 'relocate', guest, target, this.#host.nowMs);
     });
@@ -283,27 +283,27 @@ export class NodeEnvironment implements HaEnvironment {
     return Math.floor(this.#host.nowMs / 1000);
   }
 
-  get #seen(): ClusterStore {
-    return this.#own.frozen ?? this.#cluster.store;
+  get #readableStore(): ClusterStore {
+    return this.#simNode.frozenStore ?? this.#cluster.store;
   }
 
-  get #writable(): ClusterStore {
+  get #writableStore(): ClusterStore {
     if (!this.isQuorate()) throw new StoreError('the cluster filesystem takes no changes without quorum');
     return this.#cluster.store;
   }
 
   #resource(sid: string): HaResource {
-    const resource = this.#writable.resources.get(sid);
+    const resource = this.#writableStore.resources.get(sid);
     if (resource === undefined) throw new RoundError(`${sid} is not configured`);
     return resource;
   }
 
   #managedGuest(sid: string): ReturnType<typeof guestOfSid> {
-    return this.#seen.resources.has(sid) ? guestOfSid(this.#cluster, sid) : undefined;
+    return this.#readableStore.resources.has(sid) ? guestOfSid(this.#cluster, sid) : undefined;
   }
 
   /** Fails for a locked guest, and waits for one that is busy. */
-  #begin(sid: string, action: (guest: NonNullable<ReturnType<typeof guestOfSid>>) => void): boolean {
+  #startJob(sid: string, action: (guest: NonNullable<ReturnType<typeof guestOfSid>>) => void): boolean {
     const guest = guestOfSid(this.#cluster, sid);
     if (guest === undefined) return false;
     if (this.#host.jobs.isBusy(guest.vmid)) return true;
