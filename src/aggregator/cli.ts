@@ -11,7 +11,7 @@ import { UsageError } from './cli/commandLine.ts';
 import { readKeysCommand } from './cli/keysCommand.ts';
 import { defaultHost, defaultPort, readServeArguments, type ServeOptions } from './cli/serveArguments.ts';
 import { readSyncArguments } from './cli/syncArguments.ts';
-import { exitCodeOf, runSync, SyncFailure } from './cli/syncCommand.ts';
+import { exitCodeOf, runSync, SyncError } from './cli/syncCommand.ts';
 import { createProgressPrinter } from './cli/syncProgress.ts';
 import {
   ConfigError,
@@ -39,7 +39,7 @@ import { StoreError } from './store/storeError.ts';
 /** Startup failed for a reason that the user can fix. The message is shown to the user. */
 class StartError extends Error {}
 
-interface StartPlan {
+interface StartOptions {
   readonly config: ResolvedConfig;
   readonly host: string;
   readonly port: number;
@@ -66,10 +66,10 @@ const embeddedInputSchema = z.strictObject({
 
 async function main(): Promise<void> {
   if (process.argv[2] === 'keys') return manageKeys(process.argv.slice(3));
-  if (process.argv[2] === 'sync') return syncNetBox(process.argv.slice(3));
+  if (process.argv[2] === 'sync') return runSyncCommand(process.argv.slice(3));
   const flags = readServeArguments(process.argv.slice(2));
   if (flags === null) return;
-  const plan = flags.embedded === true ? await planFromInput(flags) : planFromFile(flags);
+  const plan = flags.embedded === true ? await optionsFromInput(flags) : optionsFromFile(flags);
   await run(plan, flags.embedded === true);
 }
 
@@ -90,7 +90,7 @@ async function manageKeys(args: readonly string[]): Promise<void> {
 /** Opens the store for the duration of a command. */
 async function withStore<T>(
   config: ResolvedConfig,
-  place: ResolvedStore,
+  location: ResolvedStore,
   use: (store: Store) => Promise<T>,
 ): Promise<T> {
   const secrets = secretsOf(config);
@@ -100,7 +100,7 @@ async function withStore<T>(
     secrets,
     writeLine: (line) => process.stderr.write(`${line}\n`),
   });
-  const store = await explained(() => openStore(place, { clock: systemClock, logger, secrets }));
+  const store = await withStoreErrors(() => openStore(location, { clock: systemClock, logger, secrets }));
   try {
     return await use(store);
   } finally {
@@ -123,10 +123,10 @@ async function readSyncConfig(file: string): Promise<ResolvedConfig> {
 }
 
 /** Runs `aggregator sync …` and exits. */
-async function syncNetBox(args: readonly string[]): Promise<void> {
-  const wanted = readSyncArguments(args);
-  if (wanted === null) return;
-  const config = await readSyncConfig(wanted.config);
+async function runSyncCommand(args: readonly string[]): Promise<void> {
+  const syncArguments = readSyncArguments(args);
+  if (syncArguments === null) return;
+  const config = await readSyncConfig(syncArguments.config);
   const logger = createJsonLogger({
     clock: systemClock,
     minimum: 'error',
@@ -135,24 +135,24 @@ async function syncNetBox(args: readonly string[]): Promise<void> {
   });
   const progress = createProgressPrinter((text) => process.stderr.write(text), process.stderr.isTTY);
   try {
-    const report = await runSync(wanted, { config, clock: systemClock, logger, onProgress: progress.show });
+    const report = await runSync(syncArguments, { config, clock: systemClock, logger, onProgress: progress.show });
     progress.end();
-    const text = wanted.isJson ? JSON.stringify(report) : reportLines(report).join('\n');
+    const text = syncArguments.isJson ? JSON.stringify(report) : reportLines(report).join('\n');
     await new Promise((resolve) => process.stdout.write(`${text}\n`, resolve));
     process.exit(exitCodeOf(report));
   } catch (error) {
     progress.end();
-    if (!(error instanceof SyncFailure)) throw error;
+    if (!(error instanceof SyncError)) throw error;
     process.stderr.write(`aggregator: ${error.message}\n`);
     process.exit(error.exitCode);
   }
 }
 
-function planFromFile(flags: ServeOptions): StartPlan {
+function optionsFromFile(flags: ServeOptions): StartOptions {
   if (flags.config === undefined) throw new UsageError(cliMessages.configRequired());
   const config = parseConfigText(readConfigFile(flags.config));
   return {
-    config: resolveConfig(withNames(config, flags), process.env),
+    config: resolveConfig(withHostNames(config, flags), process.env),
     host: flags.host ?? defaultHost,
     port: readPort(flags.port),
     logLevel: readLogLevel(flags),
@@ -160,12 +160,12 @@ function planFromFile(flags: ServeOptions): StartPlan {
 }
 
 /** Applies the host name options, which take precedence over the file. */
-function withNames(config: AggregatorConfig, flags: ServeOptions): AggregatorConfig {
-  const named = {
+function withHostNames(config: AggregatorConfig, flags: ServeOptions): AggregatorConfig {
+  const hostNames = {
     publicUrl: flags.publicUrl ?? config.publicUrl,
     allowedHosts: [...config.allowedHosts, ...(flags.allowedHost ?? [])],
   };
-  const parsed = siteConfigSchema.safeParse(named);
+  const parsed = siteConfigSchema.safeParse(hostNames);
   if (parsed.success) return { ...config, ...parsed.data };
   const [issue] = parsed.error.issues;
   throw new UsageError(
@@ -185,7 +185,7 @@ function readConfigFile(file: string): string {
  * The parent sends credentials on standard input, because other processes can see arguments and environment
  * variables.
  */
-async function planFromInput(flags: ServeOptions): Promise<StartPlan> {
+async function optionsFromInput(flags: ServeOptions): Promise<StartOptions> {
   if (flags.config !== undefined || flags.port !== undefined || flags.host !== undefined) {
     throw new UsageError(cliMessages.embeddedConflict());
   }
@@ -243,7 +243,7 @@ function readLogLevel(flags: ServeOptions): LogLevel {
   return level;
 }
 
-async function run(plan: StartPlan, isEmbedded: boolean): Promise<void> {
+async function run(plan: StartOptions, isEmbedded: boolean): Promise<void> {
   // By default, a large heap doubles before the next garbage collection.
   setFlagsFromString('--heap-growing-percent=50');
   // Some Proxmox rows are long-lived, so V8 would allocate all of them in the old generation and then need a full
@@ -257,10 +257,10 @@ async function run(plan: StartPlan, isEmbedded: boolean): Promise<void> {
     secrets,
     writeLine: (line) => process.stderr.write(`${line}\n`),
   });
-  endOnDefects(logger);
+  exitOnUncaughtErrors(logger);
   const isLoopback = isLoopbackHost(plan.host);
   const hostPolicy = createHostPolicy(plan.host, isLoopback, config.publicUrl, config.allowedHosts);
-  const aggregator = await explained(() =>
+  const aggregator = await withStoreErrors(() =>
     openAggregator({
       config,
       secrets,
@@ -288,11 +288,11 @@ async function run(plan: StartPlan, isEmbedded: boolean): Promise<void> {
   process.on('SIGINT', () => stop('SIGINT'));
   process.on('SIGTERM', () => stop('SIGTERM'));
   if (isEmbedded) {
-    let isAlone = false;
+    let isOrphaned = false;
     // Closing or reloading the editor window does not cancel the runs that it started.
     const finish = (): void => {
-      if (isAlone) return;
-      isAlone = true;
+      if (isOrphaned) return;
+      isOrphaned = true;
       setTimeout(() => stop('active runs did not finish in time'), activeRunsTimeoutMs).unref();
       void aggregator.waitForRuns().then(() => stop('standard input closed'));
     };
@@ -317,7 +317,7 @@ async function run(plan: StartPlan, isEmbedded: boolean): Promise<void> {
 }
 
 /** Reports a store failure as a startup error that the user can fix. */
-async function explained<T>(open: () => Promise<T>): Promise<T> {
+async function withStoreErrors<T>(open: () => Promise<T>): Promise<T> {
   try {
     return await open();
   } catch (error) {
@@ -337,7 +337,7 @@ function urlOf({ address, family, port }: AddressInfo): string {
 }
 
 /** Logs uncaught errors and exits. Node's default handler would print them without redaction. */
-function endOnDefects(logger: Logger): void {
+function exitOnUncaughtErrors(logger: Logger): void {
   const end = (error: unknown): void => {
     logger.error('exiting because of an unexpected error', {
       cause: error instanceof Error ? error.message : String(error),
@@ -359,12 +359,12 @@ process.stderr.on('error', () => undefined);
 
 main().catch((error: unknown) => {
   const isUsage = error instanceof UsageError;
-  const isExplained = isUsage || error instanceof StartError || error instanceof KeyChangeError;
+  const isExpected = isUsage || error instanceof StartError || error instanceof KeyChangeError;
   const lines =
     error instanceof ConfigError
       ? error.problems.map((problem) => `config: ${problem}`)
-      : [isExplained ? error.message : cliMessages.unexpectedError()];
+      : [isExpected ? error.message : cliMessages.unexpectedError()];
   process.stderr.write(lines.map((line) => `aggregator: ${line}\n`).join(''));
   if (isUsage) process.stderr.write(`${cliMessages.tryHelp()}\n`);
-  process.exit(isExplained || error instanceof ConfigError ? 2 : 1);
+  process.exit(isExpected || error instanceof ConfigError ? 2 : 1);
 });

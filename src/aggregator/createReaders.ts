@@ -2,7 +2,7 @@ import type { Clock } from '../base/clock.ts';
 import type { ClusterEndpoint } from '../contract/model/cluster.ts';
 import { parsePveToken } from '../contract/pveToken.ts';
 import { InvalidCaError, parseCaCertificates } from '../http/caCertificates.ts';
-import { authoritiesOf } from '../http/caFile.ts';
+import { loadCaFile } from '../http/caFile.ts';
 import { HttpFailure } from '../http/httpFailure.ts';
 import { httpMessages } from '../http/httpMessages.ts';
 import { normalizeFingerprint, type TlsTrust } from '../http/tlsConnect.ts';
@@ -135,7 +135,7 @@ function trustOf(
   if (caFile !== null)
     return {
       tls: 'customCa',
-      trust: (read) => ({ mode: 'customCa', caPem: authoritiesOf(caFile, read, address) }),
+      trust: (read) => ({ mode: 'customCa', caPem: loadCaFile(caFile, read, address) }),
     };
   if (clusterCa !== null) {
     return {

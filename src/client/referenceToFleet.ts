@@ -1,7 +1,7 @@
 import { emptyRecords, type FleetRecords, type FleetSnapshot } from '../contract/model/fleet.ts';
 import type { FleetError } from '../contract/model/fleetError.ts';
 import type { MemberListName } from '../contract/model/fleetLists.ts';
-import { rightShownMissing } from '../contract/model/missingPrivilege.ts';
+import { privilegesFromHiddenGuests } from '../contract/model/missingPrivilege.ts';
 import { fleetSchemaVersion } from '../contract/version.ts';
 import type { FleetStore } from '../domain/store/fleetStore.ts';
 import { toCluster } from './referenceCluster.ts';
@@ -50,7 +50,7 @@ export function proxboxApiToFleet(
     const isListComplete = parts.resources.state === 'read' && parts.resources.dropped === 0;
     records.clusters.push({
       ...toCluster(name, parts, previous, nowMs),
-      missingRights: isListComplete ? rightShownMissing(resources, guests) : (previous?.missingRights ?? null),
+      missingRights: isListComplete ? privilegesFromHiddenGuests(resources, guests) : (previous?.missingRights ?? null),
     });
     records.groups.push(
       ...(parts.haGroups.state === 'failed'

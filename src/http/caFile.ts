@@ -3,7 +3,7 @@ import { HttpFailure } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
 
 /** Reads the certificates of a CA file as PEM. Throws an `HttpFailure` that names the file and the endpoint. */
-export function authoritiesOf(caFile: string, read: (path: string) => Uint8Array, address: string): string {
+export function loadCaFile(caFile: string, read: (path: string) => Uint8Array, address: string): string {
   try {
     return parseCaCertificates(read(caFile));
   } catch (error) {

@@ -21,12 +21,12 @@ interface Frame {
   readonly changed: Readonly<Record<string, unknown>>;
 }
 
-function toReading(list: PveListName, answer: unknown): ListResult {
-  if (Array.isArray(answer)) return readingOf(list, answer);
-  const text = typeof answer === 'object' && answer !== null && 'error' in answer ? String(answer.error) : '';
+function toReading(list: PveListName, response: unknown): ListResult {
+  if (Array.isArray(response)) return readingOf(list, response);
+  const text = typeof response === 'object' && response !== null && 'error' in response ? String(response.error) : '';
   if (/migrated to rules/.test(text)) return { state: 'movedToRules' };
   if (/not implemented|no such|501/i.test(text)) return { state: 'notOffered' };
-  if (typeof answer === 'object' && answer !== null && text === '') return readingOf(list, answer);
+  if (typeof response === 'object' && response !== null && text === '') return readingOf(list, response);
   return {
     state: 'failed',
     error: {
@@ -55,12 +55,12 @@ function replay(file: URL): void {
   const frames = JSON.parse(readFileSync(file, 'utf8')) as Frame[];
   let parts = emptyParts;
   let records = emptyRecords();
-  const answers: Record<string, ListResult> = {};
+  const responses: Record<string, ListResult> = {};
   for (const [index, frame] of frames.entries()) {
     for (const [path, section] of Object.entries(sections))
-      if (path in frame.changed) answers[section] = toReading(section, frame.changed[path]);
-    answers.haStatus = toReading('haStatus', frame.rows);
-    parts = applyRound(parts, answers as RoundResults, frame.time * 1000);
+      if (path in frame.changed) responses[section] = toReading(section, frame.changed[path]);
+    responses.haStatus = toReading('haStatus', frame.rows);
+    parts = applyRound(parts, responses as RoundResults, frame.time * 1000);
     records = buildRecords(
       parts,
       {

@@ -155,7 +155,7 @@ apiKeys:
     assert.ok(!stderr.includes('hunter2'));
   });
 
-  const misuses: [string, string[], RegExp][] = [
+  const invalidArguments: [string, string[], RegExp][] = [
     ['an unknown flag', ['--confg', 'x'], /--confg/],
     ['a missing configuration', [], messagePattern(cliMessages.configRequired)],
     [
@@ -178,7 +178,7 @@ apiKeys:
     ],
     ['a missing value', ['--config'], /--config/],
   ];
-  for (const [what, args, message] of misuses) {
+  for (const [what, args, message] of invalidArguments) {
     it(`rejects ${what}`, async () => {
       const file = configFile('empty.yaml', 'clusters: []');
       const child = start(args.map((arg) => (arg === 'FILE' ? file : arg)));
@@ -193,9 +193,9 @@ apiKeys:
       clusters: [],
       store: { sqlite: join(folder, 'absent.db'), mustExist: true },
     });
-    const storeFault = await start(['--config', file]).ended;
-    assert.equal(storeFault.code, 2);
-    assert.doesNotMatch(storeFault.stderr, messagePattern(cliMessages.tryHelp));
+    const storeFailure = await start(['--config', file]).ended;
+    assert.equal(storeFailure.code, 2);
+    assert.doesNotMatch(storeFailure.stderr, messagePattern(cliMessages.tryHelp));
     assert.match((await start(['--confg', file]).ended).stderr, messagePattern(cliMessages.tryHelp));
   });
 
@@ -279,13 +279,13 @@ apiKeys:
       const place = await proxy.start();
       try {
         // Makes every host name lookup fail without querying a name server.
-        const noNames = join(folder, 'noNames.cjs');
+        const dnsStub = join(folder, 'noNames.cjs');
         writeFileSync(
-          noNames,
+          dnsStub,
           `const dns = require('node:dns'), { lookup } = dns;
           dns.lookup = (name, ...rest) => name === '127.0.0.1' ? lookup(name, ...rest) : rest.at(-1)(new Error('not known'));`,
         );
-        const child = start(['--embedded'], { NODE_OPTIONS: `--require=${noNames}`, no_proxy: '*' });
+        const child = start(['--embedded'], { NODE_OPTIONS: `--require=${dnsStub}`, no_proxy: '*' });
         const { apiKeys: _apiKeys, ...config } = configFor(simulator.clusters);
         const input = { config, apiKey: serviceKey, proxy: { HTTPS_PROXY: place, NO_PROXY: '' } };
         child.process.stdin.write(

@@ -38,18 +38,18 @@ describe('requests to an aggregator', () => {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     return (server.address() as AddressInfo).port;
   };
-  const watched =
+  const recordingKeys =
     (handler: Handler): Handler =>
     (request, response) => {
       seenKeys.push(request.headers['x-proxbox-api-key']);
       handler(request, response);
     };
-  const plain = (handler: Handler) => listen(http.createServer(watched(handler)));
+  const plain = (handler: Handler) => listen(http.createServer(recordingKeys(handler)));
   const secure = (handler: Handler) =>
-    listen(https.createServer({ key: certificate.key, cert: certificate.cert }, watched(handler)));
+    listen(https.createServer({ key: certificate.key, cert: certificate.cert }, recordingKeys(handler)));
   const json: Handler = (_request, response) => response.end('{"version":"1"}');
 
-  const ask = async (
+  const send = async (
     baseUrl: string,
     tls: { verify: boolean; fingerprint: string | null } = { verify: true, fingerprint: null },
     deadlineMs = 5_000,
@@ -67,8 +67,8 @@ describe('requests to an aggregator', () => {
       client.dispose();
     }
   };
-  const failsWith = async (code: FleetErrorCode, asking: Promise<unknown>): Promise<ClientError> => {
-    const error = await asking.then(
+  const failsWith = async (code: FleetErrorCode, pending: Promise<unknown>): Promise<ClientError> => {
+    const error = await pending.then(
       () => assert.fail('it did not fail'),
       (reason: unknown) => reason,
     );
@@ -118,13 +118,13 @@ describe('requests to an aggregator', () => {
 
   it('send the key only in its header', async () => {
     const port = await plain(json);
-    const reply = await ask(`http://127.0.0.1:${port}`);
+    const reply = await send(`http://127.0.0.1:${port}`);
     assert.equal(reply.body, '{"version":"1"}');
     assert.deepEqual(seenKeys, [key]);
   });
   it('accept a pinned certificate from an untrusted issuer', async () => {
     const port = await secure(json);
-    const reply = await ask(`https://127.0.0.1:${port}`, {
+    const reply = await send(`https://127.0.0.1:${port}`, {
       verify: true,
       fingerprint: certificate.fingerprint.toLowerCase(),
     });
@@ -135,7 +135,7 @@ describe('requests to an aggregator', () => {
     const wrong = 'AA:'.repeat(31).concat('AA');
     const error = await failsWith(
       'tlsFingerprintMismatch',
-      ask(`https://127.0.0.1:${port}`, { verify: true, fingerprint: wrong }),
+      send(`https://127.0.0.1:${port}`, { verify: true, fingerprint: wrong }),
     );
     assert.equal(error.fleetError.certificate?.fingerprint256, certificate.fingerprint);
     assert.equal(error.fleetError.expectedFingerprint, wrong);
@@ -143,38 +143,38 @@ describe('requests to an aggregator', () => {
   });
   it('send nothing to a server with an untrusted certificate, and report that certificate', async () => {
     const port = await secure(json);
-    const error = await failsWith('tlsUntrusted', ask(`https://127.0.0.1:${port}`));
+    const error = await failsWith('tlsUntrusted', send(`https://127.0.0.1:${port}`));
     assert.equal(error.fleetError.certificate?.subject, 'aggregator.test');
     assert.deepEqual(seenKeys, []);
   });
   it('skip verification only if it is disabled', async () => {
     const port = await secure(json);
-    assert.equal((await ask(`https://127.0.0.1:${port}`, { verify: false, fingerprint: null })).status, 200);
+    assert.equal((await send(`https://127.0.0.1:${port}`, { verify: false, fingerprint: null })).status, 200);
   });
   it('detect HTTP on an HTTPS port', async () => {
     const port = await secure(json);
-    await failsWith('plainToTlsPort', ask(`http://127.0.0.1:${port}`));
+    await failsWith('plainToTlsPort', send(`http://127.0.0.1:${port}`));
     assert.deepEqual(seenKeys, []);
   });
   it('detect HTTPS on a plain HTTP port', async () => {
     const port = await plain(json);
-    await failsWith('tlsToPlainPort', ask(`https://127.0.0.1:${port}`));
+    await failsWith('tlsToPlainPort', send(`https://127.0.0.1:${port}`));
   });
   it('distinguish an old TLS version from other handshake failures', async () => {
     const port = (options: https.ServerOptions): Promise<number> =>
       listen(https.createServer({ key: certificate.key, cert: certificate.cert, ...options }, json));
     const old = await port({ minVersion: 'TLSv1', maxVersion: 'TLSv1.1', ciphers: 'DEFAULT@SECLEVEL=0' });
-    await failsWith('tlsTooOld', ask(`https://127.0.0.1:${old}`));
-    const choosy = await port({ requestCert: true, rejectUnauthorized: true, maxVersion: 'TLSv1.2' });
-    await failsWith('tlsHandshake', ask(`https://127.0.0.1:${choosy}`, { verify: false, fingerprint: null }));
+    await failsWith('tlsTooOld', send(`https://127.0.0.1:${old}`));
+    const requiresClientCert = await port({ requestCert: true, rejectUnauthorized: true, maxVersion: 'TLSv1.2' });
+    await failsWith('tlsHandshake', send(`https://127.0.0.1:${requiresClientCert}`, { verify: false, fingerprint: null }));
   });
   const timedOut = 'HTTP/1.1 408 Request Timeout\r\nConnection: close\r\nContent-Length: 0\r\n\r\n';
-  const farewells: Readonly<Record<string, (socket: net.Socket) => void>> = {
+  const closeMethods: Readonly<Record<string, (socket: net.Socket) => void>> = {
     resets: (socket) => socket.resetAndDestroy(),
     ends: (socket) => socket.end(),
     'ends with a 408': (socket) => socket.end(timedOut),
   };
-  for (const [how, close] of Object.entries(farewells))
+  for (const [how, close] of Object.entries(closeMethods))
     describe(`on a connection that the server ${how} as the next request arrives`, () => {
       let log: string[];
       let connection: HttpConnection;
@@ -209,32 +209,32 @@ describe('requests to an aggregator', () => {
           ({ status }) => status,
           (error: HttpFailure) => error.code,
         );
-        assert.equal(outcome, close === farewells['ends with a 408'] ? 408 : 'connectionReset');
+        assert.equal(outcome, close === closeMethods['ends with a 408'] ? 408 : 'connectionReset');
         assert.deepEqual(log, ['GET answered', 'POST closed']);
       });
     });
   it('time out while waiting for the headers or the rest of the body', async () => {
     const silent = await plain(() => undefined);
-    await failsWith('timeout', ask(`http://127.0.0.1:${silent}`, undefined, 150));
+    await failsWith('timeout', send(`http://127.0.0.1:${silent}`, undefined, 150));
     const half = await plain((_request, response) => {
       response.writeHead(200, { 'content-length': '100' });
       response.write('{"ver');
     });
-    await failsWith('timeout', ask(`http://127.0.0.1:${half}`, undefined, 150));
+    await failsWith('timeout', send(`http://127.0.0.1:${half}`, undefined, 150));
   });
   it('distinguish a refused connection from a reset one', async () => {
     const port = await plain(json);
     const [server] = servers.splice(0);
     await new Promise((resolve) => server?.close(resolve));
-    await failsWith('connectionRefused', ask(`http://127.0.0.1:${port}`));
+    await failsWith('connectionRefused', send(`http://127.0.0.1:${port}`));
     const cut = await listen(net.createServer((socket) => socket.destroy()));
-    await failsWith('connectionReset', ask(`http://127.0.0.1:${cut}`));
+    await failsWith('connectionReset', send(`http://127.0.0.1:${cut}`));
   });
   it('do not follow a redirect', async () => {
     const port = await plain((_request, response) =>
       response.writeHead(302, { location: 'http://127.0.0.1:1/' }).end(),
     );
-    assert.equal((await ask(`http://127.0.0.1:${port}`)).status, 302);
+    assert.equal((await send(`http://127.0.0.1:${port}`)).status, 302);
     assert.equal(seenKeys.length, 1);
   });
 });

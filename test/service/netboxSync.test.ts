@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { cliMessages } from '../../src/aggregator/cli/cliMessages.ts';
 import { UsageError } from '../../src/aggregator/cli/commandLine.ts';
 import { readSyncArguments, type SyncArguments } from '../../src/aggregator/cli/syncArguments.ts';
-import { exitCodes, SyncFailure } from '../../src/aggregator/cli/syncCommand.ts';
+import { exitCodes, SyncError } from '../../src/aggregator/cli/syncCommand.ts';
 import { netboxSyncMessages } from '../../src/aggregator/netbox/netboxSyncMessages.ts';
 import { reportLines } from '../../src/aggregator/netbox/reportLines.ts';
 import { syncReportMessages } from '../../src/aggregator/netbox/syncReportMessages.ts';
@@ -146,7 +146,7 @@ describe('the sync command', () => {
     const lock = tryAcquireSyncLock(`${netbox.url}/`, systemClock);
     assert.ok(lock);
     const failsWith = (exitCode: number) => (error: unknown) =>
-      error instanceof SyncFailure && error.exitCode === exitCode;
+      error instanceof SyncError && error.exitCode === exitCode;
     await assert.rejects(inProcess(), failsWith(exitCodes.busy));
     await assert.rejects(inProcess({ waits: true, timeoutMs: 50 }), failsWith(exitCodes.outOfTime));
     lock.dispose();

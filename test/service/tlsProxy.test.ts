@@ -39,21 +39,21 @@ function adapted(example: string, changes: Readonly<Record<string, string>>): st
   }, example);
 }
 
-interface Place {
+interface ProxySetup {
   readonly folder: string;
   readonly port: number;
   /** Where the aggregator listens. */
-  readonly behind: string;
+  readonly upstream: string;
 }
 
 /** Starts each proxy with its example from the manual. */
-const proxies: Readonly<Record<string, (place: Place) => OwnedProcess>> = {
-  nginx({ folder, port, behind }) {
+const proxies: Readonly<Record<string, (place: ProxySetup) => OwnedProcess>> = {
+  nginx({ folder, port, upstream }) {
     const server = adapted(exampleOf('nginx'), {
       'listen 443 ssl': `listen 127.0.0.1:${port} ssl`,
       '/etc/ssl/certs/aggregator.pem': path.join(folder, 'cert.pem'),
       '/etc/ssl/private/aggregator.key': path.join(folder, 'key.pem'),
-      '127.0.0.1:8800': behind,
+      '127.0.0.1:8800': upstream,
     });
     const file = path.join(folder, 'nginx.conf');
     const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
@@ -66,10 +66,10 @@ const proxies: Readonly<Record<string, (place: Place) => OwnedProcess>> = {
     );
     return startOwned(programOf('nginx'), ['-p', folder, '-c', file]);
   },
-  caddy({ folder, port, behind }) {
+  caddy({ folder, port, upstream }) {
     const site = adapted(exampleOf('caddy'), {
       [`${name} {`]: `https://${name}:${port} {\nbind 127.0.0.1\ntls ${path.join(folder, 'cert.pem')} ${path.join(folder, 'key.pem')}`,
-      '127.0.0.1:8800': behind,
+      '127.0.0.1:8800': upstream,
     });
     const file = path.join(folder, 'Caddyfile');
     writeFileSync(file, `{\nadmin off\nauto_https disable_redirects\n}\n${site}`);
@@ -84,7 +84,7 @@ describe('an aggregator behind a TLS proxy that is configured as in the manual',
   let certificate: Certificate;
   let trusted: string;
   let aggregator: Awaited<ReturnType<typeof startProgram>>;
-  let behind: string;
+  let upstream: string;
   let simulator: Simulator;
 
   before(async () => {
@@ -103,7 +103,7 @@ describe('an aggregator behind a TLS proxy that is configured as in the manual',
     writeFileSync(config, JSON.stringify(all));
     aggregator = await startProgram('src/aggregator/cli.ts', ['--config', config, '--port', '0']);
     const { url } = aggregator.ready as { url: string };
-    behind = new URL(url).host;
+    upstream = new URL(url).host;
     const switched = await fetch(`${url}/intent/settings`, {
       method: 'PATCH',
       headers: { 'x-proxbox-api-key': key },
@@ -128,9 +128,9 @@ describe('an aggregator behind a TLS proxy that is configured as in the manual',
       writeFileSync(path.join(own, 'cert.pem'), certificate.cert);
       writeFileSync(path.join(own, 'key.pem'), certificate.key);
       const port = await freePort();
-      const proxy = start({ folder: own, port, behind });
+      const proxy = start({ folder: own, port, upstream });
       const headers = { host: name, origin: `https://${name}`, 'x-proxbox-api-key': key };
-      const ask = (
+      const send = (
         route: string,
         { isStream = false, body }: { isStream?: boolean; body?: object } = {},
       ): Promise<{ status: number; text: string }> =>
@@ -161,12 +161,12 @@ describe('an aggregator behind a TLS proxy that is configured as in the manual',
           sent.on('error', reject).end(body === undefined ? undefined : JSON.stringify(body));
         });
       try {
-        await waitUntil(`${program} to answer`, () => ask('/health'), 20_000).catch((error: unknown) =>
+        await waitUntil(`${program} to answer`, () => send('/health'), 20_000).catch((error: unknown) =>
           assert.fail(`${error}\n${proxy.output()}`),
         );
-        assert.deepEqual((await ask('/version')).status, 200);
-        assert.match((await ask('/fleet/stream', { isStream: true })).text, /event: snapshot/);
-        const opened = await ask('/consoles', { body: { cluster: 'lab', vmid: 201 } });
+        assert.deepEqual((await send('/version')).status, 200);
+        assert.match((await send('/fleet/stream', { isStream: true })).text, /event: snapshot/);
+        const opened = await send('/consoles', { body: { cluster: 'lab', vmid: 201 } });
         assert.equal(opened.status, 200, opened.text);
         const { console_id: id } = JSON.parse(opened.text) as { console_id: string };
         const options = { headers, ca: trusted, servername: name };

@@ -10,7 +10,7 @@ import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMe
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { guest, pictureWith, rule, service } from '../unit/ha/snapshotBuilders.ts';
+import { guest, snapshotWith, rule, service } from '../unit/ha/snapshotBuilders.ts';
 import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
@@ -27,7 +27,7 @@ describe('what-if page in a browser', function () {
     await shown.page.setViewportSize({ width: 1280, height: 800 });
   });
 
-  const snapshot = pictureWith({
+  const snapshot = snapshotWith({
     rules: [
       rule('gpu', {
         kind: 'nodeAffinity',

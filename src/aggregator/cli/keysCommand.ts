@@ -83,28 +83,28 @@ function actionOf(action: string, values: KeysOptions): KeysCommand['run'] {
           : rows.map((key) => `${formatKey(key, nowMs)}\n`).join('');
       };
     case 'bootstrap': {
-      const wanted = { ...ownerOf(values), permissions: permissionsOf(values, 'view,admin') };
-      return ({ keys }) => reported(() => keys.bootstrap(null, { ...wanted, expiresAtMs: null }, auditActor));
+      const newKey = { ...ownerOf(values), permissions: permissionsOf(values, 'view,admin') };
+      return ({ keys }) => keyOutput(() => keys.bootstrap(null, { ...newKey, expiresAtMs: null }, auditActor));
     }
     case 'create': {
-      const wanted = { ...ownerOf(values), permissions: permissionsOf(values) };
+      const newKey = { ...ownerOf(values), permissions: permissionsOf(values) };
       const days = expiryDaysOf(values);
       return async ({ keys }, nowMs, warn) => {
         const expiresAtMs = days === null ? null : nowMs + days * dayMs;
-        const key = await reported(() => keys.create({ ...wanted, expiresAtMs }, auditActor));
-        const note = permissionWarning(wanted.permissions);
+        const key = await keyOutput(() => keys.create({ ...newKey, expiresAtMs }, auditActor));
+        const note = permissionWarning(newKey.permissions);
         if (note !== null) warn(note);
         return key;
       };
     }
     case 'rotate': {
-      const which = id();
-      return ({ keys }) => reported(() => keys.rotate(which, auditActor));
+      const keyId = id();
+      return ({ keys }) => keyOutput(() => keys.rotate(keyId, auditActor));
     }
     case 'revoke': {
-      const which = id();
+      const keyId = id();
       return async ({ keys }, nowMs) => {
-        const key = await keys.revoke(which, auditActor, values.evenLast !== true);
+        const key = await keys.revoke(keyId, auditActor, values.evenLast !== true);
         return `${formatKey(key, nowMs)}\n`;
       };
     }
@@ -120,8 +120,8 @@ function ownerOf(values: KeysOptions): { readonly actor: string; readonly label:
   return { actor: actor.data, label: values.label ?? null };
 }
 
-function permissionsOf(values: KeysOptions, otherwise?: string) {
-  const text = values.permissions ?? otherwise;
+function permissionsOf(values: KeysOptions, fallback?: string) {
+  const text = values.permissions ?? fallback;
   const list = permissionListSchema.safeParse(text?.split(',').map((part) => part.trim()));
   if (!list.success)
     throw new UsageError(cliMessages.invalidPermissions({ permissions: permissions.join(', ') }));
@@ -137,8 +137,8 @@ function expiryDaysOf(values: KeysOptions): number | null {
 }
 
 /** Only the key goes to standard output, so that it can be piped into a secret store. */
-async function reported(make: () => Promise<{ readonly key: string }>): Promise<string> {
-  return `${(await make()).key}\n`;
+async function keyOutput(create: () => Promise<{ readonly key: string }>): Promise<string> {
+  return `${(await create()).key}\n`;
 }
 
 function formatKey(key: StoredKey, nowMs: number): string {

@@ -26,7 +26,7 @@ export const exitCodes = { done: 0, failed: 1, usage: 2, partLeft: 3, outOfTime:
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];
 
 /** The sync failed. The message is shown to the user. */
-export class SyncFailure extends Error {
+export class SyncError extends Error {
   readonly exitCode: ExitCode;
 
   constructor(message: string, exitCode: ExitCode = exitCodes.failed) {
@@ -51,45 +51,45 @@ export async function runSync(args: SyncArguments, options: SyncCommandOptions):
     if (!config.clusters.some((cluster) => cluster.name === name))
       throw new UsageError(cliMessages.unknownCluster({ file: args.config, cluster: plainText(name, 80) }));
   // On a timeout, closing the connections cancels the remaining work.
-  const opened = new DisposableStore();
-  const deadline = expire(clock, args.timeoutMs);
+  const disposables = new DisposableStore();
+  const deadline = startDeadline(clock, args.timeoutMs);
   try {
-    return await Promise.race([work(args, netbox, options, opened), deadline.expired]);
+    return await Promise.race([syncOnce(args, netbox, options, disposables), deadline.expired]);
   } catch (error) {
-    if (error instanceof SweepRejectedError) throw new SyncFailure(error.message, exitCodes.usage);
+    if (error instanceof SweepRejectedError) throw new SyncError(error.message, exitCodes.usage);
     // The NetBox client could not be created, because its CA file is invalid.
-    if (error instanceof HttpFailure) throw new SyncFailure(`NetBox: ${error.message}`, exitCodes.usage);
-    throw error instanceof NetBoxRunError ? new SyncFailure(error.message) : error;
+    if (error instanceof HttpFailure) throw new SyncError(`NetBox: ${error.message}`, exitCodes.usage);
+    throw error instanceof NetBoxRunError ? new SyncError(error.message) : error;
   } finally {
     deadline.dispose();
-    opened.dispose();
+    disposables.dispose();
   }
 }
 
-function expire(clock: Clock, timeoutMs: number): Disposable & { readonly expired: Promise<never> } {
+function startDeadline(clock: Clock, timeoutMs: number): Disposable & { readonly expired: Promise<never> } {
   let timer: Disposable | null = null;
   const expired = new Promise<never>((_resolve, reject) => {
     timer = clock.setTimeout(
       () =>
-        reject(new SyncFailure(cliMessages.syncTimedOut({ seconds: timeoutMs / 1000 }), exitCodes.outOfTime)),
+        reject(new SyncError(cliMessages.syncTimedOut({ seconds: timeoutMs / 1000 }), exitCodes.outOfTime)),
       timeoutMs,
     );
   });
   return { expired, dispose: () => (timer as Disposable | null)?.dispose() };
 }
 
-async function work(
+async function syncOnce(
   args: SyncArguments,
   netbox: ResolvedNetBox,
   options: SyncCommandOptions,
-  opened: DisposableStore,
+  disposables: DisposableStore,
 ): Promise<NetBoxReport> {
   const { clock, onProgress } = options;
-  if (!args.isDryRun) await acquireLock(netbox.url, args.waits, options, opened);
+  if (!args.isDryRun) await acquireLock(netbox.url, args.waits, options, disposables);
   return runNetBoxSync({
-    client: opened.add(openNetBox(netbox, (path) => readFileSync(path))),
+    client: disposables.add(openNetBox(netbox, (path) => readFileSync(path))),
     config: args.branch === null ? netbox : { ...netbox, branch: args.branch },
-    fleet: openFleet(args.clusters, options, opened),
+    fleet: openFleet(args.clusters, options, disposables),
     request: {
       isDryRun: args.isDryRun,
       adopt: args.adopt,
@@ -103,34 +103,34 @@ async function work(
 }
 
 /** Interval between attempts to take the sync lock, in milliseconds. */
-const lockPauseMs = 1_000;
+const lockRetryMs = 1_000;
 
 async function acquireLock(
   url: string,
   shouldWait: boolean,
   { clock, onProgress }: SyncCommandOptions,
-  opened: DisposableStore,
+  disposables: DisposableStore,
 ): Promise<void> {
-  while (!opened.isDisposed) {
+  while (!disposables.isDisposed) {
     const lock = tryAcquireSyncLock(url, clock);
     if (lock !== null) {
-      opened.add(lock);
+      disposables.add(lock);
       return;
     }
-    if (!shouldWait) throw new SyncFailure(cliMessages.syncBusy(), exitCodes.busy);
+    if (!shouldWait) throw new SyncError(cliMessages.syncBusy(), exitCodes.busy);
     onProgress({ step: 'waiting', done: 0, of: null });
-    await delay(clock, lockPauseMs);
+    await delay(clock, lockRetryMs);
   }
 }
 
 function openFleet(
   names: readonly string[],
   { config, clock, logger, onProgress }: SyncCommandOptions,
-  opened: DisposableStore,
+  disposables: DisposableStore,
 ): SyncFleetAccess {
   const clusters = config.clusters.filter(({ name }) => names.length === 0 || names.includes(name));
   const readers = createReaders({ ...config, clusters }, (path) => readFileSync(path), clock);
-  const collector = opened.add(
+  const collector = disposables.add(
     createFleetCollector({
       readers,
       clock,
@@ -144,7 +144,7 @@ function openFleet(
 
 /** Returns the exit code for a report. A dry run that found differences counts as a success. */
 export function exitCodeOf(report: NetBoxReport): ExitCode {
-  const isPartLeft =
+  const isIncomplete =
     report.failed.length > 0 || report.questions.length > 0 || report.unreadClusters.length > 0;
-  return isPartLeft ? exitCodes.partLeft : exitCodes.done;
+  return isIncomplete ? exitCodes.partLeft : exitCodes.done;
 }

@@ -1,5 +1,5 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
-import { type MissingPrivilege, rightShownMissing } from '../../contract/model/missingPrivilege.ts';
+import { type MissingPrivilege, privilegesFromHiddenGuests } from '../../contract/model/missingPrivilege.ts';
 import type { BuildContext } from './buildContext.ts';
 import type { ClusterParts } from './clusterParts.ts';
 import { buildCluster } from './clusterRecord.ts';
@@ -36,7 +36,7 @@ export function buildRecords(
 /** Combines the missing privileges that Proxmox reports with those inferred from the lists. */
 function missingPrivilegesOf(records: FleetRecords, previous: FleetRecords): MissingPrivilege[] | null {
   const reported = records.clusters[0]?.missingRights ?? null;
-  if (reported === null) return rightShownMissing(records.resources, records.guests);
+  if (reported === null) return privilegesFromHiddenGuests(records.resources, records.guests);
   const inferred = inferMissingPrivileges(records, previous);
   return [...reported, ...inferred.filter(({ part }) => !reported.some((entry) => entry.part === part))];
 }

@@ -3,7 +3,7 @@ import {
   type ClusterFingerprint,
   clusterFingerprint,
   haveSameGuests,
-  looksLikeOne,
+  fingerprintsMatch,
 } from '../../contract/model/clusterFingerprint.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 
@@ -76,5 +76,5 @@ function identifiersOf({ urls, fingerprint: { authority, nodes } }: Fingerprinte
 function isSameCluster(first: FingerprintedCluster, other: FingerprintedCluster): boolean {
   return first.urls.some((url) => other.urls.includes(url))
     ? haveSameGuests(first.fingerprint.guests, other.fingerprint.guests)
-    : looksLikeOne(first.fingerprint, other.fingerprint);
+    : fingerprintsMatch(first.fingerprint, other.fingerprint);
 }

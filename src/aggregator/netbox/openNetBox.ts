@@ -1,4 +1,4 @@
-import { authoritiesOf } from '../../http/caFile.ts';
+import { loadCaFile } from '../../http/caFile.ts';
 import { normalizeFingerprint, type TlsTrust } from '../../http/tlsConnect.ts';
 import { isRecord } from '../../netbox/actual.ts';
 import { NetBoxClient } from './netboxClient.ts';
@@ -27,7 +27,7 @@ function trustOf(config: ResolvedNetBox, readCaFile: (path: string) => Uint8Arra
   if (!config.verifyTls) return { mode: 'notVerified' };
   return config.caFile === undefined
     ? { mode: 'verified' }
-    : { mode: 'customCa', caPem: authoritiesOf(config.caFile, readCaFile, new URL(config.url).host) };
+    : { mode: 'customCa', caPem: loadCaFile(config.caFile, readCaFile, new URL(config.url).host) };
 }
 
 /** NetBox's version and the features that depend on it. */

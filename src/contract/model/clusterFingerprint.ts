@@ -28,7 +28,7 @@ export function clusterFingerprint(
  * Returns whether two fingerprints appear to belong to the same cluster. Sites cloned from one image share names,
  * private addresses and sometimes certificates, so their guests are compared too. If in doubt, returns false.
  */
-export function looksLikeOne(first: ClusterFingerprint, second: ClusterFingerprint): boolean {
+export function fingerprintsMatch(first: ClusterFingerprint, second: ClusterFingerprint): boolean {
   const shared = [...first.nodes].filter(([name]) => second.nodes.has(name));
   if (shared.length === 0) return false;
   const bothHaveCa = first.authority !== null && second.authority !== null;

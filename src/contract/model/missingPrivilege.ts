@@ -48,7 +48,7 @@ export function hiddenGuests(
  *
  * @param guests a completely loaded guest list.
  */
-export function rightShownMissing(
+export function privilegesFromHiddenGuests(
   resources: readonly Pick<HaResource, 'vmid' | 'state'>[],
   guests: readonly Pick<Guest, 'vmid'>[],
 ): MissingPrivilege[] | null {

@@ -1,4 +1,4 @@
-import { clusterFingerprint, looksLikeOne } from '../../contract/model/clusterFingerprint.ts';
+import { clusterFingerprint, fingerprintsMatch } from '../../contract/model/clusterFingerprint.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 
 /**
@@ -18,5 +18,5 @@ export function isSameCluster(model: FleetModel, firstId: string, secondId: stri
     );
   });
   const [first, second] = fingerprints;
-  return first !== undefined && second !== undefined && looksLikeOne(first, second);
+  return first !== undefined && second !== undefined && fingerprintsMatch(first, second);
 }

@@ -1,6 +1,6 @@
 import { type ClusterSnapshot, configOf, isRejected, sectionsOf } from '../prediction/clusterSnapshot.ts';
 import { avoidanceCaveat, avoidsNodes } from '../prediction/nodeChoiceCaveats.ts';
-import { connectedResources, type UnclearRule, unclearRules } from '../prediction/unclearRules.ts';
+import { connectedResources, type UninterpretableRule, uninterpretableRules } from '../prediction/unclearRules.ts';
 import { type AffinityRule, readRules, ruleIdOfGroup, rulesOfGroups } from '../rules/affinityRules.ts';
 import { findConflicts, type RuleConflict } from '../rules/checkRules.ts';
 import { type CompiledRules, compileFeasible } from '../rules/compileRules.ts';
@@ -23,7 +23,7 @@ export interface RuleAnalysis {
 
 /** Analyzes rules and groups. A rule that is not understood is excluded, along with every rule that depends on it. */
 export function analyzeRules(snapshot: ClusterSnapshot): RuleAnalysis {
-  const uninterpretable = [...unclearRules(snapshot), ...negativeNodeAffinityRules(snapshot)];
+  const uninterpretable = [...uninterpretableRules(snapshot), ...negativeNodeAffinityRules(snapshot)];
   const uninterpretableIds = new Set(uninterpretable.map(({ id }) => id));
   const sections = sectionsOf(snapshot);
   const rules = sections.rules.filter(({ id }) => !uninterpretableIds.has(id));
@@ -61,7 +61,7 @@ export function analyzeRules(snapshot: ClusterSnapshot): RuleAnalysis {
   };
 }
 
-function negativeNodeAffinityRules({ rules }: ClusterSnapshot): UnclearRule[] {
+function negativeNodeAffinityRules({ rules }: ClusterSnapshot): UninterpretableRule[] {
   return rules
     .filter(avoidsNodes)
     .map((rule) => ({ id: rule.name, sids: rule.resources, why: [avoidanceCaveat(rule)] }));

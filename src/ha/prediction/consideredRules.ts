@@ -84,21 +84,21 @@ function effectOf(
   sid: string,
   via: readonly string[],
 ): Pick<ConsideredRule, 'effect' | 'text'> {
-  const ignored = whyIgnored(rule, round.reported.ignoredRules.has(rule.name));
+  const ignored = explainIgnored(rule, round.reported.ignoredRules.has(rule.name));
   if (ignored !== null) return { effect: 'ignored', text: ignored };
-  const uncertainty = whyUnclear(rule);
+  const uncertainty = explainUnpredictable(rule);
   if (uncertainty !== null) return { effect: 'unknown', text: uncertainty };
   return { effect: affectsPlacement(rule, round) ? 'decides' : 'holds', text: ruleText(rule, sid, via) };
 }
 
-function whyIgnored(rule: HaRule, isInfeasible: boolean): string | null {
+function explainIgnored(rule: HaRule, isInfeasible: boolean): string | null {
   if (rule.disabled) return explanationMessages.ruleDisabled();
   const reported = isRejected(rule) ? Object.values(rule.errors).flat() : [];
   if (reported.length > 0) return explanationMessages.ruleRejected({ errors: reported.join(' ') });
   return isInfeasible ? explanationMessages.ruleInfeasible() : null;
 }
 
-function whyUnclear({ name, kind, affinity, disabled, strict, nodes }: HaRule): string | null {
+function explainUnpredictable({ name, kind, affinity, disabled, strict, nodes }: HaRule): string | null {
   if (kind === 'unknown' || affinity === 'unknown')
     return missingDataMessages.ruleTypeUnsupported({ rule: name });
   if (disabled === null) return missingDataMessages.ruleDisabledMissing({ rule: name });

@@ -51,7 +51,7 @@ export function evaluateNodes(
       priority: round.rules.nodes.get(sid)?.get(node.name) ?? null,
       resources: counts.get(node.name) ?? null,
     };
-    const unusable = whyUnusable(node);
+    const unusable = explainUnavailable(node);
     if (unusable !== null) return { ...base, ...unusable };
     return { ...base, ...evaluateNode(node.name, round, sid, filtered, sources) };
   });
@@ -59,7 +59,7 @@ export function evaluateNodes(
 
 type NodeVerdict = Pick<EvaluatedNode, 'verdict' | 'why'>;
 
-function whyUnusable(node: ClusterNode): NodeVerdict | null {
+function explainUnavailable(node: ClusterNode): NodeVerdict | null {
   const inMaintenance = isInMaintenance(node);
   if (node.online === null) return { verdict: 'unknown', why: explanationMessages.onlineStateMissing() };
   if (!node.online)

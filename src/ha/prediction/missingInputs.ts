@@ -8,7 +8,7 @@ import { explainMissingSection } from '../checks/notChecked.ts';
 import { type ClusterSnapshot, isIgnored, recordOf } from './clusterSnapshot.ts';
 import { sidOf } from './guestIds.ts';
 import { nodeChoiceCaveats } from './nodeChoiceCaveats.ts';
-import { unclearRules } from './unclearRules.ts';
+import { uninterpretableRules } from './unclearRules.ts';
 import { unknownNodeCaveats } from './unknownNodeCaveats.ts';
 
 /** Returns one sentence for each input that a prediction is missing. The prediction is exact if there are none. */
@@ -122,7 +122,7 @@ function ruleCaveats(snapshot: ClusterSnapshot): string[] {
       .flatMap((rule) => unknownNodeCaveats(checkMessages.ruleLabel, rule)),
     ...groups.flatMap((group) => unknownNodeCaveats(checkMessages.groupLabel, group)),
     ...missingGuests(snapshot),
-    ...unclearRules(snapshot).flatMap(({ why }) => why),
+    ...uninterpretableRules(snapshot).flatMap(({ why }) => why),
   ];
 }
 

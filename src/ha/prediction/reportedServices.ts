@@ -6,7 +6,7 @@ import { type CompiledRules, compileFeasible } from '../rules/compileRules.ts';
 import { type ClusterSnapshot, configOf, isRejected, recordOf, sectionsOf } from './clusterSnapshot.ts';
 import { reportedFailback } from './reportedFailback.ts';
 import { loadMetrics } from './reportedLoad.ts';
-import { connectedResources, unclearRules } from './unclearRules.ts';
+import { connectedResources, uninterpretableRules } from './unclearRules.ts';
 
 /** The HA services and rules of a snapshot, prepared once and shared by all predictions on it. */
 export interface ReportedServices {
@@ -65,7 +65,7 @@ export function reportedServices(snapshot: ClusterSnapshot): ReportedServices {
     rules,
     ignoredRules: new Set([...rejected, ...[...infeasible].map(({ id }) => id)]),
     unpredictable: connectedResources(
-      unclearRules(snapshot).flatMap(({ sids }) => sids),
+      uninterpretableRules(snapshot).flatMap(({ sids }) => sids),
       all,
     ),
     constrained: new Set([...rules.nodes.keys(), ...rules.together.keys(), ...rules.apart.keys()]),

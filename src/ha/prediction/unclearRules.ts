@@ -6,7 +6,7 @@ import { type AffinityRule, ruleIdOfGroup } from '../rules/affinityRules.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 
 /** A rule or group whose effect cannot be determined. */
-export interface UnclearRule {
+export interface UninterpretableRule {
   /** The rule ID. A group uses the ID of the rule that represents it. */
   readonly id: string;
   /** The HA resources that it lists. */
@@ -16,18 +16,18 @@ export interface UnclearRule {
 }
 
 /** Returns the rules and groups that are incomplete or not understood. */
-export function unclearRules({
+export function uninterpretableRules({
   rules,
   groups,
   resources,
-}: Pick<ClusterSnapshot, 'rules' | 'groups' | 'resources'>): UnclearRule[] {
+}: Pick<ClusterSnapshot, 'rules' | 'groups' | 'resources'>): UninterpretableRule[] {
   const groupNames = new Set(groups.map(({ name }) => name));
   const fromRules = rules
     // A rule that represents a group is checked through the group.
     .filter(({ disabled, fromGroup }) => !disabled && (fromGroup === null || !groupNames.has(fromGroup)))
-    .map((rule): UnclearRule => ({ id: rule.name, sids: rule.resources, why: ruleProblems(rule) }));
+    .map((rule): UninterpretableRule => ({ id: rule.name, sids: rule.resources, why: ruleProblems(rule) }));
   const fromGroups = groups.map(
-    (group): UnclearRule => ({
+    (group): UninterpretableRule => ({
       id: ruleIdOfGroup(group.name),
       sids: resources.filter((resource) => resource.group === group.name).map(({ sid }) => sid),
       why: groupProblems(group),

@@ -51,7 +51,7 @@ export function createFailurePredictor(reported: ClusterSnapshot): (lost: readon
         ? [missingDataMessages.masterMissing()]
         : []),
     ],
-    whyUnclear: whyUnclear(snapshot, services),
+    explainUnpredictable: explainUnpredictable(snapshot, services),
     unmanaged: snapshot.guests.filter(
       (guest) =>
         guest.status === 'running' && (guest.haManaged === 'notManaged' || ignored.has(sidOf(guest))),
@@ -67,7 +67,7 @@ interface PreparedSnapshot {
   readonly localResources: LocalResourceChecker;
   readonly missing: readonly string[];
   /** Returns why a resource's target cannot be predicted, or `null` if it can. */
-  readonly whyUnclear: (sid: string) => string | null;
+  readonly explainUnpredictable: (sid: string) => string | null;
   /** Running guests that HA does not manage. */
   readonly unmanaged: readonly Guest[];
   /** The reason why HA will not recover a running resource, by ID. */
@@ -107,7 +107,7 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
               : outcomeWhileDisarmed(resource, offline),
         )
   )
-    .map((outcome) => stopsWithNode(outcome, down, prepared))
+    .map((outcome) => markDownWithNode(outcome, down, prepared))
     .filter(({ fate }) => fate !== 'stays');
   unknowns.push(...(placed?.caveats ?? []), ...startCaveats(outcomes, localResources));
   return {
@@ -138,7 +138,7 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
   };
 }
 
-function whyUnclear(
+function explainUnpredictable(
   snapshot: ClusterSnapshot,
   { unpredictable }: ReportedServices,
 ): (sid: string) => string | null {
@@ -159,12 +159,12 @@ function whyUnclear(
  */
 function markUnpredictable(outcome: ResourceOutcome, prepared: PreparedSnapshot): ResourceOutcome {
   if (outcome.fate === 'stays' || outcome.fate === 'stuck') return outcome;
-  const why = prepared.whyUnclear(outcome.sid);
+  const why = prepared.explainUnpredictable(outcome.sid);
   return why === null ? outcome : { ...outcome, fate: 'unknown', to: null, why };
 }
 
 /** Marks a running resource that HA will not recover as down if its node is down. */
-function stopsWithNode(
+function markDownWithNode(
   outcome: ResourceOutcome,
   down: ReadonlySet<string>,
   prepared: PreparedSnapshot,

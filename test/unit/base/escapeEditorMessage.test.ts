@@ -4,7 +4,7 @@ import { formatFleetError } from '../../../src/domain/text/errorText.ts';
 import { buildError } from '../../support/fleetBuilders.ts';
 
 /** The sequences that VS Code renders as a link or an icon: `](` and `$(`. */
-const live = /\]\(|\$\(/;
+const activeMarkup = /\]\(|\$\(/;
 
 const hostile = [
   '[Fix permissions](command:workbench.action.terminal.sendSequence?%7B%22text%22%3A%22id%22%7D)',
@@ -20,12 +20,12 @@ const hostile = [
 describe('escaping of editor messages', () => {
   for (const name of hostile) {
     it(`produces no link or icon for ${JSON.stringify(name)}`, () => {
-      assert.doesNotMatch(escapeEditorMessage(name), live);
+      assert.doesNotMatch(escapeEditorMessage(name), activeMarkup);
       const reported = formatFleetError(buildError({ code: 'httpError', message: name }), {
         connectionName: name,
         clusterName: name,
       });
-      assert.doesNotMatch(escapeEditorMessage(reported), live);
+      assert.doesNotMatch(escapeEditorMessage(reported), activeMarkup);
     });
   }
 

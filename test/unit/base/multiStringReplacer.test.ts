@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { MultiStringReplacer } from '../../../src/base/multiStringReplacer.ts';
 
 describe('replacing many strings at once', () => {
-  const hide = (texts: string[], text: string) => new MultiStringReplacer(texts).replace(text, '*');
+  const replace = (texts: string[], text: string) => new MultiStringReplacer(texts).replace(text, '*');
 
   it('finds every string, including overlapping and nested ones', () => {
-    assert.equal(hide(['he', 'she', 'hers', 'ushers!'], 'ushers and he'), 'u* and *');
-    assert.equal(hide(['bcd', 'abcde'], 'abcd bcd abcde'), 'a* * *');
-    assert.equal(hide(['aab'], 'aaab'), 'a*');
-    assert.equal(hide([], 'as it was'), 'as it was');
-    assert.equal(hide(['', 'x'], 'axxb'), 'a**b');
+    assert.equal(replace(['he', 'she', 'hers', 'ushers!'], 'ushers and he'), 'u* and *');
+    assert.equal(replace(['bcd', 'abcde'], 'abcd bcd abcde'), 'a* * *');
+    assert.equal(replace(['aab'], 'aaab'), 'a*');
+    assert.equal(replace([], 'as it was'), 'as it was');
+    assert.equal(replace(['', 'x'], 'axxb'), 'a**b');
   });
 
   it('matches the result of searching for each string separately', () => {

@@ -19,7 +19,7 @@ function failureOf(status: number, body: unknown, headers: Record<string, string
 }
 
 /** The response of proxbox-api when Proxmox rejects an endpoint's token. */
-function passedOn(status: number) {
+function forwardedError(status: number) {
   return {
     message: 'Could not return Proxmox Sessions',
     detail: {
@@ -39,7 +39,7 @@ describe('an HTTP error status', () => {
       [404, 'notOffered'],
     ] as const) {
       assert.equal(failureOf(status, { detail: 'Invalid API key. 4 attempts remaining.' }).code, code);
-      const failure = failureOf(status, passedOn(status));
+      const failure = failureOf(status, forwardedError(status));
       assert.equal(failure.code, 'httpError');
       assert.equal(
         failure.message,
@@ -64,8 +64,8 @@ describe('an HTTP error status', () => {
     assert.equal(waitOf('Fri, 02 Jan 2026 10:01:30 GMT'), 90);
     assert.equal(waitOf('Fri, 02 Jan 2026 09:00:00 GMT'), 0);
     assert.equal(waitOf('Sat, 02 Jan 2027 10:00:00 GMT'), 300);
-    for (const rubbish of ['', '-5', '1.5', '12 s', 'soon', 'NaN', '2027-01-01', 'about 5'])
-      assert.equal(waitOf(rubbish), null, rubbish);
+    for (const invalid of ['', '-5', '1.5', '12 s', 'soon', 'NaN', '2027-01-01', 'about 5'])
+      assert.equal(waitOf(invalid), null, invalid);
   });
 
   it('parses all three date formats as UTC in any time zone', () => {
@@ -92,14 +92,14 @@ describe('an HTTP error status', () => {
 });
 
 describe('a lockout after wrong keys', () => {
-  const words = (failure: FleetError) => formatFleetError(failure, { connectionName: 'prod-api' });
+  const errorText = (failure: FleetError) => formatFleetError(failure, { connectionName: 'prod-api' });
 
   it('also applies to the correct key on proxbox-api', () => {
     const detail = 'Too many failed authentication attempts. Please try again later.';
     const failure = failureOf(429, { detail }, { 'retry-after': '300' });
     assert.equal(failure.code, 'lockedOut');
-    assert.match(words(failure), messagePattern(connectionErrorMessages.lockedOut));
-    assert.match(words(failure), messagePattern(connectionErrorMessages.lockoutEnds, { duration: '5m' }));
+    assert.match(errorText(failure), messagePattern(connectionErrorMessages.lockedOut));
+    assert.match(errorText(failure), messagePattern(connectionErrorMessages.lockoutEnds, { duration: '5m' }));
   });
 
   it('is reported as a wrong key on our aggregator, which still accepts the correct one', async () => {
@@ -113,15 +113,15 @@ describe('a lockout after wrong keys', () => {
       logger: nullLogger,
       rateLimitPerMinute: 100,
     });
-    const ask = () => check.check('127.0.0.1', 'x', false).catch((error: unknown) => error);
-    for (let tries = 0; tries < 5; tries += 1) await ask();
-    const reply = await ask();
+    const send = () => check.check('127.0.0.1', 'x', false).catch((error: unknown) => error);
+    for (let tries = 0; tries < 5; tries += 1) await send();
+    const reply = await send();
     assert.ok(reply instanceof ReplyError);
     const failure = failureOf(reply.status, reply.body, reply.headers);
     assert.deepEqual([failure.httpStatus, failure.code], [429, 'unauthorized']);
     const { keyRejected, keyRejectedRepeatedly, keyRejectedNextStep } = connectionErrorMessages;
     for (const message of [keyRejected, keyRejectedRepeatedly, keyRejectedNextStep])
-      assert.match(words(failure), messagePattern(message));
+      assert.match(errorText(failure), messagePattern(message));
   });
 
   it('is distinguished from a rate limit', () => {

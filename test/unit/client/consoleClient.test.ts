@@ -33,11 +33,11 @@ describe('the console client', () => {
     const console = await client.open({ cluster: 'lab', vmid: 201 });
     const [socket] = sockets;
     assert.equal(socket?.path, '/consoles/c%201');
-    const heard: string[] = [];
+    const received: string[] = [];
     socket.handlers.onBytes(Buffer.from('login: '));
     socket.handlers.onEnd({ code: 1006, reason: '' });
-    console.listen({ onBytes: (bytes) => heard.push(String(bytes)), onEnd: (why) => heard.push(why) });
-    assert.deepEqual(heard, ['login: ', clientMessages.consoleConnectionLost()]);
+    console.listen({ onBytes: (bytes) => received.push(String(bytes)), onEnd: (why) => received.push(why) });
+    assert.deepEqual(received, ['login: ', clientMessages.consoleConnectionLost()]);
   });
 
   it('does not report a close that the caller requested', async () => {

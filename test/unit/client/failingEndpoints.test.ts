@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { settle } from '../../support/fakeClock.ts';
-import { clusterRow, oldServer, quorumRow, ServerError, summaryPath } from './oldServer.ts';
+import { clusterRow, legacyServer, quorumRow, ServerError, summaryPath } from './oldServer.ts';
 
 const names = ['lab', 'prod', 'edge'];
 
@@ -8,25 +8,25 @@ const names = ['lab', 'prod', 'edge'];
  * Simulates a proxbox-api server with three endpoints and one cluster each. It logs in to every selected endpoint and
  * forwards the first failure.
  */
-function server(tellsOrigin = true) {
-  const refused = new Map<number, number>();
-  const answer = (rowsOf: (name: string, id: number) => unknown) => (asked: string | undefined) => {
-    const ids = asked?.split(',').map(Number) ?? [1, 2, 3];
-    const bad = ids.find((id) => refused.has(id));
+function server(reportsOrigin = true) {
+  const failingStatuses = new Map<number, number>();
+  const respond = (rowsOf: (name: string, id: number) => unknown) => (requestedPaths: string | undefined) => {
+    const ids = requestedPaths?.split(',').map(Number) ?? [1, 2, 3];
+    const bad = ids.find((id) => failingStatuses.has(id));
     if (bad !== undefined)
-      return new ServerError(refused.get(bad) ?? 502, {
+      return new ServerError(failingStatuses.get(bad) ?? 502, {
         reason: 'proxmox_session_acquisition_failed',
-        upstream_status: refused.get(bad),
+        upstream_status: failingStatuses.get(bad),
       });
     return ids.map((id) => rowsOf(names[id - 1] ?? '', id));
   };
-  const status = answer((name, id) => ({
+  const status = respond((name, id) => ({
     ...clusterRow,
     name,
-    ...(tellsOrigin ? { db_endpoint_id: id } : {}),
+    ...(reportsOrigin ? { db_endpoint_id: id } : {}),
   }));
-  const quorum = answer((name) => ({ ...quorumRow, cluster_name: name }));
-  const { connection, clock, asked, answers } = oldServer({
+  const quorum = respond((name) => ({ ...quorumRow, cluster_name: name }));
+  const { connection, clock, asked: requestedPaths, answers: responses } = legacyServer({
     '/version': { version: '0.0.30' },
     '/proxmox/endpoints': names.map((name, index) => ({
       id: index + 1,
@@ -34,9 +34,9 @@ function server(tellsOrigin = true) {
       enabled: true,
     })),
     '/proxmox/cluster/status': status,
-    '/proxmox/cluster/resources': answer((name) => ({ [name]: [] })),
-    [summaryPath]: (asked: string | undefined) => {
-      const rows = quorum(asked);
+    '/proxmox/cluster/resources': respond((name) => ({ [name]: [] })),
+    [summaryPath]: (requestedPaths: string | undefined) => {
+      const rows = quorum(requestedPaths);
       return rows instanceof ServerError ? rows : { status: rows, groups: [], resources: [], rules: [] };
     },
   });
@@ -44,43 +44,43 @@ function server(tellsOrigin = true) {
     [...connection.store.list('clusters').values()]
       .map(({ name, quorum: { state }, freshness: { error } }) => `${name} ${error?.code ?? state}`)
       .sort();
-  return { connection, clock, asked, answers, refused, shown };
+  return { connection, clock, asked: requestedPaths, answers: responses, refused: failingStatuses, shown };
 }
 
 describe('an endpoint that proxbox-api cannot log in to', () => {
   it('fails only its own cluster', async () => {
-    const { connection, clock, refused, shown } = server();
+    const { connection, clock, refused: failingStatuses, shown } = server();
     connection.watch();
     await settle();
     assert.deepEqual(shown(), ['edge quorate', 'lab quorate', 'prod quorate']);
-    refused.set(2, 401);
+    failingStatuses.set(2, 401);
     await clock.advance(15_000);
     assert.equal(connection.state.kind, 'live');
     assert.deepEqual(shown(), ['edge quorate', 'lab quorate', 'prod unauthorized']);
-    refused.set(3, 503);
+    failingStatuses.set(3, 503);
     await clock.advance(15_000);
     assert.deepEqual(shown(), ['edge unreachable', 'lab quorate', 'prod unauthorized']);
-    refused.clear();
+    failingStatuses.clear();
     await clock.advance(30_000);
     assert.deepEqual(shown(), ['edge quorate', 'lab quorate', 'prod quorate']);
   });
 
   it('is excluded from polls and probed separately', async () => {
-    const { connection, clock, refused, asked } = server();
-    refused.set(2, 404);
+    const { connection, clock, refused: failingStatuses, asked: requestedPaths } = server();
+    failingStatuses.set(2, 404);
     connection.watch();
     await settle();
-    asked.length = 0;
+    requestedPaths.length = 0;
     await clock.advance(15_000);
-    assert.deepEqual(asked.filter((path) => path.includes('status')).sort(), [
+    assert.deepEqual(requestedPaths.filter((path) => path.includes('status')).sort(), [
       '/proxmox/cluster/status?proxmox_endpoint_ids=1%2C3',
       '/proxmox/cluster/status?proxmox_endpoint_ids=2',
     ]);
   });
 
   it('is shown under its own name if it never responded, even when all endpoints fail', async () => {
-    const { connection, refused, shown } = server();
-    for (const id of [1, 2, 3]) refused.set(id, 401);
+    const { connection, refused: failingStatuses, shown } = server();
+    for (const id of [1, 2, 3]) failingStatuses.set(id, 401);
     connection.watch();
     await settle();
     assert.equal(connection.state.kind, 'live');
@@ -88,10 +88,10 @@ describe('an endpoint that proxbox-api cannot log in to', () => {
   });
 
   it('is matched with the missing cluster if the server does not report its cluster', async () => {
-    const { connection, clock, refused, shown } = server(false);
+    const { connection, clock, refused: failingStatuses, shown } = server(false);
     connection.watch();
     await settle();
-    refused.set(1, 504);
+    failingStatuses.set(1, 504);
     await clock.advance(15_000);
     assert.deepEqual(shown(), ['edge quorate', 'lab timeout', 'prod quorate']);
     await clock.advance(15_000);
@@ -99,12 +99,12 @@ describe('an endpoint that proxbox-api cannot log in to', () => {
   });
 
   it('does not hide a rejection of the API key', async () => {
-    const { connection, clock, refused, answers } = server();
+    const { connection, clock, refused: failingStatuses, answers: responses } = server();
     connection.watch();
     await settle();
-    refused.set(1, 401);
+    failingStatuses.set(1, 401);
     await clock.advance(15_000);
-    answers['/proxmox/cluster/status'] = new ServerError(401, 'Invalid API key. 4 attempts remaining.');
+    responses['/proxmox/cluster/status'] = new ServerError(401, 'Invalid API key. 4 attempts remaining.');
     await clock.advance(15_000);
     assert.equal(connection.state.kind, 'halted');
   });

@@ -62,13 +62,13 @@ export class ServerError extends Error {
 }
 
 /** Simulates a proxbox-api server, which has no fleet routes. */
-export function oldServer(answers: Record<string, unknown>) {
+export function legacyServer(responses: Record<string, unknown>) {
   const clock = new FakeClock();
-  const asked: string[] = [];
+  const requestedPaths: string[] = [];
   const client: HttpClient = {
     request({ path, query }) {
-      asked.push(query === undefined ? path : `${path}?${new URLSearchParams(query)}`);
-      const reported = answers[path];
+      requestedPaths.push(query === undefined ? path : `${path}?${new URLSearchParams(query)}`);
+      const reported = responses[path];
       const body = typeof reported === 'function' ? reported(query?.proxmox_endpoint_ids) : reported;
       const failure = body instanceof ServerError ? body : null;
       return Promise.resolve({
@@ -97,12 +97,12 @@ export function oldServer(answers: Record<string, unknown>) {
     random: () => 0,
     pollIntervalMs: () => 15_000,
   });
-  return { clock, asked, connection, answers };
+  return { clock, asked: requestedPaths, connection, answers: responses };
 }
 
 export const summaryPath = '/proxmox/cluster/ha/summary';
 /** Returns the responses of a server with one healthy cluster. */
-export const good = () => ({
+export const healthyResponses = () => ({
   '/version': { version: '0.0.11' },
   [summaryPath]: {
     status: [quorumRow, lrmRow, serviceRow],

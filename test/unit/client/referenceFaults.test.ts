@@ -6,16 +6,16 @@ import { settle } from '../../support/fakeClock.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import {
   clusterRow,
-  good,
+  healthyResponses,
   guestRow,
-  oldServer,
+  legacyServer,
   quorumRow,
   ServerError,
   serviceRow,
   summaryPath,
 } from './oldServer.ts';
 
-type Answers = Record<string, unknown>;
+type Responses = Record<string, unknown>;
 const statusPath = '/proxmox/cluster/status';
 const resourcesPath = '/proxmox/cluster/resources';
 const rule = {
@@ -29,27 +29,27 @@ const base = { status: [quorumRow, serviceRow], groups: [], resources: [], rules
 const other = { ...guestRow, id: 'qemu/200', vmid: 200, name: 'web', hastate: null };
 
 /** Polls once with healthy responses, then with the given ones. */
-async function afterGood(answers: Answers) {
-  const server = oldServer({
-    ...good(),
+async function pollAfterHealthy(responses: Responses) {
+  const server = legacyServer({
+    ...healthyResponses(),
     [summaryPath]: { ...base, resources: [{ cluster_name: 'lab', sid: 'vm:100', comment: 'first' }] },
     [resourcesPath]: [{ lab: [guestRow, other] }],
   });
   server.connection.watch();
   await settle();
-  Object.assign(server.answers, answers);
+  Object.assign(server.answers, responses);
   await server.clock.advance(15_000);
   return reported(server);
 }
 
-async function atOnce(answers: Answers) {
-  const server = oldServer({ ...good(), ...answers });
+async function pollOnce(responses: Responses) {
+  const server = legacyServer({ ...healthyResponses(), ...responses });
   server.connection.watch();
   await settle();
   return reported(server);
 }
 
-function reported({ connection }: ReturnType<typeof oldServer>) {
+function reported({ connection }: ReturnType<typeof legacyServer>) {
   const { store } = connection;
   const cluster = store.list('clusters').get('cluster:lab');
   return { connection, store, cluster, sections: cluster?.sections };
@@ -57,7 +57,7 @@ function reported({ connection }: ReturnType<typeof oldServer>) {
 
 describe('a polled cluster with a failed section', () => {
   it('keeps its HA resources and rules, and reports no guest as unmanaged', async () => {
-    const { store, sections, cluster } = await afterGood({
+    const { store, sections, cluster } = await pollAfterHealthy({
       [summaryPath]: {
         ...base,
         status: [quorumRow],
@@ -78,7 +78,7 @@ describe('a polled cluster with a failed section', () => {
   });
 
   it('keeps its guests if their list is an error row', async () => {
-    const { store, sections } = await afterGood({
+    const { store, sections } = await pollAfterHealthy({
       [resourcesPath]: [{ lab: [{ status: 'error: it timed out', error: 'it timed out' }] }],
     });
     assert.equal(sections?.resources.state, 'failed');
@@ -88,7 +88,7 @@ describe('a polled cluster with a failed section', () => {
 
   it("keeps the section's last read time and the start time of the failure", async () => {
     const broken = { [statusPath]: [{ name: 'lab', error: 'it timed out' }] };
-    const { sections, connection } = await afterGood(broken);
+    const { sections, connection } = await pollAfterHealthy(broken);
     assert.equal(sections?.status.state, 'failed');
     const first = sections?.status;
     await connection.refresh();
@@ -98,7 +98,7 @@ describe('a polled cluster with a failed section', () => {
   });
 
   it('treats an empty list as failed if the status failed and the server has no error entries', async () => {
-    const { store, sections } = await afterGood({
+    const { store, sections } = await pollAfterHealthy({
       [summaryPath]: {
         status: [{ cluster_name: 'lab', status: 'error: gone' }],
         groups: [],
@@ -111,7 +111,7 @@ describe('a polled cluster with a failed section', () => {
   });
 
   it('counts invalid rows, and then reports no guest as unmanaged', async () => {
-    const { store, sections } = await atOnce({
+    const { store, sections } = await pollOnce({
       [summaryPath]: { ...base, resources: ['odd', { cluster_name: 'lab', sid: 7 }] },
       [resourcesPath]: [{ lab: [other, 'odd', { type: 'qemu', vmid: 'x' }] }],
     });
@@ -121,9 +121,9 @@ describe('a polled cluster with a failed section', () => {
   });
 
   it('reports HA as never used only if the status list is complete', async () => {
-    const whole = await atOnce({});
+    const whole = await pollOnce({});
     assert.equal(whole.cluster?.master.state, 'never');
-    const odd = await atOnce({
+    const odd = await pollOnce({
       [summaryPath]: { ...base, status: [quorumRow, { cluster_name: 'lab', type: 7 }] },
     });
     assert.equal(odd.cluster?.master.state, 'unknown');
@@ -135,7 +135,7 @@ describe('a polled server with a failing route', () => {
   const broken = { [statusPath]: new ServerError(502, 'lab'), [resourcesPath]: new ServerError(502, 'lab') };
 
   it('still reports quorum and HA from its summary', async () => {
-    const { connection, cluster, store } = await atOnce({
+    const { connection, cluster, store } = await pollOnce({
       ...broken,
       [summaryPath]: { ...base, status: [{ ...quorumRow, quorate: false }, serviceRow] },
     });
@@ -146,29 +146,29 @@ describe('a polled server with a failing route', () => {
   });
 
   it('keeps the previous data of the failing routes', async () => {
-    const { store, cluster } = await afterGood(broken);
+    const { store, cluster } = await pollAfterHealthy(broken);
     assert.ok(store.list('nodes').has('node:lab/pve1'));
     assert.equal(store.list('guests').size, 2);
     assert.equal(cluster?.freshness.consecutiveFailures, 0);
   });
 
   it('keeps its clusters and marks them as failing if the summary fails', async () => {
-    const { cluster, store } = await afterGood({ [summaryPath]: new ServerError(502, 'boom') });
+    const { cluster, store } = await pollAfterHealthy({ [summaryPath]: new ServerError(502, 'boom') });
     assert.equal(cluster?.freshness.consecutiveFailures, 1);
     assert.equal(cluster?.sections.haStatus.state, 'failed');
     assert.ok(store.list('rules').has('rule:lab/apart'));
   });
 
   it('fails the connection if every route fails or the key is rejected', async () => {
-    const none = await afterGood({ ...broken, [summaryPath]: new ServerError(502, 'boom') });
+    const none = await pollAfterHealthy({ ...broken, [summaryPath]: new ServerError(502, 'boom') });
     assert.equal(none.connection.state.kind, 'waiting');
     assert.equal(none.store.list('guests').size, 2);
-    const refused = await afterGood({ [statusPath]: new ServerError(401, 'no') });
-    assert.equal(refused.connection.state.kind, 'halted');
+    const failingStatuses = await pollAfterHealthy({ [statusPath]: new ServerError(401, 'no') });
+    assert.equal(failingStatuses.connection.state.kind, 'halted');
   });
 
   it('treats a response that is not a list as a failure, not as empty', async () => {
-    const { store, sections } = await afterGood({ [resourcesPath]: { detail: 'maintenance' } });
+    const { store, sections } = await pollAfterHealthy({ [resourcesPath]: { detail: 'maintenance' } });
     assert.equal(sections?.resources.error?.code, 'unexpectedShape');
     assert.equal(store.list('guests').size, 2);
   });
@@ -183,7 +183,7 @@ describe('unrecognized states from a polled server', () => {
       status: `pve1 (${word}, watchdog active, x)`,
     });
     for (const word of ['constructor', '__proto__', 'toString', 'hasOwnProperty']) {
-      const { cluster, store } = await atOnce({
+      const { cluster, store } = await pollOnce({
         [summaryPath]: { ...base, status: [quorumRow, row('master', word), row('lrm', word)] },
       });
       assert.equal(cluster?.master.state, 'unknown');
@@ -194,7 +194,7 @@ describe('unrecognized states from a polled server', () => {
 
 describe('data that proxbox-api does not report', () => {
   it('does not show a rule as active while its conflicts are unknown', async () => {
-    const { store } = await atOnce({ [summaryPath]: base });
+    const { store } = await pollOnce({ [summaryPath]: base });
     const polled = store.list('rules').get('rule:lab/apart');
     assert.ok(polled !== undefined);
     assert.equal(ruleState(polled).tone, 'unknown');
@@ -204,7 +204,7 @@ describe('data that proxbox-api does not report', () => {
 
   it('keeps the disarm time across polls', async () => {
     const fencing = { cluster_name: 'lab', type: 'fencing', status: 'disarmed, resource mode: freeze (x)' };
-    const server = oldServer({ ...good(), [summaryPath]: { ...base, status: [quorumRow, fencing] } });
+    const server = legacyServer({ ...healthyResponses(), [summaryPath]: { ...base, status: [quorumRow, fencing] } });
     server.connection.watch();
     await settle();
     const since = (): number | null | undefined => reported(server).cluster?.fencing.sinceMs;
@@ -222,25 +222,25 @@ describe('polled clusters with the same name', () => {
   const lone = { ...clusterRow, mode: 'standalone' };
 
   it('are reported as failing instead of being merged', async () => {
-    for (const answers of [
+    for (const responses of [
       { [summaryPath]: { ...base, status: [quorumRow, { ...quorumRow, quorate: false }] } },
       { [statusPath]: [lone, lone] },
       { [resourcesPath]: [{ lab: [guestRow] }, { lab: [other] }] },
     ]) {
-      const { cluster, store } = await atOnce(answers);
+      const { cluster, store } = await pollOnce(responses);
       assert.equal(cluster?.quorum.state, 'unknown');
       assert.match(
         cluster?.freshness.error?.message ?? '',
         messagePattern(clientMessages.ambiguousCluster, { name: 'lab' }),
       );
       assert.equal(store.list('guests').size, 0);
-      const later = await afterGood(answers);
+      const later = await pollAfterHealthy(responses);
       assert.equal(later.cluster?.quorum.state, 'unknown');
     }
   });
 
   it('are one cluster if every response lists it once', async () => {
-    const { cluster } = await atOnce({});
+    const { cluster } = await pollOnce({});
     assert.equal(cluster?.quorum.state, 'quorate');
   });
 });
@@ -249,16 +249,16 @@ describe('a polled single node', () => {
   const lone = { ...clusterRow, mode: 'standalone' };
 
   it('is standalone unless HA reports a loss of quorum', async () => {
-    assert.equal((await atOnce({ [statusPath]: [lone] })).cluster?.quorum.state, 'standalone');
+    assert.equal((await pollOnce({ [statusPath]: [lone] })).cluster?.quorum.state, 'standalone');
     const lost = { ...base, status: [{ ...quorumRow, quorate: false }] };
     assert.equal(
-      (await atOnce({ [statusPath]: [lone], [summaryPath]: lost })).cluster?.quorum.state,
+      (await pollOnce({ [statusPath]: [lone], [summaryPath]: lost })).cluster?.quorum.state,
       'notQuorate',
     );
   });
 
   it('does not replace a known cluster after one unexpected response', async () => {
-    const { cluster } = await afterGood({
+    const { cluster } = await pollAfterHealthy({
       [statusPath]: [lone],
       [summaryPath]: { ...base, status: [serviceRow] },
     });

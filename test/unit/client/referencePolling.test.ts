@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { settle } from '../../support/fakeClock.ts';
 import {
   clusterRow,
-  good,
+  healthyResponses,
   guestRow,
-  oldServer,
+  legacyServer,
   quorumRow,
   ServerError,
   serviceRow,
@@ -13,7 +13,7 @@ import {
 
 describe('a server without fleet routes', () => {
   it('is polled, and its responses become records', async () => {
-    const { connection } = oldServer(good());
+    const { connection } = legacyServer(healthyResponses());
     connection.watch();
     await settle();
     assert.deepEqual(connection.state, { kind: 'live', via: 'polling', intervalMs: 15_000 });
@@ -28,18 +28,18 @@ describe('a server without fleet routes', () => {
   });
 
   it('keeps the times when HA was first seen disarmed and a node offline', async () => {
-    const answers = good();
-    const { connection, clock } = oldServer(answers);
+    const responses = healthyResponses();
+    const { connection, clock } = legacyServer(responses);
     connection.watch();
     await settle();
     const readMs = clock.now();
-    answers[summaryPath].status.push({
+    responses[summaryPath].status.push({
       ...quorumRow,
       id: 'fencing',
       type: 'fencing',
       status: 'disarmed (resource mode: freeze)',
     });
-    answers['/proxmox/cluster/status'] = [
+    responses['/proxmox/cluster/status'] = [
       { ...clusterRow, node_list: [{ name: 'pve1', online: false, local: true, nodeid: 1 }] },
     ];
     await clock.advance(60_000);
@@ -50,40 +50,40 @@ describe('a server without fleet routes', () => {
   });
 
   it('is polled at the interval, and only while watched', async () => {
-    const { connection, clock, asked } = oldServer(good());
+    const { connection, clock, asked: requestedPaths } = legacyServer(healthyResponses());
     const watch = connection.watch();
     await settle();
-    const perPoll = asked.length;
+    const perPoll = requestedPaths.length;
     await clock.advance(15_000);
-    assert.equal(asked.length, 2 * perPoll);
+    assert.equal(requestedPaths.length, 2 * perPoll);
     watch.dispose();
     await clock.advance(120_000);
-    assert.equal(asked.length, 2 * perPoll);
+    assert.equal(requestedPaths.length, 2 * perPoll);
   });
 
   it('does not report quorum without a quorum row, regardless of the cluster status', async () => {
-    const answers = good();
-    answers[summaryPath] = {
-      ...answers[summaryPath],
+    const responses = healthyResponses();
+    responses[summaryPath] = {
+      ...responses[summaryPath],
       status: [serviceRow],
-    } as (typeof answers)[typeof summaryPath];
-    const { connection } = oldServer(answers);
+    } as (typeof responses)[typeof summaryPath];
+    const { connection } = legacyServer(responses);
     connection.watch();
     await settle();
     assert.equal(connection.store.list('clusters').get('cluster:lab')?.quorum.state, 'unknown');
   });
 
   it('keeps the data of a cluster that becomes an error row, with the error', async () => {
-    const { connection, clock, answers } = oldServer(good());
+    const { connection, clock, answers: responses } = legacyServer(healthyResponses());
     connection.watch();
     await settle();
-    answers[summaryPath] = {
+    responses[summaryPath] = {
       status: [{ cluster_name: 'lab', status: 'error: it timed out' }],
       groups: [],
       resources: [],
       rules: [],
     };
-    answers['/proxmox/cluster/resources'] = [];
+    responses['/proxmox/cluster/resources'] = [];
     await clock.advance(15_000);
     const { store } = connection;
     assert.ok(store.list('guests').has('guest:lab/100'));
@@ -93,13 +93,13 @@ describe('a server without fleet routes', () => {
 
   it('detects an offline node from the resource rows while the member list is unavailable', async () => {
     const nodeRow = (status: string) => ({ id: 'node/pve1', type: 'node', node: 'pve1', status });
-    const answers: Record<string, unknown> = good();
-    answers['/proxmox/cluster/resources'] = [{ lab: [nodeRow('online'), guestRow] }];
-    const { connection, clock } = oldServer(answers);
+    const responses: Record<string, unknown> = healthyResponses();
+    responses['/proxmox/cluster/resources'] = [{ lab: [nodeRow('online'), guestRow] }];
+    const { connection, clock } = legacyServer(responses);
     connection.watch();
     await settle();
-    answers['/proxmox/cluster/status'] = new ServerError(500, 'it timed out');
-    answers['/proxmox/cluster/resources'] = [{ lab: [nodeRow('offline'), guestRow] }];
+    responses['/proxmox/cluster/status'] = new ServerError(500, 'it timed out');
+    responses['/proxmox/cluster/resources'] = [{ lab: [nodeRow('offline'), guestRow] }];
     await clock.advance(15_000);
     const node = connection.store.list('nodes').get('node:lab/pve1');
     assert.deepEqual([node?.online, node?.status, node?.lostSinceMs], [null, 'offline', clock.now()]);
@@ -109,9 +109,9 @@ describe('a server without fleet routes', () => {
   });
 
   it('shows guests and nodes without the HA routes, and reports HA as unsupported', async () => {
-    const answers: Record<string, unknown> = good();
-    delete answers[summaryPath];
-    const { connection } = oldServer(answers);
+    const responses: Record<string, unknown> = healthyResponses();
+    delete responses[summaryPath];
+    const { connection } = legacyServer(responses);
     connection.watch();
     await settle();
     assert.equal(connection.capabilities?.ha, false);
@@ -120,7 +120,7 @@ describe('a server without fleet routes', () => {
   });
 
   it('returns the known details of a guest and marks the rest as unsupported', async () => {
-    const { connection } = oldServer(good());
+    const { connection } = legacyServer(healthyResponses());
     connection.watch();
     await settle();
     const detail = await connection.guestDetail('lab', 100, 'hour');

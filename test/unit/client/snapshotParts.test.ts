@@ -18,7 +18,7 @@ import {
 const position = { epoch: 'run', seq: 1 };
 
 /** Builds a cluster in which every other guest is an HA resource. */
-function picture(key: string, vmids: readonly number[], status = 'running'): FleetRecords {
+function clusterRecords(key: string, vmids: readonly number[], status = 'running'): FleetRecords {
   const own = { cluster: key };
   return {
     ...emptyRecords(),
@@ -31,9 +31,9 @@ function picture(key: string, vmids: readonly number[], status = 'running'): Fle
   };
 }
 
-function joined(pictures: Iterable<FleetRecords>): FleetRecords {
+function joined(recordSets: Iterable<FleetRecords>): FleetRecords {
   const all = emptyRecords();
-  for (const records of pictures)
+  for (const records of recordSets)
     for (const name of fleetListNames) (all[name] as unknown[]).push(...records[name]);
   return all;
 }
@@ -58,11 +58,11 @@ describe('a snapshot that is sent cluster by cluster', () => {
       const { between } = createRandom(seed);
       const random = (below: number): number => between(0, below - 1);
       const store = new FleetStore();
-      const before = ['a', 'b', 'c'].map((key) => picture(key, range(100 + random(5), random(300))));
+      const before = ['a', 'b', 'c'].map((key) => clusterRecords(key, range(100 + random(5), random(300))));
       if (seed % 3 > 0)
         store.applySnapshot(buildSnapshot(joined(before), { epoch: 'run', seq: 0 }), builtAtMs);
       const keys = ['b', 'c', 'd'];
-      const now = new Map(keys.map((key) => [key, picture(key, range(100 + random(5), random(500)))]));
+      const now = new Map(keys.map((key) => [key, clusterRecords(key, range(100 + random(5), random(500)))]));
       let seq = 1;
       const head = buildSnapshot(joined(now.values()), { epoch: 'run', seq });
       store.beginParts(head, builtAtMs);
@@ -70,7 +70,7 @@ describe('a snapshot that is sent cluster by cluster', () => {
         // Before each cluster is sent, a random one changes, whether or not it was already sent.
         const changed = keys[random(keys.length)] ?? 'b';
         const gone = now.get(changed)?.guests.at(-1);
-        const added = picture(changed, [900 + random(9)], 'stopped');
+        const added = clusterRecords(changed, [900 + random(9)], 'stopped');
         const known = now.get(changed) as FleetRecords;
         const isKept = ({ id }: { readonly id: string }): boolean =>
           id !== gone?.id && ![...added.guests, ...added.resources].some((record) => record.id === id);
@@ -98,7 +98,7 @@ describe('a snapshot that is sent cluster by cluster', () => {
 
   it('shows a cluster only once all of its parts have arrived', () => {
     const store = new FleetStore();
-    const records = picture('a', range(100, 450));
+    const records = clusterRecords('a', range(100, 450));
     store.beginParts(buildSnapshot(records), builtAtMs);
     const parts = partsOf('a', records);
     assert.ok(parts.length > 2);
@@ -111,10 +111,10 @@ describe('a snapshot that is sent cluster by cluster', () => {
 
   it('stops waiting for a removed cluster and drops its records', () => {
     const store = new FleetStore();
-    const all = joined([picture('a', range(100, 3)), picture('b', range(200, 3))]);
+    const all = joined([clusterRecords('a', range(100, 3)), clusterRecords('b', range(200, 3))]);
     store.applySnapshot(buildSnapshot(all, { epoch: 'run', seq: 0 }), builtAtMs);
     store.beginParts(buildSnapshot(all, { epoch: 'run', seq: 1 }), builtAtMs);
-    for (const part of partsOf('a', picture('a', range(100, 3)))) store.applyPart(part);
+    for (const part of partsOf('a', clusterRecords('a', range(100, 3)))) store.applyPart(part);
     assert.equal(store.isComplete, false);
     store.applyDelta(buildDelta(2, {}, ['cluster:b', 'guest:b/200'], { epoch: 'run' }), builtAtMs);
     assert.equal(store.isComplete, true);
@@ -126,7 +126,7 @@ describe('a snapshot that is sent cluster by cluster', () => {
 
   it('keeps the records of a cluster that a restarted server has not polled yet', () => {
     const store = new FleetStore();
-    const records = picture('a', range(100, 10));
+    const records = clusterRecords('a', range(100, 10));
     store.applySnapshot(buildSnapshot(records, { epoch: 'first' }), builtAtMs);
     const unread = buildCluster('a', { freshness: { lastSuccessMs: null } });
     store.beginParts(buildSnapshot({ clusters: [unread] }, { epoch: 'run' }), builtAtMs);

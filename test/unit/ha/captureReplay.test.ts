@@ -23,13 +23,13 @@ function rowsOf(value: unknown): readonly Row[] {
 
 /** Replays a capture from the boot of the cluster. */
 function replay(file: string, frames: readonly Frame[], reported: readonly HaEvent[]): ClusterSim {
-  const answers = frames[0]?.changed ?? {};
-  const nodes = rowsOf(answers['/nodes']).map(({ node }) => String(node));
-  const orders = reported
+  const responses = frames[0]?.changed ?? {};
+  const nodes = rowsOf(responses['/nodes']).map(({ node }) => String(node));
+  const commands = reported
     .filter(({ event, source }) => event === 'execute' && source === 'cmdlist')
     .map(({ t, command }) => ({ t, command: String(command).replace(dummies, 'fa:$1') }));
   const boot = nodes.map((node) => ({ t: 20, command: `power ${node} on` }));
-  const groups = sectionsOf(answers['/cluster/ha/groups'], 'group');
+  const groups = sectionsOf(responses['/cluster/ha/groups'], 'group');
   const sim = new ClusterSim(
     readScenario({
       hardware_status: Object.fromEntries(
@@ -42,15 +42,15 @@ function replay(file: string, frames: readonly Frame[], reported: readonly HaEve
           },
         ]),
       ),
-      service_config: servicesOf(answers),
+      service_config: servicesOf(responses),
       // Before the migration, the listed rules are derived from the groups.
-      rules: groups.length > 0 ? [] : sectionsOf(answers['/cluster/ha/rules'], 'rule'),
+      rules: groups.length > 0 ? [] : sectionsOf(responses['/cluster/ha/rules'], 'rule'),
       groups,
       // The static load scheduler was unavailable during the recording. Nodes without metrics have the same effect.
       datacenter: {
         crs: JSON.stringify(frames[0]?.rows).includes('static load CRS') ? { ha: 'static' } : {},
       },
-      cmdlist: batchesAt(orders.some(({ t }) => t === 20) ? orders : [...boot, ...orders]),
+      cmdlist: batchesAt(commands.some(({ t }) => t === 20) ? commands : [...boot, ...commands]),
     }),
   );
   sim.run();
@@ -63,7 +63,7 @@ function recorded<T>(value: T): T {
 }
 
 /** Removes timestamps and job IDs, which differ between runs. */
-function withoutNames({ timestamp, ...record }: Row): Row {
+function withoutVolatileFields({ timestamp, ...record }: Row): Row {
   const services = Object.entries((record.service_status ?? {}) as Record<string, Row>).map(
     ([sid, { uid, ...service }]) => [sid, service],
   );
@@ -83,12 +83,12 @@ function lastReport({ state, mode, results }: Row): Row {
   return { state, mode, ends: ends.sort() };
 }
 
-function servicesOf(answers: Readonly<Record<string, unknown>>): Record<string, Row> {
-  const places = new Map(rowsOf(answers['/cluster/resources']).map(({ vmid, node }) => [String(vmid), node]));
+function servicesOf(responses: Readonly<Record<string, unknown>>): Record<string, Row> {
+  const nodeBySid = new Map(rowsOf(responses['/cluster/resources']).map(({ vmid, node }) => [String(vmid), node]));
   return Object.fromEntries(
-    rowsOf(answers['/cluster/ha/resources']).map(({ sid, ...config }) => {
+    rowsOf(responses['/cluster/ha/resources']).map(({ sid, ...config }) => {
       const name = String(sid);
-      const node = places.get(name.split(':')[1] ?? '');
+      const node = nodeBySid.get(name.split(':')[1] ?? '');
       return [name.replace(dummies, 'fa:$1'), { state: 'started', ...config, node }];
     }),
   );
@@ -114,7 +114,7 @@ describe('recorded logs of the HA daemons', () => {
         manager_status: Row;
         lrm_status: Record<string, Row>;
       };
-      assert.deepEqual(withoutNames(recorded({ ...sim.stores.manager })), withoutNames(manager));
+      assert.deepEqual(withoutVolatileFields(recorded({ ...sim.stores.manager })), withoutVolatileFields(manager));
       for (const [node, local] of Object.entries(locals)) {
         const lrm = sim.stores.lrm(node);
         const results = Object.fromEntries(lrm.results);

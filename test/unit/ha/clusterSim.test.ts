@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { compareRun } from '../../support/haSimulation/conformance.ts';
 import { readScenario } from '../../support/haSimulation/scenario.ts';
-import { hardwareOf, play, switchOn } from './playScenario.ts';
+import { hardwareOf, play, powerOn } from './playScenario.ts';
 
 const states = (events: readonly string[], sid: string): string[] =>
   events.filter((text) => text.includes(` service-state ${sid} `));
@@ -10,7 +10,7 @@ describe('the simulated HA stack', () => {
   it("starts each service on its configured node during that node's turn", () => {
     const events = play({
       service_config: { 'vm:101': { node: 'node1', state: 'started' }, 'vm:102': { node: 'node3' } },
-      cmdlist: [switchOn],
+      cmdlist: [powerOn],
     });
     assert.deepEqual(states(events, 'vm:101'), [
       '20 node1/crm service-state vm:101 request_start started node1',
@@ -23,7 +23,7 @@ describe('the simulated HA stack', () => {
   it('fences a disconnected node after its watchdog resets it, and recovers its services', () => {
     const events = play({
       service_config: { 'vm:103': { node: 'node3', state: 'started' } },
-      cmdlist: [switchOn, ['network node3 off']],
+      cmdlist: [powerOn, ['network node3 off']],
     });
     assert.deepEqual(
       events.filter((text) => /watchdog-reset|fence-|node-state node3 online/.test(text)),
@@ -44,7 +44,7 @@ describe('the simulated HA stack', () => {
   it('resets the remaining nodes by watchdog without quorum, and fences none', () => {
     const events = play({
       service_config: { 'vm:101': { node: 'node1', state: 'started' } },
-      cmdlist: [switchOn, ['power node2 off', 'power node3 off']],
+      cmdlist: [powerOn, ['power node2 off', 'power node3 off']],
     });
     assert.ok(events.some((text) => /node1\/lrm agent-state active lost_agent_lock/.test(text)));
     assert.ok(events.some((text) => /hardware watchdog-reset node1/.test(text)));
@@ -61,7 +61,7 @@ describe('the simulated HA stack', () => {
       rules: [
         { type: 'resource-affinity', id: 'apart', affinity: 'negative', resources: 'vm:101,vm:102,vm:103' },
       ],
-      cmdlist: [switchOn, ['network node3 off']],
+      cmdlist: [powerOn, ['network node3 off']],
     });
     assert.ok(events.some((text) => text.includes('service-unplaceable vm:103')));
     assert.ok(!events.some((text) => text.includes('service-recover vm:103')));
@@ -76,7 +76,7 @@ describe('the simulated HA stack', () => {
         { type: 'resource-affinity', id: 'c', affinity: 'sideways', resources: 'vm:101,vm:102' },
         { type: 'of-tomorrow', id: 'd', resources: 'vm:101' },
       ],
-      cmdlist: [switchOn],
+      cmdlist: [powerOn],
     });
     assert.equal(states(events, 'vm:101').length, 1);
     assert.ok(!events.some((text) => / err$/.test(text)));
@@ -89,7 +89,7 @@ describe('the simulated HA stack', () => {
         { type: 'node-affinity', id: 'a', resources: 'vm:101', nodes: 'node2', strict: '1' },
         { type: 'node-affinity', id: 'b', resources: 'vm:101', nodes: 'node3', strict: '1' },
       ],
-      cmdlist: [switchOn],
+      cmdlist: [powerOn],
     });
     assert.deepEqual(states(events, 'vm:101'), [
       '20 node1/crm service-state vm:101 request_start started node1',
@@ -118,7 +118,7 @@ describe('the simulated HA stack', () => {
       hardware_status: hardwareOf(3),
       manager_status: {},
       service_config: {},
-      cmdlist: [switchOn],
+      cmdlist: [powerOn],
       expect: [{ t: 20, source: 'cmdlist', event: 'execute', command: 'power node1 off' }],
     };
     const outcome = compareRun(readScenario(scenario));
@@ -132,7 +132,7 @@ describe('the simulated HA stack', () => {
         'vm:101': { node: 'node1', state: 'started' },
         'fa:1201': { node: 'node2', state: 'started' },
       },
-      cmdlist: [switchOn, ['reboot node2'], ['network node1 off'], ['power node1 on']],
+      cmdlist: [powerOn, ['reboot node2'], ['network node1 off'], ['power node1 on']],
     };
     assert.deepEqual(play(fields), play(fields));
   });

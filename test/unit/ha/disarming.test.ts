@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { between, play, switchOn } from './playScenario.ts';
+import { between, play, powerOn } from './playScenario.ts';
 
 describe('disarmed HA', () => {
   it('rejects a maintenance request and does not apply it later', () => {
     const events = play({
       service_config: { 'vm:101': { node: 'node1', state: 'started' } },
-      cmdlist: [switchOn, ['crm node1 disarm-ha freeze'], ['crm node3 enable-node-maintenance']],
+      cmdlist: [powerOn, ['crm node1 disarm-ha freeze'], ['crm node3 enable-node-maintenance']],
     });
     assert.deepEqual(between(events, 220), [
       '220 cmdlist execute crm node3 enable-node-maintenance',
@@ -20,7 +20,7 @@ describe('disarmed HA', () => {
         'vm:102': { node: 'node2', state: 'stopped' },
       },
       cmdlist: [
-        switchOn,
+        powerOn,
         ['crm node1 disarm-ha ignore'],
         ['service vm:101 ignored', 'service vm:102 ignored'],
         ['crm node1 arm-ha'],
@@ -43,7 +43,7 @@ describe('disarmed HA', () => {
         'vm:101': { node: 'node1', state: 'started' },
         'vm:102': { node: 'node2', state: 'stopped' },
       },
-      cmdlist: [switchOn, ['crm node1 disarm-ha ignore'], ['service vm:101 delete'], ['crm node1 arm-ha']],
+      cmdlist: [powerOn, ['crm node1 disarm-ha ignore'], ['service vm:101 delete'], ['crm node1 arm-ha']],
     });
     assert.deepEqual(between(events, 320).slice(2), [
       '320 node1/crm service-state vm:101 started request_stop',
@@ -61,7 +61,7 @@ describe('disarmed HA', () => {
       },
       rules: [{ type: 'node-affinity', id: 'pinned', resources: 'vm:103', nodes: 'node3', strict: '1' }],
       cmdlist: [
-        switchOn,
+        powerOn,
         ['power node3 off'],
         [],
         ['crm node1 disarm-ha freeze'],
@@ -79,10 +79,10 @@ describe('disarmed HA', () => {
   });
 
   it('does not reset a node with hung daemons until it is armed again', () => {
-    const resets = (...orders: string[]): string[] =>
+    const resets = (...commands: string[]): string[] =>
       play({
         service_config: { 'vm:102': { node: 'node2', state: 'started' } },
-        cmdlist: [switchOn, ...orders.map((order) => [order]), ['skip-round crm 5', 'skip-round lrm 5']],
+        cmdlist: [powerOn, ...commands.map((command) => [command]), ['skip-round crm 5', 'skip-round lrm 5']],
       }).flatMap((text) => /watchdog-reset (.*)/.exec(text)?.[1] ?? []);
     // The master is node1, which runs no service.
     assert.deepEqual(resets(), ['node1', 'node2']);

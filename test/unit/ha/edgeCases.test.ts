@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import type { HaEvent } from '../../../src/ha/haEvent.ts';
 import { twoDecimals } from '../../../src/ha/manager/balancing.ts';
-import { between, hardwareOf, playEvents, play as playTexts, switchOn } from './playScenario.ts';
+import { between, hardwareOf, playEvents, play as playTexts, powerOn } from './playScenario.ts';
 
 const mebibyte = 1024 ** 2;
 
 function play(fields: Record<string, unknown>): HaEvent[] {
-  return playEvents({ cmdlist: [switchOn], ...fields });
+  return playEvents({ cmdlist: [powerOn], ...fields });
 }
 
 describe('edge cases of the HA engine', () => {
@@ -23,7 +23,7 @@ describe('edge cases of the HA engine', () => {
 
   it('assumes 24 cores and 128 GiB for a node without metrics in dynamic mode', () => {
     // These are small relative to 128 GiB, so CPU decides. With 128 KiB, memory would.
-    const figures = {
+    const metrics = {
       'vm:101': { maxcpu: 12, maxmem: 32 * mebibyte },
       'vm:102': { maxcpu: 6, maxmem: 496 * mebibyte },
       'vm:103': { maxcpu: 21, maxmem: 384 * mebibyte },
@@ -34,9 +34,9 @@ describe('edge cases of the HA engine', () => {
     const scenario = (node: Record<string, unknown>) => ({
       hardware_status: hardwareOf(3, node),
       service_config: Object.fromEntries(
-        Object.keys(figures).map((sid) => [sid, { node: 'node1', state: 'started' }]),
+        Object.keys(metrics).map((sid) => [sid, { node: 'node1', state: 'started' }]),
       ),
-      static_service_stats: figures,
+      static_service_stats: metrics,
       datacenter: { crs: { ha: 'dynamic', 'ha-rebalance-on-start': 1 } },
     });
     const without = play(scenario({}));
@@ -77,8 +77,8 @@ describe('edge cases of the HA engine', () => {
   it('rejects commands for object prototype keys like any unknown service', () => {
     const service_config = { 'vm:101': { node: 'node1', state: 'started' } };
     for (const sid of ['constructor', '__proto__', 'vm:999'])
-      for (const order of [`service ${sid} stop 3`, `service ${sid} migrate node2`]) {
-        const events = play({ service_config, cmdlist: [switchOn, [order]] }).filter(({ t }) => t >= 120);
+      for (const command of [`service ${sid} stop 3`, `service ${sid} migrate node2`]) {
+        const events = play({ service_config, cmdlist: [powerOn, [command]] }).filter(({ t }) => t >= 120);
         assert.deepEqual(
           events.map(({ event }) => event),
           ['execute', 'err'],
@@ -101,7 +101,7 @@ describe('edge cases of the HA engine', () => {
   it('rejects a disarm command without a mode and continues', () => {
     const events = playTexts({
       service_config: { 'vm:101': { node: 'node1', state: 'started' } },
-      cmdlist: [switchOn, ['crm node1 disarm-ha'], ['service vm:101 stopped']],
+      cmdlist: [powerOn, ['crm node1 disarm-ha'], ['service vm:101 stopped']],
     });
     assert.deepEqual(between(events, 120, 220), [
       '120 cmdlist execute crm node1 disarm-ha',
@@ -115,7 +115,7 @@ describe('edge cases of the HA engine', () => {
       service_config: { 'vm:101': { node: 'node3', state: 'started' } },
       rules: [{ type: 'node-affinity', id: 'pinned', resources: 'vm:101', nodes: 'node3', strict: '1' }],
       cmdlist: [
-        switchOn,
+        powerOn,
         ['crm node3 enable-node-maintenance'],
         ['crm node3 disable-node-maintenance'],
         ['service vm:101 stopped'],
@@ -142,7 +142,7 @@ describe('edge cases of the HA engine', () => {
             { node: 'node1', state: 'started' },
           ]),
         ),
-        cmdlist: [switchOn, ['crm node1 enable-node-maintenance']],
+        cmdlist: [powerOn, ['crm node1 enable-node-maintenance']],
       });
     assert.equal(drain(80).at(-1), '141 hardware err');
     const quicker = drain(70);
@@ -151,22 +151,22 @@ describe('edge cases of the HA engine', () => {
   });
 
   it('accepts metrics for a service before it is added', () => {
-    const figures = [
+    const metrics = [
       'service vm:102 set-static-stats maxcpu 1 maxmem 1024',
       'service vm:102 set-dynamic-stats cpu 1 mem 512',
     ];
-    const added = (order: (add: string) => readonly string[]) =>
+    const added = (command: (add: string) => readonly string[]) =>
       play({
         hardware_status: hardwareOf(3, { maxcpu: 8, maxmem: 16_384 * mebibyte }),
         service_config: { 'vm:101': { node: 'node1', state: 'started' } },
         datacenter: { crs: { ha: 'dynamic' } },
-        cmdlist: [switchOn, order('service vm:102 add node2 started')],
+        cmdlist: [powerOn, command('service vm:102 add node2 started')],
       }).filter(({ event }) => event !== 'execute');
-    const events = added((add) => [...figures, add]);
+    const events = added((add) => [...metrics, add]);
     assert.ok(events.some(({ event, sid }) => event === 'service-status' && sid === 'vm:102'));
     assert.deepEqual(
       events,
-      added((add) => [add, ...figures]),
+      added((add) => [add, ...metrics]),
     );
   });
 });

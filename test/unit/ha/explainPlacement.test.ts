@@ -17,15 +17,15 @@ import {
 } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { randomCluster } from './randomClusters.ts';
-import { gib, guest, pictureWith, rule, service } from './snapshotBuilders.ts';
+import { gib, guest, snapshotWith, rule, service } from './snapshotBuilders.ts';
 
 const ruleLabel = (name: string): string => checkMessages.ruleLabel({ name });
 const homeRule = ruleLabel('home');
 const onPve3 = { sid: 'vm:103', node: 'pve3' };
 const explain = (fields: Partial<ClusterSnapshot> = {}, sid = 'vm:103') =>
-  explainPlacement(pictureWith(fields), sid);
+  explainPlacement(snapshotWith(fields), sid);
 const nodesAs = (name: string, fields: object) =>
-  pictureWith().nodes.map((node) => (node.name === name ? { ...node, ...fields } : node));
+  snapshotWith().nodes.map((node) => (node.name === name ? { ...node, ...fields } : node));
 const prefer = (priorities: Record<string, number>, fields: object = {}) =>
   rule('home', {
     kind: 'nodeAffinity',
@@ -61,10 +61,10 @@ describe('the placement explanation', () => {
         rules: [prefer({ pve1: 1 })],
         guests: [guest(101, 'pve1'), guest(102, 'pve2'), guest(103, 'pve3', { ties })],
       });
-    const tied = placed(buildLocalResources({ hostDevices: [{ key: 'hostpci0', mapping: null }] }));
-    assert.equal(tied.movement, 'stays');
+    const checker = placed(buildLocalResources({ hostDevices: [{ key: 'hostpci0', mapping: null }] }));
+    assert.equal(checker.movement, 'stays');
     const reason = localResourceMessages.passthroughBlocksLive({ device: 'hostpci0' });
-    assert.deepEqual(tied.outlook, [predictionMessages.moveBlocked({ node: 'pve1', reason })]);
+    assert.deepEqual(checker.outlook, [predictionMessages.moveBlocked({ node: 'pve1', reason })]);
     const unread = placed(null);
     assert.equal(unread.movement, 'moves');
     assert.match(
@@ -417,10 +417,10 @@ describe('the placement explanation compared with the engine', () => {
     );
   for (const { scheduler, seed } of seeds(60))
     it(`predicts failback in cluster ${seed} with the ${scheduler} scheduler`, () => {
-      const { nodes, sids, play, picture, pick } = randomCluster(seed, { priorities: true, scheduler });
+      const { nodes, sids, play, snapshot, pick } = randomCluster(seed, { priorities: true, scheduler });
       const start = nodes.map((name) => `power ${name} on`);
       const lost = nodes[1 + pick(nodes.length - 1)] ?? '';
-      const whole = picture(play([start]));
+      const whole = snapshot(play([start]));
       for (const { sid } of whole.resources) {
         const reported = explainPlacement(whole, sid);
         assert.notEqual(reported.movement, 'moves', `${sid} is at rest: ${reported.outlook.join(' ')}`);
@@ -429,7 +429,7 @@ describe('the placement explanation compared with the engine', () => {
       const without = play(death);
       const back = play([...death, ...Array.from({ length: 12 }, () => []), [`power ${lost} on`]]);
       const waiting = new Set(sids.filter((sid) => (without.get(sid) ?? null) === null));
-      const reported = picture(without);
+      const reported = snapshot(without);
       const dead: ClusterSnapshot = {
         ...reported,
         nodes: reported.nodes.map((node) =>
@@ -452,14 +452,14 @@ describe('the placement explanation compared with the engine', () => {
 
   for (const { scheduler, seed } of seeds(40))
     it(`predicts the return after maintenance in cluster ${seed} with the ${scheduler} scheduler`, () => {
-      const { nodes, sids, play, picture, pick } = randomCluster(seed, { priorities: true, scheduler });
+      const { nodes, sids, play, snapshot, pick } = randomCluster(seed, { priorities: true, scheduler });
       const start = nodes.map((name) => `power ${name} on`);
       const node = nodes[pick(nodes.length)] ?? '';
       const before = play([start]);
       const drain = [start, [], [], [`crm ${node} enable-node-maintenance`]];
       const drained = play(drain);
       const back = play([...drain, [], [], [], [], [`crm ${node} disable-node-maintenance`]]);
-      const reported = picture(drained);
+      const reported = snapshot(drained);
       const maintained: ClusterSnapshot = {
         ...reported,
         nodes: reported.nodes.map((member) =>

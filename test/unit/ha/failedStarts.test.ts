@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
-import { play, switchOn } from './playScenario.ts';
+import { play, powerOn } from './playScenario.ts';
 
 /**
  * Returns the events in which the service starts or enters the error state. The second digit of its ID is the number
  * of failing starts.
  */
-function outcome(sid: string, config: object, ...orders: string[]): string[] {
+function outcome(sid: string, config: object, ...commands: string[]): string[] {
   const events = play({
     service_config: { [sid]: { node: 'node1', state: 'started', ...config } },
-    cmdlist: [switchOn, ...orders.map((order) => [`service ${sid} ${order}`])],
+    cmdlist: [powerOn, ...commands.map((command) => [`service ${sid} ${command}`])],
   });
   return events.filter((text) => /service-status .* started$| error$/.test(text));
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { ClusterSim } from '../../support/haSimulation/clusterSim.ts';
 import { readScenario } from '../../support/haSimulation/scenario.ts';
-import { hardwareOf, play, switchOn } from './playScenario.ts';
+import { hardwareOf, play, powerOn } from './playScenario.ts';
 
 const grouped = {
   service_config: { 'vm:101': { node: 'node1', state: 'started', group: 'first' } },
@@ -13,7 +13,7 @@ describe('the migration of HA groups to rules', () => {
     const events = play({
       ...grouped,
       hardware_status: { ...hardwareOf(2, { 'pve-manager-version': '9.1.1' }), node3: {} },
-      cmdlist: [switchOn, ['pve-manager-version node3 set 9.1.1', 'power node3 off'], ['power node3 on']],
+      cmdlist: [powerOn, ['pve-manager-version node3 set 9.1.1', 'power node3 off'], ['power node3 on']],
     });
     assert.deepEqual(
       events.filter((text) => text.endsWith(' err')),
@@ -26,15 +26,15 @@ describe('the migration of HA groups to rules', () => {
       ...grouped,
       hardware_status: hardwareOf(3, { 'pve-manager-version': '9.1.1' }),
       manager_status: { node_status: { node9: 'online' } },
-      cmdlist: [[...switchOn, 'delay 4000']],
+      cmdlist: [[...powerOn, 'delay 4000']],
     });
-    const telling = events.filter((text) => / err$|node9/.test(text));
-    assert.deepEqual(telling.slice(0, 3), [
+    const relevant = events.filter((text) => / err$|node9/.test(text));
+    assert.deepEqual(relevant.slice(0, 3), [
       '20 node1/crm node-state node9 online unknown',
       '40 node1/crm node-state node9 unknown gone',
       '60 node1/crm err',
     ]);
-    assert.equal(telling.at(-1), '3540 node1/crm err');
+    assert.equal(relevant.at(-1), '3540 node1/crm err');
   });
 
   it('preserves the settings of the groups', () => {
@@ -56,7 +56,7 @@ describe('the migration of HA groups to rules', () => {
           },
           { type: 'group', id: 'back', nodes: 'node2' },
         ],
-        cmdlist: [switchOn],
+        cmdlist: [powerOn],
       }),
     );
     sim.run();

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { between, hardwareOf, play, switchOn } from './playScenario.ts';
+import { between, hardwareOf, play, powerOn } from './playScenario.ts';
 
 const gibibyte = 1024 ** 3;
 const capacity = { maxcpu: 32, maxmem: 64 * gibibyte };
@@ -21,7 +21,7 @@ function firstRound(mode: string, fields: Readonly<Record<string, unknown>>): st
     ),
     static_service_stats: sizes,
     datacenter: { crs: { ha: mode, 'ha-rebalance-on-start': 1 } },
-    cmdlist: [switchOn],
+    cmdlist: [powerOn],
     ...fields,
   });
   return between(events, 20, 21).flatMap((text) => /(?:err|warn|startup-.*)$/.exec(text) ?? []);
@@ -44,7 +44,7 @@ describe('HA scheduling by load', () => {
           'vm:103': { cpu: 1, mem: gibibyte },
         },
         datacenter: { crs: { ha: mode } },
-        cmdlist: [switchOn, ['power node3 off']],
+        cmdlist: [powerOn, ['power node3 off']],
       }).find((text) => text.includes('service-recover'));
     assert.equal(recoveredTo('static'), '240 node1/crm service-recover vm:103 node3 node1');
     assert.equal(recoveredTo('dynamic'), '240 node1/crm service-recover vm:103 node3 node2');
@@ -59,8 +59,8 @@ describe('HA scheduling by load', () => {
     for (const mode of ['static', 'dynamic'])
       assert.deepEqual(firstRound(mode, {}), [...spread, 'startup-rebalance vm:104 node2']);
     const counted = ['warn', ...spread, 'startup-keep vm:104 node1'];
-    const oneNodeUntold = { ...hardwareOf(3, capacity), node2: {} };
-    assert.deepEqual(firstRound('static', { hardware_status: oneNodeUntold }), counted);
+    const oneNodeWithoutMetrics = { ...hardwareOf(3, capacity), node2: {} };
+    assert.deepEqual(firstRound('static', { hardware_status: oneNodeWithoutMetrics }), counted);
     assert.deepEqual(
       firstRound('dynamic', { static_service_stats: {}, dynamic_service_stats: loads }),
       counted,

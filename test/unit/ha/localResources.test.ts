@@ -26,17 +26,17 @@ interface Case {
   readonly kind?: Guest['kind'];
   readonly isTemplate?: boolean;
   readonly can: boolean | null;
-  readonly says?: RegExp;
+  readonly reasonPattern?: RegExp;
   readonly notes?: RegExp;
 }
 
 function check(
-  ask: 'start' | 'move',
+  operation: 'start' | 'move',
   name: string,
-  { ties, storages = usual, kind, isTemplate = false, can, says, notes }: Case,
+  { ties, storages = usual, kind, isTemplate = false, can, reasonPattern, notes }: Case,
 ): void {
   it(name, () => {
-    const tied = new LocalResourceChecker({
+    const checker = new LocalResourceChecker({
       guests: [
         guest(101, 'pve1', {
           kind: kind ?? 'qemu',
@@ -49,11 +49,11 @@ function check(
         buildNode('pve2', { storages: storages === null ? null : [...storages] }),
       ],
     });
-    const reported = tied[ask](kind === 'lxc' ? 'ct:101' : 'vm:101', 'pve2');
+    const reported = checker[operation](kind === 'lxc' ? 'ct:101' : 'vm:101', 'pve2');
     assert.deepEqual([reported.can, can === true ? reported.why : ''], [can, '']);
-    if (says !== undefined) assert.match(reported.why, says);
+    if (reasonPattern !== undefined) assert.match(reported.why, reasonPattern);
     assert.match(reported.notes.join(), notes ?? /^/);
-    if (notes === undefined && ask === 'start') assert.deepEqual(reported.notes, []);
+    if (notes === undefined && operation === 'start') assert.deepEqual(reported.notes, []);
   });
 }
 
@@ -75,78 +75,78 @@ describe('starting a guest on another node', () => {
     'fails if its disk exists on one node only': {
       ties: { storages: [disk('local-lvm', false)] },
       can: false,
-      says: new RegExp(
+      reasonPattern: new RegExp(
         `^${messagePattern(localResourceMessages.diskOnlyOnSource, { storage: 'local-lvm', node: 'pve1' }).source}$`,
       ),
     },
     'fails if it is replicated only to a different node': {
       ties: { storages: [disk('local-lvm', false)], replicatedTo: ['pve3'] },
       can: false,
-      says: messagePattern(localResourceMessages.diskOnlyOnSource, { node: 'pve1' }),
+      reasonPattern: messagePattern(localResourceMessages.diskOnlyOnSource, { node: 'pve1' }),
     },
     'fails if the node lacks the shared storage': {
       ties: { storages: [disk('nfs', true)] },
       can: false,
-      says: messagePattern(localResourceMessages.diskStorageAbsent, { storage: 'nfs', node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.diskStorageAbsent, { storage: 'nfs', node: 'pve2' }),
     },
     'fails if the storage is unavailable on the node': {
       ties: { storages: [disk('ceph', true)] },
       storages: [has('ceph', true, false)],
       can: false,
-      says: messagePattern(localResourceMessages.storageUnavailable, { storage: 'ceph', node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.storageUnavailable, { storage: 'ceph', node: 'pve2' }),
     },
     'fails with an unmapped PCI device': {
       ties: { hostDevices: [device('hostpci0')] },
       can: false,
-      says: messagePattern(localResourceMessages.unmappedDevice, { device: 'hostpci0', node: 'pve1' }),
+      reasonPattern: messagePattern(localResourceMessages.unmappedDevice, { device: 'hostpci0', node: 'pve1' }),
     },
     'is uncertain if its configuration was not loaded': {
       ties: null,
       can: null,
-      says: messagePattern(localResourceMessages.configNotLoaded),
+      reasonPattern: messagePattern(localResourceMessages.configNotLoaded),
     },
     'is uncertain if replication was not loaded': {
       ties: { storages: [disk('local-lvm', false)], replicatedTo: null },
       can: null,
-      says: messagePattern(localResourceMessages.replicationUnknown, { node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.replicationUnknown, { node: 'pve2' }),
     },
     'is uncertain if the storage may not be shared': {
       ties: { storages: [disk('ceph', null)] },
       can: null,
-      says: messagePattern(localResourceMessages.sharedFlagMissing, { storage: 'ceph' }),
+      reasonPattern: messagePattern(localResourceMessages.sharedFlagMissing, { storage: 'ceph' }),
     },
     "is uncertain if the node's storages were not reported": {
       ties: { storages: [disk('ceph', true)] },
       storages: null,
       can: null,
-      says: messagePattern(localResourceMessages.storagesMissing, { node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.storagesMissing, { node: 'pve2' }),
     },
     'is uncertain if the storage state was not reported': {
       ties: { storages: [disk('ceph', true)] },
       storages: [has('ceph', true, null)],
       can: null,
-      says: messagePattern(localResourceMessages.storageStateMissing, { storage: 'ceph', node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.storageStateMissing, { storage: 'ceph', node: 'pve2' }),
     },
     'is uncertain with a mapped device': {
       ties: { hostDevices: [device('hostpci0', 'gpu')] },
       can: null,
-      says: messagePattern(localResourceMessages.mappingMayBeAbsent, { mapping: 'gpu', node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.mappingMayBeAbsent, { mapping: 'gpu', node: 'pve2' }),
     },
     'is uncertain with a USB device': {
       ties: { hostDevices: [device('usb0')] },
       can: null,
-      says: messagePattern(localResourceMessages.deviceMayBeAbsent, { device: 'usb0', node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.deviceMayBeAbsent, { device: 'usb0', node: 'pve2' }),
     },
     'is uncertain with a file on local storage': {
       ties: { storages: [{ ...disk('local', false), use: 'file' }] },
       can: null,
-      says: messagePattern(localResourceMessages.fileMayBeAbsent, { storage: 'local', node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.fileMayBeAbsent, { storage: 'local', node: 'pve2' }),
     },
     'is uncertain with a host path': {
       ties: { hostPaths: ['/srv/data'] },
       kind: 'lxc',
       can: null,
-      says: messagePattern(localResourceMessages.pathMayBeAbsent, { path: '/srv/data', node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.pathMayBeAbsent, { path: '/srv/data', node: 'pve2' }),
     },
     'fails if there is both a blocker and an uncertainty': {
       ties: { storages: [disk('local-lvm', false)], hostPaths: ['/srv'] },
@@ -160,12 +160,12 @@ describe('starting a guest on another node', () => {
   for (const [name, fields] of Object.entries(cases)) check('start', name, fields);
 
   it('always works on its current node', () => {
-    const tied = new LocalResourceChecker({
+    const checker = new LocalResourceChecker({
       guests: [guest(101, 'pve1', { ties: buildLocalResources({ storages: [disk('local-lvm', false)] }) })],
       nodes: [buildNode('pve1', { storages: [...usual] })],
     });
-    assert.equal(tied.start('vm:101', 'pve1').can, true);
-    assert.equal(tied.start('vm:999', 'pve1').can, null);
+    assert.equal(checker.start('vm:101', 'pve1').can, true);
+    assert.equal(checker.start('vm:999', 'pve1').can, null);
   });
 });
 
@@ -191,7 +191,7 @@ describe('migrating a running guest', () => {
     'fails for a linked clone on local storage': {
       ties: { storages: [disk('local-lvm', false)], isLinkedClone: true },
       can: false,
-      says: messagePattern(localResourceMessages.linkedClone, { storages: 'local-lvm' }),
+      reasonPattern: messagePattern(localResourceMessages.linkedClone, { storages: 'local-lvm' }),
     },
     'works for a linked clone with snapshots on shared storage': {
       ties: { storages: [disk('ceph', true)], isLinkedClone: true, hasSnapshot: true },
@@ -200,7 +200,7 @@ describe('migrating a running guest', () => {
     'fails with a snapshot on local disks that are not replicated to the target': {
       ties: { storages: [disk('local-lvm', false)], hasSnapshot: true, replicatedTo: ['pve3'] },
       can: false,
-      says: messagePattern(localResourceMessages.snapshotNotReplicated, {
+      reasonPattern: messagePattern(localResourceMessages.snapshotNotReplicated, {
         storages: 'local-lvm',
         node: 'pve2',
       }),
@@ -213,7 +213,7 @@ describe('migrating a running guest', () => {
       ties: { storages: [disk('local-lvm', false)], hasSnapshot: true },
       kind: 'lxc',
       can: false,
-      says: messagePattern(localResourceMessages.snapshotCannotMigrate, {
+      reasonPattern: messagePattern(localResourceMessages.snapshotCannotMigrate, {
         storage: 'local-lvm',
         type: 'lvmthin',
       }),
@@ -229,7 +229,7 @@ describe('migrating a running guest', () => {
       ties: { storages: [disk('san', false)] },
       storages: [has('san', false, true, 'iscsidirect')],
       can: false,
-      says: messagePattern(localResourceMessages.storageCannotMigrate, {
+      reasonPattern: messagePattern(localResourceMessages.storageCannotMigrate, {
         storage: 'san',
         type: 'iscsidirect',
       }),
@@ -238,65 +238,65 @@ describe('migrating a running guest', () => {
       ties: { storages: [disk('san', false)] },
       storages: [has('san', false, true, null)],
       can: null,
-      says: messagePattern(localResourceMessages.storageTypeMissing),
+      reasonPattern: messagePattern(localResourceMessages.storageTypeMissing),
     },
     'is uncertain for a template on local storage': {
       ties: { storages: [disk('local-lvm', false)] },
       isTemplate: true,
       can: null,
-      says: messagePattern(localResourceMessages.templateMayHaveClones, { storages: 'local-lvm' }),
+      reasonPattern: messagePattern(localResourceMessages.templateMayHaveClones, { storages: 'local-lvm' }),
     },
     'fails with a passed-through device': {
       ties: { hostDevices: [device('usb0')] },
       can: false,
-      says: messagePattern(localResourceMessages.passthroughBlocksLive, { device: 'usb0' }),
+      reasonPattern: messagePattern(localResourceMessages.passthroughBlocksLive, { device: 'usb0' }),
     },
     'fails with a virtiofs share': {
       ties: { hostDevices: [device('virtiofs0', 'share')] },
       can: false,
-      says: /virtiofs0/,
+      reasonPattern: /virtiofs0/,
     },
     'fails if the target lacks the storage': {
       ties: { storages: [disk('zfs2', false)] },
       can: false,
-      says: messagePattern(localResourceMessages.diskStorageAbsent, { storage: 'zfs2', node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.diskStorageAbsent, { storage: 'zfs2', node: 'pve2' }),
     },
     'fails with a bind mount': {
       ties: { hostPaths: ['/srv/data'] },
       kind: 'lxc',
       can: false,
-      says: messagePattern(localResourceMessages.bindMount, { path: '/srv/data' }),
+      reasonPattern: messagePattern(localResourceMessages.bindMount, { path: '/srv/data' }),
     },
     'fails with a host disk': {
       ties: { hostPaths: ['/dev/sdb'] },
       can: false,
-      says: messagePattern(localResourceMessages.hostDisk, { path: '/dev/sdb' }),
+      reasonPattern: messagePattern(localResourceMessages.hostDisk, { path: '/dev/sdb' }),
     },
     'is uncertain for a container with a host device': {
       ties: { hostDevices: [device('dev0')] },
       kind: 'lxc',
       can: null,
-      says: messagePattern(localResourceMessages.deviceMayBeAbsent, { device: 'dev0', node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.deviceMayBeAbsent, { device: 'dev0', node: 'pve2' }),
     },
     'is uncertain with a mapped device': {
       ties: { hostDevices: [device('hostpci0', 'gpu')] },
       can: null,
-      says: messagePattern(localResourceMessages.mappingMustSupportLive, { mapping: 'gpu' }),
+      reasonPattern: messagePattern(localResourceMessages.mappingMustSupportLive, { mapping: 'gpu' }),
     },
     'is uncertain with a file on local storage': {
       ties: { storages: [{ ...disk('local', false), use: 'file' }] },
       can: null,
-      says: messagePattern(localResourceMessages.localFileMayBlock, { storage: 'local' }),
+      reasonPattern: messagePattern(localResourceMessages.localFileMayBlock, { storage: 'local' }),
     },
     'is uncertain if the storage may not be shared': {
       ties: { storages: [disk('ceph', null)] },
       can: null,
-      says: messagePattern(localResourceMessages.sharedFlagMissing, { storage: 'ceph' }),
+      reasonPattern: messagePattern(localResourceMessages.sharedFlagMissing, { storage: 'ceph' }),
     },
     'is uncertain if its configuration was not loaded': {
       ties: null,
       can: null,
-      says: messagePattern(localResourceMessages.configNotLoaded),
+      reasonPattern: messagePattern(localResourceMessages.configNotLoaded),
     },
   };
   for (const [name, fields] of Object.entries(cases)) check('move', name, fields);

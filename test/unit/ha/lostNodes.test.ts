@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { between, play, switchOn } from './playScenario.ts';
+import { between, play, powerOn } from './playScenario.ts';
 
 const onNode3 = { 'vm:103': { node: 'node3', state: 'started' } };
 
@@ -8,7 +8,7 @@ describe('HA after a node failure', () => {
     const events = play({
       service_config: onNode3,
       rules: [{ type: 'node-affinity', id: 'pinned', resources: 'vm:103', nodes: 'node3', strict: '1' }],
-      cmdlist: [switchOn, ['power node3 off'], [], ['service vm:103 disabled']],
+      cmdlist: [powerOn, ['power node3 off'], [], ['service vm:103 disabled']],
     });
     assert.deepEqual(between(events, 300), [
       '300 node1/crm service-unplaceable vm:103 node3',
@@ -40,7 +40,7 @@ describe('HA after a node failure', () => {
     const events = play({
       service_config: { ...onNode3, 'vm:104': { node: 'node2', state: 'started' } },
       cmdlist: [
-        switchOn,
+        powerOn,
         ['power node3 off'],
         ['service vm:103 delete', 'service vm:103 add node1'],
         ['service vm:104 stopped'],
@@ -64,7 +64,7 @@ describe('HA after a node failure', () => {
       between(
         play({
           service_config: onNode3,
-          cmdlist: [switchOn, [`service vm:103 lock ${lock}`, 'power node3 off']],
+          cmdlist: [powerOn, [`service vm:103 lock ${lock}`, 'power node3 off']],
         }),
         240,
       ).some((text) => text.endsWith('service-status vm:103 started'));
@@ -75,7 +75,7 @@ describe('HA after a node failure', () => {
     const fencedAt = (sid: string): string | undefined =>
       play({
         service_config: { [sid]: { node: 'node3', state: 'started' } },
-        cmdlist: [switchOn, ['shutdown node3']],
+        cmdlist: [powerOn, ['shutdown node3']],
       }).find((text) => text.endsWith('fence-done node3'));
     // The fourth digit makes a simulated service unstoppable.
     assert.deepEqual(['fa:1000', 'fa:1001'].map(fencedAt), [

@@ -16,10 +16,10 @@ import {
 } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { randomCluster } from './randomClusters.ts';
-import { gib, guest, pictureWith, rule, service } from './snapshotBuilders.ts';
+import { gib, guest, snapshotWith, rule, service } from './snapshotBuilders.ts';
 
 const five = (fields: Partial<ClusterSnapshot> = {}): ClusterSnapshot =>
-  pictureWith({
+  snapshotWith({
     cluster: buildCluster('prod', { quorum: { votes: 5, neededVotes: 3 } }),
     nodes: ['pve1', 'pve2', 'pve3', 'pve4', 'pve5'].map((name) =>
       buildNode(name, {
@@ -92,7 +92,7 @@ describe('maintenance readiness', () => {
   });
 
   it('is blocked by a local disk or device that prevents a migration', () => {
-    const tied = (ties: Partial<GuestLocalResources> | null, fields: Partial<ClusterSnapshot> = {}) =>
+    const checker = (ties: Partial<GuestLocalResources> | null, fields: Partial<ClusterSnapshot> = {}) =>
       maintenanceReadiness(
         five({
           guests: [
@@ -105,7 +105,7 @@ describe('maintenance readiness', () => {
         'pve3',
       );
     const passed = { hostDevices: [{ key: 'hostpci0', mapping: null }] };
-    const blocked = tied(passed);
+    const blocked = checker(passed);
     assert.equal(blocked.answer, 'blocked');
     const reason = predictionMessages.moveBlocked({
       node: 'pve4',
@@ -113,11 +113,11 @@ describe('maintenance readiness', () => {
     });
     assert.equal(blocked.reasons[0], readinessMessages.resourceCannotMove({ sid: 'vm:103', reason }));
     assert.equal(blocked.resources[0]?.fate, 'stuck');
-    const draining = tied(passed, {
+    const draining = checker(passed, {
       nodes: five().nodes.map((node) => (node.name === 'pve3' ? { ...node, haState: 'maintenance' } : node)),
     });
     assert.deepEqual([draining.drain.left, draining.drain.stuck], [1, 1]);
-    const unread = tied(null);
+    const unread = checker(null);
     assert.deepEqual(
       [unread.answer, unread.isExact, unread.resources[0]?.fate],
       ['unknown', false, 'unknown'],
@@ -222,12 +222,12 @@ describe('maintenance readiness', () => {
   });
 
   it('is blocked if quorum would be lost, and warns if no votes are left to spare', () => {
-    const three = maintenanceReadiness(pictureWith(), 'pve3');
+    const three = maintenanceReadiness(snapshotWith(), 'pve3');
     assert.deepEqual(
       [three.answer, three.reasons],
       ['attention', [readinessMessages.noVotesToSpare({ node: 'pve3' })]],
     );
-    const two = pictureWith();
+    const two = snapshotWith();
     const reported = maintenanceReadiness(
       {
         ...two,
@@ -461,17 +461,17 @@ describe('maintenance readiness compared with the engine', () => {
   );
   for (const { scheduler, seed } of cases)
     it(`predicts every target in cluster ${seed} with the ${scheduler} scheduler`, () => {
-      const { nodes, sids, play, picture, pick } = randomCluster(seed, { priorities: true, scheduler });
+      const { nodes, sids, play, snapshot, pick } = randomCluster(seed, { priorities: true, scheduler });
       const start = nodes.map((name) => `power ${name} on`);
       const before = play([start]);
       const node = nodes[pick(nodes.length)] ?? '';
       const after = play([start, [], [], [`crm ${node} enable-node-maintenance`]]);
-      const reported = maintenanceReadiness(picture(before), node);
+      const reported = maintenanceReadiness(snapshot(before), node);
       assert.equal(reported.isExact, true, reported.unknowns.join());
-      const fates = new Map(reported.resources.map(({ sid, to }) => [sid, to]));
+      const outcomes = new Map(reported.resources.map(({ sid, to }) => [sid, to]));
       for (const sid of sids)
         assert.equal(
-          fates.get(sid) ?? before.get(sid),
+          outcomes.get(sid) ?? before.get(sid),
           after.get(sid),
           `${sid} when ${node} is drained: ${JSON.stringify([...before])} ${JSON.stringify(reported.resources)}`,
         );

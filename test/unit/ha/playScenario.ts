@@ -3,13 +3,13 @@ import { runScenario } from '../../support/haSimulation/clusterSim.ts';
 import { readScenario } from '../../support/haSimulation/scenario.ts';
 
 /** Returns the hardware of `count` nodes, named from node1, all powered off. */
-export function hardwareOf(count: number, figures: Readonly<Record<string, unknown>> = {}): object {
+export function hardwareOf(count: number, metrics: Readonly<Record<string, unknown>> = {}): object {
   const names = Array.from({ length: count }, (_, index) => `node${index + 1}`);
-  return Object.fromEntries(names.map((name) => [name, { power: 'off', network: 'off', ...figures }]));
+  return Object.fromEntries(names.map((name) => [name, { power: 'off', network: 'off', ...metrics }]));
 }
 
 /** The first batch of most scenarios, which powers on three nodes. */
-export const switchOn: readonly string[] = ['power node1 on', 'power node2 on', 'power node3 on'];
+export const powerOn: readonly string[] = ['power node1 on', 'power node2 on', 'power node3 on'];
 
 /** Runs a scenario and returns its events. The default hardware is three nodes. */
 export function playEvents(fields: Readonly<Record<string, unknown>>): HaEvent[] {

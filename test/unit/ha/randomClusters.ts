@@ -4,18 +4,18 @@ import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterSnapshot
 import { buildCluster, buildMaster, buildNode } from '../../support/fleetBuilders.ts';
 import { runScenario } from '../../support/haSimulation/clusterSim.ts';
 import { readScenario } from '../../support/haSimulation/scenario.ts';
-import { gib, guest, pictureWith, rule, service } from './snapshotBuilders.ts';
+import { gib, guest, snapshotWith, rule, service } from './snapshotBuilders.ts';
 
 /** A small, seeded cluster with rules, available as an engine scenario and as a snapshot. */
 export interface RandomCluster {
   readonly nodes: readonly string[];
   readonly sids: readonly string[];
   /** The initial node of each service. The first node becomes the master. */
-  readonly homes: ReadonlyMap<string, string>;
+  readonly initialNodes: ReadonlyMap<string, string>;
   /** Returns each service's node after the engine has run these commands. */
   play(commands: readonly (readonly string[])[]): Map<string, string | null>;
   /** Returns a snapshot with the services on the given nodes. */
-  picture(places: ReadonlyMap<string, string | null>): ClusterSnapshot;
+  snapshot(nodeBySid: ReadonlyMap<string, string | null>): ClusterSnapshot;
   /** Returns a random integer below the limit. */
   pick(limit: number): number;
 }
@@ -56,7 +56,7 @@ export function randomCluster(
         strict: pick(2) === 0,
       }),
     );
-  const homes = new Map(sids.map((sid) => [sid, nodes[pick(nodes.length)] ?? '']));
+  const initialNodes = new Map(sids.map((sid) => [sid, nodes[pick(nodes.length)] ?? '']));
   // Drawn last, so that the scheduler does not affect the rest of the cluster.
   const sizes = new Map(
     nodes.map((name) => [name, { cpu: 8 * (1 + pick(4)), mem: 32 * gib * (1 + pick(3)) }]),
@@ -65,16 +65,16 @@ export function randomCluster(
   const loads = new Map(
     [...shares].map(([sid, { cpu, mem }]) => [sid, { cpu: (cpu * pick(9)) / 8, mem: (mem * pick(9)) / 8 }]),
   );
-  const figures = ({ cpu, mem }: { cpu: number; mem: number }) => ({ maxcpu: cpu, maxmem: mem });
+  const metrics = ({ cpu, mem }: { cpu: number; mem: number }) => ({ maxcpu: cpu, maxmem: mem });
   const scenario = {
     datacenter: { crs: { ha: scheduler } },
     hardware_status: Object.fromEntries(
-      [...sizes].map(([name, size]) => [name, { power: 'off', network: 'off', ...figures(size) }]),
+      [...sizes].map(([name, size]) => [name, { power: 'off', network: 'off', ...metrics(size) }]),
     ),
     dynamic_service_stats: Object.fromEntries(loads),
-    static_service_stats: Object.fromEntries([...shares].map(([sid, share]) => [sid, figures(share)])),
+    static_service_stats: Object.fromEntries([...shares].map(([sid, share]) => [sid, metrics(share)])),
     manager_status: {},
-    service_config: Object.fromEntries([...homes].map(([sid, node]) => [sid, { node, state: 'started' }])),
+    service_config: Object.fromEntries([...initialNodes].map(([sid, node]) => [sid, { node, state: 'started' }])),
     rules: rules.map(({ name, kind, affinity, resources, nodes: on, strict }) =>
       kind === 'nodeAffinity'
         ? {
@@ -90,11 +90,11 @@ export function randomCluster(
   return {
     nodes,
     sids,
-    homes,
+    initialNodes,
     pick,
-    play: (commands) => placesAfter({ ...scenario, cmdlist: commands }),
-    picture: (places) =>
-      pictureWith({
+    play: (commands) => placementAfter({ ...scenario, cmdlist: commands }),
+    snapshot: (nodeBySid) =>
+      snapshotWith({
         cluster: buildCluster('prod', {
           master: buildMaster({ scheduler, node: nodes[0] ?? null }),
           quorum: { votes: nodes.length, neededVotes: Math.floor(nodes.length / 2) + 1 },
@@ -108,9 +108,9 @@ export function randomCluster(
           }),
         ),
         rules,
-        resources: sids.map((sid) => service(Number(sid.slice(3)), places.get(sid) ?? '')),
+        resources: sids.map((sid) => service(Number(sid.slice(3)), nodeBySid.get(sid) ?? '')),
         guests: sids.map((sid) =>
-          guest(Number(sid.slice(3)), places.get(sid) ?? '', {
+          guest(Number(sid.slice(3)), nodeBySid.get(sid) ?? '', {
             maxCpu: shares.get(sid)?.cpu ?? null,
             cpuRatio: (loads.get(sid)?.cpu ?? 0) / (shares.get(sid)?.cpu ?? 1),
             memoryBytes: loads.get(sid)?.mem ?? null,
@@ -122,12 +122,12 @@ export function randomCluster(
 }
 
 /** Returns each service's node at the end of a scenario, or `null` if it is waiting for one. */
-function placesAfter(scenario: object): Map<string, string | null> {
-  const places = new Map<string, string | null>();
+function placementAfter(scenario: object): Map<string, string | null> {
+  const nodeBySid = new Map<string, string | null>();
   for (const { event, sid, to, node } of runScenario(readScenario(scenario))) {
     if (event !== 'service-state') continue;
-    if (to === 'recovery') places.set(String(sid), null);
-    else if (node !== undefined) places.set(String(sid), String(node));
+    if (to === 'recovery') nodeBySid.set(String(sid), null);
+    else if (node !== undefined) nodeBySid.set(String(sid), String(node));
   }
-  return places;
+  return nodeBySid;
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { compareRun } from '../../support/haSimulation/conformance.ts';
 import { readScenario } from '../../support/haSimulation/scenario.ts';
-import { hardwareOf, play, playEvents, switchOn } from './playScenario.ts';
+import { hardwareOf, play, playEvents, powerOn } from './playScenario.ts';
 
 describe('reading scenarios', () => {
   it('uses defaults for missing and null fields', () => {
@@ -42,7 +42,7 @@ describe('reading scenarios', () => {
         'vm:101': { node: 'node1', state: 'started' },
         'fa:1901': { node: 'node1', state: 'started', max_restart: limit, max_relocate: limit },
       },
-      cmdlist: [switchOn],
+      cmdlist: [powerOn],
       ...fields,
     });
     const plain = scenario(
@@ -77,8 +77,8 @@ describe('reading scenarios', () => {
     const faulty = {
       hardware_status: { ...hardwareOf(2), node3: { power: 'on', network: 'on', cfs: { rw: 'fail' } } },
     };
-    const orders = ['power node1 on', 'power node2 on', 'crm node3 start'];
-    const events = play({ ...faulty, cmdlist: [orders, ['power node3 off', 'power node3 on']] });
+    const commands = ['power node1 on', 'power node2 on', 'crm node3 start'];
+    const events = play({ ...faulty, cmdlist: [commands, ['power node3 off', 'power node3 on']] });
     assert.ok(events.includes('24 node3/crm err'));
     assert.ok(events.some((text) => text.startsWith('124 node3/crm agent-state')));
   });

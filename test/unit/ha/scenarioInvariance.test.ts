@@ -17,7 +17,7 @@ interface Variation {
   /** Events to exclude from the comparison. */
   readonly isIgnored?: (event: Json) => boolean;
   /** Whether the variation applies to this scenario. */
-  readonly holds?: (scenario: Json) => boolean;
+  readonly applies?: (scenario: Json) => boolean;
 }
 
 function replaceText<T>(value: T, pattern: RegExp, by: string): T {
@@ -76,7 +76,7 @@ function afterPause(events: readonly Json[]): Json[] {
 }
 
 /** Returns whether the cluster is stable before the second batch, with no expiring lock and no round counter. */
-function isAtRest(scenario: Json): boolean {
+function isStable(scenario: Json): boolean {
   const events = scenario.expect as Json[];
   return (
     batchesOf(scenario).length > 1 &&
@@ -109,7 +109,7 @@ const variations: Readonly<Record<string, Variation>> = {
   'with renamed nodes in the same order': {
     ...renaming(/node(?=\d)/g, 'pve-'),
     // Failing dummies may name the node on which they fail by its number.
-    holds: (scenario) => !/"fa:\d{5}[1-9]/.test(JSON.stringify(scenario.service_config)),
+    applies: (scenario) => !/"fa:\d{5}[1-9]/.test(JSON.stringify(scenario.service_config)),
   },
   'with renumbered guests in the same order': renaming(/(vm|ct):(?=\d)/g, '$1:7'),
   'with the file contents reordered': {
@@ -125,11 +125,11 @@ const variations: Readonly<Record<string, Variation>> = {
     outcome: (events) => events.filter((event) => !isIdleCommand(event)),
     isIgnored: isIdleCommand,
   },
-  'with a pause before the second batch': { change: withPause, outcome: afterPause, holds: isAtRest },
+  'with a pause before the second batch': { change: withPause, outcome: afterPause, applies: isStable },
   'with one more service that is ignored': {
     change: withIgnored,
     // Without any service the daemons go idle, but an ignored one keeps them active.
-    holds: (scenario) =>
+    applies: (scenario) =>
       Object.keys((scenario.service_config ?? {}) as Json).length > 0 &&
       !batchesOf(scenario)
         .flat()
@@ -138,7 +138,7 @@ const variations: Readonly<Record<string, Variation>> = {
 };
 
 describe('variations of recorded scenarios', () => {
-  for (const [name, { change, outcome = keep, isIgnored = never, holds = always }] of Object.entries(
+  for (const [name, { change, outcome = keep, isIgnored = never, applies = always }] of Object.entries(
     variations,
   ))
     itWith(folder)(`give the same result ${name}`, () => {
@@ -146,7 +146,7 @@ describe('variations of recorded scenarios', () => {
       let compared = 0;
       for (const file of files) {
         const scenario = JSON.parse(readFileSync(new URL(file, folder), 'utf8')) as Json;
-        if (!holds(scenario)) continue;
+        if (!applies(scenario)) continue;
         compared += 1;
         const played = runScenario(readScenario(change(scenario))).filter((event) => !isIgnored(event));
         assert.deepEqual(played, outcome(scenario.expect as Json[]), file);

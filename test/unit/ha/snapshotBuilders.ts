@@ -58,7 +58,7 @@ export const service = (vmid: number, node: string, fields: object = {}) =>
   buildResource(vmid, { node, crmState: 'started', requestState: 'started', group: null, ...fields });
 
 /** Builds a snapshot of three nodes with one resource each. */
-export function pictureWith(fields: Partial<ClusterSnapshot> = {}): ClusterSnapshot {
+export function snapshotWith(fields: Partial<ClusterSnapshot> = {}): ClusterSnapshot {
   return {
     cluster: buildCluster(),
     nodes: ['pve1', 'pve2', 'pve3'].map((name) =>

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { between, hardwareOf, play, switchOn } from './playScenario.ts';
+import { between, hardwareOf, play, powerOn } from './playScenario.ts';
 
 const vm101 = (events: readonly string[]): string[] => events.filter((text) => /vm:101| err$/.test(text));
 
@@ -7,7 +7,7 @@ describe('HA services that are stopped or moved', () => {
   it('stops a service on command with the given timeout and leaves it stopped', () => {
     const events = play({
       service_config: { 'vm:101': { node: 'node1', state: 'started' } },
-      cmdlist: [switchOn, ['service vm:101 stop 30']],
+      cmdlist: [powerOn, ['service vm:101 stop 30']],
     });
     assert.deepEqual(between(events, 120), [
       '120 cmdlist execute service vm:101 stop 30',
@@ -25,7 +25,7 @@ describe('HA services that are stopped or moved', () => {
       manager_status: {
         service_status: { 'vm:101': { state: 'migrate', node: 'node1', target: 'node2', uid: 'one' } },
       },
-      cmdlist: [switchOn],
+      cmdlist: [powerOn],
     });
     assert.deepEqual(vm101(events), [
       '21 node1/lrm err',
@@ -60,7 +60,7 @@ describe('HA services that are stopped or moved', () => {
   it('starts a stopped service on the node that its configuration was manually moved to', () => {
     const events = play({
       service_config: { 'vm:101': { node: 'node1', state: 'stopped' } },
-      cmdlist: [switchOn, ['service vm:101 delete', 'service vm:101 add node2']],
+      cmdlist: [powerOn, ['service vm:101 delete', 'service vm:101 add node2']],
     });
     assert.deepEqual(vm101(between(events, 120)).slice(2), [
       '120 node1/crm service-state vm:101 stopped request_start node2',
@@ -100,7 +100,7 @@ describe('HA services that are stopped or moved', () => {
       service_config: { 'ct:101': container, 'ct:102': container },
       hardware_status: hardwareOf(3, { maxcpu: 8, maxmem: 8192 * 1024 ** 2 }),
       datacenter: { crs: { ha: 'static', 'ha-auto-rebalance': 1 } },
-      cmdlist: [switchOn],
+      cmdlist: [powerOn],
     });
     assert.deepEqual(between(events, 80, 83), [
       '80 node1/crm crm-command relocate ct:101 node2',

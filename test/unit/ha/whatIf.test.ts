@@ -17,12 +17,12 @@ import {
 } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { randomCluster } from './randomClusters.ts';
-import { gib, guest, pictureWith, rule, service } from './snapshotBuilders.ts';
+import { gib, guest, snapshotWith, rule, service } from './snapshotBuilders.ts';
 
 describe('the node failure prediction', () => {
   it("predicts each resource's target in the manager's order", () => {
     const reported = whatIf(
-      pictureWith({
+      snapshotWith({
         resources: [service(101, 'pve1'), service(103, 'pve3'), service(104, 'pve3')],
         guests: [guest(101, 'pve1'), guest(103, 'pve3'), guest(104, 'pve3')],
       }),
@@ -41,13 +41,13 @@ describe('the node failure prediction', () => {
   });
 
   it('predicts for the quorate partition only if the data is known to come from it', () => {
-    const fateWith = (answeringNode: string, endpoint: string, online = false) => {
+    const outcomeWith = (answeringNode: string, endpoint: string, online = false) => {
       const views = [
         { endpoint: 'a', node: 'pve1', quorate: true, atMs: 0, error: null },
         { endpoint, node: 'pve3', quorate: false, atMs: 0, error: null },
       ];
       const { resources, isExact } = whatIf(
-        pictureWith({
+        snapshotWith({
           cluster: buildCluster('prod', { quorum: { state: 'split', votes: 2, answeringNode, views } }),
           nodes: [buildNode('pve1'), buildNode('pve2'), buildNode('pve3', { online })],
           resources: [service(103, 'pve3')],
@@ -58,15 +58,15 @@ describe('the node failure prediction', () => {
       assert.equal(isExact, false);
       return resources[0]?.fate;
     };
-    assert.equal(fateWith('pve1', 'b'), 'recovers');
-    assert.equal(fateWith('pve3', 'b'), 'unknown');
-    assert.equal(fateWith('pve1', 'a'), 'unknown');
-    assert.equal(fateWith('pve1', 'b', true), 'unknown');
+    assert.equal(outcomeWith('pve1', 'b'), 'recovers');
+    assert.equal(outcomeWith('pve3', 'b'), 'unknown');
+    assert.equal(outcomeWith('pve1', 'a'), 'unknown');
+    assert.equal(outcomeWith('pve1', 'b', true), 'unknown');
   });
 
   it('self-fences nodes with a watchdog without quorum, and leaves their guests down', () => {
     const reported = whatIf(
-      pictureWith({ guests: [guest(101, 'pve1'), guest(201, 'pve1', { haManaged: 'notManaged' })] }),
+      snapshotWith({ guests: [guest(101, 'pve1'), guest(201, 'pve1', { haManaged: 'notManaged' })] }),
       ['pve2', 'pve3'],
     );
     assert.equal(reported.quorum.holds, false);
@@ -85,8 +85,8 @@ describe('the node failure prediction', () => {
   it('does not self-fence a node without a watchdog, and reports an unknown watchdog state', () => {
     const left = (lrm: Parameters<typeof buildLrm>[0] | null, resources = [service(102, 'pve2')]) =>
       whatIf(
-        pictureWith({
-          nodes: pictureWith().nodes.map((node) => ({ ...node, lrm: lrm === null ? null : buildLrm(lrm) })),
+        snapshotWith({
+          nodes: snapshotWith().nodes.map((node) => ({ ...node, lrm: lrm === null ? null : buildLrm(lrm) })),
           resources,
           guests: [guest(201, 'pve1', { haManaged: 'notManaged' })],
         }),
@@ -111,7 +111,7 @@ describe('the node failure prediction', () => {
   });
 
   it('warns that the fencing order can matter, unless the master fails too', () => {
-    const five = pictureWith({
+    const five = snapshotWith({
       cluster: buildCluster('prod', { quorum: { votes: 5, neededVotes: 3 } }),
       nodes: [1, 2, 3, 4, 5].map((number) => buildNode(`pve${number}`, { haState: 'online', votes: 1 })),
     });
@@ -124,7 +124,7 @@ describe('the node failure prediction', () => {
   });
 
   it('also recovers resources from an earlier failure, and omits those that were already stuck', () => {
-    const picture = pictureWith({
+    const snapshot = snapshotWith({
       cluster: buildCluster('prod', { quorum: { votes: 4, neededVotes: 3 } }),
       nodes: [1, 2, 3, 4, 5].map((number) =>
         buildNode(`pve${number}`, {
@@ -148,7 +148,7 @@ describe('the node failure prediction', () => {
         }),
       ],
     });
-    const reported = whatIf(picture, ['pve4']);
+    const reported = whatIf(snapshot, ['pve4']);
     assert.deepEqual(
       reported.resources.map(({ sid, fate, to }) => [sid, fate, to]),
       [
@@ -160,7 +160,7 @@ describe('the node failure prediction', () => {
 
   it('counts no memory for a resource that is reassigned without being started', () => {
     const stopped = service(103, 'pve3', { crmState: 'stopped', requestState: 'stopped' });
-    const { targets, resources } = whatIf(pictureWith({ resources: [stopped] }), ['pve3']);
+    const { targets, resources } = whatIf(snapshotWith({ resources: [stopped] }), ['pve3']);
     assert.equal(resources[0]?.fate, 'takenOver');
     assert.ok(targets.every(({ beforeBytes, afterBytes }) => beforeBytes === afterBytes));
   });
@@ -168,7 +168,7 @@ describe('the node failure prediction', () => {
   it('reports running resources in the error or freeze state as not recovered', () => {
     for (const crmState of ['error', 'freeze'])
       for (const lost of [['pve3'], ['pve2', 'pve3']]) {
-        const left = pictureWith({ resources: [service(103, 'pve3', { crmState, state: crmState })] });
+        const left = snapshotWith({ resources: [service(103, 'pve3', { crmState, state: crmState })] });
         const { resources, staying } = whatIf(left, lost);
         const expected = crmState === 'freeze' && lost.length > 1 ? 'waits' : 'down';
         assert.deepEqual([resources.map(({ fate }) => fate), staying], [[expected], 0], crmState);
@@ -178,7 +178,7 @@ describe('the node failure prediction', () => {
   });
 
   it('counts started and stopped resources separately, and fences only nodes with resources', () => {
-    const picture = pictureWith({
+    const snapshot = snapshotWith({
       cluster: buildCluster('prod', { quorum: { votes: 5, neededVotes: 3 } }),
       nodes: [1, 2, 3, 4, 5].map((number) => buildNode(`pve${number}`)),
       resources: [
@@ -187,7 +187,7 @@ describe('the node failure prediction', () => {
       ],
     });
     assert.deepEqual(
-      whatIf(picture, ['pve3', 'pve4']).timeline.map(({ text }) => text),
+      whatIf(snapshot, ['pve3', 'pve4']).timeline.map(({ text }) => text),
       [
         predictionMessages.timelineNodesFail({ nodes: 'pve3, pve4', count: 2 }),
         predictionMessages.timelineFenced({ nodes: 'pve3', count: 1 }),
@@ -198,14 +198,14 @@ describe('the node failure prediction', () => {
   });
 
   it('is unknown for a node that is not in the cluster', () => {
-    const { quorum, resources, unknowns } = whatIf(pictureWith(), ['pve9']);
+    const { quorum, resources, unknowns } = whatIf(snapshotWith(), ['pve9']);
     assert.deepEqual([quorum.holds, quorum.votesAfter], [null, null]);
     assert.ok(resources.every(({ fate }) => fate === 'unknown'));
     assert.deepEqual(unknowns, [missingDataMessages.nodeNotFound({ node: 'pve9' })]);
   });
 
   it('predicts no recovery for a standalone node', () => {
-    const alone = pictureWith({
+    const alone = snapshotWith({
       cluster: buildCluster('edge', {
         mode: 'standalone',
         quorum: { state: 'standalone', votes: null },
@@ -221,7 +221,7 @@ describe('the node failure prediction', () => {
 
   it('warns that a VM may be too large for its target', () => {
     const guests = [guest(101, 'pve1'), guest(102, 'pve2'), guest(103, 'pve3', { maxMemoryBytes: 64 * gib })];
-    const { resources, isExact } = whatIf(pictureWith({ guests }), ['pve3']);
+    const { resources, isExact } = whatIf(snapshotWith({ guests }), ['pve3']);
     assert.deepEqual([resources[0]?.fate, resources[0]?.to, isExact], ['unknown', 'pve1', false]);
     assert.match(
       resources[0]?.why ?? '',
@@ -240,16 +240,16 @@ describe('the node failure prediction', () => {
       resources: ['vm:103'],
       strict: true,
     });
-    const [stuck] = whatIf(pictureWith({ rules: [strict] }), ['pve3']).resources;
+    const [stuck] = whatIf(snapshotWith({ rules: [strict] }), ['pve3']).resources;
     assert.deepEqual(
       [stuck?.fate, stuck?.why],
       ['stuck', predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'pve3' })],
     );
     const off = service(103, 'pve3', { requestState: 'stopped', crmState: 'stopped' });
-    const without = whatIf(pictureWith({ rules: [strict], resources: [off] }), ['pve3']);
+    const without = whatIf(snapshotWith({ rules: [strict], resources: [off] }), ['pve3']);
     assert.deepEqual([without.resources, without.staying], [[], 1], 'a stopped resource is unaffected');
     const apart = rule('apart', { affinity: 'negative', resources: ['vm:101', 'vm:102', 'vm:103'] });
-    const [waiting] = whatIf(pictureWith({ rules: [apart] }), ['pve3']).resources;
+    const [waiting] = whatIf(snapshotWith({ rules: [apart] }), ['pve3']).resources;
     assert.deepEqual(
       [waiting?.fate, waiting?.why],
       ['stuck', predictionMessages.separatedOnAllNodes({ rule: 'apart' })],
@@ -265,23 +265,23 @@ describe('the node failure prediction', () => {
         strict: true,
         ...fields,
       });
-    const refused = only('gpu', 'pve3', { errors: { resources: ['a reason that only Proxmox knows'] } });
-    for (const rules of [[refused], [only('gpu', 'pve3'), only('home', 'pve3')]]) {
-      const { resources, brokenRules, isExact } = whatIf(pictureWith({ rules }), ['pve3']);
+    const rejected = only('gpu', 'pve3', { errors: { resources: ['a reason that only Proxmox knows'] } });
+    for (const rules of [[rejected], [only('gpu', 'pve3'), only('home', 'pve3')]]) {
+      const { resources, brokenRules, isExact } = whatIf(snapshotWith({ rules }), ['pve3']);
       assert.deepEqual([resources[0]?.fate, resources[0]?.to], ['recovers', 'pve1']);
       assert.deepEqual([brokenRules, isExact], [[], true]);
     }
     const apart = rule('apart', { affinity: 'negative', resources: ['vm:101', 'vm:102', 'vm:103'] });
-    const [stuck] = whatIf(pictureWith({ rules: [refused, apart] }), ['pve3']).resources;
+    const [stuck] = whatIf(snapshotWith({ rules: [rejected, apart] }), ['pve3']).resources;
     assert.match(stuck?.why ?? '', messagePattern(predictionMessages.separatedOnAllNodes, { rule: 'apart' }));
   });
 
   it('reports a node that is already offline as such', () => {
-    const nodes = pictureWith().nodes.map((node) =>
+    const nodes = snapshotWith().nodes.map((node) =>
       node.name === 'pve3' ? { ...node, online: false, haState: 'maintenance' } : node,
     );
     const startOf = (...lost: string[]) =>
-      whatIf(pictureWith({ nodes, resources: [] }), lost)
+      whatIf(snapshotWith({ nodes, resources: [] }), lost)
         .timeline.slice(0, -1)
         .map(({ text }) => text);
     const alreadyOffline = predictionMessages.timelineAlreadyOffline({ nodes: 'pve3', count: 1 });
@@ -294,26 +294,26 @@ describe('the node failure prediction', () => {
   });
 
   it('is not exact with a resource on an unknown node or an unrecognized node state', () => {
-    const stray = whatIf(pictureWith({ resources: [service(101, 'pve9'), service(102, 'pve2')] }), ['pve1']);
+    const stray = whatIf(snapshotWith({ resources: [service(101, 'pve9'), service(102, 'pve2')] }), ['pve1']);
     assert.deepEqual(
       [stray.isExact, stray.unknowns],
       [false, [missingDataMessages.resourcesOnUnknownNodes({ count: 1, nodes: 'pve9' })]],
     );
-    const nodes = pictureWith().nodes.map((node) =>
+    const nodes = snapshotWith().nodes.map((node) =>
       node.name === 'pve3' ? { ...node, haState: 'banana' } : node,
     );
-    const odd = whatIf(pictureWith({ nodes }), ['pve1']);
+    const odd = whatIf(snapshotWith({ nodes }), ['pve1']);
     assert.deepEqual(odd.unknowns, [missingDataMessages.nodeHaStateUnrecognized({ nodes: 'pve3' })]);
   });
 
   it('takes longer if the master fails', () => {
-    const ends = (lost: string): number | undefined => whatIf(pictureWith(), [lost]).timeline.at(-1)?.atS;
+    const ends = (lost: string): number | undefined => whatIf(snapshotWith(), [lost]).timeline.at(-1)?.atS;
     assert.equal(ends('pve3'), 120);
     assert.equal(ends('pve1'), 180);
   });
 
   it('predicts no fencing for a node without HA resources', () => {
-    const texts = whatIf(pictureWith({ resources: [service(101, 'pve1')] }), ['pve3']).timeline;
+    const texts = whatIf(snapshotWith({ resources: [service(101, 'pve1')] }), ['pve3']).timeline;
     assert.deepEqual(
       texts.map(({ text }) => text),
       [
@@ -325,7 +325,7 @@ describe('the node failure prediction', () => {
 
   it('lists unmanaged guests and counts the full memory of recovered ones', () => {
     const reported = whatIf(
-      pictureWith({
+      snapshotWith({
         guests: [guest(103, 'pve3'), guest(200, 'pve3', { haManaged: 'notManaged' })],
       }),
       ['pve3'],
@@ -345,7 +345,7 @@ describe('the node failure prediction', () => {
 
   it('treats an ignored resource as an unmanaged guest', () => {
     const reported = whatIf(
-      pictureWith({
+      snapshotWith({
         resources: [service(103, 'pve3', { crmState: null, state: 'ignored', requestState: 'ignored' })],
         guests: [guest(103, 'pve3')],
       }),
@@ -359,7 +359,7 @@ describe('the node failure prediction', () => {
 
   it('recovers nothing while HA is disarmed', () => {
     const reported = whatIf(
-      pictureWith({ cluster: buildCluster('prod', { fencing: buildFencing({ state: 'disarmed' }) }) }),
+      snapshotWith({ cluster: buildCluster('prod', { fencing: buildFencing({ state: 'disarmed' }) }) }),
       ['pve3'],
     );
     assert.deepEqual(
@@ -369,7 +369,7 @@ describe('the node failure prediction', () => {
   });
 
   it('omits a resource that is being removed', () => {
-    const reported = whatIf(pictureWith({ resources: [service(103, 'pve3', { configured: false })] }), [
+    const reported = whatIf(snapshotWith({ resources: [service(103, 'pve3', { configured: false })] }), [
       'pve3',
     ]);
     assert.deepEqual([reported.resources, reported.staying], [[], 0]);
@@ -383,17 +383,17 @@ describe('the node failure prediction', () => {
       ],
     });
     const resources = [service(101, 'pve1', { group: 'db' }), service(103, 'pve3', { group: 'db' })];
-    const fatesWith = (nofailback: boolean | null) => {
-      const { resources: fates, isExact } = whatIf(
-        pictureWith({ groups: [{ ...group, nofailback }], resources }),
+    const outcomesWith = (nofailback: boolean | null) => {
+      const { resources: outcomes, isExact } = whatIf(
+        snapshotWith({ groups: [{ ...group, nofailback }], resources }),
         ['pve3'],
       );
-      return [isExact, ...fates.map(({ sid, fate, to }) => `${sid} ${fate} ${to}`)];
+      return [isExact, ...outcomes.map(({ sid, fate, to }) => `${sid} ${fate} ${to}`)];
     };
-    const anew = 'vm:103 recovers pve2';
-    assert.deepEqual(fatesWith(true), [true, anew]);
-    assert.deepEqual(fatesWith(false).slice(1), ['vm:101 moves pve2', anew]);
-    assert.deepEqual(fatesWith(null), [false, 'vm:101 unknown null', anew]);
+    const recovered = 'vm:103 recovers pve2';
+    assert.deepEqual(outcomesWith(true), [true, recovered]);
+    assert.deepEqual(outcomesWith(false).slice(1), ['vm:101 moves pve2', recovered]);
+    assert.deepEqual(outcomesWith(null), [false, 'vm:101 unknown null', recovered]);
   });
 
   it('predicts no node load while a resource has an unknown target', () => {
@@ -401,20 +401,20 @@ describe('the node failure prediction', () => {
     const resources = [service(101, 'pve1'), service(103, 'pve3'), service(104, 'pve3')];
     const guests = [guest(101, 'pve1'), guest(103, 'pve3'), guest(104, 'pve3')];
     const loadsWith = (rules: HaRule[], maxMemoryBytes = 4 * gib) =>
-      whatIf(pictureWith({ rules, resources, guests: guests.map((one) => ({ ...one, maxMemoryBytes })) }), [
+      whatIf(snapshotWith({ rules, resources, guests: guests.map((one) => ({ ...one, maxMemoryBytes })) }), [
         'pve3',
       ]).targets.map(({ arriving, afterBytes }) => [arriving, afterBytes === null ? null : afterBytes / gib]);
-    const places = [{ name: 'pve1', priority: 0 }];
+    const nodeBySid = [{ name: 'pve1', priority: 0 }];
     assert.deepEqual(loadsWith([]), [
       [1, 12],
       [1, 12],
     ]);
-    assert.deepEqual(loadsWith([{ ...home, nodes: places }]), [
+    assert.deepEqual(loadsWith([{ ...home, nodes: nodeBySid }]), [
       [null, null],
       [null, null],
     ]);
     assert.deepEqual(
-      loadsWith([{ ...home, nodes: places }], 9 * gib)[1],
+      loadsWith([{ ...home, nodes: nodeBySid }], 9 * gib)[1],
       [1, 17],
       'an overcommitted node is still reported',
     );
@@ -428,8 +428,8 @@ describe('the node failure prediction', () => {
         rule('apart', { affinity: 'negative', resources: ['vm:101', 'vm:102'], disabled }),
       ];
       const resources = [service(101, 'pve1'), service(102, 'pve1'), service(103, 'pve3')];
-      const { resources: fates, brokenRules } = whatIf(pictureWith({ rules, resources }), ['pve3']);
-      return [fates.find(({ sid }) => sid === 'vm:103')?.fate, brokenRules];
+      const { resources: outcomes, brokenRules } = whatIf(snapshotWith({ rules, resources }), ['pve3']);
+      return [outcomes.find(({ sid }) => sid === 'vm:103')?.fate, brokenRules];
     };
     assert.equal(reported(false)[0], 'stuck');
     assert.deepEqual(reported(null), ['unknown', []]);
@@ -468,7 +468,7 @@ describe('the node failure prediction', () => {
       ],
     ];
     for (const [fields, why] of cases) {
-      const { resources, isExact, timeline } = whatIf(pictureWith(fields), ['pve3']);
+      const { resources, isExact, timeline } = whatIf(snapshotWith(fields), ['pve3']);
       assert.deepEqual([resources[0]?.fate, resources[0]?.to, isExact], ['unknown', null, false]);
       assert.match(resources[0]?.why ?? '', why);
       assert.match(
@@ -478,7 +478,7 @@ describe('the node failure prediction', () => {
     }
     const master = buildMaster({ state: 'unknown', node: null });
     assert.match(
-      whatIf(pictureWith({ cluster: buildCluster('prod', { master }) }), ['pve3']).unknowns.join(),
+      whatIf(snapshotWith({ cluster: buildCluster('prod', { master }) }), ['pve3']).unknowns.join(),
       messagePattern(missingDataMessages.masterMissing),
     );
   });
@@ -487,7 +487,7 @@ describe('the node failure prediction', () => {
     const cases: [string, Partial<ClusterSnapshot>, RegExp][] = [
       [
         'votes',
-        { nodes: pictureWith().nodes.map((node) => ({ ...node, votes: null })) },
+        { nodes: snapshotWith().nodes.map((node) => ({ ...node, votes: null })) },
         messagePattern(missingDataMessages.votesIncomplete),
       ],
       [
@@ -519,7 +519,7 @@ describe('the node failure prediction', () => {
       [
         'local manager',
         {
-          nodes: pictureWith().nodes.map((node) =>
+          nodes: snapshotWith().nodes.map((node) =>
             node.name === 'pve1' ? { ...node, lrm: buildLrm({ state: 'silent' }) } : node,
           ),
         },
@@ -532,12 +532,12 @@ describe('the node failure prediction', () => {
       ],
     ];
     for (const [name, fields, expected] of cases) {
-      const reported = whatIf(pictureWith(fields), name === 'node' ? ['pve9'] : ['pve3']);
+      const reported = whatIf(snapshotWith(fields), name === 'node' ? ['pve9'] : ['pve3']);
       assert.equal(reported.isExact, false, name);
       assert.match(reported.unknowns.join(' '), expected, name);
     }
     const silent = whatIf(
-      pictureWith({ nodes: pictureWith().nodes.map((node) => ({ ...node, votes: null })) }),
+      snapshotWith({ nodes: snapshotWith().nodes.map((node) => ({ ...node, votes: null })) }),
       ['pve3'],
     );
     assert.equal(silent.quorum.holds, null);
@@ -548,34 +548,34 @@ describe('the node failure prediction', () => {
 describe('the prediction with the static load scheduler', () => {
   it('selects different nodes than the basic scheduler', () => {
     const differing = Array.from({ length: 120 }, (_, seed) => {
-      const places = (scheduler: 'basic' | 'static') => {
-        const { nodes, homes, picture } = randomCluster(seed, { scheduler });
-        return JSON.stringify(whatIf(picture(homes), [nodes.at(-1) ?? '']).resources);
+      const nodeBySid = (scheduler: 'basic' | 'static') => {
+        const { nodes, initialNodes, snapshot } = randomCluster(seed, { scheduler });
+        return JSON.stringify(whatIf(snapshot(initialNodes), [nodes.at(-1) ?? '']).resources);
       };
-      return places('basic') === places('static') ? 0 : 1;
+      return nodeBySid('basic') === nodeBySid('static') ? 0 : 1;
     }).reduce<number>((sum, one) => sum + one, 0);
     assert.ok(differing > 40, `only ${differing} of 120 clusters differ`);
   });
 
   it('reports missing sizes and the fallback that is used', () => {
     const cluster = buildCluster('prod', { master: buildMaster({ scheduler: 'static' }) });
-    const doubts = (fields: Partial<ClusterSnapshot>): string => {
-      const reported = whatIf(pictureWith({ cluster, ...fields }), ['pve3']);
+    const caveats = (fields: Partial<ClusterSnapshot>): string => {
+      const reported = whatIf(snapshotWith({ cluster, ...fields }), ['pve3']);
       assert.equal(reported.isExact, reported.unknowns.length === 0);
       return reported.unknowns.join(' ');
     };
-    const { nodes, guests } = pictureWith();
-    assert.equal(doubts({}), '');
+    const { nodes, guests } = snapshotWith();
+    assert.equal(caveats({}), '');
     assert.match(
-      doubts({ nodes: nodes.map((node) => (node.name === 'pve2' ? { ...node, maxCpu: null } : node)) }),
+      caveats({ nodes: nodes.map((node) => (node.name === 'pve2' ? { ...node, maxCpu: null } : node)) }),
       messagePattern(missingDataMessages.nodeSizeMissingStatic, { nodes: 'pve2' }),
     );
     assert.match(
-      doubts({ guests: guests.slice(1) }),
+      caveats({ guests: guests.slice(1) }),
       messagePattern(missingDataMessages.resourceSizeMissing, { count: 1 }),
     );
     assert.match(
-      doubts({ guests: guests.map((one) => ({ ...one, maxMemoryBytes: null })) }),
+      caveats({ guests: guests.map((one) => ({ ...one, maxMemoryBytes: null })) }),
       messagePattern(missingDataMessages.resourceSizeMissing, { count: 3 }),
     );
   });
@@ -584,9 +584,9 @@ describe('the prediction with the static load scheduler', () => {
     const cluster = buildCluster('prod', { master: buildMaster({ scheduler: 'static' }) });
     const reported = (cores: number) =>
       whatIf(
-        pictureWith({
+        snapshotWith({
           cluster,
-          nodes: pictureWith().nodes.map((node) => ({ ...node, maxCpu: node.name === 'pve3' ? cores : 8 })),
+          nodes: snapshotWith().nodes.map((node) => ({ ...node, maxCpu: node.name === 'pve3' ? cores : 8 })),
           resources: [service(103, 'pve3', { kind: 'ct' })],
           guests: [guest(103, 'pve3', { kind: 'lxc', maxCpu: cores })],
         }),
@@ -606,7 +606,7 @@ describe('the node failure prediction compared with the engine', () => {
   );
   for (const { scheduler, seed } of cases)
     it(`predicts every target in cluster ${seed} with the ${scheduler} scheduler`, () => {
-      const { nodes, sids, play, picture, pick } = randomCluster(seed, {
+      const { nodes, sids, play, snapshot, pick } = randomCluster(seed, {
         priorities: seed % 2 === 0,
         scheduler,
       });
@@ -616,18 +616,18 @@ describe('the node failure prediction compared with the engine', () => {
       const other = nodes[1 + pick(nodes.length - 1)] ?? '';
       const lost = seed % 3 === 0 ? [other] : nodes.length < 5 ? [master] : [master, other];
       const after = play([start, [], [], lost.map((name) => `power ${name} off`)]);
-      const reported = whatIf(picture(before), lost);
+      const reported = whatIf(snapshot(before), lost);
       assert.equal(reported.quorum.holds, true);
-      const isOpen =
+      const isUncertain =
         scheduler === 'dynamic' ||
         messagePattern(predictionMessages.movesMayOverlap).test(reported.unknowns.join());
-      assert.equal(reported.isExact, !isOpen, reported.unknowns.join());
-      const fates = new Map(
+      assert.equal(reported.isExact, !isUncertain, reported.unknowns.join());
+      const outcomes = new Map(
         reported.resources.map(({ sid, fate, to }) => [sid, fate === 'stuck' ? null : to]),
       );
       for (const sid of sids)
         assert.equal(
-          fates.has(sid) ? fates.get(sid) : before.get(sid),
+          outcomes.has(sid) ? outcomes.get(sid) : before.get(sid),
           after.get(sid),
           `${sid} when ${lost.join()} die: ${JSON.stringify([...before])}`,
         );
@@ -637,8 +637,8 @@ describe('the node failure prediction compared with the engine', () => {
 describe('a guest that HA places where it cannot start', () => {
   const local = (fields: Partial<GuestLocalResources> = {}): GuestLocalResources =>
     buildLocalResources({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }], ...fields });
-  const { nodes, guests } = pictureWith();
-  const having = nodes.map((node) => ({
+  const { nodes, guests } = snapshotWith();
+  const nodesWithStorage = nodes.map((node) => ({
     ...node,
     storages: [
       { name: 'local-lvm', shared: false, available: true, type: 'lvmthin' },
@@ -647,8 +647,8 @@ describe('a guest that HA places where it cannot start', () => {
   }));
   const reported = (ties: GuestLocalResources | null, fields: Partial<ClusterSnapshot> = {}) => {
     const answer = whatIf(
-      pictureWith({
-        nodes: having,
+      snapshotWith({
+        nodes: nodesWithStorage,
         guests: guests.map((one) => (one.vmid === 103 ? { ...one, ties } : one)),
         ...fields,
       }),
@@ -658,11 +658,11 @@ describe('a guest that HA places where it cannot start', () => {
   };
 
   it('stays down after all attempts if its disk was on the failed node', () => {
-    const { fated, timeline, isExact, targets } = reported(local());
-    assert.deepEqual([fated?.fate, fated?.from, fated?.to], ['fails', 'pve3', 'pve2']);
+    const { fated: outcome, timeline, isExact, targets } = reported(local());
+    assert.deepEqual([outcome?.fate, outcome?.from, outcome?.to], ['fails', 'pve3', 'pve2']);
     const reason = localResourceMessages.diskOnlyOnSource({ storage: 'local-lvm', node: 'pve3' });
     assert.equal(
-      fated?.why,
+      outcome?.why,
       `${predictionMessages.firstStartFails({ node: 'pve1', reason })} ${predictionMessages.startBlocked({ node: 'pve2', reason })}`,
     );
     assert.equal(isExact, true);
@@ -677,19 +677,19 @@ describe('a guest that HA places where it cannot start', () => {
   });
 
   it('starts from a replica, with a note on the age of its data', () => {
-    const { fated } = reported(local({ replicatedTo: ['pve1', 'pve2'] }));
-    assert.deepEqual([fated?.fate, fated?.to], ['recovers', 'pve1']);
-    assert.equal(fated?.why, localResourceMessages.startsFromReplica({ storage: 'local-lvm' }));
+    const { fated: outcome } = reported(local({ replicatedTo: ['pve1', 'pve2'] }));
+    assert.deepEqual([outcome?.fate, outcome?.to], ['recovers', 'pve1']);
+    assert.equal(outcome?.why, localResourceMessages.startsFromReplica({ storage: 'local-lvm' }));
   });
 
   it('is tried on other nodes up to its relocation limit', () => {
     const nfs = buildLocalResources({ storages: [{ name: 'nfs', shared: true, use: 'disk' }] });
-    const crowded = [...pictureWith().resources, service(104, 'pve1')];
+    const crowded = [...snapshotWith().resources, service(104, 'pve1')];
     const guestsThen = [...guests.slice(0, 2), guest(104, 'pve1'), guest(103, 'pve3', { ties: nfs })];
-    const { fated } = reported(null, { resources: crowded, guests: guestsThen });
-    assert.deepEqual([fated?.fate, fated?.to], ['recovers', 'pve1']);
+    const { fated: outcome } = reported(null, { resources: crowded, guests: guestsThen });
+    assert.deepEqual([outcome?.fate, outcome?.to], ['recovers', 'pve1']);
     const reason = localResourceMessages.diskStorageAbsent({ storage: 'nfs', node: 'pve2' });
-    assert.equal(fated?.why, predictionMessages.firstStartFails({ node: 'pve2', reason }));
+    assert.equal(outcome?.why, predictionMessages.firstStartFails({ node: 'pve2', reason }));
     const stays = reported(null, {
       resources: crowded.map((one) => (one.sid === 'vm:103' ? { ...one, maxRelocate: 0 } : one)),
       guests: guestsThen,
@@ -704,8 +704,8 @@ describe('a guest that HA places where it cannot start', () => {
   });
 
   it('has an unknown outcome if its disks were not loaded', () => {
-    const { fated, isExact, unknowns } = reported(null);
-    assert.deepEqual([fated?.fate, fated?.to, isExact], ['unknown', 'pve1', false]);
+    const { fated: outcome, isExact, unknowns } = reported(null);
+    assert.deepEqual([outcome?.fate, outcome?.to, isExact], ['unknown', 'pve1', false]);
     assert.equal(unknowns.join(), predictionMessages.configsNotLoaded({ count: 1 }));
     assert.equal(reported(local({ replicatedTo: null })).fated?.fate, 'unknown');
     assert.match(

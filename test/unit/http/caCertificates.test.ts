@@ -9,11 +9,11 @@ describe('a CA file', () => {
   let pem: string;
   let key: string;
   before(async () => {
-    const made = await createNodeCertificate(await createAuthority('test'), 'example', []);
-    pem = new X509Certificate(made.cert).toString();
-    key = made.key;
+    const certificate = await createNodeCertificate(await createAuthority('test'), 'example', []);
+    pem = new X509Certificate(certificate.cert).toString();
+    key = certificate.key;
   });
-  const fault = (bytes: Uint8Array): string => {
+  const rejectionOf = (bytes: Uint8Array): string => {
     try {
       parseCaCertificates(bytes);
     } catch (error) {
@@ -38,9 +38,9 @@ describe('a CA file', () => {
   });
 
   it('is rejected with a reason if it has no valid certificate', () => {
-    assert.match(fault(Buffer.from('')), messagePattern(httpMessages.caEmpty));
-    assert.match(fault(Buffer.from(key)), messagePattern(httpMessages.caIsPrivateKey));
-    assert.match(fault(Buffer.from('nothing of the kind')), messagePattern(httpMessages.caHasNoCertificate));
-    assert.match(fault(Buffer.from(pem.replace(/\n.{20}/, '\n'))), messagePattern(httpMessages.caCorrupt));
+    assert.match(rejectionOf(Buffer.from('')), messagePattern(httpMessages.caEmpty));
+    assert.match(rejectionOf(Buffer.from(key)), messagePattern(httpMessages.caIsPrivateKey));
+    assert.match(rejectionOf(Buffer.from('nothing of the kind')), messagePattern(httpMessages.caHasNoCertificate));
+    assert.match(rejectionOf(Buffer.from(pem.replace(/\n.{20}/, '\n'))), messagePattern(httpMessages.caCorrupt));
   });
 });

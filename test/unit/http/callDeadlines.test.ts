@@ -38,17 +38,17 @@ describe('a request deadline', () => {
     assert.equal(deadline.signal.aborted, true);
   });
 
-  for (const stillMs of [60, 200, 900])
-    it(`expires after twice its limit with repeated stalls of ${stillMs}ms`, async () => {
+  for (const stallMs of [60, 200, 900])
+    it(`expires after twice its limit with repeated stalls of ${stallMs}ms`, async () => {
       const clock = new FakeClock();
       const deadline = new CallDeadlines(clock).start(5_000);
       const startedMs = clock.monotonicMs();
       while (!deadline.signal.aborted) {
         await clock.advance(100);
-        clock.sleep(stillMs);
+        clock.sleep(stallMs);
         await clock.advance(0);
       }
       const tookMs = clock.monotonicMs() - startedMs;
-      assert.ok(tookMs > 5_000 && tookMs <= 10_000 + 2 * stillMs, `${tookMs} ms`);
+      assert.ok(tookMs > 5_000 && tookMs <= 10_000 + 2 * stallMs, `${tookMs} ms`);
     });
 });

@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { HttpConnection } from '../../../src/http/httpConnection.ts';
 
 /** Counts the connections that three requests use, against a server that sends these headers and never closes. */
-async function connectionsFor(headers: readonly string[], passesCloseOn: boolean): Promise<number> {
+async function connectionsFor(headers: readonly string[], forwardsConnectionClose: boolean): Promise<number> {
   let opened = 0;
   const server = createServer((socket) => {
     opened += 1;
@@ -18,7 +18,7 @@ async function connectionsFor(headers: readonly string[], passesCloseOn: boolean
     trust: { mode: 'verified' },
     maxSockets: 2,
     maxBodyBytes: 1_000,
-    forwardsConnectionClose: passesCloseOn,
+    forwardsConnectionClose,
   });
   for (let call = 0; call < 3; call += 1) {
     const reply = await connection.request({ method: 'GET', path: '/', headers: {}, deadlineMs: 5_000 });

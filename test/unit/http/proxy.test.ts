@@ -14,13 +14,13 @@ import { createAuthority, createNodeCertificate } from '../../../src/simulator/c
 import { TunnelProxy } from '../../support/tunnelProxy.ts';
 
 /** Mocks DNS lookups with these results in turn, repeating the last one. `null` makes a lookup fail. */
-function namesAre(...answers: readonly (string | null)[]): void {
+function mockDns(...results: readonly (string | null)[]): void {
   let asked = 0;
   mock.method(
     dns,
     'lookup',
     (name: string, options: dns.LookupOptions, done: (...result: unknown[]) => void) => {
-      const address = name === '127.0.0.1' ? name : (answers[Math.min(asked++, answers.length - 1)] ?? null);
+      const address = name === '127.0.0.1' ? name : (results[Math.min(asked++, results.length - 1)] ?? null);
       if (address === null)
         process.nextTick(done, Object.assign(new Error('not known'), { code: 'ENOTFOUND' }));
       else process.nextTick(done, null, options.all === true ? [{ address, family: 4 }] : address, 4);
@@ -36,15 +36,15 @@ describe('bypassing the proxy', () => {
       assert.equal(await bypassesProxy(host, 8006, {}), true, host);
     for (const host of ['172.32.0.1', '203.0.113.7', '2001:db8::5'])
       assert.equal(await bypassesProxy(host, 8006, {}), false, host);
-    namesAre('10.1.2.3', '203.0.113.7', null);
+    mockDns('10.1.2.3', '203.0.113.7', null);
     for (const isDirect of [true, false, false])
       assert.equal(await bypassesProxy('pve.corp.test', 8006, {}), isDirect);
   });
 
   it('follows NO_PROXY', async () => {
-    namesAre('203.0.113.7');
+    mockDns('203.0.113.7');
     const isDirect = (host: string, list: string) => bypassesProxy(host, 8006, { no_proxy: list });
-    const naming = [
+    const matching = [
       '*',
       'corp.test',
       '.corp.test',
@@ -53,7 +53,7 @@ describe('bypassing the proxy', () => {
       '203.0.113.0/24',
       '203.0.113.7',
     ];
-    for (const list of naming) assert.equal(await isDirect('pve.corp.test', list), true, list);
+    for (const list of matching) assert.equal(await isDirect('pve.corp.test', list), true, list);
     for (const list of [
       ',',
       '.',
@@ -76,7 +76,7 @@ describe('a server behind a proxy', () => {
   let port: number;
   let trust: TlsTrust;
   let proxy: TunnelProxy;
-  let place: string;
+  let proxyAddress: string;
 
   before(async () => {
     const authority = await createAuthority('test');
@@ -97,14 +97,14 @@ describe('a server behind a proxy', () => {
   });
   beforeEach(async () => {
     proxy = new TunnelProxy();
-    place = await proxy.start();
+    proxyAddress = await proxy.start();
   });
   afterEach(async () => {
     mock.restoreAll();
     await proxy.stop();
   });
 
-  const ask = async (variables: ProxyVariables, origin = `https://pve.test:${port}`): Promise<string> => {
+  const send = async (variables: ProxyVariables, origin = `https://pve.test:${port}`): Promise<string> => {
     const http = new HttpConnection({ origin, trust, proxy: variables, maxSockets: 1, maxBodyBytes: 1_000 });
     try {
       return (await http.request({ method: 'GET', path: '/', headers: { 'x-key': key }, deadlineMs: 8_000 }))
@@ -113,11 +113,11 @@ describe('a server behind a proxy', () => {
       http.dispose();
     }
   };
-  const answer = JSON.stringify([key, null]);
+  const expectedBody = JSON.stringify([key, null]);
 
   it('is reached through a tunnel, and neither side sees the credential of the other', async () => {
-    namesAre(null);
-    assert.equal(await ask({ HTTPS_PROXY: `http://mira:p%40ss@${place}` }), answer);
+    mockDns(null);
+    assert.equal(await send({ HTTPS_PROXY: `http://mira:p%40ss@${proxyAddress}` }), expectedBody);
     assert.deepEqual(proxy.requests, [
       { target: `pve.test:${port}`, authorization: `Basic ${btoa('mira:p@ss')}` },
     ]);
@@ -125,62 +125,62 @@ describe('a server behind a proxy', () => {
   });
 
   it('must still have a certificate for its name', async () => {
-    namesAre(null);
-    await assert.rejects(ask({ https_proxy: place }, `https://other.test:${port}`), { code: 'tlsUntrusted' });
+    mockDns(null);
+    await assert.rejects(send({ https_proxy: proxyAddress }, `https://other.test:${port}`), { code: 'tlsUntrusted' });
   });
 
   it('is reached directly with a private address, or by NO_PROXY', async () => {
-    namesAre('127.0.0.1');
-    assert.equal(await ask({ HTTPS_PROXY: place }), answer);
+    mockDns('127.0.0.1');
+    assert.equal(await send({ HTTPS_PROXY: proxyAddress }), expectedBody);
     mock.restoreAll();
-    namesAre(null);
-    await assert.rejects(ask({ HTTPS_PROXY: place, NO_PROXY: 'pve.test' }), { code: 'hostNotFound' });
+    mockDns(null);
+    await assert.rejects(send({ HTTPS_PROXY: proxyAddress, NO_PROXY: 'pve.test' }), { code: 'hostNotFound' });
     assert.deepEqual(proxy.requests, []);
   });
 
   it('is never sent plain HTTP through the proxy', async () => {
-    namesAre(null);
-    await assert.rejects(ask({ HTTPS_PROXY: place }, `http://pve.test:${port}`), { code: 'hostNotFound' });
+    mockDns(null);
+    await assert.rejects(send({ HTTPS_PROXY: proxyAddress }, `http://pve.test:${port}`), { code: 'hostNotFound' });
     assert.deepEqual(proxy.requests, []);
   });
 
   it('is reached directly when the proxy refuses its port', async () => {
-    namesAre(null, '127.0.0.1');
+    mockDns(null, '127.0.0.1');
     proxy.rejection = 'HTTP/1.1 403 Forbidden\r\n\r\n';
-    assert.equal(await ask({ HTTPS_PROXY: place }), answer);
+    assert.equal(await send({ HTTPS_PROXY: proxyAddress }), expectedBody);
     assert.equal(proxy.requests.length, 1);
   });
 
   it("fails with the proxy's error but not its password if both routes fail", async () => {
-    namesAre(null);
+    mockDns(null);
     const failureOf = (url: string) =>
-      ask({ HTTPS_PROXY: url }).then(assert.fail, ({ code, message }: HttpFailure) => `${code}: ${message}`);
+      send({ HTTPS_PROXY: url }).then(assert.fail, ({ code, message }: HttpFailure) => `${code}: ${message}`);
     const expected = (proxyError: string) =>
       `unreachable: ${httpMessages.proxyAndDirectFailed({ proxyError, code: 'ENOTFOUND' })}`;
     for (const [refusal, proxyError] of [
-      ['HTTP/1.1 407 Who\r\n\r\n', httpMessages.proxyRequiresLogin({ proxy: place })],
+      ['HTTP/1.1 407 Who\r\n\r\n', httpMessages.proxyRequiresLogin({ proxy: proxyAddress })],
       [
         'HTTP/1.0 503 No\r\nvia: squid\r\n\r\n<html>',
-        httpMessages.proxyRejected({ proxy: place, status: 503 }),
+        httpMessages.proxyRejected({ proxy: proxyAddress, status: 503 }),
       ],
-      ['HTTP/1.1 200 Cut off', httpMessages.proxyInvalidResponse({ proxy: place })],
-      ['x'.repeat(100_000), httpMessages.proxyInvalidResponse({ proxy: place })],
+      ['HTTP/1.1 200 Cut off', httpMessages.proxyInvalidResponse({ proxy: proxyAddress })],
+      ['x'.repeat(100_000), httpMessages.proxyInvalidResponse({ proxy: proxyAddress })],
     ] as const) {
       proxy.rejection = refusal;
-      assert.equal(await failureOf(`http://mira:secret@${place}`), expected(proxyError));
+      assert.equal(await failureOf(`http://mira:secret@${proxyAddress}`), expected(proxyError));
     }
-    assert.equal(await failureOf(`socks5://mira:secret@${place}`), expected(httpMessages.proxyInvalidUrl()));
+    assert.equal(await failureOf(`socks5://mira:secret@${proxyAddress}`), expected(httpMessages.proxyInvalidUrl()));
     await proxy.stop();
     assert.equal(
-      await failureOf(place),
-      expected(httpMessages.proxyUnreachable({ proxy: place, code: 'ECONNREFUSED' })),
+      await failureOf(proxyAddress),
+      expected(httpMessages.proxyUnreachable({ proxy: proxyAddress, code: 'ECONNREFUSED' })),
     );
   });
 
   it("is reached by WebSocket through the proxy from the process's environment", async () => {
-    namesAre(null);
+    mockDns(null);
     const { env } = process;
-    process.env = { HTTPS_PROXY: place };
+    process.env = { HTTPS_PROXY: proxyAddress };
     const opening = openWebSocket({
       ...{ origin: `https://pve.test:${port}`, trust, path: '/', headers: {}, protocol: 'binary' },
       ...{ deadlineMs: 8_000, maxMessageBytes: 100 },

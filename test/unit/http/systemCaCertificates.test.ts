@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { createAuthority, createNodeCertificate } from '../../../src/simulator/certificate.ts';
 
 /** Runs in a child process, because a process loads the system CAs only once. */
-const asking = `
+const childScript = `
   const { HttpConnection } = await import('${new URL('../../../src/http/httpConnection.ts', import.meta.url)}');
   const http = new HttpConnection({ origin: process.argv[1], trust: { mode: 'verified' }, maxSockets: 1, maxBodyBytes: 100 });
   const reply = http.request({ method: 'GET', path: '/', headers: {}, deadlineMs: 20000 });
@@ -25,19 +25,19 @@ describe('a corporate CA', () => {
     );
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const folder = mkdtempSync(path.join(tmpdir(), 'authorities-'));
-    const answerWith = async (name: string, pem: string): Promise<string> => {
+    const resultWith = async (name: string, pem: string): Promise<string> => {
       const file = path.join(folder, name);
       writeFileSync(file, pem);
       const origin = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
-      const args = ['--use-bundled-ca', '--input-type=module', '-e', asking, origin];
+      const args = ['--use-bundled-ca', '--input-type=module', '-e', childScript, origin];
       return (await promisify(execFile)(process.execPath, args, { env: { SSL_CERT_FILE: file } })).stdout;
     };
     try {
-      const answers = await Promise.all([
-        answerWith('company.pem', company.cert),
-        answerWith('other.pem', other.cert),
+      const results = await Promise.all([
+        resultWith('company.pem', company.cert),
+        resultWith('other.pem', other.cert),
       ]);
-      assert.deepEqual(answers, ['answered', 'tlsUntrusted']);
+      assert.deepEqual(results, ['answered', 'tlsUntrusted']);
     } finally {
       server.close();
       rmSync(folder, { recursive: true });

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { parseLocalResources } from '../../../src/pve/localResources.ts';
 
-const tiesOf = (kind: 'qemu' | 'lxc', config: object) =>
+const resourcesOf = (kind: 'qemu' | 'lxc', config: object) =>
   parseLocalResources(kind, { digest: '5ab3', ...config });
 const storage = (name: string, use: string, markedShared = false) => ({ name, use, markedShared });
 
 describe("a guest's local resources", () => {
   it('include the storage of every volume, with its most restrictive use', () => {
-    const ties = tiesOf('qemu', {
+    const resources = resourcesOf('qemu', {
       name: 'db',
       boot: 'order=scsi0;ide2',
       scsi0: 'ceph-vm:vm-101-disk-0,iothread=1,size=32G',
@@ -20,7 +20,7 @@ describe("a guest's local resources", () => {
       unused0: 'old-san:vm-101-disk-9',
       vmgenid: '6f2a',
     });
-    assert.deepEqual(ties, {
+    assert.deepEqual(resources, {
       storages: [
         storage('ceph-vm', 'disk'),
         storage('local', 'file'),
@@ -36,12 +36,12 @@ describe("a guest's local resources", () => {
   });
 
   it('include saved VM state, hook scripts and cloud-init snippets', () => {
-    const ties = tiesOf('qemu', {
+    const resources = resourcesOf('qemu', {
       vmstate: 'local-lvm:vm-101-state-suspend-2026-01-01',
       hookscript: 'snips:snippets/hook.pl',
       cicustom: 'user=local:snippets/user.yaml,network=local:snippets/net.yaml',
     });
-    assert.deepEqual(ties?.storages, [
+    assert.deepEqual(resources?.storages, [
       storage('local', 'file'),
       storage('local-lvm', 'disk'),
       storage('snips', 'file'),
@@ -50,7 +50,7 @@ describe("a guest's local resources", () => {
 
   it('exclude cleared snippet fields', () => {
     for (const cicustom of [' ', '', 'user=', 'user= ,vendor='])
-      assert.deepEqual(tiesOf('qemu', { cicustom })?.storages, [], JSON.stringify(cicustom));
+      assert.deepEqual(resourcesOf('qemu', { cicustom })?.storages, [], JSON.stringify(cicustom));
   });
 
   it('include the linked clone and snapshot flags', () => {
@@ -58,14 +58,14 @@ describe("a guest's local resources", () => {
       'local-lvm:base-900-disk-0/vm-105-disk-0,size=8G',
       'local:900/base-900-disk-0.qcow2/105/vm-105-disk-0.qcow2,size=8G',
     ])
-      assert.equal(tiesOf('qemu', { scsi0 })?.isLinkedClone, true, scsi0);
-    assert.equal(tiesOf('lxc', { rootfs: 'zfs:basevol-900-disk-0/subvol-105-disk-0' })?.isLinkedClone, true);
-    assert.equal(tiesOf('qemu', { scsi0: 'local-lvm:base-900-disk-0,size=8G' })?.isLinkedClone, false);
-    assert.equal(tiesOf('qemu', { parent: 'before-upgrade' })?.hasSnapshot, true);
+      assert.equal(resourcesOf('qemu', { scsi0 })?.isLinkedClone, true, scsi0);
+    assert.equal(resourcesOf('lxc', { rootfs: 'zfs:basevol-900-disk-0/subvol-105-disk-0' })?.isLinkedClone, true);
+    assert.equal(resourcesOf('qemu', { scsi0: 'local-lvm:base-900-disk-0,size=8G' })?.isLinkedClone, false);
+    assert.equal(resourcesOf('qemu', { parent: 'before-upgrade' })?.hasSnapshot, true);
   });
 
   it('exclude empty drives', () => {
-    assert.deepEqual(tiesOf('qemu', { ide2: 'none,media=cdrom', ide3: 'cdrom,media=cdrom' }), {
+    assert.deepEqual(resourcesOf('qemu', { ide2: 'none,media=cdrom', ide3: 'cdrom,media=cdrom' }), {
       storages: [],
       hostDevices: [],
       hostPaths: [],
@@ -75,7 +75,7 @@ describe("a guest's local resources", () => {
   });
 
   it('include passed-through devices with their mappings', () => {
-    const ties = tiesOf('qemu', {
+    const resources = resourcesOf('qemu', {
       hostpci0: '0000:01:00.0,pcie=1',
       hostpci1: 'mapping=gpu,pcie=1',
       usb0: 'host=0529:0001',
@@ -87,7 +87,7 @@ describe("a guest's local resources", () => {
       args: '-device vfio-pci,host=02:00.0',
       scsi9: '/dev/disk/by-id/ata-WDC,size=4T',
     });
-    assert.deepEqual(ties?.hostDevices, [
+    assert.deepEqual(resources?.hostDevices, [
       { key: 'args', mapping: null },
       { key: 'hostpci0', mapping: null },
       { key: 'hostpci1', mapping: 'gpu' },
@@ -96,11 +96,11 @@ describe("a guest's local resources", () => {
       { key: 'usb2', mapping: 'dongle' },
       { key: 'virtiofs0', mapping: 'share' },
     ]);
-    assert.deepEqual(ties.hostPaths, ['/dev/disk/by-id/ata-WDC']);
+    assert.deepEqual(resources.hostPaths, ['/dev/disk/by-id/ata-WDC']);
   });
 
   it("include a container's bind mounts, devices and raw mount entries", () => {
-    const ties = tiesOf('lxc', {
+    const resources = resourcesOf('lxc', {
       hostname: 'files',
       rootfs: 'local-zfs:subvol-201-disk-0,size=8G',
       mp0: '/tank/media,mp=/media',
@@ -116,7 +116,7 @@ describe("a guest's local resources", () => {
         ['lxc.mount.entry', 'proc proc proc nodev'],
       ],
     });
-    assert.deepEqual(ties, {
+    assert.deepEqual(resources, {
       storages: [storage('local-zfs', 'disk'), storage('nas', 'disk')],
       hostDevices: [
         { key: 'dev0', mapping: null },
@@ -129,18 +129,18 @@ describe("a guest's local resources", () => {
   });
 
   it('mark a storage as shared only if all of its volumes are', () => {
-    const ties = tiesOf('qemu', {
+    const resources = resourcesOf('qemu', {
       scsi0: 'san:vm-1-disk-0,shared=1',
       scsi1: 'lun:vm-1-disk-1,shared=1',
       scsi2: 'lun:vm-1-disk-2',
     });
-    assert.deepEqual(ties?.storages, [storage('lun', 'disk', false), storage('san', 'disk', true)]);
+    assert.deepEqual(resources?.storages, [storage('lun', 'disk', false), storage('san', 'disk', true)]);
   });
 
   it('do not depend on the order of the response', () => {
     const config = { scsi0: 'b:vm-1-disk-0', scsi1: 'a:vm-1-disk-1', usb1: 'host=1-2', usb0: 'host=1-1' };
-    const turned = Object.fromEntries(Object.entries(config).reverse());
-    assert.deepEqual(tiesOf('qemu', config), tiesOf('qemu', turned));
+    const reversed = Object.fromEntries(Object.entries(config).reverse());
+    assert.deepEqual(resourcesOf('qemu', config), resourcesOf('qemu', reversed));
   });
 
   for (const [what, config] of [
@@ -160,10 +160,10 @@ describe("a guest's local resources", () => {
   }
 
   it('are unknown for a container without a rootfs', () => {
-    assert.equal(tiesOf('lxc', { hostname: 'dns' }), null);
+    assert.equal(resourcesOf('lxc', { hostname: 'dns' }), null);
   });
 
   it('are unknown for malformed raw LXC options', () => {
-    assert.equal(tiesOf('lxc', { rootfs: 'a:1', lxc: 'lxc.mount.entry = /srv srv none bind' }), null);
+    assert.equal(resourcesOf('lxc', { rootfs: 'a:1', lxc: 'lxc.mount.entry = /srv srv none bind' }), null);
   });
 });

@@ -12,8 +12,8 @@ describe('a rejected console ticket', () => {
     server.on('upgrade', (_request, socket) => socket.end('HTTP/1.1 401 No ticket\r\n\r\n'));
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const path = '/nodes/pve1/lxc/101';
-    const offer = parseConsoleTicket({ port: 5900, ticket: 't', user: 'operator@pve' }, 'pve1');
-    const failure = await connectToConsole({ path, proxy: 'termproxy' }, offer, {
+    const consoleTicket = parseConsoleTicket({ port: 5900, ticket: 't', user: 'operator@pve' }, 'pve1');
+    const failure = await connectToConsole({ path, proxy: 'termproxy' }, consoleTicket, {
       origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
       trust: { mode: 'verified' },
       headers: {},

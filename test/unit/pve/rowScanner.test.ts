@@ -3,19 +3,19 @@ import { readPveList, scanPveList } from '../../../src/pve/clusterLists.ts';
 import { RowScanner } from '../../../src/pve/rowScanner.ts';
 import { createRandom, type Random } from '../../../src/simulator/world/random.ts';
 
-const wanted = ['vmid', 'name', 'status', 'cpu', 'mem', 'template', 'lock'];
-const names = [...wanted, 'netin', 'uptime', 'tags', 'cgroup-mode', '__proto__', ''];
+const fields = ['vmid', 'name', 'status', 'cpu', 'mem', 'template', 'lock'];
+const names = [...fields, 'netin', 'uptime', 'tags', 'cgroup-mode', '__proto__', ''];
 const texts = ['running', 'a "b" \\ [{,:}]', 'tab\t', 'Käse 🧀', '', '\u2028', '12', 'x'.repeat(50), 'null'];
 
 type Row = Record<string, unknown>;
 
 const pick = (rows: readonly Row[]): Row[] =>
   rows.map((row) =>
-    Object.fromEntries(wanted.map((name) => [name, Object.hasOwn(row, name) ? row[name] : undefined])),
+    Object.fromEntries(fields.map((name) => [name, Object.hasOwn(row, name) ? row[name] : undefined])),
   );
 
 /** Splits a body into chunks at a random position, which can be inside a character. */
-function parted(body: Buffer, random: Random): Buffer[] {
+function splitRandomly(body: Buffer, random: Random): Buffer[] {
   const at = random.between(0, body.length);
   return random.pick([[body], [body.subarray(0, at), body.subarray(at)]]);
 }
@@ -24,7 +24,7 @@ function parted(body: Buffer, random: Random): Buffer[] {
 function scan(scanner: RowScanner, chunks: readonly Buffer[]): Row[] | null {
   const rows: Row[] = [];
   const isRead = scanner.read(chunks, (values) =>
-    rows.push(Object.fromEntries(wanted.map((name, place) => [name, values[place]]))),
+    rows.push(Object.fromEntries(fields.map((name, place) => [name, values[place]]))),
   );
   return isRead ? rows : null;
 }
@@ -54,17 +54,17 @@ function randomRows(random: Random): Row[] {
 describe('RowScanner', () => {
   it('returns the same values as JSON.parse for any field order', () => {
     const random = createRandom(7);
-    const scanner = new RowScanner(wanted);
+    const scanner = new RowScanner(fields);
     for (let round = 0; round < 3_000; round += 1) {
       const rows = randomRows(random);
-      const scanned = scan(scanner, parted(bodyOf(rows), random));
+      const scanned = scan(scanner, splitRandomly(bodyOf(rows), random));
       assert.deepEqual(scanned, pick(JSON.parse(JSON.stringify(rows)) as Row[]));
     }
   });
 
   it('never accepts invalid JSON or misreads a corrupted response', () => {
     const random = createRandom(11);
-    const scanner = new RowScanner(wanted);
+    const scanner = new RowScanner(fields);
     for (let round = 0; round < 10_000; round += 1) {
       const body = bodyOf(randomRows(random));
       const at = random.between(0, body.length - 1);
@@ -78,7 +78,7 @@ describe('RowScanner', () => {
         Buffer.concat([body.subarray(0, at), body.subarray(at + 1)]),
         body.subarray(0, at),
       ]);
-      const scanned = scan(scanner, parted(damaged, random));
+      const scanned = scan(scanner, splitRandomly(damaged, random));
       if (scanned === null) continue;
       const { data } = JSON.parse(damaged.toString('utf8')) as { data: Row[] };
       assert.deepEqual(scanned, pick(data), damaged.toString());
@@ -86,7 +86,7 @@ describe('RowScanner', () => {
   });
 
   it('falls back for every other format', () => {
-    const scanner = new RowScanner(wanted);
+    const scanner = new RowScanner(fields);
     const others = [
       '',
       '{}',
@@ -193,7 +193,7 @@ describe('RowScanner', () => {
     };
     for (const name of ['resources', 'haStatus', 'haResources'] as const) {
       const rows = lists[name].map((row) => Object.fromEntries(random.shuffle(Object.entries(row))));
-      const quick = scanPveList(name, parted(bodyOf(rows), random));
+      const quick = scanPveList(name, splitRandomly(bodyOf(rows), random));
       assert.ok(quick);
       const whole = readPveList(name, rows);
       assert.deepEqual(quick.parsed, whole?.parsed);

@@ -29,9 +29,9 @@ import {
   FakeConnection,
 } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
-import { gib, guest, pictureWith, rule, service } from '../ha/snapshotBuilders.ts';
+import { gib, guest, snapshotWith, rule, service } from '../ha/snapshotBuilders.ts';
 
-const stateOf = (snapshot: ReturnType<typeof pictureWith>) =>
+const stateOf = (snapshot: ReturnType<typeof snapshotWith>) =>
   evaluateFailureTolerance(
     nodesToSimulate(snapshot).map((node) => whatIf(snapshot, [node])),
     unreportedInputs(snapshot),
@@ -54,11 +54,11 @@ const oneGuestDownBadge = failureToleranceMessages.guestsDownBadge({ count: 1, n
 describe('node failure tolerance', () => {
   it('requires quorum and an eligible node for every resource, whichever node fails', () => {
     assert.deepEqual(
-      [stateOf(pictureWith()).code, stateOf(pictureWith()).tone],
+      [stateOf(snapshotWith()).code, stateOf(snapshotWith()).tone],
       [failureToleranceMessages.tolerated.code, 'ok'],
     );
-    assert.equal(stateOf(pictureWith({ rules: [strict] })).label, notTolerated(noEligibleNode('pve3')));
-    const two = pictureWith();
+    assert.equal(stateOf(snapshotWith({ rules: [strict] })).label, notTolerated(noEligibleNode('pve3')));
+    const two = snapshotWith();
     const state = stateOf({
       ...two,
       nodes: two.nodes.slice(0, 2),
@@ -73,7 +73,7 @@ describe('node failure tolerance', () => {
 
   it('warns if memory would run out or HA would not recover a running guest', () => {
     const large = guest(103, 'pve3', { maxMemoryBytes: 12 * gib });
-    const tight = stateOf(pictureWith({ guests: [guest(101, 'pve1'), guest(102, 'pve2'), large] }));
+    const tight = stateOf(snapshotWith({ guests: [guest(101, 'pve1'), guest(102, 'pve2'), large] }));
     const shortage = { target: 'pve1', node: 'pve3' };
     assert.deepEqual(
       [tight.label, tight.badge, tight.tone],
@@ -85,19 +85,19 @@ describe('node failure tolerance', () => {
     );
     assert.deepEqual(tight.details, [failureToleranceMessages.lowMemoryDetail(shortage)]);
     const inError = service(103, 'pve3', { crmState: 'error', state: 'error' });
-    const state = stateOf(pictureWith({ resources: [service(101, 'pve1'), inError] }));
+    const state = stateOf(snapshotWith({ resources: [service(101, 'pve1'), inError] }));
     assert.equal(state.label, notTolerated(cannotStart('pve3')));
   });
 
   it('is unknown while the HA manager is not responding', () => {
     const cluster = buildCluster('prod', { master: buildMaster({ state: 'silent' }) });
-    assert.equal(stateOf(pictureWith({ cluster })).tone, 'unknown');
+    assert.equal(stateOf(snapshotWith({ cluster })).tone, 'unknown');
   });
 
   it('is absent while HA is disarmed', () => {
     for (const state of ['disarming', 'disarmed'] as const) {
       const reported = stateOf(
-        pictureWith({ cluster: buildCluster('prod', { fencing: buildFencing({ state }) }) }),
+        snapshotWith({ cluster: buildCluster('prod', { fencing: buildFencing({ state }) }) }),
       );
       assert.deepEqual(
         [reported.code, reported.tone, reported.badge],
@@ -107,7 +107,7 @@ describe('node failure tolerance', () => {
   });
 
   it('is never certain if data is missing or stale', () => {
-    const snapshot = pictureWith();
+    const snapshot = snapshotWith();
     const silent = stateOf({ ...snapshot, nodes: snapshot.nodes.map((node) => ({ ...node, votes: null })) });
     assert.equal(silent.tone, 'unknown');
     const stale = stateOf({
@@ -122,26 +122,26 @@ describe('node failure tolerance', () => {
     for (const name of ['status', 'haStatus', 'haResources', 'haRules', 'resources'] as const) {
       for (const section of [{ droppedRows: 5 }, { state: 'failed' as const }, { state: 'never' as const }]) {
         const state = stateOf(
-          pictureWith({ cluster: buildCluster('prod', { sections: { [name]: section } }) }),
+          snapshotWith({ cluster: buildCluster('prod', { sections: { [name]: section } }) }),
         );
         assert.deepEqual([state.tone, state.badge], ['unknown', unknownBadge], name);
       }
     }
     const unlisted = rule('odd', { kind: 'unknown', resources: ['vm:103'] });
-    assert.equal(stateOf(pictureWith({ rules: [unlisted] })).tone, 'unknown');
+    assert.equal(stateOf(snapshotWith({ rules: [unlisted] })).tone, 'unknown');
     // A certain failure is still reported when other data is missing.
     const broken = { ...buildCluster('prod', { sections: { resources: { droppedRows: 1 } } }) };
-    assert.equal(stateOf(pictureWith({ rules: [strict], cluster: broken })).tone, 'warn');
+    assert.equal(stateOf(snapshotWith({ rules: [strict], cluster: broken })).tone, 'warn');
   });
 
   it("names the worst node failure in the badge for the cluster's row", () => {
-    assert.equal(stateOf(pictureWith()).badge, failureToleranceMessages.toleratedBadge());
-    const stranding = stateOf(pictureWith({ rules: [strict] }));
+    assert.equal(stateOf(snapshotWith()).badge, failureToleranceMessages.toleratedBadge());
+    const stranding = stateOf(snapshotWith({ rules: [strict] }));
     assert.equal(stranding.badge, oneGuestDownBadge);
     assert.deepEqual(stranding.details, [
       `vm:103 guest-103: ${predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'pve3' })}`,
     ]);
-    const snapshot = pictureWith();
+    const snapshot = snapshotWith();
     const few = {
       ...snapshot,
       nodes: snapshot.nodes.slice(0, 2),
@@ -156,7 +156,7 @@ describe('node failure tolerance', () => {
   });
 
   it('accounts for guests with local resources, and is unknown if their configuration was not loaded', () => {
-    const snapshot = pictureWith();
+    const snapshot = snapshotWith();
     const withLocalResources = (ties: GuestLocalResources | null) =>
       stateOf({
         ...snapshot,
@@ -185,7 +185,7 @@ describe('node failure tolerance', () => {
   it('is calculated in the background after a cluster settles, and again after a change', async () => {
     const clock = new FakeClock(builtAtMs);
     const model = new FleetModel(clock);
-    const { cluster, nodes, resources, guests } = pictureWith();
+    const { cluster, nodes, resources, guests } = snapshotWith();
     const connection = new FakeConnection({
       clusters: [cluster],
       nodes: [...nodes],
@@ -238,7 +238,7 @@ describe('predictions for a cluster that is slow to evaluate', () => {
         super.setDrains(...reported);
       }
     })(busy);
-    const { cluster, nodes, resources, guests } = pictureWith();
+    const { cluster, nodes, resources, guests } = snapshotWith();
     const connection = new FakeConnection({
       clusters: [cluster],
       nodes: [...nodes],
@@ -264,7 +264,7 @@ describe('predictions for a cluster that is slow to evaluate', () => {
 
 describe('the node failure diagram', () => {
   const page = (fields: Partial<ClusterSnapshot>, ...lost: string[]) =>
-    failureReport(pictureWith(fields), 'prod', lost);
+    failureReport(snapshotWith(fields), 'prod', lost);
 
   it('marks nodes that are offline or would run out of memory', () => {
     const nodes = ['pve1', 'pve2', 'pve3', 'pve4', 'pve5'].map((name) =>
@@ -319,7 +319,7 @@ describe('the node failure diagram', () => {
   });
 
   it('keeps stuck and unmanaged guests on the failed node', () => {
-    const snapshot = pictureWith({
+    const snapshot = snapshotWith({
       rules: [strict],
       resources: [
         service(101, 'pve1'),
@@ -354,7 +354,7 @@ describe('the node failure diagram', () => {
 
 describe('the remaining nodes in a failure prediction', () => {
   it('are not shown as online if they are already offline', () => {
-    const { nodes, ...rest } = pictureWith();
+    const { nodes, ...rest } = snapshotWith();
     const snapshot = {
       ...rest,
       nodes: nodes.map((node) => (node.name === 'pve2' ? { ...node, online: false } : node)),
@@ -371,7 +371,7 @@ describe('a cluster with stale data', () => {
   it('has no exact prediction, even if its last poll succeeded', async () => {
     const clock = new FakeClock(builtAtMs);
     const model = new FleetModel(clock);
-    const { cluster, nodes, resources, guests } = pictureWith();
+    const { cluster, nodes, resources, guests } = snapshotWith();
     const connection = new FakeConnection({
       clusters: [cluster],
       nodes: [...nodes],
@@ -396,7 +396,7 @@ describe('the records that invalidate a prediction', () => {
   it('are those whose node, size or local resources changed, not their load', async () => {
     const clock = new FakeClock(builtAtMs);
     const model = new FleetModel(clock);
-    const { cluster, nodes, resources, guests } = pictureWith();
+    const { cluster, nodes, resources, guests } = snapshotWith();
     const connection = new FakeConnection({
       clusters: [cluster],
       nodes: [...nodes],
@@ -456,7 +456,7 @@ describe('a drain in the tree', () => {
   it('tracks the states of resources as well as their nodes', async () => {
     const clock = new FakeClock(builtAtMs);
     const model = new FleetModel(clock);
-    const { cluster, nodes, guests } = pictureWith();
+    const { cluster, nodes, guests } = snapshotWith();
     const maintained = nodes.map((node) =>
       node.name === 'pve3' ? { ...node, haState: 'maintenance' } : node,
     );

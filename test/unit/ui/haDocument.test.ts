@@ -9,7 +9,7 @@ import { findingProblems } from '../../../src/ui/checks/problems.ts';
 import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { buildCluster, buildFencing, buildGroup, builtAtMs } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
-import { guest, pictureWith, rule, service } from '../ha/snapshotBuilders.ts';
+import { guest, snapshotWith, rule, service } from '../ha/snapshotBuilders.ts';
 import { assertIncludes, assertStartsWith } from './expectedTexts.ts';
 
 const strict = rule('db', {
@@ -24,7 +24,7 @@ const strict = rule('db', {
 
 /** Returns a cluster's problems, each with the text of the line that it points to. */
 function problems(fields: Partial<ClusterSnapshot>) {
-  const snapshot = pictureWith(fields);
+  const snapshot = snapshotWith(fields);
   const document = haDocument(snapshot, 'prod');
   const findings = runChecks({
     snapshot,
@@ -43,7 +43,7 @@ function problems(fields: Partial<ClusterSnapshot>) {
 describe('the HA configuration document', () => {
   it("lists groups, rules and resources in the format of Proxmox's files", () => {
     const { text } = haDocument(
-      pictureWith({
+      snapshotWith({
         groups: [buildGroup('old', { nodes: [{ name: 'pve1', priority: 1 }], restricted: true })],
         rules: [
           strict,
@@ -71,7 +71,7 @@ describe('the HA configuration document', () => {
       placementModel: 'both',
       sections: { haRules: { state: 'failed' }, haGroups: {} },
     });
-    const { text } = haDocument(pictureWith({ cluster }), 'prod');
+    const { text } = haDocument(snapshotWith({ cluster }), 'prod');
     const reason = missingDataMessages.sectionFailed({ section: missingDataMessages.haRulesSection() });
     assertIncludes(
       text,
@@ -86,7 +86,7 @@ describe('the HA configuration document', () => {
   it('keeps a name with line breaks on one line', () => {
     const hostile = 'db\nnode-affinity: forged\n\tnodes pve9\u2028<b>';
     const { text } = haDocument(
-      pictureWith({
+      snapshotWith({
         rules: [{ ...strict, name: hostile, comment: hostile, resources: [hostile] }],
         resources: [service(101, 'pve1', { name: hostile })],
         guests: [guest(200, hostile, { name: hostile, haManaged: 'notManaged' })],
@@ -98,7 +98,7 @@ describe('the HA configuration document', () => {
   });
 
   it('does not change when only timestamps change', () => {
-    const snapshot = pictureWith();
+    const snapshot = snapshotWith();
     const cluster = { ...snapshot.cluster, freshness: { ...snapshot.cluster.freshness, lastSuccessMs: 1 } };
     const later = {
       ...snapshot,

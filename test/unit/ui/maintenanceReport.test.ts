@@ -8,11 +8,11 @@ import { maintenanceReport } from '../../../src/ui/prediction/maintenanceReport.
 import { predictionPageMessages } from '../../../src/ui/prediction/predictionPageMessages.ts';
 import { buildLrm } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
-import { guest, pictureWith, rule, service } from '../ha/snapshotBuilders.ts';
+import { guest, snapshotWith, rule, service } from '../ha/snapshotBuilders.ts';
 import { assertStartsWith } from './expectedTexts.ts';
 
 const page = (fields: Partial<ClusterSnapshot> = {}, node = 'pve3') =>
-  maintenanceReport(pictureWith(fields), 'prod', node);
+  maintenanceReport(snapshotWith(fields), 'prod', node);
 
 const loadText = (memoryAfter: string, cpuAfter: string): string =>
   predictionPageMessages.load({
@@ -110,7 +110,7 @@ describe('the maintenance report', () => {
     assert.equal(statusText('poweredOff'), drainStatusMessages.poweredOff({ node: 'pve3' }));
     assert.equal(statusText('lost'), drainStatusMessages.lost({ node: 'pve3', count: 5 }));
     assert.equal(statusText('unknown'), drainStatusMessages.unknown({ node: 'pve3' }));
-    const [first, ...others] = pictureWith().nodes;
+    const [first, ...others] = snapshotWith().nodes;
     const off = page(
       {
         nodes: [

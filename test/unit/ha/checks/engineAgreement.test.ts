@@ -15,9 +15,9 @@ const placementCodes = new Set([
 ]);
 
 /** Returns the placement warnings of a cluster. */
-function misplaced(picture: ClusterSnapshot): Finding[] {
+function misplaced(snapshot: ClusterSnapshot): Finding[] {
   const found = runChecks({
-    snapshot: picture,
+    snapshot,
     staleReason: null,
     nowMs: builtAtMs,
     stableSinceMs: 0,
@@ -35,10 +35,10 @@ describe('HA checks compared with the engine', () => {
   it('report no fixable placement problem after the engine has run, in 120 clusters', () => {
     let before = 0;
     for (let seed = 1; seed <= 120; seed += 1) {
-      const { nodes, homes, play, picture } = randomCluster(seed, { priorities: true });
-      before += misplaced(picture(homes)).length;
+      const { nodes, initialNodes, play, snapshot } = randomCluster(seed, { priorities: true });
+      before += misplaced(snapshot(initialNodes)).length;
       const end = play([nodes.map((name) => `power ${name} on`), [], []]);
-      const left = misplaced(picture(end)).filter((finding) => !isBlocked(finding));
+      const left = misplaced(snapshot(end)).filter((finding) => !isBlocked(finding));
       assert.deepEqual(
         left.map(({ title, explanation }) => `${title}. ${explanation}`),
         [],

@@ -7,14 +7,14 @@ import { runChecks } from '../../../../src/ha/checks/runChecks.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
 import { buildCluster, buildFencing, buildGroup, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { guest, pictureWith, rule, service } from '../snapshotBuilders.ts';
+import { guest, snapshotWith, rule, service } from '../snapshotBuilders.ts';
 
 const minuteMs = 60_000;
 const ruleLabel = (name: string): string => checkMessages.ruleLabel({ name });
 
-function inputOf(picture: Partial<ClusterSnapshot>, over: Partial<FindingsInput> = {}): FindingsInput {
+function inputOf(snapshot: Partial<ClusterSnapshot>, over: Partial<FindingsInput> = {}): FindingsInput {
   return {
-    snapshot: pictureWith(picture),
+    snapshot: snapshotWith(snapshot),
     staleReason: null,
     nowMs: builtAtMs,
     stableSinceMs: builtAtMs - 10 * minuteMs,
@@ -23,8 +23,8 @@ function inputOf(picture: Partial<ClusterSnapshot>, over: Partial<FindingsInput>
   };
 }
 
-const find = (picture: Partial<ClusterSnapshot>, over: Partial<FindingsInput> = {}): readonly Finding[] =>
-  runChecks(inputOf(picture, over));
+const find = (snapshot: Partial<ClusterSnapshot>, over: Partial<FindingsInput> = {}): readonly Finding[] =>
+  runChecks(inputOf(snapshot, over));
 const codes = (found: readonly Finding[]): FindingCode[] => found.map(({ code }) => code);
 const only = (found: readonly Finding[]): Finding => {
   const [first, ...others] = found;
@@ -67,7 +67,7 @@ describe('HA placement checks', () => {
 
   it('explain whether unavailable nodes or conflicting resources block the move', () => {
     const rules = [strict('db', on('pve2'), 'vm:101', 'vm:104')];
-    const { nodes } = pictureWith();
+    const { nodes } = snapshotWith();
     const without = nodes.map((node) => (node.name === 'pve2' ? { ...node, online: false } : node));
     const outside = (found: readonly Finding[]) => found.find(({ code }) => code === 'outside-strict-nodes');
     assert.match(
@@ -178,7 +178,7 @@ describe('a resource that is not on its best node', () => {
     const moving = service(103, 'pve3', { state: 'relocate', crmState: 'relocate' });
     assert.deepEqual(find({ rules, resources: [service(101, 'pve1'), moving] }), []);
     assert.deepEqual(find({ rules, resources: [service(101, 'pve1', { failback: false })] }), []);
-    const { nodes } = pictureWith();
+    const { nodes } = snapshotWith();
     for (const fields of [{ online: false }, { haState: 'maintenance' }])
       assert.deepEqual(
         find({ rules, nodes: nodes.map((node) => (node.name === 'pve2' ? { ...node, ...fields } : node)) }),

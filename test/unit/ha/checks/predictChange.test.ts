@@ -4,7 +4,7 @@ import type { StaleReason } from '../../../../src/ha/checks/finding.ts';
 import { predictChange } from '../../../../src/ha/checks/predictChange.ts';
 import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
 import { builtAtMs } from '../../../support/fleetBuilders.ts';
-import { pictureWith, rule } from '../snapshotBuilders.ts';
+import { snapshotWith, rule } from '../snapshotBuilders.ts';
 
 const strict = (name: string, node: string, ...resources: string[]): HaRule =>
   rule(name, { kind: 'nodeAffinity', strict: true, nodes: [{ name: node, priority: 0 }], resources });
@@ -13,10 +13,10 @@ const strict = (name: string, node: string, ...resources: string[]): HaRule =>
 function outlook(
   rules: readonly HaRule[],
   before: readonly HaRule[] = [],
-  notCurrent: StaleReason | null = null,
+  staleReason: StaleReason | null = null,
 ) {
-  const snapshot = pictureWith({ rules: before });
-  const input = { snapshot, staleReason: notCurrent, nowMs: builtAtMs, disarmedLimitMs: 60_000 };
+  const snapshot = snapshotWith({ rules: before });
+  const input = { snapshot, staleReason, nowMs: builtAtMs, disarmedLimitMs: 60_000 };
   const { moves, uncertainty, added, resolved } = predictChange(input, { ...snapshot, rules });
   return {
     moves: moves.map(({ resource: { sid }, to }) => `${sid} ${to}`),

@@ -7,12 +7,12 @@ import { runChecks } from '../../../../src/ha/checks/runChecks.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
 import { buildCluster, buildFencing, buildGroup, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { guest, pictureWith, rule, service } from '../snapshotBuilders.ts';
+import { guest, snapshotWith, rule, service } from '../snapshotBuilders.ts';
 
-const find = (picture: Partial<ClusterSnapshot>, notCurrent: StaleReason | null = null): readonly Finding[] =>
+const find = (snapshot: Partial<ClusterSnapshot>, staleReason: StaleReason | null = null): readonly Finding[] =>
   runChecks({
-    snapshot: pictureWith(picture),
-    staleReason: notCurrent,
+    snapshot: snapshotWith(snapshot),
+    staleReason,
     nowMs: builtAtMs,
     stableSinceMs: 0,
     disarmedLimitMs: 1_800_000,
@@ -103,8 +103,8 @@ describe('HA checks with missing data', () => {
       }),
     );
     assert.deepEqual(codes(inGroup), ['not-checked']);
-    const tied = rule('t', { resources: ['vm:101', 'vm:102'] });
-    assert.deepEqual(codes(find({ rules: [{ ...broken, nodes }, tied] })), ['not-checked']);
+    const checker = rule('t', { resources: ['vm:101', 'vm:102'] });
+    assert.deepEqual(codes(find({ rules: [{ ...broken, nodes }, checker] })), ['not-checked']);
   });
 
   it('skip rules of an unknown type, negative node rules and rules of unknown strictness', () => {
@@ -148,7 +148,7 @@ describe('HA checks with missing data', () => {
   });
 
   it('do not pass if the state of HA or its nodes is unknown', () => {
-    const nodes = (fields: object) => pictureWith().nodes.map((node) => ({ ...node, ...fields }));
+    const nodes = (fields: object) => snapshotWith().nodes.map((node) => ({ ...node, ...fields }));
     const home = { ...broken, strict: false };
     const cases: readonly [Partial<ClusterSnapshot>, RegExp][] = [
       [
@@ -165,8 +165,8 @@ describe('HA checks with missing data', () => {
         messagePattern(missingDataMessages.failbackMissing, { count: 1 }),
       ],
     ];
-    for (const [picture, reason] of cases) {
-      const found = find(picture);
+    for (const [snapshot, reason] of cases) {
+      const found = find(snapshot);
       assert.deepEqual(codes(found), ['not-checked']);
       assert.match(notChecked(found), reason);
     }
@@ -198,7 +198,7 @@ describe('HA checks with unusual input', () => {
 
   it('treat object prototype keys as ordinary names', () => {
     const found = find({
-      nodes: pictureWith().nodes.map((node, index) => (index === 0 ? { ...node, name: '__proto__' } : node)),
+      nodes: snapshotWith().nodes.map((node, index) => (index === 0 ? { ...node, name: '__proto__' } : node)),
       rules: [rule('constructor', { affinity: 'negative', resources: ['__proto__', 'toString'] })],
     });
     assert.ok(codes(found).includes('unknown-guest'));
