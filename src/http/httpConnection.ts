@@ -254,9 +254,9 @@ export class HttpConnection implements Disposable {
     } catch (error) {
       if (signal.aborted || first.hasStarted) throw error;
       // If this process was too busy to send in time, the server may have closed even a new connection as idle.
-      const cameLate = performance.now() - sentMs > (this.#options.idleMs ?? defaultIdleMs);
+      const arrivedLate = performance.now() - sentMs > (this.#options.idleMs ?? defaultIdleMs);
       const wasClosed =
-        cameLate && toHttpFailure(error, this.endpoint, this.#options.trust).code === 'connectionReset';
+        arrivedLate && toHttpFailure(error, this.endpoint, this.#options.trust).code === 'connectionReset';
       if (!wasClosed && !this.#sockets.wasOpenAt(sentMs, error)) throw error;
     }
     return this.#dispatch(options, signal).received;

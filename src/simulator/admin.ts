@@ -240,9 +240,9 @@ export class AdminServer {
   }
 
   async #run(request: IncomingMessage): Promise<unknown> {
-    const given = Buffer.from(request.headers.authorization ?? '');
+    const provided = Buffer.from(request.headers.authorization ?? '');
     const expected = Buffer.from(`Bearer ${this.#services.token}`);
-    if (given.length !== expected.length || !timingSafeEqual(given, expected)) {
+    if (provided.length !== expected.length || !timingSafeEqual(provided, expected)) {
       throw new AdminError(
         401,
         'Admin routes require the bearer token that the simulator prints at startup.',

@@ -82,7 +82,7 @@ export class NodeApi {
       if (method !== 'GET') return json(200, { data: this.#write(identity, path, call, body) }, true);
       return this.#read(identity, path, call);
     } catch (error) {
-      return this.#errorAnswer(error);
+      return this.#errorResponse(error);
     }
   }
 
@@ -135,13 +135,13 @@ export class NodeApi {
       }
       throw new PveError(501, `Method '${method} ${path}' not implemented`);
     }
-    const given: Params =
+    const provided: Params =
       method === 'DELETE'
         ? Object.fromEntries(target.searchParams)
         : readFields(request.headers['content-type'], body);
     const { cluster } = this.#services;
     const view = match.route.isHandledLocally === true ? this.#view() : this.#viewFor(match.parameters.node);
-    return runWrite({ match, view, live: cluster, identity, given });
+    return runWrite({ match, view, live: cluster, identity, given: provided });
   }
 
   #view(): ClusterView {
@@ -189,7 +189,7 @@ export class NodeApi {
     return this.#services.access.issueTicket(username, fields.password ?? '', this.#services.clock.now());
   }
 
-  #errorAnswer(error: unknown): ApiResponse {
+  #errorResponse(error: unknown): ApiResponse {
     const pveError = error instanceof PveError ? error : new PveError(500, 'internal error\n');
     const reason = plainText(pveError.message.split('\n', 1)[0] ?? '').replace(/[^\x20-\x7e\xa0-\xff]/g, '?');
     const response = { ...json(pveError.status, '', false), reason, delayMs: pveError.delayMs };

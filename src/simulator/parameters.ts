@@ -62,22 +62,22 @@ export function ruleFor(rules: Rules, name: string): Rule | undefined {
  * Validates parameters like Proxmox's schema check, reporting all errors at once. Returns the values in their stored
  * form, with flags as 0 and 1.
  */
-export function checkParams(given: Params, rules: Rules): Record<string, string> {
+export function checkParams(provided: Params, rules: Rules): Record<string, string> {
   const errors: Record<string, string> = {};
   const checked: Record<string, string> = {};
-  for (const [name, value] of Object.entries(given)) {
+  for (const [name, value] of Object.entries(provided)) {
     const rule = ruleFor(rules, name);
     if (rule === undefined) {
       errors[name] = 'property is not defined in schema and the schema does not allow additional properties';
       continue;
     }
     const stored = rule.type === 'boolean' ? flagValue(value) : value;
-    const wrong = validationError(value, rule, name);
-    if (wrong !== null) errors[name] = wrong;
+    const invalid = validationError(value, rule, name);
+    if (invalid !== null) errors[name] = invalid;
     else if (stored !== null) checked[name] = stored;
   }
   for (const [name, rule] of Object.entries(rules)) {
-    if (rule.required === true && given[name] === undefined)
+    if (rule.required === true && provided[name] === undefined)
       errors[name] = 'property is missing and it is not optional';
   }
   if (Object.keys(errors).length > 0) throw parameterError(errors);
@@ -85,9 +85,9 @@ export function checkParams(given: Params, rules: Rules): Record<string, string>
 }
 
 /** Validates the parameters together with the VMID from the path. */
-export function checkCall(vmid: string | undefined, given: Params, rules: Rules): Record<string, string> {
-  if (vmid === undefined) return checkParams(given, rules);
-  const { vmid: _, ...checked } = checkParams({ ...given, vmid }, { ...rules, vmid: vmidRule });
+export function checkCall(vmid: string | undefined, provided: Params, rules: Rules): Record<string, string> {
+  if (vmid === undefined) return checkParams(provided, rules);
+  const { vmid: _, ...checked } = checkParams({ ...provided, vmid }, { ...rules, vmid: vmidRule });
   return checked;
 }
 
@@ -105,8 +105,8 @@ export function validationError(value: string, rule: Rule, name: string): string
   if (rule.type === 'boolean') return flagValue(value) === null ? typeError('boolean', value) : null;
   if (rule.type === 'integer' && !/^-?\d+$/.test(value)) return typeError('integer', value);
   if (rule.type === 'number' && !/^-?\d+(?:\.\d+)?$/.test(value)) return typeError('number', value);
-  const wrong = rule.format?.(value, name) ?? null;
-  if (wrong !== null) return `invalid format - ${wrong}\n`;
+  const invalid = rule.format?.(value, name) ?? null;
+  if (invalid !== null) return `invalid format - ${invalid}\n`;
   if (rule.type === 'integer' || rule.type === 'number') {
     if (rule.minimum !== undefined && Number(value) < rule.minimum)
       return `value must have a minimum value of ${rule.minimum}`;

@@ -46,7 +46,7 @@ export class NodeListener {
   readonly #consoles: ConsoleSockets;
   #server: Server | null = null;
   #port = 0;
-  #wanted = false;
+  #shouldListen = false;
   #transition: Promise<void> = Promise.resolve();
 
   /**
@@ -87,7 +87,7 @@ export class NodeListener {
   /** Starts listening on a port (0 for any free one). The port stays the same when the listener reopens. */
   async start(port: number): Promise<void> {
     this.#port = port;
-    this.#wanted = true;
+    this.#shouldListen = true;
     await this.#open();
   }
 
@@ -95,17 +95,17 @@ export class NodeListener {
   update(): Promise<void> {
     this.#consoles.step();
     const shouldListen = this.node.power === 'on' && !this.#services.faults.isDown(this.index);
-    if (shouldListen !== this.#wanted) {
-      this.#wanted = shouldListen;
+    if (shouldListen !== this.#shouldListen) {
+      this.#shouldListen = shouldListen;
       this.#transition = this.#transition
         .catch(() => undefined)
-        .then(() => (this.#wanted ? this.#open() : this.#close()));
+        .then(() => (this.#shouldListen ? this.#open() : this.#close()));
     }
     return this.#transition;
   }
 
   async close(): Promise<void> {
-    this.#wanted = false;
+    this.#shouldListen = false;
     await this.#transition.catch(() => undefined);
     await this.#close();
   }
@@ -132,7 +132,7 @@ export class NodeListener {
       server.once('error', (error) => {
         // The next update tries again.
         this.#server = null;
-        this.#wanted = false;
+        this.#shouldListen = false;
         reject(error);
       });
       server.listen(this.#port, this.#host, () => {

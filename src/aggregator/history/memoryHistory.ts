@@ -106,15 +106,15 @@ export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> =
     recorded: () =>
       Promise.resolve(
         [...clusters].flatMap(([cluster, lastStates]) => {
-          const began = lastStates.get('began');
-          return began === undefined ? [] : [{ cluster, sinceMs: Math.max(began.atMs, droppedBeforeMs) }];
+          const started = lastStates.get('began');
+          return started === undefined ? [] : [{ cluster, sinceMs: Math.max(started.atMs, droppedBeforeMs) }];
         }),
       ),
 
     prune(beforeMs) {
       droppedBeforeMs = Math.max(droppedBeforeMs, beforeMs);
-      const kept = rows.findIndex(({ event }) => event.atMs >= beforeMs);
-      drop(kept === -1 ? rows.length : kept);
+      const retained = rows.findIndex(({ event }) => event.atMs >= beforeMs);
+      drop(retained === -1 ? rows.length : retained);
       return Promise.resolve();
     },
   };

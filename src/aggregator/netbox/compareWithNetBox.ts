@@ -148,8 +148,8 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   });
   await readMatchCandidates(client, desired, actual, matchOptions);
   const unread = clusters.flatMap((cluster): UnreadCluster[] => {
-    const why = unreadReason(cluster);
-    return why === null ? [] : [{ cluster: cluster.key, why }];
+    const reason = unreadReason(cluster);
+    return reason === null ? [] : [{ cluster: cluster.key, why: reason }];
   });
   const draft = reconcile(desired, actual, matchOptions);
   const deletable = draft.orphans

@@ -31,10 +31,10 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
     unchanged: plan.unchanged,
     failed: [
       ...plan.problems.map(({ label, cluster, text }) => ({ object: label, cluster, why: text })),
-      ...(outcome?.failed ?? []).map(({ change, message: why }) => ({
+      ...(outcome?.failed ?? []).map(({ change, message: reason }) => ({
         object: `${kindDefinitions[change.kind].noun} ${change.label}`,
         cluster: change.cluster,
-        why,
+        why: reason,
       })),
     ],
     questions: plan.questions.map(({ kind, key, label, id, origin, waiting, after, changes }) => ({

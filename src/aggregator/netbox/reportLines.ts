@@ -24,7 +24,7 @@ export function reportLines(report: NetBoxReport): string[] {
           : undefined;
       return [changeLine(change), ...(deleted?.deletes ?? []).map((part) => `    - ${part}`)];
     }),
-    ...report.failed.map(({ object, why }) => `! ${object}: ${why}`),
+    ...report.failed.map(({ object, why: reason }) => `! ${object}: ${reason}`),
     ...report.questions.flatMap((question) => questionLines(question, dryRun)),
     ...report.gone
       .filter(({ netboxId }) => !swept.has(netboxId))
@@ -38,7 +38,7 @@ export function reportLines(report: NetBoxReport): string[] {
         ]),
     ...report.remarks.map((text) => `  ${text}`),
     ...report.unreadClusters.map(
-      ({ cluster, why }) => `! ${syncReportMessages.clusterSkipped({ cluster, reason: why })}`,
+      ({ cluster, why: reason }) => `! ${syncReportMessages.clusterSkipped({ cluster, reason })}`,
     ),
     summaryLine(report),
   ].map((line) => plainText(line, maxLineLength));

@@ -113,7 +113,7 @@ export class RouteRegistrar {
         stragglerGraceMs,
         maxWaitMs,
         bypassCache: /\bno-cache\b/i.test(request.headers['cache-control'] ?? ''),
-        canStopEarly: (soFar) => canStopEarly(soFar, params),
+        canStopEarly: (current) => canStopEarly(current, params),
       });
       this.#logFailures(lists, responses);
       return toBody(responses, params, query);

@@ -86,8 +86,8 @@ export function parseDiff(diff: IntentDiff, index: number): ParsedDiff | Invalid
     };
   const kind: GuestKind = diff.kind === 'lxc' ? 'lxc' : 'qemu';
   const conflictingKey = Object.keys(shortFields).find((key) => {
-    const given = diff.payload?.[key];
-    return given !== undefined && given !== null && String(given) !== String(shortFields[key]);
+    const provided = diff.payload?.[key];
+    return provided !== undefined && provided !== null && String(provided) !== String(shortFields[key]);
   });
   if (conflictingKey !== undefined)
     return {

@@ -76,7 +76,7 @@ function offlineDetails(input: AlarmContext, id: string, node: ClusterNode, mode
   const affected = offlineNodeGuests(input, [node.name]);
   const { icon, nextStep } = plannedOfflineState(mode, null);
   const hasUnrecoverableGuest =
-    affected.outcomes?.some(({ fate }) => fate === 'stuck' || fate === 'fails') === true;
+    affected.outcomes?.some(({ fate: outcome }) => outcome === 'stuck' || outcome === 'fails') === true;
   const names = formatNameList(
     affected.down.map(({ name }) => name),
     maxNames,

@@ -48,9 +48,9 @@ function describeHaGuests(status: RecoveryStatus, nowMs: number): string[] {
   const { outcomes, managed } = status;
   if (managed.size === 0) return [];
   if (outcomes === null) return [messages.calculating({ count: managed.size })];
-  const recovering = outcomes.filter(({ fate }) => fate === 'recovers');
+  const recovering = outcomes.filter(({ fate: outcome }) => outcome === 'recovers');
   const blocked = outcomes.filter(
-    ({ fate }) => fate !== 'recovers' && fate !== 'stays' && fate !== 'takenOver',
+    ({ fate: outcome }) => outcome !== 'recovers' && outcome !== 'stays' && outcome !== 'takenOver',
   );
   const predicted = new Set([...recovering, ...blocked].map(({ sid }) => sid));
   const skipped = [...managed].flatMap(([sid, { detailedName }]) =>
@@ -81,10 +81,10 @@ function describeRestarts(
   return [format({ ...guests, time: formatTime(recoveryAtMs) }), ...caveat];
 }
 
-function describeBlockedGuest({ name, sid, fate, why }: ResourceOutcome): string {
+function describeBlockedGuest({ name, sid, fate: outcome, why: reason }: ResourceOutcome): string {
   const format =
-    fate === 'unknown' ? messages.uncertain : fate === 'waits' ? messages.waiting : messages.notRecoverable;
-  return plainText(format({ name: name ?? sid, reason: why ?? '' }).trimEnd(), 220);
+    outcome === 'unknown' ? messages.uncertain : outcome === 'waits' ? messages.waiting : messages.notRecoverable;
+  return plainText(format({ name: name ?? sid, reason: reason ?? '' }).trimEnd(), 220);
 }
 
 function describeOtherGuests({ unmanaged, unknownCount }: RecoveryStatus): string[] {

@@ -73,9 +73,9 @@ export function evaluateFailureTolerance(
   const impacts = predictions.flatMap((prediction): FailureImpact[] => {
     const node = plainText(prediction.lost[0] ?? '', 40);
     if (prediction.quorum.holds === false) return [{ node, downCount: null, failing: 0, details: [] }];
-    const failing = prediction.resources.filter(({ fate }) => fate === 'fails' || fate === 'down').length;
+    const failing = prediction.resources.filter(({ fate: outcome }) => outcome === 'fails' || outcome === 'down').length;
     const down = prediction.resources.filter(
-      ({ fate }) => fate === 'fails' || fate === 'down' || fate === 'stuck',
+      ({ fate: outcome }) => outcome === 'fails' || outcome === 'down' || outcome === 'stuck',
     );
     const details = down.slice(0, maxDetails).map(describeResource);
     return down.length === 0 ? [] : [{ node, downCount: down.length, failing, details }];
@@ -85,7 +85,7 @@ export function evaluateFailureTolerance(
   );
   // While the cluster has quorum, a resource waits only if HA is disarmed.
   const isDisarmed = predictions.some(
-    ({ quorum, resources }) => quorum.holds === true && resources.some(({ fate }) => fate === 'waits'),
+    ({ quorum, resources }) => quorum.holds === true && resources.some(({ fate: outcome }) => outcome === 'waits'),
   );
   if (isDisarmed && worst?.downCount !== null) return disarmed;
   if (worst !== undefined) {
@@ -100,7 +100,7 @@ export function evaluateFailureTolerance(
     return withBadge(state, impactBadge(worst, impacts.length - 1), worst.details);
   }
   const unreported = predictions.find(
-    ({ quorum, resources }) => quorum.holds === null || resources.some(({ fate }) => fate === 'unknown'),
+    ({ quorum, resources }) => quorum.holds === null || resources.some(({ fate: outcome }) => outcome === 'unknown'),
   );
   if (unreported !== undefined || gaps.length > 0) {
     const reason =
@@ -183,7 +183,7 @@ function impactBadge({ node, downCount: count }: FailureImpact, others: number):
 /** Describes the guests that may not be able to start on another node; `null` if there are none. */
 function describeUncertainStarts(predictions: readonly WhatIf[]): string | null {
   const uncertain = predictions.flatMap(({ resources }) =>
-    resources.filter(({ fate, to }) => fate === 'unknown' && to !== null),
+    resources.filter(({ fate: outcome, to }) => outcome === 'unknown' && to !== null),
   );
   const [first] = uncertain;
   if (first === undefined) return null;

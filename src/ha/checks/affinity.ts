@@ -33,7 +33,7 @@ export function affinityViolations(
       return [...byNode]
         .filter(([, sids]) => sids.length > 1)
         .map(([node, sids]) => {
-          const why = explainBlockedFix(sids, snapshot, analysis, nodeBySid);
+          const reason = explainBlockedFix(sids, snapshot, analysis, nodeBySid);
           return {
             id: `apart-together/${rule.id}/${node}`,
             code: 'apart-together',
@@ -43,16 +43,16 @@ export function affinityViolations(
             ),
             explanation: joinSentences(
               checkMessages.apartTogether({ rule: label, node: sanitizeName(node) }),
-              why,
+              reason,
             ),
             nextStep:
-              why === null ? checkMessages.apartTogetherStep() : checkMessages.relaxConflictingRulesStep(),
+              reason === null ? checkMessages.apartTogetherStep() : checkMessages.relaxConflictingRulesStep(),
             subjects: subjectsOf({ sids, nodes: [node], rules: [rule.id] }),
           };
         });
     if (byNode.size < 2) return [];
     const sids = [...byNode.values()].flat();
-    const why = explainBlockedFix(sids, snapshot, analysis, nodeBySid);
+    const reason = explainBlockedFix(sids, snapshot, analysis, nodeBySid);
     const placementTexts = [...byNode].map(([node, sids]) =>
       checkMessages.resourcesOnNode({ sids: formatNames(sids), node: sanitizeName(node) }),
     );
@@ -67,9 +67,9 @@ export function affinityViolations(
         code: 'together-split',
         severity: 'warning',
         ...titleFields(checkMessages.togetherSplitTitle.message({ rule: label, count: byNode.size })),
-        explanation: joinSentences(summary, why),
+        explanation: joinSentences(summary, reason),
         nextStep:
-          why === null ? checkMessages.togetherSplitStep() : checkMessages.relaxConflictingRulesStep(),
+          reason === null ? checkMessages.togetherSplitStep() : checkMessages.relaxConflictingRulesStep(),
         subjects: subjectsOf({ sids, nodes: [...byNode.keys()], rules: [rule.id] }),
       },
     ];

@@ -35,7 +35,7 @@ export function infeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAn
     const ids = rules.map(({ id }) => id);
     const subjects = ids.map((id) => ruleSubject(id, snapshot));
     for (const id of ids) explained.add(id);
-    const { title, why, nextStep } = conflictTexts(check);
+    const { title, why: reason, nextStep } = conflictTexts(check);
     const reported = ids.map((id) => proxmoxErrors.get(id) ?? '').find((text) => text !== '');
     return {
       id: `rule-infeasible/${check}/${[...ids].sort().join('/')}`,
@@ -48,7 +48,7 @@ export function infeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAn
           count: resources.length,
         }),
       ),
-      explanation: joinSentences(why(), checkMessages.rulesIgnored({ count: ids.length }), quoteProxmoxError(reported)),
+      explanation: joinSentences(reason(), checkMessages.rulesIgnored({ count: ids.length }), quoteProxmoxError(reported)),
       nextStep: nextStep(),
       subjects: subjectsOf({
         sids: resources,

@@ -57,7 +57,7 @@ export function analyzeRules(snapshot: ClusterSnapshot): RuleAnalysis {
       snapshot.nodes.map(({ name }) => name),
     ),
     unpredictable,
-    unknowns: uninterpretable.flatMap(({ why }) => why),
+    unknowns: uninterpretable.flatMap(({ why: reason }) => reason),
   };
 }
 

@@ -24,8 +24,8 @@ export function evaluateReadiness(
   const blockers: string[] = [];
   const uncertainties: string[] = [];
   const warnings: string[] = [];
-  const withOutcome = (fate: ResourceOutcome['fate']): readonly ResourceOutcome[] =>
-    resources.filter((resource) => resource.fate === fate);
+  const withOutcome = (outcome: ResourceOutcome['fate']): readonly ResourceOutcome[] =>
+    resources.filter((resource) => resource.fate === outcome);
 
   if (quorum.holds === false)
     blockers.push(
@@ -39,8 +39,8 @@ export function evaluateReadiness(
               needed: quorum.neededVotes ?? '?',
             }),
     );
-  for (const { sid, why } of withOutcome('stuck'))
-    blockers.push(readinessMessages.resourceCannotMove({ sid, reason: why ?? '' }).trim());
+  for (const { sid, why: reason } of withOutcome('stuck'))
+    blockers.push(readinessMessages.resourceCannotMove({ sid, reason: reason ?? '' }).trim());
   const waiting = withOutcome('waits');
   if (waiting.length > 0)
     blockers.push(

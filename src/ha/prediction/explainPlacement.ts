@@ -57,7 +57,7 @@ export function explainPlacement(reported: ClusterSnapshot, sid: string): Placem
       unknowns,
     };
   if (resource === undefined || filtered === null || isUnpredictable || areRulesMissing) {
-    const why =
+    const reason =
       resource === undefined
         ? explanationMessages.notManaged({ sid })
         : areRulesMissing
@@ -67,7 +67,7 @@ export function explainPlacement(reported: ClusterSnapshot, sid: string): Placem
             : explanationMessages.stateMissing({ sid });
     return {
       ...base,
-      answer: why,
+      answer: reason,
       movement: 'unknown',
       outlook: [],
       best: null,
@@ -206,11 +206,11 @@ function stoppedOutlook({ requestState }: HaResource): string {
 
 /** Returns whether a move depends only on a failback setting that was not reported. */
 function dependsOnFailback({ snapshot, round, resource, filtered }: PlacementFacts): boolean {
-  const here = resource.node ?? '';
+  const currentNode = resource.node ?? '';
   return (
     reportedFailback(resource, snapshot.groups) === null &&
-    round.usable.includes(here) &&
-    filtered.choice.allowed.includes(here)
+    round.usable.includes(currentNode) &&
+    filtered.choice.allowed.includes(currentNode)
   );
 }
 
@@ -257,13 +257,13 @@ function movementBlocker({ cluster }: ClusterSnapshot): {
 /** Returns the main explanation: the rule or circumstance that keeps the resource on its node. */
 function explainCurrentNode({ snapshot, round, resource, filtered, sources }: PlacementFacts): string {
   const { sid } = resource;
-  const here = resource.node ?? '';
+  const currentNode = resource.node ?? '';
   const { choice, affinity, candidates } = filtered;
-  const node = snapshot.nodes.find(({ name }) => name === here);
+  const node = snapshot.nodes.find(({ name }) => name === currentNode);
   const source = findNodeAffinitySource(sources);
   const rule = source === undefined ? explanationMessages.unnamedRule() : labelOf(source);
-  const params = { sid, node: here };
-  if (node === undefined || !round.usable.includes(here)) {
+  const params = { sid, node: currentNode };
+  if (node === undefined || !round.usable.includes(currentNode)) {
     if (node !== undefined && isInMaintenance(node) === true && node.online === true)
       return candidates.length === 0
         ? explanationMessages.inMaintenanceStuck({
@@ -273,12 +273,12 @@ function explainCurrentNode({ snapshot, round, resource, filtered, sources }: Pl
         : explanationMessages.inMaintenance(params);
     return explanationMessages.nodeUnavailable(params);
   }
-  if (candidates.includes(here)) {
+  if (candidates.includes(currentNode)) {
     if (candidates.length > 1)
       return explanationMessages.alreadyRunning({ ...params, candidates: formatList(candidates) });
     if (round.usable.length === 1) return explanationMessages.onlyAvailableNode(params);
     const colocated = [...(round.rules.together.get(sid) ?? [])].filter(
-      (other) => round.usage.used(other).current === here,
+      (other) => round.usage.used(other).current === currentNode,
     );
     if (colocated.length > 0 && choice.preferred.length > 1)
       return explanationMessages.keptTogether({ ...params, others: colocated.join(', ') });
@@ -291,8 +291,8 @@ function explainCurrentNode({ snapshot, round, resource, filtered, sources }: Pl
       ...params,
       reason: explainNoEligibleNode(snapshot, sid, round),
     });
-  if (!choice.allowed.includes(here)) return explanationMessages.nodeNotAllowed({ ...params, rule });
-  if (affinity.separate.has(here)) return explanationMessages.violatesSeparation(params);
+  if (!choice.allowed.includes(currentNode)) return explanationMessages.nodeNotAllowed({ ...params, rule });
+  if (affinity.separate.has(currentNode)) return explanationMessages.violatesSeparation(params);
   return reportedFailback(resource, snapshot.groups) === false
     ? explanationMessages.failbackDisabled({ ...params, candidates: formatList(candidates) })
     : explanationMessages.betterNodeExists({ ...params, candidates: formatList(candidates) });
@@ -301,10 +301,10 @@ function explainCurrentNode({ snapshot, round, resource, filtered, sources }: Pl
 /** Simulates the return of each unavailable node and reports the ones that HA would move the resource to. */
 function futureMoves(facts: PlacementFacts): string[] {
   const { snapshot, round, resource, filtered } = facts;
-  const { sid, node: here } = resource;
+  const { sid, node: currentNode } = resource;
   const outlook: string[] = [];
   for (const node of [...snapshot.nodes].sort((a, b) => compareNatural(a.name, b.name))) {
-    if (round.usable.includes(node.name) || node.name === here) continue;
+    if (round.usable.includes(node.name) || node.name === currentNode) continue;
     const { round: after } = simulateUntilStable(withNodeOnline(snapshot, node.name));
     if (after.records[sid]?.node !== node.name || loadDependentTargets(facts, after) !== null) continue;
     outlook.push(
@@ -314,9 +314,9 @@ function futureMoves(facts: PlacementFacts): string[] {
     );
   }
   if (
-    here !== null &&
+    currentNode !== null &&
     reportedFailback(resource, snapshot.groups) === false &&
-    !filtered.candidates.includes(here)
+    !filtered.candidates.includes(currentNode)
   )
     outlook.push(explanationMessages.movesOnlyManually());
   return outlook;

@@ -29,8 +29,8 @@ export function predictTargetLoads(
   outcomes: readonly ResourceOutcome[],
 ): TargetNode[] {
   const arriving = new Map<string, Arrivals>();
-  for (const { sid, to, fate } of outcomes) {
-    if (to === null || fate === 'fails' || fate === 'takenOver') continue;
+  for (const { sid, to, fate: outcome } of outcomes) {
+    if (to === null || outcome === 'fails' || outcome === 'takenOver') continue;
     const guest = guestOf(sid);
     const { count, memoryBytes, cores } = arriving.get(to) ?? noArrivals;
     arriving.set(to, {
@@ -40,7 +40,7 @@ export function predictTargetLoads(
     });
   }
   // A resource without a known target could move to any node.
-  const hasUnknownTargets = outcomes.some(({ fate, to }) => fate === 'unknown' && to === null);
+  const hasUnknownTargets = outcomes.some(({ fate: outcome, to }) => outcome === 'unknown' && to === null);
   return nodes
     .filter(({ name, online }) => online === true && !offline.has(name))
     .sort((a, b) => compareNatural(a.name, b.name))

@@ -42,7 +42,7 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
   const quorum = quorumAfter(snapshot, new Set([node]));
   if (quorum.holds === null) gaps.push(missingDataMessages.votesIncomplete());
   const unknowns = [...gaps, ...nodeChoiceCaveats(snapshot), ...startCaveats(outcomes, localResources)];
-  const affected = outcomes.filter(({ fate }) => fate !== 'stays');
+  const affected = outcomes.filter(({ fate: outcome }) => outcome !== 'stays');
   const facts = {
     cluster: snapshot.cluster.key,
     node,
@@ -53,7 +53,7 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
     resources: affected,
     staying: stayingGuests(snapshot, node, outcomes),
     targets: predictTargetLoads(snapshot.nodes, localResources.guestOf, new Set([node]), outcomes),
-    brokenRules: affected.some(({ fate }) => fate === 'waits' || fate === 'unknown')
+    brokenRules: affected.some(({ fate: outcome }) => outcome === 'waits' || outcome === 'unknown')
       ? []
       : violatedRules(snapshot, outcomes, ignoredRules),
   };
@@ -94,31 +94,31 @@ function outcomesOf(
     outcomes: ordered.map((resource): ResourceOutcome => {
       const { sid, name, node: from } = resource;
       const base = { sid, name, from, to: null };
-      const isHere = from === node;
+      const isOnNode = from === node;
       const isBusy = isActive(resource);
       if (from === null) return { ...base, fate: 'unknown', why: predictionMessages.nodeMissing() };
-      if (isBusy === null && isHere)
+      if (isBusy === null && isOnNode)
         return { ...base, fate: 'unknown', why: predictionMessages.stateMissing() };
-      if (isMigrating(resource) && isHere && round.records[sid]?.node === node)
+      if (isMigrating(resource) && isOnNode && round.records[sid]?.node === node)
         return { ...base, fate: 'moves', why: readinessMessages.alreadyMigrating() };
       if (isBusy !== true && resource.crmState !== 'request_start')
-        return { ...base, fate: 'stays', why: isHere ? explainNotMoved(resource) : null };
-      if (unpredictable.has(sid) && isHere)
+        return { ...base, fate: 'stays', why: isOnNode ? explainNotMoved(resource) : null };
+      if (unpredictable.has(sid) && isOnNode)
         return { ...base, fate: 'unknown', why: predictionMessages.ruleNotUnderstood() };
-      if (isHere && resource.requestState === null)
+      if (isOnNode && resource.requestState === null)
         return { ...base, fate: 'unknown', why: predictionMessages.requestStateMissing() };
       const to = round.records[sid]?.node ?? null;
       if (to === from || to === null)
-        return isHere && round.records[sid]?.state === 'started' && isRequestedToRun(resource)
+        return isOnNode && round.records[sid]?.state === 'started' && isRequestedToRun(resource)
           ? { ...base, fate: 'stuck', why: explainNoEligibleNode(snapshot, sid, round) }
-          : { ...base, fate: 'stays', why: isHere ? explainNotMoved(resource) : null };
-      if (!isHere && round.reported.failbackUnreported.has(sid))
+          : { ...base, fate: 'stays', why: isOnNode ? explainNotMoved(resource) : null };
+      if (!isOnNode && round.reported.failbackUnreported.has(sid))
         return { ...base, fate: 'unknown', why: predictionMessages.failbackMissing() };
-      const why = isHere ? describeMigration(resource) : readinessMessages.movesForRules();
-      const moving: ResourceOutcome = { ...base, fate: 'moves', to, why };
+      const reason = isOnNode ? describeMigration(resource) : readinessMessages.movesForRules();
+      const moving: ResourceOutcome = { ...base, fate: 'moves', to, why: reason };
       return isMigrating(resource)
         ? moving
-        : predictMigration(moving, to, localResources, isHere ? 'stuck' : 'stays');
+        : predictMigration(moving, to, localResources, isOnNode ? 'stuck' : 'stays');
     }),
   };
 }
@@ -149,11 +149,11 @@ function drainBlocker(
 function blockedOutcome(
   resource: HaResource,
   node: string,
-  { fate, why }: { readonly fate: 'waits' | 'unknown'; readonly why: string },
+  { fate: outcome, why: reason }: { readonly fate: 'waits' | 'unknown'; readonly why: string },
 ): ResourceOutcome {
   const { sid, name, node: from } = resource;
   return (from === node || from === null) && isActive(resource) !== false
-    ? { sid, name, from, fate, to: null, why }
+    ? { sid, name, from, fate: outcome, to: null, why: reason }
     : { sid, name, from, fate: 'stays', to: null, why: null };
 }
 
@@ -196,7 +196,7 @@ function stayingGuests(
 ): RemainingGuest[] {
   // The guests of an offline node have already stopped.
   if (nodes.find(({ name }) => name === node)?.online === false) return [];
-  const outcomeBySid = new Map(outcomes.map((fate) => [fate.sid, fate]));
+  const outcomeBySid = new Map(outcomes.map((outcome) => [outcome.sid, outcome]));
   return guests
     .filter((guest) => guest.node === node && isGuestActive(guest))
     .flatMap((guest): RemainingGuest[] => {

@@ -37,8 +37,8 @@ export function unreportedInputs(snapshot: ClusterSnapshot): string[] {
     if (isMissing) unknowns.push(text);
   };
   for (const section of ['status', 'haStatus', 'haResources', 'haRules', 'haGroups', 'resources'] as const) {
-    const why = explainMissingSection(section, cluster.sections[section]);
-    add(why !== null, why ?? '');
+    const reason = explainMissingSection(section, cluster.sections[section]);
+    add(reason !== null, reason ?? '');
   }
   add(
     nodes.some(({ online }) => online === null),
@@ -122,7 +122,7 @@ function ruleCaveats(snapshot: ClusterSnapshot): string[] {
       .flatMap((rule) => unknownNodeCaveats(checkMessages.ruleLabel, rule)),
     ...groups.flatMap((group) => unknownNodeCaveats(checkMessages.groupLabel, group)),
     ...missingGuests(snapshot),
-    ...uninterpretableRules(snapshot).flatMap(({ why }) => why),
+    ...uninterpretableRules(snapshot).flatMap(({ why: reason }) => reason),
   ];
 }
 

@@ -69,7 +69,7 @@ export function startCaveats(
   outcomes: readonly ResourceOutcome[],
   localResources: LocalResourceChecker,
 ): string[] {
-  const uncertain = outcomes.filter(({ fate, to }) => fate === 'unknown' && to !== null);
+  const uncertain = outcomes.filter(({ fate: outcome, to }) => outcome === 'unknown' && to !== null);
   const notLoadedCount = uncertain.filter(({ sid }) => !localResources.isConfigLoaded(sid)).length;
   return [
     ...(notLoadedCount === 0 ? [] : [predictionMessages.configsNotLoaded({ count: notLoadedCount })]),

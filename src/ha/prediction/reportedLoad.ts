@@ -71,14 +71,14 @@ function nodeCaveats({ nodes, cluster }: ClusterSnapshot): string[] {
 function guestCaveats({ nodes, guests, resources }: ClusterSnapshot): string[] {
   const guestBySid = guestsBySid(guests);
   const cores = new Map(nodes.map(({ name, maxCpu }) => [name, maxCpu]));
-  const areCoresAlike = new Set(cores.values()).size <= 1;
+  const haveEqualCores = new Set(cores.values()).size <= 1;
   let unreported = 0;
   let unlimited = 0;
   for (const resource of resources) {
     if (isIgnored(resource)) continue;
     const guest = guestBySid.get(resource.sid);
     if (guest === undefined || guest.maxCpu === null || guest.maxMemoryBytes === null) unreported += 1;
-    else if (!areCoresAlike && mayBeUnlimited(guest, cores)) unlimited += 1;
+    else if (!haveEqualCores && mayBeUnlimited(guest, cores)) unlimited += 1;
   }
   return [
     ...(unreported === 0 ? [] : [missingDataMessages.resourceSizeMissing({ count: unreported })]),

@@ -61,8 +61,8 @@ export function violatedRules(
 ): string[] {
   if (snapshot.rules.length === 0) return [];
   const nodeBySid = new Map(snapshot.resources.map(({ sid, node }) => [sid, node]));
-  for (const { sid, from, to, fate } of outcomes)
-    nodeBySid.set(sid, fate === 'stuck' || fate === 'unknown' ? null : (to ?? from));
+  for (const { sid, from, to, fate: outcome } of outcomes)
+    nodeBySid.set(sid, outcome === 'stuck' || outcome === 'unknown' ? null : (to ?? from));
   return snapshot.rules.flatMap((rule) => {
     if (rule.disabled !== false || ignoredRules.has(rule.name)) return [];
     const nodes = rule.resources.flatMap((sid) => nodeBySid.get(sid) ?? []);

@@ -54,9 +54,9 @@ export function simulateRounds(round: SimulatedRound, { nodes }: Pick<ClusterSna
   for (let count = 0; count < maxRounds; count += 1) {
     const completedWork = new Set(movable.filter((sid) => hasLrmWork(round.records[sid], members)));
     let isChanged = false;
-    for (let again = true; again; isChanged ||= again) {
-      again = false;
-      for (const sid of movable) if (step(round, sid, members, completedWork)) again = true;
+    for (let hasProgress = true; hasProgress; isChanged ||= hasProgress) {
+      hasProgress = false;
+      for (const sid of movable) if (step(round, sid, members, completedWork)) hasProgress = true;
     }
     if (!isChanged) return true;
   }

@@ -127,6 +127,6 @@ function outcomeOf(
   const isOnMaintenanceNode = snapshot.nodes.some(({ name: nodeName, haState }) => nodeName === node && haState === 'maintenance');
   if (!isOnMaintenanceNode && round.reported.failbackUnreported.has(sid))
     return { ...base, fate: 'unknown', why: predictionMessages.failbackMissing() };
-  const why = isOnMaintenanceNode ? predictionMessages.leavesMaintenanceNode() : predictionMessages.rulesPreferTarget();
-  return { ...base, fate: 'moves', to: record.node ?? null, why };
+  const reason = isOnMaintenanceNode ? predictionMessages.leavesMaintenanceNode() : predictionMessages.rulesPreferTarget();
+  return { ...base, fate: 'moves', to: record.node ?? null, why: reason };
 }

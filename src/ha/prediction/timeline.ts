@@ -64,7 +64,7 @@ export function timelineOf({
     ];
   if (isDisarmed) return [...start, { atS: 0, text: predictionMessages.timelineDisarmed() }];
   const takeover = isMasterLost ? [{ atS: takeoverS, text: predictionMessages.timelineNewMaster() }] : [];
-  const placed = outcomes.filter(({ from, fate }) => recoveryOutcomes.has(fate) && lost.includes(from ?? ''));
+  const placed = outcomes.filter(({ from, fate: outcome }) => recoveryOutcomes.has(outcome) && lost.includes(from ?? ''));
   // HA fences only nodes that have resources to recover.
   const fenced = lost.filter((name) => placed.some(({ from }) => from === name));
   if (fenced.length === 0)
@@ -103,27 +103,27 @@ interface OutcomeSummary {
 
 const outcomeSummaries: readonly OutcomeSummary[] = [
   {
-    applies: ({ fate }) => fate === 'recovers',
+    applies: ({ fate: outcome }) => outcome === 'recovers',
     format: predictionMessages.timelineRecovered,
   },
   {
-    applies: ({ fate }) => fate === 'takenOver',
+    applies: ({ fate: outcome }) => outcome === 'takenOver',
     format: predictionMessages.timelineReassigned,
   },
   {
-    applies: ({ fate }) => fate === 'fails',
+    applies: ({ fate: outcome }) => outcome === 'fails',
     format: predictionMessages.timelineStartFails,
   },
   {
-    applies: ({ fate, to }) => fate === 'unknown' && to !== null,
+    applies: ({ fate: outcome, to }) => outcome === 'unknown' && to !== null,
     format: predictionMessages.timelineStartUncertain,
   },
   {
-    applies: ({ fate, to }) => fate === 'unknown' && to === null,
+    applies: ({ fate: outcome, to }) => outcome === 'unknown' && to === null,
     format: predictionMessages.timelineUnpredictable,
   },
   {
-    applies: ({ fate }) => fate === 'stuck',
+    applies: ({ fate: outcome }) => outcome === 'stuck',
     format: predictionMessages.timelineNoEligibleNode,
   },
 ];

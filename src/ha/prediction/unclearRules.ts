@@ -33,7 +33,7 @@ export function uninterpretableRules({
       why: groupProblems(group),
     }),
   );
-  return [...fromRules, ...fromGroups].filter(({ why }) => why.length > 0);
+  return [...fromRules, ...fromGroups].filter(({ why: reason }) => reason.length > 0);
 }
 
 /**
@@ -54,28 +54,28 @@ export function connectedResources(
 }
 
 function groupProblems(group: HaGroup): string[] {
-  const why = priorityProblems(checkMessages.groupLabel, group);
+  const reason = priorityProblems(checkMessages.groupLabel, group);
   if (group.nodes.length === 0)
-    why.push(missingDataMessages.groupNodesMissing({ group: sanitizeName(group.name) }));
+    reason.push(missingDataMessages.groupNodesMissing({ group: sanitizeName(group.name) }));
   if (group.restricted === null)
-    why.push(missingDataMessages.groupRestrictedMissing({ group: sanitizeName(group.name) }));
-  return why;
+    reason.push(missingDataMessages.groupRestrictedMissing({ group: sanitizeName(group.name) }));
+  return reason;
 }
 
 function ruleProblems(rule: HaRule): string[] {
   const { name, kind, affinity, strict, disabled } = rule;
-  const why = priorityProblems(checkMessages.ruleLabel, rule);
+  const reason = priorityProblems(checkMessages.ruleLabel, rule);
   // Proxmox allows no rule without resources and no node affinity rule without nodes.
   if (kind !== 'unknown' && rule.resources.length === 0)
-    why.push(missingDataMessages.ruleResourcesMissing({ rule: sanitizeName(name) }));
+    reason.push(missingDataMessages.ruleResourcesMissing({ rule: sanitizeName(name) }));
   if (kind === 'nodeAffinity' && rule.nodes.length === 0)
-    why.push(missingDataMessages.ruleNodesMissing({ rule: sanitizeName(name) }));
-  if (disabled === null) why.push(missingDataMessages.ruleDisabledMissing({ rule: sanitizeName(name) }));
+    reason.push(missingDataMessages.ruleNodesMissing({ rule: sanitizeName(name) }));
+  if (disabled === null) reason.push(missingDataMessages.ruleDisabledMissing({ rule: sanitizeName(name) }));
   if (kind === 'unknown' || affinity === 'unknown')
-    why.push(missingDataMessages.ruleTypeUnsupported({ rule: sanitizeName(name) }));
+    reason.push(missingDataMessages.ruleTypeUnsupported({ rule: sanitizeName(name) }));
   else if (kind === 'nodeAffinity' && strict === null)
-    why.push(missingDataMessages.ruleStrictMissing({ rule: sanitizeName(name) }));
-  return why;
+    reason.push(missingDataMessages.ruleStrictMissing({ rule: sanitizeName(name) }));
+  return reason;
 }
 
 function priorityProblems(

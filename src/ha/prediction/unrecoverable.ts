@@ -17,8 +17,8 @@ export function unrecoverable({
 }: Pick<ClusterSnapshot, 'resources' | 'guests'>): ReadonlyMap<string, string> {
   const found = new Map(
     resources.flatMap(({ sid, crmState }) => {
-      const why = reasons.get(crmState);
-      return why === undefined ? [] : [[sid, why] as const];
+      const reason = reasons.get(crmState);
+      return reason === undefined ? [] : [[sid, reason] as const];
     }),
   );
   if (found.size === 0) return found;

@@ -108,7 +108,7 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
         )
   )
     .map((outcome) => markDownWithNode(outcome, down, prepared))
-    .filter(({ fate }) => fate !== 'stays');
+    .filter(({ fate: outcome }) => outcome !== 'stays');
   unknowns.push(...(placed?.caveats ?? []), ...startCaveats(outcomes, localResources));
   return {
     cluster: snapshot.cluster.key,
@@ -159,8 +159,8 @@ function explainUnpredictable(
  */
 function markUnpredictable(outcome: ResourceOutcome, prepared: PreparedSnapshot): ResourceOutcome {
   if (outcome.fate === 'stays' || outcome.fate === 'stuck') return outcome;
-  const why = prepared.explainUnpredictable(outcome.sid);
-  return why === null ? outcome : { ...outcome, fate: 'unknown', to: null, why };
+  const reason = prepared.explainUnpredictable(outcome.sid);
+  return reason === null ? outcome : { ...outcome, fate: 'unknown', to: null, why: reason };
 }
 
 /** Marks a running resource that HA will not recover as down if its node is down. */
@@ -169,11 +169,11 @@ function markDownWithNode(
   down: ReadonlySet<string>,
   prepared: PreparedSnapshot,
 ): ResourceOutcome {
-  const why =
+  const reason =
     outcome.fate === 'stays' && down.has(outcome.from ?? '')
       ? prepared.unrecoverable.get(outcome.sid)
       : undefined;
-  return why === undefined ? outcome : { ...outcome, fate: 'down', why };
+  return reason === undefined ? outcome : { ...outcome, fate: 'down', why: reason };
 }
 
 function unknownOutcome({ sid, name, node }: HaResource): ResourceOutcome {
@@ -184,6 +184,6 @@ function outcomeWhileDisarmed(resource: HaResource, offline: ReadonlySet<string>
   const { sid, name, node } = resource;
   if (node === null || !offline.has(node) || isSupposedToRun(resource) === false)
     return { sid, name, from: node, fate: 'stays', to: null, why: null };
-  const why = predictionMessages.disarmedNotRecovered();
-  return { sid, name, from: node, fate: 'waits', to: null, why };
+  const reason = predictionMessages.disarmedNotRecovered();
+  return { sid, name, from: node, fate: 'waits', to: null, why: reason };
 }

@@ -44,7 +44,7 @@ export class ConsoleSockets {
   readonly #options: ConsoleSocketsOptions;
   readonly #server = new WebSocketServer({
     noServer: true,
-    handleProtocols: (asked) => (asked.has('binary') ? 'binary' : false),
+    handleProtocols: (protocols) => (protocols.has('binary') ? 'binary' : false),
   });
   readonly #sessions = new Set<Session>();
 

@@ -96,7 +96,7 @@ export function enumParameter<T extends string>(
 ): T | null {
   const text = query.get(name);
   if (text === null) return null;
-  const found = allowed.find((word) => word === text);
+  const found = allowed.find((value) => value === text);
   if (found === undefined) {
     throw parameterError({
       [name]: `value '${text}' does not have a value in the enumeration '${allowed.join(', ')}'`,

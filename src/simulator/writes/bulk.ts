@@ -138,10 +138,10 @@ function startGuestTask(
   const { vmid, type } = guest;
   const name = `${guestTypeLabel(type)} ${vmid}`;
   const isRunning = guest.startedAtMs !== null;
-  const guestContext = (given: Params): WriteContext => ({
+  const guestContext = (provided: Params): WriteContext => ({
     ...context,
     parameters: { node: view.nodeOf(guest), vmid: String(vmid), type },
-    params: given,
+    params: provided,
   });
   try {
     switch (action) {
@@ -182,7 +182,7 @@ function startGuestTask(
 }
 
 function startMigrationTask(
-  guestContext: (given: Params) => WriteContext,
+  guestContext: (provided: Params) => WriteContext,
   { params, view }: WriteContext,
   guest: SimGuest,
   isClusterWide: boolean,

@@ -47,13 +47,13 @@ function optionsRule(rules: Rules, { first, alias = {}, models = [] }: OptionNam
         options.set(option, separatorIndex === -1 ? part : part.slice(separatorIndex + 1));
       }
       for (const [name, rule] of Object.entries(rules)) {
-        const given = options.get(name);
+        const provided = options.get(name);
         const problem =
-          given === undefined
+          provided === undefined
             ? rule.required === true
               ? 'property is missing and it is not optional'
               : null
-            : validationError(given, rule, name);
+            : validationError(provided, rule, name);
         if (problem !== null) return `format error\n${key}.${name}: ${problem}`;
       }
       return null;
@@ -72,14 +72,14 @@ const encoded = (maxLength: number): Rule => text({ maxLength, pattern: /^[-%a-z
 
 /** Disk I/O limits. */
 const throttle: Rules = Object.fromEntries(
-  ['', '_rd', '_wr'].flatMap((way): [string, Rule][] => [
-    [`bps${way}`, integer()],
-    [`iops${way}`, integer()],
-    [`mbps${way}`, number()],
-    [`iops${way}_max`, integer()],
-    [`mbps${way}_max`, number()],
-    [`bps${way}_max_length`, integer(1)],
-    [`iops${way}_max_length`, integer(1)],
+  ['', '_rd', '_wr'].flatMap((direction): [string, Rule][] => [
+    [`bps${direction}`, integer()],
+    [`iops${direction}`, integer()],
+    [`mbps${direction}`, number()],
+    [`iops${direction}_max`, integer()],
+    [`mbps${direction}_max`, number()],
+    [`bps${direction}_max_length`, integer(1)],
+    [`iops${direction}_max_length`, integer(1)],
   ]),
 );
 const drive: Rules = {
@@ -223,8 +223,8 @@ const ipConfigOptions = optionsRule(addresses);
 /** Address settings of cloud-init. */
 export const ipConfig = text({
   format(value, key) {
-    const wrong = ipConfigOptions.format?.(value, key) ?? null;
-    if (wrong !== null) return wrong;
+    const invalid = ipConfigOptions.format?.(value, key) ?? null;
+    if (invalid !== null) return invalid;
     const has = (name: string): boolean => new RegExp(`(?:^|,)${name}=`).test(value);
     for (const [gateway, address] of [
       ['gw', 'ip'],

@@ -60,8 +60,8 @@ const isAddress = (value: string): boolean => isIP(value) !== 0 && !value.includ
 /** Name servers of a VM: addresses or names. */
 export const addressList: Rule = text({
   format: (value) => {
-    const wrong = splitList(value).find((address) => !isAddress(address) && !dnsName.test(address));
-    return wrong === undefined ? null : `value does not look like a valid address: ${wrong}`;
+    const invalid = splitList(value).find((address) => !isAddress(address) && !dnsName.test(address));
+    return invalid === undefined ? null : `value does not look like a valid address: ${invalid}`;
   },
 });
 /** Name servers of a container. */

@@ -152,7 +152,7 @@ function checkReleaseKeys({ params, view }: WriteContext): void {
 }
 
 function assign(resource: HaResource, params: Params): void {
-  const state = requestStates.find((word) => word === params.state);
+  const state = requestStates.find((value) => value === params.state);
   if (state !== undefined) resource.state = state;
   if (params.max_restart !== undefined) resource.max_restart = Number(params.max_restart);
   if (params.max_relocate !== undefined) resource.max_relocate = Number(params.max_relocate);

@@ -39,8 +39,8 @@ export const haRuleRoutes: readonly WriteRoute[] = [
     template: '/cluster/ha/rules/{rule}',
     rules: { ...settings, ...controlRules },
     // The allowed parameters depend on the rule's type.
-    rulesFor: (given) =>
-      given.type === undefined ? { type, ...controlRules } : { ...settings, ...controlRules },
+    rulesFor: (provided) =>
+      provided.type === undefined ? { type, ...controlRules } : { ...settings, ...controlRules },
     privileges,
     handle: updateRule,
   },
@@ -94,15 +94,15 @@ function updateRule(context: WriteContext): null {
 function storeRule(
   { view }: WriteContext,
   id: string,
-  { type: kind = '', ...given }: Params,
+  { type: kind = '', ...provided }: Params,
   prefix: string,
 ): void {
   const { cluster } = view;
   const { store } = cluster;
-  const comment: Params = given.comment === undefined ? {} : { comment: storedComment(given.comment) };
-  const rule = ruleOfSection({ type: kind, id, properties: { ...given, ...comment } });
+  const comment: Params = provided.comment === undefined ? {} : { comment: storedComment(provided.comment) };
+  const rule = ruleOfSection({ type: kind, id, properties: { ...provided, ...comment } });
   const unexpectedKey =
-    rule === null ? undefined : Object.keys(given).find((key) => !allowedKeys[rule.type].includes(key));
+    rule === null ? undefined : Object.keys(provided).find((key) => !allowedKeys[rule.type].includes(key));
   if (unexpectedKey !== undefined) throw new PveError(500, `${prefix}unexpected property '${unexpectedKey}'\n`);
   if (rule === null) throw new PveError(500, `${prefix}missing value for required option 'affinity'\n`);
   const unmanaged = rule.resources.filter((sid) => !store.resources.has(sid));

@@ -19,13 +19,13 @@ export interface WriteCall {
 }
 
 /** Checks privileges, validates parameters and performs the write, in the API server's order. Returns `data`. */
-export function runWrite({ match, view, live, identity, given }: WriteCall): unknown {
+export function runWrite({ match, view, live, identity, given: provided }: WriteCall): unknown {
   const { route, parameters } = match;
   live.writes.fire({
     method: route.method,
     template: route.template,
     pathParameters: parameters,
-    params: given,
+    params: provided,
   });
   const context: WriteContext = {
     view,
@@ -36,13 +36,13 @@ export function runWrite({ match, view, live, identity, given }: WriteCall): unk
     hasPrivilege: identity.hasPrivilege,
     live,
     user: identity.user,
-    params: given,
+    params: provided,
   };
-  const rejection = live.workers.faults.take('refuse', '', ...affectedVmids(parameters, given));
+  const rejection = live.workers.faults.take('refuse', '', ...affectedVmids(parameters, provided));
   if (rejection !== null)
     throw new PveError(rejection.status ?? 500, `${rejection.error ?? 'got timeout'}\n`);
   for (const check of route.privileges ?? []) requirePrivileges(context, check);
-  const params = checkCall(parameters.vmid, given, route.rulesFor?.(given) ?? route.rules);
+  const params = checkCall(parameters.vmid, provided, route.rulesFor?.(provided) ?? route.rules);
   if (params.skiplock === '1' && identity.user !== 'root@pam')
     throw parameterError({ skiplock: 'Only root may use this option.' });
   try {
@@ -57,8 +57,8 @@ export function runWrite({ match, view, live, identity, given }: WriteCall): unk
 }
 
 /** Returns the guests that a call affects, including one that it creates. */
-function affectedVmids({ vmid, sid }: Readonly<Record<string, string>>, given: Params): number[] {
-  return [vmid, (sid ?? given.sid)?.replace(/^\w+:/, ''), given.vmid, given.newid]
+function affectedVmids({ vmid, sid }: Readonly<Record<string, string>>, provided: Params): number[] {
+  return [vmid, (sid ?? provided.sid)?.replace(/^\w+:/, ''), provided.vmid, provided.newid]
     .filter((id) => id !== undefined)
     .map(Number);
 }

@@ -20,7 +20,7 @@ export interface WriteRoute {
   readonly template: string;
   readonly rules: Rules;
   /** Returns stricter rules when parameters depend on each other. */
-  rulesFor?(given: Params): Rules;
+  rulesFor?(provided: Params): Rules;
   /** Set if the receiving node handles the call even when the path names another node. */
   readonly isHandledLocally?: boolean;
   /** The privileges that the route requires. They are checked before the parameters. */

@@ -29,8 +29,8 @@ export function deletionBanners(
   ];
 }
 
-function banner(tone: Banner['tone'], icon: string, what: string, why: string | null, next: string): Banner {
-  return { id: what, tone, icon, what, why, next, buttons: [], sinceMs: null };
+function banner(tone: Banner['tone'], icon: string, what: string, reason: string | null, next: string): Banner {
+  return { id: what, tone, icon, what, why: reason, next, buttons: [], sinceMs: null };
 }
 
 /** Returns a banner if the request is blocked, has failed or has completed with warnings. */
@@ -60,8 +60,8 @@ function outcomeBanners(request: DeletionRequest): Banner[] {
       ),
     ];
   if (state !== 'succeeded' || warning === null) return [];
-  const why = plainText(warning, 300);
-  return [banner('warn', 'warning', messages.warningsExplanation(), why, runStateMessages.seeTaskLog())];
+  const reason = plainText(warning, 300);
+  return [banner('warn', 'warning', messages.warningsExplanation(), reason, runStateMessages.seeTaskLog())];
 }
 
 /** Returns a banner if the guest has been changed, replaced or deleted since the request was created. */

@@ -238,7 +238,7 @@ export function deletionContent(input: DeletionPageInput): PageContent {
       section(
         'fourEyes',
         requestPageMessages.fourEyesTitle(),
-        explainedState(fourEyesState(input.me)),
+        explainedState(twoPersonRuleState(input.me)),
         request.upid === null ? null : text([`${requestPageMessages.task()} `, { code: request.upid }]),
         request.upid === null
           ? null
@@ -306,7 +306,7 @@ function disabledReason(permission: ActionPermission | undefined): string | null
   return permission.allowed ? null : plainText(permission.message ?? requestPageMessages.notAllowed(), 200);
 }
 
-function fourEyesState(me: Me | null): StateView {
+function twoPersonRuleState(me: Me | null): StateView {
   if (me === null) return notReportedState(requestPageMessages.identityNotReported());
   const user = actorName(me.actor);
   const identity = me.permissions.includes('authorize_deletion_request')

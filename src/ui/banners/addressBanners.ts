@@ -29,7 +29,7 @@ export function addressBanners(model: FleetModel, entry: ClusterEntry, nowMs: nu
     if (error.sinceMs !== null && serverMs - error.sinceMs < gracePeriodMs) return [];
     const {
       summary,
-      cause: why,
+      cause: reason,
       nextStep: next,
       buttons,
     } = explainFleetError(error, {
@@ -46,7 +46,7 @@ export function addressBanners(model: FleetModel, entry: ClusterEntry, nowMs: nu
         'warn',
         'debug-disconnect',
         bannerMessages.fallbackUnavailable({ endpoint: endpointLabel, error: summary }),
-        { why, next, buttons },
+        { why: reason, next, buttons },
       ),
     ];
   });

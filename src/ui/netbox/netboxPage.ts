@@ -271,7 +271,7 @@ function otherBlocks({ failed, gone, remarks, changes }: NetBoxReport): PageBloc
     ...list(
       'failed',
       netboxViewMessages.failedTitle(),
-      failed.map(({ object, why }) => `${plainText(object, 120)}: ${plainText(why, 400)}`),
+      failed.map(({ object, why: reason }) => `${plainText(object, 120)}: ${plainText(reason, 400)}`),
     ),
     ...list(
       'shared',

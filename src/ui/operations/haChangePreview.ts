@@ -100,13 +100,13 @@ export function formatPrediction(
   ];
 }
 
-function moveLine({ resource, to, isTargetUncertain: isOneOfSeveral, blocker: obstacle }: PredictedMove): string {
+function moveLine({ resource, to, isTargetUncertain: isOneOfSeveral, blocker }: PredictedMove): string {
   const move = {
     resource: resourceLabel(resource),
     from: resource.node === null ? haImpactMessages.currentNode() : nameText(resource.node),
     to: isOneOfSeveral ? haImpactMessages.nodeOrAnother({ node: nameText(to) }) : nameText(to),
   };
-  if (obstacle !== null) return haImpactMessages.moveFails({ ...move, reason: plainText(obstacle, 200) });
+  if (blocker !== null) return haImpactMessages.moveFails({ ...move, reason: plainText(blocker, 200) });
   return resource.kind === 'ct'
     ? haImpactMessages.restartMigration(move)
     : haImpactMessages.liveMigration(move);

@@ -258,10 +258,10 @@ function banners(input: PlanViewInput): Banner[] {
     tone: Tone,
     icon: string,
     what: string,
-    why: string | null,
+    reason: string | null,
     buttons: readonly ActionButton[] = [],
   ): void => {
-    list.push({ id, tone, icon, what, why, next: null, buttons, sinceMs: null });
+    list.push({ id, tone, icon, what, why: reason, next: null, buttons, sinceMs: null });
   };
   if (run !== null && run.failure !== null && run.run?.state !== 'done')
     add('run/trouble', 'unknown', 'debug-disconnect', planPageMessages.runUpdatesInterrupted(), run.failure);
@@ -276,7 +276,7 @@ function banners(input: PlanViewInput): Banner[] {
   if (run !== null) return list;
   for (const { code, label, text } of input.blockers) {
     if (blockersWithoutBanner.has(code)) continue;
-    const why =
+    const reason =
       code === 'documentErrors' && input.documentError !== null
         ? `${planPageMessages.errorAtLine({ line: input.documentError.line, error: input.documentError.message })} ${text}`
         : text;
@@ -287,7 +287,7 @@ function banners(input: PlanViewInput): Banner[] {
       code === 'writesDisabled'
         ? planPageMessages.enableWritesToApply()
         : planPageMessages.cannotApply({ reason: label }),
-      why,
+      reason,
       remedyButtons(code, input.clusterId),
     );
   }

@@ -125,11 +125,11 @@ function unmanagedGuestRows({ unmanaged }: WhatIf, { resources }: ClusterSnapsho
   return unmanaged.map(({ vmid, name, node, kind }) => {
     const id = sidOf({ vmid, kind });
     const label = `${id} ${plainText(name ?? '', 60)}`.trim();
-    const why = configured.has(id)
+    const reason = configured.has(id)
       ? predictionPageMessages.guestIgnored()
       : predictionPageMessages.guestUnmanaged();
-    const state = stateView(predictionPageMessages.guestDown, 'warn', 'circle-slash', why);
-    return { id, label, from: node ?? commonMessages.notReported(), to: commonMessages.none(), state, why };
+    const state = stateView(predictionPageMessages.guestDown, 'warn', 'circle-slash', reason);
+    return { id, label, from: node ?? commonMessages.notReported(), to: commonMessages.none(), state, why: reason };
   });
 }
 

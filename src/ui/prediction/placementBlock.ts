@@ -43,8 +43,8 @@ export function placementBlock(view: PlacementView): PageBlock {
             { title: placementViewMessages.haResources(), isTitleRequired: true },
             { title: commonMessages.reason() },
           ],
-          rows: nodes.map(({ node, state, priority, resources, reason: why }) => ({
-            cells: [node, [{ state }], priority, resources, why],
+          rows: nodes.map(({ node, state, priority, resources, reason }) => ({
+            cells: [node, [{ state }], priority, resources, reason],
           })),
         }),
     notes.length === 0 ? null : section('notes', placementViewMessages.unknowns(), lines(notes)),

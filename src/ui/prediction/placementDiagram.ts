@@ -23,7 +23,7 @@ function outcomeState(predicted: ResourceOutcome | undefined): StateView {
       'circle-outline',
       predictionPageMessages.guestUnchangedExplanation(),
     );
-  const why = plainText(predicted.why ?? '', 200);
+  const reason = plainText(predicted.why ?? '', 200);
   const node = plainText(predicted.to ?? '?', 60);
   switch (predicted.fate) {
     case 'recovers':
@@ -31,10 +31,10 @@ function outcomeState(predicted: ResourceOutcome | undefined): StateView {
         predictionPageMessages.guestRecovers.message({ node }),
         'busy',
         'arrow-right',
-        why === '' ? predictionPageMessages.guestRecoversExplanation() : why,
+        reason === '' ? predictionPageMessages.guestRecoversExplanation() : reason,
       );
     case 'takenOver':
-      return stateView(predictionPageMessages.guestReassigned.message({ node }), 'calm', 'arrow-right', why);
+      return stateView(predictionPageMessages.guestReassigned.message({ node }), 'calm', 'arrow-right', reason);
     case 'moves':
       return stateView(
         predicted.to === null
@@ -42,20 +42,20 @@ function outcomeState(predicted: ResourceOutcome | undefined): StateView {
           : predictionPageMessages.guestMoves.message({ node }),
         'busy',
         'arrow-swap',
-        why,
+        reason,
       );
     case 'stuck':
-      return stateView(predictionPageMessages.guestStuck, 'fail', 'error', why);
+      return stateView(predictionPageMessages.guestStuck, 'fail', 'error', reason);
     case 'fails':
-      return stateView(predictionPageMessages.guestFails, 'fail', 'error', why);
+      return stateView(predictionPageMessages.guestFails, 'fail', 'error', reason);
     case 'down':
-      return stateView(predictionPageMessages.guestDown, 'warn', 'circle-slash', why);
+      return stateView(predictionPageMessages.guestDown, 'warn', 'circle-slash', reason);
     case 'waits':
-      return stateView(predictionPageMessages.guestWaits, 'warn', 'watch', why);
+      return stateView(predictionPageMessages.guestWaits, 'warn', 'watch', reason);
     case 'stays':
-      return stateView(predictionPageMessages.guestUnchanged, 'calm', 'circle-outline', why);
+      return stateView(predictionPageMessages.guestUnchanged, 'calm', 'circle-outline', reason);
     case 'unknown':
-      return notReportedState(why === '' ? predictionPageMessages.guestStateNotReported() : why);
+      return notReportedState(reason === '' ? predictionPageMessages.guestStateNotReported() : reason);
   }
 }
 

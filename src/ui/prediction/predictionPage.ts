@@ -181,8 +181,8 @@ export function predictionContent(
                 { title: predictionPageMessages.outcome() },
                 { title: commonMessages.reason() },
               ],
-              rows: outcomes.map(({ label, from, to, state, reason: why }) => ({
-                cells: [label, from, to, [{ state }], why],
+              rows: outcomes.map(({ label, from, to, state, reason }) => ({
+                cells: [label, from, to, [{ state }], reason],
               })),
             },
       ),

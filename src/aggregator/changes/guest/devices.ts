@@ -87,13 +87,13 @@ export function desiredDevices(
     const storage = text(entry.storage);
     const size = entry.size_gib ?? entry.size;
     const options = pairs.join(',');
-    const given = sourceOf(options);
+    const provided = sourceOf(options);
     const isNew = storage !== null || size !== undefined;
-    if (given !== null || !isNew)
+    if (provided !== null || !isNew)
       return {
         key,
         value: options,
-        source: given,
+        source: provided,
         options,
         ignored: [
           ...identifyingFields.slice(1),

@@ -94,8 +94,8 @@ export async function chooseRequestAddress(
   argument: unknown,
   decision: Decision | null,
 ): Promise<DeletionAddress | undefined> {
-  const given = addressOf(argument);
-  if (given !== null) return given;
+  const provided = addressOf(argument);
+  if (provided !== null) return provided;
   const items = views.poller.snapshots.flatMap(({ connectionId, connectionName, requests }) =>
     requests
       .filter((request) => decision === null || permissionFor(request, decision)?.allowed === true)
@@ -114,8 +114,8 @@ export async function chooseRequestAddress(
 
 /** Pages pass an address, view menus pass a row, and notifications pass a row ID. */
 function addressOf(argument: unknown): DeletionAddress | null {
-  const given = addressSchema.safeParse(argument);
-  if (given.success) return given.data;
+  const provided = addressSchema.safeParse(argument);
+  if (provided.success) return provided.data;
   const [, connectionId, requestId] =
     /^request\/([a-z0-9-]+)\/(\d{1,15})$/.exec(rowIdOf(argument) ?? '') ?? [];
   return connectionId === undefined || requestId === undefined

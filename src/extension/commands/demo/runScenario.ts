@@ -37,9 +37,9 @@ export async function runScenario(services: Services): Promise<void> {
     if (!parsed.success) throw new UserFacingError(demoCommandMessages.unexpectedResponse());
     return parsed.data;
   };
-  const { scenarios, playing } = await read();
-  if (playing?.isOver === false) {
-    await showNarration(services, connectionId, playing, read);
+  const { scenarios, playing: scenario } = await read();
+  if (scenario?.isOver === false) {
+    await showNarration(services, connectionId, scenario, read);
     return;
   }
   const chosen = await showQuickPick(

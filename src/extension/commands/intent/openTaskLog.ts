@@ -11,8 +11,8 @@ import { intentCommandMessages } from './intentCommandMessages.ts';
 export async function openTaskLog(changes: ChangesFeature, argument: unknown): Promise<void> {
   // View menus pass the whole row.
   const candidate = argument instanceof Object && 'task' in argument ? argument.task : argument;
-  const given = taskAddressSchema.safeParse(candidate);
-  const address = given.success ? given.data : await pickTask(changes);
+  const provided = taskAddressSchema.safeParse(candidate);
+  const address = provided.success ? provided.data : await pickTask(changes);
   if (address === undefined) return;
   const uri = taskLogUri(address);
   changes.refreshDocument(uri);

@@ -52,8 +52,8 @@ export async function chooseTarget(
 }
 
 function targetOf(argument: unknown, selection: unknown): NetBoxTarget | null {
-  const given = targetSchema.safeParse(argument);
-  if (given.success) return given.data;
+  const provided = targetSchema.safeParse(argument);
+  if (provided.success) return provided.data;
   const rows = rowIdsOf(argument, selection).flatMap((id) => targetOfRow(id) ?? []);
   const [first] = rows;
   if (first === undefined) return null;

@@ -123,12 +123,12 @@ async function fetchChoices(
   const texts = Object.entries(values).filter(
     (entry): entry is [string, string] => typeof entry[1] === 'string',
   );
-  const { obstacle, choices } = await intent.optionChoices(
+  const { obstacle: blocker, choices } = await intent.optionChoices(
     guest,
     operation,
     option,
     Object.fromEntries(texts),
   );
-  if (obstacle !== null) throw new UserFacingError(`${changeLabel(guest)}: ${obstacle}`);
+  if (blocker !== null) throw new UserFacingError(`${changeLabel(guest)}: ${blocker}`);
   return optionRows(choices);
 }

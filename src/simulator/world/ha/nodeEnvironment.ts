@@ -144,7 +144,7 @@ export class NodeEnvironment implements HaEnvironment {
   }
 
   setServiceState(sid: string, state: string): void {
-    const requestState = requestStates.find((word) => word === state);
+    const requestState = requestStates.find((value) => value === state);
     if (requestState === undefined) throw new RoundError(`${state} is no state to ask for`);
     this.#resource(sid).state = requestState;
   }
