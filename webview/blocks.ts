@@ -7,7 +7,7 @@ import { renderCards, renderFacts } from './cards.ts';
 import { heading } from './heading.ts';
 import { sendAction } from './host.ts';
 import { renderLine } from './line.ts';
-import { percentChartLegend, PercentChart } from './percentChart.ts';
+import { PercentChart, percentChartLegend } from './percentChart.ts';
 import { rowContext } from './rowContext.ts';
 import { chartLegend, StripChart } from './stripChart.ts';
 import { TableElement } from './table/tableElement.ts';

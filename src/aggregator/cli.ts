@@ -27,7 +27,7 @@ import { reportLines } from './netbox/reportLines.ts';
 import { openAggregator } from './openAggregator.ts';
 import { CredentialVault } from './plugin/credentialVault.ts';
 import { RegistrationError } from './plugin/registrationError.ts';
-import { withRegisteredEndpoints } from './plugin/withRegistered.ts';
+import { withRegisteredEndpoints } from './plugin/withRegisteredEndpoints.ts';
 import { createHostPolicy } from './serve/access/sameSite.ts';
 import { createJsonLogger, type LogLevel, logLevels } from './serve/jsonLogger.ts';
 import { openStore } from './store/openStore.ts';
@@ -114,7 +114,9 @@ async function readSyncConfig(file: string): Promise<ResolvedConfig> {
   if (config.store === null || config.pluginEncryptionKey === null) return config;
   const vault = new CredentialVault(config.pluginEncryptionKey);
   try {
-    return await withStore(config, config.store, (store) => withRegisteredEndpoints(config, store.plugin, vault));
+    return await withStore(config, config.store, (store) =>
+      withRegisteredEndpoints(config, store.plugin, vault),
+    );
   } catch (error) {
     throw error instanceof RegistrationError
       ? new StartError(`${cliMessages.netboxMissing({ file })} ${error.message}`)
@@ -135,7 +137,12 @@ async function runSyncCommand(args: readonly string[]): Promise<void> {
   });
   const progress = createProgressPrinter((text) => process.stderr.write(text), process.stderr.isTTY);
   try {
-    const report = await runSync(syncArguments, { config, clock: systemClock, logger, onProgress: progress.show });
+    const report = await runSync(syncArguments, {
+      config,
+      clock: systemClock,
+      logger,
+      onProgress: progress.show,
+    });
     progress.end();
     const text = syncArguments.isJson ? JSON.stringify(report) : reportLines(report).join('\n');
     await new Promise((resolve) => process.stdout.write(`${text}\n`, resolve));

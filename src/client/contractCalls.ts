@@ -2,7 +2,7 @@ import type * as z from 'zod';
 import { plainText } from '../base/text.ts';
 import { type Route, routePath } from '../contract/routes.ts';
 import { httpMessages } from '../http/httpMessages.ts';
-import { ClientError, fleetError, errorFromResponse, toFleetError } from './clientError.ts';
+import { ClientError, errorFromResponse, fleetError, toFleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
 import type { HttpClient, HttpReply } from './httpClient.ts';
 

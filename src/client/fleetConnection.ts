@@ -25,14 +25,14 @@ import { formatEventId, snapshotHeader, snapshotInParts } from '../contract/stre
 import { fleetSchemaVersion } from '../contract/version.ts';
 import type { ConnectionState, ServerCapabilities } from '../domain/store/fleetSource.ts';
 import { FleetStore } from '../domain/store/fleetStore.ts';
-import { ClientError, fleetError, errorFromResponse, toFleetError } from './clientError.ts';
+import { ClientError, errorFromResponse, fleetError, toFleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
 import type { FleetConnection } from './connection.ts';
 import { EventStreamParser, type StreamEvent } from './eventStream.ts';
 import type { HttpClient } from './httpClient.ts';
+import { ProxboxApiEndpoints } from './proxboxApiEndpoints.ts';
+import { pollProxboxApi, proxboxApiGuestDetail } from './proxboxApiPolling.ts';
 import { readRoute } from './readRoute.ts';
-import { ProxboxApiEndpoints } from './referenceEndpoints.ts';
-import { pollProxboxApi, proxboxApiGuestDetail } from './referencePolling.ts';
 import { maxRetryAfterS } from './retryAfter.ts';
 import { type EventsFilter, type EventsQuery, exportEvents, readEvents } from './timelineClient.ts';
 
@@ -434,7 +434,8 @@ function asTransient(error: FleetError): FleetError {
 
 /** Keeps the original start time if the same failure continues. */
 function withStartTime(error: FleetError, previousState: ConnectionState, nowMs: number): FleetError {
-  const known = previousState.kind === 'waiting' || previousState.kind === 'halted' ? previousState.error : null;
+  const known =
+    previousState.kind === 'waiting' || previousState.kind === 'halted' ? previousState.error : null;
   return { ...error, sinceMs: known?.code === error.code ? known.sinceMs : nowMs };
 }
 

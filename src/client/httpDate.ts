@@ -17,7 +17,9 @@ const dateFormats = [
  * in UTC, including the one without a zone, which `Date.parse` would treat as local time.
  */
 export function parseHttpDate(text: string): number | null {
-  const parts = dateFormats.map((pattern) => pattern.exec(text.trim())?.groups).find((groups) => groups !== undefined);
+  const parts = dateFormats
+    .map((pattern) => pattern.exec(text.trim())?.groups)
+    .find((groups) => groups !== undefined);
   if (parts === undefined) return null;
   const year = Number(parts.year);
   const century = year >= 100 ? 0 : year < 70 ? 2000 : 1900;

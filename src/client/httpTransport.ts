@@ -8,7 +8,7 @@ import { HttpFailure } from '../http/httpFailure.ts';
 import { httpMessages } from '../http/httpMessages.ts';
 import type { ProxyVariables } from '../http/proxySettings.ts';
 import { normalizeFingerprint, type TlsTrust } from '../http/tlsConnect.ts';
-import { ClientError, fleetError, errorFromResponse, toFleetError } from './clientError.ts';
+import { ClientError, errorFromResponse, fleetError, toFleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
 import type { HttpClient, HttpReply, HttpRequest, StreamHandlers } from './httpClient.ts';
 import { withDate } from './retryAfter.ts';

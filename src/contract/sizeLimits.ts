@@ -26,8 +26,11 @@ export class SizeLimits {
     for (const name of new Set(alternatives.flatMap(({ properties = {} }) => Object.keys(properties))))
       this.#fields.set(name, new SizeLimits(alternatives.map(({ properties }) => properties?.[name])));
     const objects = alternatives.filter(({ type }) => type === 'object');
-    this.#isStrict = objects.length > 0 && objects.every((alternative) => alternative.additionalProperties === false);
-    const others = alternatives.flatMap((alternative) => alternativesOf(alternative.items ?? alternative.additionalProperties));
+    this.#isStrict =
+      objects.length > 0 && objects.every((alternative) => alternative.additionalProperties === false);
+    const others = alternatives.flatMap((alternative) =>
+      alternativesOf(alternative.items ?? alternative.additionalProperties),
+    );
     this.#childLimits = others.length === 0 ? null : new SizeLimits(others);
   }
 
@@ -38,7 +41,9 @@ export class SizeLimits {
 
   /** Returns the limits of a field or an item. */
   of(key: string | number): SizeLimits {
-    return (typeof key === 'string' ? this.#fields.get(key) : undefined) ?? this.#childLimits ?? defaultLimits;
+    return (
+      (typeof key === 'string' ? this.#fields.get(key) : undefined) ?? this.#childLimits ?? defaultLimits
+    );
   }
 }
 

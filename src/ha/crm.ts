@@ -152,7 +152,8 @@ export class Crm {
     if (count > 0) return true;
     // Without services, a master is needed only to finish pending work, and only if no other node is doing so.
     const { master_node: master, node_status: nodeStates, node_request: requests } = record;
-    const isMasterVacant = master === undefined || nodeStates[master] !== 'online' || master === this.#env.node;
+    const isMasterVacant =
+      master === undefined || nodeStates[master] !== 'online' || master === this.#env.node;
     if (!isMasterVacant) return false;
     const isLeavingMaintenance = Object.keys(nodeStates).some(
       (node) => nodeStates[node] === 'maintenance' && !requests[node]?.maintenance,

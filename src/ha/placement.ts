@@ -108,8 +108,11 @@ export function selectNode(input: PlacementInput, preference: PlacementPreferenc
 
   // Missing metrics are logged even if there is no node to score.
   const scores = usage.scheduler.scores(sid);
-  const sorted = [...nodes].sort((a, b) => (scores.get(a) ?? 0) - (scores.get(b) ?? 0) || compareCodeUnits(a, b));
+  const sorted = [...nodes].sort(
+    (a, b) => (scores.get(a) ?? 0) - (scores.get(b) ?? 0) || compareCodeUnits(a, b),
+  );
   const currentIndex = currentNode === null ? -1 : sorted.indexOf(currentNode);
-  if (preference === 'try-next' && currentIndex >= 0 && currentIndex < sorted.length - 1) return sorted[currentIndex + 1] ?? null;
+  if (preference === 'try-next' && currentIndex >= 0 && currentIndex < sorted.length - 1)
+    return sorted[currentIndex + 1] ?? null;
   return sorted[0] ?? null;
 }

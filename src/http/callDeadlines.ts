@@ -52,7 +52,10 @@ export class CallDeadlines {
       }
       compensatedMs = stalledMs;
       const remainingMs = limitMs + stalledMs - (nowMs - startedMs);
-      timer = this.#clock.setTimeout(check, Math.min(Math.max(remainingMs, catchUpMs), hardDeadlineMs - nowMs));
+      timer = this.#clock.setTimeout(
+        check,
+        Math.min(Math.max(remainingMs, catchUpMs), hardDeadlineMs - nowMs),
+      );
     };
     let timer = this.#clock.setTimeout(check, limitMs);
     let isOpen = true;

@@ -26,11 +26,7 @@ export function configuredProxy(variables: ProxyVariables): string | null {
  *
  * @param host a name or an address, without brackets.
  */
-export async function bypassesProxy(
-  host: string,
-  port: number,
-  variables: ProxyVariables,
-): Promise<boolean> {
+export async function bypassesProxy(host: string, port: number, variables: ProxyVariables): Promise<boolean> {
   const entries = (variables.NO_PROXY || variables.no_proxy || '').toLowerCase().split(/[\s,]+/);
   const exempt = entries.flatMap((entry) => hostForPort(entry, port) ?? []);
   if (exempt.some((entry) => entry === '*' || isInDomain(host.toLowerCase(), entry))) return true;

@@ -92,7 +92,9 @@ function proxyErrorText(head: string, proxy: string): string | null {
 function connectTcp(host: string, port: number): Promise<net.Socket> {
   return new Promise((resolve, reject) => {
     const socket = net.connect({ host, port });
-    whenOpen(socket, 'connect', connectTimeoutMs, (error) => (error === null ? resolve(socket) : reject(error)));
+    whenOpen(socket, 'connect', connectTimeoutMs, (error) =>
+      error === null ? resolve(socket) : reject(error),
+    );
   });
 }
 

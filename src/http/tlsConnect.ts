@@ -6,7 +6,7 @@ import { certificateDetails } from './certificateDetails.ts';
 import { createClientContext } from './clientContext.ts';
 import type { PresentedCertificate } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
-import { bypassesProxy, type ProxyVariables, configuredProxy } from './proxySettings.ts';
+import { bypassesProxy, configuredProxy, type ProxyVariables } from './proxySettings.ts';
 import { connectViaProxy } from './proxyTunnel.ts';
 import { whenOpen } from './whenOpen.ts';
 
@@ -129,7 +129,8 @@ export function createConnector(
         }
         socket.destroy();
         const fingerprint = verifyError.certificate?.fingerprint256 ?? '';
-        const wasRecentlyRejected = lastRejected?.fingerprint === fingerprint && performance.now() < lastRejected.untilMs;
+        const wasRecentlyRejected =
+          lastRejected?.fingerprint === fingerprint && performance.now() < lastRejected.untilMs;
         if (tried + 1 === verifiers.length)
           lastRejected = { fingerprint, untilMs: performance.now() + 60_000 };
         // The first error is reported, because it concerns the configured CA.

@@ -154,7 +154,9 @@ function addNode(
           ? onCreate('offline')
           : overwritable(overwrite.device_status, node.online ? 'active' : 'offline'),
       description: overwritable(overwrite.device_description, `Proxmox node ${node.name}`),
-      ...(primaryAddress === undefined ? {} : { [primaryAddress.isV6 ? 'primary_ip6' : 'primary_ip4']: ifEmpty(primaryAddress.ref) }),
+      ...(primaryAddress === undefined
+        ? {}
+        : { [primaryAddress.isV6 ? 'primary_ip6' : 'primary_ip4']: ifEmpty(primaryAddress.ref) }),
     },
   });
 }

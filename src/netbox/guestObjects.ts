@@ -67,7 +67,8 @@ export function addGuest(
         ? null
         : { ...identityOf(knownParts.nics), uuid: knownParts.uuid ?? null, isContainer: kind === 'lxc' },
     customFields: { [vmidField]: guest.vmid },
-    completeKinds: knownParts === null ? [] : knownParts.disks === null ? ['vmInterface'] : ['vmInterface', 'disk'],
+    completeKinds:
+      knownParts === null ? [] : knownParts.disks === null ? ['vmInterface'] : ['vmInterface', 'disk'],
     fields: {
       name: authoritative(name),
       cluster: authoritative(desiredCluster.ref),

@@ -52,7 +52,8 @@ export class Identities {
         if (id !== undefined) this.#tracked.add(`${kind}:${id}`, object);
         const name =
           id === undefined
-            ? (syncStateNames.get(`${kind}:${object.id}`) ?? (hasSyncTag(object) ? legacyVmidOf(object) : undefined))
+            ? (syncStateNames.get(`${kind}:${object.id}`) ??
+              (hasSyncTag(object) ? legacyVmidOf(object) : undefined))
             : localName(id);
         if (name === undefined) continue;
         this.#names.set(`${kind}:${object.id}`, name);

@@ -75,7 +75,11 @@ export function withoutVlan(nic: DesiredObject): DesiredObject {
 }
 
 /** Clears the VLAN of an interface that has no tag in Proxmox, unless a user assigned that VLAN. */
-export function withVlanCleared(nic: DesiredObject, found: ActualObject, ownership: Ownership): DesiredObject {
+export function withVlanCleared(
+  nic: DesiredObject,
+  found: ActualObject,
+  ownership: Ownership,
+): DesiredObject {
   if (!ownsField(ownership, found, 'untagged_vlan')) return nic;
   return { ...nic, fields: { ...nic.fields, mode: whileOwned(null), untagged_vlan: whileOwned(null) } };
 }

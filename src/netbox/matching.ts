@@ -177,7 +177,8 @@ export class Matching implements MatchResults {
   /** Matches a plugin record by its key fields. */
   #matchRecord(desired: DesiredObject, keyFields: readonly string[]): Match {
     const keyValues = keyFields.map((field) => desired.fields[field]?.value);
-    if (keyValues.some((value) => isRef(value) && this.of(value.ref).state === 'held')) return { state: 'held' };
+    if (keyValues.some((value) => isRef(value) && this.of(value.ref).state === 'held'))
+      return { state: 'held' };
     const values = keyValues.map((value) => (isRef(value) ? this.idOf(value.ref) : value));
     // A record cannot exist before its owner does.
     if (values.includes(null)) return missing;

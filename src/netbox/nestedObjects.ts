@@ -45,7 +45,9 @@ export function isListNeeded(
 ): boolean {
   if (actual.wasRequested(kind)) return false;
   if (kind === 'customField')
-    return hasForeignFields(actual) || !desired.ofKind(kind).every((field) => isCustomFieldInUse(field, actual));
+    return (
+      hasForeignFields(actual) || !desired.ofKind(kind).every((field) => isCustomFieldInUse(field, actual))
+    );
   if (kind === 'tag' && needsTagDetails(desired, actual)) return true;
   // The plugin refers to roles by ID, but the report shows their names.
   const isUnnamed = ({ fields: { role } }: DesiredObject): boolean =>

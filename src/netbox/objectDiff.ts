@@ -59,7 +59,10 @@ export class ObjectDiff {
     const custom = {
       ...this.#defaultsOf(object),
       ...this.#customValues(object, null, false),
-      ...this.#recordValue(object, this.#buildOwnership(object, { origin: 'created', fields: {} }, fields, tags)),
+      ...this.#recordValue(
+        object,
+        this.#buildOwnership(object, { origin: 'created', fields: {} }, fields, tags),
+      ),
     };
     return [
       ...fields.map(([name, { value }]) => this.#fieldChange(object, name, undefined, value)),
@@ -73,7 +76,9 @@ export class ObjectDiff {
               tags.map((ref) => ({ ref })),
             ),
           ]),
-      ...(Object.keys(custom).length === 0 ? [] : [this.#fieldChange(object, 'custom_fields', undefined, custom)]),
+      ...(Object.keys(custom).length === 0
+        ? []
+        : [this.#fieldChange(object, 'custom_fields', undefined, custom)]),
     ];
   }
 
@@ -114,7 +119,10 @@ export class ObjectDiff {
       custom.push(...Object.entries(this.#recordValue(object, record)));
     if (custom.length === 0) return changes;
     const previousValues = Object.fromEntries(custom.map(([name]) => [name, stored[name] ?? null]));
-    return [...changes, this.#fieldChange(object, 'custom_fields', previousValues, Object.fromEntries(custom))];
+    return [
+      ...changes,
+      this.#fieldChange(object, 'custom_fields', previousValues, Object.fromEntries(custom)),
+    ];
   }
 
   /** Returns the desired fields, except references to objects that neither exist nor will be created. */
@@ -193,7 +201,12 @@ export class ObjectDiff {
   }
 
   /** Returns the ownership record after these fields are written. */
-  #buildOwnership(object: DesiredObject, before: Ownership, written: Fields, tags: readonly string[]): Ownership {
+  #buildOwnership(
+    object: DesiredObject,
+    before: Ownership,
+    written: Fields,
+    tags: readonly string[],
+  ): Ownership {
     const fields = { ...before.fields };
     for (const [name, field] of written) {
       const value = this.#comparable(name, field.value);

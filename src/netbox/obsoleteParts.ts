@@ -64,7 +64,10 @@ export function findObsoleteParts(
           cluster,
           subject: desired.subjectOf(owner.key),
           label,
-          reason: [partDefinitions[kind].reason, ...describeCascade(object, addresses.get(object.id), matching)].join('; '),
+          reason: [
+            partDefinitions[kind].reason,
+            ...describeCascade(object, addresses.get(object.id), matching),
+          ].join('; '),
           fields: [],
         });
     }

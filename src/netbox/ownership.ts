@@ -48,7 +48,9 @@ export function ownsField(ownership: Ownership, object: ActualObject, name: stri
 
 /** Whether a value is what NetBox stores for a field that was left empty. */
 export function isBlank(value: unknown, defaultValue: Scalar = null): boolean {
-  return value == null || value === '' || value === defaultValue || (Array.isArray(value) && value.length === 0);
+  return (
+    value == null || value === '' || value === defaultValue || (Array.isArray(value) && value.length === 0)
+  );
 }
 
 /** Whether the sync may write a field of an existing object. Every update is decided here. */

@@ -14,7 +14,7 @@ import { GuestRecords } from './guestRecords.ts';
 import { type NetBoxKind, optionalGuestFields } from './kinds.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { syncTag } from './sharedObjects.ts';
-import type { ClusterExtras, FleetSource, GuestParts, EpochSeconds } from './source.ts';
+import type { ClusterExtras, EpochSeconds, FleetSource, GuestParts } from './source.ts';
 
 /**
  * Builds the netbox-proxbox plugin's records for a cluster. They link Proxmox objects to NetBox objects, and the

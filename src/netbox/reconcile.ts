@@ -3,7 +3,7 @@ import { type ActualObject, type ActualObjects, fieldOf, sourceInfoOf } from './
 import { withAdoptionPreview } from './adoptionPreview.ts';
 import { withPlacement } from './clusterSite.ts';
 import { type DesiredObject, type DesiredObjects, isRef, type Remark } from './desired.ts';
-import { desiredVlan, withVlan, withVlanCleared, vidOf, withoutVlan } from './interfaceVlans.ts';
+import { desiredVlan, vidOf, withoutVlan, withVlan, withVlanCleared } from './interfaceVlans.ts';
 import { type KindDefinition, kindDefinitions, netBoxKinds } from './kinds.ts';
 import { isWritable, type Match, type MatchOptions } from './match.ts';
 import { Matching } from './matching.ts';
@@ -165,7 +165,8 @@ class Reconciler {
 
   #withVlan(nic: DesiredObject, actual: ActualObject | null): DesiredObject {
     const vlan = desiredVlan(nic, this.#desired);
-    if (vlan === null) return actual === null ? nic : withVlanCleared(nic, actual, this.#matching.ownership(actual));
+    if (vlan === null)
+      return actual === null ? nic : withVlanCleared(nic, actual, this.#matching.ownership(actual));
     if (vidOf(actual) === vlan.vid && !this.#needsNewVlan(nic, actual)) return withoutVlan(nic);
     const match = this.#matching.of(vlan.ref.ref);
     if (isWritable(match)) return withVlan(nic, this.#vlans.canonicalRef(vlan.ref));

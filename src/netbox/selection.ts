@@ -13,10 +13,7 @@ export function selectChanges(plan: NetBoxPlan, subjects: ReadonlySet<string>): 
     ...subjects,
     ...plan.changes.flatMap(({ key, subject }) => (subjects.has(key) ? (subject ?? []) : [])),
   ]);
-  const included = withDependencies(
-    plan.changes,
-    ({ subject }) => subject !== null && selected.has(subject),
-  );
+  const included = withDependencies(plan.changes, ({ subject }) => subject !== null && selected.has(subject));
   const addresses = new Set(included.filter(({ kind }) => kind === 'ipAddress').map(({ id }) => id));
   const releases = plan.releases.filter(({ addressId }) => addresses.has(addressId));
   return { ...plan, changes: included, releases };

@@ -11,7 +11,12 @@ export interface BackupSelection {
 
 /** Returns the selection of a scheduled job. */
 export function selectionOfJob({ vmid, all, exclude, pool }: BackupJobRecord): BackupSelection {
-  return { vmids: parseVmids(vmid), all: all === true || exclude !== null, exclude: parseVmids(exclude), pool };
+  return {
+    vmids: parseVmids(vmid),
+    all: all === true || exclude !== null,
+    exclude: parseVmids(exclude),
+    pool,
+  };
 }
 
 /**

@@ -17,10 +17,10 @@ import {
 } from './clusterStatus.ts';
 import {
   haResourceFields,
-  parseHaResourceValues,
   type PveHaGroup,
   type PveHaResource,
   type PveHaRule,
+  parseHaResourceValues,
   pveHaGroup,
   pveHaResource,
   pveHaRule,
@@ -28,8 +28,8 @@ import {
 } from './haConfig.ts';
 import {
   haStatusFields,
-  parseHaStatusValues,
   type PveHaStatusRow,
+  parseHaStatusValues,
   pveHaStatusRow,
   reuseHaStatusRow,
 } from './haStatus.ts';
@@ -106,7 +106,8 @@ const parsers: {
   nodes: () => null,
   haStatus: (entries, previous) => reuseHaStatus(parsePveRows(pveHaStatusRow, entries), previous),
   haResources: (entries, previous) => reuseHaResources(parsePveRows(pveHaResource, entries), previous),
-  haGroups: (entries, previous) => reuseRows(previous, parsePveRows(pveHaGroup, entries), ({ group }) => group),
+  haGroups: (entries, previous) =>
+    reuseRows(previous, parsePveRows(pveHaGroup, entries), ({ group }) => group),
   haRules: (entries) => parsePveRows(pveHaRule, entries),
   configNodes: (entries) => parsePveRows(pveConfigNode, entries),
   qdevice: (entries) => parsePveRows(pveQdevice, entries),

@@ -63,14 +63,18 @@ type AddResource = (resources: LocalResourceList, value: unknown, key: string) =
 /** Returns the parser for a key, or `null` if the key never refers to a local resource. */
 function parserFor(kind: 'qemu' | 'lxc', key: string): AddResource | null {
   if (volumeKeys[kind].test(key))
-    return requireString((resources, value) => addVolume(resources, kind === 'qemu' ? 'file' : 'volume', value));
+    return requireString((resources, value) =>
+      addVolume(resources, kind === 'qemu' ? 'file' : 'volume', value),
+    );
   if (deviceKeys[kind].test(key)) return requireString(addDevice);
   if (key === 'hookscript' || key === 'cicustom') return requireString(addScripts);
   if (kind === 'qemu') return key === 'args' ? requireString(addArguments) : null;
   return key === 'lxc' ? addRawLxcOptions : null;
 }
 
-function requireString(add: (resources: LocalResourceList, value: string, key: string) => boolean): AddResource {
+function requireString(
+  add: (resources: LocalResourceList, value: string, key: string) => boolean,
+): AddResource {
   return (resources, value, key) => typeof value === 'string' && add(resources, value, key);
 }
 

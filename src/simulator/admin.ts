@@ -7,12 +7,12 @@ import {
   AdminError,
   type AdminRoute,
   type AdminServices,
-  runCommand,
   emptyBody,
+  type PathParameters,
   post,
   requireCluster,
   route,
-  type PathParameters,
+  runCommand,
 } from './admin/adminRoute.ts';
 import { scenarioRoutes } from './admin/scenarioRoutes.ts';
 import { writeFaultRoutes } from './admin/writeFaultRoutes.ts';
@@ -46,8 +46,13 @@ const routes: readonly AdminRoute[] = [
     await services.updateListeners();
     return { ok: true, faults: cluster.faults.list };
   }),
-  post('/clusters/{name}/nodes/{node}/power', z.strictObject({ on: z.boolean() }), (services, segments, { on }) =>
-    runCommand(services, segments, (behavior, nowMs) => behavior.setNodePower(segments.node ?? '', on, nowMs)),
+  post(
+    '/clusters/{name}/nodes/{node}/power',
+    z.strictObject({ on: z.boolean() }),
+    (services, segments, { on }) =>
+      runCommand(services, segments, (behavior, nowMs) =>
+        behavior.setNodePower(segments.node ?? '', on, nowMs),
+      ),
   ),
   post(
     '/clusters/{name}/nodes/{node}/partition',
@@ -69,13 +74,17 @@ const routes: readonly AdminRoute[] = [
     '/clusters/{name}/nodes/{node}/shutdown',
     z.strictObject({ kind: z.enum(['shutdown', 'reboot']) }),
     (services, segments, { kind }) =>
-      runCommand(services, segments, (behavior, nowMs) => behavior.shutDownNode(segments.node ?? '', kind, nowMs)),
+      runCommand(services, segments, (behavior, nowMs) =>
+        behavior.shutDownNode(segments.node ?? '', kind, nowMs),
+      ),
   ),
   post(
     '/clusters/{name}/nodes/{node}/load',
     z.strictObject({ share: z.number().min(0).max(1) }),
     (services, segments, { share }) =>
-      runCommand(services, segments, (behavior, nowMs) => behavior.setNodeLoad(segments.node ?? '', share, nowMs)),
+      runCommand(services, segments, (behavior, nowMs) =>
+        behavior.setNodeLoad(segments.node ?? '', share, nowMs),
+      ),
   ),
   post(
     '/clusters/{name}/qdevice',
@@ -87,12 +96,15 @@ const routes: readonly AdminRoute[] = [
     '/clusters/{name}/guests/{vmid}/migrate',
     z.strictObject({ target: z.string().min(1) }),
     (services, segments, input) =>
-      runCommand(services, segments, (behavior, nowMs) => behavior.migrateGuest(Number(segments.vmid), input.target, nowMs)),
+      runCommand(services, segments, (behavior, nowMs) =>
+        behavior.migrateGuest(Number(segments.vmid), input.target, nowMs),
+      ),
   ),
   post(
     '/clusters/{name}/ha/disarm',
     z.strictObject({ mode: z.enum(['freeze', 'ignore']) }),
-    (services, segments, input) => runCommand(services, segments, (behavior, nowMs) => behavior.disarm(input.mode, nowMs)),
+    (services, segments, input) =>
+      runCommand(services, segments, (behavior, nowMs) => behavior.disarm(input.mode, nowMs)),
   ),
   post('/clusters/{name}/ha/arm', emptyBody, (services, segments) =>
     runCommand(services, segments, (behavior, nowMs) => behavior.arm(nowMs)),

@@ -131,7 +131,12 @@ export class AccessControl {
     }
     const cookie = /(?:^|;\s*)PVEAuthCookie=([^;]*)/.exec(headerValue(headers.cookie) ?? '')?.[1];
     if (cookie === undefined) throw new PveError(401, 'No ticket', { body: 'none' });
-    return this.#authenticateTicket(decodeCookie(cookie), headerValue(headers.csrfpreventiontoken), method, nowMs);
+    return this.#authenticateTicket(
+      decodeCookie(cookie),
+      headerValue(headers.csrfpreventiontoken),
+      method,
+      nowMs,
+    );
   }
 
   #authenticateToken(value: string): Identity {

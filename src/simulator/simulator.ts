@@ -121,14 +121,23 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
     speed: options.speed ?? 1,
     calm: options.calm ?? false,
   });
-  const clusterParts = new Map<string, AdminCluster & { readonly token: string; readonly password: string }>();
+  const clusterParts = new Map<
+    string,
+    AdminCluster & { readonly token: string; readonly password: string }
+  >();
   const listeners: NodeListener[] = [];
   const updateListeners = async (): Promise<void> => {
     await Promise.all(listeners.map((listener) => listener.update()));
   };
   const adminToken = randomBytes(24).toString('base64url');
   const scenario = new ScenarioRunner(world);
-  const admin = new AdminServer({ world, clusters: clusterParts, scenario, token: adminToken, updateListeners });
+  const admin = new AdminServer({
+    world,
+    clusters: clusterParts,
+    scenario,
+    token: adminToken,
+    updateListeners,
+  });
   try {
     for (const [name, cluster] of world.clusters) {
       const access = new AccessControl(cluster.world.standalone ? null : name);
@@ -255,7 +264,10 @@ function specsFor(options: SimulatorOptions): readonly ClusterSpec[] {
 /** Assigns each node a loopback address of the form `127.<1 and up>.<cluster>.<node>`. */
 function withOwnAddresses(spec: ClusterSpec, index: number): ClusterSpec {
   const network = `127.${1 + Math.floor(index / 250)}.${index % 250}`;
-  return { ...spec, nodes: spec.nodes.map((node, position) => ({ ...node, ip: `${network}.${position + 1}` })) };
+  return {
+    ...spec,
+    nodes: spec.nodes.map((node, position) => ({ ...node, ip: `${network}.${position + 1}` })),
+  };
 }
 
 function selectSpecs(options: SimulatorOptions): readonly ClusterSpec[] {

@@ -8,8 +8,8 @@ import { noLocalResources } from '../../src/aggregator/model/localResourceRecord
 import { emptyRecords, fleetRecordsSchema } from '../../src/contract/model/fleet.ts';
 import type { PveListName } from '../../src/pve/clusterLists.ts';
 import type { RawRow } from '../../src/pve/values.ts';
+import { jsonFilesOrSkip, referenceData } from '../support/proxboxApiData.ts';
 import { readingOf } from '../support/readings.ts';
-import { jsonFilesOrSkip, referenceData } from '../support/referenceData.ts';
 
 /** Recorded Proxmox VE responses. The folder is outside the repository and may be missing. */
 const folder = referenceData('pve-ha/captures/');
@@ -23,7 +23,8 @@ interface Frame {
 
 function toReading(list: PveListName, response: unknown): ListResult {
   if (Array.isArray(response)) return readingOf(list, response);
-  const text = typeof response === 'object' && response !== null && 'error' in response ? String(response.error) : '';
+  const text =
+    typeof response === 'object' && response !== null && 'error' in response ? String(response.error) : '';
   if (/migrated to rules/.test(text)) return { state: 'movedToRules' };
   if (/not implemented|no such|501/i.test(text)) return { state: 'notOffered' };
   if (typeof response === 'object' && response !== null && text === '') return readingOf(list, response);

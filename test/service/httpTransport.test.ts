@@ -165,8 +165,15 @@ describe('requests to an aggregator', () => {
       listen(https.createServer({ key: certificate.key, cert: certificate.cert, ...options }, json));
     const old = await port({ minVersion: 'TLSv1', maxVersion: 'TLSv1.1', ciphers: 'DEFAULT@SECLEVEL=0' });
     await failsWith('tlsTooOld', send(`https://127.0.0.1:${old}`));
-    const requiresClientCert = await port({ requestCert: true, rejectUnauthorized: true, maxVersion: 'TLSv1.2' });
-    await failsWith('tlsHandshake', send(`https://127.0.0.1:${requiresClientCert}`, { verify: false, fingerprint: null }));
+    const requiresClientCert = await port({
+      requestCert: true,
+      rejectUnauthorized: true,
+      maxVersion: 'TLSv1.2',
+    });
+    await failsWith(
+      'tlsHandshake',
+      send(`https://127.0.0.1:${requiresClientCert}`, { verify: false, fingerprint: null }),
+    );
   });
   const timedOut = 'HTTP/1.1 408 Request Timeout\r\nConnection: close\r\nContent-Length: 0\r\n\r\n';
   const closeMethods: Readonly<Record<string, (socket: net.Socket) => void>> = {

@@ -10,8 +10,8 @@ import { readSyncArguments, type SyncArguments } from '../../src/aggregator/cli/
 import { exitCodes, SyncError } from '../../src/aggregator/cli/syncCommand.ts';
 import { netboxSyncMessages } from '../../src/aggregator/netbox/netboxSyncMessages.ts';
 import { reportLines } from '../../src/aggregator/netbox/reportLines.ts';
+import { tryAcquireSyncLock } from '../../src/aggregator/netbox/syncLock.ts';
 import { syncReportMessages } from '../../src/aggregator/netbox/syncReportMessages.ts';
-import { tryAcquireSyncLock } from '../../src/aggregator/netbox/updateLock.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import type { NetBoxReport } from '../../src/contract/netboxReport.ts';
 import { netboxChangeMessages } from '../../src/netbox/netboxChangeMessages.ts';

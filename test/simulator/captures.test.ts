@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { jsonFilesOrSkip, referenceData } from '../support/referenceData.ts';
+import { jsonFilesOrSkip, referenceData } from '../support/proxboxApiData.ts';
 import { type Row, WorldProbe } from './support/worldProbe.ts';
 
 const folder = referenceData('pve-ha/captures/');

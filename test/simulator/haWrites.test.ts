@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { itWith, referenceData } from '../support/referenceData.ts';
+import { itWith, referenceData } from '../support/proxboxApiData.ts';
 import { WritingClient } from './support/writingClient.ts';
 
 const folder = referenceData('pve-ha/');

@@ -10,7 +10,7 @@ import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMe
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { guest, snapshotWith, rule, service } from '../unit/ha/snapshotBuilders.ts';
+import { guest, rule, service, snapshotWith } from '../unit/ha/snapshotBuilders.ts';
 import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 

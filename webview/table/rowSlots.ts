@@ -13,7 +13,11 @@ export class RowSlots {
    * @param focusedId the ID of the focused row.
    * @param isScrollOnly whether these rows belong to the same list as in the previous call.
    */
-  assign(ids: readonly string[], focusedId: string | null, isScrollOnly: boolean): ReadonlyMap<string, number> {
+  assign(
+    ids: readonly string[],
+    focusedId: string | null,
+    isScrollOnly: boolean,
+  ): ReadonlyMap<string, number> {
     const retained = new Set(isScrollOnly ? [...ids, focusedId] : [focusedId]);
     const free = [...this.#slots].flatMap(([id, slot]) => (retained.has(id) ? [] : [slot]));
     // When scrolling, slots freed at one end of the viewport are reused at the other end, outermost first.

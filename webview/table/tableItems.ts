@@ -80,7 +80,8 @@ export function visibleItems(
     .filter((term) => term !== '');
   const problemsOnly = layout.problems === true && problems > 0;
   const matches = (row: TableRow): boolean => terms.every((term) => row.haystack.includes(term));
-  const hasMatch = (row: TableRow): boolean => matches(row) || (childrenByParent.get(row.id)?.some(hasMatch) ?? false);
+  const hasMatch = (row: TableRow): boolean =>
+    matches(row) || (childrenByParent.get(row.id)?.some(hasMatch) ?? false);
   const items: Item[] = [];
   const add = (row: TableRow, depth: number): void => {
     const children = childrenByParent.get(row.id);

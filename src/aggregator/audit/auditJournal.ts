@@ -309,7 +309,10 @@ export class AuditJournal {
   }
 }
 
-function findChainProblem(row: AuditRow, head: { readonly seq: number; readonly hash: string }): string | null {
+function findChainProblem(
+  row: AuditRow,
+  head: { readonly seq: number; readonly hash: string },
+): string | null {
   if (row.seq !== head.seq + 1)
     return auditJournalMessages.rowsMissing({ first: head.seq + 1, last: row.seq - 1, row: row.seq });
   if (row.prev_hash !== head.hash) return auditJournalMessages.brokenLink({ row: row.seq });

@@ -84,7 +84,8 @@ function actionOf(action: string, values: KeysOptions): KeysCommand['run'] {
       };
     case 'bootstrap': {
       const newKey = { ...ownerOf(values), permissions: permissionsOf(values, 'view,admin') };
-      return ({ keys }) => keyOutput(() => keys.bootstrap(null, { ...newKey, expiresAtMs: null }, auditActor));
+      return ({ keys }) =>
+        keyOutput(() => keys.bootstrap(null, { ...newKey, expiresAtMs: null }, auditActor));
     }
     case 'create': {
       const newKey = { ...ownerOf(values), permissions: permissionsOf(values) };

@@ -11,10 +11,15 @@ import type { ResolvedConfig } from '../config.ts';
 import { createReaders } from '../createReaders.ts';
 import type { SyncProgress } from '../netbox/compareWithNetBox.ts';
 import { createFleetAccess } from '../netbox/fleetAccess.ts';
-import { NetBoxRunError, type SyncFleetAccess, runNetBoxSync, SweepRejectedError } from '../netbox/netboxRun.ts';
+import {
+  NetBoxRunError,
+  runNetBoxSync,
+  SweepRejectedError,
+  type SyncFleetAccess,
+} from '../netbox/netboxRun.ts';
 import { openNetBox } from '../netbox/openNetBox.ts';
 import type { ResolvedNetBox } from '../netbox/resolveNetBox.ts';
-import { tryAcquireSyncLock } from '../netbox/updateLock.ts';
+import { tryAcquireSyncLock } from '../netbox/syncLock.ts';
 import { cliMessages } from './cliMessages.ts';
 import { UsageError } from './commandLine.ts';
 import type { SyncArguments } from './syncArguments.ts';

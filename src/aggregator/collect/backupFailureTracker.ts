@@ -1,7 +1,7 @@
 import type { FailedBackup } from '../../contract/model/failedBackup.ts';
 import { type BackupLog, readBackupLog } from '../../pve/backupLog.ts';
 import type { ClusterTask } from '../history/historyStore.ts';
-import { findMissedBackups, type BackupCandidate } from './missedBackups.ts';
+import { type BackupCandidate, findMissedBackups } from './missedBackups.ts';
 
 export interface BackupFailureTrackerOptions {
   /** Sends a GET request and returns `data`. A failure does not trigger endpoint failover. */

@@ -5,7 +5,11 @@ import { HttpFailure } from '../../http/httpFailure.ts';
 import { type PveList, readPveList } from '../../pve/clusterLists.ts';
 import type { PveClusterStatusRow } from '../../pve/clusterStatus.ts';
 import type { PveReader, ResponseScanner } from '../../pve/pveClient.ts';
-import { type ClusterCaCheck, type CaFingerprintPoller, createCaFingerprintPoller } from './clusterCaCheck.ts';
+import {
+  type CaFingerprintPoller,
+  type ClusterCaCheck,
+  createCaFingerprintPoller,
+} from './clusterCaCheck.ts';
 import type { ClusterIdentity } from './clusterIdentity.ts';
 import { collectMessages } from './collectMessages.ts';
 import { classifyFailure } from './failureCategory.ts';
@@ -122,8 +126,7 @@ export class ClusterAddress<Reader extends PveReader> {
           reader.endpoint,
           collectMessages.malformedResponse({ path: statusPath }),
         );
-      const mismatch =
-        this.#identity.verify(this, list.parsed) ?? (await this.#checkCa(list.parsed.rows));
+      const mismatch = this.#identity.verify(this, list.parsed) ?? (await this.#checkCa(list.parsed.rows));
       this.#wrongCluster =
         mismatch === null ? null : new HttpFailure('unexpectedShape', reader.endpoint, mismatch);
       if (this.#wrongCluster !== null) throw this.#wrongCluster;

@@ -365,7 +365,10 @@ export class ClusterCollector {
         key: this.reader.key,
         nowMs: this.#clock.now(),
         pveVersion: this.#pveVersion,
-        views: [...endpoints.views.filter(({ node }) => !conflictingViews.some((view) => view.node === node)), ...conflictingViews],
+        views: [
+          ...endpoints.views.filter(({ node }) => !conflictingViews.some((view) => view.node === node)),
+          ...conflictingViews,
+        ],
         isSinglePartition: conflictingViews.length === 0,
         endpoints: endpoints.describe(),
         freshness: this.freshness.toRecord(this.#intervalMs()),

@@ -57,7 +57,10 @@ export class ClusterMetadata {
         const permissions = parsePermissions(await get('/access/permissions'));
         return permissions === null
           ? null
-          : { missingReadPrivileges: missingReadPrivileges(permissions), missingPrivileges: missingOperationPrivileges(permissions) };
+          : {
+              missingReadPrivileges: missingReadPrivileges(permissions),
+              missingPrivileges: missingOperationPrivileges(permissions),
+            };
       },
     });
     this.#certificates = new SlowPoller({

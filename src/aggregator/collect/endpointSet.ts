@@ -15,8 +15,8 @@ import { redactResponse } from '../../pve/redactResponse.ts';
 import { mayHaveTakenEffect } from '../../pve/writeOutcome.ts';
 import {
   type AddressConfig,
-  probeBackoffMs,
   ClusterAddress,
+  probeBackoffMs,
   type StatusResponse,
   statusPath,
 } from './clusterAddress.ts';
@@ -303,7 +303,8 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     this.#election = this.#startElection(failed, path);
     const elected = await this.#election;
     const failures = (known?.failures ?? 0) + 1;
-    if (elected === null) this.#failingPaths.set(path, { failures, untilMs: nowMs + probeBackoffMs(failures) });
+    if (elected === null)
+      this.#failingPaths.set(path, { failures, untilMs: nowMs + probeBackoffMs(failures) });
     else if (elected !== failed) failed.recordPathFailure(path, error);
     return elected;
   }
@@ -317,7 +318,11 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     return this.#preferred === original ? null : this.#preferred;
   }
 
-  #startElection(failed: Address, path: string | null, options: ElectionOptions = {}): Promise<Address | null> {
+  #startElection(
+    failed: Address,
+    path: string | null,
+    options: ElectionOptions = {},
+  ): Promise<Address | null> {
     return this.#elect(failed, path, options).finally(() => {
       this.#election = null;
     });

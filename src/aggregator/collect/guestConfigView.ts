@@ -2,7 +2,7 @@ import { backoffDelayMs } from '../../base/backoff.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
-import { type FailureScope, GuestQueue, type GuestLocation, type QueuedGuest } from './guestQueue.ts';
+import { type FailureScope, type GuestLocation, GuestQueue, type QueuedGuest } from './guestQueue.ts';
 import { GuestReadThrottle } from './guestReadThrottle.ts';
 import { waitWithTimeout } from './waitWithTimeout.ts';
 

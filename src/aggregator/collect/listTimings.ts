@@ -75,7 +75,8 @@ export class ListTimings {
     const slowFailure = this.#slowFailures.get(list);
     return {
       typicalMs: this.#typicalMs.get(list) ?? null,
-      slowFailure: slowFailure ?? [...this.#slowFailures.values()].find((error) => error === clusterFailure) ?? null,
+      slowFailure:
+        slowFailure ?? [...this.#slowFailures.values()].find((error) => error === clusterFailure) ?? null,
       inFlightMs: sentMs === undefined ? null : this.#clock.monotonicMs() - sentMs,
     };
   }

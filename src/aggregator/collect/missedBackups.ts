@@ -30,7 +30,9 @@ export async function findMissedBackups(
       ? []
       : [{ vmid: guest.vmid, reason: reason ?? status ?? '' }];
   });
-  return missed.length === 0 || selections.length === 0 ? null : { guests: missed, mayBeFewer: logged === null };
+  return missed.length === 0 || selections.length === 0
+    ? null
+    : { guests: missed, mayBeFewer: logged === null };
 }
 
 /**

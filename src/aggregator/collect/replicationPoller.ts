@@ -122,7 +122,8 @@ export class ReplicationPoller implements Disposable {
       ...[...responses.values()].flat().filter(isFailing).map(toFailedReplication),
     ];
     // Failures are reported at once. "No failures" is reported only when every job has a state.
-    this.#failed = this.#knownFailures.length > 0 || reported.length === replicas.size ? this.#knownFailures : null;
+    this.#failed =
+      this.#knownFailures.length > 0 || reported.length === replicas.size ? this.#knownFailures : null;
     this.#changed();
   }
 }

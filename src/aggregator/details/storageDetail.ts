@@ -51,7 +51,9 @@ export async function readStorageDetail(
   };
   const nodePath = `/nodes/${encodeURIComponent(node?.name ?? '')}`;
   const path = `${nodePath}/storage/${encodeURIComponent(storage.name)}`;
-  const candidates = records.guests.filter(({ node: guestNode }) => guestNode !== null && storage.nodes.includes(guestNode));
+  const candidates = records.guests.filter(
+    ({ node: guestNode }) => guestNode !== null && storage.nodes.includes(guestNode),
+  );
   const [usage, growth, thinPool] = await Promise.all([
     read(`${path}/status`, (data) => readStorageUsage([data])?.[0] ?? null),
     read(`${path}/rrddata?timeframe=${timeframe}&cf=AVERAGE`, readStorageUsage),

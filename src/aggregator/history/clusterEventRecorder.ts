@@ -186,7 +186,10 @@ export class ClusterEventRecorder implements Disposable {
         pending.splice(0, batch.length);
         this.#mergeStored(stored);
       }
-      if (isPollSuccessful && (hasChanged || Math.abs(nowMs - this.#lastHeartbeatMs) >= heartbeatIntervalMs)) {
+      if (
+        isPollSuccessful &&
+        (hasChanged || Math.abs(nowMs - this.#lastHeartbeatMs) >= heartbeatIntervalMs)
+      ) {
         this.#lastHeartbeatMs = nowMs;
         const pollState = await store.recordPoll(key, this.#lastSuccessMs ?? nowMs);
         if (pollState !== null) this.#mergeStored([pollState]);

@@ -91,9 +91,17 @@ export class KeyRepository {
   }
 
   /** Creates a key. The result holds the only copy of its secret. */
-  async create(spec: NewKey, auditActor: AuditActor): Promise<{ readonly key: string; readonly stored: StoredKey }> {
+  async create(
+    spec: NewKey,
+    auditActor: AuditActor,
+  ): Promise<{ readonly key: string; readonly stored: StoredKey }> {
     const { id, key } = mintKey();
-    const action = { ...auditActor, action: 'key_create', target: `key:${id}`, details: auditDetailsOf(spec) };
+    const action = {
+      ...auditActor,
+      action: 'key_create',
+      target: `key:${id}`,
+      details: auditDetailsOf(spec),
+    };
     return this.#options.audit.change(action, async (db) => ({
       key,
       stored: await this.#insert(db, id, key, spec, auditActor),
@@ -133,7 +141,10 @@ export class KeyRepository {
   }
 
   /** Replaces a key's secret, effective immediately. @throws KeyChangeError for unknown and revoked keys. */
-  async rotate(id: string, auditActor: AuditActor): Promise<{ readonly key: string; readonly stored: StoredKey }> {
+  async rotate(
+    id: string,
+    auditActor: AuditActor,
+  ): Promise<{ readonly key: string; readonly stored: StoredKey }> {
     const action = { ...auditActor, action: 'key_rotate', target: `key:${id}` };
     return this.#options.audit.change(action, async (db) => {
       await this.#lockKeys(db);

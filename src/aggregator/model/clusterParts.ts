@@ -135,7 +135,8 @@ export function applyRound(known: ClusterParts, results: RoundResults, nowMs: nu
     parts.configNodesVersion = configVersion(parts.status);
   }
   const device = merge('qdevice')?.[0];
-  if (device !== undefined) Object.assign(parts, mergeQuorumDevice(known, device, configVersion(parts.status)));
+  if (device !== undefined)
+    Object.assign(parts, mergeQuorumDevice(known, device, configVersion(parts.status)));
   const manager = merge('managerStatus')?.[0]?.manager_status;
   parts.managerNodes = manager?.node_status ?? known.managerNodes;
   parts.managerServices = manager?.service_status ?? known.managerServices;

@@ -47,7 +47,8 @@ export function buildCluster(
     endpoints: [...context.endpoints],
     duplicateOf: context.duplicateOf,
     authority: context.metadata.certificates?.authority ?? null,
-    missingRights: context.metadata.missingReadPrivileges === null ? null : [...context.metadata.missingReadPrivileges],
+    missingRights:
+      context.metadata.missingReadPrivileges === null ? null : [...context.metadata.missingReadPrivileges],
     failedBackups: context.metadata.failedBackups === null ? null : [...context.metadata.failedBackups],
     unaskedStops: [...context.metadata.unexpectedStops],
     missingPrivileges: [...context.metadata.missingPrivileges],

@@ -2,8 +2,8 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import {
   type ClusterFingerprint,
   clusterFingerprint,
-  haveSameGuests,
   fingerprintsMatch,
+  haveSameGuests,
 } from '../../contract/model/clusterFingerprint.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 

@@ -91,8 +91,11 @@ function createResources(
     const vmid = /^\d+$/.test(number) ? Number(number) : null;
     const state = row?.state ?? null;
     const group = row?.group ?? config?.group ?? null;
-    const setting = <T>(inRow: T | null | undefined, inConfig: T | null | undefined, defaultValue: T): T | null =>
-      resolveSetting([inRow, inConfig], config === undefined ? null : defaultValue);
+    const setting = <T>(
+      inRow: T | null | undefined,
+      inConfig: T | null | undefined,
+      defaultValue: T,
+    ): T | null => resolveSetting([inRow, inConfig], config === undefined ? null : defaultValue);
     return reuseIfEqual<HaResource>(known, {
       id: `ha:${context.key}/${sid}`,
       cluster: context.key,

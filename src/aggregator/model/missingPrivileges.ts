@@ -37,7 +37,9 @@ export function missingReadPrivileges(permissions: PvePermissions): MissingPrivi
 
 /** Returns the privileges for operations that the credential does not have on any relevant path. */
 export function missingOperationPrivileges(permissions: PvePermissions): string[] {
-  const required = operationNames.flatMap((operation) => requiredPrivileges(operation, { vmid: null, node: null }));
+  const required = operationNames.flatMap((operation) =>
+    requiredPrivileges(operation, { vmid: null, node: null }),
+  );
   const missing = required.flatMap(({ privileges, path }) => {
     const granted = path === '/' ? [permissions.get('/')] : [...permissions.values()];
     return privileges.filter((privilege) => !granted.some((onPath) => onPath?.has(privilege) === true));

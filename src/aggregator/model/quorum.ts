@@ -105,7 +105,8 @@ function countVotes(input: QuorumInput, device: Quorum['device']): Votes {
   if (counted.length < members.length) return unknownVotes;
   const expectedVotes = counted.reduce((sum, member) => sum + member.votes, 0) + device.votes;
   const neededVotes = Math.floor(expectedVotes / 2) + 1;
-  if (counted.some((member) => member.online === null)) return { ...unknownVotes, expectedVotes, neededVotes };
+  if (counted.some((member) => member.online === null))
+    return { ...unknownVotes, expectedVotes, neededVotes };
   const present = counted.flatMap(({ votes, online }) => (online === true ? [votes] : []));
   if (device.state === 'connected') present.push(device.votes);
   const votes = present.reduce((sum, count) => sum + count, 0);

@@ -14,12 +14,12 @@ import { matchClusterEndpoints, readPluginEndpoints } from './pluginEndpoints.ts
 import { applyPluginRules } from './pluginRules.ts';
 import {
   canFilterByGuest,
+  readClusterMembers,
   readClusters,
   readDeletionCascade,
   readFilters,
   readGuests,
   readMatchCandidates,
-  readClusterMembers,
 } from './readNetBox.ts';
 import { readTenants } from './readTenants.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
@@ -110,7 +110,8 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     excludePrefixes: config.excludePrefixes ?? [],
     includeTemplates: config.includeTemplates ?? true,
     hasVmTypes: release.hasVmTypes,
-    endpoints: registered === null ? null : await matchClusterEndpoints(client, registered, allRecords, actual),
+    endpoints:
+      registered === null ? null : await matchClusterEndpoints(client, registered, allRecords, actual),
     withRecords: changed === null,
   };
   const isCompared = (cluster: (typeof clusters)[number]): boolean =>

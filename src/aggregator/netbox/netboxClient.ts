@@ -199,7 +199,10 @@ export class NetBoxClient implements Disposable {
         ? new HttpFailure(
             'htmlInsteadOfJson',
             endpoint,
-            netboxSyncMessages.htmlResponse({ status: reply.status, title: titleSuffix(htmlTitle(reply.body)) }),
+            netboxSyncMessages.htmlResponse({
+              status: reply.status,
+              title: titleSuffix(htmlTitle(reply.body)),
+            }),
             details,
           )
         : new HttpFailure(

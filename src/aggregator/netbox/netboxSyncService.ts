@@ -11,15 +11,15 @@ import type { SyncProgress } from './compareWithNetBox.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import {
   NetBoxRunError,
-  type SyncFleetAccess,
   type RunRequest,
   runNetBoxSync,
+  type SyncFleetAccess,
   withNetBoxError,
 } from './netboxRun.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { readObjects } from './readObjects.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
-import { tryAcquireSyncLock } from './updateLock.ts';
+import { tryAcquireSyncLock } from './syncLock.ts';
 
 export interface NetBoxSyncServiceOptions {
   readonly config: ResolvedNetBox;
@@ -155,10 +155,10 @@ export class NetBoxSyncService implements Disposable {
   ): Promise<NetBoxReport> {
     const { config, clock, openFleet, collector } = this.#options;
     const fleetAccess = openFleet(onProgress);
-    const fleet = isSnapshotFresh ? { ...fleetAccess, refresh: async () => collector.snapshot() } : fleetAccess;
-    return this.#withClient((client) =>
-      runNetBoxSync({ client, config, fleet, request, clock, onProgress }),
-    );
+    const fleet = isSnapshotFresh
+      ? { ...fleetAccess, refresh: async () => collector.snapshot() }
+      : fleetAccess;
+    return this.#withClient((client) => runNetBoxSync({ client, config, fleet, request, clock, onProgress }));
   }
 
   #readObjects(): Promise<readonly NetBoxObject[]> {

@@ -6,7 +6,12 @@ import type { PluginEndpoint } from '../../netbox/settings.ts';
 import { allSettledOrThrow } from './allSettledOrThrow.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
-import { defaultFields, firstDeviceNameTemplate, readPluginSettings, firstDefaultRoles } from './pluginDefaults.ts';
+import {
+  defaultFields,
+  firstDefaultRoles,
+  firstDeviceNameTemplate,
+  readPluginSettings,
+} from './pluginDefaults.ts';
 import { syncOptionFields, syncOptionsOf } from './pluginSyncOptions.ts';
 import { readRecords } from './readNetBox.ts';
 

@@ -44,14 +44,18 @@ export async function readFleetSource(
       const cluster = records.clusters.find((record) => record.key === key);
       if (cluster === undefined || unreadReason(cluster) !== null) return;
       const clusterNodes = records.nodes.filter((node) => node.cluster === key);
-      const offlineNodes = new Set(clusterNodes.filter(({ online }) => online === false).map(({ name }) => name));
+      const offlineNodes = new Set(
+        clusterNodes.filter(({ online }) => online === false).map(({ name }) => name),
+      );
       const onlineNodes = clusterNodes.filter(({ online }) => online === true);
       const recorded = records.guests.filter((guest) => guest.cluster === key);
       const live = new Map<string | null, LiveGuests | null>();
       await forEachBounded(onlineNodes, inFlightLimit, async ({ name }) => {
         live.set(name, await readLiveGuests(name, recorded, get));
       });
-      const clusterGuests = recorded.map((guest) => withLiveValues(guest, live.get(guest.node)?.get(guest.vmid)));
+      const clusterGuests = recorded.map((guest) =>
+        withLiveValues(guest, live.get(guest.node)?.get(guest.vmid)),
+      );
       for (const guest of clusterGuests) current.set(guest.id, guest);
       const tasks = [
         ...onlineNodes.map((node) => async () => {

@@ -361,7 +361,10 @@ export async function readMatchCandidates(
   }
   await Promise.all([
     reader.records(desired),
-    reader.parts({ vm: matchedIds('vm', desired, subjects), device: matchedIds('device', desired, subjects) }),
+    reader.parts({
+      vm: matchedIds('vm', desired, subjects),
+      device: matchedIds('device', desired, subjects),
+    }),
   ]);
   collectNestedObjects(actual);
   await reader.vlans(desired, subjects);

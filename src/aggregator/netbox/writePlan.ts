@@ -14,7 +14,7 @@ import { allSettledOrThrow } from './allSettledOrThrow.ts';
 import { BatchWriter, type WriteFailure } from './batchWriter.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
-import { forEachInWriteOrder, isWrittenExclusively } from './writingOrder.ts';
+import { forEachInWriteOrder, isWrittenExclusively } from './writeOrder.ts';
 
 export interface WriteOptions {
   readonly clock: Clock;

@@ -108,7 +108,11 @@ export class NetBoxDeletions {
   }
 
   /** Returns the ID of the approval request for a NetBox deletion, filing one unless an earlier call did. */
-  async #findOrCreateRequest(netboxId: number | null, target: DeletionTarget, actor: IntentActor): Promise<number> {
+  async #findOrCreateRequest(
+    netboxId: number | null,
+    target: DeletionTarget,
+    actor: IntentActor,
+  ): Promise<number> {
     const { deletions } = this.#options.intent;
     const cluster = await this.#options.clusterOf(target, netboxId);
     try {

@@ -102,7 +102,10 @@ export class Plugin implements Disposable {
   }
 
   /** Returns the clusters that have a node with this name. */
-  async filterByNode(readers: readonly PveClusterReader[], node: string): Promise<readonly PveClusterReader[]> {
+  async filterByNode(
+    readers: readonly PveClusterReader[],
+    node: string,
+  ): Promise<readonly PveClusterReader[]> {
     await Promise.all(readers.map(({ key }) => this.#collector.ensureFresh(nodesMaxAgeMs, nodesWaitMs, key)));
     return readers.filter(
       ({ key }) => this.#collector.records(key)?.nodes.some(({ name }) => name === node) === true,

@@ -126,7 +126,10 @@ export class PluginEndpoints {
   }
 
   /** Returns the record for an endpoint whose cluster is already polled, or `null` if there is no such cluster. */
-  async #recordForKnownCluster(existing: PluginRecord | null, fields: PluginProxmox): Promise<PluginRecord | null> {
+  async #recordForKnownCluster(
+    existing: PluginRecord | null,
+    fields: PluginProxmox,
+  ): Promise<PluginRecord | null> {
     const { clusters, collector } = this.#options;
     const toRecord = (cluster: string): PluginRecord => ({
       kind: 'proxmox',

@@ -41,7 +41,9 @@ export function registerPluginRoutes(
       ...pluginProxmoxSchema.parse(fields),
       id,
       enabled: fields.enabled !== false,
-      allow_writes: isEnabled && endpointSettings.some((setting) => setting.cluster === cluster && setting.allow_writes === 1),
+      allow_writes:
+        isEnabled &&
+        endpointSettings.some((setting) => setting.cluster === cluster && setting.allow_writes === 1),
     }));
   };
   const toRow = async (record: PluginRecord): Promise<PluginProxmoxRow | undefined> =>
@@ -98,7 +100,9 @@ export function registerPluginRoutes(
     const readers = plugin.clusters.readers.filter(({ key }) => keys.has(key));
     const responses = await Promise.allSettled(readers.map(fetch));
     const successes = responses.flatMap((attempt) => (attempt.status === 'fulfilled' ? [attempt.value] : []));
-    const [firstError] = responses.flatMap((attempt) => (attempt.status === 'rejected' ? [attempt.reason] : []));
+    const [firstError] = responses.flatMap((attempt) =>
+      attempt.status === 'rejected' ? [attempt.reason] : [],
+    );
     if (successes.length === 0 && firstError !== undefined)
       throw ReplyError.application(
         502,

@@ -11,7 +11,7 @@ import {
   toWireNodes,
 } from './clusterRows.ts';
 import { flatMapYielding } from './flatMapYielding.ts';
-import { failureOf, malformedEntriesText, malformedCount, rowsOf } from './queryClusters.ts';
+import { failureOf, malformedCount, malformedEntriesText, rowsOf } from './queryClusters.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import { rejectIfAllFailed } from './unreachableClusters.ts';
 

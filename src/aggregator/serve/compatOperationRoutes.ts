@@ -97,7 +97,9 @@ function registerRoutesFor(
       const uuid = await idempotentRunId(
         runs,
         intent.clock,
-        typeof key === 'string' && key !== '' ? [key, actor.actor, cluster.key, operation, vmid].join('\n') : null,
+        typeof key === 'string' && key !== ''
+          ? [key, actor.actor, cluster.key, operation, vmid].join('\n')
+          : null,
       );
       // A repeated idempotency key returns the first run, even if its snapshot name was derived from the time.
       if ((await runs.find(uuid)) === null)
@@ -165,7 +167,10 @@ function registerRoutesFor(
 }
 
 /** Maps a proxbox-api request body to operation options. Options that the operation does not accept are dropped. */
-function optionsOf(operation: GuestOperation, body: Readonly<Record<string, unknown>>): Record<string, unknown> {
+function optionsOf(
+  operation: GuestOperation,
+  body: Readonly<Record<string, unknown>>,
+): Record<string, unknown> {
   const { snapname, vmstate, ...rest } = body;
   const provided: Record<string, unknown> = {
     ...(snapname === undefined ? {} : { name: snapname }),

@@ -22,8 +22,8 @@ import {
 import {
   type ClusterResponse,
   failureOf,
-  malformedEntriesText,
   malformedCount,
+  malformedEntriesText,
   rowsOf,
 } from './queryClusters.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
@@ -33,11 +33,15 @@ type HaResponse<List extends ClusterList> = Pick<ClusterResponse<List>, 'cluster
 
 /** Registers the proxbox-api-compatible HA routes. Each request reads each list of a cluster once. */
 export function registerHaRoutes(registrar: RouteRegistrar): void {
-  registrar.proxboxApiRoute(routes.haStatus, ['haStatus'], (responses) => flatMapYielding(responses, statusItems));
+  registrar.proxboxApiRoute(routes.haStatus, ['haStatus'], (responses) =>
+    flatMapYielding(responses, statusItems),
+  );
   registrar.proxboxApiRoute(routes.haResources, ['haStatus', 'haResources'], (responses) =>
     flatMapYielding(responses, resourceRows),
   );
-  registrar.proxboxApiRoute(routes.haGroups, ['haGroups'], (responses) => flatMapYielding(responses, groupRows));
+  registrar.proxboxApiRoute(routes.haGroups, ['haGroups'], (responses) =>
+    flatMapYielding(responses, groupRows),
+  );
   registrar.proxboxApiRoute(routes.haRules, ['haRules'], (responses) => flatMapYielding(responses, ruleRows));
   registrar.proxboxApiRoute(
     routes.haSummary,

@@ -57,7 +57,8 @@ export function registerIdentityRoutes(registrar: RouteRegistrar, options: Ident
     const stored = (await store?.keys.list()) ?? [];
     return { keys: stored.map((key) => toRow(key, store?.clock.now() ?? 0)) };
   });
-  if (store !== null && options.keyRing !== null) registerKeyRoutes(registrar, store, options.keyRing, options);
+  if (store !== null && options.keyRing !== null)
+    registerKeyRoutes(registrar, store, options.keyRing, options);
 }
 
 /** Returns the caller's key in the format of the NetBox plugin. The creation time of a configured key is 0. */

@@ -89,7 +89,9 @@ function toOperation(route: AnyRoute): JsonSchema {
           },
         }),
     responses: {
-      ...Object.fromEntries((route.statuses ?? [200]).map((status) => [status, successResponse(status, route)])),
+      ...Object.fromEntries(
+        (route.statuses ?? [200]).map((status) => [status, successResponse(status, route)]),
+      ),
       422: errorResponse(openApiMessages.validationError()),
       ...(route.keyless
         ? {}

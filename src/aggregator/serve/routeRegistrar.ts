@@ -157,8 +157,12 @@ export class RouteRegistrar {
       // Load balancers use HEAD for health checks.
       method: route.method === 'GET' && route.keyless ? ['GET', 'HEAD'] : route.method,
       url: route.path.replace(/\{(\w+)\}/g, ':$1'),
-      config: { keyless: route.keyless, permission: route.permission === undefined ? 'view' : route.permission },
-      bodyLimit: route.body === undefined ? ignoredBodyLimitBytes : (route.maxBodyBytes ?? defaultBodyLimitBytes),
+      config: {
+        keyless: route.keyless,
+        permission: route.permission === undefined ? 'view' : route.permission,
+      },
+      bodyLimit:
+        route.body === undefined ? ignoredBodyLimitBytes : (route.maxBodyBytes ?? defaultBodyLimitBytes),
       handler: async (request, reply) => {
         const body = await handle(request, reply);
         // The handler has already streamed its response, or the client has disconnected.

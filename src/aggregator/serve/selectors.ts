@@ -48,7 +48,9 @@ export function selectReaders(
   if (query.domain !== undefined) {
     const requested = query.domain;
     return firstMatch(inScope, 'domain', (reader) =>
-      reader.addresses.some((address) => isIP(normalizeHost(address.host)) === 0 && address.host === requested),
+      reader.addresses.some(
+        (address) => isIP(normalizeHost(address.host)) === 0 && address.host === requested,
+      ),
     );
   }
   if (query.name !== undefined) {

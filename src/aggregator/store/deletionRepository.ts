@@ -94,7 +94,11 @@ export function deletionRepository(db: Kysely<StoreSchema>, scrub: (text: string
       step: DeletionStep,
     ): Promise<DeletionRecord | null> {
       const target_json = target === null ? null : JSON.stringify(target);
-      const columns = { ...fields, reason: scrubOptional(fields.reason), snapshot_json: JSON.stringify(snapshot) };
+      const columns = {
+        ...fields,
+        reason: scrubOptional(fields.reason),
+        snapshot_json: JSON.stringify(snapshot),
+      };
       return db.transaction().execute(async (tx) => {
         const row = await tx
           .insertInto('deletion_requests')
@@ -180,7 +184,13 @@ function toRecord({ snapshot_json, target_json, ...row }: DeletionRequestRow): D
  * Returns a placeholder for an unreadable guest state, so that the request can still be listed. It never matches the
  * live guest.
  */
-function placeholderSnapshot({ vmid, kind, node, name, created_at_ms }: Omit<DeletionRecord, keyof JsonFields>) {
+function placeholderSnapshot({
+  vmid,
+  kind,
+  node,
+  name,
+  created_at_ms,
+}: Omit<DeletionRecord, keyof JsonFields>) {
   const message = storeMessages.unreadableGuestRecord();
   const id = `${kind === 'lxc' ? 'ct' : 'vm'}:${vmid}`;
   const ha = [{ subject: 'resource', id, effect: 'unknown', message }];

@@ -67,7 +67,10 @@ export async function migrate(db: Kysely<StoreSchema>, dialect: Dialect): Promis
   else await run(db);
 }
 
-async function hasUnknownMigrations(db: Kysely<StoreSchema>, known: Record<string, Migration>): Promise<boolean> {
+async function hasUnknownMigrations(
+  db: Kysely<StoreSchema>,
+  known: Record<string, Migration>,
+): Promise<boolean> {
   try {
     const { rows } = await sql<{ name: string }>`select name from kysely_migration`.execute(db);
     return rows.some(({ name }) => !(name in known));

@@ -120,9 +120,11 @@ export function parseDiff(diff: IntentDiff, index: number): ParsedDiff | Invalid
   }
   const issue = mostSpecificIssue(parsed.error.issues[0]);
   const issuePath = issue?.path.map(String) ?? [];
-  const path = ['payload', ...issuePath, ...(issue?.code === 'unrecognized_keys' ? [issue.keys[0] ?? ''] : [])].join(
-    '.',
-  );
+  const path = [
+    'payload',
+    ...issuePath,
+    ...(issue?.code === 'unrecognized_keys' ? [issue.keys[0] ?? ''] : []),
+  ].join('.');
   return {
     ...head,
     kind,

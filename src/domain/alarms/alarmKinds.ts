@@ -59,9 +59,17 @@ const guestDown = { isTimedLocally: true, hasGuestsDown: true, scope: 'guests' }
  * store, so they must not change.
  */
 const definitions = {
-  quorumLost: { usesFirstSeenTime: true, scope: 'cluster', notification: { kind: 'quorum', settleMs: 2_000 } },
+  quorumLost: {
+    usesFirstSeenTime: true,
+    scope: 'cluster',
+    notification: { kind: 'quorum', settleMs: 2_000 },
+  },
   // A network partition. The effect on guests is known only once the isolated nodes are reported as offline.
-  splitView: { usesFirstSeenTime: true, scope: 'cluster', notification: { kind: 'quorum', settleMs: 15_000 } },
+  splitView: {
+    usesFirstSeenTime: true,
+    scope: 'cluster',
+    notification: { kind: 'quorum', settleMs: 15_000 },
+  },
   nodeLost: { hasGuestsDown: true, notification: { kind: 'node', settleMs: 5_000 } },
   nodeFailing: { usesFirstSeenTime: true, notification: { kind: 'node', settleMs: 15_000 } },
   unreachable: {

@@ -8,7 +8,7 @@ import { nodeAlarms } from './nodeAlarms.ts';
 import { plannedOutageAlarms } from './plannedOutageAlarms.ts';
 import { quorumAlarms, voteAlarms } from './quorumAlarms.ts';
 import { riskAlarms } from './riskAlarms.ts';
-import { unhealthyNodeAlarms, stackAlarms } from './stackAlarms.ts';
+import { stackAlarms, unhealthyNodeAlarms } from './stackAlarms.ts';
 import { backupAlarms, certificateAlarms, replicationAlarms } from './upkeepAlarms.ts';
 
 /** The rules that apply only while the cluster's data is current. */

@@ -72,7 +72,12 @@ function shuttingDownDetails(
   };
 }
 
-function offlineDetails(input: AlarmContext, id: string, node: ClusterNode, mode: ShutdownMode): PhaseDetails {
+function offlineDetails(
+  input: AlarmContext,
+  id: string,
+  node: ClusterNode,
+  mode: ShutdownMode,
+): PhaseDetails {
   const affected = offlineNodeGuests(input, [node.name]);
   const { icon, nextStep } = plannedOfflineState(mode, null);
   const hasUnrecoverableGuest =

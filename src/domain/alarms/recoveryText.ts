@@ -83,7 +83,11 @@ function describeRestarts(
 
 function describeBlockedGuest({ name, sid, fate: outcome, why: reason }: ResourceOutcome): string {
   const format =
-    outcome === 'unknown' ? messages.uncertain : outcome === 'waits' ? messages.waiting : messages.notRecoverable;
+    outcome === 'unknown'
+      ? messages.uncertain
+      : outcome === 'waits'
+        ? messages.waiting
+        : messages.notRecoverable;
   return plainText(format({ name: name ?? sid, reason: reason ?? '' }).trimEnd(), 220);
 }
 

@@ -98,7 +98,8 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     const desired = new Map(list.map((entry) => [entry.id, entry]));
     const change = newChange();
     for (const [id, openConnection] of [...this.openConnections]) {
-      if (desired.get(id)?.connection !== openConnection.entry.connection) this.#remove(openConnection, change);
+      if (desired.get(id)?.connection !== openConnection.entry.connection)
+        this.#remove(openConnection, change);
     }
     for (const entry of list) {
       const openConnection = this.openConnections.get(entry.id);
@@ -345,7 +346,11 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
   #add(entry: ModelConnection, change: MutableChange): void {
     const subscriptions = new DisposableStore();
     const { connection } = entry;
-    const openConnection: OpenConnection = { entry, subscriptions, clockOffsetMs: connection.store.clockOffsetMs };
+    const openConnection: OpenConnection = {
+      entry,
+      subscriptions,
+      clockOffsetMs: connection.store.clockOffsetMs,
+    };
     this.openConnections.set(entry.id, openConnection);
     subscriptions.add(connection.store.onDidChange((update) => this.#storeChanged(openConnection, update)));
     subscriptions.add(connection.onDidChangeState(() => this.#connectionChanged(entry.id)));
@@ -378,7 +383,8 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
 
   #storeChanged(openConnection: OpenConnection, update: StoreChange): void {
     const offsetMs = openConnection.entry.connection.store.clockOffsetMs;
-    if (Math.abs(offsetMs - openConnection.clockOffsetMs) > offsetToleranceMs) openConnection.clockOffsetMs = offsetMs;
+    if (Math.abs(offsetMs - openConnection.clockOffsetMs) > offsetToleranceMs)
+      openConnection.clockOffsetMs = offsetMs;
     const change = newChange();
     this.invalidateOrder();
     this.#apply(openConnection, update, change);

@@ -47,9 +47,10 @@ export function scheduleStartupSummary({
       .slice(0, maxNames)
       .map((alarm) => escapeLinks(headlineWithCluster(model, alarm, staticHeadline(alarm))));
     const more = failing.length - headlines.length;
-    const list = [...headlines, ...(more > 0 ? [notificationMessages.moreClusters({ count: more })] : [])].join(
-      '; ',
-    );
+    const list = [
+      ...headlines,
+      ...(more > 0 ? [notificationMessages.moreClusters({ count: more })] : []),
+    ].join('; ');
     notify({
       kind: 'start',
       transition: 'start',

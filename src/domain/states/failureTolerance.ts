@@ -2,7 +2,7 @@ import { plainText } from '../../base/text.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
-import { isShortOfMemory } from '../../ha/prediction/loadAfter.ts';
+import { isShortOfMemory } from '../../ha/prediction/targetLoads.ts';
 import { failureToleranceMessages as messages } from './failureToleranceMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { notReportedState, stateView } from './states.ts';
@@ -73,7 +73,9 @@ export function evaluateFailureTolerance(
   const impacts = predictions.flatMap((prediction): FailureImpact[] => {
     const node = plainText(prediction.lost[0] ?? '', 40);
     if (prediction.quorum.holds === false) return [{ node, downCount: null, failing: 0, details: [] }];
-    const failing = prediction.resources.filter(({ fate: outcome }) => outcome === 'fails' || outcome === 'down').length;
+    const failing = prediction.resources.filter(
+      ({ fate: outcome }) => outcome === 'fails' || outcome === 'down',
+    ).length;
     const down = prediction.resources.filter(
       ({ fate: outcome }) => outcome === 'fails' || outcome === 'down' || outcome === 'stuck',
     );
@@ -85,7 +87,8 @@ export function evaluateFailureTolerance(
   );
   // While the cluster has quorum, a resource waits only if HA is disarmed.
   const isDisarmed = predictions.some(
-    ({ quorum, resources }) => quorum.holds === true && resources.some(({ fate: outcome }) => outcome === 'waits'),
+    ({ quorum, resources }) =>
+      quorum.holds === true && resources.some(({ fate: outcome }) => outcome === 'waits'),
   );
   if (isDisarmed && worst?.downCount !== null) return disarmed;
   if (worst !== undefined) {
@@ -100,7 +103,8 @@ export function evaluateFailureTolerance(
     return withBadge(state, impactBadge(worst, impacts.length - 1), worst.details);
   }
   const unreported = predictions.find(
-    ({ quorum, resources }) => quorum.holds === null || resources.some(({ fate: outcome }) => outcome === 'unknown'),
+    ({ quorum, resources }) =>
+      quorum.holds === null || resources.some(({ fate: outcome }) => outcome === 'unknown'),
   );
   if (unreported !== undefined || gaps.length > 0) {
     const reason =

@@ -4,8 +4,8 @@ import type { PageInput } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
 import { taskAddressOf } from '../../domain/model/taskAddress.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
-import { prepareDisableHttps, withoutVerification } from '../connections/tlsChoices.ts';
 import { tlsPromptMessages } from '../connections/tlsPromptMessages.ts';
+import { prepareDisableHttps, withoutVerification } from '../connections/tlsSettings.ts';
 import { showError, showModal } from '../dialogs.ts';
 import type { Services } from '../services.ts';
 

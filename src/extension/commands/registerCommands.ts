@@ -127,11 +127,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
       });
   });
   register('proxbox.row.openConsole', async (argument) => {
-    const {
-      requestedDisplay,
-      openConsole,
-      pickConsole,
-    } = await import('../consoles/openConsole.ts');
+    const { requestedDisplay, openConsole, pickConsole } = await import('../consoles/openConsole.ts');
     const id = knownRecordId(model, argument) ?? (await pickConsole(services));
     if (id !== undefined) await openConsole(await changes.load(), id, requestedDisplay(argument));
   });
@@ -281,7 +277,11 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     (await import('./operations/nodeOperations.ts')).setNodeMaintenance(await changes.load(), true, argument),
   );
   register('proxbox.node.leaveMaintenance', async (argument) =>
-    (await import('./operations/nodeOperations.ts')).setNodeMaintenance(await changes.load(), false, argument),
+    (await import('./operations/nodeOperations.ts')).setNodeMaintenance(
+      await changes.load(),
+      false,
+      argument,
+    ),
   );
   register('proxbox.node.returnGuests', async (argument) =>
     (await import('./operations/returnGuests.ts')).returnGuests(await changes.load(), argument),

@@ -1,9 +1,9 @@
 import {
   type ConnectionDraft,
-  updateTlsSettings,
   draftNode,
-  parseAddressInput,
   type ParsedAddress,
+  parseAddressInput,
+  updateTlsSettings,
   verifiesSsl,
 } from './connectionDraft.ts';
 import { connectionSetupMessages } from './connectionSetupMessages.ts';
@@ -106,7 +106,13 @@ export const verifySslStep: Step = async (draft, position) =>
   applyAnswer(
     await showPickStep<boolean | 'keep'>(position, tlsPromptMessages.verifyQuestion(), [
       ...(verifiesSsl(draft) === null
-        ? [{ label: tlsPromptMessages.keepSettings(), description: partialVerificationText(draft), value: 'keep' as const }]
+        ? [
+            {
+              label: tlsPromptMessages.keepSettings(),
+              description: partialVerificationText(draft),
+              value: 'keep' as const,
+            },
+          ]
         : []),
       ...currentFirst(verifiesSsl(draft) ?? true, {
         on: {

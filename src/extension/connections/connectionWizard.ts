@@ -19,10 +19,10 @@ import {
 import type { TrustedNodes } from './clusterNodes.ts';
 import {
   type ConnectionDraft,
-  updateTlsSettings,
   type DraftNode,
   draftToSecret,
   draftToSetting,
+  updateTlsSettings,
 } from './connectionDraft.ts';
 import { connectionSetupMessages } from './connectionSetupMessages.ts';
 import { isEndpoint } from './endpointAddress.ts';
@@ -204,7 +204,11 @@ async function applyChoice(
         const serverName =
           draft.name || draft.host || draft.nodes[0]?.host || connectionSetupMessages.unnamedServer();
         if (await confirmCertificate(error.certificate, serverName, error.endpoint))
-          updateTlsSettings(draft, { fingerprint: error.certificate.fingerprint256 }, presentingNodeFilter(draft, error));
+          updateTlsSettings(
+            draft,
+            { fingerprint: error.certificate.fingerprint256 },
+            presentingNodeFilter(draft, error),
+          );
       }
       return null;
     case 'caFile': {
@@ -213,7 +217,8 @@ async function applyChoice(
         canSelectMany: false,
         filters: { Certificates: ['pem', 'crt', 'cer'] },
       });
-      if (chosen?.[0] !== undefined) updateTlsSettings(draft, { caFile: chosen[0].fsPath }, presentingNodeFilter(draft, error));
+      if (chosen?.[0] !== undefined)
+        updateTlsSettings(draft, { caFile: chosen[0].fsPath }, presentingNodeFilter(draft, error));
       return null;
     }
     case 'unverified': {
@@ -223,14 +228,18 @@ async function applyChoice(
         tlsPromptMessages.unverifiedWarning(),
         connect,
       );
-      if (answer === connect) updateTlsSettings(draft, { verifySsl: false }, presentingNodeFilter(draft, error));
+      if (answer === connect)
+        updateTlsSettings(draft, { verifySsl: false }, presentingNodeFilter(draft, error));
       return null;
     }
   }
 }
 
 /** Matches the node that presented the rejected certificate, so that the user's choice applies only to that node. */
-function presentingNodeFilter({ nodes }: ConnectionDraft, error: FleetError | null): (node: DraftNode) => boolean {
+function presentingNodeFilter(
+  { nodes }: ConnectionDraft,
+  error: FleetError | null,
+): (node: DraftNode) => boolean {
   return (node) => nodes.length === 1 || isEndpoint(node, error?.endpoint ?? null);
 }
 

@@ -4,9 +4,9 @@ import {
   type ClusterNode,
   hasCaSignedNodes,
   nodesOfCluster,
-  withPinnedCertificate,
   trustAuthority,
   trustEachNode,
+  withPinnedCertificate,
 } from './clusterNodes.ts';
 import type { ConnectionDraft, DraftNode } from './connectionDraft.ts';
 import { isEndpoint } from './endpointAddress.ts';

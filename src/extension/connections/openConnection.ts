@@ -197,7 +197,10 @@ function addressOfDemo(
 /** The NetBox section of an aggregator's configuration. */
 export type NetBoxInput = NonNullable<AggregatorConfigInput['netbox']>;
 
-async function netboxConfigSection(setting: ProxmoxSetting, { storeFolder, netboxConfigFor }: OpenConnectionOptions) {
+async function netboxConfigSection(
+  setting: ProxmoxSetting,
+  { storeFolder, netboxConfigFor }: OpenConnectionOptions,
+) {
   const netbox = storeFolder === null ? null : await netboxConfigFor(setting);
   return netbox === null ? {} : { netbox };
 }

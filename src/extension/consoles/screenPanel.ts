@@ -41,7 +41,12 @@ class ScreenPanel {
   #session: ConsoleSession | null;
   #state: 'loading' | 'open' | 'opening' | 'ended' | 'closed' = 'loading';
 
-  constructor(services: Services, panel: vscode.WebviewPanel, opener: ConsoleOpener, session: ConsoleSession) {
+  constructor(
+    services: Services,
+    panel: vscode.WebviewPanel,
+    opener: ConsoleOpener,
+    session: ConsoleSession,
+  ) {
     this.#services = services;
     this.#panel = panel;
     this.#opener = opener;

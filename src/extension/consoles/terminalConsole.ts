@@ -90,7 +90,9 @@ export class TerminalConsole implements vscode.Pseudoterminal {
     this.#session = null;
     this.#state = 'ended';
     // Reset any colors that the last program left on.
-    this.#writeEmitter.fire(`\x1b[0m\r\n${consoleTabMessages.closed({ reason: plainText(reason, 300) })}\r\n`);
+    this.#writeEmitter.fire(
+      `\x1b[0m\r\n${consoleTabMessages.closed({ reason: plainText(reason, 300) })}\r\n`,
+    );
   }
 
   async #reopen(): Promise<void> {

@@ -94,7 +94,9 @@ export class FindingDiagnostics implements Disposable {
     const before = this.#published.get(clusterId);
     if (before !== undefined && before.uri.toString() !== uri.toString()) this.#collection.delete(before.uri);
     // The text is long for a large cluster, so build it only if it is open or has diagnostics.
-    const isOpen = vscode.workspace.textDocuments.some((openDocument) => openDocument.uri.toString() === uri.toString());
+    const isOpen = vscode.workspace.textDocuments.some(
+      (openDocument) => openDocument.uri.toString() === uri.toString(),
+    );
     const alarms = model.alarms.forCluster(clusterId);
     const isNeeded = findings.length + alarms.length > 0 || isOpen;
     const document = isNeeded ? this.#documentOf(clusterId) : null;

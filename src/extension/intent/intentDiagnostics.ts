@@ -32,7 +32,9 @@ export class IntentDiagnostics implements Disposable {
   }
 
   #publish({ uri, session }: IntentDocument): void {
-    const document = vscode.workspace.textDocuments.find((candidate) => candidate.uri.toString() === uri.toString());
+    const document = vscode.workspace.textDocuments.find(
+      (candidate) => candidate.uri.toString() === uri.toString(),
+    );
     if (document === undefined || this.#documents.find(uri.toString()) === undefined) {
       this.#collection.delete(uri);
       return;

@@ -153,7 +153,9 @@ export class IntentDocumentManager implements Disposable {
     session.setText(document.getText());
     this.#runs
       .restore(intentDocument)
-      .then((wasRunning) => (wasRunning && !this.hasOpenPage(intentDocument) ? this.#showRun(intentDocument) : undefined))
+      .then((wasRunning) =>
+        wasRunning && !this.hasOpenPage(intentDocument) ? this.#showRun(intentDocument) : undefined,
+      )
       .catch((error: unknown) => this.#services.logger.warn('Failed to open the page of a run', { error }));
     return intentDocument;
   }

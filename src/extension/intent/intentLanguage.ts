@@ -27,7 +27,10 @@ export function registerIntentLanguage(
           const language = intentLanguageOf(document.uri.path);
           if (language === null) return [];
           const offset = document.offsetAt(position);
-          const completionSource = createCompletionSource(model, documents.sessionOf(document)?.session.target()?.id);
+          const completionSource = createCompletionSource(
+            model,
+            documents.sessionOf(document)?.session.target()?.id,
+          );
           return completionsAt(document.getText(), language, offset, schema, completionSource).map(
             (completion, index) => {
               // A VMID alone means little, so always show the description next to it.

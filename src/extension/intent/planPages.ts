@@ -35,6 +35,8 @@ export class PlanPages {
   async openRun(address: RunAddress): Promise<void> {
     const followsRun = ({ follower }: IntentSession): boolean => follower?.uuid === address.runUuid;
     const document = this.#documents.sessions.find(({ session }) => followsRun(session));
-    await (document === undefined ? this.#pages.open(planPageType, runPageKey(address)) : this.openPlan(document));
+    await (document === undefined
+      ? this.#pages.open(planPageType, runPageKey(address))
+      : this.openPlan(document));
   }
 }

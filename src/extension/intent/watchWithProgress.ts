@@ -3,13 +3,13 @@ import { systemClock } from '../../base/clock.ts';
 import type { Event } from '../../base/event.ts';
 import { formatDuration } from '../../base/format.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
-import {
-  waitPromptButtons,
-  stillRunningText,
-  promptAfterMs,
-  watchWithPrompt,
-} from '../../ui/changes/longWatch.ts';
 import { runStateMessages } from '../../ui/changes/runStateMessages.ts';
+import {
+  promptAfterMs,
+  stillRunningText,
+  waitPromptButtons,
+  watchWithPrompt,
+} from '../../ui/changes/waitPrompt.ts';
 import { showWarning, withProgressNotification } from '../dialogs.ts';
 
 /** Shows a progress notification for a long-running task. */

@@ -90,7 +90,12 @@ export class QuorumStatusBarItem implements Disposable {
    */
   #setCommand({ command, argument }: QuorumSummary['target']): void {
     const currentCommand = this.#item.command;
-    if (typeof currentCommand === 'object' && currentCommand.command === command && currentCommand.arguments?.[0] === argument) return;
+    if (
+      typeof currentCommand === 'object' &&
+      currentCommand.command === command &&
+      currentCommand.arguments?.[0] === argument
+    )
+      return;
     this.#item.command = {
       title: extensionMessages.open(),
       command,

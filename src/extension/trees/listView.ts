@@ -52,7 +52,12 @@ export class ListView implements Disposable, vscode.TreeDataProvider<ListRow> {
 
   getTreeItem(row: ListRow): vscode.TreeItem {
     const { TreeItemCollapsibleState: CollapsibleState } = vscode;
-    const collapsibleState = row.children.length === 0 ? CollapsibleState.None : row.isExpanded ? CollapsibleState.Expanded : CollapsibleState.Collapsed;
+    const collapsibleState =
+      row.children.length === 0
+        ? CollapsibleState.None
+        : row.isExpanded
+          ? CollapsibleState.Expanded
+          : CollapsibleState.Collapsed;
     const item = new vscode.TreeItem(row.label, collapsibleState);
     item.id = row.id;
     item.description = row.description;

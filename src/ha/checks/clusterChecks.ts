@@ -12,8 +12,10 @@ const emptyResult: CheckResult = { findings: [], unknowns: [] };
 export function checkTwoVotes({ cluster: { mode, quorum } }: ClusterSnapshot): CheckResult {
   if (mode !== 'cluster') return emptyResult;
   const { expectedVotes, device } = quorum;
-  if (device.state === 'unknown') return { ...emptyResult, unknowns: [missingDataMessages.quorumDeviceMissing()] };
-  if (expectedVotes === null) return { ...emptyResult, unknowns: [missingDataMessages.expectedVotesMissing()] };
+  if (device.state === 'unknown')
+    return { ...emptyResult, unknowns: [missingDataMessages.quorumDeviceMissing()] };
+  if (expectedVotes === null)
+    return { ...emptyResult, unknowns: [missingDataMessages.expectedVotesMissing()] };
   if (device.state !== 'none' || expectedVotes !== 2) return emptyResult;
   return {
     findings: [

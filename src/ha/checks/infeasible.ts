@@ -48,7 +48,11 @@ export function infeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAn
           count: resources.length,
         }),
       ),
-      explanation: joinSentences(reason(), checkMessages.rulesIgnored({ count: ids.length }), quoteProxmoxError(reported)),
+      explanation: joinSentences(
+        reason(),
+        checkMessages.rulesIgnored({ count: ids.length }),
+        quoteProxmoxError(reported),
+      ),
       nextStep: nextStep(),
       subjects: subjectsOf({
         sids: resources,

@@ -44,7 +44,10 @@ export function missingPrivilegeFor(
  * Returns a sentence that explains why a part of the cluster may be incomplete, or `null` if nothing is known to be
  * hidden.
  */
-export function explainHiddenData(cluster: Pick<Cluster, 'missingRights'>, part: HiddenDataKind): string | null {
+export function explainHiddenData(
+  cluster: Pick<Cluster, 'missingRights'>,
+  part: HiddenDataKind,
+): string | null {
   const missing = missingPrivilegeFor(cluster, part);
   return missing === null ? null : describeMissingPrivilege(missing);
 }

@@ -67,7 +67,9 @@ export function unknownGuests({ rules, resources, guests }: ClusterSnapshot): Fi
     ...rules
       .filter(({ disabled }) => !disabled)
       .flatMap((rule): Finding[] => {
-        const referenced = [...new Set(splitList(rule.resources.join(',')))].filter((sid) => !managed.has(sid));
+        const referenced = [...new Set(splitList(rule.resources.join(',')))].filter(
+          (sid) => !managed.has(sid),
+        );
         const absent = referenced.filter((sid) => !existing.has(sid));
         const unmanaged = referenced.filter((sid) => existing.has(sid));
         return [

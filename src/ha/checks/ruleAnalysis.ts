@@ -1,6 +1,10 @@
 import { type ClusterSnapshot, configOf, isRejected, sectionsOf } from '../prediction/clusterSnapshot.ts';
 import { avoidanceCaveat, avoidsNodes } from '../prediction/nodeChoiceCaveats.ts';
-import { connectedResources, type UninterpretableRule, uninterpretableRules } from '../prediction/unclearRules.ts';
+import {
+  connectedResources,
+  type UninterpretableRule,
+  uninterpretableRules,
+} from '../prediction/uninterpretableRules.ts';
 import { type AffinityRule, readRules, ruleIdOfGroup, rulesOfGroups } from '../rules/affinityRules.ts';
 import { findConflicts, type RuleConflict } from '../rules/checkRules.ts';
 import { type CompiledRules, compileFeasible } from '../rules/compileRules.ts';

@@ -1,6 +1,6 @@
 import { compareCodeUnits } from '../haRecords.ts';
 import { affinityNodes, nodeChoice } from '../placement.ts';
-import { type Load, LoadScheduler, addLoads } from '../usage/loadScheduler.ts';
+import { addLoads, type Load, LoadScheduler } from '../usage/loadScheduler.ts';
 import { rateByTopsis } from '../usage/topsis.ts';
 import { queueMove } from './commandQueue.ts';
 import type { Round } from './managerState.ts';
@@ -130,9 +130,13 @@ function bundlesOf(round: Round): Bundle[] {
   for (const sid of round.sids) {
     if (records[sid]?.state !== 'started') continue;
     const colocated = [...(rules.together.get(sid) ?? [])].filter((other) => records[other] !== undefined);
-    if (colocated.some((other) => records[other]?.state === 'migrate' || records[other]?.state === 'relocate'))
+    if (
+      colocated.some((other) => records[other]?.state === 'migrate' || records[other]?.state === 'relocate')
+    )
       continue;
-    const members = [sid, ...colocated.filter((other) => records[other]?.state === 'started')].sort(compareCodeUnits);
+    const members = [sid, ...colocated.filter((other) => records[other]?.state === 'started')].sort(
+      compareCodeUnits,
+    );
     const source = records[sid]?.node;
     const [leader] = members;
     if (leader === undefined || source === undefined || bundles.has(leader)) continue;

@@ -17,7 +17,7 @@ import { processQueue } from './commandQueue.ts';
 import { disarmStep } from './disarming.ts';
 import { applyGroupFailback, GroupMigration } from './groupMigration.ts';
 import { Round, type SchedulerSettings } from './managerState.ts';
-import { updateNodeStatuses } from './nodeViews.ts';
+import { updateNodeStatuses } from './nodeStatus.ts';
 import { runPasses } from './servicePasses.ts';
 
 /**

@@ -119,7 +119,11 @@ function affectsPlacement(rule: HaRule, round: SimulatedRound): boolean {
 }
 
 /** Returns whether this node list excludes or ranks any of the available nodes. */
-function restrictsNodes(nodes: readonly PrioritizedNode[], isStrict: boolean, { usable }: SimulatedRound): boolean {
+function restrictsNodes(
+  nodes: readonly PrioritizedNode[],
+  isStrict: boolean,
+  { usable }: SimulatedRound,
+): boolean {
   const listedAvailable = nodes.filter(({ name }) => usable.includes(name));
   if (listedAvailable.length < usable.length) return isStrict || listedAvailable.length > 0;
   return new Set(listedAvailable.map(({ priority }) => priority)).size > 1;

@@ -27,7 +27,8 @@ export function drainProgress(snapshot: ClusterSnapshot, name: string): DrainPro
   const node = snapshot.nodes.find((candidate) => candidate.name === name);
   if (node === undefined) return { state: 'unknown', ...unknownCounts };
   const inMaintenance = snapshot.cluster.mode === 'standalone' ? false : isInMaintenance(node);
-  if (inMaintenance !== true) return { state: inMaintenance === false ? 'inUse' : 'unknown', ...unknownCounts };
+  if (inMaintenance !== true)
+    return { state: inMaintenance === false ? 'inUse' : 'unknown', ...unknownCounts };
   const onNode = snapshot.resources.filter((resource) => resource.node === name);
   const isReported = snapshot.resources.every(
     (resource) => resource.node !== null && (resource.node !== name || isActive(resource) !== null),
@@ -39,7 +40,8 @@ export function drainProgress(snapshot: ClusterSnapshot, name: string): DrainPro
     stuck: node.online === true && left.length > 0 ? countStuck(snapshot, name, left) : 0,
     moved: isManagerStatusCurrent(snapshot.cluster)
       ? snapshot.resources.filter(
-          ({ maintenanceNode, node: currentNode }) => maintenanceNode === name && currentNode !== null && currentNode !== name,
+          ({ maintenanceNode, node: currentNode }) =>
+            maintenanceNode === name && currentNode !== null && currentNode !== name,
         ).length
       : null,
   };

@@ -117,7 +117,9 @@ function evaluateNode(
   }
   if (!candidates.includes(node)) {
     const colocatedNode = candidates[0] ?? '';
-    const others = [...(round.rules.together.get(sid) ?? [])].filter((other) => usesNode(round, other, colocatedNode));
+    const others = [...(round.rules.together.get(sid) ?? [])].filter((other) =>
+      usesNode(round, other, colocatedNode),
+    );
     return {
       verdict: 'lower',
       why: explanationMessages.colocatedElsewhere({ others: others.join(', '), node: colocatedNode }),

@@ -2,10 +2,10 @@ import type { MaintenanceReadiness } from '../../contract/model/maintenance.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import { sidOf } from './guestIds.ts';
-import { isShortOfMemory, lowMemoryWarning } from './loadAfter.ts';
 import { isMigrating } from './maintenanceState.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import { readinessMessages } from './readinessMessages.ts';
+import { isShortOfMemory, lowMemoryWarning } from './targetLoads.ts';
 
 type ReadinessFacts = Omit<MaintenanceReadiness, 'answer' | 'reasons'>;
 

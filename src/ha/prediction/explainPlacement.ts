@@ -4,7 +4,13 @@ import type { PlacementExplanation } from '../../contract/model/placementExplana
 import { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
 import { type ConsideredSource, consideredRules } from './consideredRules.ts';
-import { evaluateNodes, findCandidates, labelOf, type NodeCandidates, findNodeAffinitySource } from './evaluateNodes.ts';
+import {
+  evaluateNodes,
+  findCandidates,
+  findNodeAffinitySource,
+  labelOf,
+  type NodeCandidates,
+} from './evaluateNodes.ts';
 import { explanationMessages } from './explanationMessages.ts';
 import { isInMaintenance, isMigrating } from './maintenanceState.ts';
 import { isPlacementConfigMissing, missingOrStaleInputs } from './missingInputs.ts';

@@ -10,7 +10,6 @@ import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
 import { drainProgress } from './drainProgress.ts';
 import { evaluateReadiness } from './evaluateReadiness.ts';
 import { sidOf } from './guestIds.ts';
-import { predictTargetLoads } from './loadAfter.ts';
 import { isActive, isMigrating } from './maintenanceState.ts';
 import { guestCaveats, isPlacementConfigMissing, missingOrStaleInputs } from './missingInputs.ts';
 import { nodeChoiceCaveats } from './nodeChoiceCaveats.ts';
@@ -21,6 +20,7 @@ import { quorumAfter } from './quorumAfter.ts';
 import { readinessMessages } from './readinessMessages.ts';
 import { explainNoEligibleNode, violatedRules } from './ruleViolations.ts';
 import { simulateDrain } from './settle.ts';
+import { predictTargetLoads } from './targetLoads.ts';
 
 /**
  * Predicts the effect of putting a node in maintenance and powering it off: which HA resources move and where, which
@@ -142,7 +142,8 @@ function drainBlocker(
   if (node.online === null)
     return { fate: 'unknown', why: readinessMessages.onlineStateMissing({ node: name }) };
   if (!node.online) return { fate: 'waits', why: readinessMessages.nodeOffline({ node: name }) };
-  if (isPlacementConfigMissing(snapshot)) return { fate: 'unknown', why: predictionMessages.rulesNotLoaded() };
+  if (isPlacementConfigMissing(snapshot))
+    return { fate: 'unknown', why: predictionMessages.rulesNotLoaded() };
   return null;
 }
 
@@ -203,7 +204,8 @@ function stayingGuests(
       const sid = sidOf(guest);
       const ownOutcome = outcomeBySid.get(sid);
       const base = { sid, name: guest.name };
-      if (ownOutcome !== undefined) return ownOutcome.fate === 'stays' ? [{ ...base, why: ownOutcome.why }] : [];
+      if (ownOutcome !== undefined)
+        return ownOutcome.fate === 'stays' ? [{ ...base, why: ownOutcome.why }] : [];
       if (guest.haManaged === 'notManaged') return [{ ...base, why: readinessMessages.notManaged() }];
       return [{ ...base, why: readinessMessages.managementUnknown() }];
     })

@@ -8,12 +8,16 @@ import { explainMissingSection } from '../checks/notChecked.ts';
 import { type ClusterSnapshot, isIgnored, recordOf } from './clusterSnapshot.ts';
 import { sidOf } from './guestIds.ts';
 import { nodeChoiceCaveats } from './nodeChoiceCaveats.ts';
-import { uninterpretableRules } from './unclearRules.ts';
+import { uninterpretableRules } from './uninterpretableRules.ts';
 import { unknownNodeCaveats } from './unknownNodeCaveats.ts';
 
 /** Returns one sentence for each input that a prediction is missing. The prediction is exact if there are none. */
 export function missingInputs(snapshot: ClusterSnapshot): string[] {
-  return [...missingOrStaleInputs(snapshot), ...guestCaveats(snapshot.guests), ...nodeChoiceCaveats(snapshot)];
+  return [
+    ...missingOrStaleInputs(snapshot),
+    ...guestCaveats(snapshot.guests),
+    ...nodeChoiceCaveats(snapshot),
+  ];
 }
 
 /** Returns a caveat if it is unknown whether some guests are managed by HA. */

@@ -24,7 +24,8 @@ export function failbackCaveats({
   const sidsInRules = new Set(rules.flatMap((rule) => (rule.disabled === true ? [] : rule.resources)));
   const unreported = resources.filter(
     (resource) =>
-      (resource.group !== null || sidsInRules.has(resource.sid)) && reportedFailback(resource, groups) === null,
+      (resource.group !== null || sidsInRules.has(resource.sid)) &&
+      reportedFailback(resource, groups) === null,
   ).length;
   return unreported === 0 ? [] : [missingDataMessages.failbackMissing({ count: unreported })];
 }

@@ -6,7 +6,7 @@ import { type CompiledRules, compileFeasible } from '../rules/compileRules.ts';
 import { type ClusterSnapshot, configOf, isRejected, recordOf, sectionsOf } from './clusterSnapshot.ts';
 import { reportedFailback } from './reportedFailback.ts';
 import { loadMetrics } from './reportedLoad.ts';
-import { connectedResources, uninterpretableRules } from './unclearRules.ts';
+import { connectedResources, uninterpretableRules } from './uninterpretableRules.ts';
 
 /** The HA services and rules of a snapshot, prepared once and shared by all predictions on it. */
 export interface ReportedServices {

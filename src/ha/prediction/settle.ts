@@ -103,10 +103,16 @@ function completeLrmWork({ target, ...record }: ServiceRecord, { alive }: Member
 }
 
 /** Starts migrating a running service if placement selects a different node. */
-function tryStartMigration(round: SimulatedRound, sid: string, record: ServiceRecord, { inMaintenance }: Members): boolean {
+function tryStartMigration(
+  round: SimulatedRound,
+  sid: string,
+  record: ServiceRecord,
+  { inMaintenance }: Members,
+): boolean {
   const { node = '' } = record;
   const isOnMaintenanceNode = inMaintenance.has(node);
-  if (!isOnMaintenanceNode && (round.isUnconstrained(sid, record) || !round.usable.includes(node))) return false;
+  if (!isOnMaintenanceNode && (round.isUnconstrained(sid, record) || !round.usable.includes(node)))
+    return false;
   const currentRecord: ServiceRecord = isOnMaintenanceNode ? { ...record, maintenance_node: node } : record;
   round.set(sid, currentRecord);
   const target = round.select(sid, 'none');

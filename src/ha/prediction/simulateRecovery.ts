@@ -124,9 +124,13 @@ function outcomeOf(
   if (isLost)
     return { ...base, fate: 'stays', why: predictionMessages.notMovedInState({ state: record.state }) };
   if (record.node === node) return { ...base, fate: 'stays', why: null };
-  const isOnMaintenanceNode = snapshot.nodes.some(({ name: nodeName, haState }) => nodeName === node && haState === 'maintenance');
+  const isOnMaintenanceNode = snapshot.nodes.some(
+    ({ name: nodeName, haState }) => nodeName === node && haState === 'maintenance',
+  );
   if (!isOnMaintenanceNode && round.reported.failbackUnreported.has(sid))
     return { ...base, fate: 'unknown', why: predictionMessages.failbackMissing() };
-  const reason = isOnMaintenanceNode ? predictionMessages.leavesMaintenanceNode() : predictionMessages.rulesPreferTarget();
+  const reason = isOnMaintenanceNode
+    ? predictionMessages.leavesMaintenanceNode()
+    : predictionMessages.rulesPreferTarget();
   return { ...base, fate: 'moves', to: record.node ?? null, why: reason };
 }

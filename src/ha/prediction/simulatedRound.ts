@@ -42,7 +42,9 @@ export class SimulatedRound {
       const record = records[sid];
       if (record === undefined) return false;
       this.usage.setRecord(sid, record);
-      return record.state !== 'started' || !nodes.has(record.node ?? '') || !this.isUnconstrained(sid, record);
+      return (
+        record.state !== 'started' || !nodes.has(record.node ?? '') || !this.isUnconstrained(sid, record)
+      );
     });
   }
 

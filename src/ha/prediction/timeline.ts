@@ -64,7 +64,9 @@ export function timelineOf({
     ];
   if (isDisarmed) return [...start, { atS: 0, text: predictionMessages.timelineDisarmed() }];
   const takeover = isMasterLost ? [{ atS: takeoverS, text: predictionMessages.timelineNewMaster() }] : [];
-  const placed = outcomes.filter(({ from, fate: outcome }) => recoveryOutcomes.has(outcome) && lost.includes(from ?? ''));
+  const placed = outcomes.filter(
+    ({ from, fate: outcome }) => recoveryOutcomes.has(outcome) && lost.includes(from ?? ''),
+  );
   // HA fences only nodes that have resources to recover.
   const fenced = lost.filter((name) => placed.some(({ from }) => from === name));
   if (fenced.length === 0)

@@ -5,7 +5,6 @@ import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
 import { sidOf } from './guestIds.ts';
-import { predictTargetLoads } from './loadAfter.ts';
 import { isSupposedToRun } from './maintenanceState.ts';
 import { hasValidRequestState, isPlacementConfigMissing, missingInputs } from './missingInputs.ts';
 import { predictionMessages } from './predictionMessages.ts';
@@ -14,9 +13,10 @@ import { isQuoratePartition, quorumAfter } from './quorumAfter.ts';
 import { type ReportedServices, reportedServices } from './reportedServices.ts';
 import { violatedRules } from './ruleViolations.ts';
 import { simulateRecovery } from './simulateRecovery.ts';
+import { predictTargetLoads } from './targetLoads.ts';
 import { fenceS, timelineOf } from './timeline.ts';
 import { unrecoverable } from './unrecoverable.ts';
-import { quorumLoss, outcomeWithoutQuorum } from './withoutQuorum.ts';
+import { outcomeWithoutQuorum, quorumLoss } from './withoutQuorum.ts';
 
 /**
  * Predicts the effect of node failures: whether the cluster keeps quorum, where HA recovers each resource, and which

@@ -1,5 +1,5 @@
 import { compareCodeUnits, type ServiceConfig } from '../haRecords.ts';
-import { parseBoolean, splitList, parseNodePriorities, type Section } from './sections.ts';
+import { parseBoolean, parseNodePriorities, type Section, splitList } from './sections.ts';
 
 /** Parses HA affinity rules, and converts HA groups to rules. */
 
@@ -69,13 +69,19 @@ export function rulesOfGroups(
 
 /** Groups positive rules that share a service. Each rule joins the earliest group that it overlaps. */
 export function groupPositives(rules: readonly ResourceAffinityRule[]): ResourceAffinityRule[][] {
-  const smallest = (rule: ResourceAffinityRule): string => [...rule.resources].sort(compareCodeUnits)[0] ?? '';
-  const ordered = [...rules].sort((a, b) => compareCodeUnits(smallest(a), smallest(b)) || compareCodeUnits(a.id, b.id));
+  const smallest = (rule: ResourceAffinityRule): string =>
+    [...rule.resources].sort(compareCodeUnits)[0] ?? '';
+  const ordered = [...rules].sort(
+    (a, b) => compareCodeUnits(smallest(a), smallest(b)) || compareCodeUnits(a.id, b.id),
+  );
   const groups: ResourceAffinityRule[][] = [];
   /** The index of the first group that contains each resource. */
   const groupOf = new Map<string, number>();
   for (const rule of ordered) {
-    const groupIndex = Math.min(groups.length, ...[...rule.resources].map((sid) => groupOf.get(sid) ?? Infinity));
+    const groupIndex = Math.min(
+      groups.length,
+      ...[...rule.resources].map((sid) => groupOf.get(sid) ?? Infinity),
+    );
     const group = groups[groupIndex] ?? [];
     groups[groupIndex] = group;
     group.push(rule);

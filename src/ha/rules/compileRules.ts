@@ -2,13 +2,13 @@ import type { ServiceConfig } from '../haRecords.ts';
 import {
   type AffinityRule,
   groupPositives,
+  intersects,
   isNegative,
   isPositive,
   type NodeAffinityRule,
   type ResourceAffinityRule,
   readRules,
   rulesOfGroups,
-  intersects,
 } from './affinityRules.ts';
 import { findInfeasibleRules } from './checkRules.ts';
 import type { Section } from './sections.ts';

@@ -1,5 +1,10 @@
 import type { LoadMetrics } from '../haEnvironment.ts';
-import { compareCodeUnits, type ServiceConfig, type ServiceRecord, unrecordedServices } from '../haRecords.ts';
+import {
+  compareCodeUnits,
+  type ServiceConfig,
+  type ServiceRecord,
+  unrecordedServices,
+} from '../haRecords.ts';
 import { BasicScheduler } from './basicScheduler.ts';
 import { LoadScheduler } from './loadScheduler.ts';
 import type { Scheduler, UsedNodes } from './scheduler.ts';

@@ -10,9 +10,9 @@ import {
   type AdminRoute,
   type AdminServices,
   emptyBody,
+  type PathParameters,
   post,
   requireCluster,
-  type PathParameters,
 } from './adminRoute.ts';
 
 const dayMs = 86_400_000;
@@ -44,7 +44,8 @@ export const writeFaultRoutes: readonly AdminRoute[] = [
         (nodeKey) => node === undefined || storage.shared || nodeKey === node,
       );
       if (nodeKeys.length === 0) throw new AdminError(404, `'${segments.name}' has no node '${node}'.`);
-      for (const nodeKey of nodeKeys) storage.usedBytes.set(nodeKey, Math.max(0, storage.totalBytes - freeBytes));
+      for (const nodeKey of nodeKeys)
+        storage.usedBytes.set(nodeKey, Math.max(0, storage.totalBytes - freeBytes));
       world.revision += 1;
       return { ok: true };
     },

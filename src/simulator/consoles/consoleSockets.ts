@@ -93,7 +93,13 @@ export class ConsoleSockets {
     requirePrivilege(identity, requiredAccess);
     const { port, vncticket = '' } = checkParams(Object.fromEntries(query), rules);
     const found = cluster.consoles.claim(
-      { ticket: vncticket, port: Number(port), user: identity.user, path: requiredAccess.path, host: node.name },
+      {
+        ticket: vncticket,
+        port: Number(port),
+        user: identity.user,
+        path: requiredAccess.path,
+        host: node.name,
+      },
       now(),
     );
     if (found === 'refused') throw new PveError(401, 'permission denied - invalid PVEVNC ticket\n');
@@ -114,7 +120,8 @@ export class ConsoleSockets {
       socket.close();
       return;
     }
-    const reader = ticket.kind === 'picture' ? this.#createVncServer(session) : this.#createTerminalReader(session);
+    const reader =
+      ticket.kind === 'picture' ? this.#createVncServer(session) : this.#createTerminalReader(session);
     socket.on('message', (data) => {
       // Messages are Buffers unless another binary type is configured.
       if (!reader.read(data as Buffer)) socket.close();

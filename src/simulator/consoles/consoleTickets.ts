@@ -75,10 +75,17 @@ export class ConsoleTickets {
   ): ConsoleTicket | 'refused' | 'silent' {
     const found = [...this.#tickets].find(
       ({ ticket, port, user, path }) =>
-        ticket === presented.ticket && port === presented.port && user === presented.user && path === presented.path,
+        ticket === presented.ticket &&
+        port === presented.port &&
+        user === presented.user &&
+        path === presented.path,
     );
     if (found === undefined || nowMs - found.issuedAtMs > ticketLifetimeMs) return 'refused';
-    if (found.host !== presented.host || found.state !== 'waiting' || nowMs - found.issuedAtMs > connectTimeoutMs)
+    if (
+      found.host !== presented.host ||
+      found.state !== 'waiting' ||
+      nowMs - found.issuedAtMs > connectTimeoutMs
+    )
       return 'silent';
     found.state = 'open';
     return found;

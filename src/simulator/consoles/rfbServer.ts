@@ -173,12 +173,14 @@ export class RfbServer {
       return;
     }
     this.#pressedKeys.add(key);
-    const isPressed = (keysyms: readonly number[]): boolean => keysyms.some((keysym) => this.#pressedKeys.has(keysym));
+    const isPressed = (keysyms: readonly number[]): boolean =>
+      keysyms.some((keysym) => this.#pressedKeys.has(keysym));
     const { input, onReset } = this.#options;
     if (key === keys.delete && isPressed(controlKeys) && isPressed(altKeys)) onReset();
     else if (key === keys.enter) input.type('\r');
     else if (key === keys.backspace) input.type('\x7f');
-    else if (key >= 0x20 && key <= 0xff) input.type(String.fromCharCode(isPressed(controlKeys) ? key & 0x1f : key));
+    else if (key >= 0x20 && key <= 0xff)
+      input.type(String.fromCharCode(isPressed(controlKeys) ? key & 0x1f : key));
   }
 }
 

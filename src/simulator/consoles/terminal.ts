@@ -123,9 +123,10 @@ export class SimulatedTerminal {
       case 'hostname':
         return hostname;
       case 'seq':
-        return Array.from({ length: Math.min(100_000, Number(args[0]) || 0) }, (_value, index) => index + 1).join(
-          '\n',
-        );
+        return Array.from(
+          { length: Math.min(100_000, Number(args[0]) || 0) },
+          (_value, index) => index + 1,
+        ).join('\n');
       case 'stty':
         return args[0] === 'size' ? `${this.#size.rows} ${this.#size.columns}` : 'speed 38400 baud';
       case 'uptime':

@@ -63,7 +63,8 @@ export class TermproxyReader {
       return 'taken';
     }
     const input = /^0:(\d{1,8}):/.exec(header);
-    if (input === null) return /^(?:0(?::\d{0,8})?|1(?::\d{0,5}){0,2})$/.test(header) ? 'incomplete' : 'wrong';
+    if (input === null)
+      return /^(?:0(?::\d{0,8})?|1(?::\d{0,5}){0,2})$/.test(header) ? 'incomplete' : 'wrong';
     const length = Number(input[1]);
     if (this.#buffer.length < input[0].length + length) return 'incomplete';
     this.#consume(input[0].length);

@@ -17,7 +17,9 @@ export const accessRoutes: readonly Route[] = [
     const requestedPath = query.get('path');
     const all = [...privileges, ...(view.cluster.release.haRules ? agentPrivileges : ['VM.Monitor'])];
     const permissions: Record<string, Record<string, 1>> = {};
-    for (const path of requestedPath === null ? new Set([...standardPaths, ...grantedPaths]) : [requestedPath]) {
+    for (const path of requestedPath === null
+      ? new Set([...standardPaths, ...grantedPaths])
+      : [requestedPath]) {
       const granted = all.filter((privilege) => hasPrivilege(path, privilege));
       if (granted.length > 0)
         permissions[path] = Object.fromEntries(granted.map((privilege) => [privilege, 1]));

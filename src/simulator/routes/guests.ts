@@ -109,7 +109,10 @@ function featureRow({ query, view }: RouteContext, guest: SimGuest): Row {
   const isLocal = disksOf(guest.type, guest.config).some(
     ({ volid }) => cluster.volumes.storage(storageOf(volid))?.shared === false,
   );
-  return { hasFeature: isSupported ? 1 : 0, nodes: isLocal ? [view.nodeOf(guest)] : [...cluster.nodes.keys()] };
+  return {
+    hasFeature: isSupported ? 1 : 0,
+    nodes: isLocal ? [view.nodeOf(guest)] : [...cluster.nodes.keys()],
+  };
 }
 
 function guestList(context: RouteContext, type: GuestType): Row[] {

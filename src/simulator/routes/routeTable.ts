@@ -75,7 +75,11 @@ export function matchRoute(method: string, path: string): RouteMatch<Route> | nu
 }
 
 /** Finds the route for a method and a path among prepared ones. */
-export function findRoute<R>(prepared: PreparedRoutes<R>, method: string, path: string): RouteMatch<R> | null {
+export function findRoute<R>(
+  prepared: PreparedRoutes<R>,
+  method: string,
+  path: string,
+): RouteMatch<R> | null {
   // Proxmox skips empty parts of a path.
   const parts = joinVolumeSegments(path.split('/').filter((part) => part !== ''));
   for (const { route, segments } of prepared.get(`${method} ${parts.length}`) ?? []) {

@@ -17,7 +17,10 @@ export const storageRoutes: readonly Route[] = [
     return reply(
       view.cluster.storages
         .filter((storage) => isOnNode(storage, node))
-        .filter((storage) => canView(context, storage) && (storageFilter === null || storageFilter === storage.storage))
+        .filter(
+          (storage) =>
+            canView(context, storage) && (storageFilter === null || storageFilter === storage.storage),
+        )
         .filter((storage) => content?.every((kind) => storage.content.split(',').includes(kind)) ?? true)
         .map((storage) => {
           const row = stateRow(storage, node);

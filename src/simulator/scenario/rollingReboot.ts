@@ -13,7 +13,10 @@ export const rollingReboot: Scenario = {
   },
 };
 
-function* rebootNode({ cluster, report, runCommand: act }: ScenarioContext, node: string): Generator<Wait, void, void> {
+function* rebootNode(
+  { cluster, report, runCommand: act }: ScenarioContext,
+  node: string,
+): Generator<Wait, void, void> {
   const countRemainingServices = (): number =>
     Object.values(cluster.store.managerStatus?.service_status ?? {}).filter(
       (record) => record.node === node && !['stopped', 'error'].includes(record.state),

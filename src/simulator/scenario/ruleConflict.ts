@@ -15,7 +15,9 @@ export const ruleConflict: Scenario = {
     if (separationRule === null) return;
     const resources = separationRule.resources.slice(0, 2);
     try {
-      report(scenarioMessages.conflictAdded({ resources: resources.join(' and '), rule: separationRule.rule }));
+      report(
+        scenarioMessages.conflictAdded({ resources: resources.join(' and '), rule: separationRule.rule }),
+      );
       cluster.store.rules.set(name, {
         type: 'resource-affinity',
         rule: name,

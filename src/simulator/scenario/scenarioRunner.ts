@@ -51,7 +51,9 @@ export class ScenarioRunner {
       throw new WorldCommandError(scenarioMessages.alreadyRunning({ id: this.#active.id }));
     const scenario = scenarios.find((candidate) => candidate.id === id);
     if (scenario === undefined) throw new WorldCommandError(scenarioMessages.unknownScenario({ id }));
-    const cluster = this.#candidateClusters(clusterName).find((candidate) => scenario.isApplicable(candidate));
+    const cluster = this.#candidateClusters(clusterName).find((candidate) =>
+      scenario.isApplicable(candidate),
+    );
     if (cluster === undefined)
       throw new WorldCommandError(
         clusterName === undefined

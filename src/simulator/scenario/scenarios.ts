@@ -1,9 +1,9 @@
 import { groupMigration } from './groupMigration.ts';
+import { networkPartition } from './networkPartition.ts';
 import { nodeFailure } from './nodeFailure.ts';
 import { rollingReboot } from './rollingReboot.ts';
 import { ruleConflict } from './ruleConflict.ts';
 import type { Scenario } from './scenario.ts';
-import { networkPartition } from './split.ts';
 
 /** All scenarios, in the order in which they are offered. */
 export const scenarios: readonly Scenario[] = [

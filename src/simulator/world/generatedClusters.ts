@@ -1,5 +1,5 @@
 import type { ClusterSpec } from './clusterSpec.ts';
-import { installFiles } from './defaultWorld/parts.ts';
+import { installFiles } from './defaultWorld/commonSpecs.ts';
 import type { GuestSpec } from './guestSpec.ts';
 import type { HaGroup, HaRule } from './model.ts';
 import type { ReleaseName } from './release.ts';
@@ -24,7 +24,12 @@ export function generateClusterSpecs(size: WorldSize): ClusterSpec[] {
   );
 }
 
-function generateClusterSpec(name: string, index: number, size: WorldSize, release: ReleaseName): ClusterSpec {
+function generateClusterSpec(
+  name: string,
+  index: number,
+  size: WorldSize,
+  release: ReleaseName,
+): ClusterSpec {
   const nodes = Array.from({ length: size.nodes }, (_, position) => ({
     name: `${name}-n${String(position + 1).padStart(2, '0')}`,
     ip: `10.${index % 256}.${Math.floor(position / 250)}.${(position % 250) + 1}`,

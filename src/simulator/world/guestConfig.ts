@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { isDiskKey, bootDisk, markUnused, volumeOf } from './guestDisks.ts';
+import { bootDisk, isDiskKey, markUnused, volumeOf } from './guestDisks.ts';
 import type { SimGuest } from './model.ts';
 
 /** Keys that Proxmox returns as numbers. All others are strings, including a VM's memory. */

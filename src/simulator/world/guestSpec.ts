@@ -7,7 +7,7 @@ import type { HaResource, SimCluster, SimGuest } from './model.ts';
 import { printSize } from './propertyString.ts';
 import type { Random } from './random.ts';
 import { createSnapshot } from './snapshots.ts';
-import { fileName, defaultFormat, type Volume } from './volumes.ts';
+import { defaultFormat, fileName, type Volume } from './volumes.ts';
 
 const gib = 1024 ** 3;
 const hourMs = 3_600_000;
@@ -59,7 +59,9 @@ export function buildGuest(spec: GuestSpec, cluster: SimCluster, random: Random,
   const type = spec.type ?? 'qemu';
   const status = spec.template === true ? 'stopped' : (spec.status ?? 'running');
   const isRunning = status !== 'stopped';
-  const startedAtMs = isRunning ? nowMs - random.between(1, 900) * hourMs - random.between(0, 3599) * 1000 : null;
+  const startedAtMs = isRunning
+    ? nowMs - random.between(1, 900) * hourMs - random.between(0, 3599) * 1000
+    : null;
   const diskBytes = (spec.diskGib ?? (type === 'qemu' ? 32 : 8)) * gib;
   const guest: SimGuest = {
     vmid: spec.vmid,

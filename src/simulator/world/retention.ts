@@ -50,7 +50,9 @@ export function prunedBackups(newestFirst: readonly Volume[], retention: Retenti
   const candidates = newestFirst.filter(({ backup }) => backup?.isProtected !== true);
   const isKept = new Map<Volume, boolean>();
   for (const [name, periodOf] of Object.entries(periods)) {
-    const covered = new Set(candidates.filter((candidate) => isKept.get(candidate)).map(({ ctime }) => periodOf(ctime)));
+    const covered = new Set(
+      candidates.filter((candidate) => isKept.get(candidate)).map(({ ctime }) => periodOf(ctime)),
+    );
     const added = new Set<string | number>();
     for (const backup of candidates) {
       const period = periodOf(backup.ctime);

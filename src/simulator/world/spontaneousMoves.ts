@@ -22,7 +22,8 @@ export class SpontaneousMoves {
     if (!quorate || nowMs < this.#nextAtMs) return null;
     this.#nextAtMs = nowMs + this.#delayMs();
     if ([...nodes.values()].some(({ member }) => !member)) return null;
-    if (Object.values(store.managerStatus?.node_status ?? {}).some((status) => status !== 'online')) return null;
+    if (Object.values(store.managerStatus?.node_status ?? {}).some((status) => status !== 'online'))
+      return null;
     const constrained = new Set([...store.rules.values()].flatMap(({ resources }) => resources));
     const movable = [...guests.values()].filter((guest) => {
       const sid = sidOf(guest);

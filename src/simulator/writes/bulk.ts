@@ -59,7 +59,12 @@ const clusterRoutes = (
 
 export const bulkRoutes: readonly WriteRoute[] = [...nodeRoutes, ...clusterRoutes];
 
-function runBulkAction(context: WriteContext, type: string, action: BulkAction, isClusterWide: boolean): string {
+function runBulkAction(
+  context: WriteContext,
+  type: string,
+  action: BulkAction,
+  isClusterWide: boolean,
+): string {
   const { params, parameters, view, live, user } = context;
   if (isClusterWide && !view.cluster.release.haRules)
     throw new PveError(501, `Method 'POST /cluster/bulk-action/guest/${action}' not implemented`);
@@ -91,7 +96,8 @@ function runBulkAction(context: WriteContext, type: string, action: BulkAction, 
         {
           share: 0,
           run(task) {
-            if (isClusterWide) task.log.push(`${headings[action]}${params.target ?? ''}: ${vmids.join(', ')}`);
+            if (isClusterWide)
+              task.log.push(`${headings[action]}${params.target ?? ''}: ${vmids.join(', ')}`);
             for (const guest of selectedGuests(context, vmids, isClusterWide ? null : node)) {
               const upid = startGuestTask(context, guest, action, isClusterWide, task);
               if (upid !== null) started.push(upid);

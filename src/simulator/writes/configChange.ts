@@ -58,14 +58,16 @@ function staysPending(guest: SimGuest, key: string, value: string): boolean {
   if (isDiskKey(guest.type, key) && isCdrom(parseDisk(guest.type, value)) && guest.config.has(key))
     return false;
   return (
-    !hotpluggableKeys[guest.type].test(key) || (guest.type === 'lxc' && /^mp\d+$/.test(key) && guest.config.has(key))
+    !hotpluggableKeys[guest.type].test(key) ||
+    (guest.type === 'lxc' && /^mp\d+$/.test(key) && guest.config.has(key))
   );
 }
 
 function deleteKey({ view }: WriteContext, guest: SimGuest, node: string, key: string, log: string[]): void {
   if (setFlagKey(guest, key, null)) return;
   if (guest.type === 'lxc') {
-    if (requiredContainerKeys.has(key)) throw new PveError(500, `unable to delete required option '${key}'\n`);
+    if (requiredContainerKeys.has(key))
+      throw new PveError(500, `unable to delete required option '${key}'\n`);
     requireUnprotectedDrive(guest, key, 'remove');
   }
   const value = guest.config.get(key) ?? guest.pending.get(key) ?? undefined;

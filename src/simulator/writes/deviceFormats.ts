@@ -33,7 +33,8 @@ function optionsRule(rules: Rules, { first, alias = {}, models = [] }: OptionNam
       for (const part of value.split(',')) {
         if (part.trim() === '') continue;
         const separatorIndex = part.indexOf('=');
-        if (separatorIndex === 0 || separatorIndex === part.length - 1) return 'missing key in comma-separated list property';
+        if (separatorIndex === 0 || separatorIndex === part.length - 1)
+          return 'missing key in comma-separated list property';
         if (separatorIndex === -1 && first === undefined)
           return 'value without key, but schema does not define a default key';
         const name = separatorIndex === -1 ? (first ?? '') : part.slice(0, separatorIndex);

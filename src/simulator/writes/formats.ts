@@ -66,7 +66,8 @@ export const addressList: Rule = text({
 });
 /** Name servers of a container. */
 export const ipList: Rule = text({
-  format: (value) => (splitList(value).every(isAddress) ? null : 'value does not look like a valid IP address'),
+  format: (value) =>
+    splitList(value).every(isAddress) ? null : 'value does not look like a valid IP address',
 });
 
 /** Snippets that replace the generated cloud-init data. */

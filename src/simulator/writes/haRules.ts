@@ -103,7 +103,8 @@ function storeRule(
   const rule = ruleOfSection({ type: kind, id, properties: { ...provided, ...comment } });
   const unexpectedKey =
     rule === null ? undefined : Object.keys(provided).find((key) => !allowedKeys[rule.type].includes(key));
-  if (unexpectedKey !== undefined) throw new PveError(500, `${prefix}unexpected property '${unexpectedKey}'\n`);
+  if (unexpectedKey !== undefined)
+    throw new PveError(500, `${prefix}unexpected property '${unexpectedKey}'\n`);
   if (rule === null) throw new PveError(500, `${prefix}missing value for required option 'affinity'\n`);
   const unmanaged = rule.resources.filter((sid) => !store.resources.has(sid));
   if (unmanaged.length > 0)

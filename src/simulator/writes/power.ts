@@ -197,7 +197,9 @@ function shutDown(context: WriteContext, guest: SimGuest, action: 'shutdown' | '
   const { params, view, random } = context;
   const { guestStartMs, guestStopMs, secondMs } = view.cluster.timings;
   const isVm = guest.type === 'qemu';
-  const configuredTimeoutS = isVm ? parseOptions(guest.config.get('startup') ?? '', 'order').get('down') : undefined;
+  const configuredTimeoutS = isVm
+    ? parseOptions(guest.config.get('startup') ?? '', 'order').get('down')
+    : undefined;
   const timeoutMs = Number(params.timeout ?? configuredTimeoutS ?? defaultTimeoutS) * secondMs;
   const isDown = guest.startedAtMs === null;
   const stopsInTime = isDown || !isVm || (handlesShutdown(guest) && guestStopMs <= timeoutMs);

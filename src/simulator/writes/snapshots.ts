@@ -178,7 +178,8 @@ function rollBack(context: WriteContext): string {
         guest.lock = null;
         refreshDerivedFields(guest);
         if (withMemory) startGuest(guest, nowMs, random);
-        else if (params.start === '1') runPowerAction({ ...context, view: view.at(nowMs), params: {} }, 'start');
+        else if (params.start === '1')
+          runPowerAction({ ...context, view: view.at(nowMs), params: {} }, 'start');
       },
     },
   ]);

@@ -58,7 +58,8 @@ export function requirePrivileges(
     any === true
       ? privileges.some((privilege) => hasPrivilege(resolvedPath, privilege))
       : privileges.every((privilege) => hasPrivilege(resolvedPath, privilege));
-  if (!granted) throw new PveError(403, `Permission check failed (${resolvedPath}, ${privileges.join('|')})\n`);
+  if (!granted)
+    throw new PveError(403, `Permission check failed (${resolvedPath}, ${privileges.join('|')})\n`);
 }
 
 /** Throws the cluster file system's 500 error if the node has no quorum. */

@@ -1,6 +1,6 @@
 import { consoleRoutes } from '../consoles/consoleRoutes.ts';
 import { findRoute, prepareRoutes, type RouteMatch } from '../routes/routeTable.ts';
-import { backupRoute } from './backUp.ts';
+import { backupRoute } from './backup.ts';
 import { bulkRoutes } from './bulk.ts';
 import { configRoutes } from './changeConfig.ts';
 import { cloneRoutes } from './cloneGuest.ts';

@@ -29,7 +29,13 @@ export function deletionBanners(
   ];
 }
 
-function banner(tone: Banner['tone'], icon: string, what: string, reason: string | null, next: string): Banner {
+function banner(
+  tone: Banner['tone'],
+  icon: string,
+  what: string,
+  reason: string | null,
+  next: string,
+): Banner {
   return { id: what, tone, icon, what, why: reason, next, buttons: [], sinceMs: null };
 }
 

@@ -10,7 +10,7 @@ import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
-import { permissionFor, deletionState } from '../changes/deletionStates.ts';
+import { deletionState, permissionFor } from '../changes/deletionStates.ts';
 import { formatIntentError } from '../changes/intentErrors.ts';
 import { actionMessagesOf } from '../changes/requestActions.ts';
 import { requestGuestLabel, withClusterDisplayName } from '../changes/requestGuestLabel.ts';

@@ -4,7 +4,7 @@ import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
-import { permissionFor, deletionState, needsMyDecision } from '../changes/deletionStates.ts';
+import { deletionState, needsMyDecision, permissionFor } from '../changes/deletionStates.ts';
 import { type ListRow, messageRow } from '../changes/listRow.ts';
 import { changeLabel } from '../changes/planText.ts';
 import { actionMessagesOf, withSnapshot } from '../changes/requestActions.ts';

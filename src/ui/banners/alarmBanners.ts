@@ -182,7 +182,9 @@ function persistentAlarmsBanner(
           : bannerMessages.warningList({ warnings }),
       next: null,
       sinceMs: null,
-      buttons: buttons.filter(({ label }, index) => buttons.findIndex((other) => other.label === label) === index),
+      buttons: buttons.filter(
+        ({ label }, index) => buttons.findIndex((other) => other.label === label) === index,
+      ),
     },
   ];
 }

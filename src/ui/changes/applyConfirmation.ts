@@ -98,7 +98,8 @@ function changeLines(plan: PlanReply): string[] {
         ? [`    ${plainText(verdict.message, 200)}`]
         : []),
       ...haChanges(verdict).map(
-        (consequence) => `    ${changeTextMessages.haConsequence({ consequence: haConsequenceText(consequence) })}`,
+        (consequence) =>
+          `    ${changeTextMessages.haConsequence({ consequence: haConsequenceText(consequence) })}`,
       ),
     ]);
   if (verdicts.length > maxListedChanges)

@@ -188,7 +188,9 @@ function fleetSuggestions(
   const guests = (): readonly GuestSuggestion[] =>
     cluster === null
       ? []
-      : fleet.guests(cluster).filter((suggestion) => kind === null || suggestion.kind === null || suggestion.kind === kind);
+      : fleet
+          .guests(cluster)
+          .filter((suggestion) => kind === null || suggestion.kind === null || suggestion.kind === kind);
   switch (path[2]) {
     case 'node':
       return cluster === null ? [] : fleet.nodes(cluster);

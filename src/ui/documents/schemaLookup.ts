@@ -37,7 +37,10 @@ export function fieldsAt(root: SchemaNode, path: SourcePath, value: unknown): Sc
       const existing = fields.get(key);
       if (existing === undefined) fields.set(key, { key, schema, required });
       else if (existing.schema.const !== undefined && schema.const !== undefined)
-        fields.set(key, { ...existing, schema: { ...existing.schema, ...mergeConstants(existing.schema, schema) } });
+        fields.set(key, {
+          ...existing,
+          schema: { ...existing.schema, ...mergeConstants(existing.schema, schema) },
+        });
     }
   return [...fields.values()].sort((a, b) => Number(b.required) - Number(a.required));
 }

@@ -14,7 +14,7 @@ import { lastKnownState, notReportedState } from '../../domain/states/states.ts'
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { resourceConfigCells } from '../haStatus/resourceConfigCells.ts';
-import { failoverPredictionText } from '../prediction/failoverOutlook.ts';
+import { failoverPredictionText } from '../prediction/failoverPredictionText.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { notListedText, proxmoxErrorContext } from './guestDetailParts.ts';
 import type { GuestPageModel } from './guestModel.ts';
@@ -46,7 +46,12 @@ export function guestHaPart(
   if (resource !== null) {
     return {
       managed: 'yes',
-      summary: managedSummary(resource, clusterName, isStale, failoverPredictionText(model, clusterId, resource)),
+      summary: managedSummary(
+        resource,
+        clusterName,
+        isStale,
+        failoverPredictionText(model, clusterId, resource),
+      ),
       facts: resourceFacts(facts, resource, isStale),
       clusterPage,
     };
@@ -158,7 +163,12 @@ function resourceFacts(facts: GuestPageInput, resource: HaResource, isStale: boo
     }),
   );
   const crm = markStale(crmState(resource, { nowMs }));
-  const { requestState, maxRestart: restarts, maxRelocate: moves, failback } = resourceConfigCells(model, entry?.id ?? null, resource);
+  const {
+    requestState,
+    maxRestart: restarts,
+    maxRelocate: moves,
+    failback,
+  } = resourceConfigCells(model, entry?.id ?? null, resource);
   return [
     { label: commonMessages.state(), value: state.label, state },
     { label: guestPageMessages.crmState(), value: crm.label, state: crm },

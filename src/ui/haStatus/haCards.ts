@@ -8,7 +8,7 @@ import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import type { MemberKind, Tally } from '../../domain/model/health.ts';
 import type { FailureTolerance } from '../../domain/states/failureTolerance.ts';
 import { tlsState } from '../../domain/states/freshnessStates.ts';
-import { modeBadge, formatVoteCounts } from '../../domain/states/quorumStates.ts';
+import { formatVoteCounts, modeBadge } from '../../domain/states/quorumStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -211,7 +211,9 @@ function managerCard(context: ClusterContext): ClusterCard {
     id: 'manager',
     title: haStatusMessages.manager(),
     state: withLabel(context.master, context.master.shortLabel),
-    facts: isHaInUse ? [{ label: haStatusMessages.scheduling(), value: schedulerLabels[master.scheduler] }] : [],
+    facts: isHaInUse
+      ? [{ label: haStatusMessages.scheduling(), value: schedulerLabels[master.scheduler] }]
+      : [],
   };
 }
 

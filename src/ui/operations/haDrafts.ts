@@ -137,7 +137,8 @@ export function parseNodes(text: string, nodeNames: readonly string[]): HaGroupO
   const nodes: HaGroupOptions['nodes'] = [];
   for (const part of text.split(/[,;\s]+/).filter((item) => item !== '')) {
     const [name = '', priority, ...rest] = part.split(':');
-    if (!nodeNames.includes(name)) return haImpactMessages.unknownNode({ node: name, nodes: nodeNames.join(', ') });
+    if (!nodeNames.includes(name))
+      return haImpactMessages.unknownNode({ node: name, nodes: nodeNames.join(', ') });
     if (rest.length > 0 || (priority !== undefined && !/^\d{1,3}$/.test(priority)))
       return haImpactMessages.invalidPriority({ entry: part, node: name });
     if (nodes.some((item) => item.name === name)) return haImpactMessages.duplicateNode({ node: name });

@@ -8,7 +8,9 @@ import type { ContentBlock, PageContent } from './pageController.ts';
 export function pageText({ title, subtitle, state, banners, blocks }: PageContent): string {
   return [
     `${title}: ${subtitle} (${lineText(state)})`,
-    ...banners.map(({ what, why: reason, next }) => [what, reason, next].filter((part) => part !== null).join(' ')),
+    ...banners.map(({ what, why: reason, next }) =>
+      [what, reason, next].filter((part) => part !== null).join(' '),
+    ),
     ...blocks.flatMap(blockLines),
     '',
   ].join('\n');

@@ -142,7 +142,11 @@ export class IntentSession implements Disposable {
   findings(): IntentDiagnostic[] {
     const planned = this.#storedPlan;
     const diagnostics = [...this.#parsed.findings];
-    if (diagnostics.length === 0 && this.candidates().length === 0 && this.#options.model.clusters().length > 0)
+    if (
+      diagnostics.length === 0 &&
+      this.candidates().length === 0 &&
+      this.#options.model.clusters().length > 0
+    )
       diagnostics.push(this.#target.unknownCluster(this.#parsed));
     if (planned === null || planned.usage !== 'none') return diagnostics;
     return [
@@ -375,7 +379,8 @@ export class IntentSession implements Disposable {
   }
 
   #onFleetChange(): void {
-    if (this.#storedPlan !== null) this.#storedPlan = detectStateChange(this.#storedPlan, this.#options.model);
+    if (this.#storedPlan !== null)
+      this.#storedPlan = detectStateChange(this.#storedPlan, this.#options.model);
     const fingerprint = [
       this.candidates().map(({ id }) => id),
       this.blockers().map(({ label }) => label),

@@ -77,7 +77,9 @@ export function runResultText(run: IntentRun): string {
   );
   const withWarnings = run.results.find(({ outcome }) => outcome === 'done_with_warnings');
   const waiting = run.results.filter(({ outcome }) => outcome === 'waits_for_restart').length;
-  const unknownCount = run.results.filter((item) => item.status === 'outcome_unknown' && item !== failed).length;
+  const unknownCount = run.results.filter(
+    (item) => item.status === 'outcome_unknown' && item !== failed,
+  ).length;
   const cancelled = run.results.filter(({ status }) => status === 'cancelled').length;
   return [
     overallResultText(run),
@@ -112,7 +114,11 @@ function overallResultText({ overall, results }: IntentRun): string {
 }
 
 /** Returns the result of an item for its row. */
-export function itemResult(item: RunItem, snapshot: RunSnapshot, requests: PolledRequests | null): PlanRowRun {
+export function itemResult(
+  item: RunItem,
+  snapshot: RunSnapshot,
+  requests: PolledRequests | null,
+): PlanRowRun {
   const { state, message, upid } = itemStatus(item, requests, toLocalMs(snapshot, item.started_at));
   return {
     state:

@@ -4,7 +4,7 @@ import type { WhatIf } from '../../contract/model/whatIf.ts';
 import { stateView } from '../../domain/states/states.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
-import { isShortOfMemory, lowMemoryWarning } from '../../ha/prediction/loadAfter.ts';
+import { isShortOfMemory, lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { outcomeCounts } from './outcomeCounts.ts';
@@ -13,8 +13,8 @@ import {
   loadText,
   type NodeCells,
   outcomeRow,
-  targetState,
   sortBySeverity,
+  targetState,
 } from './placementDiagram.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
 import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionReport.ts';
@@ -40,7 +40,9 @@ export function failureReport(
   return {
     subtitle: subtitleText(failedNodes, plainText(name, 60)),
     verdict: verdictText(prediction),
-    reasons: prediction.targets.filter(isShortOfMemory).map(({ node }) => lowMemoryWarning(plainText(node, 60))),
+    reasons: prediction.targets
+      .filter(isShortOfMemory)
+      .map(({ node }) => lowMemoryWarning(plainText(node, 60))),
     columns: nodes.map(({ name: node }) => nodeColumn(node, snapshot, prediction, cells.get(node))),
     outcomes: sortBySeverity([...prediction.resources.map(outcomeRow), ...down]),
     timeline: prediction.timeline.map(({ atS, text }) =>
@@ -129,7 +131,14 @@ function unmanagedGuestRows({ unmanaged }: WhatIf, { resources }: ClusterSnapsho
       ? predictionPageMessages.guestIgnored()
       : predictionPageMessages.guestUnmanaged();
     const state = stateView(predictionPageMessages.guestDown, 'warn', 'circle-slash', reason);
-    return { id, label, from: node ?? commonMessages.notReported(), to: commonMessages.none(), state, why: reason };
+    return {
+      id,
+      label,
+      from: node ?? commonMessages.notReported(),
+      to: commonMessages.none(),
+      state,
+      why: reason,
+    };
   });
 }
 

@@ -12,8 +12,8 @@ import {
   loadText,
   type NodeCells,
   outcomeRow,
-  targetState,
   sortBySeverity,
+  targetState,
 } from './placementDiagram.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
 import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionReport.ts';

@@ -4,7 +4,7 @@ import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
-import { isShortOfMemory, lowMemoryWarning } from '../../ha/prediction/loadAfter.ts';
+import { isShortOfMemory, lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
 import type { GuestCell, GuestOutcome, NodeColumn } from './predictionReport.ts';
@@ -34,7 +34,12 @@ function outcomeState(predicted: ResourceOutcome | undefined): StateView {
         reason === '' ? predictionPageMessages.guestRecoversExplanation() : reason,
       );
     case 'takenOver':
-      return stateView(predictionPageMessages.guestReassigned.message({ node }), 'calm', 'arrow-right', reason);
+      return stateView(
+        predictionPageMessages.guestReassigned.message({ node }),
+        'calm',
+        'arrow-right',
+        reason,
+      );
     case 'moves':
       return stateView(
         predicted.to === null
@@ -183,7 +188,12 @@ export function targetState(
     );
   if (node?.online !== true) return notReportedState(predictionPageMessages.nodeStateNotReported());
   return target !== undefined && isShortOfMemory(target)
-    ? stateView(predictionPageMessages.nodeLowMemory, 'warn', 'warning', lowMemoryWarning(plainText(name, 60)))
+    ? stateView(
+        predictionPageMessages.nodeLowMemory,
+        'warn',
+        'warning',
+        lowMemoryWarning(plainText(name, 60)),
+      )
     : stateView(
         predictionPageMessages.nodeOnline,
         'calm',

@@ -14,7 +14,7 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import { headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
 import { quorumStateMessages } from '../../domain/states/quorumStateMessages.ts';
-import { marginText, formatVoteCounts } from '../../domain/states/quorumStates.ts';
+import { formatVoteCounts, marginText } from '../../domain/states/quorumStates.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { haStatusMessages } from '../haStatus/haStatusMessages.ts';

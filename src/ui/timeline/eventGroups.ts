@@ -100,7 +100,9 @@ function nestGuestGroups(groups: readonly EventGroup[]): EventGroup[] {
     outages.set(key, [...(outages.get(key) ?? []), { group, guests: [] }]);
   }
   const rest = groups.filter((group) => {
-    const failureEvent = group.events.find(({ event }) => event.vmid !== null && nodeFailureStates.has(event.to));
+    const failureEvent = group.events.find(
+      ({ event }) => event.vmid !== null && nodeFailureStates.has(event.to),
+    );
     if (failureEvent === undefined) return true;
     const { connectionId, event } = failureEvent;
     const outage = outages

@@ -14,7 +14,11 @@ import { timelinePageMessages } from './timelinePageMessages.ts';
 export type RowContextFactory = (item: FeedEvent, id: string, partOf: string | null) => RowContext;
 
 /** Returns a summary row for a group, followed by its child rows. A single event needs no summary. */
-export function groupRows(group: EventGroup, contextOf: RowContextFactory, partOf: string | null = null): TableRow[] {
+export function groupRows(
+  group: EventGroup,
+  contextOf: RowContextFactory,
+  partOf: string | null = null,
+): TableRow[] {
   const [first, ...others] = group.events;
   const id = `event:${first.connectionId}.${first.event.id}`;
   if (others.length === 0 && group.guests.length === 0)

@@ -10,8 +10,8 @@ import { mergeGuestIntervals } from './guestIntervals.ts';
 import {
   gapSpans,
   type Interval,
-  type Span,
   matchingSpans,
+  type Span,
   stripText,
   subjectIntervals,
   toSegments,

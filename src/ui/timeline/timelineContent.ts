@@ -187,7 +187,10 @@ function guestsOf(
     .map(([vmid, name]) => {
       const resolvedName =
         name ?? (only === undefined ? null : (model.guest(model.guestId(only.id, vmid))?.name ?? null));
-      return { value: String(vmid), label: resolvedName === null ? String(vmid) : `${vmid} ${nameText(resolvedName)}` };
+      return {
+        value: String(vmid),
+        label: resolvedName === null ? String(vmid) : `${vmid} ${nameText(resolvedName)}`,
+      };
     });
 }
 

@@ -120,7 +120,8 @@ class TimelinePage extends BasePage implements PageController {
   /** Toggles an event kind. All kinds are always loaded, so this affects only the display. */
   #toggle(kind: string): void {
     const { kinds } = this.#filter;
-    const isShown = (candidate: FleetEventKind): boolean => kinds.includes(candidate) !== (candidate === kind);
+    const isShown = (candidate: FleetEventKind): boolean =>
+      kinds.includes(candidate) !== (candidate === kind);
     this.#filter = { ...this.#filter, kinds: fleetEventKinds.filter(isShown) };
     this.changed.fire();
   }

@@ -9,7 +9,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { rollUpIcon } from '../text/rowFormatting.ts';
 import { guestGroupLabel } from './guestGrouping.ts';
 import { primaryRecord } from './guestPairs.ts';
-import { categoryRow } from './noteAndCategoryRows.ts';
+import { categoryRow } from './placeholderAndCategoryRows.ts';
 import { type CategoryName, categories, missingPrivilegeIn } from './treeCategories.ts';
 import type { Branch } from './treeIds.ts';
 import type { ListedRow, TreeMembers } from './treeMembers.ts';

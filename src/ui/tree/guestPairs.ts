@@ -54,7 +54,10 @@ export function additionalGuestState(model: FleetModel, resourceId: string): Sta
   const [ha, guestState] = [model.state(resourceId), model.state(guestId)];
   if (ha === undefined || guestState === undefined) return undefined;
   if (guestState.code === ha.code && deepEqual(guestState.params, ha.params)) return undefined;
-  const isOnOfflineNode = model.isOffline(model.clusterIdOf(guestId) ?? '', model.guest(guestId)?.node ?? null);
+  const isOnOfflineNode = model.isOffline(
+    model.clusterIdOf(guestId) ?? '',
+    model.guest(guestId)?.node ?? null,
+  );
   // The guest list lags behind while HA is moving or starting a guest.
   if (ha.tone === 'busy' || isOnOfflineNode || model.isStale(guestId)) return undefined;
   const state = model.isStale(resourceId) ? null : model.resource(resourceId)?.state;
@@ -64,6 +67,8 @@ export function additionalGuestState(model: FleetModel, resourceId: string): Sta
 /** Returns the record whose state a row displays: its own, unless the resource's guest has a worse state. */
 export function primaryRecord(model: FleetModel, rowId: string): string {
   const additionalState = rowId.startsWith('ha:') ? additionalGuestState(model, rowId) : undefined;
-  const isWorse = additionalState !== undefined && toneRank[additionalState.tone] > toneRank[model.state(rowId)?.tone ?? 'calm'];
+  const isWorse =
+    additionalState !== undefined &&
+    toneRank[additionalState.tone] > toneRank[model.state(rowId)?.tone ?? 'calm'];
   return (isWorse ? guestInRow(model, rowId) : undefined) ?? rowId;
 }

@@ -108,13 +108,20 @@ function nodeRow(model: FleetModel, id: string, location: MemberLocation): Rende
       : lrmState(node.lrm, { latestReportS: null, clockOffsetMs: 0, pendingResources: null, haUsed: true })
           .label;
   const haCountText =
-    resources > 0 && !(isOffline && isInNodesCategory) ? treeMessages.haResourceCount({ count: resources }) : null;
+    resources > 0 && !(isOffline && isInNodesCategory)
+      ? treeMessages.haResourceCount({ count: resources })
+      : null;
   const load =
     node.cpuRatio === null ? null : treeMessages.cpuUsage({ percent: formatPercent(node.cpuRatio) });
   const isNormal = state.tone === 'calm' && state.icon === 'server';
   const facts = isNormal
     ? [isMaster ? treeMessages.master() : null, lrm ?? nodeStateMessages.online(), haCountText, load]
-    : [status, ...steps, isMaster && !isOffline && !model.isStale(id) ? treeMessages.master() : null, haCountText];
+    : [
+        status,
+        ...steps,
+        isMaster && !isOffline && !model.isStale(id) ? treeMessages.master() : null,
+        haCountText,
+      ];
   const maintenanceTag = isInMaintenance(node) === true ? '+maintenance' : '';
   return {
     isTimed: !isInNodesCategory && state.sinceMs !== null,
@@ -164,7 +171,9 @@ function resourceRow(model: FleetModel, id: string, location: MemberLocation): R
       label: asGuest === undefined ? resourceLabel(resource) : guestLabel(asGuest),
       facts: [
         ...(primary === id ? [ha, additionalLabel] : [additionalLabel, ha]),
-        resource.node === null || (labelIncludesNode && state.tone === 'busy') ? null : nameText(resource.node),
+        resource.node === null || (labelIncludesNode && state.tone === 'busy')
+          ? null
+          : nameText(resource.node),
         differs ? treeMessages.requestedState({ state: nameText(requested) }) : null,
       ],
       contextValue: `ha${resource.state === 'error' ? '+error' : ''}${guest?.lock == null ? '' : '+locked'}${base.demo}${hiddenTreeTags([...hiddenResourceOperations(resource, guest), ...disabledTags(model, id)])}`,

@@ -5,7 +5,7 @@ import type { MissingPrivilege } from '../../contract/model/missingPrivilege.ts'
 import type { ClusterIndex } from '../../domain/model/clusterIndex.ts';
 import type { MemberKind } from '../../domain/model/health.ts';
 import { describeMissingPrivilege, missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
-import { placeholderRow } from './noteAndCategoryRows.ts';
+import { placeholderRow } from './placeholderAndCategoryRows.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { TreeRow } from './treeRow.ts';
 
@@ -95,10 +95,21 @@ export function placementCategories(cluster: Cluster, index: ClusterIndex): read
 }
 
 /** The kinds of placeholder row in a category. The kind is part of the row's id. */
-export type PlaceholderKind = 'reading' | 'empty' | 'hidden' | 'notOffered' | 'failed' | 'notUnderstood' | 'notRead';
+export type PlaceholderKind =
+  | 'reading'
+  | 'empty'
+  | 'hidden'
+  | 'notOffered'
+  | 'failed'
+  | 'notUnderstood'
+  | 'notRead';
 
 /** Returns the kind of placeholder row at the top of a category, or `null` if none is needed. */
-export function placeholderKindOf(cluster: Cluster, name: CategoryName, memberCount: number): PlaceholderKind | null {
+export function placeholderKindOf(
+  cluster: Cluster,
+  name: CategoryName,
+  memberCount: number,
+): PlaceholderKind | null {
   if (name === 'attention') return null;
   const { state } = cluster.sections[categories[name].section];
   if (state === 'failed') return 'failed';

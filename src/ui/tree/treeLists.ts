@@ -21,8 +21,8 @@ import {
   categoryId,
   clusterKeyOf,
   moreRowId,
-  placeholderId,
   parseBranch,
+  placeholderId,
 } from './treeIds.ts';
 import type { TreeMatches } from './treeMatches.ts';
 import type { TreeMembers } from './treeMembers.ts';
@@ -138,14 +138,17 @@ export class TreeLists {
     const count = this.#model.index(clusterId).ids[kind].size;
     const placeholder = placeholderKindOf(cluster, name, count);
     // If the whole cluster is unreachable, only the cluster's row reports it.
-    return placeholder === 'failed' && count > 0 && this.#model.lastKnown(clusterId) === 'stale' ? null : placeholder;
+    return placeholder === 'failed' && count > 0 && this.#model.lastKnown(clusterId) === 'stale'
+      ? null
+      : placeholder;
   }
 
   #categoryChildren(id: string): readonly string[] {
     const branch = this.branch(id);
     if (branch === undefined) return [];
     const { clusterId, name, group } = branch;
-    if (name === 'attention') return this.#truncate(this.#members.attentionIds(clusterId).map(attentionId), id);
+    if (name === 'attention')
+      return this.#truncate(this.#members.attentionIds(clusterId).map(attentionId), id);
     if (group !== null)
       return this.#truncate(this.#members.groups.guests(clusterId, group.kind, group.key), id);
     const members = this.#members.members(clusterId, name);
@@ -158,7 +161,8 @@ export class TreeLists {
 
   #truncate(ids: readonly string[], branchId: string): readonly string[] {
     if (ids.length <= maxBranchRows) return ids;
-    const pinned = this.included !== null && ids.includes(this.included, maxBranchRows) ? [this.included] : [];
+    const pinned =
+      this.included !== null && ids.includes(this.included, maxBranchRows) ? [this.included] : [];
     return [...ids.slice(0, maxBranchRows - pinned.length), ...pinned, moreRowId(branchId)];
   }
 

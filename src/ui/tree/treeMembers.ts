@@ -47,7 +47,8 @@ export class TreeMembers {
     this.#model = model;
     this.#matches = matches;
     for (const { id } of model.clusters())
-      for (const kind of memberKinds) for (const member of model.index(id).ids[kind]) this.#knownIds.add(member);
+      for (const kind of memberKinds)
+        for (const member of model.index(id).ids[kind]) this.#knownIds.add(member);
     this.groups = new GuestGroups({
       model,
       guests: (clusterId) => this.#visibleRows(clusterId, 'guests').byGuest,

@@ -5,7 +5,7 @@ import { attentionRow } from './attentionRows.ts';
 import { branchRow } from './branchRows.ts';
 import { clusterRow, connectionRow } from './clusterRows.ts';
 import { memberRow } from './memberRows.ts';
-import { placeholderRow } from './noteAndCategoryRows.ts';
+import { placeholderRow } from './placeholderAndCategoryRows.ts';
 import { categoryNames, type PlaceholderKind, renderPlaceholder } from './treeCategories.ts';
 import { attentionTarget, branchOfMoreRow, clusterKeyOf } from './treeIds.ts';
 import { maxBranchRows, noMatchId, type TreeLists } from './treeLists.ts';

@@ -300,7 +300,12 @@ function resourceLines(
   nowMs: number,
 ): FactLine[] {
   const rules = model.rulesReferencing(clusterId, resource.sid).map(({ name }) => name);
-  const { requestState, maxRestart: restarts, maxRelocate: moves, failback } = resourceConfigCells(model, clusterId, resource);
+  const {
+    requestState,
+    maxRestart: restarts,
+    maxRelocate: moves,
+    failback,
+  } = resourceConfigCells(model, clusterId, resource);
   return [
     [haTableMessages.requestState(), requestState.text],
     [treeTooltipMessages.crmState(), crmState(resource, { nowMs }).label],

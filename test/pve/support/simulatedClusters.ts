@@ -1,6 +1,6 @@
 import { type SimulatedCluster, type Simulator, startSimulator } from '../../../src/simulator/simulator.ts';
 import type { ClusterSpec } from '../../../src/simulator/world/clusterSpec.ts';
-import { local, localZfs, nfs } from '../../../src/simulator/world/defaultWorld/parts.ts';
+import { local, localZfs, nfs } from '../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import type { ReleaseName } from '../../../src/simulator/world/release.ts';
 import { missingBridge } from './lab.ts';
 import type { Settings } from './settings.ts';

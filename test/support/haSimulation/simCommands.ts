@@ -34,7 +34,8 @@ export function executeCommand(sim: CommandedCluster, command: string, source: s
   const words = command.trim().split(/\s+/);
   const [verb = '', name = ''] = words;
   const node = sim.nodes.get(name);
-  if (nodeCommands.has(verb) && node === undefined) throw new SimulationAbortError(`there is no node ${name}`);
+  if (nodeCommands.has(verb) && node === undefined)
+    throw new SimulationAbortError(`there is no node ${name}`);
   sim.emit(sim.nowS, source, 'execute', { command });
   if (node !== undefined && nodeCommands.has(verb)) {
     executeOnNode(sim, node, words);
@@ -83,7 +84,8 @@ function executeOnNode(sim: CommandedCluster, node: HostedNode, words: readonly 
       else node.cannotUpdate = parseChoice(value, 'fail', 'work');
       return;
     case 'pve-manager-version':
-      if (argument !== 'set' || value === undefined) throw new SimulationAbortError('there is no version to set');
+      if (argument !== 'set' || value === undefined)
+        throw new SimulationAbortError('there is no version to set');
       node.version = value;
       return;
     default:

@@ -132,7 +132,10 @@ export async function update(
       client,
       config: { ...config, mappings: { ...config.mappings, ...options.answers } },
       previewsAllOrphans: options.isDryRun === true,
-      fleet: { refresh: async () => source.records, readDetails: async (records) => ({ ...source, records }) },
+      fleet: {
+        refresh: async () => source.records,
+        readDetails: async (records) => ({ ...source, records }),
+      },
       changed: options.changed === undefined ? null : new Set(options.changed),
       adopts: (key, isAsked) =>
         options.adopt?.some((one) => one === key || (isAsked && one === 'all')) === true,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { settle } from '../../support/fakeClock.ts';
-import { clusterRow, legacyServer, quorumRow, ServerError, summaryPath } from './oldServer.ts';
+import { clusterRow, legacyServer, quorumRow, ServerError, summaryPath } from './legacyServer.ts';
 
 const names = ['lab', 'prod', 'edge'];
 
@@ -26,7 +26,12 @@ function server(reportsOrigin = true) {
     ...(reportsOrigin ? { db_endpoint_id: id } : {}),
   }));
   const quorum = respond((name) => ({ ...quorumRow, cluster_name: name }));
-  const { connection, clock, asked: requestedPaths, answers: responses } = legacyServer({
+  const {
+    connection,
+    clock,
+    asked: requestedPaths,
+    answers: responses,
+  } = legacyServer({
     '/version': { version: '0.0.30' },
     '/proxmox/endpoints': names.map((name, index) => ({
       id: index + 1,

@@ -7,18 +7,18 @@ import { netboxContractMessages } from '../../../src/contract/netboxContractMess
 import { notificationKinds } from '../../../src/domain/alarms/alarmKinds.ts';
 import { operationLabels } from '../../../src/domain/text/operationLabels.ts';
 import {
-  updateTlsSettings,
   draftNode,
   draftToSetting,
   parseAddressInput,
   settingToDraft,
+  updateTlsSettings,
   verifiesSsl,
 } from '../../../src/extension/connections/connectionDraft.ts';
 import { connectionSetupMessages } from '../../../src/extension/connections/connectionSetupMessages.ts';
 import { isEndpoint } from '../../../src/extension/connections/endpointAddress.ts';
 import { proxmoxConfig } from '../../../src/extension/connections/openConnection.ts';
-import { prepareDisableHttps, withoutVerification } from '../../../src/extension/connections/tlsChoices.ts';
 import { tlsPromptMessages } from '../../../src/extension/connections/tlsPromptMessages.ts';
+import { prepareDisableHttps, withoutVerification } from '../../../src/extension/connections/tlsSettings.ts';
 import { extensionMessages } from '../../../src/extension/extensionMessages.ts';
 import {
   type ConnectionSetting,
@@ -325,7 +325,10 @@ describe('the clusters of one connection', () => {
       ...setting,
       clusters: [{ name: 'lab', endpoints: [{ host: 'lab1', port: 8006, verifySsl: true }] }],
     };
-    assert.equal((withoutVerification(lone, null) as ProxmoxSetting).clusters[0]?.endpoints[0]?.verifySsl, false);
+    assert.equal(
+      (withoutVerification(lone, null) as ProxmoxSetting).clusters[0]?.endpoints[0]?.verifySsl,
+      false,
+    );
   });
 });
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { HaEvent } from '../../../src/ha/haEvent.ts';
 import { ClusterSim } from '../../support/haSimulation/clusterSim.ts';
 import { readScenario } from '../../support/haSimulation/scenario.ts';
-import { jsonFilesOrSkip, referenceData } from '../../support/referenceData.ts';
+import { jsonFilesOrSkip, referenceData } from '../../support/proxboxApiData.ts';
 import { batchesAt, eventsOfFrames, type Frame } from './captureLog.ts';
 
 /** Recorded API responses with the daemons' logs. The folder is outside the repository and may be missing. */
@@ -84,7 +84,9 @@ function lastReport({ state, mode, results }: Row): Row {
 }
 
 function servicesOf(responses: Readonly<Record<string, unknown>>): Record<string, Row> {
-  const nodeBySid = new Map(rowsOf(responses['/cluster/resources']).map(({ vmid, node }) => [String(vmid), node]));
+  const nodeBySid = new Map(
+    rowsOf(responses['/cluster/resources']).map(({ vmid, node }) => [String(vmid), node]),
+  );
   return Object.fromEntries(
     rowsOf(responses['/cluster/ha/resources']).map(({ sid, ...config }) => {
       const name = String(sid);
@@ -114,7 +116,10 @@ describe('recorded logs of the HA daemons', () => {
         manager_status: Row;
         lrm_status: Record<string, Row>;
       };
-      assert.deepEqual(withoutVolatileFields(recorded({ ...sim.stores.manager })), withoutVolatileFields(manager));
+      assert.deepEqual(
+        withoutVolatileFields(recorded({ ...sim.stores.manager })),
+        withoutVolatileFields(manager),
+      );
       for (const [node, local] of Object.entries(locals)) {
         const lrm = sim.stores.lrm(node);
         const results = Object.fromEntries(lrm.results);

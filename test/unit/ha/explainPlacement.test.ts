@@ -17,7 +17,7 @@ import {
 } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { randomCluster } from './randomClusters.ts';
-import { gib, guest, snapshotWith, rule, service } from './snapshotBuilders.ts';
+import { gib, guest, rule, service, snapshotWith } from './snapshotBuilders.ts';
 
 const ruleLabel = (name: string): string => checkMessages.ruleLabel({ name });
 const homeRule = ruleLabel('home');

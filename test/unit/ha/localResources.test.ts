@@ -87,18 +87,27 @@ describe('starting a guest on another node', () => {
     'fails if the node lacks the shared storage': {
       ties: { storages: [disk('nfs', true)] },
       can: false,
-      reasonPattern: messagePattern(localResourceMessages.diskStorageAbsent, { storage: 'nfs', node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.diskStorageAbsent, {
+        storage: 'nfs',
+        node: 'pve2',
+      }),
     },
     'fails if the storage is unavailable on the node': {
       ties: { storages: [disk('ceph', true)] },
       storages: [has('ceph', true, false)],
       can: false,
-      reasonPattern: messagePattern(localResourceMessages.storageUnavailable, { storage: 'ceph', node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.storageUnavailable, {
+        storage: 'ceph',
+        node: 'pve2',
+      }),
     },
     'fails with an unmapped PCI device': {
       ties: { hostDevices: [device('hostpci0')] },
       can: false,
-      reasonPattern: messagePattern(localResourceMessages.unmappedDevice, { device: 'hostpci0', node: 'pve1' }),
+      reasonPattern: messagePattern(localResourceMessages.unmappedDevice, {
+        device: 'hostpci0',
+        node: 'pve1',
+      }),
     },
     'is uncertain if its configuration was not loaded': {
       ties: null,
@@ -125,28 +134,43 @@ describe('starting a guest on another node', () => {
       ties: { storages: [disk('ceph', true)] },
       storages: [has('ceph', true, null)],
       can: null,
-      reasonPattern: messagePattern(localResourceMessages.storageStateMissing, { storage: 'ceph', node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.storageStateMissing, {
+        storage: 'ceph',
+        node: 'pve2',
+      }),
     },
     'is uncertain with a mapped device': {
       ties: { hostDevices: [device('hostpci0', 'gpu')] },
       can: null,
-      reasonPattern: messagePattern(localResourceMessages.mappingMayBeAbsent, { mapping: 'gpu', node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.mappingMayBeAbsent, {
+        mapping: 'gpu',
+        node: 'pve2',
+      }),
     },
     'is uncertain with a USB device': {
       ties: { hostDevices: [device('usb0')] },
       can: null,
-      reasonPattern: messagePattern(localResourceMessages.deviceMayBeAbsent, { device: 'usb0', node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.deviceMayBeAbsent, {
+        device: 'usb0',
+        node: 'pve2',
+      }),
     },
     'is uncertain with a file on local storage': {
       ties: { storages: [{ ...disk('local', false), use: 'file' }] },
       can: null,
-      reasonPattern: messagePattern(localResourceMessages.fileMayBeAbsent, { storage: 'local', node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.fileMayBeAbsent, {
+        storage: 'local',
+        node: 'pve2',
+      }),
     },
     'is uncertain with a host path': {
       ties: { hostPaths: ['/srv/data'] },
       kind: 'lxc',
       can: null,
-      reasonPattern: messagePattern(localResourceMessages.pathMayBeAbsent, { path: '/srv/data', node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.pathMayBeAbsent, {
+        path: '/srv/data',
+        node: 'pve2',
+      }),
     },
     'fails if there is both a blocker and an uncertainty': {
       ties: { storages: [disk('local-lvm', false)], hostPaths: ['/srv'] },
@@ -259,7 +283,10 @@ describe('migrating a running guest', () => {
     'fails if the target lacks the storage': {
       ties: { storages: [disk('zfs2', false)] },
       can: false,
-      reasonPattern: messagePattern(localResourceMessages.diskStorageAbsent, { storage: 'zfs2', node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.diskStorageAbsent, {
+        storage: 'zfs2',
+        node: 'pve2',
+      }),
     },
     'fails with a bind mount': {
       ties: { hostPaths: ['/srv/data'] },
@@ -276,7 +303,10 @@ describe('migrating a running guest', () => {
       ties: { hostDevices: [device('dev0')] },
       kind: 'lxc',
       can: null,
-      reasonPattern: messagePattern(localResourceMessages.deviceMayBeAbsent, { device: 'dev0', node: 'pve2' }),
+      reasonPattern: messagePattern(localResourceMessages.deviceMayBeAbsent, {
+        device: 'dev0',
+        node: 'pve2',
+      }),
     },
     'is uncertain with a mapped device': {
       ties: { hostDevices: [device('hostpci0', 'gpu')] },

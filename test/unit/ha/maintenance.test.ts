@@ -16,7 +16,7 @@ import {
 } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { randomCluster } from './randomClusters.ts';
-import { gib, guest, snapshotWith, rule, service } from './snapshotBuilders.ts';
+import { gib, guest, rule, service, snapshotWith } from './snapshotBuilders.ts';
 
 const five = (fields: Partial<ClusterSnapshot> = {}): ClusterSnapshot =>
   snapshotWith({

@@ -4,7 +4,7 @@ import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterSnapshot
 import { buildCluster, buildMaster, buildNode } from '../../support/fleetBuilders.ts';
 import { runScenario } from '../../support/haSimulation/clusterSim.ts';
 import { readScenario } from '../../support/haSimulation/scenario.ts';
-import { gib, guest, snapshotWith, rule, service } from './snapshotBuilders.ts';
+import { gib, guest, rule, service, snapshotWith } from './snapshotBuilders.ts';
 
 /** A small, seeded cluster with rules, available as an engine scenario and as a snapshot. */
 export interface RandomCluster {
@@ -74,7 +74,9 @@ export function randomCluster(
     dynamic_service_stats: Object.fromEntries(loads),
     static_service_stats: Object.fromEntries([...shares].map(([sid, share]) => [sid, metrics(share)])),
     manager_status: {},
-    service_config: Object.fromEntries([...initialNodes].map(([sid, node]) => [sid, { node, state: 'started' }])),
+    service_config: Object.fromEntries(
+      [...initialNodes].map(([sid, node]) => [sid, { node, state: 'started' }]),
+    ),
     rules: rules.map(({ name, kind, affinity, resources, nodes: on, strict }) =>
       kind === 'nodeAffinity'
         ? {

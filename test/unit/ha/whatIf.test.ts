@@ -17,7 +17,7 @@ import {
 } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { randomCluster } from './randomClusters.ts';
-import { gib, guest, snapshotWith, rule, service } from './snapshotBuilders.ts';
+import { gib, guest, rule, service, snapshotWith } from './snapshotBuilders.ts';
 
 describe('the node failure prediction', () => {
   it("predicts each resource's target in the manager's order", () => {

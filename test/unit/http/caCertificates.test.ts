@@ -40,7 +40,13 @@ describe('a CA file', () => {
   it('is rejected with a reason if it has no valid certificate', () => {
     assert.match(rejectionOf(Buffer.from('')), messagePattern(httpMessages.caEmpty));
     assert.match(rejectionOf(Buffer.from(key)), messagePattern(httpMessages.caIsPrivateKey));
-    assert.match(rejectionOf(Buffer.from('nothing of the kind')), messagePattern(httpMessages.caHasNoCertificate));
-    assert.match(rejectionOf(Buffer.from(pem.replace(/\n.{20}/, '\n'))), messagePattern(httpMessages.caCorrupt));
+    assert.match(
+      rejectionOf(Buffer.from('nothing of the kind')),
+      messagePattern(httpMessages.caHasNoCertificate),
+    );
+    assert.match(
+      rejectionOf(Buffer.from(pem.replace(/\n.{20}/, '\n'))),
+      messagePattern(httpMessages.caCorrupt),
+    );
   });
 });

@@ -126,7 +126,9 @@ describe('a server behind a proxy', () => {
 
   it('must still have a certificate for its name', async () => {
     mockDns(null);
-    await assert.rejects(send({ https_proxy: proxyAddress }, `https://other.test:${port}`), { code: 'tlsUntrusted' });
+    await assert.rejects(send({ https_proxy: proxyAddress }, `https://other.test:${port}`), {
+      code: 'tlsUntrusted',
+    });
   });
 
   it('is reached directly with a private address, or by NO_PROXY', async () => {
@@ -140,7 +142,9 @@ describe('a server behind a proxy', () => {
 
   it('is never sent plain HTTP through the proxy', async () => {
     mockDns(null);
-    await assert.rejects(send({ HTTPS_PROXY: proxyAddress }, `http://pve.test:${port}`), { code: 'hostNotFound' });
+    await assert.rejects(send({ HTTPS_PROXY: proxyAddress }, `http://pve.test:${port}`), {
+      code: 'hostNotFound',
+    });
     assert.deepEqual(proxy.requests, []);
   });
 
@@ -169,7 +173,10 @@ describe('a server behind a proxy', () => {
       proxy.rejection = refusal;
       assert.equal(await failureOf(`http://mira:secret@${proxyAddress}`), expected(proxyError));
     }
-    assert.equal(await failureOf(`socks5://mira:secret@${proxyAddress}`), expected(httpMessages.proxyInvalidUrl()));
+    assert.equal(
+      await failureOf(`socks5://mira:secret@${proxyAddress}`),
+      expected(httpMessages.proxyInvalidUrl()),
+    );
     await proxy.stop();
     assert.equal(
       await failureOf(proxyAddress),

@@ -59,7 +59,10 @@ describe("a guest's local resources", () => {
       'local:900/base-900-disk-0.qcow2/105/vm-105-disk-0.qcow2,size=8G',
     ])
       assert.equal(resourcesOf('qemu', { scsi0 })?.isLinkedClone, true, scsi0);
-    assert.equal(resourcesOf('lxc', { rootfs: 'zfs:basevol-900-disk-0/subvol-105-disk-0' })?.isLinkedClone, true);
+    assert.equal(
+      resourcesOf('lxc', { rootfs: 'zfs:basevol-900-disk-0/subvol-105-disk-0' })?.isLinkedClone,
+      true,
+    );
     assert.equal(resourcesOf('qemu', { scsi0: 'local-lvm:base-900-disk-0,size=8G' })?.isLinkedClone, false);
     assert.equal(resourcesOf('qemu', { parent: 'before-upgrade' })?.hasSnapshot, true);
   });

@@ -29,7 +29,7 @@ import {
   FakeConnection,
 } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
-import { gib, guest, snapshotWith, rule, service } from '../ha/snapshotBuilders.ts';
+import { gib, guest, rule, service, snapshotWith } from '../ha/snapshotBuilders.ts';
 
 const stateOf = (snapshot: ReturnType<typeof snapshotWith>) =>
   evaluateFailureTolerance(

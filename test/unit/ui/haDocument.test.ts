@@ -9,7 +9,7 @@ import { findingProblems } from '../../../src/ui/checks/problems.ts';
 import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { buildCluster, buildFencing, buildGroup, builtAtMs } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
-import { guest, snapshotWith, rule, service } from '../ha/snapshotBuilders.ts';
+import { guest, rule, service, snapshotWith } from '../ha/snapshotBuilders.ts';
 import { assertIncludes, assertStartsWith } from './expectedTexts.ts';
 
 const strict = rule('db', {

@@ -8,7 +8,7 @@ import { maintenanceReport } from '../../../src/ui/prediction/maintenanceReport.
 import { predictionPageMessages } from '../../../src/ui/prediction/predictionPageMessages.ts';
 import { buildLrm } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
-import { guest, snapshotWith, rule, service } from '../ha/snapshotBuilders.ts';
+import { guest, rule, service, snapshotWith } from '../ha/snapshotBuilders.ts';
 import { assertStartsWith } from './expectedTexts.ts';
 
 const page = (fields: Partial<ClusterSnapshot> = {}, node = 'pve3') =>

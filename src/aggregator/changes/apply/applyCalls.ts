@@ -1,6 +1,6 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { type ChangeResult, changeResult } from '../changeResult.ts';
-import { type PreparedCall, changedKeysOf } from '../guest/preparedChange.ts';
+import { changedKeysOf, type PreparedCall } from '../guest/preparedChange.ts';
 import { ForbiddenChangeError, sendChange } from '../guest/sendChange.ts';
 import type { TaskContext, TaskJob } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';

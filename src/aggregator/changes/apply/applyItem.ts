@@ -57,7 +57,11 @@ export async function applyItem(
   const replanned = await options.withStoreRetry(() => replan(planned, options));
   if (replanned instanceof ChangeRejectedError) return finish('failed', replanned.reason, replanned.detail);
   if (replanned.verdict.verdict === 'blocked')
-    return finish('failed', replanned.verdict.reason, replanned.verdict.message ?? applyResultMessages.blocked());
+    return finish(
+      'failed',
+      replanned.verdict.reason,
+      replanned.verdict.message ?? applyResultMessages.blocked(),
+    );
   if (options.fingerprint !== null && fingerprintOf(replanned) !== options.fingerprint)
     return finish('failed', 'plan_state_moved', applyResultMessages.guestChangedSincePlan());
   if (replanned.prepared.isNoChange && diff.op === 'delete') {

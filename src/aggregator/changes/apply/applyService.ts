@@ -68,7 +68,9 @@ export class ApplyService {
       ),
     );
     const storedPlan =
-      command.planHash === null ? null : await this.#requireStoredPlan(cluster, actor, command, command.planHash);
+      command.planHash === null
+        ? null
+        : await this.#requireStoredPlan(cluster, actor, command, command.planHash);
     const plan = await makePlan(command.diffs, {
       cluster,
       actor,
@@ -177,7 +179,10 @@ function requireSameState(cluster: IntentCluster, storedPlan: IntentPlanRow, pla
   throw new ChangeRejectedError(
     409,
     'plan_state_moved',
-    applyResultMessages.clusterChangedSincePlan({ cluster: cluster.key, plan: storedPlan.plan_hash.slice(0, 6) }),
+    applyResultMessages.clusterChangedSincePlan({
+      cluster: cluster.key,
+      plan: storedPlan.plan_hash.slice(0, 6),
+    }),
     {
       moved: staleChanges.map(({ verdict }) => ({
         index: verdict.index,

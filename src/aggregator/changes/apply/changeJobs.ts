@@ -3,7 +3,7 @@ import { mayHaveStartedTask } from '../../../pve/writeOutcome.ts';
 import { type ChangeResult, changeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { desiredName } from '../guest/guestParams.ts';
-import { type PreparedCall, changedKeysOf } from '../guest/preparedChange.ts';
+import { changedKeysOf, type PreparedCall } from '../guest/preparedChange.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { readGuestState } from '../probe/guestState.ts';
 import type { TaskJob } from '../tasks/taskJob.ts';
@@ -25,7 +25,8 @@ export function creationJob(api: ClusterApi, diff: ParsedDiff, path: string): Ta
     task: creationTask(diff, path),
     identify: (upids) => identifyCreationTask(api, diff, path, upids),
     async verify(call) {
-      if (call.state === 'unknown' || call.state === 'no_task') return unknownResult(causeSentence(call.message));
+      if (call.state === 'unknown' || call.state === 'no_task')
+        return unknownResult(causeSentence(call.message));
       if (call.state === 'refused' && !mayHaveStartedTask(call.failure))
         return rejectedResult(applyResultMessages.creationFailed({ error: call.message }));
       if (call.state !== 'ok') return failedCreationResult(api, guest, call.message);

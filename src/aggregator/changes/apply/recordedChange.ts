@@ -5,7 +5,7 @@ import { guestPayloadSchema } from '../../../contract/intent/guestPayload.ts';
 import { scrub } from '../../audit/scrub.ts';
 import type { RunItemRecord } from '../../store/runRepository.ts';
 import { guestChanges } from '../guest/guestChanges.ts';
-import { type PreparedCall, changedKeysOf } from '../guest/preparedChange.ts';
+import { changedKeysOf, type PreparedCall } from '../guest/preparedChange.ts';
 
 /** Records a change before it is sent, so that another process can verify it after a crash. */
 

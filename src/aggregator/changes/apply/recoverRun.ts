@@ -106,7 +106,13 @@ async function interruptedItemResult(
     if (request === null) return canceledItem();
     const linkedItem = { ...item, deletion_request_id: request.id };
     const reason = 'delete_routed_to_deletion_request';
-    return finishItem(linkedItem, clock, 'delete-pending-approval', reason, deletionRequestedText(request.id));
+    return finishItem(
+      linkedItem,
+      clock,
+      'delete-pending-approval',
+      reason,
+      deletionRequestedText(request.id),
+    );
   }
   // Nothing is sent to Proxmox until the item has recorded its audit log entry.
   if (item.audit_entry_id === null) return canceledItem();

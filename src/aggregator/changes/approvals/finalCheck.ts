@@ -5,7 +5,7 @@ import type { IntentCluster } from '../intentCluster.ts';
 import type { ApprovalBlocker } from './actions/guardedAction.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
-import { type LiveGuest, approvalFingerprint } from './guestSnapshot.ts';
+import { approvalFingerprint, type LiveGuest } from './guestSnapshot.ts';
 import { guestUnreadable, type LiveGuests } from './liveGuests.ts';
 
 /** The final check of a guest before an approved request is sent to Proxmox. */

@@ -9,7 +9,7 @@ import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { readLastBackup } from './deletionSideEffects.ts';
 import { replacementReason } from './guestReplacement.ts';
-import { type LiveGuest, significantProperties, readLiveGuest, snapshotChanges } from './guestSnapshot.ts';
+import { type LiveGuest, readLiveGuest, significantProperties, snapshotChanges } from './guestSnapshot.ts';
 import { systemEntry } from './historyEntries.ts';
 
 /** Reads the guests of approval requests from the live cluster. */

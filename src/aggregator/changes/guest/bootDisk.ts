@@ -18,7 +18,9 @@ export function withBootDisk(diff: ParsedDiff, live: Readonly<Record<string, str
   if ((desired ?? totalMb) === undefined || payload.disks !== undefined) return diff;
   const disks = Object.keys(live).filter(
     (key) =>
-      isDiskKey(diff.kind, key) && /^(scsi|virtio|ide|sata|rootfs|mp)/.test(key) && !isMediaDrive(live[key] ?? ''),
+      isDiskKey(diff.kind, key) &&
+      /^(scsi|virtio|ide|sata|rootfs|mp)/.test(key) &&
+      !isMediaDrive(live[key] ?? ''),
   );
   const sizes = disks.map(
     (name) => parseGib(parsePropertyString(live[name] ?? '').pairs.get('size')) ?? Number.NaN,

@@ -76,7 +76,9 @@ export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePla
         ? unchanged
         : replacementBlocked(guestSettingMessages.cloudInitDrive());
     case 'empty':
-      return sourceOf(live)?.kind === 'empty' ? unchanged : replacementBlocked(guestSettingMessages.emptyDrive());
+      return sourceOf(live)?.kind === 'empty'
+        ? unchanged
+        : replacementBlocked(guestSettingMessages.emptyDrive());
     case 'image':
     case 'existing':
       return source.volid === head ? unchanged : replacementBlocked(source.volid);

@@ -116,7 +116,8 @@ const snippetReferencePattern = /^(\w+=)?[\w.-]+:snippets\/[^\s,]+(,\w+=[\w.-]+:
 export function displayValue(key: string, value: string | null): string | null {
   if (value === null || value === '') return null;
   if (key === 'cipassword' || key === 'password') return guestSettingMessages.hiddenPassword();
-  if (key === 'cicustom' && !snippetReferencePattern.test(value)) return guestSettingMessages.hiddenUserData();
+  if (key === 'cicustom' && !snippetReferencePattern.test(value))
+    return guestSettingMessages.hiddenUserData();
   if (key === 'description') return redactFreeText(value);
   return redactText(key === 'sshkeys' ? decodeKeys(value) : value);
 }

@@ -10,7 +10,7 @@ import type { ClusterFacts, GuestFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { haPreference } from './haPreference.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
-import { type MigrationAssessment, assessMigration } from './migrationTargets.ts';
+import { assessMigration, type MigrationAssessment } from './migrationTargets.ts';
 
 /** Plans the migrations and shutdowns that empty a node. */
 
@@ -156,11 +156,16 @@ class NodeAssignment {
   ): { readonly target: string; readonly warning: string | null } | { readonly reason: string } {
     if (blocker !== null) return { reason: blocker.message };
     const sid = haSid(guest.kind, guest.vmid);
-    const [antiAffinityNodes, affinityNodes] = [this.#partnerNodes(sid, 'negative'), this.#partnerNodes(sid, 'positive')];
+    const [antiAffinityNodes, affinityNodes] = [
+      this.#partnerNodes(sid, 'negative'),
+      this.#partnerNodes(sid, 'positive'),
+    ];
     const free = (node: string, after: number | null): number =>
       (after ?? 0) - (this.#reservedBytes.get(node) ?? 0);
     const eligible = targets
-      .filter(({ node, blocker: targetBlocker }) => targetBlocker === null && !antiAffinityNodes.includes(node))
+      .filter(
+        ({ node, blocker: targetBlocker }) => targetBlocker === null && !antiAffinityNodes.includes(node),
+      )
       .sort(
         (a, b) =>
           Number(affinityNodes.includes(b.node)) - Number(affinityNodes.includes(a.node)) ||

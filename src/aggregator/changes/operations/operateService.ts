@@ -31,7 +31,7 @@ import { checkSteps, type ParsedStep } from './checkStep.ts';
 import { planDrain } from './drainPlan.ts';
 import { readGuestSubject } from './guestSubject.ts';
 import { executeOperationStep, recoverStep } from './operateStep.ts';
-import { type OperationWorkOptions, createOperationWork } from './operateWork.ts';
+import { createOperationWork, type OperationWorkOptions } from './operateWork.ts';
 import { operationByName } from './operationRegistry.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import { VmidAllocator } from './vmidAllocator.ts';

@@ -54,7 +54,11 @@ export function sendOperationCall(cluster: IntentCluster, call: OperationCall): 
   if ('deletePath' in call) return sendDelete(cluster, call.deletePath);
   const { path, params, method = 'POST' } = call;
   const names = Object.keys(params);
-  if (!allowedCalls.some(([pattern, allowedNames]) => pattern.test(path) && names.every((name) => allowedNames.includes(name))))
+  if (
+    !allowedCalls.some(
+      ([pattern, allowedNames]) => pattern.test(path) && names.every((name) => allowedNames.includes(name)),
+    )
+  )
     throw new Error(`The call is not on the allowlist: ${method} ${path} ${names.join(' ')}`);
   return cluster.api.write(method, path, params);
 }

@@ -54,10 +54,17 @@ export async function prepareDelete(
     openRequest === null
       ? warning('delete_routed_to_deletion_request', planFindingMessages.requiresApproval())
       : openRequest.action === 'destroy'
-        ? warning('deletion_already_requested', planFindingMessages.deletionAlreadyRequested({ id: openRequest.id }))
+        ? warning(
+            'deletion_already_requested',
+            planFindingMessages.deletionAlreadyRequested({ id: openRequest.id }),
+          )
         : blocked(
             'other_request_open',
-            planFindingMessages.otherRequestOpen({ vmid, action: actionOf(openRequest).label, id: openRequest.id }),
+            planFindingMessages.otherRequestOpen({
+              vmid,
+              action: actionOf(openRequest).label,
+              id: openRequest.id,
+            }),
           ),
   ];
   findings.push(

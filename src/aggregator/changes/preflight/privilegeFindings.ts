@@ -107,13 +107,18 @@ function requirementsOf(
       ];
     if (!isDiskKey(kind, key))
       return [
-        guestRequirement(key, ...(privilegesBySetting[kind].find(([names]) => names.test(key))?.[1] ?? ['VM.Config.Options'])),
+        guestRequirement(
+          key,
+          ...(privilegesBySetting[kind].find(([names]) => names.test(key))?.[1] ?? ['VM.Config.Options']),
+        ),
       ];
     const source = sourceOf(value);
     const isDrive = parsePropertyString(value).pairs.get('media') === 'cdrom';
     return [
       // The privilege for a cloud-init drive depends on the Proxmox version, so it is not checked.
-      ...(source?.kind === 'cloudinit' ? [] : [guestRequirement(key, isDrive ? 'VM.Config.CDROM' : 'VM.Config.Disk')]),
+      ...(source?.kind === 'cloudinit'
+        ? []
+        : [guestRequirement(key, isDrive ? 'VM.Config.CDROM' : 'VM.Config.Disk')]),
       ...(source?.kind === 'new' && source.storage !== null ? [spaceRequirement(source.storage, key)] : []),
     ];
   };

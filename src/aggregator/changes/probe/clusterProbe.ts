@@ -69,7 +69,9 @@ export class ClusterProbe {
 
   /** Reads a guest's configuration, including pending changes. Rejects with `HttpFailure`. */
   guestConfig(node: string, kind: 'qemu' | 'lxc', vmid: number): Promise<GuestConfig> {
-    return this.#memoize(`config ${node} ${kind} ${vmid}`, () => readGuestConfig(this.#api, node, kind, vmid));
+    return this.#memoize(`config ${node} ${kind} ${vmid}`, () =>
+      readGuestConfig(this.#api, node, kind, vmid),
+    );
   }
 
   /** Reads a guest's current and pending configuration. Rejects with `HttpFailure`. */
@@ -79,7 +81,9 @@ export class ClusterProbe {
 
   /** Reads a guest's current status. Rejects with `HttpFailure`. */
   guestStatus(node: string, kind: 'qemu' | 'lxc', vmid: number): ReturnType<typeof readGuestStatus> {
-    return this.#memoize(`status ${node} ${kind} ${vmid}`, () => readGuestStatus(this.#api, node, kind, vmid));
+    return this.#memoize(`status ${node} ${kind} ${vmid}`, () =>
+      readGuestStatus(this.#api, node, kind, vmid),
+    );
   }
 
   /** Returns whether a VMID is free, also considering guests that the token cannot see. Rejects with `HttpFailure`. */

@@ -28,10 +28,13 @@ export async function identifyCloneTask(
   const mention = new RegExp(`\\b(?:vm|subvol|basevol|base)-${vmid}-|\\bID ${vmid}\\b|\\bto ${vmid}\\b`);
   const mentioningTasks: string[] = [];
   for (const upid of upids)
-    if ((await readLogLines(api, upid, maxLogLines)).some((line) => mention.test(line))) mentioningTasks.push(upid);
+    if ((await readLogLines(api, upid, maxLogLines)).some((line) => mention.test(line)))
+      mentioningTasks.push(upid);
   // Some storages name no volume in the log. The VMID was free before the call, so a single clone that is creating it is ours.
   const matches =
-    mentioningTasks.length === 0 && upids.length === 1 && (await isBeingCloned(api, target)) ? upids : mentioningTasks;
+    mentioningTasks.length === 0 && upids.length === 1 && (await isBeingCloned(api, target))
+      ? upids
+      : mentioningTasks;
   return matches.length === 1 ? (matches[0] ?? null) : null;
 }
 

@@ -3,7 +3,7 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { netboxSyncMessages } from '../../netbox/netboxSyncMessages.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
-import { tryAcquireSyncLock } from '../../netbox/updateLock.ts';
+import { tryAcquireSyncLock } from '../../netbox/syncLock.ts';
 
 /** Maximum wait for a job's next stage. The plugin pauses for up to 16 seconds before retrying one. */
 export const nextStageTimeoutMs = 20_000;

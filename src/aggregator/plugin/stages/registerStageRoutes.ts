@@ -53,7 +53,9 @@ function selectVms(vmIds: ReadonlySet<number>, matches: (change: Change) => bool
     name: `machines ${[...vmIds].join()}`,
     object: null,
     isSelected: (change, ids) =>
-      change.subject?.startsWith('vm:') === true && vmIds.has(ids.get(change.subject) ?? 0) && matches(change),
+      change.subject?.startsWith('vm:') === true &&
+      vmIds.has(ids.get(change.subject) ?? 0) &&
+      matches(change),
   };
 }
 

@@ -21,7 +21,7 @@ import { type ClusterOrphans, markedOrphansText, OrphanTracker, unmarkedOrphans 
 import { fullUpdateScope, readRunningJob } from './runningJob.ts';
 import { StagedPlan } from './stagedPlan.ts';
 import { ClusterUnavailableError, type JobScope, type StageRequest } from './stageRequest.ts';
-import { missingReason, toStageResult, mergeResults, warningsOf } from './stageResult.ts';
+import { mergeResults, missingReason, toStageResult, warningsOf } from './stageResult.ts';
 import { stageOf, stageOrder } from './stageScope.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 import { WrittenJob } from './writtenJob.ts';
@@ -29,7 +29,10 @@ import { WrittenJob } from './writtenJob.ts';
 export interface StageRunnerOptions {
   readonly openClient: (netbox: ResolvedNetBox) => NetBoxClient;
   /** Creates access to these clusters only. */
-  readonly openFleet: (clusters: readonly string[], onProgress: (progress: SyncProgress) => void) => SyncFleetAccess;
+  readonly openFleet: (
+    clusters: readonly string[],
+    onProgress: (progress: SyncProgress) => void,
+  ) => SyncFleetAccess;
   readonly clock: Clock;
 }
 
@@ -137,7 +140,9 @@ export class StageRunner implements Disposable {
       const orphanResults =
         stage === 'virtual-machines' && selection === null ? [await this.#handleOrphans(context)] : [];
       const hardwareResults =
-        stage === 'network-interfaces' && selection === null ? await this.#discoverHardware(context, signal) : [];
+        stage === 'network-interfaces' && selection === null
+          ? await this.#discoverHardware(context, signal)
+          : [];
       const { scope, ended } = session.state;
       if (stage === (scope?.stages ?? stageOrder).at(-1)) ended.add(cluster);
       const isFinished = (scope?.clusters ?? [...registered.keys()]).every((key) => ended.has(key));
@@ -240,7 +245,10 @@ export class StageRunner implements Disposable {
   }
 
   /** Runs hardware discovery where the plugin's settings turn it on. It follows the stage that writes the nodes' interfaces. */
-  async #discoverHardware({ client, state, request }: StageContext, signal: AbortSignal): Promise<StageResult[]> {
+  async #discoverHardware(
+    { client, state, request }: StageContext,
+    signal: AbortSignal,
+  ): Promise<StageResult[]> {
     const endpoint = state.endpoints.get(request.cluster);
     const isDisabled = [...request.disabledModes, ...(endpoint?.syncOptions?.disabledModes ?? [])].some(
       (mode) => /_(node|cluster)$/.test(mode),

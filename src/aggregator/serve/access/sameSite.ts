@@ -31,7 +31,8 @@ export function createHostPolicy(
 ): HostPolicy {
   const url = publicUrl === null ? null : new URL(publicUrl);
   const configuredHosts = [...(url === null ? [] : [url.hostname]), ...extraHosts];
-  const hosts = isLoopback || configuredHosts.length > 0 ? [...loopbackHosts, host, ...configuredHosts] : null;
+  const hosts =
+    isLoopback || configuredHosts.length > 0 ? [...loopbackHosts, host, ...configuredHosts] : null;
   return { hosts: hosts?.map(toHostHeader) ?? null, publicOrigin: url?.origin ?? null };
 }
 

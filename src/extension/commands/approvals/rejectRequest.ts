@@ -3,10 +3,19 @@ import type { ChangeViews } from '../../changes/changeViews.ts';
 import { promptForText, showInfo } from '../../dialogs.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { approvalCommandMessages } from './approvalCommandMessages.ts';
-import { chooseRequestAddress, fetchPermittedRequest, selectedAddresses, sendDecision } from './selectRequest.ts';
+import {
+  chooseRequestAddress,
+  fetchPermittedRequest,
+  selectedAddresses,
+  sendDecision,
+} from './selectRequest.ts';
 
 /** Rejects the selected approval requests with a reason that their requesters can see. */
-export async function rejectDeletion(views: ChangeViews, argument: unknown, selection: unknown): Promise<void> {
+export async function rejectDeletion(
+  views: ChangeViews,
+  argument: unknown,
+  selection: unknown,
+): Promise<void> {
   const selected = selectedAddresses(selection);
   const single = selected.length > 1 ? null : await chooseRequestAddress(views, argument, 'reject');
   if (single === undefined) return;
@@ -26,7 +35,9 @@ export async function rejectDeletion(views: ChangeViews, argument: unknown, sele
   const failures: string[] = [];
   for (const selectedRequest of chosen)
     try {
-      await sendDecision(views, selectedRequest, (intent) => intent.rejectDeletion(selectedRequest.request.id, reason.trim()));
+      await sendDecision(views, selectedRequest, (intent) =>
+        intent.rejectDeletion(selectedRequest.request.id, reason.trim()),
+      );
     } catch (error) {
       if (!(error instanceof UserFacingError)) throw error;
       failures.push(error.message);

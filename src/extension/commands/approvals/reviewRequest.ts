@@ -45,7 +45,11 @@ export async function compareDeletion(views: ChangeViews, argument: unknown): Pr
 }
 
 /** Approves another user's request after the VMID is typed as confirmation. */
-export async function approveDeletion(views: ChangeViews, argument: unknown, selection: unknown): Promise<void> {
+export async function approveDeletion(
+  views: ChangeViews,
+  argument: unknown,
+  selection: unknown,
+): Promise<void> {
   const chosen = await selectVerifiedRequest(views, argument, selection, 'approve');
   if (chosen === undefined) return;
   if (!(await requestConfirmation(approveConfirmation(chosen.request, serverTimeMs(views, chosen.address)))))
@@ -59,7 +63,11 @@ export async function approveDeletion(views: ChangeViews, argument: unknown, sel
 }
 
 /** Executes an approved request after the guest's name is typed as confirmation, and shows its progress and result. */
-export async function executeDeletion(views: ChangeViews, argument: unknown, selection: unknown): Promise<void> {
+export async function executeDeletion(
+  views: ChangeViews,
+  argument: unknown,
+  selection: unknown,
+): Promise<void> {
   const chosen = await selectVerifiedRequest(views, argument, selection, 'execute');
   if (
     chosen === undefined ||
@@ -90,7 +98,8 @@ export async function executeDeletion(views: ChangeViews, argument: unknown, sel
   const finalRequest = views.poller.request(address.connectionId, address.requestId);
   const isConnected = views.services.registry.active.has(address.connectionId);
   if (isConnected && finalRequest?.state === 'approved') {
-    const reason = finalRequest.error ?? finalRequest.history.at(-1)?.note ?? actionMessagesOf(request).notExecuted();
+    const reason =
+      finalRequest.error ?? finalRequest.history.at(-1)?.note ?? actionMessagesOf(request).notExecuted();
     void showWarning(approvalCommandMessages.notExecuted({ guest: requestGuestLabel(request), reason }));
     return;
   }
@@ -100,7 +109,11 @@ export async function executeDeletion(views: ChangeViews, argument: unknown, sel
   }
   const task = taskOfRequest(address.connectionId, finalRequest);
   const hasSucceeded = finalRequest.state === 'succeeded';
-  const show = !hasSucceeded ? showError : finalRequest.outcome === 'done_with_warnings' ? showWarning : showInfo;
+  const show = !hasSucceeded
+    ? showError
+    : finalRequest.outcome === 'done_with_warnings'
+      ? showWarning
+      : showInfo;
   // Not awaited: the notification can stay open long after the command has finished.
   void show(
     requestResultText(withClusterDisplayName(views.services.model, address.connectionId, finalRequest)),

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { IntentClient } from '../../../client/intentClient.ts';
 import type { DeletionRequest } from '../../../contract/intent/deletionRequest.ts';
 import type { DeletionAddress } from '../../../ui/approvals/deletionRows.ts';
-import { permissionFor, deletionState } from '../../../ui/changes/deletionStates.ts';
+import { deletionState, permissionFor } from '../../../ui/changes/deletionStates.ts';
 import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import { actionMessagesOf } from '../../../ui/changes/requestActions.ts';
 import { requestGuestLabel, withClusterDisplayName } from '../../../ui/changes/requestGuestLabel.ts';

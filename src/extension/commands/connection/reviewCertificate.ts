@@ -3,14 +3,14 @@ import type { Certificate } from '../../../contract/model/fleetError.ts';
 import {
   hasCaSignedNodes,
   nodesOfCluster,
-  withPinnedCertificate,
   type TrustedNodes,
   trustAuthority,
+  withPinnedCertificate,
 } from '../../connections/clusterNodes.ts';
 import { isEndpoint } from '../../connections/endpointAddress.ts';
 import { type ProbedCluster, type ProbeResult, probeConnection } from '../../connections/probeConnection.ts';
-import { isFullyVerified, withFullVerification } from '../../connections/tlsChoices.ts';
 import { tlsPromptMessages } from '../../connections/tlsPromptMessages.ts';
+import { isFullyVerified, withFullVerification } from '../../connections/tlsSettings.ts';
 import {
   confirmAuthority,
   confirmCertificate,
@@ -168,7 +168,9 @@ function withPins(setting: ConnectionSetting, rejected: readonly RejectedCertifi
       ...cluster,
       endpoints: cluster.endpoints.map((node) => {
         const presented = rejected.find(({ endpoint }) => isEndpoint(node, endpoint));
-        return presented === undefined ? node : withPinnedCertificate(node, presented.certificate.fingerprint256);
+        return presented === undefined
+          ? node
+          : withPinnedCertificate(node, presented.certificate.fingerprint256);
       }),
     })),
   };

@@ -42,7 +42,10 @@ async function updateTokens(services: Services, setting: ProxmoxSetting): Promis
   const tokens: Record<string, string> = { ...storedTokens };
   for (const { name } of setting.clusters) {
     const previousToken = Object.hasOwn(storedTokens, name) ? parsePveToken(storedTokens[name] ?? '') : null;
-    const token = await promptForToken(connectionSetupMessages.tokenTitle({ name }), previousToken?.id ?? null);
+    const token = await promptForToken(
+      connectionSetupMessages.tokenTitle({ name }),
+      previousToken?.id ?? null,
+    );
     if (token === null) return;
     tokens[name] = pveTokenText(token);
   }

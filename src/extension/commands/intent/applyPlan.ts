@@ -22,7 +22,11 @@ import { pickDocument } from './pickDocument.ts';
 
 /** Applies the current plan after the confirmation that the cluster's protection level requires. */
 export async function applyPlan(workbench: IntentWorkbench, argument: unknown): Promise<void> {
-  const intentDocument = await pickDocument(workbench, argument, intentCommandMessages.selectDocumentToApply());
+  const intentDocument = await pickDocument(
+    workbench,
+    argument,
+    intentCommandMessages.selectDocumentToApply(),
+  );
   if (intentDocument === undefined) return;
   const { session } = intentDocument;
   await workbench.pages.openPlan(intentDocument);
@@ -46,7 +50,10 @@ export async function applyPlan(workbench: IntentWorkbench, argument: unknown): 
   try {
     follower = await session.apply();
   } catch (error) {
-    await showFailure(intentDocument, error instanceof Error ? error.message : extensionMessages.unexpectedError());
+    await showFailure(
+      intentDocument,
+      error instanceof Error ? error.message : extensionMessages.unexpectedError(),
+    );
     return;
   }
   await showRunProgress(workbench, intentDocument, follower);
@@ -89,7 +96,10 @@ async function showRunProgress(
           follower
             .cancelRemaining()
             .catch((error: unknown) =>
-              showFailure(intentDocument, error instanceof Error ? error.message : extensionMessages.unexpectedError()),
+              showFailure(
+                intentDocument,
+                error instanceof Error ? error.message : extensionMessages.unexpectedError(),
+              ),
             );
         },
       },
@@ -98,7 +108,8 @@ async function showRunProgress(
   // Show any new approval requests and activity immediately.
   void vscode.commands.executeCommand('proxbox.deletion.refresh');
   // Report a result only if the run finished while it was being watched. Otherwise the page continues to track it.
-  if (watchResult === 'ended' && follower.run?.state === 'done') await showRunResult(workbench, intentDocument, follower);
+  if (watchResult === 'ended' && follower.run?.state === 'done')
+    await showRunResult(workbench, intentDocument, follower);
 }
 
 /** Returns a progress message, such as "1 of 3, VM 141", and the percentage completed. */
@@ -158,7 +169,11 @@ async function reportIfBlocked(intentDocument: IntentDocument): Promise<boolean>
   return true;
 }
 
-async function showFailure(intentDocument: IntentDocument, message: string, blocker?: ApplyBlocker): Promise<void> {
+async function showFailure(
+  intentDocument: IntentDocument,
+  message: string,
+  blocker?: ApplyBlocker,
+): Promise<void> {
   const choice = await showError(message, buttonFor(blocker));
   const clusterId = intentDocument.session.plannedCluster()?.id;
   if (choice === intentCommandMessages.planAgain())

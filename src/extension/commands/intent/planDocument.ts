@@ -8,7 +8,11 @@ import { pickDocument } from './pickDocument.ts';
 
 /** Creates the plan for a document and shows it to the side. Planning changes nothing. */
 export async function planDocument(workbench: IntentWorkbench, argument: unknown): Promise<void> {
-  const intentDocument = await pickDocument(workbench, argument, intentCommandMessages.selectDocumentToPlan());
+  const intentDocument = await pickDocument(
+    workbench,
+    argument,
+    intentCommandMessages.selectDocumentToPlan(),
+  );
   if (intentDocument === undefined || !(await chooseConnection(intentDocument))) return;
   await workbench.pages.openPlan(intentDocument);
   await createPlanWithProgress(intentDocument);
@@ -16,7 +20,11 @@ export async function planDocument(workbench: IntentWorkbench, argument: unknown
 
 /** Shows the existing plan or run of a document. */
 export async function showPlan(workbench: IntentWorkbench, argument: unknown): Promise<void> {
-  const intentDocument = await pickDocument(workbench, argument, intentCommandMessages.selectDocumentToShow());
+  const intentDocument = await pickDocument(
+    workbench,
+    argument,
+    intentCommandMessages.selectDocumentToShow(),
+  );
   if (intentDocument !== undefined) await workbench.pages.openPlan(intentDocument);
 }
 

@@ -59,7 +59,11 @@ export async function updateNetBox(views: NetBoxViews, argument: unknown, select
 }
 
 /** Links manually created NetBox objects to their Proxmox counterparts after confirmation. */
-export async function adoptInNetBox(views: NetBoxViews, argument: unknown, selection: unknown): Promise<void> {
+export async function adoptInNetBox(
+  views: NetBoxViews,
+  argument: unknown,
+  selection: unknown,
+): Promise<void> {
   const chosen = await chooseReport(views, argument, selection);
   if (chosen === undefined) return;
   const { snapshot, difference, subjects } = chosen;
@@ -129,7 +133,8 @@ export async function cleanUpNetBox(views: NetBoxViews, argument: unknown): Prom
     ].join('\n'),
     button,
   );
-  if (answer === button) await sendUpdate(views, snapshot, { sweep: { code: sweepCode, delete: shouldDelete } });
+  if (answer === button)
+    await sendUpdate(views, snapshot, { sweep: { code: sweepCode, delete: shouldDelete } });
 }
 
 async function sendUpdate(

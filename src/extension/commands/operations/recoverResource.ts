@@ -53,7 +53,9 @@ export async function recoverResources(views: ChangeViews, guestIds: readonly st
   const access = await checkClusterAccess(views, clusterId, haCommandMessages.recover(), 'manage_ha');
   if (access === null) return;
   const { connection, cluster } = access;
-  const disableSteps = resourcesInError.flatMap(({ guest, resource }) => recoverSteps(resource, guest).slice(0, 1));
+  const disableSteps = resourcesInError.flatMap(({ guest, resource }) =>
+    recoverSteps(resource, guest).slice(0, 1),
+  );
   await preflightSteps(access, haCommandMessages.recover(), disableSteps);
   const failed = await fetchFailureDetails(access, resourcesInError).catch((error: unknown) => {
     throw new UserFacingError(formatIntentError(error, connection.name));

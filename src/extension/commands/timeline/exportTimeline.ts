@@ -43,7 +43,9 @@ export async function exportTimeline(services: Services, argument: unknown): Pro
     savedMessage: (file) => editorCommandMessages.timelineSaved({ name, file }),
     fileName: `${cluster ?? connection.id}-timeline.csv`,
     read: (format) =>
-      withUserFacingErrors(connection.name, () => fleetConnectionOf(connection).exportEvents(buildEventsFilter(), format)),
+      withUserFacingErrors(connection.name, () =>
+        fleetConnectionOf(connection).exportEvents(buildEventsFilter(), format),
+      ),
   });
 
   function buildEventsFilter(): EventsFilter {

@@ -21,7 +21,8 @@ export async function acknowledgeAlarm(
 ): Promise<void> {
   const { alarms } = services.model;
   const unacknowledged = alarms.all().filter(({ acknowledged }) => acknowledged === null);
-  const alarm = typeof alarmId === 'string' ? unacknowledged.find(({ id }) => id === alarmId) : unacknowledged[0];
+  const alarm =
+    typeof alarmId === 'string' ? unacknowledged.find(({ id }) => id === alarmId) : unacknowledged[0];
   if (alarm === undefined) {
     void showInfo(editorCommandMessages.noAlarmToAcknowledge());
     return;

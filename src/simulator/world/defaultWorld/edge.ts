@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '../clusterSpec.ts';
-import { local, localZfs } from './parts.ts';
+import { local, localZfs } from './commonSpecs.ts';
 
 /** The `edge` demo cluster: a standalone node without HA. */
 export function edgeSpec(): ClusterSpec {

@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '../clusterSpec.ts';
-import { epyc, local, localZfs, nfs, xeon } from './parts.ts';
+import { epyc, local, localZfs, nfs, xeon } from './commonSpecs.ts';
 
 /** The `lab` demo cluster: Proxmox VE 8 with HA groups. */
 export function labSpec(): ClusterSpec {

@@ -1,6 +1,6 @@
 import type { ClusterSpec } from '../clusterSpec.ts';
 import type { GuestSpec } from '../guestSpec.ts';
-import { backupServer, ceph, epyc, local, localZfs, xeon } from './parts.ts';
+import { backupServer, ceph, epyc, local, localZfs, xeon } from './commonSpecs.ts';
 
 /** The `prod` demo cluster: Proxmox VE 9 with HA rules. */
 export function prodSpec(): ClusterSpec {

@@ -1,4 +1,4 @@
-import { parseBoolean, splitList, parseNodePriorities, type Section } from '../../../ha/rules/sections.ts';
+import { parseBoolean, parseNodePriorities, type Section, splitList } from '../../../ha/rules/sections.ts';
 import type { HaGroup, HaRule } from '../model.ts';
 
 /** Converts a Proxmox VE 8 HA group to a configuration section for the HA engine. */

@@ -225,7 +225,9 @@ export class NodeEnvironment implements HaEnvironment {
   isRunning(sid: string, node: string): boolean {
     const guest = guestOfSid(this.#cluster, sid);
     return (
-      guest !== undefined && guest.startedAtMs !== null && this.#readableStore.guestNodes.get(guest.vmid) === node
+      guest !== undefined &&
+      guest.startedAtMs !== null &&
+      this.#readableStore.guestNodes.get(guest.vmid) === node
     );
   }
 

@@ -5,7 +5,7 @@ import type { FleetCollector } from '../../../../src/aggregator/collector.ts';
 import type { SyncProgress } from '../../../../src/aggregator/netbox/compareWithNetBox.ts';
 import { NetBoxSyncService } from '../../../../src/aggregator/netbox/netboxSyncService.ts';
 import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
-import { tryAcquireSyncLock } from '../../../../src/aggregator/netbox/updateLock.ts';
+import { tryAcquireSyncLock } from '../../../../src/aggregator/netbox/syncLock.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
@@ -28,7 +28,11 @@ describe('scheduled NetBox syncs', () => {
       config,
       // Only the change trigger uses the collector.
       collector: {} as FleetCollector,
-      openFleet: () => ({ apiClients: [], refresh: async () => source.records, readDetails: async () => source }),
+      openFleet: () => ({
+        apiClients: [],
+        refresh: async () => source.records,
+        readDetails: async () => source,
+      }),
       openClient: () => openNetBox(config, () => new Uint8Array()),
       clock,
       logger: nullLogger,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
-import { tryAcquireSyncLock } from '../../../../src/aggregator/netbox/updateLock.ts';
+import { tryAcquireSyncLock } from '../../../../src/aggregator/netbox/syncLock.ts';
 import { nextStageTimeoutMs } from '../../../../src/aggregator/plugin/stages/jobLock.ts';
 import type { StageSelection } from '../../../../src/aggregator/plugin/stages/stageRequest.ts';
 import { StageRunner } from '../../../../src/aggregator/plugin/stages/stageRunner.ts';

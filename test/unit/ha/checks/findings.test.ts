@@ -7,7 +7,7 @@ import { runChecks } from '../../../../src/ha/checks/runChecks.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
 import { buildCluster, buildFencing, buildGroup, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { guest, snapshotWith, rule, service } from '../snapshotBuilders.ts';
+import { guest, rule, service, snapshotWith } from '../snapshotBuilders.ts';
 
 const minuteMs = 60_000;
 const ruleLabel = (name: string): string => checkMessages.ruleLabel({ name });

@@ -4,7 +4,7 @@ import type { StaleReason } from '../../../../src/ha/checks/finding.ts';
 import { predictChange } from '../../../../src/ha/checks/predictChange.ts';
 import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
 import { builtAtMs } from '../../../support/fleetBuilders.ts';
-import { snapshotWith, rule } from '../snapshotBuilders.ts';
+import { rule, snapshotWith } from '../snapshotBuilders.ts';
 
 const strict = (name: string, node: string, ...resources: string[]): HaRule =>
   rule(name, { kind: 'nodeAffinity', strict: true, nodes: [{ name: node, priority: 0 }], resources });

@@ -7,9 +7,12 @@ import { runChecks } from '../../../../src/ha/checks/runChecks.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
 import { buildCluster, buildFencing, buildGroup, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { guest, snapshotWith, rule, service } from '../snapshotBuilders.ts';
+import { guest, rule, service, snapshotWith } from '../snapshotBuilders.ts';
 
-const find = (snapshot: Partial<ClusterSnapshot>, staleReason: StaleReason | null = null): readonly Finding[] =>
+const find = (
+  snapshot: Partial<ClusterSnapshot>,
+  staleReason: StaleReason | null = null,
+): readonly Finding[] =>
   runChecks({
     snapshot: snapshotWith(snapshot),
     staleReason,

@@ -65,7 +65,13 @@ describe('IntentSession', () => {
     await session.createPlan();
     const name = `prod (${labelMessages.demoCluster()})`;
     assert.equal(page().subtitle, `shop.proxbox-intent.yaml → ${name}`);
-    const question = applyConfirmation(buildPlan(), 'prod', 'protected', null, session.plannedClusterName() ?? '');
+    const question = applyConfirmation(
+      buildPlan(),
+      'prod',
+      'protected',
+      null,
+      session.plannedClusterName() ?? '',
+    );
     assert.deepEqual(
       [question.title, question.kind === 'typed' && question.expected],
       [changeTextMessages.applyProtectedTitle({ cluster: name }), 'prod'],

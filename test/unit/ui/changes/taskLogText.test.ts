@@ -6,7 +6,7 @@ import { taskAddressOf } from '../../../../src/domain/model/taskAddress.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import { rollbackRequestMessages } from '../../../../src/ui/changes/rollbackRequestMessages.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
-import { taskPickItems, taskLogText, taskOfRun, taskTitle } from '../../../../src/ui/changes/taskLogText.ts';
+import { taskLogText, taskOfRun, taskPickItems, taskTitle } from '../../../../src/ui/changes/taskLogText.ts';
 import { taskLogTextMessages } from '../../../../src/ui/changes/taskLogTextMessages.ts';
 import { vmLabel, vmOnCluster } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';

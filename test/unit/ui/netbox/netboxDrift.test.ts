@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { driftDocument } from '../../../../src/ui/netbox/driftDocument.ts';
 import { netboxFacts } from '../../../../src/ui/netbox/netboxFacts.ts';
-import { updateNetBoxStatuses } from '../../../../src/ui/netbox/netboxNotes.ts';
 import type { NetBoxSnapshot } from '../../../../src/ui/netbox/netboxPoller.ts';
+import { updateNetBoxStatuses } from '../../../../src/ui/netbox/netboxStatuses.ts';
 import { netboxViewMessages } from '../../../../src/ui/netbox/netboxViewMessages.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';

@@ -33,7 +33,11 @@ const ignoredKeys: ReadonlySet<string> = new Set([
   'runningcpu',
 ]);
 
-function describeSettingChange(key: string, current: string | undefined, snapshotValue: string | undefined): string {
+function describeSettingChange(
+  key: string,
+  current: string | undefined,
+  snapshotValue: string | undefined,
+): string {
   if (snapshotValue !== undefined)
     return current === undefined
       ? approvedActionMessages.settingRestored({ key, restored: snapshotValue })

@@ -38,7 +38,12 @@ const resourceOperation = {
  */
 function hasLrmReleased({ ha, node, isNodeDown }: HaResourceSubject, first: HaResourceSubject): boolean {
   const lastRoundTime = ha.lrmTimes.get(node) ?? null;
-  return isNodeDown || disarmStateOf(ha) !== null || lastRoundTime === null || lastRoundTime !== first.ha.lrmTimes.get(node);
+  return (
+    isNodeDown ||
+    disarmStateOf(ha) !== null ||
+    lastRoundTime === null ||
+    lastRoundTime !== first.ha.lrmTimes.get(node)
+  );
 }
 
 /** Returns whether both the HA state and the guest match the requested state. */

@@ -66,7 +66,9 @@ async function hasHaFinished(
 ): Promise<boolean> {
   if (sent === null) return true;
   const state = await readHaState(guest, api);
-  return !isHaInTransition(state) && state !== 'error' && state !== (isRunning(guest) ? 'stopped' : 'started');
+  return (
+    !isHaInTransition(state) && state !== 'error' && state !== (isRunning(guest) ? 'stopped' : 'started')
+  );
 }
 
 /** Returns whether a guest is stopped and will stay stopped, which is not the case while HA is starting it. */

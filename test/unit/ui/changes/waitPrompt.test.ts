@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { type WaitPromptButton, watchWithPrompt } from '../../../../src/ui/changes/longWatch.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
+import { type WaitPromptButton, watchWithPrompt } from '../../../../src/ui/changes/waitPrompt.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 
 describe('watching a long operation', () => {

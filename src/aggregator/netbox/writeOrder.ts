@@ -63,9 +63,7 @@ export async function forEachInWriteOrder(
   for (const kind of netBoxKinds) {
     const referenced = changes
       .filter((change) => change.kind === kind)
-      .flatMap(({ fields }) =>
-        fields.flatMap(({ after }) => (isRef(after) ? kindByKey.get(after.ref) : [])),
-      );
+      .flatMap(({ fields }) => fields.flatMap(({ after }) => (isRef(after) ? kindByKey.get(after.ref) : [])));
     // Disks and interfaces both lock their VM's row, so writing them concurrently gains nothing.
     const before = new Set([
       ...prerequisiteKinds(kind),

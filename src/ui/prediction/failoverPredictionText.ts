@@ -25,7 +25,11 @@ const offlineNodeFormats: typeof onlineNodeFormats = {
  * Describes what HA will do with a started resource if its node fails, or now that the node is offline. Uncertain
  * predictions are marked as such.
  */
-export function failoverPredictionText(model: FleetModel, clusterId: string | null, resource: HaResource): string {
+export function failoverPredictionText(
+  model: FleetModel,
+  clusterId: string | null,
+  resource: HaResource,
+): string {
   const snapshot = clusterId === null ? null : snapshotForPrediction(model, clusterId);
   const { node } = resource;
   if (snapshot === null || node === null) return placementViewMessages.failoverUnknown();

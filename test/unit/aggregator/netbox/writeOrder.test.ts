@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
-import { forEachInWriteOrder } from '../../../../src/aggregator/netbox/writingOrder.ts';
+import { forEachInWriteOrder } from '../../../../src/aggregator/netbox/writeOrder.ts';
 import type { NetBoxKind } from '../../../../src/netbox/kinds.ts';
 import { netboxChangeMessages } from '../../../../src/netbox/netboxChangeMessages.ts';
 import type { Change } from '../../../../src/netbox/plan.ts';

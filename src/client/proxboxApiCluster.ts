@@ -10,8 +10,8 @@ import type {
 import { sectionNames } from '../contract/model/sectionNames.ts';
 import type { HaStatusItem } from '../contract/wire/ha.ts';
 import { parseHaStatusText } from '../contract/wire/haStatusText.ts';
-import { badTimestampStates } from './referenceNodes.ts';
-import { type ProxboxApiSections, rowsOrEmpty, toSection } from './referenceParts.ts';
+import { badTimestampStates } from './proxboxApiNodes.ts';
+import { type ProxboxApiSections, rowsOrEmpty, toSection } from './proxboxApiSections.ts';
 
 /**
  * Builds a cluster record from proxbox-api responses. Votes and the quorum device are unknown, and quorum comes from
@@ -161,7 +161,8 @@ function toMaster(row: HaStatusItem | undefined, isComplete: boolean): HaMaster 
   const method = /(static|dynamic) load CRS/.exec(text?.suffix ?? '')?.[1];
   return {
     node: row.node,
-    state: keyword === 'active' || keyword === 'idle' ? keyword : (badTimestampStates.get(keyword) ?? 'unknown'),
+    state:
+      keyword === 'active' || keyword === 'idle' ? keyword : (badTimestampStates.get(keyword) ?? 'unknown'),
     scheduler: method === 'static' || method === 'dynamic' ? method : text === null ? 'unknown' : 'basic',
     timestampS: row.timestamp,
     rawStatus: row.status,
@@ -174,7 +175,8 @@ function toFencing(row: HaStatusItem | undefined, previous: Cluster | undefined,
     return { state: 'notOffered', resourceMode: null, rawStatus: null, sinceMs: null, lastArmedMs: null };
   const keyword = row.armed_state ?? /^\w+/.exec(row.status ?? '')?.[0] ?? '';
   const state =
-    (['armed', 'standby', 'disarming', 'disarmed'] as const).find((previous) => previous === keyword) ?? 'unknown';
+    (['armed', 'standby', 'disarming', 'disarmed'] as const).find((previous) => previous === keyword) ??
+    'unknown';
   const mode = row.resource_mode ?? /resource mode: (\w+)/.exec(row.status ?? '')?.[1] ?? null;
   return {
     state,

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { settle } from '../../support/fakeClock.ts';
 import {
   clusterRow,
-  healthyResponses,
   guestRow,
+  healthyResponses,
   legacyServer,
   quorumRow,
   ServerError,
   serviceRow,
   summaryPath,
-} from './oldServer.ts';
+} from './legacyServer.ts';
 
 describe('a server without fleet routes', () => {
   it('is polled, and its responses become records', async () => {

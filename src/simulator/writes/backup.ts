@@ -66,7 +66,9 @@ function backUp(context: WriteContext): string {
   for (const vmid of requested)
     requirePrivileges(context, { path: `/vms/${vmid}`, privileges: ['VM.Backup'] });
   // Guests on other nodes are silently skipped.
-  const localVmids = requested.filter((vmid) => [node, undefined].includes(cluster.store.guestNodes.get(vmid)));
+  const localVmids = requested.filter((vmid) =>
+    [node, undefined].includes(cluster.store.guestNodes.get(vmid)),
+  );
   if (localVmids.length === 0) return 'OK';
 
   const backups = localVmids.map((vmid) => new GuestBackup(context, vmid, storage));

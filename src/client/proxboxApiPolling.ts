@@ -8,18 +8,18 @@ import type { ServerCapabilities } from '../domain/store/fleetSource.ts';
 import type { FleetStore } from '../domain/store/fleetStore.ts';
 import { looksLikeHtml } from '../http/html.ts';
 import { httpMessages } from '../http/httpMessages.ts';
-import { ClientError, fleetError, errorFromResponse, toFleetError } from './clientError.ts';
+import { ClientError, errorFromResponse, fleetError, toFleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
 import type { HttpClient } from './httpClient.ts';
-import { type FailingEndpoint, type ProxboxApiEndpoints, rejectionCodes } from './referenceEndpoints.ts';
+import { type FailingEndpoint, type ProxboxApiEndpoints, rejectionCodes } from './proxboxApiEndpoints.ts';
 import {
   type ProxboxApiResponses,
   type RouteResult,
   readResources,
   readStatus,
   readSummary,
-} from './referenceResponses.ts';
-import { proxboxApiToFleet } from './referenceToFleet.ts';
+} from './proxboxApiResponses.ts';
+import { proxboxApiToFleet } from './proxboxApiToFleet.ts';
 
 const deadlineMs = 15_000;
 

@@ -9,7 +9,10 @@ import { tlsPromptMessages } from './tlsPromptMessages.ts';
  * Turns off certificate verification for an aggregator, or for the node at `endpoint` (`host:port`). Returns `null`
  * if the node cannot be identified, because the other nodes must remain verified.
  */
-export function withoutVerification(setting: ConnectionSetting, endpoint: string | null): ConnectionSetting | null {
+export function withoutVerification(
+  setting: ConnectionSetting,
+  endpoint: string | null,
+): ConnectionSetting | null {
   if (setting.kind === 'aggregator') return { ...setting, verifySsl: false };
   if (setting.kind !== 'proxmox') return null;
   const all = setting.clusters.flatMap(({ endpoints }) => endpoints);

@@ -1,5 +1,11 @@
 import type { HaEnvironment } from '../haEnvironment.ts';
-import { compareCodeUnits, type LrmMode, type ManagerRecord, type NodeStatus, sortedKeys } from '../haRecords.ts';
+import {
+  compareCodeUnits,
+  type LrmMode,
+  type ManagerRecord,
+  type NodeStatus,
+  sortedKeys,
+} from '../haRecords.ts';
 import { isOfflineFor } from './managerState.ts';
 
 /** Tracks the HA manager's state of each node. */

@@ -2,7 +2,7 @@ import type { Guest } from '../contract/model/guest.ts';
 import type { HaResource } from '../contract/model/placement.ts';
 import type { ClusterResource } from '../contract/wire/cluster.ts';
 import type { FleetStore } from '../domain/store/fleetStore.ts';
-import { type ProxboxApiSections, rowsOrEmpty } from './referenceParts.ts';
+import { type ProxboxApiSections, rowsOrEmpty } from './proxboxApiSections.ts';
 
 /**
  * Builds a cluster's HA resources by joining the status rows with the configuration. If the configuration failed to
@@ -89,7 +89,11 @@ export function toGuests(
         node: row.node,
         status: row.status,
         haManaged:
-          managed.has(row.vmid) || row.hastate !== null ? 'managed' : isHaListComplete ? 'notManaged' : 'unknown',
+          managed.has(row.vmid) || row.hastate !== null
+            ? 'managed'
+            : isHaListComplete
+              ? 'notManaged'
+              : 'unknown',
         haState: row.hastate,
         template: row.template === true || row.template === 1,
         lock: typeof row.lock === 'string' ? row.lock : null,

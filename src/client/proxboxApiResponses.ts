@@ -22,7 +22,9 @@ export type RouteResult<T> =
 
 /** The lists of the HA summary. A list is `null` if the server does not provide it. */
 export type SummaryLists = {
-  readonly [List in keyof typeof summaryRowSchemas]: ParsedRows<z.infer<(typeof summaryRowSchemas)[List]>> | null;
+  readonly [List in keyof typeof summaryRowSchemas]: ParsedRows<
+    z.infer<(typeof summaryRowSchemas)[List]>
+  > | null;
 };
 
 /** Resource rows by cluster name. */

@@ -4,13 +4,13 @@ import type { MemberListName } from '../contract/model/fleetLists.ts';
 import { privilegesFromHiddenGuests } from '../contract/model/missingPrivilege.ts';
 import { fleetSchemaVersion } from '../contract/version.ts';
 import type { FleetStore } from '../domain/store/fleetStore.ts';
-import { toCluster } from './referenceCluster.ts';
-import type { FailingEndpoint } from './referenceEndpoints.ts';
-import { toGuests, toResources } from './referenceGuests.ts';
-import { lastKnownNodes, toNodes } from './referenceNodes.ts';
-import { failedSections, clusterNamesIn, sectionsOfCluster, rowsOrEmpty } from './referenceParts.ts';
-import { toGroups, toRules } from './referencePlacement.ts';
-import type { ProxboxApiResponses } from './referenceResponses.ts';
+import { toCluster } from './proxboxApiCluster.ts';
+import type { FailingEndpoint } from './proxboxApiEndpoints.ts';
+import { toGuests, toResources } from './proxboxApiGuests.ts';
+import { lastKnownNodes, toNodes } from './proxboxApiNodes.ts';
+import { toGroups, toRules } from './proxboxApiPlacement.ts';
+import type { ProxboxApiResponses } from './proxboxApiResponses.ts';
+import { clusterNamesIn, failedSections, rowsOrEmpty, sectionsOfCluster } from './proxboxApiSections.ts';
 
 /**
  * Converts proxbox-api responses to fleet records. Votes and the quorum device are `null`, because proxbox-api does
@@ -50,7 +50,9 @@ export function proxboxApiToFleet(
     const isListComplete = parts.resources.state === 'read' && parts.resources.dropped === 0;
     records.clusters.push({
       ...toCluster(name, parts, previous, nowMs),
-      missingRights: isListComplete ? privilegesFromHiddenGuests(resources, guests) : (previous?.missingRights ?? null),
+      missingRights: isListComplete
+        ? privilegesFromHiddenGuests(resources, guests)
+        : (previous?.missingRights ?? null),
     });
     records.groups.push(
       ...(parts.haGroups.state === 'failed'
@@ -98,7 +100,10 @@ function failingClusters(
   );
   for (const { id, name, cluster, error } of endpoints) {
     const clusterName = cluster ?? unreportedClusters.shift() ?? name;
-    failing.set(reported.has(clusterName) || failing.has(clusterName) ? `${clusterName} (endpoint ${id})` : clusterName, error);
+    failing.set(
+      reported.has(clusterName) || failing.has(clusterName) ? `${clusterName} (endpoint ${id})` : clusterName,
+      error,
+    );
   }
   return failing;
 }

@@ -6,14 +6,14 @@ import { settle } from '../../support/fakeClock.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import {
   clusterRow,
-  healthyResponses,
   guestRow,
+  healthyResponses,
   legacyServer,
   quorumRow,
   ServerError,
   serviceRow,
   summaryPath,
-} from './oldServer.ts';
+} from './legacyServer.ts';
 
 type Responses = Record<string, unknown>;
 const statusPath = '/proxmox/cluster/status';
@@ -204,7 +204,10 @@ describe('data that proxbox-api does not report', () => {
 
   it('keeps the disarm time across polls', async () => {
     const fencing = { cluster_name: 'lab', type: 'fencing', status: 'disarmed, resource mode: freeze (x)' };
-    const server = legacyServer({ ...healthyResponses(), [summaryPath]: { ...base, status: [quorumRow, fencing] } });
+    const server = legacyServer({
+      ...healthyResponses(),
+      [summaryPath]: { ...base, status: [quorumRow, fencing] },
+    });
     server.connection.watch();
     await settle();
     const since = (): number | null | undefined => reported(server).cluster?.fencing.sinceMs;

@@ -4,7 +4,7 @@ import type { ClusterResource, ClusterStatus } from '../contract/wire/cluster.ts
 import type { HaStatusItem, HaWireGroup, HaWireResource, HaWireRule } from '../contract/wire/ha.ts';
 import { fleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
-import type { ProxboxApiResponses, RouteResult, SummaryLists } from './referenceResponses.ts';
+import type { ProxboxApiResponses, RouteResult, SummaryLists } from './proxboxApiResponses.ts';
 
 /** Splits proxbox-api responses by cluster and section. */
 
@@ -98,7 +98,9 @@ function resourcesOf(
   resources: ProxboxApiResponses['resources'],
 ): RouteResult<readonly ClusterResource[]> {
   if (resources.state !== 'read') return resources;
-  const clusterRows = resources.value.flatMap((entry) => (Object.hasOwn(entry, name) ? (entry[name] ?? []) : []))[0];
+  const clusterRows = resources.value.flatMap((entry) =>
+    Object.hasOwn(entry, name) ? (entry[name] ?? []) : [],
+  )[0];
   if (clusterRows === undefined) return failed('internal', clientMessages.guestsMissing());
   for (const row of clusterRows.rows) {
     if (row.type !== null) continue;
@@ -108,7 +110,11 @@ function resourcesOf(
   const unnamed = clusterRows.rows.filter(
     ({ type, vmid }) => type === null || ((type === 'qemu' || type === 'lxc') && vmid === null),
   ).length;
-  return { state: 'read', value: clusterRows.rows, dropped: resources.dropped + clusterRows.dropped + unnamed };
+  return {
+    state: 'read',
+    value: clusterRows.rows,
+    dropped: resources.dropped + clusterRows.dropped + unnamed,
+  };
 }
 
 function haStatusOf(

@@ -2,7 +2,7 @@ import type { ClusterNode, Lrm } from '../contract/model/node.ts';
 import type { HaStatusItem } from '../contract/wire/ha.ts';
 import { parseHaStatusText } from '../contract/wire/haStatusText.ts';
 import type { FleetStore } from '../domain/store/fleetStore.ts';
-import { type ProxboxApiSections, rowsOrEmpty } from './referenceParts.ts';
+import { type ProxboxApiSections, rowsOrEmpty } from './proxboxApiSections.ts';
 
 /** Converts proxbox-api responses to node records. */
 
@@ -90,7 +90,11 @@ export function toNodes(
         sslFingerprint: null,
         lostSinceMs: member.online === false ? (previous?.lostSinceMs ?? nowMs) : null,
         lastOnlineMs:
-          member.online === false ? (previous?.online === true ? readMs : (previous?.lastOnlineMs ?? null)) : null,
+          member.online === false
+            ? previous?.online === true
+              ? readMs
+              : (previous?.lastOnlineMs ?? null)
+            : null,
         storages: null,
       },
     ];
@@ -106,7 +110,9 @@ export function lastKnownNodes(
   { resources }: ProxboxApiSections,
   nowMs: number,
 ): ClusterNode[] {
-  const rows = new Map(rowsOrEmpty(resources).flatMap((row) => (row.type === 'node' ? [[row.node, row]] : [])));
+  const rows = new Map(
+    rowsOrEmpty(resources).flatMap((row) => (row.type === 'node' ? [[row.node, row]] : [])),
+  );
   return previous.map((node) => {
     const row = rows.get(node.name);
     if (row === undefined) return node;
