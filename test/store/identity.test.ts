@@ -6,6 +6,7 @@ import { UsageError } from '../../src/aggregator/cli/commandLine.ts';
 import { readKeysCommand } from '../../src/aggregator/cli/keysCommand.ts';
 import { apiKeyMessages } from '../../src/aggregator/identity/apiKeyMessages.ts';
 import { issuersOf } from '../../src/aggregator/identity/keyIssuers.ts';
+import { intentValidationMessages } from '../../src/contract/intent/intentValidationMessages.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { firstStep, request } from './support/deletionRecords.ts';
@@ -275,7 +276,7 @@ describeOnEngines('identity', (stores) => {
     const id = second.split('_')[1]!;
     assert.deepEqual(warnings, []);
     assert.match(await run('create', '--actor', 'ann', '--permissions', 'intent_create_vm'), /^pbx_\S+\n$/);
-    assert.match(warnings.join(), /lacks the permission view/);
+    assert.match(warnings.join(), messagePattern(intentValidationMessages.viewPermissionMissing));
     assert.notEqual((await run('rotate', '--id', id)).trim(), second);
     await run('revoke', '--id', id);
     const list = await run('list');
