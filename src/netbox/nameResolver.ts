@@ -98,8 +98,8 @@ export class NameResolver {
 }
 
 /** Appends a number greater than 1 to a name, and truncates the name so that the result fits the limit. */
-function withSuffix(name: string, number, limit: number): string {
-  const suffix = number === 1 ? '' : ` (${number})`;
+function withSuffix(name: string, suffixNumber: number, limit: number): string {
+  const suffix = suffixNumber === 1 ? '' : ` (${suffixNumber})`;
   return `${[...name]
     .slice(0, limit - suffix.length)
     .join('')

@@ -210,7 +210,7 @@ class GuestPage extends BasePage implements PageController {
     const { quorum, fencing, missingPrivileges } = entry.record;
     return {
       guest,
-      location: { quorum, fencing, missingPrivileges, isNodeLost: model.isOffline(entry.id, guest.node) },
+      location: { quorum, fencing, missingPrivileges, isNodeOffline: model.isOffline(entry.id, guest.node) },
       serverSnapshot: this.#poller.snapshot(entry.connection.id),
     };
   }

@@ -45,7 +45,12 @@ export function availabilityOf(model: FleetModel, id: string): AvailabilityCheck
   if (guest === null) return () => haRejection;
   const accessRejection = checkWriteAccess(permissions, record.key);
   const { quorum, fencing, missingPrivileges } = record;
-  const location = { quorum, fencing, missingPrivileges, isNodeLost: model.isOffline(entry.id, guest.node) };
+  const location = {
+    quorum,
+    fencing,
+    missingPrivileges,
+    isNodeOffline: model.isOffline(entry.id, guest.node),
+  };
   return (command) => {
     if (isGuestOperation(command))
       return accessRejection ?? checkGuestPreconditions(command, guest, location);

@@ -137,7 +137,7 @@ function unmanagedGuestRows({ unmanaged }: WhatIf, { resources }: ClusterSnapsho
       from: node ?? commonMessages.notReported(),
       to: commonMessages.none(),
       state,
-      why: reason,
+      reason,
     };
   });
 }

@@ -177,7 +177,7 @@ function remainingGuestRows({ staying, node }: MaintenanceReadiness): GuestOutco
       from: node,
       to: commonMessages.none(),
       state: stateView(predictionPageMessages.guestShutDown, 'warn', 'circle-slash', reason),
-      why: reason,
+      reason,
     };
   });
 }

@@ -34,7 +34,7 @@ export function placementView(snapshot: ClusterSnapshot, sid: string): Placement
       state: nodeVerdict(node),
       priority: priorityText(node),
       resources: node.resources === null ? '' : String(node.resources),
-      why: sanitize(node.why ?? ''),
+      reason: sanitize(node.why ?? ''),
     })),
     notes: prediction.unknowns.map(sanitize),
   };

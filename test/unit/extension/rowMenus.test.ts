@@ -41,7 +41,7 @@ function offered(records: Partial<FleetRecords>, rowId: string): string {
 }
 
 describe('commands and menus of guest operations', () => {
-  it('are what the verbs declare; run node scripts/writeVerbMenus.ts', () => {
+  it('are what the verbs declare; run node scripts/writeOperationMenus.ts', () => {
     assert.deepEqual(withOperationMenus(manifest), manifest);
   });
 });

@@ -51,12 +51,12 @@ const locked = availabilityMessages.locked({ lock: 'backup' });
 const readOnly = availabilityMessages.clusterReadOnly({ cluster: 'prod' });
 
 describe('the buttons of a guest', () => {
-  const cluster = { ...buildCluster('prod'), isNodeLost: false };
+  const cluster = { ...buildCluster('prod'), isNodeOffline: false };
   const buttons = (guest: object, overrides: object = {}, poller = snapshot()) =>
     describeButtons(
       guestButtons('guest:demo.prod/150', buildGuest(150, guest), { ...cluster, ...overrides }, poller),
     );
-  const noQuorum = { ...buildCluster('prod', { quorum: { state: 'notQuorate' } }), isNodeLost: false };
+  const noQuorum = { ...buildCluster('prod', { quorum: { state: 'notQuorate' } }), isNodeOffline: false };
 
   it("are disabled with a reason if they do not apply to the guest's state", () => {
     assert.deepEqual(buttons({ status: 'running', haManaged: 'notManaged' }), [
@@ -111,7 +111,7 @@ describe('the buttons of a guest', () => {
 
   it('are disabled while the node is offline, except for HA operations that do not need it', () => {
     const guest = buildGuest(150, { status: 'unknown', haManaged: 'managed' });
-    const offline = { ...cluster, isNodeLost: true };
+    const offline = { ...cluster, isNodeOffline: true };
     const all = [
       ...guestButtons('guest:demo.prod/150', guest, offline, snapshot()),
       ...guestHaButtons('guest:demo.prod/150', guest, undefined, offline, snapshot()),

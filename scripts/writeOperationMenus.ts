@@ -1,5 +1,5 @@
 // Writes the commands and menus of guest operations to package.json. A unit test checks that they are current.
-// Usage: node scripts/writeVerbMenus.ts
+// Usage: node scripts/writeOperationMenus.ts
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { type Manifest, withOperationMenus } from './lib/operationMenus.ts';
