@@ -4,6 +4,7 @@ import { setFlagsFromString } from 'node:v8';
 import { z } from 'zod';
 import { systemClock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
+import { redactText } from '../base/redact.ts';
 import { type AggregatorConfig, siteConfigSchema } from '../contract/aggregatorConfig.ts';
 import { actorSchema, permissionListSchema } from '../contract/intent/permissions.ts';
 import { cliMessages } from './cli/cliMessages.ts';
@@ -370,7 +371,7 @@ main().catch((error: unknown) => {
   const lines =
     error instanceof ConfigError
       ? error.problems.map((problem) => `config: ${problem}`)
-      : [isExpected ? error.message : cliMessages.unexpectedError()];
+      : [isExpected ? error.message : cliMessages.unexpectedError({ cause: redactText(String(error)) })];
   process.stderr.write(lines.map((line) => `aggregator: ${line}\n`).join(''));
   if (isUsage) process.stderr.write(`${cliMessages.tryHelp()}\n`);
   process.exit(isExpected || error instanceof ConfigError ? 2 : 1);

@@ -8,7 +8,7 @@ import type { GuestDetail } from '../contract/model/guestDetail.ts';
 import type { LoadTimeframe } from '../contract/model/loadTimeframe.ts';
 import type { PveList, PveListName } from '../pve/clusterLists.ts';
 import type { ClusterApiClient } from './clusterApiClient.ts';
-import type { GuestConfigCache } from './collect/guestConfigCache.ts';
+import type { GuestConfigCache } from './guestConfigs/guestConfigCache.ts';
 
 /** The interfaces through which the HTTP routes and the timeline read cluster data. `collect/` implements them. */
 

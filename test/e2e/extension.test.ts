@@ -10,9 +10,9 @@ import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages
 import { labelMessages } from '../../src/domain/text/labelMessages.ts';
 import { settingMessages } from '../../src/extension/settings/settingMessages.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
-import { haStatusMessages } from '../../src/ui/haStatus/haStatusMessages.ts';
 import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
+import { haStatusMessages } from '../../src/ui/text/haStatusMessages.ts';
 import { recordedStateMessages } from '../../src/ui/timeline/recordedStateMessages.ts';
 import { timelinePageMessages } from '../../src/ui/timeline/timelinePageMessages.ts';
 import { treeMessages } from '../../src/ui/tree/treeMessages.ts';

@@ -19,7 +19,7 @@ export const cliMessages = defineMessages('cli', {
   cannotListen:
     'Cannot listen on {host} port {port} ({code}). Use --port or --host to choose another address.',
   unknownErrorCode: 'unknown error',
-  unexpectedError: 'An unexpected error occurred during startup.',
+  unexpectedError: 'An unexpected error occurred during startup: {cause}',
 
   storeRequired:
     'Keys require a store, but {file} does not configure one. Add store.sqlite or store.postgres.',

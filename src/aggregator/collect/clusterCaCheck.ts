@@ -1,8 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
+import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import { parseNodeCertificates } from '../../pve/nodeCertificates.ts';
 import type { PveReader } from '../../pve/pveClient.ts';
 import { SlowPoller } from './slowPoller.ts';
-import { waitWithTimeout } from './waitWithTimeout.ts';
 
 /** Distinguishes identically configured clusters by their certificate authority. */
 

@@ -1,9 +1,12 @@
 import type { Clock } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
+import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import { fleetError } from '../../contract/model/createFleetError.ts';
 import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
+import { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
+import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import { buildRecords } from '../model/buildRecords.ts';
 import {
   applyRound,
@@ -21,8 +24,6 @@ import type { PveClusterReader } from './clusterReader.ts';
 import { collectMessages } from './collectMessages.ts';
 import { dueSections } from './dueSections.ts';
 import { FreshnessTracker } from './freshnessTracker.ts';
-import { GuestConfigCache } from './guestConfigCache.ts';
-import { GuestReadThrottle } from './guestReadThrottle.ts';
 import { LoadBalancerDetector } from './loadBalancerDetector.ts';
 import { LocalResourceTracker } from './localResourceTracker.ts';
 import { MissedStartDetector } from './missedStartDetector.ts';
@@ -30,7 +31,6 @@ import { reportedQuorum } from './reportedQuorum.ts';
 import { quorumSections, RoundReads } from './roundReads.ts';
 import { SerialQueue } from './serialQueue.ts';
 import { toFleetError } from './toFleetError.ts';
-import { waitWithTimeout } from './waitWithTimeout.ts';
 
 /** Lists that rarely change are read once in this many rounds. */
 const fullRoundInterval = 6;

@@ -6,7 +6,6 @@ export const collectMessages = defineMessages('collect', {
   connectionClosed: 'the connection was closed',
   unexpectedError: 'unexpected error',
   malformedResponse: 'the response from {path} has an unexpected format',
-  malformedGuestConfig: 'the guest configuration has an unexpected format',
   malformedTaskList: 'the task list has an unexpected format',
   listOverdue: 'no response for more than {seconds}s',
   addressTimedOut: 'this address is not responding, but another address of the cluster is',

@@ -4,6 +4,7 @@ import { Emitter } from '../../base/event.ts';
 import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import { productVersion } from '../../base/productVersion.ts';
+import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import {
   emptyRecords,
   type FleetDelta,
@@ -14,6 +15,7 @@ import { fleetListNames } from '../../contract/model/fleetLists.ts';
 import { fleetSchemaVersion } from '../../contract/version.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import type { FleetCollector } from '../collector.ts';
+import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import { toClusterTasks } from '../history/taskEvents.ts';
 import { diffRecords } from '../model/diff.ts';
 import { duplicateCheckKey, findDuplicates, fingerprintCluster } from '../model/duplicates.ts';
@@ -26,8 +28,6 @@ import type { PveClusterReader } from './clusterReader.ts';
 import { ConfigChangeDetector } from './configChangeDetector.ts';
 import { DelayedRefCount } from './delayedRefCount.ts';
 import { readGuestDetail } from './guestDetail.ts';
-import { GuestReadThrottle } from './guestReadThrottle.ts';
-import { waitWithTimeout } from './waitWithTimeout.ts';
 
 export interface FleetCollectorOptions {
   readonly readers: readonly PveClusterReader[];

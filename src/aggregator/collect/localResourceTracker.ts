@@ -1,15 +1,15 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
+import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import { nodesAtRisk } from '../../contract/model/storageRisk.ts';
 import { type ConfiguredLocalResources, parseLocalResources } from '../../pve/localResources.ts';
+import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
+import type { GuestConfigView } from '../guestConfigs/guestConfigView.ts';
+import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
 import type { KnownLocalResources } from '../model/localResourceRecords.ts';
-import type { GuestConfigCache } from './guestConfigCache.ts';
-import type { GuestConfigView } from './guestConfigView.ts';
-import type { GuestLocation } from './guestQueue.ts';
 import { ReplicationPoller } from './replicationPoller.ts';
-import { waitWithTimeout } from './waitWithTimeout.ts';
 
 const refreshAfterMs = 30 * 60_000;
 

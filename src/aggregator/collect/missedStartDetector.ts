@@ -4,12 +4,12 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import { guestStopTaskPattern } from '../../contract/model/unexpectedStop.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { parseGuestHardware } from '../../pve/guestHardware.ts';
+import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
+import type { GuestConfigView } from '../guestConfigs/guestConfigView.ts';
+import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
 import type { ClusterTask } from '../history/historyStore.ts';
 import { toClusterTasks } from '../history/taskEvents.ts';
 import { collectMessages } from './collectMessages.ts';
-import type { GuestConfigCache } from './guestConfigCache.ts';
-import type { GuestConfigView } from './guestConfigView.ts';
-import type { GuestLocation } from './guestQueue.ts';
 
 /** How long a node may take to start its guests after booting, including their start delays. */
 const bootGraceS = 10 * 60;

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import { waitWithTimeout } from './waitWithTimeout.ts';
+import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 
 /** The next request waits for this multiple of the previous request's typical duration, up to a cap. */
 const waitFactor = 2;

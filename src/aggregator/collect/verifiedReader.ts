@@ -1,8 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
+import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import type { ClusterList, ListResult } from '../collector.ts';
 import type { ListReadEvent, PveClusterReader } from './clusterReader.ts';
 import { type QuorumReport, reportedQuorum } from './reportedQuorum.ts';
-import { waitWithTimeout } from './waitWithTimeout.ts';
 
 /** Uncached list reads that verify the responding node's cluster and quorum. */
 

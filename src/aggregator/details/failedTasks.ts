@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import { forEachBounded } from '../../base/forEachBounded.ts';
+import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import { fleetError } from '../../contract/model/createFleetError.ts';
 import type { FailedTask, FailedTasks } from '../../contract/model/failedTasks.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
@@ -8,7 +9,6 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { collectMessages } from '../collect/collectMessages.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
-import { waitWithTimeout } from '../collect/waitWithTimeout.ts';
 import { toClusterTasks } from '../history/taskEvents.ts';
 import { detailReadMessages } from './detailReadMessages.ts';
 

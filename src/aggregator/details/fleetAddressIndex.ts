@@ -1,9 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { GuestSearch } from '../../contract/model/guestSearch.ts';
-import type { GuestConfigCache } from '../collect/guestConfigCache.ts';
-import { GuestReadThrottle } from '../collect/guestReadThrottle.ts';
 import type { FleetCollector } from '../collector.ts';
+import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
+import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import { GuestAddressIndex, normalizeAddress } from './guestAddressIndex.ts';
 
 /** A user is waiting, so up to 100 guests per second are read across all clusters. */

@@ -3,10 +3,10 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import { parseGuestHardware, sizesByStorage } from '../../pve/guestHardware.ts';
-import type { GuestConfigCache } from '../collect/guestConfigCache.ts';
-import type { GuestConfigView } from '../collect/guestConfigView.ts';
-import type { GuestLocation } from '../collect/guestQueue.ts';
-import type { GuestReadThrottle } from '../collect/guestReadThrottle.ts';
+import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
+import type { GuestConfigView } from '../guestConfigs/guestConfigView.ts';
+import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
+import type { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import { readGuestRuntimeInfo } from './guestRuntimeInfo.ts';
 
 /** The indexed data of one guest. */

@@ -1,8 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
+import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import { type PluginProxmox, pluginProxmoxSchema } from '../../contract/plugin/pluginEndpoints.ts';
 import type { ClusterSet } from '../clusterSet.ts';
-import { waitWithTimeout } from '../collect/waitWithTimeout.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { PluginRecord, PluginRepository, Registrant } from '../store/pluginRecord.ts';
 import { type AddedClusters, clusterOf, credentialScopeOf, secretsOf } from './addedClusters.ts';

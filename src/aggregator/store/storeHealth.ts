@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
+import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import type { StoreState } from '../../contract/routes.ts';
-import { waitWithTimeout } from '../collect/waitWithTimeout.ts';
 import type { Store } from './store.ts';
 import { isStoreUnreachable } from './storeUnreachableError.ts';
 

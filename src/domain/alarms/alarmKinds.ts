@@ -52,7 +52,7 @@ export interface AlarmKindDefinition {
   readonly notification?: NotificationRule;
 }
 
-const guestDown = { isTimedLocally: true, hasGuestsDown: true, scope: 'guests' } as const;
+const guestDown = { usesFirstSeenTime: true, hasGuestsDown: true, scope: 'guests' } as const;
 
 /**
  * Every kind of alarm in display order, most severe first. The keys are part of the alarm ids that acknowledgements

@@ -16,8 +16,8 @@ import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { haStatusMessages } from '../text/haStatusMessages.ts';
 import { toneIcons } from '../text/rowFormatting.ts';
-import { haStatusMessages } from './haStatusMessages.ts';
 
 /** A summary card on the HA status page, with a state as its headline. */
 export interface ClusterCard extends Card {

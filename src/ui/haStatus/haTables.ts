@@ -5,7 +5,7 @@ import type { MemberKind } from '../../domain/model/health.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { haStatusMessages } from './haStatusMessages.ts';
+import { haStatusMessages } from '../text/haStatusMessages.ts';
 import { cellsOf } from './haTableCells.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
 import { haTableMessages } from './haTableMessages.ts';

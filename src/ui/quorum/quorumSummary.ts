@@ -17,8 +17,8 @@ import { quorumStateMessages } from '../../domain/states/quorumStateMessages.ts'
 import { formatVoteCounts, marginText } from '../../domain/states/quorumStates.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { haStatusMessages } from '../haStatus/haStatusMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { haStatusMessages } from '../text/haStatusMessages.ts';
 import { type CommandLink, editorCommandLink, escapeIcons, escapeMarkdown } from '../text/markdown.ts';
 import { statusBarMessages } from './statusBarMessages.ts';
 

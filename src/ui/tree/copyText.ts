@@ -10,9 +10,9 @@ import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { guestLabel, nameText, resourceLabel } from '../../domain/text/labels.ts';
 import { nodesText, tallyText } from '../haStatus/haCards.ts';
-import { haStatusMessages } from '../haStatus/haStatusMessages.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { haStatusMessages } from '../text/haStatusMessages.ts';
 import { escapeCopiedMarkdown } from '../text/markdown.ts';
 import { treeTooltipMessages } from './treeTooltipMessages.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { GuestConfigCache } from '../../../../src/aggregator/collect/guestConfigCache.ts';
 import { MissedStartDetector } from '../../../../src/aggregator/collect/missedStartDetector.ts';
+import { GuestConfigCache } from '../../../../src/aggregator/guestConfigs/guestConfigCache.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import type { Guest } from '../../../../src/contract/model/guest.ts';
 import type { MissingPrivilege } from '../../../../src/contract/model/missingPrivilege.ts';

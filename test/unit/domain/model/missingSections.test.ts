@@ -6,9 +6,9 @@ import { placementStateMessages } from '../../../../src/domain/states/placementS
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { missingDataMessages } from '../../../../src/ha/checks/missingDataMessages.ts';
 import { cardGroup } from '../../../../src/ui/haStatus/haCards.ts';
-import { haStatusMessages } from '../../../../src/ui/haStatus/haStatusMessages.ts';
 import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { haStatusMessages } from '../../../../src/ui/text/haStatusMessages.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { treeMessages } from '../../../../src/ui/tree/treeMessages.ts';
 import {

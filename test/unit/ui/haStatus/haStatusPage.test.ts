@@ -23,9 +23,9 @@ import { notReportedState, stateView } from '../../../../src/domain/states/state
 import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
 import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
 import { bannerMessages } from '../../../../src/ui/banners/bannerMessages.ts';
-import { haStatusMessages } from '../../../../src/ui/haStatus/haStatusMessages.ts';
 import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { haStatusMessages } from '../../../../src/ui/text/haStatusMessages.ts';
 import {
   buildCluster,
   buildError,

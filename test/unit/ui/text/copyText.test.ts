@@ -5,8 +5,8 @@ import { haResourceStateMessages } from '../../../../src/domain/states/haResourc
 import { haStackStateMessages } from '../../../../src/domain/states/haStackStateMessages.ts';
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
 import { rollUpMessages } from '../../../../src/domain/states/rollUpMessages.ts';
-import { haStatusMessages } from '../../../../src/ui/haStatus/haStatusMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { haStatusMessages } from '../../../../src/ui/text/haStatusMessages.ts';
 import { editorCommandLink, escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
 import {
   clusterSummary,

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
-import { collectMessages } from './collectMessages.ts';
+import { guestConfigMessages } from './guestConfigMessages.ts';
 import { createSharedReadSchedule, GuestConfigView, type SharedReadSchedule } from './guestConfigView.ts';
 import type { GuestLocation } from './guestQueue.ts';
 import { GuestReadThrottle } from './guestReadThrottle.ts';
@@ -89,8 +89,7 @@ export class GuestConfigCache implements Disposable {
       read: async (path, guest) => {
         const config = await this.get(`${path}/config${currentOnly ? '?current=1' : ''}`);
         const value = await derive(config, guest, path);
-        if (value === null)
-          throw new HttpFailure('unexpectedShape', '', collectMessages.malformedGuestConfig());
+        if (value === null) throw new HttpFailure('unexpectedShape', '', guestConfigMessages.malformed());
         return value;
       },
     });

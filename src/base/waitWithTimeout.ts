@@ -1,5 +1,5 @@
-import type { Clock } from '../../base/clock.ts';
-import type { Disposable } from '../../base/lifecycle.ts';
+import type { Clock } from './clock.ts';
+import type { Disposable } from './lifecycle.ts';
 
 /**
  * Waits for a promise, but resolves after the timeout at the latest. The work is not canceled. Rejects if the promise

@@ -1,10 +1,10 @@
 import { backoffDelayMs } from '../../base/backoff.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
+import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { type FailureScope, type GuestLocation, GuestQueue, type QueuedGuest } from './guestQueue.ts';
 import { GuestReadThrottle } from './guestReadThrottle.ts';
-import { waitWithTimeout } from './waitWithTimeout.ts';
 
 /** One view of the guest configuration cache: a cached value per guest, refreshed at a limited rate. */
 
