@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
+import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { storageLabel } from '../../src/domain/text/labels.ts';
 import { runPageAction } from '../../src/extension/commands/pageAction.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
@@ -191,7 +192,9 @@ describe('pages and searching in a real extension host', () => {
   });
 
   it('search results update with the fleet and keep the active item', async () => {
-    const running = [...parts.services.model.index('cluster:pages.lab').guestsIn('state', 'running')];
+    const running = [
+      ...parts.services.model.index('cluster:pages.lab').guestsIn('state', guestStateMessages.running()),
+    ];
     const first = simulated.simulator.world.cluster('lab').world.guests.get(numberOf(running[0] ?? ''));
     assert.ok(first && running.length > 1);
     const pick = await capturePick(() => vscode.commands.executeCommand('proxbox.view.search'));

@@ -181,7 +181,7 @@ describe('the Clusters tree in a real extension host', () => {
     const branch = 'cat:tree.lab/guests';
     const groups = (): string[] => treeView.provider.getChildren({ id: branch }).map(({ id }) => id);
     const { model } = services;
-    const running = [...model.index('cluster:tree.lab').guestsIn('state', 'running')];
+    const running = [...model.index('cluster:tree.lab').guestsIn('state', guestStateMessages.running())];
     const guest = running.find((id) => model.resourceIdOf(id) !== undefined);
     assert.ok(guest);
     const row = model.resourceIdOf(guest);
@@ -189,7 +189,7 @@ describe('the Clusters tree in a real extension host', () => {
     await eventually('the guest to be selected', () => treeView.view.selection[0]?.id === row || undefined);
     try {
       await vscode.commands.executeCommand('proxbox.view.groupByState');
-      assert.ok(groups().includes(`${branch}/state/running`), groups().join(' '));
+      assert.ok(groups().includes(`${branch}/state/${guestStateMessages.running()}`), groups().join(' '));
       assert.equal(services.windowState.get('proxbox.guestGrouping'), 'state');
       await treeView.reveal(guest);
       await eventually('it to be selected again', () => treeView.view.selection[0]?.id === row || undefined);
