@@ -18,8 +18,8 @@ const anySecret = new RegExp(
   'i',
 );
 const anySetting = new RegExp(`${nameTerms}|${sentenceTerms}|(?:^|[-_.])(?:${shortTerms})$`, 'i');
-const endsInName = new RegExp(`(?:${nameTerms}|(?:^|[-_.])(?:pw|pwd))s?$`, 'i');
-const endsInWord = new RegExp(`(?:${sentenceTerms}|${headerTerms}|(?:^|[-_.])(?:pass|otp))s?$`, 'i');
+const definiteSecretSuffix = new RegExp(`(?:${nameTerms}|(?:^|[-_.])(?:pw|pwd))s?$`, 'i');
+const possibleSecretSuffix = new RegExp(`(?:${sentenceTerms}|${headerTerms}|(?:^|[-_.])(?:pass|otp))s?$`, 'i');
 
 /** A shorter secret could be an ordinary word, and redacting every occurrence would damage unrelated text. */
 export const minSecretLength = 8;
@@ -39,8 +39,8 @@ export function isSecretSetting(name: string): boolean {
  * neither.
  */
 export function classifySecretSuffix(name: string): 'name' | 'word' | null {
-  if (endsInName.test(name)) return 'name';
-  return endsInWord.test(name) ? 'word' : null;
+  if (definiteSecretSuffix.test(name)) return 'name';
+  return possibleSecretSuffix.test(name) ? 'word' : null;
 }
 
 /** The maximum length of a searched text. It limits the memory that regular expressions need for backtracking. */

@@ -24,7 +24,7 @@ export interface CallDeadline extends Disposable {
  */
 export class CallDeadlines {
   readonly #clock: Clock;
-  /** Number of open deadlines. A Set would keep the responses of finished calls in memory (see `SingleFlight`). */
+  /** Number of open deadlines. This is a counter rather than a Set to save memory; `SingleFlight` explains why. */
   #open = 0;
   #stallTimer: Disposable | null = null;
   #checkedAtMs = 0;

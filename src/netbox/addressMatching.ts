@@ -80,7 +80,7 @@ export class AddressMatching {
     const vrf = vrfOf(object) === null ? this.#vrfs.configured(address) : undefined;
     if (typeof vrf === 'number' && !existing.some((other) => vrfOf(other) === vrf))
       this.#selectedVrfs.set(address.key, vrf);
-    return this.#matching.linked(address, object);
+    return this.#matching.matchExistingPart(address, object);
   }
 
   /**

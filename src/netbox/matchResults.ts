@@ -16,5 +16,5 @@ export interface MatchResults {
   isClaimed(object: ActualObject): boolean;
   ownership(object: ActualObject): Ownership;
   userData(object: ActualObject): string[];
-  linked(desired: DesiredObject, part: ActualObject): Match;
+  matchExistingPart(desired: DesiredObject, part: ActualObject): Match;
 }

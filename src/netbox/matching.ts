@@ -101,10 +101,10 @@ export class Matching implements MatchResults {
   }
 
   /**
-   * Returns the match for an existing part. It needs no question, because the part remains the user's unless it is
-   * adopted by name.
+   * Returns the match for an existing part. No confirmation is needed, because the sync does not modify a user's
+   * part unless it is adopted explicitly.
    */
-  linked({ key }: DesiredObject, part: ActualObject): Match {
+  matchExistingPart({ key }: DesiredObject, part: ActualObject): Match {
     return found(part, this.ownership(part).origin === 'linked' && this.options.adopts(key, false));
   }
 
@@ -186,8 +186,8 @@ export class Matching implements MatchResults {
   }
 
   /**
-   * A guest interface whose NIC has changed is recreated. The link is unique, so two records could not swap their
-   * NICs.
+   * A guest interface whose NIC has changed is recreated. Updating it would violate NetBox's unique constraint
+   * when two records swap NICs.
    */
   #matchGuestInterface(desired: DesiredObject): Match {
     const match = this.#matchRecord(desired, kindDefinitions.guestInterface.keyFields);

@@ -40,7 +40,7 @@ export class PartMatching {
     const known =
       all.find((part) => textOf(part, 'name') === name) ??
       all.find((part) => this.#matching.ownership(part).part === name);
-    if (known !== undefined) return this.#matching.linked(desired, known);
+    if (known !== undefined) return this.#matching.matchExistingPart(desired, known);
     if (kind === 'deviceInterface') return missing;
     const siblings = this.#desiredParts.get(`${kind}:${parent}`);
     const names: unknown[] = siblings.map(nameOf);
@@ -57,7 +57,7 @@ export class PartMatching {
       kind === 'disk'
         ? this.#findDisk(desired, manualParts, isOnlyCandidate)
         : this.#findInterface(desired, manualParts, isOnlyCandidate);
-    if (part !== undefined) return this.#matching.linked(desired, part);
+    if (part !== undefined) return this.#matching.matchExistingPart(desired, part);
     return kind === 'disk' ? this.#matchNewDisk(desired, manualParts, siblings, ownerId) : missing;
   }
 

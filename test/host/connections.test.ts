@@ -66,6 +66,16 @@ describe('connections in a real extension host', () => {
     return (store?.list('nodes').size ?? 0) + (store?.list('guests').size ?? 0);
   };
 
+  /** Returns the row count once the guest list has arrived, which can be later than the first poll of quorum. */
+  const completeRowCount = (): Promise<number> => {
+    const { nodes, guests } = simulated.simulator.world.cluster('lab').world;
+    return eventually(
+      'all rows',
+      () => (rowCount() === nodes.size + guests.size ? rowCount() : undefined),
+      rowCount,
+    );
+  };
+
   before(async () => {
     parts = await access();
     simulated = await connectSimulator('conn');
@@ -166,8 +176,7 @@ describe('connections in a real extension host', () => {
   });
 
   it('stop retrying a rejected token and keep their last data', async () => {
-    const rows = rowCount();
-    assert.ok(rows > 5);
+    const rows = await completeRowCount();
     const lastRead = lastReadMs();
     await parts.services.secrets.store('conn', {
       kind: 'proxmox',
@@ -185,7 +194,7 @@ describe('connections in a real extension host', () => {
   });
 
   it('reconnect after their aggregator is killed, without losing any rows', async () => {
-    const rows = rowCount();
+    const rows = await completeRowCount();
     const counts: number[] = [];
     const subscription = parts.services.model.onDidChangeNow(() => counts.push(rowCount()));
     const child = childOf(process.pid, 'aggregator.js');

@@ -88,10 +88,15 @@ describe('consoles in a real extension host', () => {
     run(false);
     await eventually('the console to end', () => (consoles().length === 0 ? true : undefined), consoles);
     run(true);
+    let pressedAtMs = 0;
     await eventually(
       'the console to open again',
       () => {
-        terminal.sendText('', true);
+        // Each Enter is a request, and too many would trigger the aggregator's rate limit.
+        if (Date.now() - pressedAtMs > 1_000) {
+          pressedAtMs = Date.now();
+          terminal.sendText('', true);
+        }
         return consoles().includes('vncproxy 250') ? true : undefined;
       },
       consoles,

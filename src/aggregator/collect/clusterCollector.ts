@@ -256,8 +256,8 @@ export class ClusterCollector {
   }
 
   /**
-   * Starts the requests and waits for the quorum lists. Starts over once if the responses came from another cluster, or from an
-   * endpoint that was replaced by one that responds or has quorum.
+   * Starts the requests and waits for the quorum lists. Starts over once if the responses came from another cluster, or if the
+   * collector failed over to another endpoint meanwhile.
    */
   async #readQuorum(names: readonly SectionName[]): Promise<RoundReads> {
     const { endpoints } = this.reader;

@@ -126,7 +126,7 @@ interface DownGuest extends AlarmGuest {
 }
 
 /**
- * Returns the guests that are down with their node, and the number that may be. HA resources whose guest is not
+ * Returns the guests that are down with their node, and the number whose status is unknown. HA resources whose guest is not
  * listed count too.
  */
 function guestsOn(

@@ -39,7 +39,7 @@ export const freshnessStateMessages = defineMessages('freshnessState', {
   sectionLoadedExplanation: 'This data was loaded.',
   sectionUnsupported: 'Not supported',
   sectionUnsupportedExplanation:
-    'This server or Proxmox VE version does not provide this data, so entries may exist that are not shown. {requirement}',
+    'This server or Proxmox VE version does not provide this data, so the list may be incomplete. {requirement}',
   sectionMigrated: 'Migrated to rules',
   sectionMigratedExplanation: 'HA groups have been migrated to HA rules on this cluster.',
   sectionFailed: 'Failed to load',

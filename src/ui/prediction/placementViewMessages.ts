@@ -54,7 +54,7 @@ export const placementViewMessages = defineMessages('placementView', {
   onCurrentNode: '{eligibility} (current node)',
   notListed: 'Not listed',
 
-  failoverUnknown: 'It is unknown what HA will do with this guest if its node fails.',
+  failoverUnknown: 'The failover behavior of this guest is unknown.',
   ifNodeFailsRestart: 'If {node} fails, HA will restart this guest on {target}.',
   ifNodeFailsProbablyRestart: 'If {node} fails, HA will probably restart this guest on {target}.',
   ifNodeFailsStuck: 'If {node} fails, this guest will have no eligible node.',

@@ -142,7 +142,7 @@ export class RequestTask {
     if (call.state === 'ok') {
       const { clock } = this.#options;
       const actionResult = {
-        get sinceS() {
+        get elapsedS() {
           return (clock.now() - (record.destroy_sent_at_ms ?? clock.now())) / 1000;
         },
         warnings: call.warnings,

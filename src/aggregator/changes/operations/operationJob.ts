@@ -185,7 +185,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     const { sentMs, statusBefore, newVmid } = this.#options.record();
     const { clock } = this.#options;
     return {
-      get sinceS() {
+      get elapsedS() {
         return sentMs === null ? 0 : (clock.now() - sentMs) / 1000;
       },
       statusBefore,

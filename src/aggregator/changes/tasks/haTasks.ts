@@ -1,5 +1,5 @@
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import { readPastNodeTime } from '../clusterTime.ts';
+import { readNodeTimeAgo } from '../clusterTime.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { readTaskResult } from './followTask.ts';
 import { listRecentTasks } from './listTasks.ts';
@@ -24,19 +24,19 @@ export const haWorkerTasks = [...startTasks, ...stopTasks, ...migrationTasks];
  * Returns the newest task of these types that started since an operation was sent, if that task failed. HA itself never reports
  * why it gave up. Rejects with `HttpFailure` if the tasks cannot be read.
  *
- * @param sent its `sinceS` is read only after the node has reported its time, so that slow replies hide no task
+ * @param sent its `elapsedS` is evaluated after the node's time has been read, so a slow reply cannot exclude a matching task
  */
 export async function findFailedHaTask(
   api: ClusterApi,
   { node, vmid }: { readonly node: string; readonly vmid: number },
   types: readonly string[],
-  sent: { readonly sinceS: number },
+  sent: { readonly elapsedS: number },
 ): Promise<OperationFailure | null> {
   const [task] = await listRecentTasks(api, { node, vmid, types });
   if (task === undefined || task.endS === null) return null;
-  const nodeTimeS = await readPastNodeTime(api, node, 0);
+  const nodeTimeS = await readNodeTimeAgo(api, node, 0);
   // Nodes report whole seconds.
-  if (nodeTimeS === null || (task.startS ?? nodeTimeS) < Math.floor(nodeTimeS - sent.sinceS - 1)) return null;
+  if (nodeTimeS === null || (task.startS ?? nodeTimeS) < Math.floor(nodeTimeS - sent.elapsedS - 1)) return null;
   const result = await readTaskResult(api, task.upid);
   return result === null || result.state === 'ok'
     ? null

@@ -24,7 +24,7 @@ export const syncStageMessages = defineMessages('syncStage', {
   orphansToMark:
     'These VMs no longer exist in Proxmox: {names}. The next sync will mark them, because Delete orphan VMs is on.',
   orphansFound:
-    'These VMs no longer exist in Proxmox: {names}. Mark them in the Proxbox extension or run: {command}',
+    'These VMs no longer exist in Proxmox: {names}. Mark them as decommissioning in the Proxbox extension or run: {command}',
   orphansMarked:
     'These VMs no longer exist in Proxmox and were marked as decommissioning: {names}. Delete them under Soft-deleted VMs.',
   oneEndpointRequired: 'Use proxmox_endpoint_ids to select exactly one registered endpoint.',

@@ -30,7 +30,7 @@ describe('the result of a rollback', () => {
   };
   const observed = (sinceFinishedS: number): TaskSuccess => ({
     warnings: 0,
-    sinceS: sinceFinishedS + 5,
+    elapsedS: sinceFinishedS + 5,
     sinceFinishedS,
   });
 

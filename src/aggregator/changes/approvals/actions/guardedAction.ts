@@ -31,7 +31,7 @@ export type FailureEvidence =
 export interface TaskSuccess {
   readonly warnings: number;
   /** Seconds since the call was sent, recomputed on each access. */
-  readonly sinceS: number;
+  readonly elapsedS: number;
   /** Seconds since the task was seen to have finished. */
   readonly sinceFinishedS: number;
 }

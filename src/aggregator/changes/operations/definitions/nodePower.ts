@@ -27,7 +27,7 @@ export const rebootNode: NodePowerOperation = {
   taskTypes: [],
   timeoutMs,
   isInDesiredState: ({ isOnline, uptimeS }, _options, _api, sent) =>
-    sent !== null && isOnline === true && uptimeS !== null && uptimeS <= sent.sinceS,
+    sent !== null && isOnline === true && uptimeS !== null && uptimeS <= sent.elapsedS,
   blocker: offlineBlocker,
   call: (node) => call(node, 'status', { command: 'reboot' }),
 };

@@ -2,7 +2,7 @@ import * as declared from '../../../../contract/operate/guest/power.ts';
 import { pveHaResource } from '../../../../pve/haConfig.ts';
 import { parsePropertyString } from '../../../../pve/propertyString.ts';
 import { parsePveRows } from '../../../../pve/values.ts';
-import { readPastNodeTime } from '../../clusterTime.ts';
+import { readNodeTimeAgo } from '../../clusterTime.ts';
 import type { ClusterApi } from '../../intentCluster.ts';
 import { haSid } from '../../preflight/haConsequences.ts';
 import { readGuestConfig } from '../../probe/clusterProbe.ts';
@@ -48,7 +48,7 @@ async function hasQueuedStop(guest: GuestSubject, api: ClusterApi): Promise<bool
   const [request] = await listRecentTasks(api, { ...guest, types: ['hastop'] });
   if (request?.startS == null) return false;
   const ageS = Math.min(haCommandDelayS, guest.uptimeS ?? haCommandDelayS);
-  return request.startS >= ((await readPastNodeTime(api, guest.node, ageS)) ?? Number.POSITIVE_INFINITY);
+  return request.startS >= ((await readNodeTimeAgo(api, guest.node, ageS)) ?? Number.POSITIVE_INFINITY);
 }
 
 /** For an HA guest, the call only queues a request. It is complete when HA has finished with it. */
@@ -91,7 +91,7 @@ export const start = guestOperation(declared.start, {
     !(sent === null && (await hasQueuedStop(guest, api))) &&
     hasHaFinished(guest, api, sent),
   async blocker(guest, _options, api) {
-    // HA starts it again on request, but a stop that it has not read yet would override that request.
+    // A start request is safe only once HA has processed the pending stop, which would otherwise override it.
     if (isRunning(guest))
       return (await isStopRequested(guest, api))
         ? null
@@ -139,7 +139,7 @@ export const stop = guestOperation(declared.stop, {
 export const reboot = guestOperation(declared.reboot, {
   recoveryHint: (guest) => (isStopped(guest) ? guestStepMessages.startAfterFailedReboot() : null),
   isInDesiredState: (guest, _options, _api, sent) =>
-    sent !== null && isRunning(guest) && guest.uptimeS !== null && guest.uptimeS <= sent.sinceS + 1,
+    sent !== null && isRunning(guest) && guest.uptimeS !== null && guest.uptimeS <= sent.elapsedS + 1,
   progress: haAwareHooks.progress,
   // The reboot task of a VM ends when it is off. Another task starts it, and HA retries if that fails.
   async findFailure(guest, _options, api, sent) {

@@ -11,7 +11,7 @@ import type { SentOperation } from '../operation.ts';
 
 /** Returns whether the guest has started since the call, which would have applied its pending changes instead. */
 function hasStarted({ status, uptimeS }: GuestSubject, sent: SentOperation | null): boolean {
-  return sent !== null && status !== 'stopped' && uptimeS !== null && uptimeS < sent.sinceS - 1;
+  return sent !== null && status !== 'stopped' && uptimeS !== null && uptimeS < sent.elapsedS - 1;
 }
 
 const diskKeyPattern = /^(?:scsi|virtio|ide|sata|efidisk|tpmstate)\d+$/;
