@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
 import type { ClusterApi } from '../../src/aggregator/changes/intentCluster.ts';
 import { formatProxmoxError } from '../../src/aggregator/changes/operations/proxmoxErrorText.ts';
 import { linkedClones } from '../../src/aggregator/changes/probe/linkedClones.ts';
@@ -8,51 +9,53 @@ import { isPveTokenId, parsePveToken } from '../../src/contract/pveToken.ts';
 import { parseLocalResources } from '../../src/pve/localResources.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 
-/** So long that a pattern which begins anew at each repetition takes minutes, and the test runs out of time. */
-const runOf = (text: string): string => text.repeat(900_000 / text.length);
+/** Repeats a text to 900,000 characters, so that a regular expression with quadratic runtime times out the test. */
+const repeated = (text: string): string => text.repeat(900_000 / text.length);
 
-const apiOf = (answer: (path: string) => unknown): ClusterApi => ({
-  get: async (path) => answer(path),
-  write: () => Promise.reject(new Error('nothing is written')),
+const fakeApi = (respond: (path: string) => unknown): ClusterApi => ({
+  get: async (path) => respond(path),
+  write: () => Promise.reject(new Error('Unexpected write')),
 });
 
-describe('a long text from outside is read once', () => {
-  it('as an error of Proxmox', () => {
-    for (const run of [runOf('.'), runOf(' ')])
-      assert.ok(formatProxmoxError(`a${run}b!\n`) === `Proxmox: a${run}b.`);
+describe('very long external input', () => {
+  it('formats a Proxmox error in linear time', () => {
+    for (const filler of [repeated('.'), repeated(' ')])
+      assert.ok(
+        formatProxmoxError(`a${filler}b!\n`) === changeServiceMessages.proxmoxError({ error: `a${filler}b` }),
+      );
   });
 
-  it('as the reason of a failed migration', async () => {
-    const api = apiOf((path) =>
+  it('extracts the reason for a failed migration in linear time', async () => {
+    const api = fakeApi((path) =>
       path.includes('/log?')
-        ? [{ n: 1, t: `ERROR: no route${runOf('.')} to host.` }]
+        ? [{ n: 1, t: `ERROR: no route${repeated('.')} to host.` }]
         : { status: 'stopped', exitstatus: 'migration aborted' },
     );
     const upid = 'UPID:pve1:0001:0002:69200000:qmigrate:105:root@pam:';
-    const end = await followTask(api, upid, { clock: new FakeClock(), pollMs: 1_000, timeoutMs: 1_000 });
-    assert.match(end.state === 'failed' ? end.message : '', /^migration aborted: no route\.{200}/);
+    const result = await followTask(api, upid, { clock: new FakeClock(), pollMs: 1_000, timeoutMs: 1_000 });
+    assert.match(result.state === 'failed' ? result.message : '', /^migration aborted: no route\.{200}/);
   });
 
-  it('as the volume of a guest', () => {
-    const scsi0 = `local${runOf(':base-9-').repeat(4)}`;
+  it('parses the volume of a guest in linear time', () => {
+    const scsi0 = `local${repeated(':base-9-').repeat(4)}`;
     assert.equal(parseLocalResources('qemu', { digest: '5ab3', scsi0 })?.isLinkedClone, false);
   });
 
-  it('as a volume beside a template', async () => {
-    const volumes = [runOf(':base-9-').repeat(4), 'local:base-9-disk-0/vm-105-disk-0'];
+  it('finds the linked clones of a template in linear time', async () => {
+    const volumes = [repeated(':base-9-').repeat(4), 'local:base-9-disk-0/vm-105-disk-0'];
     const config = { template: '1', scsi0: 'local:base-9-disk-0' };
-    const api = apiOf(() => volumes.map((volid) => ({ volid })));
+    const api = fakeApi(() => volumes.map((volid) => ({ volid })));
     assert.deepEqual(await linkedClones(api, { vmid: 9, kind: 'qemu', node: 'pve1', config }), [105]);
   });
 
-  it('as a token', () => {
-    const text = `${runOf('a@b!c=').repeat(4)} d`;
+  it('rejects an invalid token in linear time', () => {
+    const text = `${repeated('a@b!c=').repeat(4)} d`;
     assert.equal(parsePveToken(text), null);
     assert.equal(isPveTokenId(text), false);
   });
 
-  it('as a line of the log', () => {
+  it('redacts a log line in linear time', () => {
     for (const part of ['token-', 'QUJD', 'a@b!', 'Basic ', 'authorization ', '://a', 'PVE:a', '-----BEGIN '])
-      assert.ok(redactText(`pwd=hunter2 ${runOf(part)}`).startsWith('pwd=[redacted] '), part);
+      assert.ok(redactText(`pwd=hunter2 ${repeated(part)}`).startsWith('pwd=[redacted] '), part);
   });
 });

@@ -1,9 +1,20 @@
 import assert from 'node:assert/strict';
+import { collectMessages } from '../../src/aggregator/collect/collectMessages.ts';
 import { findDuplicates, fingerprintCluster } from '../../src/aggregator/model/duplicates.ts';
 import type { FleetRecords } from '../../src/contract/model/fleet.ts';
+import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages.ts';
 import { isSameCluster } from '../../src/domain/notifications/sameCluster.ts';
+import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
+import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
+import { connectionErrorMessages } from '../../src/domain/text/connectionErrorMessages.ts';
+import { missingDataMessages } from '../../src/ha/checks/missingDataMessages.ts';
+import { bannerMessages } from '../../src/ui/banners/bannerMessages.ts';
+import { commonMessages } from '../../src/ui/text/commonMessages.ts';
+import { haStatusMessages } from '../../src/ui/text/haStatusMessages.ts';
 import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
+import { treeMessages } from '../../src/ui/tree/treeMessages.ts';
 import { HaStatusHarness } from '../support/haStatusHarness.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import {
   CollectedCluster,
   FakeProxmox,
@@ -13,159 +24,206 @@ import {
 } from './aggregator/collect/harness.ts';
 import { openModel } from './ui/support.ts';
 
-type Lists = ReturnType<typeof healthyLists> & Record<string, unknown>;
+/** Tests the whole path from Proxmox responses through the aggregator to the tree and the HA status page. */
 
-/** Answers of a cluster as an operator's one gives them, changed as the case wants. */
-function lists(change: (lists: Lists) => void, name = 'lab'): Lists {
-  const all: Lists = healthyLists(name);
-  change(all);
-  return all;
+type Responses = ReturnType<typeof healthyLists> & Record<string, unknown>;
+
+/** Returns the Proxmox responses of a healthy cluster, modified by `change`. */
+function buildResponses(change: (responses: Responses) => void, name = 'lab'): Responses {
+  const responses: Responses = healthyLists(name);
+  change(responses);
+  return responses;
 }
 
-/** The records that an aggregator makes of these answers after some rounds. */
-async function recordsOf(answers: Lists, ...others: readonly FakeProxmox[]): Promise<FleetRecords> {
-  const cluster = new CollectedCluster(new FakeProxmox(answers), ...others);
+/** Returns the aggregator's records after three polling rounds. */
+async function collectRecords(
+  responses: Responses,
+  ...others: readonly FakeProxmox[]
+): Promise<FleetRecords> {
+  const cluster = new CollectedCluster(new FakeProxmox(responses), ...others);
   for (let round = 0; round < 3; round += 1) await cluster.round();
   return cluster.records;
 }
 
 const id = 'cluster:demo.x';
 
-/** What the console says of these answers: rows of the tree by id, and the page of the cluster. */
-async function screenOf(answers: Lists, ...others: readonly FakeProxmox[]) {
-  const records = await recordsOf(answers, ...others);
+/** Renders the tree rows (as `label | description`) and the cluster's HA status page for these responses. */
+async function render(responses: Responses, ...others: readonly FakeProxmox[]) {
+  const records = await collectRecords(responses, ...others);
   const { model, clock } = openModel({ demo: records });
   await clock.advance(60_000);
   const tree = createFleetTree(model, clock);
-  const say = (row: string | null): string[] =>
+  const rowTexts = (row: string | null): string[] =>
     tree.children(row).flatMap((child) => {
       const { label = '', description = '' } = tree.row(child) ?? {};
-      return [`${label} | ${description}`, ...say(child)];
+      return [`${label} | ${description}`, ...rowTexts(child)];
     });
   const page = new HaStatusHarness(model, id).whole(clock.now());
   return {
     model,
-    rows: say(null),
+    rows: rowTexts(null),
     guestsOnNodes: page.tables.nodes.rows.map(({ cells }) => cells.guests?.text),
-    tones: (row: string) => model.state(row)?.tone,
+    toneOf: (row: string) => model.state(row)?.tone,
     banners: page.header.banners.map(({ what, why, next }) => [what, why, next].join(' ')),
-    cards: page.header.cardGroups[0]?.cards.map(({ id: card, state }) => `${card}: ${state.label}`) ?? [],
+    cards: page.header.cardGroups[0]?.cards.map(({ id: card, state }) => `${card}: ${state.code}`) ?? [],
   };
 }
 
+/** Returns a pattern that matches the given patterns in order, with any text between them. */
+const inOrder = (...patterns: readonly RegExp[]): RegExp =>
+  new RegExp(patterns.map(({ source }) => source).join('.*'));
+
+const atStart = ({ source }: RegExp): RegExp => new RegExp(`^${source}`, 's');
+
+const guestsNotReportedRow = `${treeMessages.guests()} | ${commonMessages.notReported()}`;
+const guestAccess = { part: missingDataMessages.guestsPart(), privilege: 'VM.Audit', path: '/vms' };
+
+/** Returns the first row of a guest category. */
+function guestCategoryRow(rows: readonly string[]): string {
+  const labels = [treeMessages.guests(), treeMessages.guestsWithoutHa()];
+  return rows.find((row) => labels.some((label) => row.startsWith(`${label} |`))) ?? '';
+}
+
+/** Returns a pattern for the advice to grant a privilege, which may be one of several in the list. */
+function grantPattern(format: typeof bannerMessages.grantAuditor, privilege: string, path: string): RegExp {
+  const { source } = messagePattern(bannerMessages.privilegeOnPath, { privilege, path });
+  return messagePattern(format, { privileges: new RegExp(`.*${source}.*`) });
+}
+
 const auditor = { 'VM.Audit': 1, 'Sys.Audit': 1, 'Datastore.Audit': 1, 'Pool.Audit': 1 };
-const everywhere = Object.fromEntries(
+const fullAccess = Object.fromEntries(
   ['/', '/vms', '/nodes', '/storage', '/pool'].map((path) => [path, auditor]),
 );
 
-function withoutGuests(all: Lists): void {
-  all['/cluster/resources'] = rowsOf(all['/cluster/resources']).filter(({ type }) => type !== 'qemu');
+function removeGuests(responses: Responses): void {
+  responses['/cluster/resources'] = rowsOf(responses['/cluster/resources']).filter(
+    ({ type }) => type !== 'qemu',
+  );
 }
 
-describe('guests that the token may not see', () => {
+describe('guests that the API token cannot see', () => {
   const { 'VM.Audit': _, ...others } = auditor;
-  const blind = { ...Object.fromEntries(Object.keys(everywhere).map((path) => [path, others])) };
+  const noGuestAccess = { ...Object.fromEntries(Object.keys(fullAccess).map((path) => [path, others])) };
 
-  it('are not reported, and the missing right is named', async () => {
-    const { rows, banners, cards, guestsOnNodes } = await screenOf(
-      lists((all) => {
-        withoutGuests(all);
-        all['/access/permissions'] = blind;
+  it('are shown as not reported, with the missing privilege', async () => {
+    const { rows, banners, cards, guestsOnNodes } = await render(
+      buildResponses((responses) => {
+        removeGuests(responses);
+        responses['/access/permissions'] = noGuestAccess;
       }),
     );
-    assert.ok(rows.includes('Guests | not reported'), rows.join('\n'));
+    const hidden = missingDataMessages.partHidden(guestAccess);
+    assert.ok(rows.includes(guestsNotReportedRow), rows.join('\n'));
     assert.ok(
-      rows.some((row) => row.startsWith('not reported: the token may not see guests (VM.Audit on /vms)')),
+      rows.some((row) => row.startsWith(hidden)),
+      rows.join('\n'),
     );
-    assert.ok(!rows.some((row) => /No guests|Guests \| 0/.test(row)));
-    assert.match(banners.join('\n'), /lab: the token may not see guests.*Give it VM\.Audit on \/vms/);
-    assert.ok(cards.includes('attention: not known'), cards.join('\n'));
-    assert.deepEqual(guestsOnNodes, ['not reported', 'not reported', 'not reported']);
+    for (const text of [treeMessages.noGuests(), `${treeMessages.guests()} | 0`])
+      assert.ok(!rows.some((row) => row.includes(text)), text);
+    assert.match(
+      banners.join('\n'),
+      inOrder(
+        new RegExp(`lab: ${messagePattern(missingDataMessages.partHidden, guestAccess).source}`),
+        grantPattern(bannerMessages.grantAuditor, 'VM.Audit', '/vms'),
+      ),
+    );
+    assert.ok(cards.includes(`attention: ${haStatusMessages.alarmsUnknown.code}`), cards.join('\n'));
+    assert.deepEqual(guestsOnNodes, Array(3).fill(commonMessages.notReported()));
   });
 
-  it('are given away by an HA resource without a guest where no rights are told', async () => {
-    const { rows } = await screenOf(lists(withoutGuests));
-    assert.ok(rows.includes('Guests | not reported'), rows.join('\n'));
+  it('are detected from an HA resource without a guest when privileges are not reported', async () => {
+    const { rows } = await render(buildResponses(removeGuests));
+    assert.ok(rows.includes(guestsNotReportedRow), rows.join('\n'));
   });
 
-  it('are counted out loud where it sees some', async () => {
-    const { rows } = await screenOf(
-      lists((all) => {
-        all['/access/permissions'] = { ...blind, '/vms/101': auditor, '/vms/100': auditor };
+  it('are mentioned next to the count when the token sees only some guests', async () => {
+    const { rows } = await render(
+      buildResponses((responses) => {
+        responses['/access/permissions'] = { ...noGuestAccess, '/vms/101': auditor, '/vms/100': auditor };
       }),
     );
-    assert.match(
-      rows.find((row) => row.startsWith('Guests')) ?? '',
-      /^Guests without HA \| 1 · others not reported/,
-    );
-    assert.ok(rows.some((row) => /may see only some guests \(VM\.Audit on \/vms shows all\)/.test(row)));
+    const expected = `${treeMessages.guestsWithoutHa()} | 1 · ${treeMessages.othersNotReported()}`;
+    assert.ok(guestCategoryRow(rows).startsWith(expected), rows.join('\n'));
+    assert.ok(rows.some((row) => row.includes(missingDataMessages.partPartlyHidden(guestAccess))));
   });
 
-  it('are none where it may see all and there are none', async () => {
-    const { rows, banners } = await screenOf(
-      lists((all) => {
-        withoutGuests(all);
-        all['/cluster/ha/resources'] = [];
-        all['/cluster/ha/rules'] = [];
-        all['/cluster/ha/status/current'] = rowsOf(all['/cluster/ha/status/current']).filter(
+  it('are not suspected when the token has full access and the cluster has no guests', async () => {
+    const { rows, banners } = await render(
+      buildResponses((responses) => {
+        removeGuests(responses);
+        responses['/cluster/ha/resources'] = [];
+        responses['/cluster/ha/rules'] = [];
+        responses['/cluster/ha/status/current'] = rowsOf(responses['/cluster/ha/status/current']).filter(
           ({ type }) => type !== 'service',
         );
-        all['/access/permissions'] = everywhere;
+        responses['/access/permissions'] = fullAccess;
       }),
     );
-    assert.ok(rows.some((row) => row.startsWith('No guests.')));
+    assert.ok(rows.some((row) => row.startsWith(treeMessages.noGuests())));
     assert.deepEqual(
       banners.map((text) => text.trim()),
-      ['Nothing is failing now.'],
+      [bannerMessages.allClear()],
     );
   });
 });
 
-describe('one thing that a role of its own hides from a token which sees everything else', () => {
-  const figures = { cpu: 0.1, maxcpu: 8, mem: 2 ** 30, maxmem: 2 ** 33 };
-  const shown = (change: (all: Lists) => void) =>
-    screenOf(
-      lists((all) => {
-        for (const row of rowsOf(all['/cluster/resources']))
-          if (row.type === 'node') Object.assign(row, figures);
-        all['/access/permissions'] = everywhere;
-        change(all);
+describe('a single object that a more specific role hides from the API token', () => {
+  const metrics = { cpu: 0.1, maxcpu: 8, mem: 2 ** 30, maxmem: 2 ** 33 };
+  const renderWithFullAccess = (change: (responses: Responses) => void) =>
+    render(
+      buildResponses((responses) => {
+        for (const row of rowsOf(responses['/cluster/resources']))
+          if (row.type === 'node') Object.assign(row, metrics);
+        responses['/access/permissions'] = fullAccess;
+        change(responses);
       }),
     );
 
-  it('is named where the rights tell it', async () => {
-    const { banners, rows } = await shown((all) => {
-      all['/access/permissions'] = { ...everywhere, '/vms/101': { 'VM.PowerMgmt': 1 } };
+  it('is named when the reported privileges include its path', async () => {
+    const { banners, rows } = await renderWithFullAccess((responses) => {
+      responses['/access/permissions'] = { ...fullAccess, '/vms/101': { 'VM.PowerMgmt': 1 } };
     });
     assert.match(
       banners.join('\n'),
-      /only some guests \(no VM\.Audit on \/vms\/101\).*Give it VM\.Audit on \/vms\/101; a role there replaces the one from above/,
+      inOrder(
+        messagePattern(missingDataMessages.objectHidden, { ...guestAccess, path: '/vms/101' }),
+        grantPattern(bannerMessages.grantOnObject, 'VM.Audit', '/vms/101'),
+      ),
     );
-    assert.match(rows.find((row) => row.startsWith('Guests')) ?? '', /others not reported/);
+    assert.match(guestCategoryRow(rows), messagePattern(treeMessages.othersNotReported));
   });
 
-  it('is a guest that only HA tells, as the rights say nothing of NoAccess', async () => {
-    const { banners } = await shown((all) => {
-      all['/cluster/resources'] = rowsOf(all['/cluster/resources']).filter(({ vmid }) => vmid !== 100);
+  it('is detected from its HA resource, because the reported privileges omit NoAccess', async () => {
+    const { banners } = await renderWithFullAccess((responses) => {
+      responses['/cluster/resources'] = rowsOf(responses['/cluster/resources']).filter(
+        ({ vmid }) => vmid !== 100,
+      );
     });
-    assert.match(banners.join('\n'), /only some guests \(no VM\.Audit on \/vms\/100\)/);
+    assert.match(
+      banners.join('\n'),
+      messagePattern(missingDataMessages.objectHidden, { ...guestAccess, path: '/vms/100' }),
+    );
   });
 
-  it('is a node of which it gets no figures', async () => {
-    const { banners } = await shown((all) => {
-      for (const row of rowsOf(all['/cluster/resources']))
+  it('is detected when a node has no metrics', async () => {
+    const { banners } = await renderWithFullAccess((responses) => {
+      for (const row of rowsOf(responses['/cluster/resources']))
         if (row.type === 'node' && row.node === 'n3')
-          for (const name of Object.keys(figures)) delete row[name];
+          for (const name of Object.keys(metrics)) delete row[name];
     });
     assert.match(
       banners.join('\n'),
-      /only some load of nodes and their tasks \(no Sys\.Audit on \/nodes\/n3\)/,
+      messagePattern(missingDataMessages.objectHidden, {
+        part: missingDataMessages.loadPart(),
+        privilege: 'Sys.Audit',
+        path: '/nodes/n3',
+      }),
     );
   });
 
-  it('is nothing where a guest goes while it is read', async () => {
+  it('is not suspected when a guest is deleted during a polling round', async () => {
     const cluster = new CollectedCluster(
-      new FakeProxmox(lists((all) => (all['/access/permissions'] = everywhere))),
+      new FakeProxmox(buildResponses((responses) => (responses['/access/permissions'] = fullAccess))),
     );
     await cluster.round();
     await cluster.round();
@@ -177,180 +235,208 @@ describe('one thing that a role of its own hides from a token which sees everyth
   });
 });
 
-describe('quorum and HA that the token may not see', () => {
-  it('are not reported, with the missing right at every list that lacks them and once on the page', async () => {
-    const { rows, banners } = await screenOf(
-      lists((all) => {
-        for (const path of Object.keys(all))
+describe('quorum and HA data that the API token cannot read', () => {
+  it('shows the missing privilege in every affected category and once on the page', async () => {
+    const { rows, banners } = await render(
+      buildResponses((responses) => {
+        for (const path of Object.keys(responses))
           if (/^\/cluster\/(status|ha|config)/.test(path))
-            all[path] = failure('forbidden', 'Permission check failed (/, Sys.Audit)', 403);
-        all['/access/permissions'] = { '/vms': { 'VM.Audit': 1 } };
+            responses[path] = failure('forbidden', 'Permission check failed (/, Sys.Audit)', 403);
+        responses['/access/permissions'] = { '/vms': { 'VM.Audit': 1 } };
       }),
     );
-    for (const list of ['Nodes', 'HA Rules', 'HA Resources'])
+    const haAccess = { part: missingDataMessages.haPart(), privilege: 'Sys.Audit', path: '/' };
+    for (const category of [treeMessages.nodes(), treeMessages.haRules(), treeMessages.haResources()]) {
+      const expected = `${treeMessages.categoryForbidden({ category })} ${missingDataMessages.partHidden(haAccess)}`;
       assert.ok(
-        rows.some((row) =>
-          row.startsWith(`${list}: not reported, the token may not see quorum and HA (Sys.Audit on /)`),
-        ),
+        rows.some((row) => row.startsWith(expected)),
         rows.join('\n'),
       );
+    }
     assert.equal(banners.length, 1, banners.join('\n'));
-    assert.match(banners[0] ?? '', /quorum and HA \(Sys\.Audit on \/\).*Give it .*Sys\.Audit on \//);
+    assert.match(
+      banners[0] ?? '',
+      inOrder(
+        messagePattern(missingDataMessages.partHidden, haAccess),
+        grantPattern(bannerMessages.grantAuditor, 'Sys.Audit', '/'),
+      ),
+    );
   });
 });
 
-describe('an address that could not take over', () => {
-  const second = (change: (proxmox: FakeProxmox) => void): FakeProxmox => {
+describe('an unavailable fallback address', () => {
+  const fallback = (change: (proxmox: FakeProxmox) => void): FakeProxmox => {
     const proxmox = new FakeProxmox();
     change(proxmox);
     return proxmox;
   };
 
-  it('is named with why while another one answers', async () => {
-    const { banners } = await screenOf(
-      lists(() => undefined),
-      second((proxmox) => {
+  it('is reported with the reason while another address responds', async () => {
+    const { banners } = await render(
+      buildResponses(() => undefined),
+      fallback((proxmox) => {
         proxmox.lists = healthyLists('OTHER', ['o1', 'o2']);
       }),
-      second((proxmox) => {
+      fallback((proxmox) => {
         proxmox.dead = failure('connectionRefused');
       }),
-      new FakeProxmox(lists(() => undefined)),
+      new FakeProxmox(buildResponses(() => undefined)),
     );
-    const [, other, dead, ...more] = banners;
+    const [, wrongCluster, refused, ...more] = banners;
+    const unavailable = (endpoint: string, error: RegExp): RegExp =>
+      atStart(messagePattern(bannerMessages.fallbackUnavailable, { endpoint, error }));
     assert.match(
-      other ?? '',
-      /^lab\/h2:8006 could not take over if another address failed: .*leads to another cluster: it reports "OTHER"/,
+      wrongCluster ?? '',
+      inOrder(
+        unavailable('lab/h2:8006', /.*/),
+        messagePattern(collectMessages.wrongCluster, { actual: /.*OTHER.*/ }),
+      ),
     );
-    assert.match(dead ?? '', /^lab\/h3:8006 could not take over if another address failed: nothing listens/);
+    assert.match(
+      refused ?? '',
+      unavailable('lab/h3:8006', messagePattern(connectionErrorMessages.connectionRefused)),
+    );
     assert.deepEqual(more, []);
   });
 
-  it('is none of its own when its node is lost', async () => {
-    const { banners } = await screenOf(
-      lists((all) => {
-        const lost = rowsOf(all['/cluster/status']).find(({ name }) => name === 'n2');
-        Object.assign(lost ?? {}, { online: 0, ip: 'h2' });
+  it('is not reported separately when its node is offline', async () => {
+    const { banners } = await render(
+      buildResponses((responses) => {
+        const offlineNode = rowsOf(responses['/cluster/status']).find(({ name }) => name === 'n2');
+        Object.assign(offlineNode ?? {}, { online: 0, ip: 'h2' });
       }),
-      second((proxmox) => {
+      fallback((proxmox) => {
         proxmox.dead = failure('timeout');
       }),
     );
-    assert.doesNotMatch(banners.join('\n'), /take over/);
+    assert.doesNotMatch(banners.join('\n'), messagePattern(bannerMessages.fallbackUnavailable));
     assert.match(banners.join('\n'), /n2/);
   });
 });
 
-describe('a cut-off node while the certificates of the others were changed', () => {
-  it('does not pass for the whole cluster: the majority may be where nothing can be asked', async () => {
+describe('an isolated node when the certificates of the other nodes have changed', () => {
+  it('reports that the nodes that cannot be queried may still have quorum', async () => {
     const others = ['tlsFingerprintMismatch', 'tlsUntrusted'].map((code) => {
       const proxmox = new FakeProxmox();
       proxmox.dead = failure(code as 'tlsUntrusted');
       return proxmox;
     });
-    const { banners } = await screenOf(
-      lists((all) => {
-        for (const row of rowsOf(all['/cluster/status'])) {
+    const { banners } = await render(
+      buildResponses((responses) => {
+        for (const row of rowsOf(responses['/cluster/status'])) {
           if (row.type === 'cluster') row.quorate = 0;
           else row.online = row.local;
         }
-        for (const row of rowsOf(all['/cluster/ha/status/current']))
+        for (const row of rowsOf(responses['/cluster/ha/status/current']))
           if (row.type === 'quorum') Object.assign(row, { quorate: 0, status: 'No quorum' });
       }),
       ...others,
     );
     assert.match(
       banners[0] ?? '',
-      /no quorum.*n1 sees no majority.*Not asked: .*, where the certificate is refused; the majority may be there\..*Review the certificate for/,
+      inOrder(
+        messagePattern(quorumAlarmMessages.noQuorumWithVotes),
+        messagePattern(quorumAlarmMessages.noQuorumExplanation, { node: 'n1' }),
+        messagePattern(quorumAlarmMessages.certificateRejected),
+        messagePattern(quorumAlarmMessages.certificateRejectedNextStep),
+      ),
     );
   });
 });
 
-describe('a node of which Proxmox has no figures', () => {
-  it('reports none, instead of being idle', async () => {
-    const { rows, tones } = await screenOf(
-      lists((all) => {
-        for (const row of rowsOf(all['/cluster/resources'])) if (row.node === 'n2') row.status = 'unknown';
-        all['/access/permissions'] = everywhere;
+describe('a node for which Proxmox has no statistics', () => {
+  it('is shown without statistics instead of as idle', async () => {
+    const { rows, toneOf } = await render(
+      buildResponses((responses) => {
+        for (const row of rowsOf(responses['/cluster/resources']))
+          if (row.node === 'n2') row.status = 'unknown';
+        responses['/access/permissions'] = fullAccess;
       }),
     );
-    assert.match(rows.findLast((row) => row.startsWith('n2 |')) ?? '', /reports no statistics/);
-    assert.equal(tones('node:demo.x/n2'), 'unknown');
-    assert.equal(tones('node:demo.x/n3'), 'calm');
+    assert.match(
+      rows.findLast((row) => row.startsWith('n2 |')) ?? '',
+      messagePattern(nodeStateMessages.noStatistics),
+    );
+    assert.equal(toneOf('node:demo.x/n2'), 'unknown');
+    assert.equal(toneOf('node:demo.x/n3'), 'calm');
   });
 });
 
 describe('a guest whose disk failed', () => {
-  it('is as red on its HA row as on its own', async () => {
-    const { tones, model } = await screenOf(
-      lists((all) => {
-        for (const row of rowsOf(all['/cluster/resources'])) if (row.vmid === 100) row.status = 'io-error';
+  it('has the failure tone in both its guest row and its HA resource row', async () => {
+    const { toneOf, model } = await render(
+      buildResponses((responses) => {
+        for (const row of rowsOf(responses['/cluster/resources']))
+          if (row.vmid === 100) row.status = 'io-error';
       }),
     );
-    assert.deepEqual([tones('guest:demo.x/100'), tones('ha:demo.x/vm:100')], ['fail', 'fail']);
-    assert.equal(model.state('ha:demo.x/vm:100')?.label, 'storage error');
+    assert.deepEqual([toneOf('guest:demo.x/100'), toneOf('ha:demo.x/vm:100')], ['fail', 'fail']);
+    assert.equal(model.state('ha:demo.x/vm:100')?.code, guestStateMessages.ioError.code);
   });
 });
 
-interface SiteTraits {
+interface SiteOptions {
   readonly certificates?: string;
   readonly authority?: string | null;
   readonly guests?: string;
 }
 
-describe('two sites made from one image', () => {
-  const print = (site: string, node: string) => `${site}:${node}`;
+describe('two sites installed from the same image', () => {
+  const nodeFingerprint = (site: string, node: string) => `${site}:${node}`;
   const site = (
     name: string,
-    { certificates = name, authority = name, guests = name }: SiteTraits = {},
+    { certificates = name, authority = name, guests = name }: SiteOptions = {},
   ): Promise<FleetRecords> =>
-    recordsOf(
-      lists((all) => {
-        for (const row of rowsOf(all['/cluster/resources']))
+    collectRecords(
+      buildResponses((responses) => {
+        for (const row of rowsOf(responses['/cluster/resources']))
           if (row.type === 'qemu') row.name = `${guests}-${String(row.vmid)}`;
-        all['/nodes'] = ['n1', 'n2', 'n3'].map((node) => ({
+        responses['/nodes'] = ['n1', 'n2', 'n3'].map((node) => ({
           node,
-          ssl_fingerprint: print(certificates, node),
+          ssl_fingerprint: nodeFingerprint(certificates, node),
         }));
-        all['/nodes/n1/certificates/info'] =
+        responses['/nodes/n1/certificates/info'] =
           authority === null
             ? failure('httpError', 'not implemented', 501)
             : [{ filename: 'pve-root-ca.pem', fingerprint: authority }];
       }),
     );
-  /** Whether the second looks like the first, to the aggregator and to the console. */
-  const judge = async (one: Promise<FleetRecords>, other: Promise<FleetRecords>) => {
+  /** Returns whether two sites count as one cluster, and asserts that the aggregator and the extension agree. */
+  const isDuplicate = async (one: Promise<FleetRecords>, other: Promise<FleetRecords>) => {
     const [north, south] = await Promise.all([one, other]);
     assert.ok(north.nodes.every(({ sslFingerprint }) => sslFingerprint !== null));
-    const marked = [north, south].flatMap((records, index) => {
+    const fingerprints = [north, south].flatMap((records, index) => {
       const cluster = fingerprintCluster(records);
       return cluster === null ? [] : [{ ...cluster, key: `c${index}`, urls: [`u${index}`] }];
     });
     const { model } = openModel({ north, south });
-    const verdicts = [
-      findDuplicates(marked).has('c1'),
+    const results = [
+      findDuplicates(fingerprints).has('c1'),
       isSameCluster(model, 'cluster:north.x', 'cluster:south.x'),
     ];
-    assert.equal(verdicts[0], verdicts[1]);
-    return verdicts[0];
+    assert.equal(results[0], results[1]);
+    return results[0];
   };
 
-  it('are two clusters by their authority or certificates, whatever else is equal', async () => {
-    assert.equal(await judge(site('north'), site('south')), false);
-    assert.equal(await judge(site('north', { guests: 'x' }), site('south', { guests: 'x' })), false);
+  it('are distinct when their CA or certificates differ, even if everything else is equal', async () => {
+    assert.equal(await isDuplicate(site('north'), site('south')), false);
+    assert.equal(await isDuplicate(site('north', { guests: 'x' }), site('south', { guests: 'x' })), false);
     const noAuthority = { authority: null, guests: 'x' };
-    assert.equal(await judge(site('north', noAuthority), site('south', noAuthority)), false);
+    assert.equal(await isDuplicate(site('north', noAuthority), site('south', noAuthority)), false);
   });
 
-  it('are two by their guests even where the image held the certificates', async () => {
+  it('are distinct when their guests differ, even if the image included the certificates', async () => {
     const copied = { certificates: 'image', authority: 'image' };
-    assert.equal(await judge(site('north', copied), site('south', copied)), false);
+    assert.equal(await isDuplicate(site('north', copied), site('south', copied)), false);
     const empty = site('south', copied).then((records) => ({ ...records, guests: [] }));
-    assert.equal(await judge(site('north', copied), empty), false);
+    assert.equal(await isDuplicate(site('north', copied), empty), false);
   });
 
-  it('are one where certificates, nodes and guests are equal', async () => {
-    assert.equal(await judge(site('north'), site('north')), true);
-    assert.equal(await judge(site('north', { authority: null }), site('north', { authority: null })), true);
+  it('are the same cluster when certificates, nodes and guests are equal', async () => {
+    assert.equal(await isDuplicate(site('north'), site('north')), true);
+    assert.equal(
+      await isDuplicate(site('north', { authority: null }), site('north', { authority: null })),
+      true,
+    );
   });
 });
