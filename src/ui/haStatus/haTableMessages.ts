@@ -6,7 +6,7 @@ export const haTableMessages = defineMessages('haTable', {
   ha: 'HA',
   watchdog: 'Watchdog',
   resource: 'Resource',
-  requestState: 'Request state',
+  requestState: 'Requested state',
   rulesAndGroup: 'Rules and group',
   maxRestart: 'Max restart',
   maxRelocate: 'Max relocate',

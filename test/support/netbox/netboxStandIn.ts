@@ -170,7 +170,7 @@ export function answerTo(
 
 const branchPath = '/plugins/branching/branches/';
 
-/** A branch is ready the second time that somebody looks. */
+/** A branch becomes ready on the second request for its status. */
 function branches({ method, body }: LoggedRequest, tables: NetBoxTables): Answer {
   if (method === 'POST') {
     if (Array.isArray(body))

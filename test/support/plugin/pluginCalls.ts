@@ -146,7 +146,7 @@ export class PluginCalls {
     return response.text();
   }
 
-  /** What happens when somebody saves the backend with a key, and at the start of every job. */
+  /** Sends the calls that the plugin makes when a backend is saved with a key, and when a job starts. */
   async checkKey(): Promise<'accepted' | 'registered' | string> {
     const bootstrap = await this.call('GET', '/auth/bootstrap-status', undefined, true);
     const { needs_bootstrap: needs, has_db_keys: has } = bootstrap.body as Record<string, unknown>;
