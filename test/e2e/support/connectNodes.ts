@@ -33,7 +33,10 @@ export async function connectNodes(
   await token.locator('input').first().fill(cluster.token, { timeout: waitMs });
   await workbench.choose(messagePattern(tlsPromptMessages.trustCertificateItem));
   await trust(tlsPromptMessages.trustCertificateButton());
-  await workbench.choose(messagePattern(tlsPromptMessages.trustAuthorityItem, { cluster: name }));
+  // A standalone node is named after its host, such as "edge-01".
+  await workbench.choose(
+    messagePattern(tlsPromptMessages.trustAuthorityItem, { cluster: new RegExp(`${name}\\S*`) }),
+  );
   await trust(tlsPromptMessages.trustAuthorityButton());
   await workbench.fillInputBox(messagePattern(connectionSetupMessages.namePrompt), connectionName);
   await workbench.tree('Clusters').waitForRow(row);
