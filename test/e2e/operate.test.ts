@@ -7,7 +7,6 @@ import { guestStateMessages } from '../../src/domain/states/guestStateMessages.t
 import { haStackStateMessages } from '../../src/domain/states/haStackStateMessages.ts';
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
 import { operationLabels } from '../../src/domain/text/operationLabels.ts';
-import { editorCommandMessages } from '../../src/extension/commands/editorCommandMessages.ts';
 import { haCommandMessages } from '../../src/extension/commands/operations/haCommandMessages.ts';
 import { operationCommandMessages } from '../../src/extension/commands/operations/operationCommandMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
@@ -19,6 +18,7 @@ import { treeMessages } from '../../src/ui/tree/treeMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { containerLabel, vmLabel } from '../support/guestLabels.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { answerRowPicker } from './support/answerRowPicker.ts';
 import { connectNodes } from './support/connectNodes.ts';
 import { terminalText } from './support/terminalText.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
@@ -36,6 +36,7 @@ describe('everyday jobs, started from a row of the tree', function () {
   let simulator: Simulator;
   let workbench: Workbench;
   let steps = 0;
+  let stopWatchingForPicker = (): Promise<void> => Promise.resolve();
 
   before(async () => {
     simulator = await startSimulator({
@@ -63,6 +64,7 @@ describe('everyday jobs, started from a row of the tree', function () {
     steps = 0;
   });
   afterEach(async function () {
+    await stopWatchingForPicker();
     if (this.currentTest?.state === 'failed') {
       await workbench.screenshot('operate-failure');
       // A menu or list that is still open would intercept the clicks of the next job.
@@ -83,7 +85,9 @@ describe('everyday jobs, started from a row of the tree', function () {
   };
   const menu = async (row: string, entry: string): Promise<void> => {
     steps += 1;
+    await stopWatchingForPicker();
     await clusters().chooseInContextMenu(row, entry);
+    stopWatchingForPicker = answerRowPicker(workbench, row.replace(/^(vm|ct):/, ''));
   };
   const answer = async (question: RegExp, button: string): Promise<void> => {
     steps += 1;
@@ -199,10 +203,6 @@ describe('everyday jobs, started from a row of the tree', function () {
       waitMs,
     );
     await menu('vm:104 cad-licence', 'Recover from HA Error…');
-    // If the tree is redrawn while the menu is open, the editor drops the row and the command asks for the guest.
-    const picker = workbench.page.getByPlaceholder(editorCommandMessages.selectGuestToRecover());
-    await picker.or(workbench.page.locator('.monaco-dialog-box')).first().waitFor({ timeout: waitMs });
-    if (await picker.isVisible()) await pick(/104 cad-licence/);
     await answer(
       messagePattern(haImpactMessages.taskFailedAt, {
         task: 'qmstart',

@@ -34,8 +34,8 @@ export function storagesByNode(
   for (const { node, storage, shared, status, type } of rows) {
     const nodeStorages = byNode.get(node) ?? new Map<string, NodeStorage>();
     byNode.set(node, nodeStorages);
-    // Only "available" is conclusive. Proxmox uses the other status for both an inactive storage and an unresponsive
-    // node.
+    // Only "available" is conclusive. Proxmox reports "unknown" for both an inactive storage and an
+    // unresponsive node.
     const available = status === 'available' ? true : null;
     nodeStorages.set(storage, { name: storage, shared, available, type: shared === true ? null : type });
   }

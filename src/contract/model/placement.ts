@@ -75,7 +75,7 @@ export const haResourceSchema = z.object({
   state: lenientText,
   /** The unparsed status text. */
   rawStatus: lenientText,
-  /** Node in the CRM's view; the source until a move was processed. `null` for `---` or when not reported. */
+  /** The node that the CRM reports, which is the source node during a move. `null` if it reports none (`---`). */
   node: lenientText,
   group: lenientText,
   maxRestart: lenientNumber,

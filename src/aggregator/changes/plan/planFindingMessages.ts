@@ -4,7 +4,7 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 export const planFindingMessages = defineMessages('planFinding', {
   noQuorum: '{cluster} has no quorum and cannot be changed. Create a new plan once quorum is restored.',
   quorumUnknown: '{cluster} did not report whether it has quorum. Try again later.',
-  duplicateVmid: 'Change {position} of this plan also targets VMID {vmid}. Remove one of them.',
+  duplicateVmid: 'VMID {vmid} is also targeted by change #{position}. Remove one of the two changes.',
   dependencyUnreadable:
     'Data required for this change could not be read: {error}. Try again when Proxmox responds.',
   noChange: 'The guest already has the desired configuration.',

@@ -8,6 +8,8 @@ import {
 } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 
+/** Reads the disks and interfaces of NetBox VMs, which the plugin omits from its change requests. */
+
 const diskSchema = z.object({
   id: z.number(),
   virtual_machine: relationId,
@@ -61,7 +63,7 @@ export interface VmParts {
 /**
  * Reads the parts of several VMs, with one request per kind of object.
  *
- * @param newIds those of the VMs that have no guest yet
+ * @param newIds the IDs of the VMs that do not exist in Proxmox yet
  */
 export async function readVmParts(
   client: NetBoxClient,

@@ -10,7 +10,7 @@ import { StagedPlan } from './stagedPlan.ts';
 import type { JobScope, StageRequest } from './stageRequest.ts';
 import { stageOf } from './stageScope.ts';
 
-/** The comparison result for the whole scope of a plugin job. */
+/** The differences between Proxmox and NetBox for all clusters and stages of a plugin job. */
 export interface ComparedJob {
   /** Excludes clusters that could not be read, or whose endpoint is not visible in NetBox. */
   readonly scope: JobScope;

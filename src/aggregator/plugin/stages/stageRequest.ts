@@ -2,6 +2,8 @@ import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
 import type { Change } from '../../../netbox/plan.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
 
+/** Request types for sync stages. The NetBox plugin syncs in stages, with one backend call per kind of object. */
+
 /** A subset of a cluster's objects. */
 export interface StageSelection {
   /** Identifies the selection. */
@@ -20,7 +22,8 @@ export interface JobScope {
 
 export interface StageRequest {
   /**
-   * The job's scope, if the caller knows it. `null` writes stage by stage. If omitted, the scope is looked up in
+   * The job's scope, if the caller knows it. With `null`, each stage writes only its own objects.
+   * If omitted, the scope is looked up in
    * NetBox.
    */
   readonly scope?: JobScope | null;
