@@ -19,7 +19,10 @@ const anySecret = new RegExp(
 );
 const anySetting = new RegExp(`${nameTerms}|${sentenceTerms}|(?:^|[-_.])(?:${shortTerms})$`, 'i');
 const definiteSecretSuffix = new RegExp(`(?:${nameTerms}|(?:^|[-_.])(?:pw|pwd))s?$`, 'i');
-const possibleSecretSuffix = new RegExp(`(?:${sentenceTerms}|${headerTerms}|(?:^|[-_.])(?:pass|otp))s?$`, 'i');
+const possibleSecretSuffix = new RegExp(
+  `(?:${sentenceTerms}|${headerTerms}|(?:^|[-_.])(?:pass|otp))s?$`,
+  'i',
+);
 
 /** A shorter secret could be an ordinary word, and redacting every occurrence would damage unrelated text. */
 export const minSecretLength = 8;

@@ -36,7 +36,8 @@ export async function findFailedHaTask(
   if (task === undefined || task.endS === null) return null;
   const nodeTimeS = await readNodeTimeAgo(api, node, 0);
   // Nodes report whole seconds.
-  if (nodeTimeS === null || (task.startS ?? nodeTimeS) < Math.floor(nodeTimeS - sent.elapsedS - 1)) return null;
+  if (nodeTimeS === null || (task.startS ?? nodeTimeS) < Math.floor(nodeTimeS - sent.elapsedS - 1))
+    return null;
   const result = await readTaskResult(api, task.upid);
   return result === null || result.state === 'ok'
     ? null
