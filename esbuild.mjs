@@ -95,6 +95,7 @@ const writeAsCommonJs = {
           supported: { 'dynamic-import': false },
           sourcemap: initialOptions.sourcemap,
           minify,
+          charset: 'utf8',
           target,
         });
         mkdirSync(path.dirname(file), { recursive: true });
@@ -118,6 +119,7 @@ function configurations({ production, tests, outdir }) {
     absWorkingDir: rootDir,
     bundle: true,
     minify: production,
+    charset: 'utf8',
     sourcemap: production ? false : 'linked',
     metafile: true,
     logLevel: 'warning',

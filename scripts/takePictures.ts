@@ -13,8 +13,8 @@ import { approvalViewMessages } from '../src/ui/approvals/approvalViewMessages.t
 import { requestPageMessages } from '../src/ui/approvals/requestPageMessages.ts';
 import { changeTextMessages } from '../src/ui/changes/changeTextMessages.ts';
 import { destroyRequestMessages } from '../src/ui/changes/destroyRequestMessages.ts';
+import { haStatusMessages } from '../src/ui/haStatus/haStatusMessages.ts';
 import { planPageMessages } from '../src/ui/plans/planPageMessages.ts';
-import { haStatusMessages } from '../src/ui/text/haStatusMessages.ts';
 import { launchWorkbench } from '../test/e2e/support/workbench.ts';
 import { inOrder } from '../test/support/expectedTexts.ts';
 import { messagePattern } from '../test/support/messagePattern.ts';

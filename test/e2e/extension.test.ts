@@ -8,11 +8,11 @@ import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts'
 import { placementStateMessages } from '../../src/domain/states/placementStateMessages.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { labelMessages } from '../../src/domain/text/labelMessages.ts';
-import { settingMessages } from '../../src/extension/settings/settingMessages.ts';
+import { settingProblemMessages } from '../../src/extension/settings/settingProblemMessages.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
+import { haStatusMessages } from '../../src/ui/haStatus/haStatusMessages.ts';
 import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
-import { haStatusMessages } from '../../src/ui/text/haStatusMessages.ts';
 import { recordedStateMessages } from '../../src/ui/timeline/recordedStateMessages.ts';
 import { timelinePageMessages } from '../../src/ui/timeline/timelinePageMessages.ts';
 import { treeMessages } from '../../src/ui/tree/treeMessages.ts';
@@ -341,7 +341,9 @@ describe('the extension in a workbench', function () {
       'a notification about the connection',
       async () =>
         (await workbench.notifications()).some((text) =>
-          messagePattern(settingMessages.invalidConnection, { name: 'odd', reason: /.*host.*/ }).test(text),
+          messagePattern(settingProblemMessages.invalidConnection, { name: 'odd', reason: /.*host.*/ }).test(
+            text,
+          ),
         ),
       pollTimeoutMs,
     );

@@ -4,7 +4,7 @@ import { waitUntil } from '../../scripts/lib/processes.ts';
 import { alarmMessages } from '../../src/domain/alarms/alarmMessages.ts';
 import { guestAlarmMessages } from '../../src/domain/alarms/guestAlarmMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
-import { haStatusMessages } from '../../src/ui/text/haStatusMessages.ts';
+import { haStatusMessages } from '../../src/ui/haStatus/haStatusMessages.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { connectNodes } from './support/connectNodes.ts';
 import { incidents, persistentIncident, setDatabaseStatus, visibleStatusText } from './support/incidents.ts';

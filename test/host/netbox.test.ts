@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import { netboxCommandMessages } from '../../src/extension/commands/netbox/netboxCommandMessages.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
 import type { NetBoxViews } from '../../src/extension/netbox/netboxViews.ts';
+import { netboxFactMessages } from '../../src/ui/netbox/netboxFactMessages.ts';
 import { netboxViewMessages } from '../../src/ui/netbox/netboxViewMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -131,7 +132,7 @@ describe('NetBox in a real extension host', () => {
     );
     assert.match(
       parts.services.tree.tooltip(guest).markdown,
-      inOrder(`${netboxViewMessages.site()}: Proxmox Default Site`),
+      inOrder(`${netboxFactMessages.site()}: Proxmox Default Site`),
     );
   });
 

@@ -5,6 +5,7 @@ import * as vscode from 'vscode';
 import type { TestAccess } from '../../src/extension/extension.ts';
 import { maxConnections } from '../../src/extension/settings/connectionSettings.ts';
 import { settingMessages } from '../../src/extension/settings/settingMessages.ts';
+import { settingProblemMessages } from '../../src/extension/settings/settingProblemMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { access, eventually, setConnections, withStubbedPrompt } from './support/access.ts';
@@ -43,7 +44,7 @@ describe('invalid settings in a real extension host', () => {
     await applyList('everything');
     assert.deepEqual(ids(), []);
     assert.equal(warnings.length, 1);
-    assert.equal(warnings[0], settingMessages.invalidList({ reason: settingMessages.notAList() }));
+    assert.equal(warnings[0], settingProblemMessages.invalidList({ reason: settingMessages.notAList() }));
   });
 
   it('invalid entries are skipped, with one warning that names the first', async () => {
@@ -63,8 +64,8 @@ describe('invalid settings in a real extension host', () => {
     assert.match(
       warnings[0] ?? '',
       inOrder(
-        messagePattern(settingMessages.invalidConnection, { name: '#2' }),
-        settingMessages.moreProblems({ count: 6 }),
+        messagePattern(settingProblemMessages.invalidConnection, { name: '#2' }),
+        settingProblemMessages.moreProblems({ count: 6 }),
       ),
     );
   });

@@ -7,10 +7,10 @@ import { isSameCluster } from '../../src/domain/notifications/sameCluster.ts';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
 import { connectionErrorMessages } from '../../src/domain/text/connectionErrorMessages.ts';
-import { missingDataMessages } from '../../src/ha/checks/missingDataMessages.ts';
+import { dataGapMessages } from '../../src/ha/checks/dataGapMessages.ts';
 import { bannerMessages } from '../../src/ui/banners/bannerMessages.ts';
+import { haStatusMessages } from '../../src/ui/haStatus/haStatusMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
-import { haStatusMessages } from '../../src/ui/text/haStatusMessages.ts';
 import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
 import { treeMessages } from '../../src/ui/tree/treeMessages.ts';
 import { HaStatusHarness } from '../support/haStatusHarness.ts';
@@ -76,7 +76,7 @@ const inOrder = (...patterns: readonly RegExp[]): RegExp =>
 const atStart = ({ source }: RegExp): RegExp => new RegExp(`^${source}`, 's');
 
 const guestsNotReportedRow = `${treeMessages.guests()} | ${commonMessages.notReported()}`;
-const guestAccess = { part: missingDataMessages.guestsPart(), privilege: 'VM.Audit', path: '/vms' };
+const guestAccess = { part: dataGapMessages.guestsPart(), privilege: 'VM.Audit', path: '/vms' };
 
 /** Returns the first row of a guest category. */
 function guestCategoryRow(rows: readonly string[]): string {
@@ -112,7 +112,7 @@ describe('guests that the API token cannot see', () => {
         responses['/access/permissions'] = noGuestAccess;
       }),
     );
-    const hidden = missingDataMessages.partHidden(guestAccess);
+    const hidden = dataGapMessages.partHidden(guestAccess);
     assert.ok(rows.includes(guestsNotReportedRow), rows.join('\n'));
     assert.ok(
       rows.some((row) => row.startsWith(hidden)),
@@ -123,7 +123,7 @@ describe('guests that the API token cannot see', () => {
     assert.match(
       banners.join('\n'),
       inOrder(
-        new RegExp(`lab: ${messagePattern(missingDataMessages.partHidden, guestAccess).source}`),
+        new RegExp(`lab: ${messagePattern(dataGapMessages.partHidden, guestAccess).source}`),
         grantPattern(bannerMessages.grantAuditor, 'VM.Audit', '/vms'),
       ),
     );
@@ -144,7 +144,7 @@ describe('guests that the API token cannot see', () => {
     );
     const expected = `${treeMessages.guestsWithoutHa()} | 1 · ${treeMessages.othersNotReported()}`;
     assert.ok(guestCategoryRow(rows).startsWith(expected), rows.join('\n'));
-    assert.ok(rows.some((row) => row.includes(missingDataMessages.partPartlyHidden(guestAccess))));
+    assert.ok(rows.some((row) => row.includes(dataGapMessages.partPartlyHidden(guestAccess))));
   });
 
   it('are not suspected when the token has full access and the cluster has no guests', async () => {
@@ -186,7 +186,7 @@ describe('a single object that a more specific role hides from the API token', (
     assert.match(
       banners.join('\n'),
       inOrder(
-        messagePattern(missingDataMessages.objectHidden, { ...guestAccess, path: '/vms/101' }),
+        messagePattern(dataGapMessages.objectHidden, { ...guestAccess, path: '/vms/101' }),
         grantPattern(bannerMessages.grantOnObject, 'VM.Audit', '/vms/101'),
       ),
     );
@@ -201,7 +201,7 @@ describe('a single object that a more specific role hides from the API token', (
     });
     assert.match(
       banners.join('\n'),
-      messagePattern(missingDataMessages.objectHidden, { ...guestAccess, path: '/vms/100' }),
+      messagePattern(dataGapMessages.objectHidden, { ...guestAccess, path: '/vms/100' }),
     );
   });
 
@@ -213,8 +213,8 @@ describe('a single object that a more specific role hides from the API token', (
     });
     assert.match(
       banners.join('\n'),
-      messagePattern(missingDataMessages.objectHidden, {
-        part: missingDataMessages.loadPart(),
+      messagePattern(dataGapMessages.objectHidden, {
+        part: dataGapMessages.loadPart(),
         privilege: 'Sys.Audit',
         path: '/nodes/n3',
       }),
@@ -245,9 +245,9 @@ describe('quorum and HA data that the API token cannot read', () => {
         responses['/access/permissions'] = { '/vms': { 'VM.Audit': 1 } };
       }),
     );
-    const haAccess = { part: missingDataMessages.haPart(), privilege: 'Sys.Audit', path: '/' };
+    const haAccess = { part: dataGapMessages.haPart(), privilege: 'Sys.Audit', path: '/' };
     for (const category of [treeMessages.nodes(), treeMessages.haRules(), treeMessages.haResources()]) {
-      const expected = `${treeMessages.categoryForbidden({ category })} ${missingDataMessages.partHidden(haAccess)}`;
+      const expected = `${treeMessages.categoryForbidden({ category })} ${dataGapMessages.partHidden(haAccess)}`;
       assert.ok(
         rows.some((row) => row.startsWith(expected)),
         rows.join('\n'),
@@ -257,7 +257,7 @@ describe('quorum and HA data that the API token cannot read', () => {
     assert.match(
       banners[0] ?? '',
       inOrder(
-        messagePattern(missingDataMessages.partHidden, haAccess),
+        messagePattern(dataGapMessages.partHidden, haAccess),
         grantPattern(bannerMessages.grantAuditor, 'Sys.Audit', '/'),
       ),
     );

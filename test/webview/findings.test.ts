@@ -3,6 +3,7 @@ import type { FleetRecords } from '../../src/contract/model/fleet.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { FindingsMonitor } from '../../src/domain/prediction/findingsMonitor.ts';
 import { checkMessages } from '../../src/ha/checks/checkMessages.ts';
+import { notCheckedMessages } from '../../src/ha/checks/notCheckedMessages.ts';
 import { haDocumentMessages } from '../../src/ui/checks/haDocumentMessages.ts';
 import { haTableMessages } from '../../src/ui/haStatus/haTableMessages.ts';
 import { inOrder, startsWith } from '../support/expectedTexts.ts';
@@ -98,7 +99,7 @@ describe('findings on the HA status page in a browser', function () {
     assert.match(await show(faultless), messagePattern(haTableMessages.noFindings));
     assert.match(await show(faultless, false), messagePattern(haTableMessages.notChecked));
     const text = await show(faulty);
-    assert.match(text, messagePattern(checkMessages.partlyCheckedTitle));
+    assert.match(text, messagePattern(notCheckedMessages.partlyCheckedTitle));
     assert.match(text, messagePattern(haDocumentMessages.severityUnknown));
     assert.doesNotMatch(text, messagePattern(haTableMessages.noFindings));
   });

@@ -11,10 +11,12 @@ import { guestContent } from '../../src/ui/guest/guestContent.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
 import { guestTaskMessages } from '../../src/ui/guest/guestTaskMessages.ts';
 import { GuestView } from '../../src/ui/guest/guestView.ts';
+import { haFieldMessages } from '../../src/ui/haStatus/haFieldMessages.ts';
+import { haStatusMessages } from '../../src/ui/haStatus/haStatusMessages.ts';
 import { haTableMessages } from '../../src/ui/haStatus/haTableMessages.ts';
 import { placementViewMessages } from '../../src/ui/prediction/placementViewMessages.ts';
+import { clusterLabelMessages } from '../../src/ui/text/clusterLabelMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
-import { haStatusMessages } from '../../src/ui/text/haStatusMessages.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { inOrder, quorateText } from '../support/expectedTexts.ts';
 import { FakeClock } from '../support/fakeClock.ts';
@@ -141,7 +143,7 @@ describe('HA status page', function () {
   });
 
   it('links from the failure tolerance card to What If', async () => {
-    await shown.page.locator('.card vscode-button', { hasText: haStatusMessages.whatIf() }).click();
+    await shown.page.locator('.card vscode-button', { hasText: clusterLabelMessages.whatIf() }).click();
     const sent = (await shown.sent()) as { action?: unknown }[];
     assert.deepEqual(sent.at(-1)?.action, { kind: 'whatIf', id: 'cluster:c0.prod' });
   });
@@ -202,7 +204,7 @@ describe('HA status page', function () {
     await shown.page.setViewportSize({ width: 500, height: 800 });
     assert.match(
       await text('#nodes tbody tr .more'),
-      inOrder(`${commonMessages.cpu()} 34%`, haTableMessages.watchdog()),
+      inOrder(`${commonMessages.cpu()} 34%`, haFieldMessages.watchdog()),
     );
     assert.doesNotMatch(
       await text('#resources tbody tr .more'),
@@ -315,7 +317,7 @@ describe('HA status page', function () {
     assert.deepEqual(await rowIds(), ['ha:c0.prod/vm:1599']);
     await shown.page.keyboard.press('Escape');
     assert.equal(await shown.page.locator('#resources .chip').count(), 0);
-    assert.match(await text('#resources h2'), inOrder(`${haStatusMessages.haResources()} 1500`));
+    assert.match(await text('#resources h2'), inOrder(`${clusterLabelMessages.haResources()} 1500`));
   });
 
   it('renders ten thousand resources with few elements', async () => {

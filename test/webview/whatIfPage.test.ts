@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { freshnessStateMessages } from '../../src/domain/states/freshnessStateMessages.ts';
 import { stateView } from '../../src/domain/states/states.ts';
+import { failoverStepMessages } from '../../src/ha/prediction/failoverStepMessages.ts';
 import { predictionMessages } from '../../src/ha/prediction/predictionMessages.ts';
 import { readinessMessages } from '../../src/ha/prediction/readinessMessages.ts';
 import { failureReport } from '../../src/ui/prediction/failureReport.ts';
@@ -69,7 +70,7 @@ describe('what-if page in a browser', function () {
       await shown.page.locator('#timeline').innerText(),
       messagePattern(predictionPageMessages.timelineStep, {
         duration: '1m',
-        event: predictionMessages.timelineFenced({ nodes: 'pve3', count: 1 }),
+        event: failoverStepMessages.timelineFenced({ nodes: 'pve3', count: 1 }),
       }),
     );
   });

@@ -3,8 +3,8 @@ import { plainText } from '../../base/text.ts';
 import { type Alarm, isPersistent, isRisk } from '../alarms/alarm.ts';
 import { staticHeadline } from '../alarms/alarmText.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
+import { alarmSummaryMessages } from './alarmSummaryMessages.ts';
 import { alarmSourceName, headlineWithCluster } from './clusterHeadline.ts';
-import { notificationMessages } from './notificationMessages.ts';
 
 /**
  * Maximum lengths of the explanation: about ten lines of a narrow side bar, and about six if guests are listed after
@@ -39,7 +39,7 @@ export function alarmSummary(model: FleetModel): string {
   );
   return headlines.length === 0
     ? summary
-    : `${summary} ${notificationMessages.otherAlarms({ alarms: formatNameList(headlines, 2) })}`;
+    : `${summary} ${alarmSummaryMessages.otherAlarms({ alarms: formatNameList(headlines, 2) })}`;
 }
 
 /** Formats the explanation of an alarm without its condition, which the status bar and the row already show. */
@@ -48,8 +48,8 @@ function explanationOf(model: FleetModel, alarm: Alarm): string {
   const cluster = alarmSourceName(model, alarm);
   const explanation = plainText(alarm.explanation, maxExplanationLength);
   return subject !== null && model.clusters().length > 1
-    ? notificationMessages.briefInCluster({ subject, cluster, explanation })
-    : notificationMessages.brief({ subject: subject ?? cluster, explanation });
+    ? alarmSummaryMessages.briefInCluster({ subject, cluster, explanation })
+    : alarmSummaryMessages.brief({ subject: subject ?? cluster, explanation });
 }
 
 /** Lists the affected guests if there is room and the alarm does not name them. An offline node's explanation always does. */
@@ -65,5 +65,5 @@ function affectedGuestsText({ kind, explanation, guests, namesAllGuests }: Alarm
     guests.map(({ name }) => name),
     maxNames,
   );
-  return ` ${notificationMessages.affectedGuests({ names })}`;
+  return ` ${alarmSummaryMessages.affectedGuests({ names })}`;
 }

@@ -13,9 +13,4 @@ export const notificationMessages = defineMessages('notification', {
   startupSummary: '{count} {count:cluster needs|clusters need} attention: {alarms}. Check the HA status.',
   moreClusters: 'and {count} more',
   openHaStatus: 'Open HA Status',
-
-  brief: '{subject}: {explanation}',
-  briefInCluster: '{subject} in {cluster}: {explanation}',
-  affectedGuests: 'Affected guests: {names}.',
-  otherAlarms: 'Other alarms: {alarms}.',
 });

@@ -2,117 +2,115 @@ import * as vscode from 'vscode';
 import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import { redactText } from '../../base/redact.ts';
-import { operationLabels } from '../../domain/text/operationLabels.ts';
+import type { operationLabels } from '../../domain/text/operationLabels.ts';
 import { showError } from '../dialogs.ts';
 import { extensionMessages } from '../extensionMessages.ts';
 
 /** The extension's command IDs, and helpers to register commands and read their arguments. */
 
 /**
- * Every command in package.json. A unit test checks that the two lists match. The `deletion` commands apply to all
- * approval requests, the `off` commands explain why an action is unavailable, and the `Ticked` commands are menu
- * items with a check mark.
+ * Every command in package.json; a unit test checks that they match. The `deletion` commands apply to all approval
+ * requests, the `off` commands explain why an action is unavailable, and the `Ticked` commands are menu items with a
+ * check mark.
  */
-export const commandIds = [
-  'proxbox.connection.add',
-  'proxbox.connection.edit',
-  'proxbox.connection.remove',
-  'proxbox.connection.test',
-  'proxbox.connection.updateKey',
-  'proxbox.connection.reviewCertificate',
-  'proxbox.connection.select',
-  'proxbox.view.search',
-  'proxbox.view.refresh',
-  'proxbox.view.filter',
-  'proxbox.view.editFilter',
-  'proxbox.view.clearFilter',
-  'proxbox.view.showProblemsOnly',
-  'proxbox.view.groupBy',
-  'proxbox.view.groupByAutomatic',
-  'proxbox.view.groupByAutomaticTicked',
-  'proxbox.view.groupByNode',
-  'proxbox.view.groupByNodeTicked',
-  'proxbox.view.groupByState',
-  'proxbox.view.groupByStateTicked',
-  'proxbox.view.groupByPool',
-  'proxbox.view.groupByPoolTicked',
-  'proxbox.view.groupByNone',
-  'proxbox.view.groupByNoneTicked',
-  'proxbox.view.openLog',
-  'proxbox.cluster.openHaStatus',
-  'proxbox.cluster.copySummary',
-  'proxbox.cluster.whatIf',
-  'proxbox.node.maintenanceReadiness',
-  'proxbox.node.drain',
-  'proxbox.node.returnGuests',
-  'proxbox.node.enterMaintenance',
-  'proxbox.node.leaveMaintenance',
-  'proxbox.cluster.timeline',
-  'proxbox.cluster.exportTimeline',
-  'proxbox.cluster.capacity',
-  'proxbox.cluster.failedTasks',
-  'proxbox.guest.open',
-  'proxbox.guest.explainPlacement',
-  'proxbox.row.openConsole',
-  'proxbox.row.openInProxmox',
-  'proxbox.row.openInNetBox',
-  'proxbox.row.revealNode',
-  'proxbox.row.revealInTree',
-  'proxbox.row.copyId',
-  'proxbox.row.copyName',
-  'proxbox.row.copyMarkdown',
-  'proxbox.row.copyJson',
-  'proxbox.quorum.acknowledge',
-  'proxbox.intent.newDocument',
-  'proxbox.intent.plan',
-  'proxbox.intent.planAgain',
-  'proxbox.intent.showPlan',
-  'proxbox.intent.apply',
-  'proxbox.intent.openRun',
-  'proxbox.intent.cancelRest',
-  'proxbox.run.pause',
-  'proxbox.run.resume',
-  'proxbox.run.cancel',
-  'proxbox.intent.openTaskLog',
-  'proxbox.intent.turnOnWrites',
-  'proxbox.intent.turnOffWrites',
-  'proxbox.intent.changeRules',
-  'proxbox.cluster.setProtection',
-  'proxbox.deletion.open',
-  'proxbox.deletion.compare',
-  'proxbox.deletion.approve',
-  'proxbox.deletion.reject',
-  'proxbox.deletion.execute',
-  'proxbox.deletion.refresh',
-  'proxbox.guest.rollBack',
-  'proxbox.guest.compareSnapshots',
-  'proxbox.guest.change',
-  'proxbox.guest.unlock',
-  ...Object.values(operationLabels).map(({ command }) => command),
-  'proxbox.ha.recover',
-  'proxbox.off.noQuorum',
-  'proxbox.off.nodeLost',
-  'proxbox.off.notPermitted',
-  'proxbox.netbox.connect',
-  'proxbox.netbox.disconnect',
-  'proxbox.netbox.open',
-  'proxbox.netbox.compare',
-  'proxbox.netbox.update',
-  'proxbox.netbox.adopt',
-  'proxbox.netbox.sweep',
-  'proxbox.audit.open',
-  'proxbox.audit.verify',
-  'proxbox.audit.export',
-  'proxbox.demo.start',
-  'proxbox.demo.remove',
-  'proxbox.demo.pullPlug',
-  'proxbox.demo.restorePower',
-  'proxbox.demo.changeNode',
-  'proxbox.demo.changeCluster',
-  'proxbox.demo.runScenario',
-  'proxbox.demo.switchIdentity',
-] as const;
-export type CommandId = (typeof commandIds)[number];
+export type CommandId =
+  | 'proxbox.connection.add'
+  | 'proxbox.connection.edit'
+  | 'proxbox.connection.remove'
+  | 'proxbox.connection.test'
+  | 'proxbox.connection.updateKey'
+  | 'proxbox.connection.reviewCertificate'
+  | 'proxbox.connection.select'
+  | 'proxbox.view.search'
+  | 'proxbox.view.refresh'
+  | 'proxbox.view.filter'
+  | 'proxbox.view.editFilter'
+  | 'proxbox.view.clearFilter'
+  | 'proxbox.view.showProblemsOnly'
+  | 'proxbox.view.groupBy'
+  | 'proxbox.view.groupByAutomatic'
+  | 'proxbox.view.groupByAutomaticTicked'
+  | 'proxbox.view.groupByNode'
+  | 'proxbox.view.groupByNodeTicked'
+  | 'proxbox.view.groupByState'
+  | 'proxbox.view.groupByStateTicked'
+  | 'proxbox.view.groupByPool'
+  | 'proxbox.view.groupByPoolTicked'
+  | 'proxbox.view.groupByNone'
+  | 'proxbox.view.groupByNoneTicked'
+  | 'proxbox.view.openLog'
+  | 'proxbox.cluster.openHaStatus'
+  | 'proxbox.cluster.copySummary'
+  | 'proxbox.cluster.whatIf'
+  | 'proxbox.node.maintenanceReadiness'
+  | 'proxbox.node.drain'
+  | 'proxbox.node.returnGuests'
+  | 'proxbox.node.enterMaintenance'
+  | 'proxbox.node.leaveMaintenance'
+  | 'proxbox.cluster.timeline'
+  | 'proxbox.cluster.exportTimeline'
+  | 'proxbox.cluster.capacity'
+  | 'proxbox.cluster.failedTasks'
+  | 'proxbox.guest.open'
+  | 'proxbox.guest.explainPlacement'
+  | 'proxbox.row.openConsole'
+  | 'proxbox.row.openInProxmox'
+  | 'proxbox.row.openInNetBox'
+  | 'proxbox.row.revealNode'
+  | 'proxbox.row.revealInTree'
+  | 'proxbox.row.copyId'
+  | 'proxbox.row.copyName'
+  | 'proxbox.row.copyMarkdown'
+  | 'proxbox.row.copyJson'
+  | 'proxbox.quorum.acknowledge'
+  | 'proxbox.intent.newDocument'
+  | 'proxbox.intent.plan'
+  | 'proxbox.intent.planAgain'
+  | 'proxbox.intent.showPlan'
+  | 'proxbox.intent.apply'
+  | 'proxbox.intent.openRun'
+  | 'proxbox.intent.cancelRest'
+  | 'proxbox.run.pause'
+  | 'proxbox.run.resume'
+  | 'proxbox.run.cancel'
+  | 'proxbox.intent.openTaskLog'
+  | 'proxbox.intent.turnOnWrites'
+  | 'proxbox.intent.turnOffWrites'
+  | 'proxbox.intent.changeRules'
+  | 'proxbox.cluster.setProtection'
+  | 'proxbox.deletion.open'
+  | 'proxbox.deletion.compare'
+  | 'proxbox.deletion.approve'
+  | 'proxbox.deletion.reject'
+  | 'proxbox.deletion.execute'
+  | 'proxbox.deletion.refresh'
+  | 'proxbox.guest.rollBack'
+  | 'proxbox.guest.compareSnapshots'
+  | 'proxbox.guest.change'
+  | 'proxbox.guest.unlock'
+  | 'proxbox.ha.recover'
+  | 'proxbox.off.noQuorum'
+  | 'proxbox.off.nodeLost'
+  | 'proxbox.off.notPermitted'
+  | 'proxbox.netbox.connect'
+  | 'proxbox.netbox.disconnect'
+  | 'proxbox.netbox.open'
+  | 'proxbox.netbox.compare'
+  | 'proxbox.netbox.update'
+  | 'proxbox.netbox.adopt'
+  | 'proxbox.netbox.sweep'
+  | 'proxbox.audit.open'
+  | 'proxbox.audit.verify'
+  | 'proxbox.audit.export'
+  | 'proxbox.demo.start'
+  | 'proxbox.demo.remove'
+  | 'proxbox.demo.pullPlug'
+  | 'proxbox.demo.restorePower'
+  | 'proxbox.demo.changeNode'
+  | 'proxbox.demo.changeCluster'
+  | 'proxbox.demo.runScenario'
+  | 'proxbox.demo.switchIdentity'
+  | (typeof operationLabels)[keyof typeof operationLabels]['command'];
 
 /** An error whose message can be shown to the user as is: it says what failed, why, and what to do. */
 export class UserFacingError extends Error {}

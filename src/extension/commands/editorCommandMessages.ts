@@ -2,18 +2,10 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Prompts and results of the general commands: views, rows, predictions, exports and the audit journal. */
 export const editorCommandMessages = defineMessages('editorCommand', {
-  selectGuestToOpen: 'Select a guest to open',
-  selectGuestToExplain: 'Select the guest whose placement you want to explain',
-  selectGuestToRollBack: 'Select a guest to roll back',
-  selectGuestToCompare: 'Select the guest whose snapshots you want to compare',
-  selectGuestToRecover: 'Select a guest to recover',
-  selectGuestToChange: 'Select a guest to change',
-  selectGuestToUnlock: 'Select a guest to unlock',
   selectObjectForProxmox: 'Select a guest or node to open in Proxmox',
   selectClusterToSummarize: 'Select the cluster whose summary you want to copy',
   searchPlaceholder:
     'Search by ID, name, IP address, node or tag. Filters: state:error cluster:lab node:pve2 is:ha is:problem is:down (! negates)',
-  nodeUnknown: 'The node cannot be revealed because Proxmox did not report it.',
   notInNetBox: 'This object is not in NetBox yet. Review the differences, then update NetBox.',
   simulatedHasNoProxmox: 'This cluster is simulated and has no Proxmox web interface.',
   proxmoxAddressUnknown:
@@ -25,8 +17,6 @@ export const editorCommandMessages = defineMessages('editorCommand', {
   filterProblemsOnly: 'Problems only',
   filterHaOnly: 'HA-managed guests only',
   filterShowTemplates: 'Show templates',
-  groupByTitle: 'Group Guests By',
-  groupByPlaceholder: 'Select how to group the guests of each cluster',
 
   noAlarmToAcknowledge: 'There is no alarm to acknowledge.',
   acknowledgedLocally:

@@ -11,8 +11,8 @@ import type { FleetTreeView } from '../trees/fleetTreeView.ts';
 import type { PageManager } from '../webviews/pageManager.ts';
 import { chooseGuests, guestIdFor, pickGuest } from './chooseGuests.ts';
 import { type CommandId, registerCommand, rowIdOf, UserFacingError } from './commandRegistry.ts';
-import { editorCommandMessages } from './editorCommandMessages.ts';
 import { knownRecordId } from './knownRecord.ts';
+import { pickerMessages } from './pickerMessages.ts';
 import { groupGuests, pickGuestGrouping } from './view/groupGuests.ts';
 import { setFilter } from './view/setFilter.ts';
 
@@ -112,13 +112,13 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   register('proxbox.guest.open', async (argument, openMode) => {
     const id =
       guestIdFor(services, argument) ??
-      (await pickGuest(services, 'is:guest', editorCommandMessages.selectGuestToOpen()));
+      (await pickGuest(services, 'is:guest', pickerMessages.selectGuestToOpen()));
     if (id !== undefined) await pages.open('proxbox.guest', id, { isPreview: openMode === 'preview' });
   });
   register('proxbox.guest.explainPlacement', async (argument) => {
     const id =
       guestIdFor(services, argument) ??
-      (await pickGuest(services, 'is:guest is:ha', editorCommandMessages.selectGuestToExplain()));
+      (await pickGuest(services, 'is:guest is:ha', pickerMessages.selectGuestToExplain()));
     if (id !== undefined)
       await (await pages.open('proxbox.guest', id)).handle({
         kind: 'input',
@@ -142,7 +142,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     const node = id === null ? null : (model.guest(id)?.node ?? model.resource(id)?.node ?? null);
     const clusterId = id === null ? undefined : model.clusterIdOf(id);
     if (clusterId === undefined) return;
-    if (node === null) throw new UserFacingError(editorCommandMessages.nodeUnknown());
+    if (node === null) throw new UserFacingError(pickerMessages.nodeUnknown());
     await treeView.reveal(model.nodeId(clusterId, node));
   });
   register('proxbox.row.revealInTree', async (argument) => {
@@ -222,14 +222,14 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   register('proxbox.guest.rollBack', async (argument) => {
     const id =
       guestIdFor(services, argument) ??
-      (await pickGuest(services, 'is:guest', editorCommandMessages.selectGuestToRollBack()));
+      (await pickGuest(services, 'is:guest', pickerMessages.selectGuestToRollBack()));
     if (id !== undefined)
       await (await import('./approvals/requestRollback.ts')).requestRollback(await changes.load(), pages, id);
   });
   register('proxbox.guest.compareSnapshots', async (argument) => {
     const id =
       guestIdFor(services, argument) ??
-      (await pickGuest(services, 'is:guest', editorCommandMessages.selectGuestToCompare()));
+      (await pickGuest(services, 'is:guest', pickerMessages.selectGuestToCompare()));
     const { compareSnapshots, requestedSnapshot: snapshotOf } = await import('./row/compareSnapshots.ts');
     if (id !== undefined) await compareSnapshots(services, changes, id, snapshotOf(argument));
   });
@@ -247,7 +247,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
       services,
       [argument, selection],
       'is:guest is:ha',
-      editorCommandMessages.selectGuestToRecover(),
+      pickerMessages.selectGuestToRecover(),
       'recover',
     );
     if (ids.length > 0)
@@ -260,14 +260,14 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   register('proxbox.guest.change', async (argument) => {
     const id =
       guestIdFor(services, argument) ??
-      (await pickGuest(services, 'is:guest', editorCommandMessages.selectGuestToChange()));
+      (await pickGuest(services, 'is:guest', pickerMessages.selectGuestToChange()));
     if (id !== undefined)
       await (await import('./intent/newDocument.ts')).changeGuest(services, await intent.load(), id);
   });
   register('proxbox.guest.unlock', async (argument) => {
     const id =
       guestIdFor(services, argument) ??
-      (await pickGuest(services, 'is:guest', editorCommandMessages.selectGuestToUnlock()));
+      (await pickGuest(services, 'is:guest', pickerMessages.selectGuestToUnlock()));
     if (id !== undefined) await (await import('./operations/unlockGuest.ts')).unlockGuest(services, id);
   });
   register('proxbox.node.drain', async (argument) =>

@@ -15,8 +15,4 @@ export const settingMessages = defineMessages('setting', {
   notAList: 'Expected a list of connections',
   tooManyConnections:
     'At most {max} connections are supported, so the last {ignored} {ignored:is|are} ignored',
-  invalidList: 'The connection list is invalid. {reason}. Fix it in the settings.',
-  invalidConnection:
-    'Connection {name} is invalid. {reason}. Fix it in the settings. Valid connections are not affected.',
-  moreProblems: 'The list has {count} more {count:problem|problems}.',
 });

@@ -4,7 +4,7 @@ import { plainText } from '../../base/text.ts';
 import { showWarning } from '../dialogs.ts';
 import { extensionMessages } from '../extensionMessages.ts';
 import type { SettingProblem } from './connectionSettings.ts';
-import { settingMessages } from './settingMessages.ts';
+import { settingProblemMessages } from './settingProblemMessages.ts';
 
 /** Warns the user about invalid entries in the `proxbox.connections` setting. */
 
@@ -34,10 +34,10 @@ export class SettingProblemReporter {
 }
 
 function problemText({ index, id, message }: SettingProblem, more: number): string {
-  if (index === null) return settingMessages.invalidList({ reason: message });
+  if (index === null) return settingProblemMessages.invalidList({ reason: message });
   const name = id === null ? `#${index + 1}` : plainText(id, 60);
-  const text = settingMessages.invalidConnection({ name, reason: message });
-  return more > 0 ? `${text} ${settingMessages.moreProblems({ count: more })}` : text;
+  const text = settingProblemMessages.invalidConnection({ name, reason: message });
+  return more > 0 ? `${text} ${settingProblemMessages.moreProblems({ count: more })}` : text;
 }
 
 async function showProblem(first: SettingProblem, more: number): Promise<void> {

@@ -2,6 +2,7 @@ import { nodeChoice } from '../placement.ts';
 import { reportedFailback } from '../prediction/reportedFailback.ts';
 import { affinityBlockers, nodesBySid } from './affinityBlockers.ts';
 import { checkMessages } from './checkMessages.ts';
+import { dataGapMessages } from './dataGapMessages.ts';
 import { type CheckResult, type Finding, type FindingsInput, subjectsOf, titleFields } from './finding.ts';
 import { formatNames, sanitizeName } from './formatNames.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
@@ -81,6 +82,6 @@ export function notOnBestNode(
       },
     ];
   });
-  const unknowns = unreported === 0 ? [] : [missingDataMessages.failbackMissing({ count: unreported })];
+  const unknowns = unreported === 0 ? [] : [dataGapMessages.failbackMissing({ count: unreported })];
   return { findings, unknowns };
 }

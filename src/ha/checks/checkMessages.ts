@@ -94,9 +94,4 @@ export const checkMessages = defineMessages('haCheck', {
   disarmedLongTitle: 'HA has been disarmed for more than {minutes} {minutes:minute|minutes}',
   disarmedLong: 'Fencing and recovery are disabled. If a node fails, its guests will stay down.',
   disarmedLongStep: 'Arm HA when maintenance is complete.',
-
-  notCheckedTitle: 'Checks could not be run',
-  partlyCheckedTitle: 'Some checks could not be run',
-  moreReasons: '{count} more {count:reason is|reasons are} not shown.',
-  notCheckedStep: 'Refresh. If the problem persists, see the banner on the HA page or test the connection.',
 });

@@ -2,37 +2,6 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Reasons why an HA check or a prediction is incomplete: data that is missing, stale or not understood. */
 export const missingDataMessages = defineMessages('haMissingData', {
-  noQuorum: 'The responding node has no quorum, so its data is stale.',
-  quorumUnknown: 'The quorum state of the responding node is unknown, so its data may be stale.',
-  stale: 'The data for this cluster is stale.',
-  neverRead: 'No data has been loaded for this cluster yet.',
-
-  statusSection: 'The node list',
-  resourcesSection: 'The guest list',
-  haStatusSection: 'The HA status',
-  haResourcesSection: 'The HA resource list',
-  haGroupsSection: 'The HA group list',
-  haRulesSection: 'The HA rule list',
-  configNodesSection: 'The vote configuration',
-  qdeviceSection: 'The quorum device status',
-  managerStatusSection: 'The HA manager status',
-  sectionHasInvalidRows: '{section} has entries that could not be parsed.',
-  sectionUnsupported: '{section} is not available from this server.',
-  sectionFailed: '{section} could not be loaded.',
-  sectionNotLoaded: '{section} has not been loaded yet.',
-  sectionStateUnknown: '{section} might not have been loaded.',
-
-  guestsPart: 'guests',
-  loadPart: 'node metrics and tasks',
-  storagesPart: 'storages',
-  poolsPart: 'pools',
-  haPart: 'quorum and HA data',
-  tasksPart: "other users' tasks",
-  unknownPart: 'other data',
-  partHidden: 'The API token cannot read {part} (requires {privilege} on {path}).',
-  partPartlyHidden: 'The API token has only partial access to {part} (requires {privilege} on {path}).',
-  objectHidden: 'The API token has only partial access to {part} (no {privilege} on {path}).',
-
   nodeNotFound: 'The cluster has no node {node}.',
   onlineStateMissing: 'The online state of some nodes was not reported.',
   nodeHaStateMissing:
@@ -59,7 +28,6 @@ export const missingDataMessages = defineMessages('haMissingData', {
   resourceStateOrNodeMissing: 'The state or node of {count} HA {count:resource|resources} was not reported.',
   resourceStateMissing: 'The state of {count} HA {count:resource|resources} was not reported.',
   requestStateMissing: 'The requested state of {count} HA {count:resource|resources} was not reported.',
-  failbackMissing: 'The failback setting of {count} HA {count:resource|resources} was not reported.',
   resourcesOnUnknownNodes:
     '{count} HA {count:resource is|resources are} assigned to nodes outside this cluster: {nodes}.',
   haMembershipMissing: 'It is unknown whether some guests are managed by HA.',

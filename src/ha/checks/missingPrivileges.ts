@@ -1,17 +1,17 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { HiddenDataKind, MissingPrivilege } from '../../contract/model/missingPrivilege.ts';
-import { missingDataMessages } from './missingDataMessages.ts';
+import { dataGapMessages } from './dataGapMessages.ts';
 
 /** Explains which data the API token cannot see. */
 
 const partLabels: Readonly<Record<MissingPrivilege['part'], () => string>> = {
-  guests: missingDataMessages.guestsPart,
-  load: missingDataMessages.loadPart,
-  storages: missingDataMessages.storagesPart,
-  pools: missingDataMessages.poolsPart,
-  ha: missingDataMessages.haPart,
-  tasks: missingDataMessages.tasksPart,
-  unknown: missingDataMessages.unknownPart,
+  guests: dataGapMessages.guestsPart,
+  load: dataGapMessages.loadPart,
+  storages: dataGapMessages.storagesPart,
+  pools: dataGapMessages.poolsPart,
+  ha: dataGapMessages.haPart,
+  tasks: dataGapMessages.tasksPart,
+  unknown: dataGapMessages.unknownPart,
 };
 
 /**
@@ -26,10 +26,8 @@ export function isOnObject({ path }: MissingPrivilege): boolean {
 export function describeMissingPrivilege(missing: MissingPrivilege): string {
   const { part, extent, privilege, path } = missing;
   const params = { part: partLabels[part](), privilege, path };
-  if (isOnObject(missing)) return missingDataMessages.objectHidden(params);
-  return extent === 'all'
-    ? missingDataMessages.partHidden(params)
-    : missingDataMessages.partPartlyHidden(params);
+  if (isOnObject(missing)) return dataGapMessages.objectHidden(params);
+  return extent === 'all' ? dataGapMessages.partHidden(params) : dataGapMessages.partPartlyHidden(params);
 }
 
 /** Returns the missing privilege that hides a part of the cluster, or `null` if none is known to be missing. */

@@ -1,8 +1,8 @@
 import { joinSentences } from '../../base/text.ts';
 import type { Section, SectionName } from '../../contract/model/cluster.ts';
-import { checkMessages } from './checkMessages.ts';
+import { dataGapMessages } from './dataGapMessages.ts';
 import { type Finding, type StaleReason, subjectsOf, titleFields } from './finding.ts';
-import { missingDataMessages } from './missingDataMessages.ts';
+import { notCheckedMessages } from './notCheckedMessages.ts';
 
 /** Explains why HA checks could not run. */
 
@@ -11,31 +11,31 @@ const maxListedReasons = 5;
 
 /** Explanations of why no check can run on a cluster. */
 export const staleReasonMessages: Readonly<Record<StaleReason, () => string>> = {
-  noQuorum: missingDataMessages.noQuorum,
-  quorumUnknown: missingDataMessages.quorumUnknown,
-  stale: missingDataMessages.stale,
-  neverRead: missingDataMessages.neverRead,
+  noQuorum: dataGapMessages.noQuorum,
+  quorumUnknown: dataGapMessages.quorumUnknown,
+  stale: dataGapMessages.stale,
+  neverRead: dataGapMessages.neverRead,
 };
 
 /** Explains why a section is unreliable. Returns `null` if it was loaded completely or if its absence is normal. */
 export function explainMissingSection(name: SectionName, { state, droppedRows }: Section): string | null {
-  const section = missingDataMessages[`${name}Section`]();
+  const section = dataGapMessages[`${name}Section`]();
   switch (state) {
     case 'read':
-      return droppedRows === 0 ? null : missingDataMessages.sectionHasInvalidRows({ section });
+      return droppedRows === 0 ? null : dataGapMessages.sectionHasInvalidRows({ section });
     case 'movedToRules':
       return null;
     case 'notOffered':
       // Older Proxmox versions have no rules, and newer ones have no groups.
       return name === 'haRules' || name === 'haGroups'
         ? null
-        : missingDataMessages.sectionUnsupported({ section });
+        : dataGapMessages.sectionUnsupported({ section });
     case 'failed':
-      return missingDataMessages.sectionFailed({ section });
+      return dataGapMessages.sectionFailed({ section });
     case 'never':
-      return missingDataMessages.sectionNotLoaded({ section });
+      return dataGapMessages.sectionNotLoaded({ section });
     case 'unknown':
-      return missingDataMessages.sectionStateUnknown({ section });
+      return dataGapMessages.sectionStateUnknown({ section });
   }
 }
 
@@ -47,13 +47,16 @@ export function notCheckedFinding(checked: 'none' | 'some', reasons: readonly st
     code: 'not-checked',
     severity: 'unknown',
     ...titleFields(
-      (checked === 'none' ? checkMessages.notCheckedTitle : checkMessages.partlyCheckedTitle).message(),
+      (checked === 'none'
+        ? notCheckedMessages.notCheckedTitle
+        : notCheckedMessages.partlyCheckedTitle
+      ).message(),
     ),
     explanation: joinSentences(
       ...reasons.slice(0, maxListedReasons),
-      more > 0 ? checkMessages.moreReasons({ count: more }) : null,
+      more > 0 ? notCheckedMessages.moreReasons({ count: more }) : null,
     ),
-    nextStep: checkMessages.notCheckedStep(),
+    nextStep: notCheckedMessages.notCheckedStep(),
     subjects: subjectsOf({}),
   };
 }

@@ -1,9 +1,9 @@
 import type { MaintenanceReadiness } from '../../contract/model/maintenance.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
+import { failoverStepMessages } from './failoverStepMessages.ts';
 import { sidOf } from './guestIds.ts';
 import { isMigrating } from './maintenanceState.ts';
-import { predictionMessages } from './predictionMessages.ts';
 import { readinessMessages } from './readinessMessages.ts';
 import { isShortOfMemory, lowMemoryWarning } from './targetLoads.ts';
 
@@ -50,7 +50,7 @@ export function evaluateReadiness(
     blockers.push(readinessMessages.disarmed());
   if (drain.state === 'lost') blockers.push(readinessMessages.offlineBeforeDrained({ node }));
 
-  if (quorum.holds === null) uncertainties.push(predictionMessages.quorumUnknown());
+  if (quorum.holds === null) uncertainties.push(failoverStepMessages.quorumUnknown());
   const unknown = withOutcome('unknown');
   if (unknown.length > 0)
     uncertainties.push(

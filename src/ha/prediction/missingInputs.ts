@@ -2,6 +2,7 @@ import type { Section } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
 import { checkMessages } from '../checks/checkMessages.ts';
+import { dataGapMessages } from '../checks/dataGapMessages.ts';
 import { sanitizeName } from '../checks/formatNames.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { explainMissingSection } from '../checks/notChecked.ts';
@@ -30,7 +31,7 @@ export function guestCaveats(guests: readonly Pick<Guest, 'haManaged'>[]): strin
 /** Lists the missing, stale or inconsistent inputs that could invalidate a whole prediction. */
 export function missingOrStaleInputs(snapshot: ClusterSnapshot): string[] {
   const isStale = snapshot.cluster.freshness.consecutiveFailures > 0;
-  return [...unreportedInputs(snapshot), ...(isStale ? [missingDataMessages.stale()] : [])];
+  return [...unreportedInputs(snapshot), ...(isStale ? [dataGapMessages.stale()] : [])];
 }
 
 /** Lists the missing or inconsistent inputs, regardless of the snapshot's age. */

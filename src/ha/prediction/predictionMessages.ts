@@ -8,7 +8,6 @@ export const predictionMessages = defineMessages('haPrediction', {
   failbackMissing: 'Its failback setting was not reported.',
   rulesNotLoaded: 'HA rules or groups have not been loaded.',
   ruleNotUnderstood: 'A rule or group that applies to it could not be interpreted.',
-  quorumUnknown: 'The effect on quorum is unknown.',
 
   errorNotRecovered: 'It is in the error state and will not be recovered.',
   frozenNotRecovered: 'It is frozen and will not be recovered.',
@@ -39,7 +38,6 @@ export const predictionMessages = defineMessages('haPrediction', {
   togetherRuleViolated: 'Rule {rule} will be violated: {sids} will not be on the same node.',
   apartRuleViolated: 'Rule {rule} will be violated: some of {sids} will share a node.',
   strictRuleViolated: 'Rule {rule} will be violated: a resource will be on a node that is not allowed.',
-  insufficientMemory: '{node} will run out of memory if all incoming guests use their full allocation.',
 
   networkSplit: 'The network is partitioned. This prediction is for the partition that has quorum.',
   nodesMaySelfFence: 'It is unknown whether {nodes} would self-fence without quorum.',
@@ -53,21 +51,4 @@ export const predictionMessages = defineMessages('haPrediction', {
   startsUncertain: '{count} HA {count:resource|resources} might not run on the node that HA selects.',
   changeEffectUnknown: 'The resulting migrations cannot be predicted, because some data has not been loaded.',
   changeCausesEndlessMoves: 'The rules would cause endless migrations.',
-
-  timelineAlreadyOffline: '{nodes} {count:is|are} already offline.',
-  timelineNodesFail: '{nodes} {count:fails|fail}.',
-  timelineQuorumLost: 'The cluster loses quorum. HA cannot start or move guests.',
-  timelineSelfFence: '{nodes} {count:self-fences|self-fence}.',
-  timelineDisarmed: 'HA is disarmed and will not fence nodes or recover guests.',
-  timelineNewMaster: 'Another node becomes the HA master.',
-  timelineNothingToRecover: 'HA has no resources to recover.',
-  timelineFenced: '{nodes} {count:is|are} fenced.',
-  timelineRecovered: '{count} {count:resource starts on another node|resources start on other nodes}.',
-  timelineReassigned:
-    '{count} stopped {count:resource is assigned to another node|resources are assigned to other nodes}.',
-  timelineStartFails:
-    '{count} {count:resource fails to start on its new node|resources fail to start on their new nodes}.',
-  timelineStartUncertain: '{count} {count:resource is|resources are} relocated but might not start.',
-  timelineUnpredictable: 'The outcome for {count} {count:resource|resources} is unknown.',
-  timelineNoEligibleNode: '{count} {count:resource has|resources have} no eligible node.',
 });

@@ -1,5 +1,5 @@
 import type { HaGroup, HaResource } from '../../contract/model/placement.ts';
-import { missingDataMessages } from '../checks/missingDataMessages.ts';
+import { dataGapMessages } from '../checks/dataGapMessages.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 
 /**
@@ -27,5 +27,5 @@ export function failbackCaveats({
       (resource.group !== null || sidsInRules.has(resource.sid)) &&
       reportedFailback(resource, groups) === null,
   ).length;
-  return unreported === 0 ? [] : [missingDataMessages.failbackMissing({ count: unreported })];
+  return unreported === 0 ? [] : [dataGapMessages.failbackMissing({ count: unreported })];
 }

@@ -2,7 +2,7 @@ import { compareNatural } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
-import { predictionMessages } from './predictionMessages.ts';
+import { failoverStepMessages } from './failoverStepMessages.ts';
 
 /** Predicts the load of the remaining nodes after resources have moved. */
 
@@ -75,5 +75,5 @@ export function isShortOfMemory({ arriving, afterBytes, maxBytes }: TargetNode):
 
 /** Returns the warning for a node that will run out of memory. */
 export function lowMemoryWarning(node: string): string {
-  return predictionMessages.insufficientMemory({ node });
+  return failoverStepMessages.insufficientMemory({ node });
 }

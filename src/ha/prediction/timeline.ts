@@ -1,5 +1,5 @@
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
-import { predictionMessages } from './predictionMessages.ts';
+import { failoverStepMessages } from './failoverStepMessages.ts';
 
 /** Builds the timeline of a node failure prediction. */
 
@@ -43,41 +43,41 @@ export function timelineOf({
   const start = [
     ...(alreadyOffline.length === 0
       ? []
-      : [{ atS: 0, text: predictionMessages.timelineAlreadyOffline(nodeParams(alreadyOffline)) }]),
+      : [{ atS: 0, text: failoverStepMessages.timelineAlreadyOffline(nodeParams(alreadyOffline)) }]),
     ...(failing.length === 0
       ? []
-      : [{ atS: 0, text: predictionMessages.timelineNodesFail(nodeParams(failing)) }]),
+      : [{ atS: 0, text: failoverStepMessages.timelineNodesFail(nodeParams(failing)) }]),
   ];
-  if (quorum.holds === null) return [...start, { atS: 0, text: predictionMessages.quorumUnknown() }];
+  if (quorum.holds === null) return [...start, { atS: 0, text: failoverStepMessages.quorumUnknown() }];
   if (quorum.holds === false)
     return [
       ...start,
-      { atS: 0, text: predictionMessages.timelineQuorumLost() },
+      { atS: 0, text: failoverStepMessages.timelineQuorumLost() },
       ...(resets.length === 0
         ? []
         : [
             {
               atS: fenceS,
-              text: predictionMessages.timelineSelfFence(nodeParams(resets)),
+              text: failoverStepMessages.timelineSelfFence(nodeParams(resets)),
             },
           ]),
     ];
-  if (isDisarmed) return [...start, { atS: 0, text: predictionMessages.timelineDisarmed() }];
-  const takeover = isMasterLost ? [{ atS: takeoverS, text: predictionMessages.timelineNewMaster() }] : [];
+  if (isDisarmed) return [...start, { atS: 0, text: failoverStepMessages.timelineDisarmed() }];
+  const takeover = isMasterLost ? [{ atS: takeoverS, text: failoverStepMessages.timelineNewMaster() }] : [];
   const placed = outcomes.filter(
     ({ from, fate: outcome }) => recoveryOutcomes.has(outcome) && lost.includes(from ?? ''),
   );
   // HA fences only nodes that have resources to recover.
   const fenced = lost.filter((name) => placed.some(({ from }) => from === name));
   if (fenced.length === 0)
-    return [...start, { atS: 0, text: predictionMessages.timelineNothingToRecover() }, ...takeover];
+    return [...start, { atS: 0, text: failoverStepMessages.timelineNothingToRecover() }, ...takeover];
   const recoveryAtS = isMasterLost ? recoveryAfterTakeoverS : recoveryS;
   return [
     ...start,
     ...takeover,
     {
       atS: isMasterLost ? recoveryAfterTakeoverS : fenceS,
-      text: predictionMessages.timelineFenced(nodeParams(fenced)),
+      text: failoverStepMessages.timelineFenced(nodeParams(fenced)),
     },
     ...outcomeSummaries.flatMap(({ applies, format }) => {
       const count = placed.filter(applies).length;
@@ -106,26 +106,26 @@ interface OutcomeSummary {
 const outcomeSummaries: readonly OutcomeSummary[] = [
   {
     applies: ({ fate: outcome }) => outcome === 'recovers',
-    format: predictionMessages.timelineRecovered,
+    format: failoverStepMessages.timelineRecovered,
   },
   {
     applies: ({ fate: outcome }) => outcome === 'takenOver',
-    format: predictionMessages.timelineReassigned,
+    format: failoverStepMessages.timelineReassigned,
   },
   {
     applies: ({ fate: outcome }) => outcome === 'fails',
-    format: predictionMessages.timelineStartFails,
+    format: failoverStepMessages.timelineStartFails,
   },
   {
     applies: ({ fate: outcome, to }) => outcome === 'unknown' && to !== null,
-    format: predictionMessages.timelineStartUncertain,
+    format: failoverStepMessages.timelineStartUncertain,
   },
   {
     applies: ({ fate: outcome, to }) => outcome === 'unknown' && to === null,
-    format: predictionMessages.timelineUnpredictable,
+    format: failoverStepMessages.timelineUnpredictable,
   },
   {
     applies: ({ fate: outcome }) => outcome === 'stuck',
-    format: predictionMessages.timelineNoEligibleNode,
+    format: failoverStepMessages.timelineNoEligibleNode,
   },
 ];

@@ -4,6 +4,7 @@ import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
+import { failoverStepMessages } from './failoverStepMessages.ts';
 import { sidOf } from './guestIds.ts';
 import { isSupposedToRun } from './maintenanceState.ts';
 import { hasValidRequestState, isPlacementConfigMissing, missingInputs } from './missingInputs.ts';
@@ -177,7 +178,7 @@ function markDownWithNode(
 }
 
 function unknownOutcome({ sid, name, node }: HaResource): ResourceOutcome {
-  return { sid, name, from: node, fate: 'unknown', to: null, why: predictionMessages.quorumUnknown() };
+  return { sid, name, from: node, fate: 'unknown', to: null, why: failoverStepMessages.quorumUnknown() };
 }
 
 function outcomeWhileDisarmed(resource: HaResource, offline: ReadonlySet<string>): ResourceOutcome {

@@ -54,6 +54,4 @@ export const changeTextMessages = defineMessages('changeText', {
     'All users of this server will be able to make changes in Proxmox, subject to their permissions. Type {phrase} to continue.',
   phraseMismatch: 'The text does not match the confirmation phrase.',
   turnOnWrites: 'Turn On Writes…',
-  serverIsReadOnly:
-    '{connection} is a read-only server. To make changes, connect to an aggregator that has a store.',
 });

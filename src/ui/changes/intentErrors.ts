@@ -2,13 +2,13 @@ import { plainText } from '../../base/text.ts';
 import { toFleetError } from '../../client/clientError.ts';
 import { ServerRejectionError } from '../../client/contractCalls.ts';
 import { formatFleetError } from '../../domain/text/errorText.ts';
-import { changeTextMessages } from './changeTextMessages.ts';
+import { readOnlyMessages } from './readOnlyMessages.ts';
 
 /** Formats the error of a change request for the user: which connection failed, why, and what to do. */
 export function formatIntentError(error: unknown, connectionName: string): string {
   if (error instanceof ServerRejectionError) return `${plainText(connectionName, 60)}: ${error.message}`;
   const failure = toFleetError(error);
   if (failure.code === 'notOffered')
-    return changeTextMessages.serverIsReadOnly({ connection: plainText(connectionName, 60) });
+    return readOnlyMessages.serverIsReadOnly({ connection: plainText(connectionName, 60) });
   return formatFleetError(failure, { connectionName });
 }

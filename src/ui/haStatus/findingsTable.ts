@@ -10,6 +10,7 @@ import { findingState } from '../checks/findingState.ts';
 import { stateCell } from '../table/tableCells.ts';
 import { compareTableRows, sameTableRow } from '../table/tableRowOrder.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { haFieldMessages } from './haFieldMessages.ts';
 import { haTableMessages } from './haTableMessages.ts';
 import { clusterColumn } from './haTables.ts';
 
@@ -41,7 +42,7 @@ export class FindingsTable {
         { id: 'finding', title: haTableMessages.finding(), priority: 1 },
         ...(isAllClusters ? [clusterColumn] : []),
         { id: 'severity', title: haTableMessages.severity(), priority: 1 },
-        { id: 'next', title: haTableMessages.nextStep(), priority: 2 },
+        { id: 'next', title: haFieldMessages.nextStep(), priority: 2 },
         { id: 'why', title: haTableMessages.explanation(), priority: 2 },
         { id: 'about', title: haTableMessages.affects(), priority: 3 },
       ],

@@ -2,7 +2,7 @@ import type { Cell } from '../../contract/panels.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { haTableMessages } from './haTableMessages.ts';
+import { haFieldMessages } from './haFieldMessages.ts';
 
 /** Returns the number of guests on a node. It is shown as a minimum if the token cannot see all guests. */
 export function guestCountCell(model: FleetModel, clusterId: string, node: string): Cell {
@@ -11,7 +11,7 @@ export function guestCountCell(model: FleetModel, clusterId: string, node: strin
   const hint = cluster === undefined ? null : explainHiddenData(cluster, 'guests');
   if (hint === null) return { text: String(count), sort: count };
   return {
-    text: count === 0 ? commonMessages.notReported() : haTableMessages.atLeast({ count }),
+    text: count === 0 ? commonMessages.notReported() : haFieldMessages.atLeast({ count }),
     hint,
     sort: count,
   };

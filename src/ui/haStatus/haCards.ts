@@ -15,9 +15,10 @@ import { nameText } from '../../domain/text/labels.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
+import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { haStatusMessages } from '../text/haStatusMessages.ts';
 import { toneIcons } from '../text/rowFormatting.ts';
+import { haStatusMessages } from './haStatusMessages.ts';
 
 /** A summary card on the HA status page, with a state as its headline. */
 export interface ClusterCard extends Card {
@@ -99,11 +100,11 @@ function clusterCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
       { label: commonMessages.nodes(), value: nodesText(model, entry.id, context) },
       fact(commonMessages.cpu(), cpuText(cpu)),
       fact(commonMessages.memory(), freeCapacityText(memory)),
-      fact(haStatusMessages.guestStorage(), freeCapacityText(storage)),
+      fact(clusterLabelMessages.guestStorage(), freeCapacityText(storage)),
       fact(haStatusMessages.connection(), nameText(connection.name)),
       transport === null || transport === 'unknown'
-        ? fact(haStatusMessages.tls(), null)
-        : { label: haStatusMessages.tls(), value: tlsState(transport).label, state: tlsState(transport) },
+        ? fact(clusterLabelMessages.tls(), null)
+        : { label: clusterLabelMessages.tls(), value: tlsState(transport).label, state: tlsState(transport) },
       // The node that reports quorum is already named on the quorum card.
       ...(source === null || source === record.quorum.answeringNode
         ? []
@@ -127,10 +128,10 @@ function versionState(version: string | null): StateView {
 function quorumCard(context: ClusterContext): ClusterCard {
   const { quorum } = context.cluster;
   if (quorum.state === 'standalone')
-    return { id: 'quorum', title: haStatusMessages.quorum(), state: context.quorum, facts: [] };
+    return { id: 'quorum', title: clusterLabelMessages.quorum(), state: context.quorum, facts: [] };
   return {
     id: 'quorum',
-    title: haStatusMessages.quorum(),
+    title: clusterLabelMessages.quorum(),
     // Unless the cluster is quorate, a banner already shows the votes and the next step.
     state:
       quorum.state === 'quorate'
@@ -138,13 +139,13 @@ function quorumCard(context: ClusterContext): ClusterCard {
         : { ...withLabel(context.quorum, context.quorum.shortLabel), nextStep: null },
     facts: [
       {
-        label: haStatusMessages.votes(),
+        label: clusterLabelMessages.votes(),
         value: formatVoteCounts(quorum),
         ...(quorum.approximate && quorum.votes !== null ? { hint: haStatusMessages.votesCalculated() } : {}),
       },
-      { label: haStatusMessages.quorumDevice(), value: context.device.label, state: context.device },
+      { label: clusterLabelMessages.quorumDevice(), value: context.device.label, state: context.device },
       {
-        label: haStatusMessages.reportedBy(),
+        label: clusterLabelMessages.reportedBy(),
         value: quorum.answeringNode === null ? commonMessages.notReported() : nameText(quorum.answeringNode),
       },
       ...quorum.views
@@ -170,7 +171,7 @@ function failureToleranceCard(
 ): ClusterCard {
   const pending =
     lastKnown === null
-      ? stateView(haStatusMessages.calculating, 'busy', 'sync', haStatusMessages.calculatingExplanation())
+      ? stateView(clusterLabelMessages.calculating, 'busy', 'sync', haStatusMessages.calculatingExplanation())
       : stateView(
           haStatusMessages.toleranceUnknown,
           'unknown',
@@ -186,7 +187,7 @@ function failureToleranceCard(
       label: '',
       value,
     })),
-    buttons: [{ label: haStatusMessages.whatIf(), action: { kind: 'whatIf', id: clusterId } }],
+    buttons: [{ label: clusterLabelMessages.whatIf(), action: { kind: 'whatIf', id: clusterId } }],
   };
 }
 
@@ -209,7 +210,7 @@ function managerCard(context: ClusterContext): ClusterCard {
   const isHaInUse = master.state === 'active' || master.state === 'silent' || master.state === 'clockDrift';
   return {
     id: 'manager',
-    title: haStatusMessages.manager(),
+    title: clusterLabelMessages.manager(),
     state: withLabel(context.master, context.master.shortLabel),
     facts: isHaInUse
       ? [{ label: haStatusMessages.scheduling(), value: schedulerLabels[master.scheduler] }]
@@ -229,17 +230,17 @@ function haStackCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
     const tally = tallyText(tallies[kind], context);
     return droppedRows > 0 ? `${tally} · ${haStatusMessages.droppedCount({ count: droppedRows })}` : tally;
   };
-  const facts: Fact[] = [{ label: haStatusMessages.haResources(), value: count('ha', 'haResources') }];
+  const facts: Fact[] = [{ label: clusterLabelMessages.haResources(), value: count('ha', 'haResources') }];
   const { placementModel } = entry.record;
   if (placementModel !== 'rules') {
     if (placementModel === 'groups' || placementModel === 'both')
       facts.push({ label: haStatusMessages.groups(), value: count('group', 'haGroups') });
   }
   if (placementModel !== 'groups')
-    facts.push({ label: haStatusMessages.rules(), value: count('rule', 'haRules') });
+    facts.push({ label: clusterLabelMessages.rules(), value: count('rule', 'haRules') });
   const hasAlarm = model.alarms.forCluster(entry.id).some(({ kind }) => kind === 'haOff');
   const state = hasAlarm ? { ...context.fencing, sinceMs: null, nextStep: null } : context.fencing;
-  return { id: 'stack', title: haStatusMessages.haStack(), state, facts };
+  return { id: 'stack', title: clusterLabelMessages.haStack(), state, facts };
 }
 
 /** Lists a cluster's alarms, most severe first. */
@@ -249,7 +250,7 @@ function alarmsCard(
   context: ClusterContext,
   nowMs: number,
 ): ClusterCard {
-  const title = haStatusMessages.alarms();
+  const title = clusterLabelMessages.alarms();
   const alarms = model.alarms.forCluster(entry.id);
   const [worst] = alarms;
   const overall = clusterState(model, context, entry.id);

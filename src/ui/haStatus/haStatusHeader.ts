@@ -4,8 +4,8 @@ import { allClusters, clusterDisplayName, selectedClusters } from '../../domain/
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { alarmAnnouncement } from '../banners/alarmBanners.ts';
 import { emptyConnectionBanners, pageBanners } from '../banners/pageBanners.ts';
-import { haStatusMessages } from '../text/haStatusMessages.ts';
 import { type CardGroup, cardGroup, compactCardGroup, worstFreshness } from './haCards.ts';
+import { haStatusMessages } from './haStatusMessages.ts';
 
 /** The content of the HA status page above its tables. */
 export interface HaStatusHeader {

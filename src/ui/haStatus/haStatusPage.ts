@@ -9,11 +9,11 @@ import { liveTable } from '../pages/blocks.ts';
 import { clusterDropdown } from '../pages/clusterDropdown.ts';
 import type { LiveTable, PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { haStatusMessages } from '../text/haStatusMessages.ts';
 import { FindingsTable } from './findingsTable.ts';
 import type { CardGroup } from './haCards.ts';
 import { HaRecordTable } from './haRecordTable.ts';
 import { haStatusHeader } from './haStatusHeader.ts';
+import { haStatusMessages } from './haStatusMessages.ts';
 import { haRecordTableIds } from './haTableIds.ts';
 import { tableKinds } from './haTables.ts';
 

@@ -4,6 +4,7 @@ import { sectionStateView } from '../../domain/states/freshnessStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { haFieldMessages } from './haFieldMessages.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
 import { haTableMessages } from './haTableMessages.ts';
 import { tableTitles } from './haTables.ts';
@@ -90,7 +91,7 @@ export function tableNotice(
         lines.push(haTableMessages.sectionFailed({ cluster: name, error: errorText }));
       }
       if (section.droppedRows > 0)
-        lines.push(haTableMessages.droppedRows({ cluster: name, count: section.droppedRows }));
+        lines.push(haFieldMessages.droppedRows({ cluster: name, count: section.droppedRows }));
     }
     return lines;
   });

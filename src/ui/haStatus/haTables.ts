@@ -4,8 +4,10 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import type { MemberKind } from '../../domain/model/health.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
+import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { haStatusMessages } from '../text/haStatusMessages.ts';
+import { haFieldMessages } from './haFieldMessages.ts';
+import { haStatusMessages } from './haStatusMessages.ts';
 import { cellsOf } from './haTableCells.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
 import { haTableMessages } from './haTableMessages.ts';
@@ -22,8 +24,8 @@ export const tableKinds: Readonly<Record<HaRecordTableId, MemberKind>> = {
 
 export const tableTitles: Readonly<Record<HaRecordTableId, string>> = {
   nodes: commonMessages.nodes(),
-  resources: haStatusMessages.haResources(),
-  rules: haStatusMessages.rules(),
+  resources: clusterLabelMessages.haResources(),
+  rules: clusterLabelMessages.rules(),
   groups: haStatusMessages.groups(),
 };
 
@@ -34,38 +36,38 @@ const columns: Readonly<Record<HaRecordTableId, readonly Column[]>> = {
   nodes: [
     { id: 'node', title: commonMessages.node(), priority: 1 },
     { id: 'state', title: commonMessages.state(), priority: 1 },
-    { id: 'lrm', title: haTableMessages.lrm(), priority: 1 },
+    { id: 'lrm', title: haFieldMessages.lrm(), priority: 1 },
     { id: 'ha', title: haTableMessages.ha(), priority: 2, align: 'end' },
     { id: 'cpu', title: commonMessages.cpu(), priority: 2, align: 'end' },
     { id: 'memory', title: commonMessages.memory(), priority: 2, align: 'end' },
-    { id: 'watchdog', title: haTableMessages.watchdog(), priority: 3 },
+    { id: 'watchdog', title: haFieldMessages.watchdog(), priority: 3 },
     { id: 'guests', title: commonMessages.guests(), priority: 3, align: 'end' },
   ],
   resources: [
     { id: 'resource', title: haTableMessages.resource(), priority: 1 },
     { id: 'state', title: commonMessages.state(), priority: 1 },
     { id: 'node', title: commonMessages.node(), priority: 1 },
-    { id: 'wanted', title: haTableMessages.requestState(), priority: 2 },
+    { id: 'wanted', title: haFieldMessages.requestState(), priority: 2 },
     { id: 'limits', title: haTableMessages.rulesAndGroup(), priority: 2 },
-    { id: 'restarts', title: haTableMessages.maxRestart(), priority: 3, align: 'end' },
-    { id: 'moves', title: haTableMessages.maxRelocate(), priority: 3, align: 'end' },
-    { id: 'failback', title: haTableMessages.failback(), priority: 3 },
+    { id: 'restarts', title: haFieldMessages.maxRestart(), priority: 3, align: 'end' },
+    { id: 'moves', title: haFieldMessages.maxRelocate(), priority: 3, align: 'end' },
+    { id: 'failback', title: haFieldMessages.failback(), priority: 3 },
     { id: 'comment', title: commonMessages.comment(), priority: 3 },
   ],
   rules: [
     { id: 'name', title: haTableMessages.rule(), priority: 1 },
     { id: 'state', title: commonMessages.state(), priority: 1 },
-    { id: 'asks', title: haTableMessages.constraint(), priority: 1 },
+    { id: 'asks', title: haFieldMessages.constraint(), priority: 1 },
     { id: 'members', title: haTableMessages.members(), priority: 2 },
-    { id: 'strict', title: haTableMessages.strict(), priority: 2 },
+    { id: 'strict', title: haFieldMessages.strict(), priority: 2 },
     { id: 'conflict', title: haTableMessages.conflict(), priority: 3 },
     { id: 'comment', title: commonMessages.comment(), priority: 3 },
   ],
   groups: [
-    { id: 'name', title: haTableMessages.group(), priority: 1 },
+    { id: 'name', title: haFieldMessages.group(), priority: 1 },
     { id: 'state', title: commonMessages.state(), priority: 1 },
     { id: 'nodes', title: commonMessages.nodes(), priority: 1 },
-    { id: 'restricted', title: haTableMessages.restricted(), priority: 2 },
+    { id: 'restricted', title: haFieldMessages.restricted(), priority: 2 },
     { id: 'nofailback', title: haTableMessages.noFailback(), priority: 2 },
     { id: 'comment', title: commonMessages.comment(), priority: 3 },
   ],

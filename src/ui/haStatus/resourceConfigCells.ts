@@ -6,7 +6,7 @@ import { differsFromRequested, requestedStateOf } from '../../domain/states/haRe
 import { reportedFailback } from '../../ha/prediction/reportedFailback.ts';
 import { countCell, flagCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { haTableMessages } from './haTableMessages.ts';
+import { haFieldMessages } from './haFieldMessages.ts';
 
 /** The configuration of an HA resource, formatted for its table row, its guest page and its tooltip. */
 export interface ResourceConfigCells {
@@ -36,11 +36,11 @@ export function resourceConfigCells(
 
 function requestStateCell(resource: HaResource): Cell {
   const requestState = requestedStateOf(resource);
-  const hint = haTableMessages.requestStateHint();
+  const hint = haFieldMessages.requestStateHint();
   if (requestState === null) return { text: commonMessages.notReported(), hint, sort: -1 };
   const state = plainText(requestState, 40);
   return {
-    text: differsFromRequested(resource) === true ? haTableMessages.requestStateDiffers({ state }) : state,
+    text: differsFromRequested(resource) === true ? haFieldMessages.requestStateDiffers({ state }) : state,
     hint,
   };
 }
@@ -49,7 +49,7 @@ function requestStateCell(resource: HaResource): Cell {
 function failbackCell(model: FleetModel, clusterId: string | null, resource: HaResource): Cell {
   if (clusterId === null) return flagCell(resource.failback);
   if (resource.group === null && model.cluster(clusterId)?.placementModel === 'groups')
-    return { text: '–', hint: haTableMessages.failbackWithoutGroup() };
+    return { text: '–', hint: haFieldMessages.failbackWithoutGroup() };
   const groups = [...model.index(clusterId).ids.group].flatMap((id) => model.group(id) ?? []);
   return flagCell(reportedFailback(resource, groups));
 }

@@ -2,7 +2,7 @@ import { plainText } from '../../base/text.ts';
 import type { Fact } from '../../contract/panels.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { netboxViewMessages } from './netboxViewMessages.ts';
+import { netboxFactMessages } from './netboxFactMessages.ts';
 
 /** Returns the NetBox attributes for the page of a cluster, node or guest. Empty if no server syncs it to NetBox. */
 export function netboxFacts(model: FleetModel, id: string): Fact[] {
@@ -10,9 +10,9 @@ export function netboxFacts(model: FleetModel, id: string): Fact[] {
   if (status === undefined) return [];
   const { object, drift } = status;
   const attributes = [
-    [netboxViewMessages.site(), object?.site],
-    [netboxViewMessages.tenant(), object?.tenant],
-    [netboxViewMessages.role(), object?.role],
+    [netboxFactMessages.site(), object?.site],
+    [netboxFactMessages.tenant(), object?.tenant],
+    [netboxFactMessages.role(), object?.role],
   ] as const;
   const [first = '', ...others] = drift;
   const driftSummary =
@@ -23,7 +23,7 @@ export function netboxFacts(model: FleetModel, id: string): Fact[] {
       value === null || value === undefined ? [] : [{ label, value: plainText(value, 80) }],
     ),
     {
-      label: netboxViewMessages.inNetBox(),
+      label: netboxFactMessages.inNetBox(),
       value: [name, driftSummary].filter((text) => text !== '').join(' · '),
       ...(object === null ? {} : { action: { kind: 'openInNetBox', id } }),
     },

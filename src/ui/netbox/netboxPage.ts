@@ -10,6 +10,7 @@ import type { PageContent, PageController, PageServices } from '../pages/pageCon
 import { hasWebInterface } from '../proxmoxUrl.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { type ClusterDrift, type DriftEntry, driftByCluster, driftCount } from './clusterDrift.ts';
+import { netboxFactMessages } from './netboxFactMessages.ts';
 import type { NetBoxPoller } from './netboxPoller.ts';
 import { clusterDriftState, hostOf, netboxStatus } from './netboxRows.ts';
 import { recordOfSubject } from './netboxSubjects.ts';
@@ -204,7 +205,7 @@ class NetBoxPage extends BasePage implements PageController {
             caption: netboxViewMessages.orphansCaption({ cluster: name }),
             columns: [
               { title: netboxViewMessages.deletedInProxmox() },
-              { title: netboxViewMessages.inNetBox() },
+              { title: netboxFactMessages.inNetBox() },
               { title: '' },
             ],
             rows: orphans.map((guest) => ({

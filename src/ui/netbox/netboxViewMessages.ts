@@ -39,11 +39,6 @@ export const netboxViewMessages = defineMessages('netboxView', {
   possibleMatch: 'Possible match ({origin})',
   emptyValue: '(empty)',
 
-  site: 'Site',
-  tenant: 'Tenant',
-  role: 'Role',
-  inNetBox: 'In NetBox',
-
   update: 'Update NetBox…',
   updateSelected: 'Update {count} Selected…',
   compareAgain: 'Compare Again',

@@ -11,7 +11,7 @@ import type { OperationName } from '../../contract/operate/operationNames.ts';
 import { type OperationBlocker, operationBlocker } from '../../contract/operate/preconditions.ts';
 import { requiredPrivileges } from '../../contract/operate/privileges.ts';
 import type { WritePermissions } from '../../domain/model/writePermissions.ts';
-import { changeTextMessages } from '../changes/changeTextMessages.ts';
+import { readOnlyMessages } from '../changes/readOnlyMessages.ts';
 import { availabilityMessages } from './availabilityMessages.ts';
 
 /** Client-side checks of whether an operation can run: permissions, privileges, quorum and the guest's state. */
@@ -44,7 +44,7 @@ export function checkWriteAccess(
   if (permissions?.supportsChanges === false)
     return rejection(
       'notPermitted',
-      changeTextMessages.serverIsReadOnly({ connection: permissions.connectionName }),
+      readOnlyMessages.serverIsReadOnly({ connection: permissions.connectionName }),
     );
   if (permissions === undefined || me === null) return null;
   if (!me.permissions.includes(permission))

@@ -17,8 +17,8 @@ import { quorumStateMessages } from '../../domain/states/quorumStateMessages.ts'
 import { formatVoteCounts, marginText } from '../../domain/states/quorumStates.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { haStatusMessages } from '../text/haStatusMessages.ts';
 import { type CommandLink, editorCommandLink, escapeIcons, escapeMarkdown } from '../text/markdown.ts';
 import { statusBarMessages } from './statusBarMessages.ts';
 
@@ -43,12 +43,12 @@ const maxTooltipRows = 12;
 const maxTooltipAlarms = 8;
 const tooltipColumns = [
   commonMessages.cluster(),
-  haStatusMessages.quorum(),
-  haStatusMessages.votes(),
+  clusterLabelMessages.quorum(),
+  clusterLabelMessages.votes(),
   statusBarMessages.spareVotes(),
   statusBarMessages.nodeFailure(),
   statusBarMessages.ha(),
-  haStatusMessages.reportedBy(),
+  clusterLabelMessages.reportedBy(),
   statusBarMessages.age(),
 ];
 
@@ -291,7 +291,10 @@ function tooltipRow(model: FleetModel, clusterId: string, nowMs: number): string
         : String(record.margin).replace('-', '\\-'),
     isStandalone
       ? '–'
-      : escapeMarkdown(model.failureTolerance(clusterId)?.shortBadge ?? haStatusMessages.calculating(), 80),
+      : escapeMarkdown(
+          model.failureTolerance(clusterId)?.shortBadge ?? clusterLabelMessages.calculating(),
+          80,
+        ),
     escapeMarkdown(stateText(context.fencing, nowMs)),
     reportingNodeText(record),
     readAtMs === null ? statusBarMessages.never() : formatAge(nowMs - readAtMs),

@@ -11,8 +11,8 @@ import { stateText } from '../../domain/states/states.ts';
 import { guestLabel, nameText, resourceLabel } from '../../domain/text/labels.ts';
 import { nodesText, tallyText } from '../haStatus/haCards.ts';
 import { clusterState } from '../quorum/clusterState.ts';
+import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { haStatusMessages } from '../text/haStatusMessages.ts';
 import { escapeCopiedMarkdown } from '../text/markdown.ts';
 import { treeTooltipMessages } from './treeTooltipMessages.ts';
 
@@ -83,17 +83,19 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
     `**${escapeCopiedMarkdown(clusterDisplayName(model, entry))}**: ${escapeCopiedMarkdown(context.quorum.label)}`,
     '',
     `- ${treeTooltipMessages.data()}: ${stateText(context.freshness, nowMs)}`,
-    ...(isStandalone ? [] : [`- ${haStatusMessages.votes()}: ${formatVoteCounts(context.cluster.quorum)}`]),
-    `- ${haStatusMessages.manager()}: ${escapeCopiedMarkdown(context.master.label)}`,
-    `- ${haStatusMessages.haStack()}: ${escapeCopiedMarkdown(stateText(context.fencing, nowMs))}`,
+    ...(isStandalone
+      ? []
+      : [`- ${clusterLabelMessages.votes()}: ${formatVoteCounts(context.cluster.quorum)}`]),
+    `- ${clusterLabelMessages.manager()}: ${escapeCopiedMarkdown(context.master.label)}`,
+    `- ${clusterLabelMessages.haStack()}: ${escapeCopiedMarkdown(stateText(context.fencing, nowMs))}`,
     `- ${commonMessages.nodes()}: ${nodesText(model, clusterId, context)}`,
-    `- ${haStatusMessages.haResources()}: ${tallyText(tallies.ha, context)}`,
+    `- ${clusterLabelMessages.haResources()}: ${tallyText(tallies.ha, context)}`,
     `- ${treeTooltipMessages.proxmoxVersion()}: ${escapeCopiedMarkdown(entry.record.pveVersion ?? commonMessages.notReported())}`,
   ];
   if (alarms.length > 0)
     lines.push(
       '',
-      `${haStatusMessages.alarms()}:`,
+      `${clusterLabelMessages.alarms()}:`,
       ...alarms.map(
         (alarm) =>
           `- ${escapeCopiedMarkdown(alarmHeadline(alarm, nowMs))}: ${escapeCopiedMarkdown(alarm.explanation, 600)}`,

@@ -25,7 +25,7 @@ import { formatFreeSpace } from '../../domain/states/storageStates.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { describeMissingPrivilege } from '../../ha/checks/missingPrivileges.ts';
 import { guestCountCell } from '../haStatus/guestCountCell.ts';
-import { haTableMessages } from '../haStatus/haTableMessages.ts';
+import { haFieldMessages } from '../haStatus/haFieldMessages.ts';
 import { resourceConfigCells } from '../haStatus/resourceConfigCells.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { disabledReasons } from '../operations/disabledOperations.ts';
@@ -33,8 +33,8 @@ import { lockReason } from '../operations/lockReason.ts';
 import { drainStatusText } from '../prediction/drainStatus.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { flagCell } from '../table/tableCells.ts';
+import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { haStatusMessages } from '../text/haStatusMessages.ts';
 import { escapeMarkdown } from '../text/markdown.ts';
 import { guestKindLabel } from '../text/rowFormatting.ts';
 import { guestInRow, primaryRecord } from './guestPairs.ts';
@@ -143,23 +143,23 @@ function clusterLines(
   const { cpu, memory, storage } = clusterCapacity(model, clusterId);
   const alarms = model.alarms.forCluster(clusterId).map((alarm) => alarmHeadline(alarm, nowMs));
   return [
-    [haStatusMessages.quorum(), context.quorum.label],
+    [clusterLabelMessages.quorum(), context.quorum.label],
     [
-      haStatusMessages.votes(),
+      clusterLabelMessages.votes(),
       cluster.quorum.state === 'standalone' ? undefined : formatVoteCounts(cluster.quorum),
     ],
     [treeTooltipMessages.voteSource(), voteSourcesText(cluster)],
     [
-      haStatusMessages.quorumDevice(),
+      clusterLabelMessages.quorumDevice(),
       cluster.quorum.state === 'standalone' ? undefined : context.device.label,
     ],
     [treeTooltipMessages.toleratesNodeFailure(), model.failureTolerance(clusterId)?.label],
-    [haStatusMessages.manager(), context.master.label],
-    [haStatusMessages.haStack(), stateText(context.fencing, nowMs)],
-    [haStatusMessages.alarms(), alarms.length === 0 ? undefined : alarms.join('; ')],
+    [clusterLabelMessages.manager(), context.master.label],
+    [clusterLabelMessages.haStack(), stateText(context.fencing, nowMs)],
+    [clusterLabelMessages.alarms(), alarms.length === 0 ? undefined : alarms.join('; ')],
     [commonMessages.cpu(), cpuText(cpu)],
     [commonMessages.memory(), freeCapacityText(memory)],
-    [haStatusMessages.guestStorage(), freeCapacityText(storage)],
+    [clusterLabelMessages.guestStorage(), freeCapacityText(storage)],
     [treeTooltipMessages.proxmoxVersion(), cluster.pveVersion],
     [treeTooltipMessages.duplicateOf(), cluster.duplicateOf ?? undefined],
     [treeTooltipMessages.missingPrivileges(), missingPrivilegesText(cluster)],
@@ -218,9 +218,9 @@ function memberLines(model: FleetModel, id: string, clusterId: string, nowMs: nu
   const rule = model.rule(id);
   if (rule !== undefined) {
     return [
-      [haTableMessages.constraint(), describeRule(rule)],
+      [haFieldMessages.constraint(), describeRule(rule)],
       [treeTooltipMessages.resources(), rule.resources.slice(0, 20).join(', ')],
-      [haTableMessages.strict(), rule.kind === 'resourceAffinity' ? undefined : flagCell(rule.strict).text],
+      [haFieldMessages.strict(), rule.kind === 'resourceAffinity' ? undefined : flagCell(rule.strict).text],
       [commonMessages.comment(), rule.comment ?? undefined],
     ];
   }
@@ -234,8 +234,8 @@ function memberLines(model: FleetModel, id: string, clusterId: string, nowMs: nu
             .map(({ name, priority }) => `${name}:${priority ?? treeTooltipMessages.invalidPriority()}`)
             .join(', '),
         ],
-        [haTableMessages.restricted(), flagCell(group.restricted).text],
-        [haTableMessages.failback(), flagCell(group.nofailback === null ? null : !group.nofailback).text],
+        [haFieldMessages.restricted(), flagCell(group.restricted).text],
+        [haFieldMessages.failback(), flagCell(group.nofailback === null ? null : !group.nofailback).text],
         [commonMessages.comment(), group.comment ?? undefined],
       ];
 }
@@ -272,17 +272,17 @@ function nodeLines(model: FleetModel, node: ClusterNode, clusterId: string): Fac
   return [
     [treeTooltipMessages.fencing(), deadlineText(failover?.fence)],
     [treeTooltipMessages.earliestRecovery(), deadlineText(failover?.recovery)],
-    [haTableMessages.lrm(), lrmText(node.lrm)],
-    [haTableMessages.watchdog(), watchdogState(node.lrm?.watchdog).explanation],
+    [haFieldMessages.lrm(), lrmText(node.lrm)],
+    [haFieldMessages.watchdog(), watchdogState(node.lrm?.watchdog).explanation],
     [
       treeTooltipMessages.maintenance(),
       drain === undefined ? undefined : (drainStatusText(drain, node.name) ?? undefined),
     ],
-    [haStatusMessages.haResources(), index.resourcesOn(node.name).size],
+    [clusterLabelMessages.haResources(), index.resourcesOn(node.name).size],
     [commonMessages.guests(), guestCountCell(model, clusterId, node.name).text],
     [commonMessages.cpu(), node.cpuRatio === null ? null : formatPercent(node.cpuRatio)],
     [commonMessages.memory(), memoryText(node.memoryBytes, node.maxMemoryBytes)],
-    [haStatusMessages.votes(), node.votes],
+    [clusterLabelMessages.votes(), node.votes],
     [treeTooltipMessages.address(), node.ip],
   ];
 }
@@ -307,14 +307,14 @@ function resourceLines(
     failback,
   } = resourceConfigCells(model, clusterId, resource);
   return [
-    [haTableMessages.requestState(), requestState.text],
+    [haFieldMessages.requestState(), requestState.text],
     [treeTooltipMessages.crmState(), crmState(resource, { nowMs }).label],
     [commonMessages.node(), resource.node],
-    [haTableMessages.group(), resource.group ?? undefined],
-    [haStatusMessages.rules(), rules.length === 0 ? undefined : rules.join(', ')],
-    [haTableMessages.maxRestart(), restarts.text],
-    [haTableMessages.maxRelocate(), moves.text],
-    [haTableMessages.failback(), failback.text],
+    [haFieldMessages.group(), resource.group ?? undefined],
+    [clusterLabelMessages.rules(), rules.length === 0 ? undefined : rules.join(', ')],
+    [haFieldMessages.maxRestart(), restarts.text],
+    [haFieldMessages.maxRelocate(), moves.text],
+    [haFieldMessages.failback(), failback.text],
     [commonMessages.comment(), resource.comment ?? undefined],
   ];
 }
@@ -340,7 +340,8 @@ function connectionTooltip(model: FleetModel, row: TreeRow, nowMs: number): stri
     );
   } else if (state.kind === 'live') lines.push(treeTooltipMessages.serverHasNoClusters());
   else lines.push(escapeMarkdown(connectionStateView(state, nowMs).explanation));
-  if (connection.tls !== null) lines.push(facts([[haStatusMessages.tls(), tlsState(connection.tls).label]]));
+  if (connection.tls !== null)
+    lines.push(facts([[clusterLabelMessages.tls(), tlsState(connection.tls).label]]));
   return lines.join('\n\n');
 }
 

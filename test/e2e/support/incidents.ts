@@ -7,7 +7,7 @@ import { haAlarmMessages } from '../../../src/domain/alarms/haAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../src/domain/alarms/recoveryMessages.ts';
 import { upkeepAlarmMessages } from '../../../src/domain/alarms/upkeepAlarmMessages.ts';
-import { notificationMessages } from '../../../src/domain/notifications/notificationMessages.ts';
+import { alarmSummaryMessages } from '../../../src/domain/notifications/alarmSummaryMessages.ts';
 import { failureStateMessages } from '../../../src/domain/states/failureStateMessages.ts';
 import { freshnessStateMessages } from '../../../src/domain/states/freshnessStateMessages.ts';
 import { nodeStateMessages } from '../../../src/domain/states/nodeStateMessages.ts';
@@ -128,7 +128,7 @@ const count = anyCount;
 
 /** Matches the explanation above the tree for an alarm with this subject. */
 const brief = (subject: string, explanation: RegExp): RegExp =>
-  messagePattern(notificationMessages.brief, { subject, explanation });
+  messagePattern(alarmSummaryMessages.brief, { subject, explanation });
 
 /** The headline and facts of an alarm whose headline consists of a condition and an impact. */
 function reportedAs(condition: RegExp, impact: RegExp): Pick<Incident, 'headline' | 'facts'> {
@@ -170,8 +170,8 @@ export const persistentIncident: Incident = {
       haAlarmMessages.rule({ name: 'lonely' }),
       messagePattern(placementStateMessages.ignoredExplanation),
     ),
-    messagePattern(notificationMessages.affectedGuests, { names: 'erp-report' }),
-    messagePattern(notificationMessages.otherAlarms, {
+    messagePattern(alarmSummaryMessages.affectedGuests, { names: 'erp-report' }),
+    messagePattern(alarmSummaryMessages.otherAlarms, {
       alarms: withCluster(
         'Frankfurt',
         withImpact(failureStateMessages.keyUnavailable(), connectivityAlarmMessages.clustersNotMonitored()),
@@ -225,7 +225,7 @@ export const incidents: readonly Incident[] = [
     ),
     explanation: inSequence(
       /VM is locked/,
-      messagePattern(notificationMessages.affectedGuests, { names: /\S+, \S+/ }),
+      messagePattern(alarmSummaryMessages.affectedGuests, { names: /\S+, \S+/ }),
     ),
     end: backUp('OK', (vmid) => `INFO: Finished Backup of VM ${vmid} (00:00:09)`),
   },
@@ -282,7 +282,7 @@ export const incidents: readonly Incident[] = [
     ...reportedAsOffline('px-03'),
     explanation: inSequence(
       brief('px-03', willRestart),
-      messagePattern(notificationMessages.otherAlarms, { alarms: new RegExp(`.*${storageFull.source}.*`) }),
+      messagePattern(alarmSummaryMessages.otherAlarms, { alarms: new RegExp(`.*${storageFull.source}.*`) }),
     ),
     end: allOf(fill(0.5), power(true, 'px-03')),
   },

@@ -90,7 +90,7 @@ describe('NetBox setting', () => {
 
 /** Returns the commands in the registry's list and in the table of operations. */
 function registeredCommands(): string[] {
-  const written = [...registry.matchAll(/^ {2}'(proxbox\.[\w.]+)',$/gm)].map((match) => match[1] ?? '');
+  const written = [...registry.matchAll(/^ {2}\| '(proxbox\.[\w.]+)'$/gm)].map((match) => match[1] ?? '');
   return [...written, ...Object.values(operationLabels).map(({ command }) => command)];
 }
 

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import type { GuestLocalResources } from '../../../src/contract/model/guestLocalResources.ts';
 import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
+import { dataGapMessages } from '../../../src/ha/checks/dataGapMessages.ts';
 import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
 import { localResourceMessages } from '../../../src/ha/localResources/localResourceMessages.ts';
 import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterSnapshot.ts';
+import { failoverStepMessages } from '../../../src/ha/prediction/failoverStepMessages.ts';
 import { maintenanceReadiness } from '../../../src/ha/prediction/maintenance.ts';
 import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
 import { readinessMessages } from '../../../src/ha/prediction/readinessMessages.ts';
@@ -277,7 +279,7 @@ describe('maintenance readiness', () => {
     );
     assert.equal(reported.answer, 'attention');
     assert.deepEqual(reported.reasons, [
-      predictionMessages.insufficientMemory({ node: 'pve2' }),
+      failoverStepMessages.insufficientMemory({ node: 'pve2' }),
       readinessMessages.isMaster({ node: 'pve1' }),
     ]);
   });
@@ -309,7 +311,7 @@ describe('maintenance readiness', () => {
 
   it('is never ready if an input is missing', () => {
     const home = { kind: 'nodeAffinity' as const, resources: ['vm:103'] };
-    const section = missingDataMessages.haRulesSection();
+    const section = dataGapMessages.haRulesSection();
     const homeRule = checkMessages.ruleLabel({ name: 'home' });
     const cases: [string, Partial<ClusterSnapshot>, RegExp][] = [
       [
@@ -335,17 +337,17 @@ describe('maintenance readiness', () => {
       [
         'rules',
         { cluster: buildCluster('prod', { sections: { haRules: { state: 'failed' } } }) },
-        messagePattern(missingDataMessages.sectionFailed, { section }),
+        messagePattern(dataGapMessages.sectionFailed, { section }),
       ],
       [
         'rules never read',
         { cluster: buildCluster('prod', { sections: { haRules: { state: 'never', readAtMs: null } } }) },
-        messagePattern(missingDataMessages.sectionNotLoaded, { section }),
+        messagePattern(dataGapMessages.sectionNotLoaded, { section }),
       ],
       [
         'age',
         { cluster: buildCluster('prod', { freshness: { consecutiveFailures: 1 } }) },
-        messagePattern(missingDataMessages.stale),
+        messagePattern(dataGapMessages.stale),
       ],
       [
         'priority',

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import type { GuestLocalResources } from '../../../src/contract/model/guestLocalResources.ts';
 import type { HaRule } from '../../../src/contract/model/placement.ts';
+import { dataGapMessages } from '../../../src/ha/checks/dataGapMessages.ts';
 import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
 import { localResourceMessages } from '../../../src/ha/localResources/localResourceMessages.ts';
 import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterSnapshot.ts';
+import { failoverStepMessages } from '../../../src/ha/prediction/failoverStepMessages.ts';
 import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
 import { whatIf } from '../../../src/ha/prediction/whatIf.ts';
 import {
@@ -78,7 +80,7 @@ describe('the node failure prediction', () => {
     );
     assert.match(
       reported.timeline.map(({ text }) => text).join(' '),
-      messagePattern(predictionMessages.timelineQuorumLost),
+      messagePattern(failoverStepMessages.timelineQuorumLost),
     );
   });
 
@@ -189,10 +191,10 @@ describe('the node failure prediction', () => {
     assert.deepEqual(
       whatIf(snapshot, ['pve3', 'pve4']).timeline.map(({ text }) => text),
       [
-        predictionMessages.timelineNodesFail({ nodes: 'pve3, pve4', count: 2 }),
-        predictionMessages.timelineFenced({ nodes: 'pve3', count: 1 }),
-        predictionMessages.timelineRecovered({ count: 1 }),
-        predictionMessages.timelineReassigned({ count: 1 }),
+        failoverStepMessages.timelineNodesFail({ nodes: 'pve3, pve4', count: 2 }),
+        failoverStepMessages.timelineFenced({ nodes: 'pve3', count: 1 }),
+        failoverStepMessages.timelineRecovered({ count: 1 }),
+        failoverStepMessages.timelineReassigned({ count: 1 }),
       ],
     );
   });
@@ -284,12 +286,12 @@ describe('the node failure prediction', () => {
       whatIf(snapshotWith({ nodes, resources: [] }), lost)
         .timeline.slice(0, -1)
         .map(({ text }) => text);
-    const alreadyOffline = predictionMessages.timelineAlreadyOffline({ nodes: 'pve3', count: 1 });
+    const alreadyOffline = failoverStepMessages.timelineAlreadyOffline({ nodes: 'pve3', count: 1 });
     assert.deepEqual(startOf('pve3'), [alreadyOffline]);
     assert.deepEqual(startOf('pve3', 'pve1'), [
       alreadyOffline,
-      predictionMessages.timelineNodesFail({ nodes: 'pve1', count: 1 }),
-      predictionMessages.timelineNothingToRecover(),
+      failoverStepMessages.timelineNodesFail({ nodes: 'pve1', count: 1 }),
+      failoverStepMessages.timelineNothingToRecover(),
     ]);
   });
 
@@ -317,8 +319,8 @@ describe('the node failure prediction', () => {
     assert.deepEqual(
       texts.map(({ text }) => text),
       [
-        predictionMessages.timelineNodesFail({ nodes: 'pve3', count: 1 }),
-        predictionMessages.timelineNothingToRecover(),
+        failoverStepMessages.timelineNodesFail({ nodes: 'pve3', count: 1 }),
+        failoverStepMessages.timelineNothingToRecover(),
       ],
     );
   });
@@ -473,7 +475,7 @@ describe('the node failure prediction', () => {
       assert.match(resources[0]?.why ?? '', why);
       assert.match(
         timeline.at(-1)?.text ?? '',
-        messagePattern(predictionMessages.timelineUnpredictable, { count: 1 }),
+        messagePattern(failoverStepMessages.timelineUnpredictable, { count: 1 }),
       );
     }
     const master = buildMaster({ state: 'unknown', node: null });
@@ -498,12 +500,12 @@ describe('the node failure prediction', () => {
       [
         'rules',
         { cluster: buildCluster('prod', { sections: { haRules: { state: 'failed' } } }) },
-        messagePattern(missingDataMessages.sectionFailed, { section: missingDataMessages.haRulesSection() }),
+        messagePattern(dataGapMessages.sectionFailed, { section: dataGapMessages.haRulesSection() }),
       ],
       [
         'age',
         { cluster: buildCluster('prod', { freshness: { consecutiveFailures: 2 } }) },
-        messagePattern(missingDataMessages.stale),
+        messagePattern(dataGapMessages.stale),
       ],
       [
         'scheduler',
@@ -668,7 +670,7 @@ describe('a guest that HA places where it cannot start', () => {
     assert.equal(isExact, true);
     assert.match(
       timeline.map(({ text }) => text).join(' '),
-      messagePattern(predictionMessages.timelineStartFails, { count: 1 }),
+      messagePattern(failoverStepMessages.timelineStartFails, { count: 1 }),
     );
     assert.deepEqual(
       targets.map(({ beforeBytes, afterBytes }) => beforeBytes === afterBytes),

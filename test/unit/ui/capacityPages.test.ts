@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { TableModel } from '../../../src/contract/panels.ts';
 import { storageStateMessages } from '../../../src/domain/states/storageStateMessages.ts';
 import { storageLabel } from '../../../src/domain/text/labels.ts';
-import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
+import { dataGapMessages } from '../../../src/ha/checks/dataGapMessages.ts';
 import { capacityMessages } from '../../../src/ui/capacity/capacityMessages.ts';
 import { openCapacityPage } from '../../../src/ui/capacity/capacityPage.ts';
 import { growthText } from '../../../src/ui/capacity/storageGrowth.ts';
@@ -63,8 +63,8 @@ describe('the Capacity page', () => {
       }),
     );
     const { clusters, storages } = tables(page);
-    const hint = missingDataMessages.partPartlyHidden({
-      part: missingDataMessages.storagesPart(),
+    const hint = dataGapMessages.partPartlyHidden({
+      part: dataGapMessages.storagesPart(),
       privilege: 'Datastore.Audit',
       path: '/storage',
     });

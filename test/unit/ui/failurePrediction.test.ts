@@ -9,9 +9,10 @@ import { PredictionMonitor } from '../../../src/domain/prediction/predictionMoni
 import { evaluateFailureTolerance, nodesToSimulate } from '../../../src/domain/states/failureTolerance.ts';
 import { failureToleranceMessages } from '../../../src/domain/states/failureToleranceMessages.ts';
 import { nodeStateMessages } from '../../../src/domain/states/nodeStateMessages.ts';
-import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
+import { dataGapMessages } from '../../../src/ha/checks/dataGapMessages.ts';
 import { localResourceMessages } from '../../../src/ha/localResources/localResourceMessages.ts';
 import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterSnapshot.ts';
+import { failoverStepMessages } from '../../../src/ha/prediction/failoverStepMessages.ts';
 import { unreportedInputs } from '../../../src/ha/prediction/missingInputs.ts';
 import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
 import { whatIf } from '../../../src/ha/prediction/whatIf.ts';
@@ -287,7 +288,7 @@ describe('the node failure diagram', () => {
         ['pve5', predictionPageMessages.nodeOffline.code],
       ],
     );
-    assert.deepEqual(reasons, [predictionMessages.insufficientMemory({ node: 'pve1' })]);
+    assert.deepEqual(reasons, [failoverStepMessages.insufficientMemory({ node: 'pve1' })]);
     assert.equal(
       columns[0]?.load,
       predictionPageMessages.load({
@@ -387,7 +388,7 @@ describe('a cluster with stale data', () => {
     };
     assert.equal(predict().isExact, true);
     await clock.advance(10 * 60_000);
-    assert.deepEqual(predict().unknowns, [missingDataMessages.stale()]);
+    assert.deepEqual(predict().unknowns, [dataGapMessages.stale()]);
     model.dispose();
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
-import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
+import { dataGapMessages } from '../../../src/ha/checks/dataGapMessages.ts';
 import { runChecks } from '../../../src/ha/checks/runChecks.ts';
 import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterSnapshot.ts';
 import { haDocument } from '../../../src/ui/checks/haDocument.ts';
@@ -72,7 +72,7 @@ describe('the HA configuration document', () => {
       sections: { haRules: { state: 'failed' }, haGroups: {} },
     });
     const { text } = haDocument(snapshotWith({ cluster }), 'prod');
-    const reason = missingDataMessages.sectionFailed({ section: missingDataMessages.haRulesSection() });
+    const reason = dataGapMessages.sectionFailed({ section: dataGapMessages.haRulesSection() });
     assertIncludes(
       text,
       `\n# ${haDocumentMessages.staleSection({ section: haDocumentMessages.rules(), reason })}\n`,

@@ -8,7 +8,7 @@ import {
 import { extensionMessages } from '../../extensionMessages.ts';
 import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
-import { editorCommandMessages } from '../editorCommandMessages.ts';
+import { pickerMessages } from '../pickerMessages.ts';
 
 /** Commands that change how the Clusters view groups guests. */
 
@@ -34,7 +34,7 @@ export async function pickGuestGrouping(services: Services): Promise<void> {
       label: guestGroupingLabels[grouping],
       ...(grouping === current ? { description: extensionMessages.current() } : {}),
     })),
-    { title: editorCommandMessages.groupByTitle(), placeHolder: editorCommandMessages.groupByPlaceholder() },
+    { title: pickerMessages.groupByTitle(), placeHolder: pickerMessages.groupByPlaceholder() },
   );
   if (picked !== undefined) await groupGuests(services, picked.grouping);
 }

@@ -7,7 +7,7 @@ import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessag
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
 import { alarmSummary } from '../../../../src/domain/notifications/alarmSummary.ts';
-import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
+import { alarmSummaryMessages } from '../../../../src/domain/notifications/alarmSummaryMessages.ts';
 import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
 import { rollUpCategory } from '../../../../src/domain/states/rollUpCategory.ts';
@@ -38,7 +38,7 @@ describe('alarms in the side bar', () => {
   const full = buildStorage('ceph', { node: null, usedRatio: 1 });
   const ceph = capacityAlarmMessages.storage({ storage: 'ceph' });
   const summaryOf = (subject: string, explanation: RegExp) =>
-    messagePattern(notificationMessages.brief, { subject, explanation });
+    messagePattern(alarmSummaryMessages.brief, { subject, explanation });
   const restarts = (count: number) => messagePattern(recoveryMessages.willRestartAt, { count });
   const unmanagedStaysDown = recoveryMessages.unmanaged({ count: 1, names: 'ci-runner' });
   const resetsOneGuest = (nodes: string) => quorumAlarmMessages.watchdogReset({ nodes, count: 1 });
@@ -56,7 +56,7 @@ describe('alarms in the side bar', () => {
           messagePattern(recoveryMessages.willRestartAt, { count: 2, names: 'cad-licence, web-1' }),
         ),
         unmanagedStaysDown,
-        messagePattern(notificationMessages.otherAlarms, {
+        messagePattern(alarmSummaryMessages.otherAlarms, {
           alarms: headline(
             ceph,
             capacityAlarmMessages.storageFull({ percent: '100%' }),

@@ -4,11 +4,12 @@ import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
 import { placementStateMessages } from '../../../../src/domain/states/placementStateMessages.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
-import { missingDataMessages } from '../../../../src/ha/checks/missingDataMessages.ts';
+import { dataGapMessages } from '../../../../src/ha/checks/dataGapMessages.ts';
 import { cardGroup } from '../../../../src/ui/haStatus/haCards.ts';
+import { haStatusMessages } from '../../../../src/ui/haStatus/haStatusMessages.ts';
 import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
+import { clusterLabelMessages } from '../../../../src/ui/text/clusterLabelMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
-import { haStatusMessages } from '../../../../src/ui/text/haStatusMessages.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { treeMessages } from '../../../../src/ui/tree/treeMessages.ts';
 import {
@@ -85,7 +86,7 @@ describe('sections that are missing or incomplete', () => {
     assert.equal(attention.tone, 'fail');
     assert.match(
       attention.explanation,
-      messagePattern(missingDataMessages.sectionFailed, { section: missingDataMessages.haRulesSection() }),
+      messagePattern(dataGapMessages.sectionFailed, { section: dataGapMessages.haRulesSection() }),
     );
   });
 
@@ -126,8 +127,8 @@ describe('a list in which no row could be parsed', () => {
     assert.deepEqual(
       stack?.facts.map(({ label, value }) => [label, value]),
       [
-        [haStatusMessages.haResources(), commonMessages.notReported()],
-        [haStatusMessages.rules(), commonMessages.notReported()],
+        [clusterLabelMessages.haResources(), commonMessages.notReported()],
+        [clusterLabelMessages.rules(), commonMessages.notReported()],
       ],
     );
   });

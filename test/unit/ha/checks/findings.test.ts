@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { HaRule } from '../../../../src/contract/model/placement.ts';
 import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
+import { dataGapMessages } from '../../../../src/ha/checks/dataGapMessages.ts';
 import type { Finding, FindingCode, FindingsInput } from '../../../../src/ha/checks/finding.ts';
-import { missingDataMessages } from '../../../../src/ha/checks/missingDataMessages.ts';
 import { runChecks } from '../../../../src/ha/checks/runChecks.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
 import { buildCluster, buildFencing, buildGroup, builtAtMs } from '../../../support/fleetBuilders.ts';
@@ -195,7 +195,7 @@ describe('a resource that is not on its best node', () => {
     assert.deepEqual(codes(unreported), ['not-checked']);
     assert.match(
       unreported[0]?.explanation ?? '',
-      messagePattern(missingDataMessages.failbackMissing, { count: 1 }),
+      messagePattern(dataGapMessages.failbackMissing, { count: 1 }),
     );
   });
 

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import type { SectionName } from '../../../../src/contract/model/cluster.ts';
 import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
+import { dataGapMessages } from '../../../../src/ha/checks/dataGapMessages.ts';
 import type { Finding, StaleReason } from '../../../../src/ha/checks/finding.ts';
 import { missingDataMessages } from '../../../../src/ha/checks/missingDataMessages.ts';
+import { notCheckedMessages } from '../../../../src/ha/checks/notCheckedMessages.ts';
 import { runChecks } from '../../../../src/ha/checks/runChecks.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
 import { buildCluster, buildFencing, buildGroup, builtAtMs } from '../../../support/fleetBuilders.ts';
@@ -38,10 +40,10 @@ const broken = rule('db', {
 describe('HA checks with missing data', () => {
   it('report only the reason if the snapshot is not current', () => {
     for (const [reason, text] of [
-      ['noQuorum', messagePattern(missingDataMessages.noQuorum)],
-      ['quorumUnknown', messagePattern(missingDataMessages.quorumUnknown)],
-      ['stale', messagePattern(missingDataMessages.stale)],
-      ['neverRead', messagePattern(missingDataMessages.neverRead)],
+      ['noQuorum', messagePattern(dataGapMessages.noQuorum)],
+      ['quorumUnknown', messagePattern(dataGapMessages.quorumUnknown)],
+      ['stale', messagePattern(dataGapMessages.stale)],
+      ['neverRead', messagePattern(dataGapMessages.neverRead)],
     ] as const) {
       const found = find({ rules: [broken] }, reason);
       assert.deepEqual(codes(found), ['not-checked']);
@@ -165,7 +167,7 @@ describe('HA checks with missing data', () => {
       ],
       [
         { rules: [home], resources: [service(101, 'pve1', { failback: null })] },
-        messagePattern(missingDataMessages.failbackMissing, { count: 1 }),
+        messagePattern(dataGapMessages.failbackMissing, { count: 1 }),
       ],
     ];
     for (const [snapshot, reason] of cases) {
@@ -179,7 +181,7 @@ describe('HA checks with missing data', () => {
     const rules = Array.from({ length: 40 }, (_, index) => rule(`r${index}`, { kind: 'unknown' }));
     const found = find({ rules });
     assert.deepEqual(codes(found), ['not-checked']);
-    assert.ok(notChecked(found).endsWith(checkMessages.moreReasons({ count: 35 })));
+    assert.ok(notChecked(found).endsWith(notCheckedMessages.moreReasons({ count: 35 })));
   });
 });
 

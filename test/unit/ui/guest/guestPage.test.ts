@@ -7,7 +7,7 @@ import { haResourceStateMessages } from '../../../../src/domain/states/haResourc
 import { placementStateMessages } from '../../../../src/domain/states/placementStateMessages.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
-import { missingDataMessages } from '../../../../src/ha/checks/missingDataMessages.ts';
+import { dataGapMessages } from '../../../../src/ha/checks/dataGapMessages.ts';
 import { explanationMessages } from '../../../../src/ha/prediction/explanationMessages.ts';
 import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
@@ -18,7 +18,7 @@ import { guestPageMessages } from '../../../../src/ui/guest/guestPageMessages.ts
 import { guestTaskMessages } from '../../../../src/ui/guest/guestTaskMessages.ts';
 import { taskState } from '../../../../src/ui/guest/guestTasks.ts';
 import { GuestView } from '../../../../src/ui/guest/guestView.ts';
-import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
+import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts';
 import { placementViewMessages } from '../../../../src/ui/prediction/placementViewMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import {
@@ -270,8 +270,8 @@ describe('guest page', () => {
       { ...buildFleet(), clusters: [buildCluster('prod', { missingRights: [right] })] },
       read({ vmid: 999, guest: null, resource: null, config: null, status: null }),
     );
-    const reason = missingDataMessages.partHidden({
-      part: missingDataMessages.guestsPart(),
+    const reason = dataGapMessages.partHidden({
+      part: dataGapMessages.guestsPart(),
       privilege: 'VM.Audit',
       path: '/vms',
     });
@@ -324,7 +324,7 @@ describe('guest page', () => {
     const model = page(101, { ...buildFleet(), resources: [buildResource(101, { state: 'error' })] });
     assert.equal(
       fact(model, guestPageMessages.requestState()),
-      haTableMessages.requestStateDiffers({ state: 'started' }),
+      haFieldMessages.requestStateDiffers({ state: 'started' }),
     );
   });
 

@@ -23,9 +23,11 @@ import { notReportedState, stateView } from '../../../../src/domain/states/state
 import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
 import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
 import { bannerMessages } from '../../../../src/ui/banners/bannerMessages.ts';
+import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts';
+import { haStatusMessages } from '../../../../src/ui/haStatus/haStatusMessages.ts';
 import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
+import { clusterLabelMessages } from '../../../../src/ui/text/clusterLabelMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
-import { haStatusMessages } from '../../../../src/ui/text/haStatusMessages.ts';
 import {
   buildCluster,
   buildError,
@@ -100,7 +102,7 @@ describe('HA status page', () => {
       group?.cards.map(({ id, state }) => `${id}: ${state.label} (${state.tone})`),
       [
         `quorum: ${quorateLabel()} (ok)`,
-        `survival: ${haStatusMessages.calculating()} (busy)`,
+        `survival: ${clusterLabelMessages.calculating()} (busy)`,
         `stack: ${haStackStateMessages.armed()} (ok)`,
         `manager: ${haStackStateMessages.master({ node: 'pve1' })} (calm)`,
         `cluster: ${haStatusMessages.version({ version: '9.1.4' })} (calm)`,
@@ -221,7 +223,7 @@ describe('HA status page', () => {
     });
     const resource = row(model, 'resources', 'ha:demo.prod/vm:101');
     assert.equal(cell(resource, 'limits')?.text, 'db, db-apart');
-    assert.equal(cell(resource, 'wanted')?.text, haTableMessages.requestStateDiffers({ state: 'started' }));
+    assert.equal(cell(resource, 'wanted')?.text, haFieldMessages.requestStateDiffers({ state: 'started' }));
     const rule = row(model, 'rules', 'rule:demo.prod/db-apart');
     assert.deepEqual(
       [cell(rule, 'state')?.text, cell(rule, 'conflict')?.text],
@@ -352,7 +354,7 @@ describe('HA status page', () => {
     );
     assert.equal(
       empty({ sections: { haRules: { state: 'notOffered' } } }).rules.empty,
-      haTableMessages.notSupported({ table: haStatusMessages.rules() }),
+      haTableMessages.notSupported({ table: clusterLabelMessages.rules() }),
     );
     assert.equal(
       empty({ sections: { haResources: { state: 'failed' } } }).resources.empty,

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { driftDocument } from '../../../../src/ui/netbox/driftDocument.ts';
+import { netboxFactMessages } from '../../../../src/ui/netbox/netboxFactMessages.ts';
 import { netboxFacts } from '../../../../src/ui/netbox/netboxFacts.ts';
 import type { NetBoxSnapshot } from '../../../../src/ui/netbox/netboxPoller.ts';
 import { updateNetBoxStatuses } from '../../../../src/ui/netbox/netboxStatuses.ts';
@@ -76,8 +77,8 @@ describe('the NetBox facts on a page', () => {
     );
 
   it('show the site, tenant, role and a link for clusters, nodes and guests', () => {
-    const common = [`${netboxViewMessages.site()}: Berlin`, `${netboxViewMessages.tenant()}: Shop`];
-    const [role, inNetBox] = [netboxViewMessages.role(), netboxViewMessages.inNetBox()];
+    const common = [`${netboxFactMessages.site()}: Berlin`, `${netboxFactMessages.tenant()}: Shop`];
+    const [role, inNetBox] = [netboxFactMessages.role(), netboxFactMessages.inNetBox()];
     assert.deepEqual(factsOf('cluster:api.prod'), [...common, `${inNetBox}: Production ↗`]);
     assert.deepEqual(factsOf('node:api.prod/pve1'), [
       ...common,
@@ -93,7 +94,7 @@ describe('the NetBox facts on a page', () => {
 
   it('have no link for a missing object, and are empty without a NetBox', () => {
     assert.deepEqual(factsOf('guest:api.prod/106'), [
-      `${netboxViewMessages.inNetBox()}: ${netboxViewMessages.missingInNetBox()}`,
+      `${netboxFactMessages.inNetBox()}: ${netboxViewMessages.missingInNetBox()}`,
     ]);
     updateNetBoxStatuses(model, []);
     assert.deepEqual(factsOf('guest:api.prod/105'), []);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
+import { failoverStepMessages } from '../../../../src/ha/prediction/failoverStepMessages.ts';
 import type { PageController } from '../../../../src/ui/pages/pageController.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { openPredictionPage, predictionPageKey } from '../../../../src/ui/prediction/predictionPage.ts';
@@ -91,7 +91,7 @@ describe('the prediction page', () => {
     assert.match(firstLineOf(predictionPageMessages.affectedGuests()), /^- vm:\d+ .* · pve1 · /);
     assert.equal(
       firstLineOf(predictionPageMessages.timeline()),
-      `- ${predictionMessages.timelineNodesFail({ nodes: 'pve1', count: 1 })}`,
+      `- ${failoverStepMessages.timelineNodesFail({ nodes: 'pve1', count: 1 })}`,
     );
     page.dispose();
   });

@@ -5,8 +5,8 @@ import { haResourceStateMessages } from '../../../../src/domain/states/haResourc
 import { haStackStateMessages } from '../../../../src/domain/states/haStackStateMessages.ts';
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
 import { rollUpMessages } from '../../../../src/domain/states/rollUpMessages.ts';
+import { clusterLabelMessages } from '../../../../src/ui/text/clusterLabelMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
-import { haStatusMessages } from '../../../../src/ui/text/haStatusMessages.ts';
 import { editorCommandLink, escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
 import {
   clusterSummary,
@@ -75,8 +75,8 @@ describe('the copy commands', () => {
     const text = clusterSummary(model, 'cluster:demo.prod', builtAtMs) ?? '';
     const votes = quorumStateMessages.figuresOfExpected({ votes: 3, expected: 3 });
     for (const line of [
-      `- ${haStatusMessages.votes()}: ${quorumStateMessages.figuresWithNeeded({ votes, needed: 2 })}`,
-      `- ${haStatusMessages.haStack()}: ${haStackStateMessages.armed()}`,
+      `- ${clusterLabelMessages.votes()}: ${quorumStateMessages.figuresWithNeeded({ votes, needed: 2 })}`,
+      `- ${clusterLabelMessages.haStack()}: ${haStackStateMessages.armed()}`,
       `- ${commonMessages.nodes()}: 2 · 1 ${rollUpMessages.offline()}`,
       `- ${headline(nodeAlarmMessages.offline(), { subject: 'pve2', age: '42s' })}`,
       `- prod/vm:105: ${haResourceStateMessages.error()}`,

@@ -26,7 +26,7 @@ import { stateView } from '../../../../src/domain/states/states.ts';
 import { storageStateMessages } from '../../../../src/domain/states/storageStateMessages.ts';
 import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
 import { storageLabel } from '../../../../src/domain/text/labels.ts';
-import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
+import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
@@ -313,7 +313,7 @@ describe('clusters tree', () => {
     expandAll(tree);
     const hoverOf = (node: string) => JSON.stringify(tree.tooltip(`node:demo.prod/${node}`));
     assert.match(hoverOf('pve1'), /active, watchdog active(?!,)/);
-    assert.match(hoverOf('pve2'), messagePattern(haTableMessages.lrm));
+    assert.match(hoverOf('pve2'), messagePattern(haFieldMessages.lrm));
   });
 
   it('shows a returning node as rejoining HA in every row and tooltip', async () => {
@@ -351,7 +351,7 @@ describe('clusters tree', () => {
     // The timestamp is omitted because it is in the node's time zone.
     assertIncludes(
       fixture.tree.tooltip('node:demo.prod/pve2').markdown,
-      `- ${haTableMessages.lrm()}: active, watchdog active\n`,
+      `- ${haFieldMessages.lrm()}: active, watchdog active\n`,
     );
     onlyConnection(fixture).change({ nodes: [buildNode('pve2')] });
     await fixture.clock.advance(300);
@@ -696,7 +696,7 @@ describe('clusters tree', () => {
     for (const part of [
       escapeMarkdown(haResourceStateMessages.errorExplanation()),
       `**${treeTooltipMessages.nextStep()}:** ${escapeMarkdown(haResourceStateMessages.errorNextStep())}`,
-      `- ${haTableMessages.maxRestart()}: 0\n- ${haTableMessages.maxRelocate()}: ${commonMessages.notReported()}`,
+      `- ${haFieldMessages.maxRestart()}: 0\n- ${haFieldMessages.maxRelocate()}: ${commonMessages.notReported()}`,
       escapeMarkdown(treeTooltipMessages.updatedAtFromNode({ time, node: 'pve1' })),
       escapeMarkdown(treeTooltipMessages.viaConnection({ connection: 'demo' })),
     ])
@@ -725,8 +725,8 @@ describe('clusters tree', () => {
       tree.tooltip('group:demo.prod/db').markdown,
       [
         `- ${commonMessages.nodes()}: pve1\\:2, pve2\\:${treeTooltipMessages.invalidPriority()}`,
-        `- ${haTableMessages.restricted()}: ${commonMessages.notReported()}`,
-        `- ${haTableMessages.failback()}: ${commonMessages.notReported()}`,
+        `- ${haFieldMessages.restricted()}: ${commonMessages.notReported()}`,
+        `- ${haFieldMessages.failback()}: ${commonMessages.notReported()}`,
       ].join('\n'),
     );
   });

@@ -3,7 +3,7 @@ import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
 import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
 import { rollUpCategory } from '../../../../src/domain/states/rollUpCategory.ts';
-import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
+import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { copyJson } from '../../../../src/ui/tree/copyText.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
@@ -99,7 +99,7 @@ describe('a guest with HA in the tree', () => {
     assert.equal(tree.rowOf('guest:demo.prod/101'), withHa);
     const { markdown } = tree.tooltip(withHa);
     for (const line of [
-      `${haTableMessages.requestState()}: started`,
+      `${haFieldMessages.requestState()}: started`,
       `${commonMessages.guest()}: ${running}`,
       `${commonMessages.memory()}: `,
       `${treeTooltipMessages.pool()}: web`,

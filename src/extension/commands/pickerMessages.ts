@@ -1,0 +1,15 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Prompts of the pickers that commands show when they are run without a row. */
+export const pickerMessages = defineMessages('picker', {
+  selectGuestToOpen: 'Select a guest to open',
+  selectGuestToExplain: 'Select the guest whose placement you want to explain',
+  selectGuestToRollBack: 'Select a guest to roll back',
+  selectGuestToCompare: 'Select the guest whose snapshots you want to compare',
+  selectGuestToRecover: 'Select a guest to recover',
+  selectGuestToChange: 'Select a guest to change',
+  selectGuestToUnlock: 'Select a guest to unlock',
+  nodeUnknown: 'The node cannot be revealed because Proxmox did not report it.',
+  groupByTitle: 'Group Guests By',
+  groupByPlaceholder: 'Select how to group the guests of each cluster',
+});

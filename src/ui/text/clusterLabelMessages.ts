@@ -1,0 +1,18 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Cluster labels that the status bar, tooltips and the HA page share. */
+export const clusterLabelMessages = defineMessages('clusterLabel', {
+  guestStorage: 'Guest storage',
+  tls: 'TLS',
+  quorum: 'Quorum',
+  votes: 'Votes',
+  quorumDevice: 'Quorum device',
+  reportedBy: 'Reported by',
+  calculating: 'Calculating',
+  whatIf: 'What If…',
+  manager: 'HA manager',
+  haStack: 'HA stack',
+  haResources: 'HA resources',
+  rules: 'Rules',
+  alarms: 'Alarms',
+});
