@@ -77,6 +77,7 @@ export function deadlineTimer(marks: readonly CountdownMark[], subject = ''): Te
     const mark = nextMark(marks, now);
     return mark === undefined ? '' : countdownText(mark, now);
   };
-  const due = subject === '' ? null : { about: subject, words: marks.map((mark) => mark.dueText) };
+  const due: TickingText['due'] =
+    subject === '' ? null : { subject, texts: marks.map((mark) => mark.dueText) };
   return html`<ticking-text role="timer" aria-live="off" .due=${due} .read=${next}></ticking-text>`;
 }
