@@ -1,4 +1,5 @@
 import type { Message, MessageParams } from '../../base/messageCatalog.ts';
+import type { AlarmSeverity } from '../../contract/model/fleetAlarm.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { TimedText } from '../../contract/timedText.ts';
@@ -18,6 +19,12 @@ export function isRisk({ kind }: Pick<Alarm, 'kind'>): boolean {
  */
 export function isPersistent({ kind }: Pick<Alarm, 'kind'>): boolean {
   return alarmKind(kind).isPersistent === true;
+}
+
+/** Returns the severity of an alarm. */
+export function severityOf({ kind, tone }: Pick<Alarm, 'kind' | 'tone'>): AlarmSeverity {
+  if (alarmKind(kind).isInformational === true) return 'info';
+  return tone === 'fail' ? 'critical' : 'warning';
 }
 
 /** A guest that an alarm affects. */

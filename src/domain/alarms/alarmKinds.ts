@@ -35,6 +35,8 @@ export interface AlarmKindDefinition {
    * status bar.
    */
   readonly isPersistent?: boolean;
+  /** The alarm has the severity `info`. It needs no action, and does not affect the color of its cluster. */
+  readonly isInformational?: boolean;
   /**
    * The alarm starts as a warning. When it turns critical, it becomes a new alarm that an earlier acknowledgement
    * does not cover.

@@ -1,0 +1,14 @@
+import * as z from 'zod';
+
+/** The usage in percent at which a warning and a critical alarm start. */
+const usageLevelsSchema = z.object({ warning: z.number(), critical: z.number() });
+
+/** The alarm thresholds that apply to one cluster. */
+export const thresholdsSchema = z.object({
+  storage: usageLevelsSchema,
+  memory: usageLevelsSchema,
+  cpu: usageLevelsSchema,
+  /** The maximum age of the last backup of a guest that is in a backup job. `null`: only the job's schedule counts. */
+  backupAgeHours: z.number().nullable(),
+});
+export type Thresholds = z.infer<typeof thresholdsSchema>;
