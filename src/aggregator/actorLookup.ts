@@ -12,7 +12,7 @@ export function createActorLookup(
 ): ActorLookup {
   const find = async (id: string): Promise<Omit<KeyIdentity, 'id'> | null> => {
     const configuredKey = configured.find((_key, index) => configuredKeyId(index) === id);
-    if (configuredKey !== undefined) return { ...configuredKey, issuedBy: null, issuers: [] };
+    if (configuredKey !== undefined) return { clusters: null, ...configuredKey, issuedBy: null, issuers: [] };
     const all = await keys.list();
     const stored = all.find((key) => key.id === id && isUsable(key, clock.now()));
     return stored === undefined

@@ -225,6 +225,7 @@ export function resolveConfig(
       // The default actor name is stored in approval requests and the journal, so it must not change.
       actor: entry.actor ?? label ?? `key ${index + 1} of the configuration`,
       permissions: entry.permissions ?? (['view'] as const),
+      ...(entry.clusters === undefined ? {} : { clusters: entry.clusters }),
     };
   });
   const store = resolveStore(config, readVariable);

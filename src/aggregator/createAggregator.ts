@@ -8,7 +8,7 @@ import type { Clock } from '../base/clock.ts';
 import type { Disposable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Permission } from '../contract/intent/permissions.ts';
-import { apiKeyHeader } from '../contract/routes.ts';
+import { apiKeyHeader, type RouteScope } from '../contract/routes.ts';
 import { AuditUnavailableError } from './audit/auditUnavailableError.ts';
 import type { IntentService } from './changes/intentService.ts';
 import type { FleetCollector } from './collector.ts';
@@ -21,6 +21,7 @@ import type { KeyRing } from './identity/keyRing.ts';
 import type { Plugin } from './plugin/plugin.ts';
 import { registerPluginRoutes } from './plugin/registerPluginRoutes.ts';
 import { AccessCheck } from './serve/access/accessCheck.ts';
+import { requireRouteScope } from './serve/access/clusterScope.ts';
 import { rejectCrossSiteRequests } from './serve/access/sameSite.ts';
 import { registerAcknowledgementRoutes } from './serve/acknowledgementRoutes.ts';
 import { registerAuditRoutes } from './serve/auditRoutes.ts';
@@ -51,6 +52,7 @@ declare module 'fastify' {
     keyless?: boolean;
     /** The required permission, or `null` if any valid key is accepted. */
     permission?: Permission | null;
+    scope?: RouteScope;
   }
   interface FastifyRequest {
     /** The identity of the request's API key. `null` on keyless routes. */
@@ -158,9 +160,10 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
       typeof presented === 'string' ? presented : undefined,
       request.method !== 'GET',
     );
-    const { permission } = request.routeOptions.config;
+    const { permission, scope } = request.routeOptions.config;
     if (permission != null && !request.identity.permissions.includes(permission))
       throw permissionMissing(permission);
+    if (!request.is404) requireRouteScope(request.identity, scope);
   });
   app.addHook('onResponse', async (request, reply) => {
     logger.debug('request', {

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { clusterListSchema, clusterNameSchema } from './clusterLimit.ts';
 import { configSchemaMessages } from './configSchemaMessages.ts';
 import { fingerprintSchema } from './fingerprint.ts';
 import { actorSchema, permissionListSchema } from './intent/permissions.ts';
@@ -71,7 +72,7 @@ export type EndpointConfig = z.infer<typeof endpointConfigSchema>;
 
 export const clusterConfigSchema = z.strictObject({
   /** Key of the cluster in ids and routes. */
-  name: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/, configSchemaMessages.invalidClusterName()),
+  name: clusterNameSchema,
   endpoints: z.array(endpointConfigSchema).min(1),
   /**
    * The cluster CA as PEM text (`/etc/pve/pve-root-ca.pem`). Endpoints without their own TLS settings are trusted
@@ -90,6 +91,8 @@ export const apiKeyConfigSchema = z
     actor: actorSchema.optional(),
     /** Defaults to `view`. */
     permissions: permissionListSchema.optional(),
+    /** Limits the key to these clusters. Defaults to all clusters. */
+    clusters: clusterListSchema.optional(),
   })
   .refine((entry) => (entry.key === undefined) !== (entry.keyEnv === undefined), {
     error: configSchemaMessages.oneKey(),

@@ -32,6 +32,16 @@ import {
 /** Header that carries the key on every route but the keyless ones. */
 export const apiKeyHeader = 'x-proxbox-api-key';
 
+/**
+ * How a route treats a key that is limited to clusters. On every route, the server rejects a `cluster` field in the
+ * path, query or body that is outside the limit, as if that cluster did not exist.
+ * - `none`: the route involves no cluster.
+ * - `cluster`: the route concerns only the cluster in its `cluster` field.
+ * - `filtered`: the handler applies the limit to everything else that it reads or changes.
+ * - `fleet`: the route affects all clusters, so limited keys are rejected.
+ */
+export type RouteScope = 'none' | 'cluster' | 'filtered' | 'fleet';
+
 /** A route definition. The server, the client, the OpenAPI document and the tests all use the same one. */
 export interface Route<
   Params extends z.ZodType,
@@ -43,6 +53,8 @@ export interface Route<
   /** Path with `{name}` for parameters. */
   readonly path: string;
   readonly keyless: boolean;
+  /** Defaults to `fleet`, so that a new route is closed to limited keys. */
+  readonly scope?: RouteScope;
   /** The required permission. Defaults to `view`. `null` allows any valid key. */
   readonly permission?: Permission | null;
   /** Additional permissions, one of which is required depending on the request. */

@@ -25,6 +25,8 @@ export interface KeysTable {
   label: string | null;
   /** A JSON array of permissions. */
   permissions_json: string;
+  /** A JSON array of cluster names, or `null` for all clusters. */
+  clusters_json: string | null;
   /** The SHA-256 of the whole key, in hex. The key itself is never stored. */
   digest: string;
   created_at_ms: number;

@@ -1,11 +1,12 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { Emitter, type Event } from '../../base/event.ts';
+import type { ClusterLimit } from '../../contract/clusterLimit.ts';
 import type { Permission } from '../../contract/intent/permissions.ts';
 
 /** API key verification, and the keys from the configuration file. */
 
 /** The identity behind an API key. It never includes the key itself. */
-export interface KeyIdentity {
+export interface KeyIdentity extends ClusterLimit {
   readonly id: string;
   readonly label: string | null;
   /** The person or service that uses the key. */
@@ -39,7 +40,7 @@ export interface ApiKeyVerifier {
   readonly onDidRevoke: Event<string>;
 }
 
-export interface ConfiguredKey {
+export interface ConfiguredKey extends Partial<ClusterLimit> {
   readonly key: string;
   readonly label: string | null;
   readonly actor: string;
@@ -53,7 +54,7 @@ export interface ConfiguredKey {
  */
 export function createConfiguredKeys(keys: readonly ConfiguredKey[]): ApiKeyVerifier {
   const stored = keys.map(({ key, ...rest }, index) => ({
-    identity: { id: configuredKeyId(index), issuedBy: null, issuers: [], ...rest },
+    identity: { id: configuredKeyId(index), issuedBy: null, issuers: [], clusters: null, ...rest },
     digest: sha256(key),
   }));
   const revoked = new Emitter<string>();

@@ -1,6 +1,7 @@
 import { type Kysely, sql, type Transaction } from 'kysely';
 import * as z from 'zod';
 import type { Clock } from '../../base/clock.ts';
+import type { ClusterLimit } from '../../contract/clusterLimit.ts';
 import { type Permission, permissionSchema } from '../../contract/intent/permissions.ts';
 import { parseRows } from '../../contract/lenient.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
@@ -18,7 +19,7 @@ const disclosureSchema = z.object({ to: z.string(), atMs: z.number() });
 export type KeyDisclosure = z.infer<typeof disclosureSchema>;
 
 /** A stored API key, without its secret. */
-export interface StoredKey {
+export interface StoredKey extends ClusterLimit {
   readonly id: string;
   readonly actor: string;
   readonly label: string | null;
@@ -35,7 +36,7 @@ export interface StoredKey {
   readonly revokedAtMs: number | null;
 }
 
-export interface NewKey {
+export interface NewKey extends Partial<ClusterLimit> {
   readonly actor: string;
   readonly label: string | null;
   readonly permissions: readonly Permission[];
@@ -215,6 +216,7 @@ export class KeyRepository {
         actor: spec.actor,
         label: spec.label,
         permissions_json: JSON.stringify(spec.permissions),
+        clusters_json: spec.clusters == null ? null : JSON.stringify(spec.clusters),
         digest: digestOf(key),
         created_at_ms: await this.#changeTimestamp(db),
         created_by: auditActor.actor,
@@ -264,8 +266,9 @@ export function rotationsOf({
   return rotatedAtMs === null ? [] : [...earlierRotations, { to: rotatedBy ?? createdBy, atMs: rotatedAtMs }];
 }
 
+/** A limited admin key does not count, because it cannot create a key for all clusters. */
 function isAdmin(key: StoredKey): boolean {
-  return key.permissions.includes('admin');
+  return key.permissions.includes('admin') && key.clusters === null;
 }
 
 async function hasAny(db: Kysely<StoreSchema>): Promise<boolean> {
@@ -288,17 +291,19 @@ function auditDetailsOf(spec: NewKey): Readonly<Record<string, unknown>> {
     for_actor: spec.actor,
     label: spec.label,
     permissions: spec.permissions,
+    ...(spec.clusters == null ? {} : { clusters: spec.clusters }),
     expires_at: spec.expiresAtMs === null ? null : spec.expiresAtMs / 1000,
   };
 }
 
-/** Permissions that this version does not know are ignored. */
+/** Permissions that this version does not know are ignored. An unreadable cluster limit allows no cluster. */
 function toStoredKey(row: KeyRow): StoredKey {
   return {
     id: row.id,
     actor: row.actor,
     label: row.label,
     permissions: parseRows(permissionSchema, parseList(row.permissions_json)).rows,
+    clusters: row.clusters_json === null ? null : parseRows(z.string(), parseList(row.clusters_json)).rows,
     digest: row.digest,
     createdAtMs: row.created_at_ms,
     createdBy: row.created_by,

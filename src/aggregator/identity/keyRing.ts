@@ -73,13 +73,14 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
     if (stored === undefined || !matchesDigest(presented, stored.digest)) return null;
     if (!isUsable(stored, this.#options.clock.now())) return null;
     this.#usedIds.add(id);
-    const { label, actor, permissions } = stored;
+    const { label, actor, permissions, clusters } = stored;
     const all = this.#keysById;
     return {
       id,
       label,
       actor,
       permissions,
+      clusters,
       issuedBy: issuerOf(stored),
       get issuers() {
         return issuersOf(stored, all.values());

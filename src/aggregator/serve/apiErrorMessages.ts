@@ -7,6 +7,8 @@ export const apiErrorMessages = defineMessages('apiError', {
   crossOrigin: 'Cross-origin requests are not allowed.',
   permissionMissing:
     'Your API key lacks the {permission} permission. Ask an administrator for a key that has it.',
+  fleetAccessRequired:
+    'This request affects all clusters, but your API key is limited to some of them. Use a key without a cluster limit.',
 
   storeUnreachable: "The aggregator's store is unreachable",
   storeUnreachableHint:

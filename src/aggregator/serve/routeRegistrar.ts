@@ -2,10 +2,12 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { z } from 'zod';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { canAccessCluster } from '../../contract/clusterLimit.ts';
 import type { Route, SelectorQuery } from '../../contract/routes.ts';
 import { sizeLimitsOf } from '../../contract/sizeLimits.ts';
 import type { ClusterList, ClusterReader } from '../collector.ts';
 import { isPluginKey } from '../identity/apiKeys.ts';
+import { requireNamedClusters } from './access/clusterScope.ts';
 import { type ClusterResponse, failureOf, queryClusters } from './queryClusters.ts';
 import { JsonError, readJson } from './readJson.ts';
 import { ReplyError } from './replyError.ts';
@@ -67,17 +69,16 @@ export class RouteRegistrar {
       reply: FastifyReply,
     ) => unknown,
   ): void {
-    this.#add(route, (request, reply) =>
-      handler(
-        {
-          params: readParams(route.params, request),
-          query: readInput(route.query, 'query', request.query) as z.output<Query>,
-          body: readBody(route.body, request) as z.output<Body>,
-        },
-        request,
-        reply,
-      ),
-    );
+    this.#add(route, (request, reply) => {
+      const input = {
+        params: readParams(route.params, request),
+        query: readInput(route.query, 'query', request.query) as z.output<Query>,
+        body: readBody(route.body, request) as z.output<Body>,
+      };
+      if (request.identity !== null)
+        requireNamedClusters(request.identity, route.scope, Object.values(input));
+      return handler(input, request, reply);
+    });
   }
 
   /**
@@ -123,8 +124,10 @@ export class RouteRegistrar {
   /** Returns the clusters that a request selects. The NetBox plugin uses its own endpoint IDs. */
   async select(request: FastifyRequest, query: SelectorQuery): Promise<readonly ClusterReader[]> {
     const { readers, pluginClusters } = this.#options;
-    const isPlugin = request.identity !== null && isPluginKey(request.identity);
-    return selectReaders(readers, query, isPlugin ? ((await pluginClusters?.()) ?? null) : null);
+    const { identity } = request;
+    const isPlugin = identity !== null && isPluginKey(identity);
+    const visible = readers.filter(({ key }) => identity !== null && canAccessCluster(identity, key));
+    return selectReaders(visible, query, isPlugin ? ((await pluginClusters?.()) ?? null) : null);
   }
 
   /** Logs a failure as a warning once, and at debug level while it persists. */
@@ -159,6 +162,7 @@ export class RouteRegistrar {
       url: route.path.replace(/\{(\w+)\}/g, ':$1'),
       config: {
         keyless: route.keyless,
+        scope: route.scope ?? 'fleet',
         permission: route.permission === undefined ? 'view' : route.permission,
       },
       bodyLimit:

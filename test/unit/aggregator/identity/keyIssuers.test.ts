@@ -14,6 +14,7 @@ function key(
     actor,
     label: null,
     permissions: ['view', 'admin'],
+    clusters: null,
     digest: '',
     createdAtMs,
     createdBy,

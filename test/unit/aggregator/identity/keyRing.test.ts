@@ -11,6 +11,7 @@ function storedOf({ id, key }: MintedKey): StoredKey {
     actor: 'mira',
     label: null,
     permissions: ['view'],
+    clusters: null,
     digest: digestOf(key),
     createdAtMs: 0,
     createdBy: 'root',

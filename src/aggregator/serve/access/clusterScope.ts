@@ -1,0 +1,37 @@
+import { type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
+import type { RouteScope } from '../../../contract/routes.ts';
+import { apiErrorMessages } from '../apiErrorMessages.ts';
+import { ReplyError, unknownCluster } from '../replyError.ts';
+
+/** Enforces the {@link RouteScope} of a route for keys that are limited to clusters. */
+
+/** Returns the 403 for a request that affects all clusters. */
+export function fleetAccessRequired(): ReplyError {
+  return ReplyError.rejection(403, 'key_limited_to_clusters', apiErrorMessages.fleetAccessRequired());
+}
+
+/** Rejects a limited key on a route that is fleet-wide or declares no scope. */
+export function requireRouteScope(key: ClusterLimit, scope: RouteScope = 'fleet'): void {
+  if (key.clusters !== null && scope === 'fleet') throw fleetAccessRequired();
+}
+
+/**
+ * Rejects a request whose `cluster` field names a cluster outside the key's limit. The response is the same whether
+ * or not that cluster exists.
+ *
+ * @param inputs the parsed path, query and body.
+ */
+export function requireNamedClusters(
+  key: ClusterLimit,
+  scope: RouteScope | undefined,
+  inputs: readonly unknown[],
+): void {
+  if (key.clusters === null) return;
+  const named = inputs.flatMap((input) =>
+    typeof input === 'object' && input !== null && 'cluster' in input && typeof input.cluster === 'string'
+      ? [input.cluster]
+      : [],
+  );
+  if (scope === 'cluster' && named.length === 0) throw fleetAccessRequired();
+  if (!named.every((cluster) => canAccessCluster(key, cluster))) throw unknownCluster();
+}

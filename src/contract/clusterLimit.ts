@@ -1,0 +1,33 @@
+import * as z from 'zod';
+import { configSchemaMessages } from './configSchemaMessages.ts';
+
+/** Limits an API key to named clusters. */
+
+/** The name of a cluster in the configuration, which is its key in IDs and routes. */
+export const clusterNameSchema = z
+  .string()
+  .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/, configSchemaMessages.invalidClusterName());
+
+/** The clusters of a limited key. An empty list is rejected, because it could be read as "all" or as "none". */
+export const clusterListSchema = z
+  .array(clusterNameSchema)
+  .min(1, configSchemaMessages.emptyClusterList())
+  .max(1_000)
+  .transform((names) => [...new Set(names)]);
+
+/** Anything that can be limited to clusters. */
+export interface ClusterLimit {
+  /** The names of the accessible clusters. `null` allows all clusters, including future ones. */
+  readonly clusters: readonly string[] | null;
+}
+
+/** Whether a key may access a cluster. Data that belongs to no cluster (`null`) is only for unlimited keys. */
+export function canAccessCluster({ clusters }: ClusterLimit, cluster: string | null): boolean {
+  return clusters === null || (cluster !== null && clusters.includes(cluster));
+}
+
+/** Whether `outer` allows every cluster that `inner` allows. */
+export function coversClusters(outer: ClusterLimit, inner: ClusterLimit): boolean {
+  if (inner.clusters === null) return outer.clusters === null;
+  return inner.clusters.every((cluster) => canAccessCluster(outer, cluster));
+}
