@@ -9,6 +9,7 @@ import {
   type HistoryConfig,
 } from '../contract/aggregatorConfig.ts';
 import { parsePveToken, pveTokenText } from '../contract/pveToken.ts';
+import { type FleetThresholds, resolveThresholds } from './collect/fleetThresholds.ts';
 import { configFileMessages } from './configFileMessages.ts';
 import type { ConfiguredKey } from './identity/apiKeys.ts';
 import { type ResolvedNetBox, resolveNetBox } from './netbox/resolveNetBox.ts';
@@ -51,6 +52,7 @@ export interface ResolvedConfig {
   readonly allowedHosts: readonly string[];
   readonly history: HistoryConfig;
   readonly approvals: ApprovalsConfig;
+  readonly thresholds: FleetThresholds;
   /** `null` if no NetBox is configured. */
   readonly netbox: ResolvedNetBox | null;
   /** Encrypts the credentials that the NetBox plugin sends. If `null`, they are not accepted. */
@@ -247,6 +249,7 @@ export function resolveConfig(
     allowedHosts: config.allowedHosts,
     history: config.history,
     approvals: config.approvals,
+    thresholds: resolveThresholds(config),
     netbox,
     pluginEncryptionKey,
     pollIntervalMs: config.pollIntervalMs,

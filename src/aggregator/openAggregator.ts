@@ -116,6 +116,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     logger,
     random,
     pollIntervalMs: config.pollIntervalMs,
+    thresholds: config.thresholds,
     cpuTimeMs: () => {
       const { user, system } = process.cpuUsage();
       return (user + system) / 1_000;

@@ -8,6 +8,7 @@ import type {
   SectionName,
 } from '../contract/model/cluster.ts';
 import { sectionNames } from '../contract/model/sectionNames.ts';
+import { defaultThresholds } from '../contract/model/thresholds.ts';
 import type { HaStatusItem } from '../contract/wire/ha.ts';
 import { parseHaStatusText } from '../contract/wire/haStatusText.ts';
 import { badTimestampStates } from './proxboxApiNodes.ts';
@@ -85,6 +86,7 @@ export function toCluster(
     failedReplications: null,
     certificateEndMs: null,
     certificateNode: null,
+    thresholds: defaultThresholds,
     acknowledgements: [],
   };
 }

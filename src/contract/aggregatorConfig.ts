@@ -5,6 +5,7 @@ import { fingerprintSchema } from './fingerprint.ts';
 import { actorSchema, permissionListSchema } from './intent/permissions.ts';
 import { netboxConfigSchema } from './netboxConfig.ts';
 import { parsePveToken, pveTokenText } from './pveToken.ts';
+import { thresholdsConfigSchema } from './thresholdsConfig.ts';
 
 /** The schema of the aggregator's configuration file. */
 
@@ -79,6 +80,8 @@ export const clusterConfigSchema = z.strictObject({
    * under any host name if this CA signed their certificate.
    */
   ca: z.string().min(1).optional(),
+  /** Overrides the global thresholds for this cluster. */
+  thresholds: thresholdsConfigSchema.optional(),
 });
 
 export const apiKeyConfigSchema = z
@@ -181,6 +184,8 @@ export const aggregatorConfigSchema = z
     ...siteConfig,
     history: historyConfigSchema.prefault({}),
     approvals: approvalsConfigSchema.prefault({}),
+    /** The alarm thresholds of all clusters. */
+    thresholds: thresholdsConfigSchema.optional(),
     netbox: netboxConfigSchema.optional(),
     netboxPlugin: netboxPluginConfigSchema.optional(),
     /** The poll interval while a client is watching, in milliseconds. */

@@ -27,6 +27,7 @@ import type { ClusterNode, Lrm } from '../../src/contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule } from '../../src/contract/model/placement.ts';
 import { sectionNames } from '../../src/contract/model/sectionNames.ts';
 import type { ClusterStorage } from '../../src/contract/model/storage.ts';
+import { defaultThresholds } from '../../src/contract/model/thresholds.ts';
 import { type Route, routePath } from '../../src/contract/routes.ts';
 import { fleetSchemaVersion } from '../../src/contract/version.ts';
 import type { ConnectionState, ServerCapabilities } from '../../src/domain/store/fleetSource.ts';
@@ -142,6 +143,7 @@ export function buildCluster(key = 'prod', overrides: ClusterOverrides = {}): Cl
     failedReplications: null,
     certificateEndMs: null,
     certificateNode: null,
+    thresholds: defaultThresholds,
     acknowledgements: [],
     ...rest,
   };

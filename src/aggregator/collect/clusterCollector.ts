@@ -5,6 +5,7 @@ import type { SharedAcknowledgement } from '../../contract/model/acknowledgement
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import { fleetError } from '../../contract/model/createFleetError.ts';
 import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
+import type { Thresholds } from '../../contract/model/thresholds.ts';
 import { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
 import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import { buildRecords } from '../model/buildRecords.ts';
@@ -144,6 +145,11 @@ export class ClusterCollector {
   setAcknowledgements(list: readonly SharedAcknowledgement[]): void {
     if (!deepEqual(this.#records.clusters[0]?.acknowledgements, list))
       this.#updateCluster({ acknowledgements: [...list] });
+  }
+
+  /** Sets the alarm thresholds. They persist across rounds. */
+  setThresholds(thresholds: Thresholds): void {
+    if (!deepEqual(this.#records.clusters[0]?.thresholds, thresholds)) this.#updateCluster({ thresholds });
   }
 
   /**

@@ -27,6 +27,7 @@ import { ClusterLoop } from './clusterLoop.ts';
 import type { PveClusterReader } from './clusterReader.ts';
 import { ConfigChangeDetector } from './configChangeDetector.ts';
 import { DelayedRefCount } from './delayedRefCount.ts';
+import { type FleetThresholds, thresholdsOf } from './fleetThresholds.ts';
 import { readGuestDetail } from './guestDetail.ts';
 
 export interface FleetCollectorOptions {
@@ -35,6 +36,8 @@ export interface FleetCollectorOptions {
   readonly logger: Logger;
   readonly random: () => number;
   readonly pollIntervalMs: number;
+  /** If omitted, the defaults apply. */
+  readonly thresholds?: FleetThresholds;
   /** Returns the CPU time used by this process. If omitted, the poll interval never adapts to the load. */
   readonly cpuTimeMs?: AdaptivePollIntervalOptions['cpuTimeMs'];
 }
@@ -75,6 +78,8 @@ export interface MutableFleetCollector extends FleetCollector {
   add(reader: PveClusterReader): void;
   /** Removes a cluster and closes its connections. */
   remove(clusterKey: string): void;
+  /** Replaces the alarm thresholds of all clusters, and publishes the changes. */
+  setThresholds(thresholds: FleetThresholds): void;
 }
 
 /** Creates a collector that polls each cluster in its own loop and emits every change as a delta. */
@@ -84,6 +89,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
   const changed = new Emitter<FleetDelta>((error) =>
     logger.error('a fleet change listener failed', { error }),
   );
+  let { thresholds } = options;
   let seq = 0;
   let disposed = false;
 
@@ -147,6 +153,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       options.random,
       guestThrottle,
     );
+    if (thresholds !== undefined) collector.setThresholds(thresholdsOf(thresholds, reader.key));
     const loop = new ClusterLoop({
       intervalMs: () => pollInterval.intervalMs,
       delayMs,
@@ -245,6 +252,13 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       finish(member);
       emitDelta(member.published, emptyRecords());
       markDuplicates(null);
+    },
+    setThresholds(next) {
+      thresholds = next;
+      for (const member of members) {
+        member.collector.setThresholds(thresholdsOf(next, member.collector.reader.key));
+        publish(member);
+      }
     },
     snapshot,
     records: (clusterKey) => memberOf(clusterKey)?.collector.records ?? null,

@@ -4,6 +4,7 @@ import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import { nodesAtRisk } from '../../contract/model/storageRisk.ts';
+import { defaultThresholds } from '../../contract/model/thresholds.ts';
 import { type ConfiguredLocalResources, parseLocalResources } from '../../pve/localResources.ts';
 import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
 import type { GuestConfigView } from '../guestConfigs/guestConfigView.ts';
@@ -60,7 +61,8 @@ export class LocalResourceTracker implements Disposable {
     this.#guests = guests;
     this.#onlineNodes = online;
     this.#replicas.setReadable(isReadable);
-    const atRisk = new Set(storages.flatMap(nodesAtRisk));
+    const thresholds = clusters[0]?.thresholds ?? defaultThresholds;
+    const atRisk = new Set(storages.flatMap((storage) => nodesAtRisk(storage, thresholds)));
     this.#configs.setGuests(
       guests.filter((guest) => isTracked(guest, atRisk)),
       { online, isReadable },

@@ -1,6 +1,7 @@
 import { lastArmedMs } from '../../contract/model/changeTime.ts';
 import type { Cluster, HaFencing, HaMaster } from '../../contract/model/cluster.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
+import { defaultThresholds } from '../../contract/model/thresholds.ts';
 import { clusterMode, clusterNameFromStatus } from '../../pve/clusterStatus.ts';
 import { masterState, parseHaStatusText, schedulerOf } from '../../pve/haStatus.ts';
 import type { BuildContext } from './buildContext.ts';
@@ -56,6 +57,7 @@ export function buildCluster(
     failedReplications: context.localResources.failed == null ? null : [...context.localResources.failed],
     certificateEndMs: context.metadata.certificates?.endMs ?? null,
     certificateNode: context.metadata.certificates?.endNode ?? null,
+    thresholds: previous?.thresholds ?? defaultThresholds,
     acknowledgements: previous?.acknowledgements ?? [],
   };
 }

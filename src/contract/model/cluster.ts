@@ -13,6 +13,7 @@ import { failedReplicationSchema } from './failedReplication.ts';
 import { fleetErrorSchema } from './fleetError.ts';
 import { missingPrivilegeSchema } from './missingPrivilege.ts';
 import { type SectionName, sectionNames } from './sectionNames.ts';
+import { defaultThresholds, thresholdsSchema } from './thresholds.ts';
 import { unexpectedStopSchema } from './unexpectedStop.ts';
 
 /** The cluster record, with its quorum, HA status, endpoints and data freshness. */
@@ -205,6 +206,8 @@ export const clusterSchema = z.object({
   certificateEndMs: lenientNumber,
   /** The node with that certificate. Servers without this field report the responding node's certificate. */
   certificateNode: lenientText,
+  /** The alarm thresholds from the server's configuration. */
+  thresholds: thresholdsSchema.catch(defaultThresholds).default(defaultThresholds),
   /** The acknowledged alarms. */
   acknowledgements: lenientRows(sharedAcknowledgementSchema),
 });

@@ -17,7 +17,7 @@ export const capacityAlarmMessages = defineMessages('capacityAlarm', {
   possibleGuests: '{count} {count:guest|guests} may have disks on this storage.',
   morePossibleGuests: '{count} more {count:guest|guests} may have disks on it.',
 
-  outOfMemory: 'out of memory',
+  outOfMemory: 'low on memory',
   outOfMemoryExplanation: 'The kernel will kill guests when the node runs out of memory.',
   cpuOverloaded: 'CPU overloaded',
   cpuOverloadedExplanation:

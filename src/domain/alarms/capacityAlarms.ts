@@ -1,9 +1,10 @@
 import { compareNatural } from '../../base/text.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { isNearlyFull, nodesAtRisk } from '../../contract/model/storageRisk.ts';
+import { usageLevel } from '../../contract/model/thresholds.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { inactiveStatusOf } from '../states/guestStates.ts';
-import { isNodeOffline, overloadRatio } from '../states/nodeStates.ts';
+import { isNodeOffline } from '../states/nodeStates.ts';
 import type { StateLabel } from '../states/states.ts';
 import { nameText, storageLabel } from '../text/labels.ts';
 import { drainButton, operationButton } from '../text/operationButtons.ts';
@@ -23,7 +24,7 @@ export function storageAlarms({ source, entry }: AlarmContext): Alarm[] {
     const state = source.health(id)?.state;
     if (storage === undefined || state === undefined) return [];
     const { guests, unknownCount } = guestsOn({ source, entry }, storage);
-    const isFull = isNearlyFull(storage);
+    const isFull = isNearlyFull(storage, entry.record.thresholds);
     return [
       clusterAlarm(entry, {
         kind: isFull ? 'storageFull' : 'storageAway',
@@ -31,7 +32,7 @@ export function storageAlarms({ source, entry }: AlarmContext): Alarm[] {
         recordId: id,
         subject: messages.storage({ storage: storageLabel(storage) }),
         condition: storageCondition(state),
-        impact: storageImpact(storage, state.tone === 'fail', guests.length, unknownCount),
+        impact: storageImpact(storage, isFull, state.tone === 'fail', guests.length, unknownCount),
         explanation: [state.explanation, ...describeStorageUsers(guests.length, unknownCount)].join(' '),
         guests,
         actions: [
@@ -58,6 +59,7 @@ function storageCondition({ params: { percent, nodes } }: StateView): StateLabel
 /** @param unknownCount the number of running guests whose disk locations are not known yet. */
 function storageImpact(
   storage: ClusterStorage,
+  isFull: boolean,
   isImminent: boolean,
   knownCount: number,
   unknownCount: number,
@@ -65,8 +67,7 @@ function storageImpact(
   const count = knownCount + unknownCount;
   if (count === 0) return storage.content.includes('backup') ? messages.backupsAtRisk : messages.writesAtRisk;
   const isExact = unknownCount === 0;
-  if (!isNearlyFull(storage))
-    return (isExact ? messages.guestsMayFreeze : messages.maxGuestsMayFreeze).message({ count });
+  if (!isFull) return (isExact ? messages.guestsMayFreeze : messages.maxGuestsMayFreeze).message({ count });
   if (isImminent)
     return (isExact ? messages.guestsAboutToStop : messages.maxGuestsAboutToStop).message({ count });
   return (isExact ? alarmMessages.guestsAtRisk : messages.maxGuestsAtRisk).message({ count });
@@ -90,7 +91,9 @@ function guestsOn(
 ): { readonly guests: readonly AlarmGuest[]; readonly unknownCount: number } {
   const guests: AlarmGuest[] = [];
   let unknownCount = 0;
-  for (const node of nodesAtRisk(storage).filter((name) => !source.isOffline(entry.id, name)))
+  for (const node of nodesAtRisk(storage, entry.record.thresholds).filter(
+    (name) => !source.isOffline(entry.id, name),
+  ))
     for (const id of source.index(entry.id).guestsOn(node)) {
       const guest = source.guest(id);
       if (guest === undefined || guest.template || inactiveStatusOf(guest) !== null) continue;
@@ -108,8 +111,11 @@ export function loadAlarms({ source, entry }: AlarmContext): Alarm[] {
     if (node === undefined || isNodeOffline(node) === true) return [];
     const { cpuRatio, memoryBytes, maxMemoryBytes } = node;
     const memory = memoryBytes === null || !maxMemoryBytes ? null : memoryBytes / maxMemoryBytes;
-    const isOutOfMemory = memory !== null && memory >= overloadRatio;
-    if (!isOutOfMemory && (cpuRatio === null || cpuRatio < overloadRatio)) return [];
+    const memoryLevel = usageLevel(memory, entry.record.thresholds.memory);
+    const cpuLevel = usageLevel(cpuRatio, entry.record.thresholds.cpu);
+    const level = cpuLevel === 'critical' ? cpuLevel : (memoryLevel ?? cpuLevel);
+    if (level === null) return [];
+    const isOutOfMemory = memoryLevel === level;
     const guests = [...index.guestsOn(node.name)].flatMap((guestId) => {
       const guest = source.guest(guestId);
       if (guest === undefined || guest.template || guest.status === 'stopped') return [];
@@ -118,7 +124,7 @@ export function loadAlarms({ source, entry }: AlarmContext): Alarm[] {
     return [
       clusterAlarm(entry, {
         kind: 'nodeExhausted',
-        tone: isOutOfMemory ? 'fail' : 'warn',
+        tone: level === 'critical' ? 'fail' : 'warn',
         icon: 'dashboard',
         recordId: id,
         subject: nameText(node.name),

@@ -95,6 +95,7 @@ export function contextSignature(context: ClusterContext): string {
     context.cluster.placementModel,
     context.haUsed,
     JSON.stringify(context.cluster.missingRights),
+    JSON.stringify(context.cluster.thresholds),
     ...sectionNames.filter((name) => context.cluster.sections[name].state === 'failed'),
   ].join('\n');
 }

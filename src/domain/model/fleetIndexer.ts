@@ -127,11 +127,11 @@ export class FleetIndexer {
     this.#lastKnown.set(clusterId, context.lastKnown);
     change.contexts.add(clusterId);
     if (isFirstContext) return;
-    // The state of a group depends on the cluster's placement model, which is part of the signature.
+    // Groups depend on the cluster's placement model and storages on its thresholds. Both are part of the signature.
     const index = this.index(clusterId);
-    for (const id of index.ids.group) {
+    for (const id of [...index.ids.group, ...index.ids.storage]) {
       const health = recordHealth(this.#model, id, clusterId, this.#clock.now());
-      if (health !== undefined) index.setHealth(id, health);
+      if (health !== undefined && index.setHealth(id, health)) change.changed.add(id);
     }
   }
 

@@ -141,15 +141,15 @@ export function evaluateStorage(storage: ClusterStorage, context: StorageContext
   // Time-dependent, because a node that has just started gets a grace period to report the storage.
   return {
     state,
-    category: storageCategory(storage, state),
+    category: storageCategory(isNearlyFull(storage, context.thresholds), state),
     isTimeDependent: storage.silentNodes.length > 0,
   };
 }
 
-function storageCategory(storage: ClusterStorage, { tone }: StateView): string | null {
+function storageCategory(isFull: boolean, { tone }: StateView): string | null {
   if (tone === 'unknown') return rollUpMessages.notReported();
   if (!isProblemTone(tone)) return null;
-  return tone === 'fail' || isNearlyFull(storage) ? rollUpMessages.full() : rollUpMessages.unavailable();
+  return isFull ? rollUpMessages.full() : rollUpMessages.unavailable();
 }
 
 /** Incrementally maintained counts of the records of one kind in one cluster, by tone and by category. */

@@ -2,6 +2,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
+import { defaultThresholds } from '../../contract/model/thresholds.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { inactiveStatusOf, unexpectedStopReason } from '../states/guestStates.ts';
 import { parseFleetId } from './fleetIds.ts';
@@ -102,6 +103,7 @@ export function recordHealth(
         (node, name) => model.isOffline(clusterId, name) || node?.status === 'unknown',
       ),
       startingNodes: nodesWhere((node) => node?.uptimeS == null || node.uptimeS < storageGraceS),
+      thresholds: model.cluster(clusterId)?.thresholds ?? defaultThresholds,
     });
   }
   if (id.startsWith('rule:')) {

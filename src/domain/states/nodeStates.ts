@@ -9,9 +9,6 @@ import { nodeStateMessages as messages } from './nodeStateMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { notReportedState, stateView, unrecognizedState } from './states.ts';
 
-/** Memory or CPU usage above this ratio leaves too little for the host itself. */
-export const overloadRatio = 0.95;
-
 /**
  * What HA does with the guests of a node that shuts down or reboots cleanly, as its LRM announced: it restarts them on other
  * nodes (`failover`) or leaves them stopped until the node is back (`freeze`). The shutdown policy decides which.

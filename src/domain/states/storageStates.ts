@@ -1,13 +1,11 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
-import { mayHoldDisks, storageWarnRatio } from '../../contract/model/storageRisk.ts';
+import { mayHoldDisks } from '../../contract/model/storageRisk.ts';
+import { type Thresholds, usageLevel } from '../../contract/model/thresholds.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from './states.ts';
 import { storageStateMessages as messages } from './storageStateMessages.ts';
-
-/** At this usage ratio, a storage may fill up and stop its guests at any moment. */
-const storageFailRatio = 0.95;
 
 /** The inputs for a storage's state that its own record does not contain. */
 export interface StorageContext {
@@ -15,20 +13,22 @@ export interface StorageContext {
   readonly offlineNodes: ReadonlySet<string>;
   /** Nodes that have just started and may not have checked their storages yet. */
   readonly startingNodes: ReadonlySet<string>;
+  readonly thresholds: Thresholds;
 }
 
 /** Returns the state of a storage: its usage, and whether its nodes can reach it. */
 export function storageState(
   storage: ClusterStorage,
-  { offlineNodes, startingNodes }: StorageContext,
+  { offlineNodes, startingNodes, thresholds }: StorageContext,
 ): StateView {
   const { nodes, silentNodes, usedRatio } = storage;
   if (nodes.length > 0 && nodes.every((node) => offlineNodes.has(node)))
     return notReportedState(messages.nodesOffline({ count: nodes.length }));
-  if (usedRatio !== null && usedRatio >= storageWarnRatio)
+  const level = usageLevel(usedRatio, thresholds.storage);
+  if (usedRatio !== null && level !== null)
     return stateView(
       messages.full.message({ percent: formatPercent(usedRatio) }),
-      usedRatio >= storageFailRatio ? 'fail' : 'warn',
+      level === 'critical' ? 'fail' : 'warn',
       'database',
       fullExplanation(storage, usedRatio >= 1),
       messages.fullNextStep(),

@@ -1,4 +1,5 @@
 import { formatBytes } from '../../base/format.ts';
+import type { UsageLevels } from '../../contract/model/thresholds.ts';
 import type { Cell, TableModel, TableRow } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import {
@@ -55,6 +56,7 @@ function clusterRow(model: FleetModel, entry: ClusterEntry, nowMs: number): Tabl
   const name = isStale ? capacityMessages.staleCluster({ cluster }) : cluster;
   const { tone } = clusterState(model, context, entry.id);
   const hidden = explainHiddenData(entry.record, 'storages');
+  const { thresholds } = entry.record;
   return {
     id: entry.id,
     tone,
@@ -62,10 +64,13 @@ function clusterRow(model: FleetModel, entry: ClusterEntry, nowMs: number): Tabl
     cells: {
       cluster: { text: name, action: { kind: 'open', id: entry.id } },
       memory: freeCell(memory),
-      memoryUse: usageCell(memory, freeCapacityText(memory)),
-      cpu: usageCell(cpu, cpuText(cpu)),
+      memoryUse: usageCell(memory, thresholds.memory, freeCapacityText(memory)),
+      cpu: usageCell(cpu, thresholds.cpu, cpuText(cpu)),
       storage: hidden === null ? freeCell(storage) : unknownCell(hidden),
-      storageUse: hidden === null ? usageCell(storage, freeCapacityText(storage)) : unknownCell(hidden),
+      storageUse:
+        hidden === null
+          ? usageCell(storage, thresholds.storage, freeCapacityText(storage))
+          : unknownCell(hidden),
     },
     open: { kind: 'open', id: entry.id },
     problem: tone === 'fail' || tone === 'warn',
@@ -81,8 +86,8 @@ function freeCell(usage: Usage | null): Cell {
     : { text: formatBytes(usage.max - usage.used), hint: text, sort: usage.used - usage.max };
 }
 
-function usageCell(usage: Usage | null, hint: string | null): Cell {
-  return ratioCell(usage === null ? null : ratioOf(usage), hint);
+function usageCell(usage: Usage | null, levels: UsageLevels, hint: string | null): Cell {
+  return ratioCell(usage === null ? null : ratioOf(usage), levels, hint);
 }
 
 /** Builds the table of storages, fullest first. */
@@ -93,7 +98,9 @@ export function storageTable(
 ): TableModel {
   const rows = entries.flatMap((entry) => {
     const cluster = clusterDisplayName(model, entry);
-    return [...model.index(entry.id).ids.storage].flatMap((id) => storageRow(model, id, cluster) ?? []);
+    return [...model.index(entry.id).ids.storage].flatMap(
+      (id) => storageRow(model, id, cluster, entry.record.thresholds.storage) ?? [],
+    );
   });
   return {
     id: 'storages',
@@ -135,7 +142,12 @@ function storageStatusLabel({ tone, code, label }: StateView): string {
   return tone === 'calm' ? capacityMessages.available() : label;
 }
 
-function storageRow(model: FleetModel, id: string, cluster: string): TableRow | undefined {
+function storageRow(
+  model: FleetModel,
+  id: string,
+  cluster: string,
+  levels: UsageLevels,
+): TableRow | undefined {
   const storage = model.storage(id);
   const state = model.state(id);
   if (storage === undefined || state === undefined) return undefined;
@@ -156,7 +168,7 @@ function storageRow(model: FleetModel, id: string, cluster: string): TableRow | 
       storage: { text: name, action: { kind: 'open', id } },
       cluster: { text: cluster },
       node: { text: node, ...(storage.node === null ? { hint: storage.nodes.join(', ') } : {}) },
-      use: ratioCell(storage.usedRatio, free),
+      use: ratioCell(storage.usedRatio, levels, free),
       free:
         free === null || freeBytes === null
           ? unknownCell(stateMessages.notReportedExplanation())

@@ -75,11 +75,12 @@ function nodeCells(model: FleetModel, id: string, entry: ClusterEntry, state: St
     },
     lrm: stateCell(isLrmOutdated ? lastKnownState(lrm) : lrm),
     ha: { text: String(resources), sort: resources },
-    cpu: ratioCell(node.cpuRatio, null),
+    cpu: ratioCell(node.cpuRatio, entry.record.thresholds.cpu, null),
     memory: ratioCell(
       node.memoryBytes === null || node.maxMemoryBytes === null || node.maxMemoryBytes === 0
         ? null
         : node.memoryBytes / node.maxMemoryBytes,
+      entry.record.thresholds.memory,
       node.maxMemoryBytes === null
         ? null
         : haTableMessages.totalMemory({ size: formatBytes(node.maxMemoryBytes) }),

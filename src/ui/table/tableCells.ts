@@ -1,7 +1,7 @@
 import { formatPercent } from '../../base/format.ts';
+import { type UsageLevels, usageLevel } from '../../contract/model/thresholds.ts';
 import type { Cell } from '../../contract/panels.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
-import { overloadRatio } from '../../domain/states/nodeStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { timedLabelOf } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -26,14 +26,14 @@ export function unknownCell(hint: string): Cell {
   return { text: commonMessages.unknown(), hint, sort: -1 };
 }
 
-/** Creates a percentage cell, which gets the warning tone when the resource is nearly exhausted. */
-export function ratioCell(ratio: number | null, hint: string | null): Cell {
+/** Creates a percentage cell, which gets the warning tone once the usage reaches a threshold. */
+export function ratioCell(ratio: number | null, levels: UsageLevels, hint: string | null): Cell {
   if (ratio === null) return unknownCell(stateMessages.notReportedExplanation());
   return {
     text: formatPercent(ratio),
     ratio,
     sort: ratio,
-    ...(ratio >= overloadRatio ? { tone: 'warn' } : {}),
+    ...(usageLevel(ratio, levels) === null ? {} : { tone: 'warn' }),
     ...(hint === null ? {} : { hint }),
   };
 }

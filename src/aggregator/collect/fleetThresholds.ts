@@ -1,0 +1,47 @@
+import type { AggregatorConfig } from '../../contract/aggregatorConfig.ts';
+import { defaultThresholds, type Thresholds, type UsageLevels } from '../../contract/model/thresholds.ts';
+import type { ThresholdsConfig, UsageLevelsConfig } from '../../contract/thresholdsConfig.ts';
+
+/** The alarm thresholds of all clusters, with inherited values filled in. */
+export interface FleetThresholds {
+  /** Applies to every cluster that is not in `byCluster`, including those added at runtime. */
+  readonly global: Thresholds;
+  readonly byCluster: ReadonlyMap<string, Thresholds>;
+}
+
+/** Merges the defaults, the global thresholds and those of each cluster. */
+export function resolveThresholds(
+  config: Pick<AggregatorConfig, 'thresholds' | 'clusters'>,
+): FleetThresholds {
+  const global = override(defaultThresholds, config.thresholds);
+  return {
+    global,
+    byCluster: new Map(
+      config.clusters.flatMap(({ name, thresholds }) =>
+        thresholds === undefined ? [] : [[name, override(global, thresholds)]],
+      ),
+    ),
+  };
+}
+
+/** Returns the thresholds that apply to a cluster. */
+export function thresholdsOf({ global, byCluster }: FleetThresholds, clusterKey: string): Thresholds {
+  return byCluster.get(clusterKey) ?? global;
+}
+
+function override(inherited: Thresholds, own: ThresholdsConfig = {}): Thresholds {
+  return {
+    storage: overrideLevels(inherited.storage, own.storage),
+    memory: overrideLevels(inherited.memory, own.memory),
+    cpu: overrideLevels(inherited.cpu, own.cpu),
+    backupAgeHours: own.backupAgeHours === undefined ? inherited.backupAgeHours : own.backupAgeHours,
+  };
+}
+
+/** An inherited level moves to the configured one if it would otherwise be on the wrong side of it. */
+function overrideLevels(inherited: UsageLevels, own: UsageLevelsConfig = {}): UsageLevels {
+  const warning = own.warning ?? Math.min(inherited.warning, own.critical ?? 100);
+  const critical =
+    own.critical ?? (inherited.critical === null ? null : Math.max(inherited.critical, warning));
+  return { warning, critical };
+}

@@ -1,0 +1,67 @@
+import assert from 'node:assert/strict';
+import { thresholdsOf } from '../../../../src/aggregator/collect/fleetThresholds.ts';
+import { ConfigError, parseConfig, resolveConfig } from '../../../../src/aggregator/config.ts';
+import { defaultThresholds, usageLevel } from '../../../../src/contract/model/thresholds.ts';
+
+const endpoints = [{ url: 'https://pve.example.net', noCredential: true }];
+
+function resolve(global: unknown, own?: unknown) {
+  const clusters = [
+    { name: 'own', endpoints, thresholds: own },
+    { name: 'other', endpoints },
+  ];
+  const { thresholds } = resolveConfig(parseConfig({ thresholds: global, clusters }), {});
+  return { own: thresholdsOf(thresholds, 'own'), other: thresholdsOf(thresholds, 'other') };
+}
+
+describe('configured thresholds', () => {
+  it('default to the built-in values', () => {
+    assert.deepEqual(resolve(undefined).own, defaultThresholds);
+  });
+
+  it('are inherited value by value', () => {
+    const { own, other } = resolve(
+      { storage: { warning: 70, critical: 85 }, backupAgeHours: 30 },
+      { storage: { warning: 60 }, cpu: { critical: 99 }, backupAgeHours: null },
+    );
+    assert.deepEqual(own, {
+      ...defaultThresholds,
+      storage: { warning: 60, critical: 85 },
+      cpu: { warning: 95, critical: 99 },
+    });
+    assert.deepEqual(other, {
+      ...defaultThresholds,
+      storage: { warning: 70, critical: 85 },
+      backupAgeHours: 30,
+    });
+  });
+
+  it('move an inherited level that would contradict the configured one', () => {
+    const { own } = resolve({ storage: { warning: 97 } }, { memory: { critical: 80 } });
+    assert.deepEqual(own.storage, { warning: 97, critical: 97 });
+    assert.deepEqual(own.memory, { warning: 80, critical: 80 });
+  });
+
+  for (const [value, path] of [
+    [{ storage: { warning: 0.9 } }, 'storage.warning'],
+    [{ memory: { critical: 101 } }, 'memory.critical'],
+    [{ cpu: { warning: '90%' } }, 'cpu.warning'],
+    [{ cpu: { warning: 90, critical: 80 } }, 'cpu.warning'],
+    [{ backupAgeHours: 0 }, 'backupAgeHours'],
+    [{ disk: {} }, 'disk'],
+  ] as const)
+    it(`reject ${JSON.stringify(value)} with its path`, () => {
+      assert.throws(
+        () => resolve(undefined, value),
+        (error) => error instanceof ConfigError && error.message.includes(`clusters[0].thresholds.${path}`),
+      );
+    });
+
+  it('are reached at exactly their percentage', () => {
+    const levels = { warning: 57, critical: 58 };
+    assert.deepEqual(
+      [null, 0.56, 0.57, 0.58].map((ratio) => usageLevel(ratio, levels)),
+      [null, null, 'warning', 'critical'],
+    );
+  });
+});
