@@ -9,6 +9,7 @@ import type { Disposable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Permission } from '../contract/intent/permissions.ts';
 import { apiKeyHeader, type RouteScope } from '../contract/routes.ts';
+import type { AlarmEngine } from './alarms/alarmEngine.ts';
 import { AuditUnavailableError } from './audit/auditUnavailableError.ts';
 import type { IntentService } from './changes/intentService.ts';
 import type { FleetCollector } from './collector.ts';
@@ -24,6 +25,7 @@ import { AccessCheck } from './serve/access/accessCheck.ts';
 import { requireRouteScope } from './serve/access/clusterScope.ts';
 import { rejectCrossSiteRequests } from './serve/access/sameSite.ts';
 import { registerAcknowledgementRoutes } from './serve/acknowledgementRoutes.ts';
+import { registerAlarmRoutes } from './serve/alarmRoutes.ts';
 import { registerAuditRoutes } from './serve/auditRoutes.ts';
 import { registerClusterRoutes } from './serve/clusterRoutes.ts';
 import { registerConsoleRoutes } from './serve/consoleRoutes.ts';
@@ -64,6 +66,8 @@ export interface AggregatorOptions {
   readonly collector: FleetCollector;
   /** The timeline recorder. The caller disposes of it. */
   readonly history: HistoryRecorder;
+  /** The alarm engine. The caller disposes of it. Without it, there are no alarm routes. */
+  readonly alarms?: AlarmEngine;
   readonly keys: ApiKeyVerifier;
   /** The services that can make changes. `null` on a read-only aggregator. */
   readonly writeServices: WriteServices | null;
@@ -196,6 +200,8 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     maxAgeMs: options.maxAgeMs ?? 5_000,
     waitMs: options.fleetTimeoutMs ?? 2_000,
   });
+  const { alarms } = options;
+  if (alarms !== undefined) registerAlarmRoutes(registrar, { alarms, collector });
   const addressIndex = new FleetAddressIndex(collector);
   registerDetailRoutes(registrar, {
     collector,

@@ -5,6 +5,7 @@ import type { Logger } from '../base/logger.ts';
 import type { ApprovalsConfig, HistoryConfig } from '../contract/aggregatorConfig.ts';
 import { createActorLookup } from './actorLookup.ts';
 import { isSameActor } from './actorNames.ts';
+import { AlarmEngine } from './alarms/alarmEngine.ts';
 import { readClusterTime } from './changes/clusterTime.ts';
 import type { IntentCluster } from './changes/intentCluster.ts';
 import { IntentService } from './changes/intentService.ts';
@@ -73,6 +74,7 @@ export interface OpenedAggregator {
   readonly app: Aggregator['app'];
   readonly collector: FleetCollector;
   readonly history: HistoryRecorder;
+  readonly alarms: AlarmEngine;
   /** `null` without a store. */
   readonly writeServices: WriteServices | null;
   /** Resolves when all runs started by this process have ended. */
@@ -123,6 +125,13 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     },
   });
   clusters.collector = collector;
+  const alarms = new AlarmEngine({
+    collector,
+    clock,
+    logger,
+    maxAgeMs: config.pollIntervalMs,
+    waitMs: input.fleetTimeoutMs ?? 2_000,
+  });
   const history = recordHistory({
     collector,
     // A getter, because clusters can be added at runtime.
@@ -188,6 +197,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     netbox: syncsNetBox ? async () => registeredSync?.current() ?? configuredSync : null,
     plugin,
     history,
+    alarms,
     keys: writeServices === null ? configuredKeys : combineVerifiers(configuredKeys, writeServices.keyRing),
     writeServices,
     rateLimitPerMinute: config.rateLimitPerMinute,
@@ -200,6 +210,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     app: aggregator.app,
     collector,
     history,
+    alarms,
     writeServices,
     waitForRuns: async () => writeServices?.intent.runs.allSettled(),
     async dispose() {
@@ -213,6 +224,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       writeServices?.keyRing.dispose();
       writeServices?.bootstrapSecret?.dispose();
       await history.dispose();
+      alarms.dispose();
       collector.dispose();
       await writeServices?.store.close();
     },

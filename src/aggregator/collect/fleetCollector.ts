@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
-import { Emitter } from '../../base/event.ts';
+import { Emitter, type Event } from '../../base/event.ts';
 import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import { productVersion } from '../../base/productVersion.ts';
@@ -78,6 +78,9 @@ export interface MutableFleetCollector extends FleetCollector {
   add(reader: PveClusterReader): void;
   /** Removes a cluster and closes its connections. */
   remove(clusterKey: string): void;
+  /** Whether the clusters are polled continuously, because a handle from `watch` is held. */
+  readonly isPolling: boolean;
+  readonly onDidChangePolling: Event<boolean>;
   /** Replaces the alarm thresholds of all clusters, and publishes the changes. */
   setThresholds(thresholds: FleetThresholds): void;
 }
@@ -206,9 +209,12 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
     members.filter(({ collector }) => key === undefined || collector.reader.key === key);
 
   const active = { loops: false, guestConfigs: false };
+  const pollingChanged = new Emitter<boolean>();
   const loops = new DelayedRefCount(clock, (isActive) => {
+    if (active.loops === isActive) return;
     active.loops = isActive;
     for (const { loop } of members) loop.setEnabled(isActive);
+    pollingChanged.fire(isActive);
   });
   const guestConfigs = new DelayedRefCount(clock, (isActive) => {
     active.guestConfigs = isActive;
@@ -260,6 +266,10 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
         publish(member);
       }
     },
+    get isPolling() {
+      return active.loops;
+    },
+    onDidChangePolling: pollingChanged.event,
     snapshot,
     records: (clusterKey) => memberOf(clusterKey)?.collector.records ?? null,
     onDidChange: changed.event,

@@ -35,6 +35,7 @@ export function byVmid(a: { readonly id: string }, b: { readonly id: string }): 
   return vmidOf(a.id) - vmidOf(b.id);
 }
 
-function vmidOf(id: string): number {
+/** Returns the VMID in the id of a guest or HA resource. */
+export function vmidOf(id: string): number {
   return Number(id.slice(Math.max(id.lastIndexOf('/'), id.lastIndexOf(':')) + 1));
 }

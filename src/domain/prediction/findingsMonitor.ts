@@ -55,6 +55,25 @@ export class FindingsMonitor implements Disposable {
     for (const { id } of this.#model.clusters()) this.#schedule(id, debounceMs);
   }
 
+  /** Checks a cluster without the usual delay if its findings are pending. Resolves when that check has run. */
+  ensure(clusterId: string): Promise<void> {
+    if (!this.isPending(clusterId) || this.#model.clusterEntry(clusterId) === undefined)
+      return Promise.resolve();
+    this.#schedule(clusterId, 0);
+    return new Promise((resolve) => {
+      const subscription = this.onDidCheck((id) => {
+        if (id !== clusterId) return;
+        subscription.dispose();
+        resolve();
+      });
+    });
+  }
+
+  /** Whether a cluster's findings are missing or known to be outdated. */
+  isPending(clusterId: string): boolean {
+    return this.#states.get(clusterId)?.pendingCheck != null || this.#model.findings(clusterId) === undefined;
+  }
+
   dispose(): void {
     this.#subscription.dispose();
     for (const clusterId of [...this.#states.keys()]) this.#remove(clusterId);

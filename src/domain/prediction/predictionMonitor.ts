@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
@@ -47,6 +48,14 @@ export class PredictionMonitor implements Disposable {
   readonly #delays = new Map<string, number>();
   readonly #records: PredictionChangeDetector;
   readonly #subscription: Disposable;
+  /** Clusters that are waiting for their next evaluation to start. */
+  readonly #delayed = new Set<string>();
+  /** Clusters that were evaluated at least once. */
+  readonly #evaluated = new Set<string>();
+  readonly #finished = new Emitter<string>();
+
+  /** Fires with the id of a cluster after each evaluation, regardless of the result. */
+  readonly onDidFinish: Event<string> = this.#finished.event;
 
   constructor(model: FleetModel, clock: Clock) {
     this.#model = model;
@@ -58,7 +67,38 @@ export class PredictionMonitor implements Disposable {
     for (const { id } of model.clusters()) this.#schedule(id);
   }
 
+  /** Whether a cluster's results are missing or known to be outdated. */
+  isPending(clusterId: string): boolean {
+    return this.#steps.has(clusterId) || !this.#evaluated.has(clusterId);
+  }
+
+  /** Computes the recovery prediction for a cluster's offline nodes now, if it is missing. */
+  ensureRecovery(clusterId: string): void {
+    const offlineNodes = this.#model.offlineNodes(clusterId);
+    if (offlineNodes.length === 0 || this.#model.recoveryPrediction(clusterId) !== undefined) return;
+    const snapshot = clusterSnapshotOf(this.#model, clusterId);
+    if (snapshot !== null)
+      this.#model.setRecoveryPrediction(clusterId, predictRecovery(snapshot, offlineNodes));
+  }
+
+  /** Evaluates a cluster without the usual delay if its results are pending. Resolves when that evaluation ends. */
+  ensure(clusterId: string): Promise<void> {
+    if (!this.isPending(clusterId)) return Promise.resolve();
+    if (this.#delayed.delete(clusterId) || !this.#steps.has(clusterId)) {
+      this.#steps.get(clusterId)?.dispose();
+      this.#enqueue(clusterId, 0, () => this.#evaluate(clusterId));
+    }
+    return new Promise((resolve) => {
+      const subscription = this.onDidFinish((id) => {
+        if (id !== clusterId) return;
+        subscription.dispose();
+        resolve();
+      });
+    });
+  }
+
   dispose(): void {
+    this.#finished.dispose();
     this.#subscription.dispose();
     for (const step of this.#steps.values()) step.dispose();
     this.#steps.clear();
@@ -72,7 +112,10 @@ export class PredictionMonitor implements Disposable {
       this.#steps.get(clusterId)?.dispose();
       this.#enqueue(clusterId, 0, () => this.#evaluate(clusterId), true);
     } else if (this.#steps.has(clusterId)) this.#outdated.add(clusterId);
-    else this.#enqueue(clusterId, this.#delays.get(clusterId) ?? debounceMs, () => this.#evaluate(clusterId));
+    else {
+      this.#delayed.add(clusterId);
+      this.#enqueue(clusterId, this.#delays.get(clusterId) ?? debounceMs, () => this.#evaluate(clusterId));
+    }
   }
 
   #enqueue(clusterId: string, delayMs: number, step: () => void, isUrgent = false): void {
@@ -82,9 +125,12 @@ export class PredictionMonitor implements Disposable {
   #evaluate(clusterId: string): void {
     // The snapshot includes all changes up to now.
     this.#outdated.delete(clusterId);
+    this.#delayed.delete(clusterId);
     const snapshot = clusterSnapshotOf(this.#model, clusterId);
     if (snapshot === null) {
       this.#steps.delete(clusterId);
+      this.#evaluated.delete(clusterId);
+      this.#finished.fire(clusterId);
       return;
     }
     this.#records.track(clusterId);
@@ -126,7 +172,9 @@ export class PredictionMonitor implements Disposable {
   #finish(clusterId: string, publish: () => void): void {
     this.#steps.delete(clusterId);
     const isOutdated = this.#outdated.delete(clusterId);
+    this.#evaluated.add(clusterId);
     publish();
     if (isOutdated) this.#schedule(clusterId);
+    this.#finished.fire(clusterId);
   }
 }
