@@ -1,6 +1,6 @@
 import type { Event } from '../base/event.ts';
 import type { Disposable } from '../base/lifecycle.ts';
-import type { SharedAcknowledgement } from '../contract/model/acknowledgement.ts';
+import type { Suppressions } from '../contract/model/acknowledgement.ts';
 import type { ClusterAddresses } from '../contract/model/clusterAddresses.ts';
 import type { FleetDelta, FleetRecords, FleetSnapshot } from '../contract/model/fleet.ts';
 import type { FleetError } from '../contract/model/fleetError.ts';
@@ -101,8 +101,8 @@ export interface FleetCollector extends Disposable {
   ensureLocalResources(clusterKey: string, vmids: Iterable<number>, waitMs: number): Promise<void>;
   /** Processes a cluster's task list. Guest configurations that these tasks changed are read again. */
   recordTasks(clusterKey: string, result: ListResult): void;
-  /** Stores alarm acknowledgements in a cluster's record. */
-  setAcknowledgements(clusterKey: string, list: readonly SharedAcknowledgement[]): void;
+  /** Stores acknowledgements, silences and marks in a cluster's record. */
+  setSuppressions(clusterKey: string, suppressions: Suppressions): void;
   /**
    * Reads a guest's details from the node in its record, so call `ensureFresh` first. Returns `null` for an unknown
    * key.

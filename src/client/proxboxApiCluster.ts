@@ -88,6 +88,8 @@ export function toCluster(
     certificateNode: null,
     thresholds: defaultThresholds,
     acknowledgements: [],
+    silences: [],
+    intentionallyOff: [],
   };
 }
 

@@ -5,6 +5,7 @@ import { miraKey, startWriteServer, tomKey, viewerKey, type WriteServer } from '
 
 const route = '/fleet/clusters/lab/acknowledgements';
 const alarm = 'nodeLost node:lab/pve3';
+const plain = { severity: null, comment: null, expiresAtMs: null };
 const dayMs = 24 * 3_600_000;
 
 describeOnEngines('an alarm acknowledgement', (stores) => {
@@ -56,7 +57,7 @@ describeOnEngines('an alarm acknowledgement', (stores) => {
 
   it('expires after a month, but is deleted only if 1,000 newer ones exist', async () => {
     const repository = servers[0]?.opened.writeServices?.store.acknowledgements;
-    const old = { alarm, by: 'mira', atMs: stores.clock.now() - 31 * dayMs, guests: [] };
+    const old = { ...plain, alarm, by: 'mira', atMs: stores.clock.now() - 31 * dayMs, guests: [] };
     await repository?.save('lab', old);
     assert.deepEqual(await seen(), [[], []]);
     await ask(tomKey, 'POST', route, { alarm: 'storageFull storage:lab/ceph', guests: [] });
@@ -83,7 +84,13 @@ describeOnEngines('an alarm acknowledgement', (stores) => {
   it('is limited per cluster, even if an earlier release stored more', async () => {
     const { acknowledgements: repository, clock } = servers[0]?.opened.writeServices?.store ?? assert.fail();
     for (let index = 0; index <= acknowledgementLimits.alarms; index += 1)
-      await repository.save('lab', { alarm: `${index}`, by: 'vera', atMs: clock.now(), guests: [] });
+      await repository.save('lab', {
+        ...plain,
+        alarm: `${index}`,
+        by: 'vera',
+        atMs: clock.now(),
+        guests: [],
+      });
     const { status, body } = await ask(viewerKey, 'POST', route, { alarm, guests: [] });
     assert.deepEqual([status, body.reason], [409, 'too_many_acknowledgements']);
     assert.equal((await seen())[0]?.length, acknowledgementLimits.alarms);

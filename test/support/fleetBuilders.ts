@@ -145,6 +145,8 @@ export function buildCluster(key = 'prod', overrides: ClusterOverrides = {}): Cl
     certificateNode: null,
     thresholds: defaultThresholds,
     acknowledgements: [],
+    silences: [],
+    intentionallyOff: [],
     ...rest,
   };
 }

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
-import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
+import type { Suppressions } from '../../contract/model/acknowledgement.ts';
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import { fleetError } from '../../contract/model/createFleetError.ts';
 import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
@@ -141,10 +141,11 @@ export class ClusterCollector {
     this.#updateCluster({ duplicateOf: key });
   }
 
-  /** Sets the alarm acknowledgements. They persist across rounds. */
-  setAcknowledgements(list: readonly SharedAcknowledgement[]): void {
-    if (!deepEqual(this.#records.clusters[0]?.acknowledgements, list))
-      this.#updateCluster({ acknowledgements: [...list] });
+  /** Sets the acknowledgements, silences and marks. They persist across rounds. */
+  setSuppressions(suppressions: Suppressions): void {
+    const { acknowledgements, silences, intentionallyOff } = this.#records.clusters[0] ?? {};
+    if (!deepEqual({ acknowledgements, silences, intentionallyOff }, suppressions))
+      this.#updateCluster(suppressions);
   }
 
   /** Sets the alarm thresholds. They persist across rounds. */

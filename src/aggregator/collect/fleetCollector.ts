@@ -328,10 +328,10 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       member.collector.localResources.invalidate(member.tasks.detect(result.rows));
       member.collector.metadata.recordTasks(toClusterTasks(result.rows), clock.now());
     },
-    setAcknowledgements(clusterKey, list) {
+    setSuppressions(clusterKey, suppressions) {
       const member = memberOf(clusterKey);
       if (member === undefined) return;
-      member.collector.setAcknowledgements(list);
+      member.collector.setSuppressions(suppressions);
       publish(member);
     },
     async guestDetail(clusterKey, vmid, timeframe) {

@@ -313,6 +313,36 @@ export interface AcknowledgementsTable {
   at_ms: number;
   /** A JSON array of VMIDs. */
   guests_json: string;
+  /** The alarm's severity at that time, or `null` if the server did not know the alarm. */
+  severity: string | null;
+  comment: string | null;
+  expires_at_ms: number | null;
+}
+
+/** Silences. A criterion that is `null` matches every alarm. */
+export interface SilencesTable {
+  id: string;
+  cluster: string;
+  node: string | null;
+  vmid: number | null;
+  storage: string | null;
+  kind: string | null;
+  actor: string;
+  at_ms: number;
+  comment: string | null;
+  starts_at_ms: number;
+  expires_at_ms: number | null;
+}
+
+/** The nodes and storages that are marked as intentionally off. */
+export interface OffMarksTable {
+  cluster: string;
+  type: 'node' | 'storage';
+  name: string;
+  actor: string;
+  at_ms: number;
+  comment: string | null;
+  expires_at_ms: number | null;
 }
 
 export interface StoreSchema {
@@ -334,6 +364,8 @@ export interface StoreSchema {
   /** One row that the health check overwrites with random data to test whether the store accepts writes. */
   write_probe: { id: number; filler: string };
   acknowledgements: AcknowledgementsTable;
+  silences: SilencesTable;
+  off_marks: OffMarksTable;
 }
 
 export type KeyRow = Selectable<KeysTable>;

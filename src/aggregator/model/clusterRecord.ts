@@ -59,6 +59,8 @@ export function buildCluster(
     certificateNode: context.metadata.certificates?.endNode ?? null,
     thresholds: previous?.thresholds ?? defaultThresholds,
     acknowledgements: previous?.acknowledgements ?? [],
+    silences: previous?.silences ?? [],
+    intentionallyOff: previous?.intentionallyOff ?? [],
   };
 }
 

@@ -42,7 +42,11 @@ export function registerAcknowledgementRoutes(
   const publish = async (): Promise<void> => {
     const byCluster = await repository.list(clock.now() - retentionMs);
     for (const { key } of collector.readers)
-      collector.setAcknowledgements(key, withinLimits(byCluster.get(key) ?? []));
+      collector.setSuppressions(key, {
+        acknowledgements: [...withinLimits(byCluster.get(key) ?? [])],
+        silences: [],
+        intentionallyOff: [],
+      });
   };
   /** Reloads sequentially, so that an older list never replaces a newer one. */
   const reload = (): Promise<void> => {
@@ -72,7 +76,15 @@ export function registerAcknowledgementRoutes(
     const auditActor = auditActorOf(request);
     const { alarm } = body;
     const guests = await existingGuests(cluster, body.guests);
-    const acknowledgement = { alarm, guests, by: auditActor.actor, atMs: clock.now() };
+    const acknowledgement = {
+      alarm,
+      guests,
+      by: auditActor.actor,
+      atMs: clock.now(),
+      severity: null,
+      comment: null,
+      expiresAtMs: null,
+    };
     const current = (await repository.list(clock.now() - retentionMs)).get(cluster) ?? [];
     const all = [...current.filter((existing) => existing.alarm !== alarm), acknowledgement];
     if (withinLimits(all).length < all.length) throw limitReached(cluster);

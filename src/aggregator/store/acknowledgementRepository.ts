@@ -1,5 +1,6 @@
 import type { Kysely } from 'kysely';
 import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
+import { alarmSeverities } from '../../contract/model/fleetAlarm.ts';
 import type { StoreSchema } from '../database/schema.ts';
 
 /** Stores the latest acknowledgement of each alarm. */
@@ -26,15 +27,30 @@ export function acknowledgementRepository(db: Kysely<StoreSchema>): Acknowledgem
         .orderBy('at_ms')
         .execute();
       const byCluster = new Map<string, SharedAcknowledgement[]>();
-      for (const { cluster, alarm, actor, at_ms: atMs, guests_json: guests } of rows) {
+      for (const { cluster, alarm, actor, at_ms: atMs, guests_json: guests, ...row } of rows) {
         const list = byCluster.get(cluster) ?? [];
         byCluster.set(cluster, list);
-        list.push({ alarm, by: actor, atMs, guests: JSON.parse(guests) as number[] });
+        list.push({
+          alarm,
+          by: actor,
+          atMs,
+          guests: JSON.parse(guests) as number[],
+          severity: alarmSeverities.find((known) => known === row.severity) ?? null,
+          comment: row.comment,
+          expiresAtMs: row.expires_at_ms,
+        });
       }
       return byCluster;
     },
-    async save(cluster, { alarm, by, atMs, guests }) {
-      const columns = { actor: by, at_ms: atMs, guests_json: JSON.stringify(guests) };
+    async save(cluster, { alarm, by, atMs, guests, severity, comment, expiresAtMs }) {
+      const columns = {
+        actor: by,
+        at_ms: atMs,
+        guests_json: JSON.stringify(guests),
+        severity,
+        comment,
+        expires_at_ms: expiresAtMs,
+      };
       await db
         .insertInto('acknowledgements')
         .values({ cluster, alarm, ...columns })

@@ -18,6 +18,7 @@ import { earlierRotations } from './migrations/013EarlierRotations.ts';
 import { sentCalls } from './migrations/014SentCalls.ts';
 import { runContinuation } from './migrations/015RunContinuation.ts';
 import { writeProbeTable } from './migrations/016WriteProbe.ts';
+import { silenceTables } from './migrations/018Silences.ts';
 import { keyClusters } from './migrations/020KeyClusters.ts';
 import { StoreError } from './storeError.ts';
 import { storeMessages } from './storeMessages.ts';
@@ -41,6 +42,7 @@ function migrationsOf(dialect: Dialect): Record<string, Migration> {
     '014SentCalls': { up: sentCalls },
     '015RunContinuation': { up: runContinuation },
     '016WriteProbe': { up: writeProbeTable },
+    '018Silences': { up: silenceTables },
     '020KeyClusters': { up: keyClusters },
   };
 }

@@ -1,9 +1,10 @@
 import * as z from 'zod';
+import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
+import { alarmSeverities } from './fleetAlarm.ts';
 
-/**
- * An acknowledgment of an alarm, which the server shares with all clients. Alarms are evaluated by the clients, so
- * the server knows an alarm only by the ID that they give it.
- */
+/** What operators have declared about a cluster's alarms. The server shares it with all clients. */
+
+/** An acknowledgment of one alarm. It stops notifications until the alarm ends or gets worse. */
 export const sharedAcknowledgementSchema = z.object({
   /** The alarm's ID, which contains this server's record IDs. */
   alarm: z.string(),
@@ -13,5 +14,64 @@ export const sharedAcknowledgementSchema = z.object({
   atMs: z.number(),
   /** VMIDs of the guests that were affected at that time. */
   guests: z.array(z.number()),
+  /** The alarm's severity at that time. `null` if the server did not know the alarm. */
+  severity: z.enum(alarmSeverities).nullable().catch(null).default(null),
+  comment: lenientText,
+  /** `null` if it lasts as long as the alarm. */
+  expiresAtMs: lenientNumber,
 });
 export type SharedAcknowledgement = z.infer<typeof sharedAcknowledgementSchema>;
+
+/** A silence stops the notifications of all current and future alarms that match every criterion that is not `null`. */
+export const silenceSchema = z.object({
+  id: z.string(),
+  node: lenientText,
+  vmid: lenientNumber,
+  storage: lenientText,
+  /** An alarm kind. */
+  kind: lenientText,
+  /** The actor of the API key. */
+  by: z.string(),
+  atMs: z.number(),
+  comment: lenientText,
+  startsAtMs: z.number(),
+  /** `null` if it lasts until it is removed. */
+  expiresAtMs: lenientNumber,
+});
+export type Silence = z.infer<typeof silenceSchema>;
+
+export const offMarkTypes = ['node', 'storage'] as const;
+
+/** Marks a node or a storage as intentionally off, so that being off is not a failure. */
+export const offMarkSchema = z.object({
+  type: z.enum(offMarkTypes),
+  name: z.string(),
+  /** The actor of the API key. `null` for a mark in the configuration file. */
+  by: lenientText,
+  atMs: lenientNumber,
+  comment: lenientText,
+  /** `null` if it lasts until it is removed. */
+  expiresAtMs: lenientNumber,
+});
+export type OffMark = z.infer<typeof offMarkSchema>;
+
+/** The acknowledgments, silences and marks of one cluster. */
+export const suppressionsSchema = z.object({
+  acknowledgements: lenientRows(sharedAcknowledgementSchema),
+  silences: lenientRows(silenceSchema),
+  intentionallyOff: lenientRows(offMarkSchema),
+});
+export type Suppressions = z.infer<typeof suppressionsSchema>;
+
+/** Whether an acknowledgment, a silence or a mark has expired. */
+export function hasExpired({ expiresAtMs }: Pick<Silence, 'expiresAtMs'>, nowMs: number): boolean {
+  return expiresAtMs !== null && expiresAtMs <= nowMs;
+}
+
+/**
+ * Returns the part of an alarm's ID that does not depend on its severity. Alarms that escalate get a suffix while they
+ * are critical.
+ */
+export function baseAlarmId(id: string): string {
+  return id.replace(/ critical$/, '');
+}

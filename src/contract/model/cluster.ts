@@ -7,7 +7,7 @@ import {
   openEnum,
   withOutputSchema,
 } from '../lenient.ts';
-import { sharedAcknowledgementSchema } from './acknowledgement.ts';
+import { suppressionsSchema } from './acknowledgement.ts';
 import { failedBackupSchema } from './failedBackup.ts';
 import { failedReplicationSchema } from './failedReplication.ts';
 import { fleetErrorSchema } from './fleetError.ts';
@@ -208,7 +208,6 @@ export const clusterSchema = z.object({
   certificateNode: lenientText,
   /** The alarm thresholds from the server's configuration. */
   thresholds: thresholdsSchema.catch(defaultThresholds).default(defaultThresholds),
-  /** The acknowledged alarms. */
-  acknowledgements: lenientRows(sharedAcknowledgementSchema),
+  ...suppressionsSchema.shape,
 });
 export type Cluster = z.infer<typeof clusterSchema>;

@@ -1,6 +1,37 @@
-/** Records who acknowledged an alarm, and when. */
+import { baseAlarmId } from '../../contract/model/acknowledgement.ts';
+import { type AlarmSeverity, isAtLeast } from '../../contract/model/fleetAlarm.ts';
+
+/** Records who acknowledged or silenced an alarm. It stops notifications, and affects no color, count or order. */
 export interface Acknowledgement {
   readonly by: string;
   /** Epoch milliseconds. */
   readonly atMs: number;
+  readonly comment: string | null;
+  /** `null` if it has no time limit. */
+  readonly expiresAtMs: number | null;
+  /** Set if a silence covers the alarm. */
+  readonly silenceId?: string;
+}
+
+/** An alarm at one point in time. `Guest` identifies a guest. */
+interface AlarmExtent<Guest> {
+  readonly id: string;
+  /** `null` if it was not recorded. */
+  readonly severity: AlarmSeverity | null;
+  readonly guests: readonly Guest[];
+}
+
+/** Whether `current` is the acknowledged alarm, and is neither more severe nor affects other guests. */
+export function isWithinAcknowledged<Guest>(
+  acknowledged: AlarmExtent<Guest>,
+  current: AlarmExtent<Guest> & { readonly severity: AlarmSeverity },
+): boolean {
+  const isSameAlarm =
+    acknowledged.severity === null
+      ? acknowledged.id === current.id
+      : baseAlarmId(acknowledged.id) === baseAlarmId(current.id) &&
+        isAtLeast(acknowledged.severity, current.severity);
+  if (!isSameAlarm) return false;
+  const guests = new Set(acknowledged.guests);
+  return current.guests.every((guest) => guests.has(guest));
 }

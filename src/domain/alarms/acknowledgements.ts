@@ -1,13 +1,18 @@
 import { Emitter } from '../../base/event.ts';
-import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
-import type { Acknowledgement } from './acknowledgement.ts';
-import type { Alarm } from './alarm.ts';
+import { baseAlarmId, hasExpired, type SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
+import type { AlarmSeverity } from '../../contract/model/fleetAlarm.ts';
+import { type Acknowledgement, isWithinAcknowledged } from './acknowledgement.ts';
+import { type Alarm, severityOf } from './alarm.ts';
 
 /** An acknowledgement as it is stored between sessions. */
 export interface StoredAcknowledgement extends Acknowledgement {
   readonly alarmId: string;
   /** The guests that were affected at that time. If another guest is affected later, the alarm becomes active again. */
   readonly guests: readonly string[];
+  /** The severity at that time; `null` if it was not recorded. */
+  readonly severity: AlarmSeverity | null;
+  /** Whether a server removes it when the alarm ends. */
+  readonly isEndedByServer?: boolean;
 }
 
 /** Stored acknowledgements expire after 30 days. */
@@ -28,7 +33,7 @@ export class Acknowledgements {
   readonly #local = new Map<string, StoredAcknowledgement>();
   readonly #changed = new Emitter<void>();
   readonly #saveRequested = new Emitter<readonly StoredAcknowledgement[]>();
-  /** Fires when acknowledgements were added or restored. */
+  /** Fires when acknowledgements were added, removed or restored. */
   readonly onDidChange = this.#changed.event;
   /** Fires with the local acknowledgements whenever they need to be saved. */
   readonly onDidRequestSave = this.#saveRequested.event;
@@ -37,26 +42,38 @@ export class Acknowledgements {
   readonly onDidEnd = this.#ended.event;
 
   /**
-   * Returns the acknowledgement that applies to an alarm; `null` if there is none, or if more guests are affected now.
+   * Returns the acknowledgement that applies to an alarm; `null` if there is none, or if the alarm got worse.
    *
    * @param shared the acknowledgements reported by the cluster's server.
    */
-  find(alarm: Alarm, shared: readonly StoredAcknowledgement[]): Acknowledgement | null {
-    const local = this.#local.get(alarm.id);
-    const acknowledgement = [
-      ...shared.filter(({ alarmId }) => alarmId === alarm.id),
-      ...(local === undefined ? [] : [local]),
-    ];
-    const applicable = acknowledgement.find((entry) => covers(entry, alarm));
-    return applicable === undefined ? null : { by: applicable.by, atMs: applicable.atMs };
+  find(alarm: Alarm, shared: readonly StoredAcknowledgement[], nowMs: number): Acknowledgement | null {
+    const applicable = [...shared, ...this.#local.values()].find(
+      (entry) => !hasExpired(entry, nowMs) && covers(entry, alarm),
+    );
+    if (applicable === undefined) return null;
+    const { by, atMs, comment, expiresAtMs } = applicable;
+    return { by, atMs, comment, expiresAtMs };
   }
 
   /** Acknowledges alarms until they end or get worse. */
-  add(alarms: readonly Alarm[], by: string, atMs: number): void {
-    for (const { id, guests } of alarms)
-      this.#local.set(id, { alarmId: id, by, atMs, guests: guests.map((guest) => guest.id) });
+  add(
+    alarms: readonly Alarm[],
+    by: string,
+    atMs: number,
+    { comment = null, expiresAtMs = null }: Partial<Pick<Acknowledgement, 'comment' | 'expiresAtMs'>> = {},
+  ): void {
+    for (const alarm of alarms) {
+      const extent = { severity: severityOf(alarm), guests: alarm.guests.map(({ id }) => id) };
+      this.#local.set(alarm.id, { alarmId: alarm.id, by, atMs, comment, expiresAtMs, ...extent });
+    }
     this.#changed.fire();
     this.#saveRequested.fire([...this.#local.values()]);
+  }
+
+  /** Removes the local acknowledgements of an alarm that is still active. */
+  remove(alarmId: string): void {
+    this.end([...this.#local.keys()].filter((id) => baseAlarmId(id) === baseAlarmId(alarmId)));
+    this.#changed.fire();
   }
 
   /** Removes the local acknowledgements of alarms that have ended, so that they are active if they recur. */
@@ -74,20 +91,29 @@ export class Acknowledgements {
   restore(saved: unknown, nowMs: number): void {
     for (const entry of Array.isArray(saved) ? saved : [])
       if (isStoredAcknowledgement(entry) && nowMs - entry.atMs < retentionMs)
-        this.#local.set(entry.alarmId, entry);
+        // Earlier versions did not store these fields.
+        this.#local.set(entry.alarmId, { comment: null, expiresAtMs: null, severity: null, ...entry });
     this.#changed.fire();
   }
 }
 
 /** Whether an acknowledgement still covers the alarm. */
-function covers(acknowledgement: StoredAcknowledgement, { guests, sinceMs }: Alarm): boolean {
-  // An alarm that started after the acknowledgement is a new occurrence.
-  if (sinceMs !== null && sinceMs > acknowledgement.atMs) return false;
-  const acknowledgedGuests = new Set(acknowledgement.guests);
-  return guests.every(({ id }) => acknowledgedGuests.has(id));
+function covers(acknowledgement: StoredAcknowledgement, alarm: Alarm): boolean {
+  const { alarmId, severity, guests, atMs, isEndedByServer } = acknowledgement;
+  if (baseAlarmId(alarmId) !== baseAlarmId(alarm.id)) return false;
+  // An alarm that started later is a new occurrence. Start times differ between servers and after a restart, so they
+  // are compared only if no server tracks the end of the alarm.
+  const isLater = alarm.sinceMs !== null && alarm.sinceMs > atMs && alarm.mayBeOlder !== true;
+  if (isLater && isEndedByServer !== true) return false;
+  return isWithinAcknowledged(
+    { id: alarmId, severity, guests },
+    { id: alarm.id, severity: severityOf(alarm), guests: alarm.guests.map(({ id }) => id) },
+  );
 }
 
-function isStoredAcknowledgement(value: unknown): value is StoredAcknowledgement {
+function isStoredAcknowledgement(
+  value: unknown,
+): value is Pick<StoredAcknowledgement, 'alarmId' | 'by' | 'atMs' | 'guests'> {
   const { alarmId, by, atMs, guests } = (value ?? {}) as Partial<
     Record<keyof StoredAcknowledgement, unknown>
   >;

@@ -81,7 +81,7 @@ export interface Alarm {
   readonly actions: readonly ActionButton[];
   /** For an offline node: whether HA has recovered all the guests that it can. */
   readonly isRecoveryFinished: boolean;
-  /** An acknowledged alarm stays listed, but is no longer highlighted. */
+  /** The acknowledgement or silence that stops the alarm's notifications. */
   readonly acknowledged: Acknowledgement | null;
 }
 

@@ -5,13 +5,15 @@ import { toFleetId } from '../model/fleetIds.ts';
 import type { ModelChange } from '../model/modelChange.ts';
 import { Acknowledgements } from './acknowledgements.ts';
 import { type Alarm, isRisk } from './alarm.ts';
-import { type AlarmKind, alarmKind, alarmKinds } from './alarmKinds.ts';
+import { type AlarmKind, alarmKind } from './alarmKinds.ts';
 import { alarmMessages } from './alarmMessages.ts';
+import { sortAlarms, sortClusters } from './alarmOrder.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { staticHeadline } from './alarmText.ts';
 import { clusterAlarms } from './clusterAlarms.ts';
 import { connectionAlarm } from './connectivityAlarms.ts';
 import { sharedAcknowledgements } from './sharedAcknowledgements.ts';
+import { findSilence } from './silences.ts';
 
 /** High load must last at least this long to raise an alarm. */
 const minOverloadMs = 2 * 60_000;
@@ -45,12 +47,13 @@ export class AlarmRegistry {
     const cached = this.#cache.get(clusterId);
     if (cached !== undefined) return cached;
     const found = clusterAlarms(this.#source, clusterId, this.#clock.now());
-    const entry = this.#source.clusterEntry(clusterId);
-    const shared = entry === undefined ? [] : sharedAcknowledgements(this.#source, entry);
-    const alarms = sortForDisplay(
-      this.#withPreviousAlarms(clusterId, this.#dropBriefOverloads(clusterId, found))
-        .map((alarm) => this.#withStartTime(clusterId, alarm))
-        .map((alarm) => ({ ...alarm, acknowledged: this.acknowledgements.find(alarm, shared) })),
+    const alarms = sortAlarms(
+      this.#withAcknowledgements(
+        clusterId,
+        this.#withPreviousAlarms(clusterId, this.#dropBriefOverloads(clusterId, found)).map((alarm) =>
+          this.#withStartTime(clusterId, alarm),
+        ),
+      ),
     );
     if (this.#source.lastKnown(clusterId) === null) this.#clearEndedAcknowledgements(clusterId, alarms);
     this.#firstSeen.set(clusterId, new Map(alarms.map(({ id, sinceMs }) => [id, sinceMs])));
@@ -61,15 +64,7 @@ export class AlarmRegistry {
   /** Sorts clusters for display: real ones before simulated ones, then by their most severe alarm. The sort is stable. */
   sortForDisplay(entries: readonly ClusterEntry[]): readonly ClusterEntry[] {
     if (this.#order?.entries === entries) return this.#order.ordered;
-    const ranks = new Map(
-      entries.map(({ id, connection }) => {
-        const [alarm] = this.forCluster(id);
-        const isActive = alarm !== undefined && alarm.acknowledged === null;
-        const rank = isActive ? alarmKinds.indexOf(alarm.kind) : alarmKinds.length;
-        return [id, (connection.kind === 'demo' ? 1_000 : 0) + rank];
-      }),
-    );
-    const ordered = [...entries].sort((a, b) => (ranks.get(a.id) ?? 0) - (ranks.get(b.id) ?? 0));
+    const ordered = sortClusters(entries, (id) => this.forCluster(id));
     this.#order = { entries, ordered };
     return ordered;
   }
@@ -80,8 +75,8 @@ export class AlarmRegistry {
     const connectionAlarms = this.#source.connections
       .filter(({ connection }) => connection.store.list('clusters').size === 0)
       .flatMap((connection) => connectionAlarm(connection, nowMs) ?? [])
-      .map((alarm) => ({ ...alarm, acknowledged: this.acknowledgements.find(alarm, []) }));
-    return sortForDisplay(
+      .map((alarm) => ({ ...alarm, acknowledged: this.acknowledgements.find(alarm, [], nowMs) }));
+    return sortAlarms(
       [...this.#source.clusters().flatMap(({ id }) => this.forCluster(id)), ...connectionAlarms],
       ({ connectionId }) => this.#source.connection(connectionId)?.kind === 'demo',
     );
@@ -106,6 +101,19 @@ export class AlarmRegistry {
       this.#overloadStarts.delete(id);
       this.#lastReachableAlarms.delete(id);
     }
+  }
+
+  /** Adds to each alarm the acknowledgement or silence that covers it. */
+  #withAcknowledgements(clusterId: string, alarms: readonly Alarm[]): readonly Alarm[] {
+    const entry = this.#source.clusterEntry(clusterId);
+    if (entry === undefined) return alarms;
+    const nowMs = this.#clock.now();
+    const shared = sharedAcknowledgements(this.#source, entry);
+    return alarms.map((alarm) => ({
+      ...alarm,
+      acknowledged:
+        this.acknowledgements.find(alarm, shared, nowMs) ?? findSilence(this.#source, entry, alarm, nowMs),
+    }));
   }
 
   /** Drops load alarms that have not lasted long enough, and sets the start time of the others. */
@@ -138,7 +146,7 @@ export class AlarmRegistry {
       );
       return found;
     }
-    const headlines = sortForDisplay(this.#lastReachableAlarms.get(clusterId) ?? [])
+    const headlines = sortAlarms(this.#lastReachableAlarms.get(clusterId) ?? [])
       .filter((before) => !found.some(({ id }) => id === before.id))
       .map(staticHeadline);
     if (headlines.length === 0) return found;
@@ -161,7 +169,10 @@ export class AlarmRegistry {
     const { record, connection } = entry;
     this.acknowledgements.endShared(
       record.acknowledgements
-        .filter(({ alarm }) => endedIds.includes(toFleetId(connection.id, alarm)))
+        // A server that recorded the severity knows the alarm, and ends the acknowledgement itself.
+        .filter(
+          ({ alarm, severity }) => severity === null && endedIds.includes(toFleetId(connection.id, alarm)),
+        )
         .map(({ alarm, atMs }) => ({ connectionId: connection.id, cluster: record.key, alarm, atMs })),
     );
   }
@@ -180,22 +191,4 @@ export class AlarmRegistry {
     // The system clock may have been set back.
     return { ...alarm, sinceMs: Math.min(seenMs ?? nowMs, nowMs) };
   }
-}
-
-/** Sorts alarms for display. Acknowledged alarms come after all others. */
-function sortForDisplay(
-  alarms: readonly Alarm[],
-  isSimulated: (alarm: Alarm) => boolean = () => false,
-): Alarm[] {
-  const rank = ({ kind }: Alarm): number => alarmKinds.indexOf(kind);
-  const acknowledgedRank = ({ acknowledged }: Alarm): number => (acknowledged === null ? 0 : 1);
-  return [...alarms].sort(
-    (a, b) =>
-      Number(isSimulated(a)) - Number(isSimulated(b)) ||
-      acknowledgedRank(a) - acknowledgedRank(b) ||
-      rank(a) - rank(b) ||
-      b.guests.length - a.guests.length ||
-      (a.sinceMs ?? Number.POSITIVE_INFINITY) - (b.sinceMs ?? Number.POSITIVE_INFINITY) ||
-      (a.id < b.id ? -1 : 1),
-  );
 }

@@ -42,12 +42,7 @@ export function headlineWithAge(alarm: Alarm, age: string): string {
 export function leadingAlarms(alarms: readonly Alarm[]): readonly Alarm[] {
   const [first] = alarms;
   if (first?.kind !== 'nodeLost') return alarms.slice(0, 1);
-  return alarms.filter(
-    ({ kind, clusterId, acknowledged }) =>
-      kind === first.kind &&
-      clusterId === first.clusterId &&
-      (acknowledged === null) === (first.acknowledged === null),
-  );
+  return alarms.filter(({ kind, clusterId }) => kind === first.kind && clusterId === first.clusterId);
 }
 
 /** Merges the leading alarms into one whose headline names all of their nodes, and returns how many were merged. */

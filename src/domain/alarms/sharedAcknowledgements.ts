@@ -10,11 +10,15 @@ export function sharedAcknowledgements(
   source: ConnectedRecords,
   { id, record, connection }: ClusterEntry,
 ): StoredAcknowledgement[] {
-  return record.acknowledgements.map(({ alarm, by, atMs, guests }) => ({
+  return record.acknowledgements.map(({ alarm, by, atMs, guests, severity, comment, expiresAtMs }) => ({
     alarmId: toFleetId(connection.id, alarm),
     by: actorName(by),
     atMs: source.toLocalTime(connection.id, atMs),
     guests: guests.map((vmid) => source.guestId(id, vmid)),
+    severity,
+    comment,
+    expiresAtMs: expiresAtMs === null ? null : source.toLocalTime(connection.id, expiresAtMs),
+    isEndedByServer: severity !== null,
   }));
 }
 

@@ -8,6 +8,8 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
     'audit_open',
     'plugin_endpoints',
     'acknowledgements',
+    'silences',
+    'off_marks',
     'migration_claims',
     'write_probe',
   ])

@@ -8,7 +8,7 @@ import type {
 } from '../../../../src/aggregator/collector.ts';
 import { Emitter } from '../../../../src/base/event.ts';
 import { type Disposable, toDisposable } from '../../../../src/base/lifecycle.ts';
-import type { SharedAcknowledgement } from '../../../../src/contract/model/acknowledgement.ts';
+import type { Suppressions } from '../../../../src/contract/model/acknowledgement.ts';
 import {
   emptyRecords,
   type FleetDelta,
@@ -96,7 +96,7 @@ export class FakeCollector implements FleetCollector {
   padding = '';
   /** Records by cluster key. */
   readonly recordsByCluster = new Map<string, FleetRecords>();
-  readonly acknowledgements = new Map<string, readonly SharedAcknowledgement[]>();
+  readonly suppressions = new Map<string, Suppressions>();
   readonly #changed = new Emitter<FleetDelta>();
   readonly onDidChange = this.#changed.event;
 
@@ -120,8 +120,8 @@ export class FakeCollector implements FleetCollector {
     return this.recordsByCluster.get(clusterKey) ?? null;
   }
 
-  setAcknowledgements(clusterKey: string, list: readonly SharedAcknowledgement[]): void {
-    this.acknowledgements.set(clusterKey, list);
+  setSuppressions(clusterKey: string, suppressions: Suppressions): void {
+    this.suppressions.set(clusterKey, suppressions);
   }
 
   /** Emits the next change. `removed` identifies it. */

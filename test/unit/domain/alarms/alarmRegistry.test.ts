@@ -155,7 +155,14 @@ describe('an acknowledgement', () => {
     await fixture.change(twoVotes, lost);
     const [alarm] = fixture.alarms();
     assert.ok(alarm);
-    const shared = { ...toSharedAlarm(alarm), by: 'tom', atMs: fixture.clock.now() };
+    const shared = {
+      ...toSharedAlarm(alarm),
+      by: 'tom',
+      atMs: fixture.clock.now(),
+      severity: null,
+      comment: null,
+      expiresAtMs: null,
+    };
     assert.equal(shared.alarm, 'nodeLost node:prod/pve3');
     await fixture.change({ ...twoVotes, acknowledgements: [shared] }, lost);
     assert.equal(fixture.alarms()[0]?.acknowledged?.by, 'tom');

@@ -330,19 +330,6 @@ describe('quorum in the status bar', () => {
     );
   });
 
-  it('counts acknowledged alarms after a less severe unacknowledged one', () => {
-    const expiring = fleets(['lab', { certificateEndMs: builtAtMs + 3_600_000 }]);
-    const { model, clock } = openModel({ server: lost, other: expiring });
-    model.alarms.acknowledgements.add(model.alarms.all().slice(0, 1), 'mira', clock.now());
-    const { text, accessibleLabel } = summarizeQuorum(model, clock.now());
-    assert.match(text, messagePattern(upkeepAlarmMessages.certificateExpires));
-    assert.ok(text.endsWith(` · ${statusBarMessages.acknowledgedCount({ count: 1 })}`), text);
-    assert.ok(
-      accessibleLabel.endsWith(` ${statusBarMessages.accessibleAcknowledgedCount({ count: 1 })}`),
-      accessibleLabel,
-    );
-  });
-
   it('marks an acknowledged alarm even if it has no background or no cluster', () => {
     const expiring = fleets(['prod', { certificateEndMs: builtAtMs + 3_600_000 }]);
     for (const [records, background] of [

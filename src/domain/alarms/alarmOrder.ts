@@ -1,0 +1,71 @@
+import { alarmSeverities } from '../../contract/model/fleetAlarm.ts';
+import { type Alarm, severityOf } from './alarm.ts';
+import { alarmKind, alarmKinds } from './alarmKinds.ts';
+
+/** The order of alarms and of the clusters that have them. It never depends on acknowledgements. */
+
+const kindRanks = new Map(alarmKinds.map((kind, index) => [kind, index]));
+
+/** Ranks an alarm by its severity and then its kind. A lower rank is more urgent. */
+function rankOf(alarm: Alarm): number {
+  return alarmSeverities.indexOf(severityOf(alarm)) * alarmKinds.length + (kindRanks.get(alarm.kind) ?? 0);
+}
+
+/** Counts the guests that are down in each cluster. A guest that several alarms name counts once. */
+function guestsDownByCluster(alarms: readonly Alarm[]): Map<string | null, Set<string>> {
+  const byCluster = new Map<string | null, Set<string>>();
+  for (const { kind, clusterId, guests } of alarms) {
+    if (alarmKind(kind).hasGuestsDown !== true) continue;
+    const down = byCluster.get(clusterId) ?? new Set();
+    for (const { id } of guests) down.add(id);
+    byCluster.set(clusterId, down);
+  }
+  return byCluster;
+}
+
+/**
+ * Sorts alarms for display, most urgent first. Among alarms of one kind, the cluster with the most guests down leads.
+ *
+ * @param isSimulated selects alarms that come after all others.
+ */
+export function sortAlarms(
+  alarms: readonly Alarm[],
+  isSimulated: (alarm: Alarm) => boolean = () => false,
+): Alarm[] {
+  const down = guestsDownByCluster(alarms);
+  const downInCluster = ({ clusterId }: Alarm): number => down.get(clusterId)?.size ?? 0;
+  return [...alarms].sort(
+    (a, b) =>
+      Number(isSimulated(a)) - Number(isSimulated(b)) ||
+      rankOf(a) - rankOf(b) ||
+      downInCluster(b) - downInCluster(a) ||
+      b.guests.length - a.guests.length ||
+      (a.sinceMs ?? Number.POSITIVE_INFINITY) - (b.sinceMs ?? Number.POSITIVE_INFINITY) ||
+      (a.id < b.id ? -1 : 1),
+  );
+}
+
+/**
+ * Sorts clusters for display: real ones before simulated ones, then by their most urgent alarm, then by their number
+ * of guests down. Informational alarms are ignored. The sort is stable.
+ *
+ * @param alarmsOf returns the sorted alarms of a cluster.
+ */
+export function sortClusters<
+  Entry extends { readonly id: string; readonly connection: { readonly kind: string } },
+>(entries: readonly Entry[], alarmsOf: (clusterId: string) => readonly Alarm[]): Entry[] {
+  return entries
+    .map((entry) => {
+      const alarms = alarmsOf(entry.id).filter((alarm) => severityOf(alarm) !== 'info');
+      return {
+        entry,
+        isSimulated: entry.connection.kind === 'demo',
+        rank: alarms[0] === undefined ? Number.MAX_SAFE_INTEGER : rankOf(alarms[0]),
+        downCount: guestsDownByCluster(alarms).get(entry.id)?.size ?? 0,
+      };
+    })
+    .sort(
+      (a, b) => Number(a.isSimulated) - Number(b.isSimulated) || a.rank - b.rank || b.downCount - a.downCount,
+    )
+    .map(({ entry }) => entry);
+}
