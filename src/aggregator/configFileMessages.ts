@@ -15,6 +15,9 @@ export const configFileMessages = defineMessages('configFile', {
   missingValue: '{path}: Missing value. Enter a value or remove the line.',
   missingClusters:
     'clusters: Missing or empty. List at least one cluster with a name and an address, or use [] for none.',
+  secretsUnreadable:
+    'secretsFile: Cannot read {file} ({code}). Check that it exists and that this user may read it.',
+  invalidSecretLine: 'secretsFile: Line {line} is not in the format NAME=value.',
   variableNotSet: '{path}: Environment variable {name} is not set.',
   variableEmpty: '{path}: Environment variable {name} is empty.',
   variableNotToken: '{path}: Environment variable {name} must have the format user@realm!tokenid=secret.',

@@ -181,6 +181,11 @@ export const aggregatorConfigSchema = z
     clusters: z.array(clusterConfigSchema),
     apiKeys: z.array(apiKeyConfigSchema).default([]),
     store: storeConfigSchema.optional(),
+    /**
+     * A file with `NAME=value` lines for the `…Env` settings, relative to the configuration file. It takes precedence
+     * over the environment, and is read again on reload.
+     */
+    secretsFile: z.string().min(1).optional(),
     ...siteConfig,
     history: historyConfigSchema.prefault({}),
     approvals: approvalsConfigSchema.prefault({}),

@@ -19,10 +19,10 @@ export const cliMessages = defineMessages('cli', {
   cannotListen:
     'Cannot listen on {host} port {port} ({code}). Use --port or --host to choose another address.',
   unknownErrorCode: 'unknown error',
-  unexpectedError: 'An unexpected error occurred during startup: {cause}',
+  unexpectedError: 'An unexpected error occurred: {cause}',
 
   storeRequired:
-    'Keys require a store, but {file} does not configure one. Add store.sqlite or store.postgres.',
+    'This command requires a store, but the configuration has none. Add store.sqlite or store.postgres.',
   actionRequired: 'Specify an action: {actions}.',
   unknownAction: "Unknown action '{action}'. Use one of {actions}.",
   idRequired: '--id ID is required. Run "keys list" to see the IDs.',

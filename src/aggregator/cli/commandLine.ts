@@ -8,6 +8,9 @@ import { cliMessages } from './cliMessages.ts';
 /** Invalid command-line arguments. The message is shown to the user, followed by a pointer to `--help`. */
 export class UsageError extends Error {}
 
+/** A command failed for a reason that the user can fix. The message is shown to the user. */
+export class CommandError extends Error {}
+
 /** Creates a command that throws instead of printing errors and exiting. Parse it with {@link parseOptions}. */
 export function createCommand(name: string, description: string): Command {
   return new Command(name)
@@ -59,4 +62,19 @@ export function collect(value: string, previous: readonly string[] = []): string
 export function helpSection(heading: string, rows: Readonly<Record<string, string>>): string {
   const lines = Object.entries(rows).map(([name, text]) => `  ${name.padEnd(12)}${text}`);
   return ['', heading, ...lines].join('\n');
+}
+
+/** Writes a line to standard output. */
+export function print(text: string): void {
+  process.stdout.write(`${text}\n`);
+}
+
+/** Writes a warning or an error to standard error. */
+export function warn(text: string): void {
+  process.stderr.write(`aggregator: ${text}\n`);
+}
+
+/** Returns the code of a system error, such as `ENOENT`. */
+export function codeOf(error: unknown): string {
+  return error instanceof Error && 'code' in error ? String(error.code) : cliMessages.unknownErrorCode();
 }

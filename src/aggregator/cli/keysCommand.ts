@@ -10,7 +10,9 @@ import { type AuditActor, isUsable, type StoredKey } from '../identity/keyReposi
 import type { Store } from '../store/store.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import { cliMessages } from './cliMessages.ts';
-import { createCommand, helpSection, parseOptions, UsageError } from './commandLine.ts';
+import { createCommand, helpSection, parseOptions, UsageError, warn } from './commandLine.ts';
+import { loadStoreConfig } from './configFile.ts';
+import { withStore } from './withStore.ts';
 
 /** The `aggregator keys` command, which manages the API keys in the store. */
 
@@ -38,6 +40,15 @@ interface KeysOptions {
   readonly expiresInDays?: string;
   readonly id?: string;
   readonly evenLast?: true;
+}
+
+/** Runs `aggregator keys …` directly on the store. */
+export async function runKeysCommand(args: readonly string[]): Promise<number> {
+  const command = readKeysCommand(args);
+  if (command === null) return 0;
+  const config = loadStoreConfig(command.config);
+  process.stdout.write(await withStore(config, (store) => command.run(store, store.clock.now(), warn)));
+  return 0;
 }
 
 /**

@@ -2,6 +2,7 @@ import { productVersion } from '../../base/productVersion.ts';
 import { logLevels } from '../serve/jsonLogger.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import { collect, createCommand, helpSection, parseOptions } from './commandLine.ts';
+import { subcommands } from './commands.ts';
 
 /** The options of the aggregator's default command, which starts the server. The values are not validated yet. */
 export interface ServeOptions {
@@ -36,7 +37,10 @@ export function readServeArguments(args: readonly string[]): ServeOptions | null
     .version(productVersion, '--version', help.version())
     .addHelpText(
       'after',
-      helpSection(help.commandsHeading(), { keys: help.keysSummary(), sync: help.syncSummary() }),
+      helpSection(
+        help.commandsHeading(),
+        Object.fromEntries([...subcommands].map(([name, { summary }]) => [name, summary()])),
+      ),
     )
     .addHelpText('after', `\n${help.serveOutput({ example: '{"ready":true,"url":"http://..."}' })}`);
   return parseOptions<ServeOptions>(command, args);

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
-import { type Clock, delay } from '../../base/clock.ts';
+import { type Clock, delay, systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import { plainText } from '../../base/text.ts';
 import type { NetBoxReport } from '../../contract/netboxReport.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { createFleetCollector } from '../collect/fleetCollector.ts';
-import type { ResolvedConfig } from '../config.ts';
+import { type ResolvedConfig, secretsOf } from '../config.ts';
 import { createReaders } from '../createReaders.ts';
 import type { SyncProgress } from '../netbox/compareWithNetBox.ts';
 import { createFleetAccess } from '../netbox/fleetAccess.ts';
@@ -18,11 +18,18 @@ import {
   type SyncFleetAccess,
 } from '../netbox/netboxRun.ts';
 import { openNetBox } from '../netbox/openNetBox.ts';
+import { reportLines } from '../netbox/reportLines.ts';
 import type { ResolvedNetBox } from '../netbox/resolveNetBox.ts';
 import { tryAcquireSyncLock } from '../netbox/syncLock.ts';
+import { CredentialVault } from '../plugin/credentialVault.ts';
+import { RegistrationError } from '../plugin/registrationError.ts';
+import { withRegisteredEndpoints } from '../plugin/withRegisteredEndpoints.ts';
 import { cliMessages } from './cliMessages.ts';
-import { UsageError } from './commandLine.ts';
-import type { SyncArguments } from './syncArguments.ts';
+import { CommandError, print, UsageError, warn } from './commandLine.ts';
+import { loadConfig } from './configFile.ts';
+import { readSyncArguments, type SyncArguments } from './syncArguments.ts';
+import { createProgressPrinter } from './syncProgress.ts';
+import { createCliLogger, withStore } from './withStore.ts';
 
 /** The `aggregator sync` command, which syncs Proxmox to NetBox once. */
 
@@ -47,7 +54,45 @@ export interface SyncCommandOptions {
   readonly onProgress: (progress: SyncProgress) => void;
 }
 
-/** Runs `aggregator sync`: compares Proxmox with NetBox once and, unless it is a dry run, writes the differences. */
+/** Runs `aggregator sync …` and prints its report. */
+export async function runSyncCommand(args: readonly string[]): Promise<number> {
+  const syncArguments = readSyncArguments(args);
+  if (syncArguments === null) return exitCodes.done;
+  const config = await readSyncConfig(syncArguments.config);
+  const progress = createProgressPrinter((text) => process.stderr.write(text), process.stderr.isTTY);
+  try {
+    const report = await runSync(syncArguments, {
+      config,
+      clock: systemClock,
+      logger: createCliLogger(secretsOf(config), 'error'),
+      onProgress: progress.show,
+    });
+    progress.end();
+    print(syncArguments.isJson ? JSON.stringify(report) : reportLines(report).join('\n'));
+    return exitCodeOf(report);
+  } catch (error) {
+    progress.end();
+    if (!(error instanceof SyncError)) throw error;
+    warn(error.message);
+    return error.exitCode;
+  }
+}
+
+/** Loads the configuration, including the endpoints and credentials that the NetBox plugin has registered. */
+async function readSyncConfig(file: string): Promise<ResolvedConfig> {
+  const config = loadConfig(file);
+  if (config.store === null || config.pluginEncryptionKey === null) return config;
+  const vault = new CredentialVault(config.pluginEncryptionKey);
+  try {
+    return await withStore(config, (store) => withRegisteredEndpoints(config, store.plugin, vault));
+  } catch (error) {
+    throw error instanceof RegistrationError
+      ? new CommandError(`${cliMessages.netboxMissing({ file })} ${error.message}`)
+      : error;
+  }
+}
+
+/** Compares Proxmox with NetBox once and, unless it is a dry run, writes the differences. */
 export async function runSync(args: SyncArguments, options: SyncCommandOptions): Promise<NetBoxReport> {
   const { config, clock } = options;
   const { netbox } = config;

@@ -1,0 +1,30 @@
+import { ConfigError } from '../config.ts';
+import { configFileMessages } from '../configFileMessages.ts';
+
+/** The format of `secretsFile`: one `NAME=value` per line, as in systemd's `EnvironmentFile`. */
+
+/**
+ * Parses a secrets file. A value may be quoted, and `#` starts a comment only at the beginning of a line.
+ *
+ * @throws ConfigError with the numbers of the invalid lines, but never their text.
+ */
+export function parseSecrets(text: string): Record<string, string> {
+  const secrets = new Map<string, string>();
+  const problems: string[] = [];
+  for (const [index, line] of text.split('\n').entries()) {
+    if (/^\s*(#|$)/.test(line)) continue;
+    const [, name, value] = /^\s*(?:export\s+)?([A-Za-z_]\w*)\s*=(.*)$/.exec(line) ?? [];
+    if (name === undefined || value === undefined)
+      problems.push(configFileMessages.invalidSecretLine({ line: index + 1 }));
+    else secrets.set(name, value.trim().replace(/^(['"])(.*)\1$/, '$2'));
+  }
+  if (problems.length > 0) throw new ConfigError(problems);
+  return Object.fromEntries(secrets);
+}
+
+/** Formats single-line secrets for {@link parseSecrets}. */
+export function formatSecrets(secrets: Readonly<Record<string, string>>): string {
+  return Object.entries(secrets)
+    .map(([name, value]) => `${name}='${value}'\n`)
+    .join('');
+}
