@@ -13,6 +13,11 @@ import { type FleetThresholds, resolveThresholds } from './collect/fleetThreshol
 import { configFileMessages } from './configFileMessages.ts';
 import type { ConfiguredKey } from './identity/apiKeys.ts';
 import { type ResolvedNetBox, resolveNetBox } from './netbox/resolveNetBox.ts';
+import {
+  notificationSecrets,
+  type ResolvedNotifications,
+  resolveNotifications,
+} from './notifications/resolveNotifications.ts';
 import type { ResolvedStore } from './store/store.ts';
 
 /** Parses and validates the aggregator's configuration, and resolves its secrets from the environment. */
@@ -53,6 +58,7 @@ export interface ResolvedConfig {
   readonly history: HistoryConfig;
   readonly approvals: ApprovalsConfig;
   readonly thresholds: FleetThresholds;
+  readonly notifications: ResolvedNotifications;
   /** `null` if no NetBox is configured. */
   readonly netbox: ResolvedNetBox | null;
   /** Encrypts the credentials that the NetBox plugin sends. If `null`, they are not accepted. */
@@ -232,6 +238,10 @@ export function resolveConfig(
   });
   const store = resolveStore(config, readVariable);
   const netbox = config.netbox === undefined ? null : resolveNetBox(config.netbox, readVariable);
+  const notifications = resolveNotifications(config.notifications, {
+    readVariable,
+    report: (problem) => problems.push(problem),
+  });
   const pluginEncryptionKey = resolvePluginKey(config, readVariable);
   if (pluginEncryptionKey !== null && pluginEncryptionKey !== '' && pluginEncryptionKey.length < 32)
     problems.push(
@@ -249,6 +259,7 @@ export function resolveConfig(
     allowedHosts: config.allowedHosts,
     history: config.history,
     approvals: config.approvals,
+    notifications,
     thresholds: resolveThresholds(config),
     netbox,
     pluginEncryptionKey,
@@ -286,6 +297,7 @@ function resolveStore(
 export function secretsOf(config: ResolvedConfig): string[] {
   return [
     ...config.apiKeys.map(({ key }) => key),
+    ...notificationSecrets(config.notifications),
     ...(config.netbox === null ? [] : [config.netbox.token]),
     ...(config.pluginEncryptionKey === null ? [] : [config.pluginEncryptionKey]),
     ...(config.store?.kind === 'postgres' ? secretsOfUrl(config.store.url) : []),

@@ -21,5 +21,7 @@ export const configFileMessages = defineMessages('configFile', {
   variableNotSet: '{path}: Environment variable {name} is not set.',
   variableEmpty: '{path}: Environment variable {name} is empty.',
   variableNotToken: '{path}: Environment variable {name} must have the format user@realm!tokenid=secret.',
+  variableNotUrl: '{path}: Environment variable {name} must be a URL that starts with http:// or https://.',
+  ntfyTopicMissing: '{path}: The URL must end with the topic, as in https://ntfy.example.net/proxmox.',
   variableTooShort: '{path}: Environment variable {name} must be at least 32 characters long.',
 });

@@ -4,6 +4,7 @@ import { configSchemaMessages } from './configSchemaMessages.ts';
 import { fingerprintSchema } from './fingerprint.ts';
 import { actorSchema, permissionListSchema } from './intent/permissions.ts';
 import { netboxConfigSchema } from './netboxConfig.ts';
+import { notificationsConfigSchema } from './notificationConfig.ts';
 import { parsePveToken, pveTokenText } from './pveToken.ts';
 import { thresholdsConfigSchema } from './thresholdsConfig.ts';
 
@@ -191,6 +192,7 @@ export const aggregatorConfigSchema = z
     approvals: approvalsConfigSchema.prefault({}),
     /** The alarm thresholds of all clusters. */
     thresholds: thresholdsConfigSchema.optional(),
+    notifications: notificationsConfigSchema.prefault({}),
     netbox: netboxConfigSchema.optional(),
     netboxPlugin: netboxPluginConfigSchema.optional(),
     /** The poll interval while a client is watching, in milliseconds. */
@@ -219,6 +221,18 @@ export const aggregatorConfigSchema = z
           message: configSchemaMessages.duplicateCluster({ index: first }),
         });
     }
+  })
+  .superRefine(({ clusters, notifications, netboxPlugin }, context) => {
+    // The NetBox plugin can register clusters that are not in this file.
+    if (netboxPlugin !== undefined) return;
+    for (const [index, channel] of notifications.channels.entries())
+      for (const [position, name] of (channel.clusters ?? []).entries())
+        if (!clusters.some((cluster) => cluster.name === name))
+          context.addIssue({
+            code: 'custom',
+            path: ['notifications', 'channels', index, 'clusters', position],
+            message: configSchemaMessages.unknownCluster(),
+          });
   });
 export type AggregatorConfig = z.infer<typeof aggregatorConfigSchema>;
 /** The configuration before defaults are applied. */

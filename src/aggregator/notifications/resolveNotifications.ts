@@ -1,0 +1,140 @@
+import type { AlarmSeverity } from '../../contract/model/fleetAlarm.ts';
+import {
+  type ChannelConfig,
+  isHttpUrl,
+  type NotificationsConfig,
+} from '../../contract/notificationConfig.ts';
+import { configFileMessages } from '../configFileMessages.ts';
+
+/** Resolves the secrets of the `notifications` section. */
+
+/** How a receiver's certificate is verified. */
+export interface ReceiverTls {
+  readonly verifyTls: boolean;
+  readonly caFile: string | null;
+}
+
+/** An HTTP receiver. The URL and the token are secrets. */
+export interface HttpTarget extends ReceiverTls {
+  readonly url: string;
+  readonly token: string | null;
+}
+
+/** A mail server and the envelope of its messages. */
+export interface MailTarget extends ReceiverTls {
+  readonly host: string;
+  readonly port: number;
+  /** `opportunistic` upgrades the connection if the server offers STARTTLS. */
+  readonly security: 'tls' | 'starttls' | 'opportunistic' | 'none';
+  readonly login: { readonly username: string; readonly password: string } | null;
+  readonly from: string;
+  readonly to: readonly string[];
+}
+
+/** Which alarms a channel receives. */
+export interface ChannelFilter {
+  readonly name: string;
+  readonly minSeverity: AlarmSeverity;
+  /** `null` for all clusters and the aggregator itself. */
+  readonly clusters: readonly string[] | null;
+}
+
+export type ResolvedChannel = ChannelFilter &
+  (
+    | { readonly type: 'webhook' | 'alertmanager' | 'ntfy'; readonly target: HttpTarget }
+    | { readonly type: 'email'; readonly target: MailTarget }
+  );
+
+export interface ResolvedHeartbeat {
+  readonly target: HttpTarget;
+  readonly intervalMs: number;
+}
+
+export interface ResolvedNotifications {
+  readonly channels: readonly ResolvedChannel[];
+  readonly heartbeat: ResolvedHeartbeat | null;
+}
+
+interface Resolver {
+  /** Returns an environment variable. It reports a missing one under the given configuration path, and returns ''. */
+  readonly readVariable: (name: string, path: string) => string;
+  readonly report: (problem: string) => void;
+}
+
+type EmailConfig = Extract<ChannelConfig, { type: 'email' }>;
+type HttpConfig = Pick<
+  Exclude<ChannelConfig, EmailConfig>,
+  'url' | 'urlEnv' | 'token' | 'tokenEnv' | 'verifyTls' | 'caFile'
+>;
+
+/** Substitutes environment variables and applies defaults. Reported problems never contain a value. */
+export function resolveNotifications(
+  { channels, heartbeat }: NotificationsConfig,
+  resolver: Resolver,
+): ResolvedNotifications {
+  return {
+    channels: channels.map((channel, index) =>
+      resolveChannel(channel, `notifications.channels[${index}]`, resolver),
+    ),
+    heartbeat:
+      heartbeat === undefined
+        ? null
+        : {
+            target: resolveHttpTarget(heartbeat, 'notifications.heartbeat', resolver),
+            intervalMs: heartbeat.intervalMs,
+          },
+  };
+}
+
+function resolveChannel(channel: ChannelConfig, path: string, resolver: Resolver): ResolvedChannel {
+  const filter = { name: channel.name, minSeverity: channel.minSeverity, clusters: channel.clusters ?? null };
+  if (channel.type === 'email')
+    return { ...filter, type: channel.type, target: resolveMailTarget(channel, path, resolver) };
+  const target = resolveHttpTarget(channel, path, resolver);
+  if (channel.type === 'ntfy' && isHttpUrl(target.url) && new URL(target.url).pathname === '/')
+    resolver.report(configFileMessages.ntfyTopicMissing({ path }));
+  return { ...filter, type: channel.type, target };
+}
+
+function resolveHttpTarget(config: HttpConfig, path: string, { readVariable, report }: Resolver): HttpTarget {
+  const { urlEnv = '', tokenEnv } = config;
+  const url = config.url ?? readVariable(urlEnv, `${path}.urlEnv`);
+  if (url !== '' && !isHttpUrl(url.trim()))
+    report(configFileMessages.variableNotUrl({ path: `${path}.urlEnv`, name: urlEnv }));
+  const token = tokenEnv === undefined ? config.token : readVariable(tokenEnv, `${path}.tokenEnv`);
+  return {
+    url: url.trim(),
+    token: token?.trim() ?? null,
+    verifyTls: config.verifyTls ?? true,
+    caFile: config.caFile ?? null,
+  };
+}
+
+const defaultSmtpPorts = { tls: 465, starttls: 587, opportunistic: 587, none: 25 } as const;
+
+function resolveMailTarget({ smtp, from, to }: EmailConfig, path: string, resolver: Resolver): MailTarget {
+  const { username } = smtp;
+  // A password is sent without encryption only if the configuration says so.
+  const security =
+    smtp.security ?? (smtp.port === 465 ? 'tls' : username === undefined ? 'opportunistic' : 'starttls');
+  const readPassword = (): string =>
+    smtp.password ?? resolver.readVariable(smtp.passwordEnv ?? '', `${path}.smtp.passwordEnv`);
+  return {
+    host: smtp.host,
+    port: smtp.port ?? defaultSmtpPorts[security],
+    security,
+    login: username === undefined ? null : { username, password: readPassword() },
+    verifyTls: smtp.verifyTls ?? true,
+    caFile: smtp.caFile ?? null,
+    from,
+    to: [to].flat(),
+  };
+}
+
+/** Returns the URLs, tokens and passwords of all receivers. */
+export function notificationSecrets({ channels, heartbeat }: ResolvedNotifications): string[] {
+  return [...channels, ...(heartbeat === null ? [] : [heartbeat])].flatMap(({ target }) => {
+    if ('login' in target) return target.login === null ? [] : [target.login.password];
+    return target.token === null ? [target.url] : [target.url, target.token];
+  });
+}
