@@ -18,6 +18,12 @@ import { matchWrite } from './writes/writeTable.ts';
 
 const maxBodyBytes = 512 * 1024;
 const maxCacheEntries = 400;
+
+/**
+ * Only the long lists of large fleets are worth caching. All other responses reflect a change to the world at once,
+ * also one that a test makes between two steps.
+ */
+const minCachedLength = 100_000;
 const perlSourceLocation = '/usr/share/perl5/PVE/APIServer/AnyEvent.pm line 934.';
 
 /** The cluster services that a node's API needs. */
@@ -122,7 +128,7 @@ export class NodeApi {
     const { data, total } = compute();
     const body = JSON.stringify(total === undefined ? { data } : { data, total });
     if (this.#cache.size >= maxCacheEntries) this.#cache.clear();
-    this.#cache.set(key, { revision, body });
+    if (body.length >= minCachedLength) this.#cache.set(key, { revision, body });
     return json(200, body, isProxied);
   }
 

@@ -53,7 +53,6 @@ class WriteExerciser {
   }
 
   async #guests(): Promise<void> {
-    // One at a time: concurrent requests can share a guest list that was read before a case added its guest.
     for (const [name, sent] of Object.entries(guestCallCases(this.#service))) {
       const vmid = this.#nextVmid++;
       await sent.prepare(vmid);

@@ -40,6 +40,15 @@ describe('simulated API over HTTPS', () => {
       body: JSON.stringify(body),
     });
 
+  it('shows a change to the world before the next step', async () => {
+    const { resources } = simulator.world.cluster('lab').world.store;
+    await get('lab', '/cluster/ha/resources');
+    resources.set('vm:9999', { sid: 'vm:9999' });
+    const { body } = await get('lab', '/cluster/ha/resources');
+    resources.delete('vm:9999');
+    assert.match(body, /vm:9999/);
+  });
+
   it('simulates three clusters of three releases, each with its own certificate', async () => {
     assert.deepEqual(
       simulator.clusters.map(({ name, version, nodes }) => [name, version, nodes.length]),

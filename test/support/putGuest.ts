@@ -13,5 +13,6 @@ export function putGuest(
   moveGuest(cluster, guest, complete.node);
   if (complete.ha !== undefined)
     cluster.store.resources.set(sidOf(guest), { sid: sidOf(guest), ...complete.ha });
+  cluster.revision += 1;
   return guest;
 }

@@ -296,7 +296,7 @@ export interface SimCluster {
   qdevice: QdeviceState;
   /** The main partition has quorum. */
   quorate: boolean;
-  /** Incremented in every step. Responses are cached per revision. */
+  /** Incremented in every step. Long responses are cached per revision. */
   revision: number;
 }
 
