@@ -84,6 +84,8 @@ export function toCluster(
     unaskedStops: [],
     missedStarts: [],
     failedReplications: null,
+    lateReplications: null,
+    replicationError: null,
     certificateEndMs: null,
     certificateNode: null,
     thresholds: defaultThresholds,

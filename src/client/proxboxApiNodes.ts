@@ -88,6 +88,8 @@ export function toNodes(
         votes: null,
         level: member.level,
         sslFingerprint: null,
+        zfsCacheBytes: null,
+        diskHealth: null,
         lostSinceMs: member.online === false ? (previous?.lostSinceMs ?? nowMs) : null,
         lastOnlineMs:
           member.online === false

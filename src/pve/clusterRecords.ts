@@ -88,7 +88,12 @@ const replicationStateSchema = z.object({
   disable: pveSwitch,
   /** Zero before the first sync. */
   last_sync: pveNumber,
+  last_try: pveNumber,
   next_sync: pveNumber,
+  /** How long the last attempt took, in seconds. */
+  duration: pveNumber,
+  /** Set while a sync is running. */
+  pid: pveNumber,
   fail_count: pveNumber,
   error: pveText,
 });

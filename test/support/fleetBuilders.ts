@@ -25,6 +25,7 @@ import type { GuestDetail } from '../../src/contract/model/guestDetail.ts';
 import type { GuestLocalResources } from '../../src/contract/model/guestLocalResources.ts';
 import type { ClusterNode, Lrm } from '../../src/contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule } from '../../src/contract/model/placement.ts';
+import type { Replica } from '../../src/contract/model/replication.ts';
 import { sectionNames } from '../../src/contract/model/sectionNames.ts';
 import type { ClusterStorage } from '../../src/contract/model/storage.ts';
 import { defaultThresholds } from '../../src/contract/model/thresholds.ts';
@@ -141,6 +142,8 @@ export function buildCluster(key = 'prod', overrides: ClusterOverrides = {}): Cl
     unaskedStops: [],
     missedStarts: [],
     failedReplications: null,
+    lateReplications: null,
+    replicationError: null,
     certificateEndMs: null,
     certificateNode: null,
     thresholds: defaultThresholds,
@@ -184,6 +187,8 @@ export function buildNode(name = 'pve1', overrides: Partial<ClusterNode> = {}): 
     votes: 1,
     level: '',
     sslFingerprint: null,
+    zfsCacheBytes: null,
+    diskHealth: null,
     lostSinceMs: null,
     lastOnlineMs: null,
     storages: null,
@@ -251,6 +256,8 @@ export function buildStorage(name: string, overrides: Partial<ClusterStorage> = 
     type: node === null ? 'rbd' : 'lvmthin',
     content: ['images', 'rootdir'],
     usedRatio: 0.4,
+    poolHealth: null,
+    metadataRatio: null,
     maxBytes: 2 ** 40,
     ...overrides,
   };
@@ -290,6 +297,7 @@ export function buildLocalResources(overrides: Partial<GuestLocalResources> = {}
     hostDevices: [],
     hostPaths: [],
     replicatedTo: [],
+    replicas: [],
     isLinkedClone: false,
     hasSnapshot: false,
     ...overrides,
@@ -587,4 +595,17 @@ export function buildQuorumView(
   atMs: number,
 ): Cluster['quorum']['views'][number] {
   return { endpoint: node, node, quorate, atMs, error: null };
+}
+
+/** An enabled replication job with a completed sync. */
+export function buildReplica(target: string, change: Partial<Replica> = {}): Replica {
+  return {
+    jobId: '101-0',
+    target,
+    isEnabled: true,
+    isReported: true,
+    lastSyncMs: builtAtMs - 60_000,
+    failCount: 0,
+    ...change,
+  };
 }

@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
+import type { Disposable } from '../../base/lifecycle.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import type { Suppressions } from '../../contract/model/acknowledgement.ts';
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
@@ -23,6 +24,7 @@ import type { RoundOutcome } from './clusterLoop.ts';
 import { ClusterMetadata } from './clusterMetadata.ts';
 import type { PveClusterReader } from './clusterReader.ts';
 import { collectMessages } from './collectMessages.ts';
+import { DiskHealthTracker } from './diskHealthTracker.ts';
 import { dueSections } from './dueSections.ts';
 import { FreshnessTracker } from './freshnessTracker.ts';
 import { LoadBalancerDetector } from './loadBalancerDetector.ts';
@@ -57,6 +59,9 @@ const queueWaitMs = 200;
 /** How long to wait for the other endpoints to report their view of quorum. */
 const probeTimeoutMs = 1_000;
 
+/** How long the results of background reads are collected before they are published together. */
+const rebuildDelayMs = 250;
+
 export interface CollectorEvents {
   /** The records changed during a round, or afterward when a late list arrived. */
   readonly changed: () => void;
@@ -77,6 +82,7 @@ export class ClusterCollector {
   readonly guestConfigs: GuestConfigCache;
   readonly localResources: LocalResourceTracker;
   readonly metadata: ClusterMetadata;
+  readonly disks: DiskHealthTracker;
   readonly freshness: FreshnessTracker;
   readonly #missedStarts: MissedStartDetector;
   readonly #loadBalancer: LoadBalancerDetector;
@@ -91,6 +97,10 @@ export class ClusterCollector {
   #parts: ClusterParts = emptyParts;
   #records: FleetRecords;
   #round = 0;
+  #areBackgroundReadsEnabled = false;
+  /** The pending rebuild after background reads. */
+  #rebuild: Disposable | null = null;
+  #isDisposed = false;
   #pveVersion: string | null = null;
   /** The endpoint that reported the version. */
   #versionSource: string | null = null;
@@ -112,12 +122,14 @@ export class ClusterCollector {
     this.#events = events;
     this.#queue = new SerialQueue(queueWaitMs, clock);
     this.freshness = new FreshnessTracker(clock);
-    const get = (path: string): Promise<unknown> => reader.endpoints.getWithoutFailover(path);
+    const get = (path: string, deadlineMs?: number): Promise<unknown> =>
+      reader.endpoints.getWithoutFailover(path, deadlineMs);
     this.guestConfigs = new GuestConfigCache({ get, clock, random, throttle, isBusy: () => reader.isBusy });
     this.localResources = new LocalResourceTracker(this.guestConfigs, () => {
       this.#applyLocalResources();
       events.changed();
     });
+    this.disks = new DiskHealthTracker({ get, clock, changed: () => this.#scheduleRebuild() });
     this.#missedStarts = new MissedStartDetector(this.guestConfigs);
     this.#loadBalancer = new LoadBalancerDetector(clock);
     this.metadata = new ClusterMetadata({
@@ -171,22 +183,59 @@ export class ClusterCollector {
     return waitWithTimeout(this.#settled, this.#clock, settleTimeoutMs);
   }
 
-  /** Starts or stops reading guest configurations and replication jobs in the background. */
+  /** Starts or stops reading guest configurations, replication, disks and backups in the background. */
   setGuestReadsEnabled(isEnabled: boolean): void {
+    this.#areBackgroundReadsEnabled = isEnabled;
+    this.#readStorageHealth();
     this.localResources.pollReplication(isEnabled);
     this.guestConfigs.setEnabled(isEnabled);
   }
 
   /** Reads the local resources of these guests if they are missing or stale, and adds them to the records. */
   async ensureLocalResources(vmids: Iterable<number>, timeoutMs: number): Promise<void> {
-    await this.localResources.ensure(vmids, timeoutMs);
-    this.#applyLocalResources();
+    await Promise.all([
+      this.localResources.ensure(vmids, timeoutMs),
+      this.#isReadable
+        ? waitWithTimeout(this.disks.readZfsCache(this.#records), this.#clock, timeoutMs)
+        : null,
+    ]);
+    if (this.#rebuild === null) this.#applyLocalResources();
+    else this.#rebuildNow();
   }
 
   dispose(): void {
+    this.#isDisposed = true;
+    this.#rebuild?.dispose();
     this.guestConfigs.dispose();
     this.localResources.dispose();
     this.reader.endpoints.dispose();
+  }
+
+  get #isReadable(): boolean {
+    return this.freshness.error === null && !this.#isDisposed;
+  }
+
+  #readStorageHealth(): void {
+    if (this.#areBackgroundReadsEnabled && this.#isReadable) void this.disks.readDue(this.#records);
+  }
+
+  /** Publishes the results of background reads without waiting for the next round. */
+  #scheduleRebuild(): void {
+    if (this.#isDisposed) return;
+    this.#rebuild ??= this.#clock.setTimeout(() => {
+      this.#rebuildNow();
+      this.#events.changed();
+    }, rebuildDelayMs);
+  }
+
+  #rebuildNow(): void {
+    this.#rebuild?.dispose();
+    this.#rebuild = null;
+    try {
+      this.#records = this.#build();
+    } catch (error) {
+      this.#recordInternalError(error);
+    }
   }
 
   #updateCluster(change: Partial<Cluster>): void {
@@ -259,6 +308,7 @@ export class ClusterCollector {
     this.#settled = Promise.all([this.#settled, reads.all]).then(() => undefined);
     this.localResources.update(this.#records);
     this.#missedStarts.update(this.#records);
+    this.#readStorageHealth();
     return outcome;
   }
 
@@ -381,6 +431,7 @@ export class ClusterCollector {
         freshness: this.freshness.toRecord(this.#intervalMs()),
         duplicateOf: this.#duplicateOf,
         localResources: this.localResources.known,
+        disks: this.disks.known,
         metadata: { ...this.metadata.known, missedStarts: this.#missedStarts.list },
       },
       this.#records,

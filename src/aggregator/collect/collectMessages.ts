@@ -7,6 +7,8 @@ export const collectMessages = defineMessages('collect', {
   unexpectedError: 'unexpected error',
   malformedResponse: 'the response from {path} has an unexpected format',
   malformedTaskList: 'the task list has an unexpected format',
+  unexpectedFormat: 'the response has an unexpected format',
+  nodeFailed: '{node}: {reason}',
   listOverdue: 'no response for more than {seconds}s',
   addressTimedOut: 'this address is not responding, but another address of the cluster is',
   nodeOffline: '{node} is offline.',

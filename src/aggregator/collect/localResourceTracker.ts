@@ -19,8 +19,8 @@ const refreshAfterMs = 30 * 60_000;
  * while a storage alarm may affect them.
  */
 export class LocalResourceTracker implements Disposable {
+  readonly replication: ReplicationPoller;
   readonly #configs: GuestConfigView<ConfiguredLocalResources>;
-  readonly #replicas: ReplicationPoller;
   readonly #clock: Clock;
   #guests: readonly Guest[] = [];
   #onlineNodes: ReadonlySet<string> = new Set();
@@ -33,7 +33,7 @@ export class LocalResourceTracker implements Disposable {
       changed,
       derive: (config, { kind }) => parseLocalResources(kind, config),
     });
-    this.#replicas = new ReplicationPoller({
+    this.replication = new ReplicationPoller({
       get: cache.get,
       clock: cache.clock,
       changed: () => this.#configs.scheduleNotification(),
@@ -42,16 +42,12 @@ export class LocalResourceTracker implements Disposable {
   }
 
   get known(): KnownLocalResources {
-    return {
-      entries: this.#configs.entries,
-      replicas: this.#replicas.replicas,
-      failed: this.#replicas.failed,
-    };
+    return { entries: this.#configs.entries, ...this.replication.known };
   }
 
   /** Starts or stops polling replication jobs. Configurations are refreshed while the cache is enabled. */
   pollReplication(isEnabled: boolean): void {
-    this.#replicas.setEnabled(isEnabled);
+    this.replication.setEnabled(isEnabled);
   }
 
   /** Selects the guests to track from the cluster's latest records. */
@@ -60,7 +56,7 @@ export class LocalResourceTracker implements Disposable {
     const isReadable = clusters[0]?.freshness.error === null && online.size > 0;
     this.#guests = guests;
     this.#onlineNodes = online;
-    this.#replicas.setReadable(isReadable);
+    this.replication.update(isReadable);
     const thresholds = clusters[0]?.thresholds ?? defaultThresholds;
     const atRisk = new Set(storages.flatMap((storage) => nodesAtRisk(storage, thresholds)));
     this.#configs.setGuests(
@@ -80,14 +76,14 @@ export class LocalResourceTracker implements Disposable {
    */
   async ensure(vmids: Iterable<number>, timeoutMs: number): Promise<void> {
     await waitWithTimeout(
-      Promise.all([this.#configs.ensure(vmids, timeoutMs), this.#replicas.ensure()]),
+      Promise.all([this.#configs.ensure(vmids, timeoutMs), this.replication.ensure()]),
       this.#clock,
       timeoutMs,
     );
   }
 
   dispose(): void {
-    this.#replicas.dispose();
+    this.replication.dispose();
   }
 
   #nodesOf(vmids: ReadonlySet<number>): Map<number, string> {

@@ -1,12 +1,18 @@
 import type { Clock } from '../../base/clock.ts';
+import { deepEqual } from '../../base/deepEqual.ts';
 import { forEachBounded } from '../../base/forEachBounded.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { Poller } from '../../base/poller.ts';
 import type { FailedReplication } from '../../contract/model/failedReplication.ts';
+import type { LateReplication, Replica } from '../../contract/model/replication.ts';
 import { type ReplicationState, readReplicationStates, readReplications } from '../../pve/clusterRecords.ts';
+import { collectMessages } from './collectMessages.ts';
+import { isFailing, lateReplication, toSyncMs } from './replicationState.ts';
+import { toFleetError } from './toFleetError.ts';
 
 /** Replication jobs rarely change. */
 const intervalMs = 5 * 60_000;
+const retryMs = 60_000;
 
 /** How many nodes are queried for job states concurrently. */
 const maxConcurrency = 4;
@@ -20,39 +26,71 @@ export interface ReplicationPollerOptions {
   readonly nodesOf: (vmids: ReadonlySet<number>) => ReadonlyMap<number, string>;
 }
 
-/** Polls the replication jobs of a cluster: their target nodes and their failures. */
+/** The time of a job's last completed sync. */
+export interface LastSync {
+  readonly vmid: number;
+  readonly target: string;
+  readonly lastSyncMs: number;
+}
+
+/** What is known about the replication jobs of a cluster. */
+export interface KnownReplication {
+  /** The jobs by VMID. `null` until they have been read. */
+  readonly replicas: ReadonlyMap<number, readonly Replica[]> | null;
+  /** The jobs whose last attempt failed. `null` if none is known to fail but some have no report yet. */
+  readonly failed: readonly FailedReplication[] | null;
+  /** The stale, hanging and never completed jobs. `null` if there are none but some jobs have no report yet. */
+  readonly late: readonly LateReplication[] | null;
+  /** Why the jobs, or the states on an online node, could not be read. */
+  readonly error: string | null;
+}
+
+type Job = NonNullable<ReturnType<typeof readReplications>>[number];
+
+/** A job's state in the last report of its source node. `state` is `null` if the report omitted the job. */
+interface Report {
+  readonly state: ReplicationState | null;
+  readonly readAtMs: number;
+}
+
+/** Identifies a copy. A job's ID does not, because its target changes when the guest moves there. */
+function copyKey(vmid: number, target: string): string {
+  return `${vmid} ${target}`;
+}
+
+/** Polls the replication jobs of a cluster and their states. A state is kept while its source node is unreachable. */
 export class ReplicationPoller implements Disposable {
-  readonly #get: (path: string) => Promise<unknown>;
-  readonly #changed: () => void;
-  readonly #nodesOf: ReplicationPollerOptions['nodesOf'];
-  #replicas: ReadonlyMap<number, readonly string[]> | null = null;
-  #failed: readonly FailedReplication[] | null = null;
-  /** The jobs that were failing at their node's last report, and the guests that have ever had a report. */
-  #knownFailures: readonly FailedReplication[] = [];
-  #reported: ReadonlySet<number> = new Set();
+  readonly #options: ReplicationPollerOptions;
+  readonly #poller: Poller;
+  #jobs: readonly Job[] | null = null;
+  #reports = new Map<string, Report>();
+  #restored: ReadonlyMap<string, number> = new Map();
+  /** The nodes of the replicated guests when the states were last requested. */
+  #sources: ReadonlyMap<number, string> = new Map();
+  #known: KnownReplication = { replicas: null, failed: null, late: null, error: null };
   #isEnabled = false;
   #isReadable = false;
-  readonly #poller: Poller;
 
-  constructor({ get, clock, changed, nodesOf }: ReplicationPollerOptions) {
-    this.#get = get;
-    this.#changed = changed;
-    this.#nodesOf = nodesOf;
+  constructor(options: ReplicationPollerOptions) {
+    this.#options = options;
+    const { clock } = options;
     this.#poller = new Poller(clock, async () => {
       const startedMs = clock.monotonicMs();
-      await this.#read();
-      return intervalMs - (clock.monotonicMs() - startedMs);
+      const isRead = await this.#read();
+      return isRead ? intervalMs - (clock.monotonicMs() - startedMs) : retryMs;
     });
   }
 
-  /** The target nodes by VMID. `null` until the jobs have been read. */
-  get replicas(): ReadonlyMap<number, readonly string[]> | null {
-    return this.#replicas;
+  get known(): KnownReplication {
+    return this.#known;
   }
 
-  /** The jobs whose last attempt failed. `null` if none is known to fail but some have no report yet. */
-  get failed(): readonly FailedReplication[] | null {
-    return this.#failed;
+  /** Sets the sync times from before a restart. They apply to jobs whose source node has not responded since. */
+  restore(syncs: readonly LastSync[]): void {
+    this.#restored = new Map(
+      syncs.map(({ vmid, target, lastSyncMs }) => [copyKey(vmid, target), lastSyncMs]),
+    );
+    if (this.#jobs !== null) this.#publish(this.#known.error);
   }
 
   setEnabled(isEnabled: boolean): void {
@@ -60,16 +98,25 @@ export class ReplicationPoller implements Disposable {
     this.#startOrStop();
   }
 
-  /** Sets whether the cluster is reachable. */
-  setReadable(isReadable: boolean): void {
-    if (this.#isReadable === isReadable) return;
-    this.#isReadable = isReadable;
-    this.#startOrStop();
+  /** Sets whether the cluster is reachable. Reads the jobs again if a guest has moved, which reverses its job. */
+  update(isReadable: boolean): void {
+    if (this.#isReadable !== isReadable) {
+      this.#isReadable = isReadable;
+      this.#startOrStop();
+    }
+    if (!this.#poller.isStarted || this.#poller.inFlight !== null || !this.#jobs?.length) return;
+    if ([...this.#currentSources()].some(([vmid, node]) => this.#sources.get(vmid) !== node))
+      void this.#poller.pollNow();
   }
 
-  /** Reads the jobs unless they are fresh. Never rejects. */
+  /** Reads the jobs and their states unless they are fresh. Never rejects. */
   ensure(): Promise<void> {
     return this.#isReadable ? this.#poller.pollIfDue() : (this.#poller.inFlight ?? Promise.resolve());
+  }
+
+  /** Reads the jobs and their states now, if they are being polled. */
+  refresh(): void {
+    if (this.#poller.isStarted) void this.#poller.pollNow();
   }
 
   dispose(): void {
@@ -81,58 +128,87 @@ export class ReplicationPoller implements Disposable {
     else this.#poller.stop();
   }
 
-  /** Never rejects. On failure, the previous values are kept. */
-  async #read(): Promise<void> {
-    try {
-      const jobs = readReplications(await this.#get('/cluster/replication'));
-      if (jobs === null) return;
-      const replicas = new Map<number, string[]>();
-      for (const { guest, target, disable, remove_job } of jobs) {
-        if (disable === true || remove_job !== null) continue;
-        replicas.set(guest, [...new Set([...(replicas.get(guest) ?? []), target])].sort());
-      }
-      this.#replicas = replicas;
-      this.#changed();
-      // Callers do not wait for the job states, because some nodes may be slow.
-      void this.#readStates(replicas);
-    } catch {
-      // If the jobs were never read, `replicas` stays `null`, which consumers treat as unknown.
+  #currentSources(): ReadonlyMap<number, string> {
+    return this.#options.nodesOf(new Set(this.#jobs?.map(({ guest }) => guest)));
+  }
+
+  /** Resolves to whether the jobs were read. Never rejects. On failure, the previous values are kept. */
+  async #read(): Promise<boolean> {
+    const jobs = await this.#get('/cluster/replication', readReplications);
+    if (typeof jobs !== 'string') this.#jobs = jobs.filter(({ remove_job }) => remove_job === null);
+    this.#sources = this.#currentSources();
+    this.#publish(typeof jobs === 'string' ? jobs : null);
+    if (typeof jobs === 'string') return false;
+    await forEachBounded(new Set(this.#sources.values()), maxConcurrency, (node) => this.#readStates(node));
+    return true;
+  }
+
+  async #readStates(node: string): Promise<void> {
+    const states = await this.#get(`/nodes/${encodeURIComponent(node)}/replication`, readReplicationStates);
+    if (typeof states === 'string')
+      return this.#publish(collectMessages.nodeFailed({ node, reason: states }));
+    const byCopy = new Map(states.map((state) => [copyKey(state.guest, state.target), state]));
+    const readAtMs = this.#options.clock.now();
+    for (const { guest, target } of this.#jobs ?? []) {
+      const key = copyKey(guest, target);
+      if (this.#sources.get(guest) === node)
+        this.#reports.set(key, { state: byCopy.get(key) ?? null, readAtMs });
     }
+    this.#publish(this.#known.error);
   }
 
-  /**
-   * Reads the job states from the nodes of replicated guests. An unresponsive node keeps its previous states. Never
-   * rejects.
-   */
-  async #readStates(replicas: ReadonlyMap<number, readonly string[]>): Promise<void> {
-    const nodeByVmid = this.#nodesOf(new Set(replicas.keys()));
-    const responses = new Map<string, readonly ReplicationState[]>();
-    await forEachBounded(new Set(nodeByVmid.values()), maxConcurrency, async (node) => {
-      const path = `/nodes/${encodeURIComponent(node)}/replication`;
-      const states = await this.#get(path).then(readReplicationStates, () => null);
-      if (states !== null) responses.set(node, states);
-    });
-    // A later read may have finished first.
-    if (this.#poller.isDisposed || this.#replicas !== replicas) return;
-    const hasResponse = (vmid: number): boolean => responses.has(nodeByVmid.get(vmid) ?? '');
-    const reported = [...replicas.keys()].filter((vmid) => hasResponse(vmid) || this.#reported.has(vmid));
-    this.#reported = new Set(reported);
-    this.#knownFailures = [
-      ...this.#knownFailures.filter(({ vmid }) => replicas.has(vmid) && !hasResponse(vmid)),
-      ...[...responses.values()].flat().filter(isFailing).map(toFailedReplication),
-    ];
-    // Failures are reported at once. "No failures" is reported only when every job has a state.
-    this.#failed =
-      this.#knownFailures.length > 0 || reported.length === replicas.size ? this.#knownFailures : null;
-    this.#changed();
+  /** Resolves to the rows, or to the reason why they could not be read. */
+  #get<T>(path: string, parse: (data: unknown) => readonly T[] | null): Promise<readonly T[] | string> {
+    return this.#options.get(path).then(
+      (data) => parse(data) ?? collectMessages.unexpectedFormat(),
+      (error: unknown) => toFleetError(error, this.#options.clock.now(), null).message,
+    );
   }
-}
 
-function isFailing({ fail_count, disable }: ReplicationState): boolean {
-  return (fail_count ?? 0) > 0 && disable !== true;
-}
+  #publish(error: string | null): void {
+    if (this.#poller.isDisposed) return;
+    this.#known = this.#jobs === null ? { ...this.#known, error } : { ...this.#evaluate(this.#jobs), error };
+    this.#options.changed();
+  }
 
-function toFailedReplication({ id, guest, target, error, last_sync }: ReplicationState): FailedReplication {
-  // Proxmox uses zero for "never".
-  return { id, vmid: guest, target, error, lastSyncMs: last_sync ? last_sync * 1000 : null };
+  #evaluate(jobs: readonly Job[]): Omit<KnownReplication, 'error'> {
+    const replicas = new Map<number, Replica[]>();
+    const reports = new Map<string, Report>();
+    const failed: FailedReplication[] = [];
+    const late: LateReplication[] = [];
+    let isComplete = true;
+    for (const { id, guest: vmid, target, disable } of jobs) {
+      const key = copyKey(vmid, target);
+      const report = this.#reports.get(key);
+      const state = report?.state ?? null;
+      const restoredMs = report === undefined ? (this.#restored.get(key) ?? null) : null;
+      const lastSyncMs = toSyncMs(state?.last_sync ?? null) ?? restoredMs;
+      const isEnabled = disable !== true;
+      const isReported = state?.last_sync != null || restoredMs !== null;
+      const replica = {
+        jobId: id,
+        target,
+        isEnabled,
+        isReported,
+        lastSyncMs,
+        failCount: state?.fail_count ?? null,
+      };
+      replicas.set(vmid, [...(replicas.get(vmid) ?? []), replica]);
+      if (report !== undefined) reports.set(key, report);
+      else if (isEnabled) isComplete = false;
+      if (report === undefined || state === null || !isEnabled) continue;
+      if (isFailing(state)) failed.push({ id, vmid, target, error: state.error, lastSyncMs });
+      const problem = lateReplication(state, report.readAtMs);
+      if (problem !== null) late.push(problem);
+    }
+    this.#reports = reports;
+    const previous = this.#known.replicas;
+    return {
+      // A new map rebuilds the record of every guest.
+      replicas: previous !== null && deepEqual([...previous], [...replicas]) ? previous : replicas,
+      // Problems are reported at once. "No problems" is reported only when every job has a report.
+      failed: failed.length > 0 || isComplete ? failed : null,
+      late: late.length > 0 || isComplete ? late : null,
+    };
+  }
 }

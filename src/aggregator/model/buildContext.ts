@@ -1,4 +1,5 @@
 import type { ClusterEndpoint, QuorumView } from '../../contract/model/cluster.ts';
+import type { DiskHealth } from '../../contract/model/diskHealth.ts';
 import type { FailedBackup } from '../../contract/model/failedBackup.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { MissingPrivilege } from '../../contract/model/missingPrivilege.ts';
@@ -33,6 +34,14 @@ export const emptyMetadata: KnownMetadata = {
   missedStarts: [],
 };
 
+/** What has been read about the disks of one node. */
+export interface KnownNodeDisks {
+  readonly health: DiskHealth;
+  readonly zfsCacheBytes: number | null;
+  /** The metadata usage of thin pools from 0 to 1, by storage name. */
+  readonly metadataRatios: ReadonlyMap<string, number>;
+}
+
 /** The inputs for building a cluster's records, in addition to its Proxmox lists. */
 export interface BuildContext {
   readonly key: string;
@@ -53,4 +62,6 @@ export interface BuildContext {
   readonly duplicateOf: string | null;
   readonly localResources: KnownLocalResources;
   readonly metadata: KnownMetadata;
+  /** By node name. */
+  readonly disks?: ReadonlyMap<string, KnownNodeDisks>;
 }

@@ -7,7 +7,7 @@ import { buildGuests, buildResources } from './guestRecords.ts';
 import { inferMissingPrivileges } from './hiddenObjects.ts';
 import { buildNodes } from './nodeRecords.ts';
 import { buildGroups, buildRules } from './placementRecords.ts';
-import { buildStorages } from './storageRecords.ts';
+import { buildStorages, withPoolState } from './storageRecords.ts';
 
 /** Builds the records of one cluster from its parsed Proxmox lists. */
 export function buildRecords(
@@ -25,7 +25,7 @@ export function buildRecords(
     groups: uniqueById(buildGroups(parts, context.key)),
     rules: uniqueById(buildRules(parts, context.key)),
     resources,
-    storages: buildStorages(parts.storages, context.key),
+    storages: withPoolState(buildStorages(parts.storages, context.key), context.disks),
     guests,
   };
   const { state, droppedRows } = parts.sections.resources;

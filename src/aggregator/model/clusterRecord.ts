@@ -55,6 +55,8 @@ export function buildCluster(
     missingPrivileges: [...context.metadata.missingPrivileges],
     missedStarts: [...context.metadata.missedStarts],
     failedReplications: context.localResources.failed == null ? null : [...context.localResources.failed],
+    lateReplications: context.localResources.late == null ? null : [...context.localResources.late],
+    replicationError: context.localResources.error ?? null,
     certificateEndMs: context.metadata.certificates?.endMs ?? null,
     certificateNode: context.metadata.certificates?.endNode ?? null,
     thresholds: previous?.thresholds ?? defaultThresholds,

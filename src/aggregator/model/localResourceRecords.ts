@@ -2,6 +2,7 @@ import { deepEqual } from '../../base/deepEqual.ts';
 import type { FailedReplication } from '../../contract/model/failedReplication.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { GuestLocalResources, NodeStorage } from '../../contract/model/guestLocalResources.ts';
+import type { LateReplication, Replica } from '../../contract/model/replication.ts';
 import type { PveStorageRow } from '../../pve/clusterResources.ts';
 import type { ConfiguredLocalResources } from '../../pve/localResources.ts';
 
@@ -17,10 +18,13 @@ export interface CachedLocalResources {
 export interface KnownLocalResources {
   /** By VMID. Guests that have not been read are absent. */
   readonly entries: ReadonlyMap<number, CachedLocalResources>;
-  /** The replication target nodes by VMID. `null` until the jobs have been read. */
-  readonly replicas: ReadonlyMap<number, readonly string[]> | null;
+  /** The replication jobs by VMID. `null` until they have been read. */
+  readonly replicas: ReadonlyMap<number, readonly Replica[]> | null;
   /** The failing replication jobs. `null` if their states are unknown. */
   readonly failed?: readonly FailedReplication[] | null;
+  readonly late?: readonly LateReplication[] | null;
+  /** Why the replication jobs or their states could not be read. */
+  readonly error?: string | null;
 }
 
 export const noLocalResources: KnownLocalResources = { entries: new Map(), replicas: null };
@@ -108,6 +112,7 @@ function buildLocalResources(
   shared: ReadonlyMap<string, boolean | null>,
 ): GuestLocalResources {
   const { storages, hostDevices, hostPaths, isLinkedClone, hasSnapshot } = entry.value;
+  const replicas = known.replicas === null ? null : [...(known.replicas.get(vmid) ?? [])];
   return {
     readAtMs: entry.readAtMs,
     storages: storages.map(({ name, use, markedShared }) => ({
@@ -119,7 +124,8 @@ function buildLocalResources(
     hostPaths: [...hostPaths],
     isLinkedClone,
     hasSnapshot,
-    replicatedTo: known.replicas === null ? null : [...(known.replicas.get(vmid) ?? [])],
+    replicatedTo: replicas?.flatMap(({ target, isEnabled }) => (isEnabled ? [target] : [])).sort() ?? null,
+    replicas,
   };
 }
 

@@ -36,6 +36,7 @@ export function buildNodes(
     const name = member.name ?? '';
     const row = rowsByNode.get(name);
     const known = before.get(name);
+    const disks = context.disks?.get(name);
     return {
       id: `node:${context.key}/${name}`,
       cluster: context.key,
@@ -52,6 +53,7 @@ export function buildNodes(
       maxCpu: row?.maxcpu ?? null,
       memoryBytes: roundWithHysteresis(row?.mem ?? null, known?.memoryBytes, (row?.maxmem ?? 0) / 100),
       maxMemoryBytes: row?.maxmem ?? null,
+      zfsCacheBytes: member.online === false ? null : (disks?.zfsCacheBytes ?? null),
       diskBytes: row?.disk ?? null,
       maxDiskBytes: row?.maxdisk ?? null,
       uptimeS: row?.uptime ?? null,
@@ -61,6 +63,7 @@ export function buildNodes(
       lostSinceMs: member.online === false ? (known?.lostSinceMs ?? context.nowMs) : null,
       lastOnlineMs: member.online === false ? lastOnlineMs(known, previous) : null,
       storages: storages === null ? null : withKnownAvailability(storages.get(name) ?? [], row),
+      diskHealth: disks?.health ?? null,
     };
   });
 }

@@ -1,6 +1,7 @@
 import { compareNatural } from '../../base/text.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import type { PveStorageRow } from '../../pve/clusterResources.ts';
+import type { BuildContext } from './buildContext.ts';
 
 const storagesCache = new WeakMap<readonly PveStorageRow[], ClusterStorage[]>();
 
@@ -43,5 +44,20 @@ function toStorage(id: string, cluster: string, rows: readonly PveStorageRow[]):
       .sort(),
     usedRatio: fullest.usedRatio,
     maxBytes: fullest.maxBytes,
+    poolHealth: null,
+    metadataRatio: null,
   };
+}
+
+/** Adds the state of their ZFS pools and thin pools to local storages. */
+export function withPoolState(storages: ClusterStorage[], disks: BuildContext['disks']): ClusterStorage[] {
+  return storages.map((storage) => {
+    const known = storage.node === null ? undefined : disks?.get(storage.node);
+    const poolHealth =
+      known?.health.zfsPools?.find((pool) => pool.storages.includes(storage.name))?.health ?? null;
+    const metadataRatio = known?.metadataRatios.get(storage.name) ?? null;
+    return poolHealth === null && metadataRatio === null
+      ? storage
+      : { ...storage, poolHealth, metadataRatio };
+  });
 }

@@ -12,6 +12,7 @@ import { failedBackupSchema } from './failedBackup.ts';
 import { failedReplicationSchema } from './failedReplication.ts';
 import { fleetErrorSchema } from './fleetError.ts';
 import { missingPrivilegeSchema } from './missingPrivilege.ts';
+import { lateReplicationSchema } from './replication.ts';
 import { type SectionName, sectionNames } from './sectionNames.ts';
 import { defaultThresholds, thresholdsSchema } from './thresholds.ts';
 import { unexpectedStopSchema } from './unexpectedStop.ts';
@@ -202,6 +203,10 @@ export const clusterSchema = z.object({
   missedStarts: z.array(z.number()).catch([]).default([]),
   /** Failing replication jobs. `null` until their status has been loaded. */
   failedReplications: z.array(failedReplicationSchema).nullable().catch(null).default(null),
+  /** Stale, hanging and never completed replication jobs. `null` until their status has been loaded. */
+  lateReplications: z.array(lateReplicationSchema).nullable().catch(null).default(null),
+  /** Why the replication jobs or their status could not be loaded. */
+  replicationError: lenientText,
   /** The earliest expiry time of a node certificate, in epoch milliseconds. `null` if not reported. */
   certificateEndMs: lenientNumber,
   /** The node with that certificate. Servers without this field report the responding node's certificate. */

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientFlag, lenientText, openEnum } from '../lenient.ts';
+import { replicaSchema } from './replication.ts';
 
 /** The storages, devices and paths that bind a guest to a node. */
 
@@ -46,6 +47,8 @@ export const guestLocalResourcesSchema = z.object({
    * `null` if the jobs were not loaded.
    */
   replicatedTo: z.array(z.string()).nullable().catch(null).default(null),
+  /** All replication jobs of the guest with their states. `null` if the jobs were not loaded. */
+  replicas: z.array(replicaSchema).nullable().catch(null).default(null),
   /** Whether a disk is based on a template's disk, and so cannot leave a local storage without it. */
   isLinkedClone: lenientFlag,
   /** Whether the guest has a snapshot, which some kinds of migration cannot transfer. */

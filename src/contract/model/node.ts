@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientText, openEnum } from '../lenient.ts';
+import { diskHealthSchema } from './diskHealth.ts';
 import { nodeStorageSchema } from './guestLocalResources.ts';
 
 /** The node record. */
@@ -47,6 +48,8 @@ export const clusterNodeSchema = z.object({
   maxCpu: lenientNumber,
   memoryBytes: lenientNumber,
   maxMemoryBytes: lenientNumber,
+  /** The size of the ZFS cache (ARC), which `memoryBytes` includes. `null` if not reported, as on Proxmox VE 8. */
+  zfsCacheBytes: lenientNumber,
   diskBytes: lenientNumber,
   maxDiskBytes: lenientNumber,
   uptimeS: lenientNumber,
@@ -64,5 +67,7 @@ export const clusterNodeSchema = z.object({
    * privilege). A storage that only other nodes report does not exist on this one.
    */
   storages: z.array(nodeStorageSchema).nullable().catch(null).default(null),
+  /** The node's ZFS pools and physical disks, as last read. `null` if they are not being read. */
+  diskHealth: diskHealthSchema.nullable().catch(null).default(null),
 });
 export type ClusterNode = z.infer<typeof clusterNodeSchema>;

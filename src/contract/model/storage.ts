@@ -27,5 +27,9 @@ export const clusterStorageSchema = z.object({
   usedRatio: lenientNumber,
   /** Rounded to three digits, so that it rarely changes. */
   maxBytes: lenientNumber,
+  /** The state of the storage's ZFS pool, such as `DEGRADED`. `null` for other types, and if it is unknown. */
+  poolHealth: lenientText,
+  /** The metadata usage of an LVM thin pool from 0 to 1. `null` for other types, and if it is unknown. */
+  metadataRatio: lenientNumber,
 });
 export type ClusterStorage = z.infer<typeof clusterStorageSchema>;

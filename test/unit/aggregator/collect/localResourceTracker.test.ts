@@ -346,10 +346,19 @@ describe('replication polling', () => {
     fixture.enable();
     await fixture.clock.advance(11 * minute);
     assert.equal(fixture.calls.filter((path) => path === '/cluster/replication').length, 3);
-    assert.deepEqual([...(fixture.tracker.known.replicas ?? [])], [[101, ['pve2', 'pve3']]]);
+    const jobs = () =>
+      [...(fixture.tracker.known.replicas?.values() ?? [])]
+        .flat()
+        .map(({ jobId, isEnabled }) => [jobId, isEnabled]);
+    const expected = [
+      ['101-0', true],
+      ['101-1', true],
+      ['102-0', false],
+    ];
+    assert.deepEqual(jobs(), expected);
     fixture.answer = () => failure('httpError', 'no', 500);
     await fixture.clock.advance(11 * minute);
-    assert.deepEqual([...(fixture.tracker.known.replicas ?? [])], [[101, ['pve2', 'pve3']]]);
+    assert.deepEqual(jobs(), expected);
     fixture.dispose();
   });
 
@@ -412,7 +421,7 @@ describe('replication polling', () => {
     fixture.dispose();
   });
 
-  it('returns the jobs without waiting for their states, which it reads a few nodes at a time', async () => {
+  it('reports the jobs before their states, which it reads a few nodes at a time', async () => {
     const fixture = new Fixture();
     const names = Array.from({ length: 12 }, (_, index) => `pve${index + 1}`);
     fixture.answer = (path) =>
@@ -422,7 +431,7 @@ describe('replication polling', () => {
     const guests = names.map((node, index) => buildGuest(101 + index, { node }));
     fixture.tracker.update(snapshot(guests, { nodes: names.map((name) => buildNode(name)) }));
     const requested = fixture.tracker.ensure([], 1_500);
-    await settle();
+    await fixture.clock.advance(1_500);
     await requested;
     assert.equal(fixture.tracker.known.replicas?.size, 12);
     assert.equal(fixture.calls.filter((path) => path.startsWith('/nodes/')).length, 4);

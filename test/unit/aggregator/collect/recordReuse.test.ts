@@ -30,6 +30,7 @@ describe('record reuse across rounds', () => {
   it('keeps other records when local resources are read', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
+    await cluster.collector.ensureLocalResources([], 1_000);
     const before = cluster.records;
     Object.assign(cluster.lists, { '/nodes/n1/qemu/100/config': { digest: 'd', scsi0: 'ceph:vm-100' } });
     await cluster.collector.ensureLocalResources([100], 1_000);

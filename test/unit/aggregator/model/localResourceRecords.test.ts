@@ -4,6 +4,8 @@ import {
   sharedStorages,
   storagesByNode,
 } from '../../../../src/aggregator/model/localResourceRecords.ts';
+import type { Replica } from '../../../../src/contract/model/replication.ts';
+import { buildReplica } from '../../../support/fleetBuilders.ts';
 
 const row = (node: string, storage: string, shared: boolean | null, status: string | null = 'available') => ({
   node,
@@ -90,14 +92,18 @@ describe("a guest's local resources", () => {
       isLinkedClone: true,
       hasSnapshot: false,
       replicatedTo: null,
+      replicas: null,
     });
   });
 
   it('distinguish replication targets, no replication and unknown replication', () => {
-    const of = (replicas: ReadonlyMap<number, readonly string[]> | null) =>
+    const of = (replicas: ReadonlyMap<number, readonly Replica[]> | null) =>
       guestLocalResources(101, { entries: readings, replicas }, shared)?.replicatedTo;
-    assert.deepEqual(of(new Map([[101, ['pve2']]])), ['pve2']);
-    assert.deepEqual(of(new Map([[102, ['pve2']]])), []);
+    assert.deepEqual(
+      of(new Map([[101, [buildReplica('pve2'), buildReplica('pve3', { isEnabled: false })]]])),
+      ['pve2'],
+    );
+    assert.deepEqual(of(new Map([[102, [buildReplica('pve2')]]])), []);
     assert.equal(of(null), null);
   });
 });

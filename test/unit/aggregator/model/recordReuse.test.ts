@@ -6,8 +6,10 @@ import { diffRecords } from '../../../../src/aggregator/model/diff.ts';
 import type { CachedLocalResources } from '../../../../src/aggregator/model/localResourceRecords.ts';
 import { emptyRecords, type FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { fleetListNames } from '../../../../src/contract/model/fleetLists.ts';
+import type { Replica } from '../../../../src/contract/model/replication.ts';
 import { type ParsedLists, type PveListName, readPveList } from '../../../../src/pve/clusterLists.ts';
 import { createRandom, type Random } from '../../../../src/simulator/world/random.ts';
+import { buildReplica } from '../../../support/fleetBuilders.ts';
 
 type Row = Record<string, unknown>;
 
@@ -15,7 +17,7 @@ type Row = Record<string, unknown>;
 class World {
   readonly lists: Partial<Record<PveListName, Row[]>>;
   readonly localResources = new Map<number, CachedLocalResources>();
-  replicas: ReadonlyMap<number, readonly string[]> | null = null;
+  replicas: ReadonlyMap<number, readonly Replica[]> | null = null;
   readonly #random: Random;
 
   constructor(random: Random) {
@@ -109,7 +111,7 @@ class World {
       () => this.#readLocalResources(Number(guest.vmid)),
       () => this.localResources.delete(Number(guest.vmid)),
       () => {
-        this.replicas = new Map([[Number(guest.vmid), ['pve2']]]);
+        this.replicas = new Map([[Number(guest.vmid), [buildReplica('pve2')]]]);
       },
       // A malformed row.
       () => haResources.push({}),

@@ -15,6 +15,7 @@ const localResources = (storage: string) => ({
   isLinkedClone: false,
   hasSnapshot: false,
   replicatedTo: null,
+  replicas: null,
 });
 const storage = (name: string, available = true) => ({ name, shared: false, available, type: null });
 

@@ -1,0 +1,229 @@
+import type { Clock } from '../../base/clock.ts';
+import { type DiskHealth, wornOutPercent } from '../../contract/model/diskHealth.ts';
+import type { FleetRecords } from '../../contract/model/fleet.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
+import { readStorages, readThinPoolLocations, readThinPools } from '../../pve/clusterRecords.ts';
+import {
+  type DiskRow,
+  readDisks,
+  readZfsCache,
+  readZfsPools,
+  smartVerdict,
+  type ZfsPoolRow,
+  zfsCachePath,
+} from '../../pve/nodeDisks.ts';
+import type { ClusterApiClient } from '../clusterApiClient.ts';
+import type { KnownNodeDisks } from '../model/buildContext.ts';
+import { KeyedPoller } from './keyedPoller.ts';
+
+const minuteMs = 60_000;
+
+/** Proxmox runs `smartctl` for each disk, which is slow and can wake a disk from standby. */
+const disksIntervalMs = 60 * minuteMs;
+const disksDeadlineMs = 30_000;
+
+/** From this memory usage, the size of the ZFS cache decides alarms and predictions, so it is read more often. */
+const busyMemoryRatio = 0.8;
+
+/** The key of the storage configuration, which is the same on every node. */
+const clusterKey = 'cluster';
+
+/** Where storages keep their data. */
+interface StorageLocations {
+  readonly zfs: readonly { readonly storage: string; readonly pool: string }[];
+  readonly thin: readonly { readonly storage: string; readonly pool: string }[];
+}
+
+export interface DiskHealthTrackerOptions {
+  readonly get: ClusterApiClient['get'];
+  readonly clock: Clock;
+  readonly changed: () => void;
+}
+
+/** Tracks the ZFS pools, ZFS cache, thin pools and physical disks of a cluster's nodes. */
+export class DiskHealthTracker {
+  readonly #locations: KeyedPoller<StorageLocations>;
+  readonly #zfsPools: KeyedPoller<readonly ZfsPoolRow[]>;
+  readonly #zfsCache: KeyedPoller<{ readonly bytes: number | null }>;
+  /** The metadata usage by `vg/lv`. */
+  readonly #thinPools: KeyedPoller<ReadonlyMap<string, number>>;
+  readonly #disks: KeyedPoller<NonNullable<DiskHealth['disks']>>;
+  #nodes: ReadonlyMap<string, ClusterNode> = new Map();
+  #known: ReadonlyMap<string, KnownNodeDisks> | null = null;
+
+  constructor({ get, clock, changed }: DiskHealthTrackerOptions) {
+    const common = {
+      clock,
+      changed: (): void => {
+        this.#known = null;
+        changed();
+      },
+    };
+    const disksPath = (node: string, list: string): string =>
+      `/nodes/${encodeURIComponent(node)}/disks/${list}`;
+    this.#locations = new KeyedPoller({
+      ...common,
+      read: () => get('/storage').then(toStorageLocations),
+      intervalMs: () => 15 * minuteMs,
+    });
+    this.#zfsPools = new KeyedPoller({
+      ...common,
+      read: (node) => get(disksPath(node, 'zfs')).then(readZfsPools, noPoolsWithoutZfs),
+      intervalMs: (pools) => (pools.length === 0 ? 30 : 2) * minuteMs,
+    });
+    this.#zfsCache = new KeyedPoller({
+      ...common,
+      read: (node) => get(zfsCachePath(node)).then(readZfsCache),
+      intervalMs: ({ bytes }, node) => (this.#isMemoryBusy(node) ? (bytes ? 3 : 10) : 30) * minuteMs,
+    });
+    this.#thinPools = new KeyedPoller({
+      ...common,
+      read: (node) => get(disksPath(node, 'lvmthin')).then(toMetadataRatios),
+      intervalMs: () => 3 * minuteMs,
+    });
+    this.#disks = new KeyedPoller({
+      ...common,
+      read: async (node) => {
+        const disks = readDisks(await get(disksPath(node, 'list'), disksDeadlineMs));
+        return disks === null ? null : summarizeDisks(disks);
+      },
+      intervalMs: () => disksIntervalMs,
+      maxRetryMs: disksIntervalMs,
+    });
+  }
+
+  /** What has been read, by node name. The same map is returned until something is read again. */
+  get known(): ReadonlyMap<string, KnownNodeDisks> {
+    this.#known ??= new Map([...this.#nodes.keys()].map((node) => [node, this.#describe(node)]));
+    return this.#known;
+  }
+
+  /** Reads what is due on the online nodes. Never rejects. */
+  async readDue(records: FleetRecords): Promise<void> {
+    const online = this.#setNodes(records);
+    const nodesWith = (type: string): string[] =>
+      online.filter((node) => records.storages.some((row) => row.type === type && row.nodes.includes(node)));
+    const thinNodes = nodesWith('lvmthin');
+    await Promise.all([
+      this.#locations.readDue(thinNodes.length + nodesWith('zfspool').length > 0 ? [clusterKey] : []),
+      this.#zfsPools.readDue(online),
+      this.#zfsCache.readDue(online),
+      this.#thinPools.readDue(thinNodes),
+      this.#disks.readDue(online),
+    ]);
+  }
+
+  /** Reads only the ZFS cache sizes that are due. Never rejects. */
+  readZfsCache(records: FleetRecords): Promise<void> {
+    return this.#zfsCache.readDue(this.#setNodes(records));
+  }
+
+  /** Makes one node's data due, or that of all nodes. */
+  invalidate(node?: string): void {
+    for (const poller of [this.#zfsPools, this.#zfsCache, this.#thinPools, this.#disks])
+      poller.invalidate(node);
+    if (node === undefined) this.#locations.invalidate();
+  }
+
+  /** Stores the latest node records, and returns the names of the online nodes. */
+  #setNodes({ nodes }: FleetRecords): string[] {
+    for (const { name, online, storages } of nodes) {
+      const before = this.#nodes.get(name);
+      if (before === undefined) this.#known = null;
+      // A restart empties the cache, and disks are often replaced while a node is off.
+      else if (online === true && before.online === false) this.invalidate(name);
+      else if (storages?.length !== before.storages?.length) {
+        this.#locations.invalidate();
+        this.#zfsPools.invalidate(name);
+      }
+    }
+    this.#nodes = new Map(nodes.map((node) => [node.name, node]));
+    return nodes.filter(({ online }) => online === true).map(({ name }) => name);
+  }
+
+  #isMemoryBusy(name: string): boolean {
+    const node = this.#nodes.get(name);
+    return (node?.memoryBytes ?? 0) >= (node?.maxMemoryBytes ?? Number.POSITIVE_INFINITY) * busyMemoryRatio;
+  }
+
+  #describe(node: string): KnownNodeDisks {
+    const locations = this.#locations.value(clusterKey);
+    const ratios = this.#thinPools.value(node);
+    const thinPools = this.#thinPools.reading(node);
+    const errors = [
+      ['zfsPools', this.#zfsPools.reading(node)?.error],
+      ['disks', this.#disks.reading(node)?.error],
+      ['thinPools', thinPools && (thinPools.error ?? this.#locations.reading(clusterKey)?.error)],
+      ['zfsCache', this.#zfsCache.reading(node)?.error],
+    ] as const;
+    const storagesIn = (name: string): string[] =>
+      (locations?.zfs ?? []).filter(({ pool }) => pool === name).map(({ storage }) => storage);
+    return {
+      zfsCacheBytes: this.#zfsCache.value(node)?.bytes ?? null,
+      metadataRatios: new Map(
+        (locations?.thin ?? []).flatMap(({ storage, pool }) => {
+          const ratio = ratios?.get(pool);
+          return ratio === undefined ? [] : [[storage, ratio]];
+        }),
+      ),
+      health: {
+        zfsPools:
+          this.#zfsPools.value(node)?.map((pool) => ({ ...pool, storages: storagesIn(pool.name) })) ?? null,
+        disks: this.#disks.value(node),
+        unread: errors.flatMap(([part, reason]) => (reason == null ? [] : [{ part, reason }])),
+      },
+    };
+  }
+}
+
+/** Proxmox responds with an error if the ZFS tools are not installed, which means that there are no pools. */
+function noPoolsWithoutZfs(error: unknown): [] {
+  if (error instanceof Error && error.message.includes('zfsutils-linux not installed')) return [];
+  throw error;
+}
+
+function toStorageLocations(data: unknown): StorageLocations | null {
+  const storages = readStorages(data);
+  if (storages === null) return null;
+  return {
+    // `pool` names a dataset, such as `rpool/data`.
+    zfs: storages.flatMap(({ name, type, pool }) =>
+      type === 'zfspool' && pool !== null ? [{ storage: name, pool: pool.replace(/\/.*/, '') }] : [],
+    ),
+    thin: (readThinPoolLocations(data) ?? []).map(({ storage, vgname, thinpool }) => ({
+      storage,
+      pool: `${vgname}/${thinpool}`,
+    })),
+  };
+}
+
+function toMetadataRatios(data: unknown): Map<string, number> | null {
+  const pools = readThinPools(data);
+  if (pools === null) return null;
+  return new Map(
+    pools.flatMap(({ vg, lv, metadata_size: size, metadata_used: used }) =>
+      !size || used === null ? [] : [[`${vg}/${lv}`, Math.round((used / size) * 100) / 100]],
+    ),
+  );
+}
+
+/** Keeps only the disks that need attention, because a node's record is sent with every update. */
+function summarizeDisks(rows: readonly DiskRow[]): NonNullable<DiskHealth['disks']> {
+  const disks = rows.map(({ devpath, model, serial, health, wearout }) => ({
+    path: devpath,
+    model,
+    serial,
+    smartFailure: smartVerdict(health) === 'failed' ? health : null,
+    lifeLeftPercent: wearout === null ? null : Math.min(100, Math.max(0, wearout)),
+  }));
+  const lives = disks.flatMap(({ lifeLeftPercent }) => lifeLeftPercent ?? []);
+  return {
+    count: rows.length,
+    unknownCount: rows.filter(({ health }) => smartVerdict(health) === 'unknown').length,
+    minLifeLeftPercent: lives.length === 0 ? null : Math.min(...lives),
+    flagged: disks.filter(
+      ({ smartFailure, lifeLeftPercent }) =>
+        smartFailure !== null || (lifeLeftPercent ?? 100) <= wornOutPercent,
+    ),
+  };
+}

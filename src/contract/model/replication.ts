@@ -1,0 +1,39 @@
+import * as z from 'zod';
+import { lenientNumber, openEnum } from '../lenient.ts';
+
+/** A guest's replication job and the copy that it maintains. */
+export const replicaSchema = z.object({
+  /** `105-0`. */
+  jobId: z.string(),
+  /** The node that holds the copy. */
+  target: z.string(),
+  /** A disabled job keeps its copy, but no longer updates it. */
+  isEnabled: z.boolean().catch(true),
+  /** False if the source node has never reported the job's state, so it is unknown whether a copy exists. */
+  isReported: z.boolean().catch(false),
+  /**
+   * When the last completed sync started, in epoch milliseconds. It is kept while the source node is offline. `null`
+   * if no sync has completed, or if the state is not reported.
+   */
+  lastSyncMs: lenientNumber,
+  /** The number of consecutive failures. */
+  failCount: lenientNumber,
+});
+export type Replica = z.infer<typeof replicaSchema>;
+
+/** An enabled replication job that has not failed, but does not keep its copy current. */
+export const lateReplicationSchema = z.object({
+  id: z.string(),
+  vmid: z.number(),
+  target: z.string(),
+  /**
+   * `stale`: a sync is overdue. `hanging`: a sync has been running for too long. `neverCompleted`: there is no copy
+   * yet.
+   */
+  problem: openEnum(['stale', 'hanging', 'neverCompleted']),
+  /** When the last completed sync started, in epoch milliseconds. */
+  lastSyncMs: lenientNumber,
+  /** When the running sync started, in epoch milliseconds. `null` if none is running. */
+  runningSinceMs: lenientNumber,
+});
+export type LateReplication = z.infer<typeof lateReplicationSchema>;

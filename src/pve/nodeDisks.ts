@@ -1,0 +1,56 @@
+import * as z from 'zod';
+import { parsePveRows, pveNumber, pveText } from './values.ts';
+
+/*
+ * Parsers for a node's ZFS pools, physical disks and ZFS cache. Each takes the `data` of one API path and returns
+ * `null` if that is not a list.
+ */
+
+const zfsPoolSchema = z.object({ name: z.string().min(1), health: pveText });
+/** A ZFS pool (`/nodes/{node}/disks/zfs`). */
+export type ZfsPoolRow = z.infer<typeof zfsPoolSchema>;
+
+const diskSchema = z.object({
+  devpath: z.string().min(1),
+  model: pveText,
+  serial: pveText,
+  /** The verdict of `smartctl`, `UNKNOWN` or `SMART Disabled`. */
+  health: pveText,
+  /** Despite its name, the endurance that is left, in percent. Negative once the rated endurance is exceeded. */
+  wearout: pveNumber,
+});
+/** A physical disk (`/nodes/{node}/disks/list`). */
+export type DiskRow = z.infer<typeof diskSchema>;
+
+export function readZfsPools(data: unknown): readonly ZfsPoolRow[] | null {
+  return Array.isArray(data) ? parsePveRows(zfsPoolSchema, data).rows : null;
+}
+
+export function readDisks(data: unknown): readonly DiskRow[] | null {
+  return Array.isArray(data) ? parsePveRows(diskSchema, data).rows : null;
+}
+
+/**
+ * Classifies the verdict of `smartctl`. ATA and NVMe disks report `PASSED` or `FAILED!`. SCSI disks report `OK`, or
+ * describe the failure together with its sense code.
+ */
+export function smartVerdict(health: string | null): 'passed' | 'failed' | 'unknown' {
+  if (/^(PASSED|OK)\b/i.test(health ?? '')) return 'passed';
+  return /FAIL|THRESHOLD EXCEEDED|\[asc=/i.test(health ?? '') ? 'failed' : 'unknown';
+}
+
+const cachePointSchema = z.object({ time: pveNumber, arcsize: pveNumber });
+
+/** Returns the path of the statistics that include the size of a node's ZFS cache. */
+export function zfsCachePath(node: string): string {
+  return `/nodes/${encodeURIComponent(node)}/rrddata?timeframe=hour&cf=AVERAGE`;
+}
+
+/** Returns the latest size of the ZFS cache in a node's `rrddata`. `bytes` is `null` before Proxmox VE 9. */
+export function readZfsCache(data: unknown): { readonly bytes: number | null } | null {
+  if (!Array.isArray(data)) return null;
+  const latest = parsePveRows(cachePointSchema, data)
+    .rows.toSorted((a, b) => (a.time ?? 0) - (b.time ?? 0))
+    .findLast(({ arcsize }) => arcsize !== null);
+  return { bytes: latest?.arcsize == null ? null : Math.round(latest.arcsize) };
+}
