@@ -8,9 +8,11 @@ import {
   type EndpointConfig,
   type HistoryConfig,
 } from '../contract/aggregatorConfig.ts';
+import { findPasteArtifacts } from '../contract/pastedText.ts';
 import { parsePveToken, pveTokenText } from '../contract/pveToken.ts';
 import { type FleetThresholds, resolveThresholds } from './collect/fleetThresholds.ts';
 import { configFileMessages } from './configFileMessages.ts';
+import { explainConfigIssue } from './configIssues.ts';
 import type { ConfiguredKey } from './identity/apiKeys.ts';
 import { type ResolvedNetBox, resolveNetBox } from './netbox/resolveNetBox.ts';
 import {
@@ -103,6 +105,18 @@ export function decodeConfig(bytes: Uint8Array): string {
 
 /** Parses a configuration. JSON is a subset of YAML, so one parser handles both. */
 export function parseConfigText(text: string): AggregatorConfig {
+  try {
+    return parseYaml(text);
+  } catch (error) {
+    const artifacts = findPasteArtifacts(text).map(({ line, column, message }) =>
+      configFileMessages.pasteArtifact({ line, column, problem: message }),
+    );
+    // The errors that follow from such characters would be misleading.
+    throw artifacts.length > 0 ? new ConfigError(artifacts) : error;
+  }
+}
+
+function parseYaml(text: string): AggregatorConfig {
   const lineCounter = new LineCounter();
   // Pretty errors quote the line, which may contain a secret.
   const document = parseDocument(text, { lineCounter, prettyErrors: false, uniqueKeys: true });
@@ -142,7 +156,10 @@ function withoutEmptySections(value: unknown): unknown {
 
 /** Validates an already parsed configuration. Unknown keys are rejected. */
 export function parseConfig(value: unknown): AggregatorConfig {
-  const parsed = aggregatorConfigSchema.safeParse(value ?? {});
+  const parsed = aggregatorConfigSchema.safeParse(value ?? {}, {
+    error: explainConfigIssue,
+    reportInput: true,
+  });
   if (parsed.success) return parsed.data;
   throw new ConfigError(
     parsed.error.issues.flatMap((issue) =>
@@ -153,14 +170,9 @@ export function parseConfig(value: unknown): AggregatorConfig {
   );
 }
 
-/** Describes a validation issue. A key without a value parses as `null`. */
-function describeIssue({ code, path, message }: core.$ZodIssue): string {
-  if (code === 'invalid_type') {
-    if (/received null$/.test(message)) return configFileMessages.missingValue({ path: formatPath(path) });
-    if (path.length === 1 && path[0] === 'clusters' && /received undefined$/.test(message))
-      return configFileMessages.missingClusters();
-  }
-  return `${formatPath(path)}: ${message}`;
+function describeIssue({ code, path, message, input }: core.$ZodIssue): string {
+  const lacksClusters = code === 'invalid_type' && formatPath(path) === 'clusters' && input === undefined;
+  return lacksClusters ? configFileMessages.missingClusters() : `${formatPath(path)}: ${message}`;
 }
 
 /** Formats the path of a field, such as `clusters[0].endpoints[1].verifyTls`. */

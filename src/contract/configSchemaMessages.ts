@@ -9,7 +9,8 @@ export const configSchemaMessages = defineMessages('configSchema', {
   onePassword: 'username requires exactly one of password or passwordEnv',
   pinRequiresHttps: 'certificate pinning requires an https URL',
   invalidFingerprint: 'expected a SHA-256 fingerprint (32 hexadecimal pairs)',
-  invalidClusterName: 'use at most 63 letters, digits, dots, hyphens and underscores',
+  invalidClusterName:
+    'use at most 63 letters, digits, dots, hyphens and underscores, starting with a letter or digit',
   emptyClusterList: 'name at least one cluster, or omit this field to allow all clusters',
   unknownCluster: 'no cluster has this name',
   duplicateCluster: 'cluster names must be unique, but clusters[{index}] has the same name',

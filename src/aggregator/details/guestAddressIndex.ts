@@ -7,7 +7,7 @@ import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
 import type { GuestConfigView } from '../guestConfigs/guestConfigView.ts';
 import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
 import type { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
-import { readGuestRuntimeInfo } from './guestRuntimeInfo.ts';
+import { allInterfaces, readGuestRuntimeInfo } from './guestRuntimeInfo.ts';
 
 /** The indexed data of one guest. */
 interface IndexEntry {
@@ -96,10 +96,10 @@ export class GuestAddressIndex implements Disposable {
     const hardware = parseGuestHardware(kind, config);
     if (hardware === null) return null;
     const isRunning = this.#statuses.get(vmid) === 'running';
-    const { nics } = await readGuestRuntimeInfo(kind, path, hardware, isRunning, this.#cache.get);
+    const runtime = await readGuestRuntimeInfo(kind, path, hardware, isRunning, this.#cache.get);
     return {
       disks: sizesByStorage(kind, config),
-      addresses: nics.flatMap(({ mac, addresses }) => [
+      addresses: allInterfaces(runtime).flatMap(({ mac, addresses }) => [
         ...(addresses ?? []).map((address) => normalizeAddress(address.replace(/\/\d+$/, ''))),
         ...(mac === null ? [] : [mac.toLowerCase()]),
       ]),

@@ -9,7 +9,7 @@ import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { collectMessages } from '../collect/collectMessages.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
 import { detailReadMessages } from './detailReadMessages.ts';
-import { readGuestRuntimeInfo, readHostName } from './guestRuntimeInfo.ts';
+import { allInterfaces, readGuestRuntimeInfo, readHostName } from './guestRuntimeInfo.ts';
 
 type RuntimeInfo = Pick<GuestFacts, 'nics' | 'agent' | 'hostName' | 'osName' | 'insideError'>;
 type Replications = Pick<GuestFacts, 'replications' | 'replicationError'>;
@@ -63,13 +63,13 @@ async function readRuntime(
     const hardware = parseGuestHardware(kind, await get(`${path}/config?current=1`));
     if (hardware === null) return { ...emptyRuntimeInfo, insideError: malformedResponse };
     const runtime = await readGuestRuntimeInfo(kind, path, hardware, isRunning, get);
-    const { nics, agent } = runtime;
+    const { agent } = runtime;
     const [hostName, os] = await Promise.all([
       readHostName(path, hardware, runtime, get),
       agent === 'answering' ? get(`${path}/agent/get-osinfo`).catch(() => null) : null,
     ]);
     return {
-      nics: nics.map(({ name, mac, addresses }) => ({ name, mac, addresses })),
+      nics: allInterfaces(runtime),
       agent,
       hostName,
       osName: agentOsName(os),

@@ -71,10 +71,29 @@ export async function readHostName(
   return agentHostName(await get(`${path}/agent/get-host-name`).catch(() => null));
 }
 
+/** Interfaces of container runtimes and nested hypervisors. Their addresses are private to the guest and often repeat. */
+const internalInterface =
+  /^(?:docker|br-[0-9a-f]{12}|veth(?!ernet)|cali|cni|flannel|cilium|lxc|lxd|incusbr|podman|virbr|kube-|nodelocaldns|weave|hassio|lo$|loopback|vethernet \((?:nat|wsl|default switch))/i;
+
 /**
- * Matches the guest's interfaces by MAC address, which bridges and VLANs share with their network device. Interfaces
- * without a configured MAC address, such as tunnels, are ignored.
+ * Returns a guest's network devices, followed by its other interfaces that have an address, such as a bridge or bond
+ * with a MAC address of its own, or a tunnel.
  */
+export function allInterfaces({ nics, reported }: GuestRuntimeInfo): GuestNic[] {
+  const others = (reported ?? []).filter(
+    ({ name, mac, addresses }) =>
+      addresses.length > 0 &&
+      !internalInterface.test(name) &&
+      !nics.some((nic) => mac !== null && nic.mac === mac),
+  );
+  return [...nics, ...others].map(({ name, mac, addresses }) => ({
+    name,
+    mac: mac === '00:00:00:00:00:00' ? null : mac,
+    addresses: addresses === null ? null : [...addresses],
+  }));
+}
+
+/** Matches the guest's interfaces by MAC address, which VLANs and most bridges share with their network device. */
 function withAddresses(
   { fixedAddresses, ...nic }: ConfiguredNic,
   reported: readonly ReportedInterface[] | null,

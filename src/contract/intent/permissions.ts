@@ -46,7 +46,8 @@ export const actorSchema = z
   .trim()
   .min(1)
   .max(80)
-  .regex(/^[A-Za-z0-9]([A-Za-z0-9 ._@+-]*[A-Za-z0-9])?$/, intentValidationMessages.invalidActor());
+  .regex(/^[A-Za-z0-9 ._@+-]*$/, { error: intentValidationMessages.invalidActor(), abort: true })
+  .regex(/^[A-Za-z0-9]([A-Za-z0-9 ._@+-]*[A-Za-z0-9])?$/, intentValidationMessages.invalidActorEnds());
 
 /** A non-empty list of permissions without duplicates. */
 export const permissionListSchema = z

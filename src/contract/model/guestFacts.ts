@@ -8,7 +8,7 @@ const nullableError = fleetErrorSchema.nullable().catch(null).default(null);
 
 /** A network interface of a guest. */
 export const guestNicSchema = z.object({
-  /** `net0` for a VM, or the interface name inside a container. */
+  /** `net0` for a VM's network device, and otherwise the interface name inside the guest. */
   name: z.string(),
   mac: lenientText,
   /** Addresses with prefix length, from the guest or its static configuration. `null` if none are reported. */

@@ -1,9 +1,16 @@
 import type * as z from 'zod';
 import { type IntentDocument, intentDocumentSchema } from '../../contract/intent/intentDocument.ts';
+import { findPasteArtifacts } from '../../contract/pastedText.ts';
 import { intentEditorMessages } from './intentEditorMessages.ts';
 import type { IntentLanguage } from './intentFile.ts';
 import { schemaProblems } from './schemaProblems.ts';
-import { parseSource, type SourcePath, type SourceRange, type SourceTree } from './sourceTree.ts';
+import {
+  maxTextLength,
+  parseSource,
+  type SourcePath,
+  type SourceRange,
+  type SourceTree,
+} from './sourceTree.ts';
 
 /** Parses and validates intent documents. */
 
@@ -37,7 +44,24 @@ export interface ParsedIntent {
 
 /** Parses a document and runs all checks that do not need a server. */
 export function parseIntent(text: string, language: IntentLanguage): ParsedIntent {
-  const source = parseSource(text, language);
+  const parsed = validate(parseSource(text, language));
+  const artifacts = parsed.document === null && text.length <= maxTextLength ? findPasteArtifacts(text) : [];
+  if (artifacts.length === 0) return parsed;
+  // The errors that follow from such characters would be misleading.
+  const findings = artifacts.map(
+    ({ start, end, message }): IntentDiagnostic => ({
+      severity: 'error',
+      code: 'syntax',
+      message,
+      path: [],
+      range: { start, end },
+      origin: 'meaning',
+    }),
+  );
+  return { ...parsed, findings };
+}
+
+function validate(source: SourceTree): ParsedIntent {
   const findings: IntentDiagnostic[] = source.errors.map(({ message, range }) => ({
     severity: 'error',
     code: 'syntax',

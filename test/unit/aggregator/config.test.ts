@@ -85,7 +85,7 @@ apiKeys:
       ['', configFileMessages.missingClusters()],
       [
         'clusters:\n  - name: lab\n    endpoints:',
-        configFileMessages.missingValue({ path: 'clusters[0].endpoints' }),
+        `clusters[0].endpoints: ${configFileMessages.missingValue()}`,
       ],
       ['clusters: []\nclusters: []', `${duplicate} ${configFileMessages.duplicateKey()}`],
     ];

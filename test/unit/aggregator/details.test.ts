@@ -93,6 +93,27 @@ describe('guest facts', () => {
     );
   });
 
+  it('include a bridge with its own MAC address, but not the networks of a container runtime', async () => {
+    const inside = (name: string, mac: string, address: string) => ({
+      ...card(address),
+      name,
+      'hardware-address': mac,
+    });
+    const result = [
+      { ...card('10.0.0.5'), 'ip-addresses': [] },
+      inside('br0', '36:a5:00:00:00:01', '10.0.0.6'),
+      inside('docker0', '02:42:00:00:00:01', '172.17.0.1'),
+    ];
+    const { facts } = await factsOf({ ...responses, [`${base}/agent/network-get-interfaces`]: { result } });
+    assert.deepEqual(
+      facts.nics.map(({ name, addresses }) => [name, addresses]),
+      [
+        ['net0', []],
+        ['br0', ['10.0.0.6/24']],
+      ],
+    );
+  });
+
   it('distinguish an unresponsive agent from a forbidden, disabled or stopped one', async () => {
     const agent = async (change: object, guest = {}) =>
       (await factsOf({ ...responses, ...change }, guest)).facts.agent;

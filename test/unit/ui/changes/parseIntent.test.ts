@@ -178,3 +178,18 @@ ${Array.from({ length: 300 }, (_, index) => guest(300 + index)).join('')}`;
     assert.ok(read.findings.length > 0);
   });
 });
+
+describe('an intent document that was pasted', () => {
+  const text = 'version: 1\ncluster: lab\nguests:\n  - { op: delete, kind: qemu, vmid: 105, node: pve2 }\n';
+  const marked = (pasted: string): string[] =>
+    parseIntent(pasted, 'yaml').findings.map(({ range }) => pasted.slice(range.start, range.end));
+
+  it('has only its code fences marked', () => {
+    assert.deepEqual(marked(text), []);
+    assert.deepEqual(marked(`\`\`\`yaml\n${text}\`\`\`\n`), ['```yaml', '```']);
+  });
+
+  it('has only its no-break space marked', () => {
+    assert.deepEqual(marked(text.replace(' ', '\u00a0')), ['\u00a0']);
+  });
+});
