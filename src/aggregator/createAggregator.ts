@@ -41,8 +41,9 @@ import { type FindSyncService, registerNetBoxRoutes } from './serve/netboxRoutes
 import { notFound, permissionMissing, ReplyError, storeFailure } from './serve/replyError.ts';
 import { type AnyRoute, RouteRegistrar } from './serve/routeRegistrar.ts';
 import { registerSettingsRoutes } from './serve/settingsRoutes.ts';
+import { FleetViews } from './serve/stream/fleetViews.ts';
 import { RunEventStreams } from './serve/stream/runEventStreams.ts';
-import { StreamHub, type StreamLimits } from './serve/stream/streamHub.ts';
+import type { StreamLimits } from './serve/stream/streamHub.ts';
 import type { Store } from './store/store.ts';
 import { isStoreFailure } from './store/storeFailure.ts';
 import { StoreHealth } from './store/storeHealth.ts';
@@ -124,7 +125,7 @@ const shutdownGraceMs = 500;
 export function createAggregator(options: AggregatorOptions): Aggregator {
   const { collector, keys, clock, logger, writeServices, plugin } = options;
   const access = new AccessCheck({ keys, clock, logger, rateLimitPerMinute: options.rateLimitPerMinute });
-  const hub = new StreamHub({ collector, clock, logger, limits: options.streamLimits ?? {} });
+  const views = new FleetViews({ collector, clock, logger, limits: options.streamLimits ?? {} });
   const runStreams =
     writeServices === null
       ? null
@@ -132,7 +133,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   const storeHealth = writeServices === null ? null : new StoreHealth(writeServices.store, clock);
   const hostPolicy = { hosts: options.allowedHosts, publicOrigin: options.publicOrigin ?? null };
   const revocations = keys.onDidRevoke((keyId) => {
-    hub.endStreamsOfKey(keyId);
+    views.endStreamsOfKey(keyId);
     runStreams?.endStreamsOfKey(keyId);
     writeServices?.consoles.endConsolesOfKey(keyId);
   });
@@ -196,7 +197,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   registerClusterRoutes(registrar);
   registerFleetRoutes(registrar, {
     collector,
-    hub,
+    views,
     maxAgeMs: options.maxAgeMs ?? 5_000,
     waitMs: options.fleetTimeoutMs ?? 2_000,
   });
@@ -215,6 +216,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     store: writeServices?.store ?? null,
     keyRing: writeServices?.keyRing ?? null,
     keys,
+    clusters: collector.readers,
     bootstrapSecret: writeServices?.bootstrapSecret ?? null,
   });
   let acknowledgements: Disposable | null = null;
@@ -256,7 +258,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   let closing: Promise<void> | null = null;
   const close = async (): Promise<void> => {
     revocations.dispose();
-    hub.dispose();
+    views.dispose();
     addressIndex.dispose();
     acknowledgements?.dispose();
     runStreams?.dispose();

@@ -3,8 +3,7 @@ import path from 'node:path';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { ApprovalsConfig, HistoryConfig } from '../contract/aggregatorConfig.ts';
-import { createActorLookup } from './actorLookup.ts';
-import { isSameActor } from './actorNames.ts';
+import { createActorLookup, createPermissionCheck } from './actorLookup.ts';
 import { AlarmEngine } from './alarms/alarmEngine.ts';
 import { readClusterTime } from './changes/clusterTime.ts';
 import type { IntentCluster } from './changes/intentCluster.ts';
@@ -27,9 +26,8 @@ import {
   recordHistory,
 } from './history/historyRecorder.ts';
 import { createMemoryHistory } from './history/memoryHistory.ts';
-import { combineVerifiers, createConfiguredKeys } from './identity/apiKeys.ts';
+import { type ConfiguredKeys, combineVerifiers, createConfiguredKeys } from './identity/apiKeys.ts';
 import { BootstrapSecret } from './identity/bootstrapSecret.ts';
-import { isUsable } from './identity/keyRepository.ts';
 import { KeyRing } from './identity/keyRing.ts';
 import { createFleetAccess } from './netbox/fleetAccess.ts';
 import { NetBoxRunError } from './netbox/netboxRun.ts';
@@ -111,7 +109,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   const { readers } = clusters;
   const configuredKeys = createConfiguredKeys(config.apiKeys);
   const writeServices =
-    store === null ? null : await openWriteServices(store, options, clusters, configuredKeys.isConfigured);
+    store === null ? null : await openWriteServices(store, options, clusters, configuredKeys);
   const collector = createFleetCollector({
     readers,
     clock,
@@ -256,7 +254,7 @@ async function openWriteServices(
   store: Store,
   { config, logger, taskPollIntervalMs, taskTimeoutMs, allowedHosts, stateFolder }: OpenAggregatorOptions,
   clusters: ClusterSet,
-  hasConfiguredKeys: boolean,
+  configuredKeys: ConfiguredKeys,
 ): Promise<WriteServices> {
   const { clock } = store;
   const keyRing = new KeyRing({ keys: store.keys, clock, logger });
@@ -266,16 +264,9 @@ async function openWriteServices(
     store,
     journal: store.audit,
     settings: readIntentSettings(store.settings, config.approvals),
-    hasAnyPermission: async (actor, permissions) => {
-      const usable = (await store.keys.list()).filter((key) => isUsable(key, clock.now()));
-      return [...config.apiKeys, ...usable].some(
-        (key) =>
-          isSameActor(key.actor, actor) &&
-          key.permissions.some((permission) => permissions.includes(permission)),
-      );
-    },
+    hasAnyPermission: createPermissionCheck(configuredKeys, store.keys, clock),
     clock,
-    findActorByKey: createActorLookup(config.apiKeys, store.keys, clock),
+    findActorByKey: createActorLookup(configuredKeys, store.keys, clock),
     renewClock: () => clock.sync(),
     logger,
     owner: store.processId,
@@ -292,7 +283,7 @@ async function openWriteServices(
   });
   // On a network listener, the first caller could gain control of the server, so only the command line can create the
   // first key in that case.
-  const allowsBootstrap = !hasConfiguredKeys && !keyRing.isConfigured && allowedHosts !== null;
+  const allowsBootstrap = !configuredKeys.isConfigured && !keyRing.isConfigured && allowedHosts !== null;
   const folder =
     config.store?.kind === 'sqlite' ? path.dirname(path.resolve(config.store.file)) : stateFolder;
   const bootstrapSecret = allowsBootstrap ? createBootstrapSecret(logger, folder) : null;

@@ -1,7 +1,8 @@
+import { limitedKeyReason } from '../contract/clusterLimit.ts';
 import type { NetBoxObject } from '../contract/netboxObjects.ts';
 import type { NetBoxReport } from '../contract/netboxReport.ts';
 import { type NetBoxState, type NetBoxUpdate, netboxRoutes } from '../contract/netboxRoutes.ts';
-import { contractCalls, isUnsupportedRoute } from './contractCalls.ts';
+import { contractCalls, isUnsupportedRoute, ServerRejectionError } from './contractCalls.ts';
 import type { HttpClient } from './httpClient.ts';
 
 /**
@@ -9,7 +10,7 @@ import type { HttpClient } from './httpClient.ts';
  * request, and with `ClientError` if it is unreachable or its response is invalid.
  */
 export interface NetBoxClient {
-  /** Returns `null` if the server has no NetBox configured. */
+  /** Returns `null` if the server has no NetBox configured, or the key is limited to clusters and cannot sync. */
   state(): Promise<NetBoxState | null>;
   /** Returns what a sync would write now. The server reads both Proxmox and NetBox for this. */
   difference(): Promise<NetBoxReport>;
@@ -34,7 +35,8 @@ export function createNetBoxClient(client: () => Promise<HttpClient>): NetBoxCli
       try {
         return await call(netboxRoutes.netboxState);
       } catch (error) {
-        if (isUnsupportedRoute(error)) return null;
+        const isLimitedKey = error instanceof ServerRejectionError && error.reason === limitedKeyReason;
+        if (isUnsupportedRoute(error) || isLimitedKey) return null;
         throw error;
       }
     },

@@ -202,7 +202,7 @@ export const aggregatorConfigSchema = z
     /** Requests per client address in a sliding minute. proxbox-api also allows 300. */
     rateLimitPerMinute: z.number().int().min(1).default(300),
   })
-  .superRefine(({ clusters, netbox }, context) => {
+  .superRefine(({ clusters, apiKeys, netboxPlugin, netbox }, context) => {
     const names = clusters.map(({ name }) => name);
     for (const key of ['sites', 'tenants', 'vrfs', 'mappings'] as const)
       for (const name of Object.keys(netbox?.[key] ?? {}))
@@ -210,6 +210,15 @@ export const aggregatorConfigSchema = z
           context.addIssue({
             code: 'custom',
             path: ['netbox', key, name],
+            message: configSchemaMessages.unknownCluster(),
+          });
+    // The NetBox plugin can register clusters that are not in this file.
+    for (const [index, key] of (netboxPlugin === undefined ? apiKeys : []).entries())
+      for (const [position, name] of (key.clusters ?? []).entries())
+        if (!names.includes(name))
+          context.addIssue({
+            code: 'custom',
+            path: ['apiKeys', index, 'clusters', position],
             message: configSchemaMessages.unknownCluster(),
           });
     for (const [index, name] of names.entries()) {

@@ -68,6 +68,7 @@ export const consoleRoutes = {
     path: '/consoles',
     keyless: false,
     permission: 'open_console',
+    scope: 'filtered',
     summary: 'Opens the terminal or screen of a guest, or the shell of a node',
     params: noParams,
     query: noQuery,
@@ -79,6 +80,7 @@ export const consoleRoutes = {
     path: '/consoles/{console_id}',
     keyless: false,
     permission: 'open_console',
+    scope: 'filtered',
     summary:
       'WebSocket of a console, available to the key that opened it. A screen uses RFB. A terminal accepts 0:LENGTH:DATA for input, 1:COLUMNS:ROWS: to resize and 2 as a keep-alive, and sends raw output',
     params: z.strictObject({ console_id: z.uuid() }),

@@ -65,6 +65,7 @@ export const netboxRoutes = {
     method: 'GET',
     path: '/netbox/objects',
     keyless: false,
+    scope: 'filtered',
     summary: 'Lists the synced clusters, nodes and guests with their NetBox page, site, tenant and role',
     params: noParams,
     query: noQuery,

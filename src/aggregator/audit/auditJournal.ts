@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Kysely, sql, type Transaction } from 'kysely';
 import type { Clock } from '../../base/clock.ts';
+import type { ClusterLimit } from '../../contract/clusterLimit.ts';
 import type { AuditEntry, AuditQuery, AuditVerification, auditResults } from '../../contract/intent/audit.ts';
 import type { Dialect } from '../database/dialect.ts';
 import { pick, seconds } from '../database/rowMapping.ts';
@@ -37,7 +38,8 @@ export interface AuditCompletion {
   readonly outcome?: unknown;
 }
 
-export type AuditFilter = Omit<AuditQuery, 'before' | 'limit'>;
+/** A cluster limit also excludes the entries that belong to no cluster. */
+export type AuditFilter = Omit<AuditQuery, 'before' | 'limit'> & Partial<ClusterLimit>;
 
 export interface AuditJournalOptions {
   /** Pass a transaction to commit the rows with it. On PostgreSQL, all other journal writers wait until it ends. */
@@ -142,7 +144,7 @@ export class AuditJournal {
 
   /** Returns the entries that match the filter, newest first. The default limit is 100. */
   async list(
-    query: AuditQuery,
+    query: AuditQuery & AuditFilter,
   ): Promise<{ readonly entries: AuditEntry[]; readonly nextBefore: number | null }> {
     const limit = query.limit ?? 100;
     let select = this.#selectMatching(query)
@@ -221,12 +223,13 @@ export class AuditJournal {
   }
 
   /** Selects the rows of the entries that match a filter, including their end rows. */
-  #selectMatching({ result, from, to, ...filters }: AuditFilter) {
+  #selectMatching({ result, from, to, clusters = null, ...filters }: AuditFilter) {
     let select = this.#options.db.selectFrom('audit as a');
     for (const column of ['actor', 'action', 'target', 'cluster'] as const) {
       const expected = filters[column];
       if (expected !== undefined) select = select.where(`a.${column}`, '=', expected);
     }
+    if (clusters !== null) select = select.where('a.cluster', 'in', clusters);
     if (from !== undefined) select = select.where('a.at_ms', '>=', Math.floor(from * 1000));
     if (to !== undefined) select = select.where('a.at_ms', '<=', Math.floor(to * 1000));
     if (result === undefined) return select;

@@ -18,11 +18,15 @@ export interface IntentActor {
 /** Suffix of the issuer name that the `keys` command records after the operating system's user name. */
 export const serverActorSuffix = ' on the machine';
 
-/** Returns whether an actor currently has a key with one of these permissions. */
-export type PermissionCheck = (actor: string, permissions: readonly string[]) => Promise<boolean>;
+/** Returns whether an actor currently has a key for this cluster with one of these permissions. */
+export type PermissionCheck = (
+  actor: string,
+  permissions: readonly string[],
+  cluster: string,
+) => Promise<boolean>;
 
-/** Returns the current actor of a key; `null` when the key is no longer valid or belongs to another person. */
-export type ActorLookup = (keyId: string, actor: string) => Promise<IntentActor | null>;
+/** Returns the current actor of a key; `null` when the key is no longer valid for this cluster or belongs to another person. */
+export type ActorLookup = (keyId: string, actor: string, cluster: string) => Promise<IntentActor | null>;
 
 /** Returns the permission that a change requires, such as `intent_create_vm` or `intent_delete_lxc`. */
 export function permissionFor(op: 'create' | 'update' | 'delete', kind: 'qemu' | 'lxc'): string {

@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { Logger } from '../../base/logger.ts';
+import { allClusters, type ClusterLimit, canAccessCluster } from '../../contract/clusterLimit.ts';
 import type { IntentDiff } from '../../contract/intent/diff.ts';
 import type { PlanReply } from '../../contract/intent/plan.ts';
 import type { TaskLog } from '../../contract/intent/taskLog.ts';
@@ -150,12 +151,19 @@ export class IntentService {
     return this.#options.clusters.find((cluster) => cluster.key === key) ?? null;
   }
 
-  /** Selects a cluster by key or by endpoint ID. An unknown cluster is a 403 rather than a 404, as in proxbox-api. */
-  resolveCluster(selector: {
-    readonly cluster?: string | undefined;
-    readonly endpoint_id?: number | undefined;
-  }): IntentCluster {
-    const { clusters } = this.#options;
+  /**
+   * Selects a cluster by key or by endpoint ID. An unknown cluster is a 403 rather than a 404, as in proxbox-api.
+   *
+   * @param limit clusters outside this limit are unknown.
+   */
+  resolveCluster(
+    selector: {
+      readonly cluster?: string | undefined;
+      readonly endpoint_id?: number | undefined;
+    },
+    limit: ClusterLimit = allClusters,
+  ): IntentCluster {
+    const clusters = this.#options.clusters.filter(({ key }) => canAccessCluster(limit, key));
     if (selector.cluster === undefined && selector.endpoint_id === undefined)
       throw new ChangeRejectedError(403, 'endpoint_id_required', changeServiceMessages.clusterRequired());
     const found = clusters.find(

@@ -25,6 +25,7 @@ export const cliHelpMessages = defineMessages('cliHelp', {
   action: 'one of the actions below',
   actor: 'user of the new key (bootstrap, create)',
   permissions: 'comma-separated permissions of the new key (bootstrap, create)',
+  clusters: 'comma-separated clusters that the new key is limited to (create; default: all)',
   label: 'label of the new key (bootstrap, create)',
   expiresInDays: 'lifetime of the new key (create)',
   id: 'ID of the key (rotate, revoke)',

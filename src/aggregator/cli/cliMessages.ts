@@ -31,6 +31,10 @@ export const cliMessages = defineMessages('cli', {
   labelTooLong: '--label must be at most 80 characters long.',
   invalidPermissions:
     '--permissions must be a comma-separated list without duplicates. Valid permissions: {permissions}.',
+  invalidClusters: '--clusters must be a comma-separated list of cluster names.',
+  clustersOnlyOnCreate:
+    '--clusters works only with "keys create". The first key covers all clusters, and the clusters of a key cannot be changed.',
+  keyClusters: 'limited to {clusters}',
   invalidExpiry: '--expires-in-days must be a number from 1 to 3650.',
   noKeys: 'There are no keys yet. Run "keys bootstrap" to create the first one.',
   keyCreated: 'created {date} by {actor}',

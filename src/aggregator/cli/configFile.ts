@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { plainText } from '../../base/text.ts';
 import type { AggregatorConfig } from '../../contract/aggregatorConfig.ts';
 import {
   ConfigError,
@@ -11,7 +12,7 @@ import {
 } from '../config.ts';
 import { configFileMessages } from '../configFileMessages.ts';
 import { cliMessages } from './cliMessages.ts';
-import { CommandError, codeOf } from './commandLine.ts';
+import { CommandError, codeOf, warn } from './commandLine.ts';
 import { parseSecrets } from './secretsFile.ts';
 
 /** Reads the configuration file and its secrets. All functions throw a CommandError or a ConfigError. */
@@ -37,6 +38,16 @@ export function loadStoreConfig(file: string): ResolvedConfig {
   const { store, secretsFile, approvals } = readConfigFile(file);
   const secrets = store?.postgresEnv === undefined ? {} : { secretsFile };
   return loadConfig(file, parseConfig({ clusters: [], store, approvals, ...secrets }));
+}
+
+/** Rejects the names of unknown clusters. It only warns if the NetBox plugin may have registered them. */
+export function requireClusters(file: string, config: AggregatorConfig, names: readonly string[]): void {
+  for (const name of names) {
+    if (config.clusters.some((cluster) => cluster.name === name)) continue;
+    const problem = cliMessages.unknownCluster({ file, cluster: plainText(name, 80) });
+    if (config.netboxPlugin === undefined) throw new CommandError(problem);
+    warn(problem);
+  }
 }
 
 function readSecrets(configFile: string, { secretsFile }: AggregatorConfig): Record<string, string> {

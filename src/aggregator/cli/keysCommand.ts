@@ -1,4 +1,5 @@
 import { userInfo } from 'node:os';
+import { clusterListSchema } from '../../contract/clusterLimit.ts';
 import {
   actorSchema,
   permissionListSchema,
@@ -10,8 +11,8 @@ import { type AuditActor, isUsable, type StoredKey } from '../identity/keyReposi
 import type { Store } from '../store/store.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import { cliMessages } from './cliMessages.ts';
-import { createCommand, helpSection, parseOptions, UsageError, warn } from './commandLine.ts';
-import { loadStoreConfig } from './configFile.ts';
+import { collect, createCommand, helpSection, parseOptions, UsageError, warn } from './commandLine.ts';
+import { loadStoreConfig, readConfigFile, requireClusters } from './configFile.ts';
 import { withStore } from './withStore.ts';
 
 /** The `aggregator keys` command, which manages the API keys in the store. */
@@ -19,6 +20,8 @@ import { withStore } from './withStore.ts';
 /** A validated `aggregator keys` command. */
 export interface KeysCommand {
   readonly config: string;
+  /** The clusters that a new key is limited to, or `null`. */
+  readonly clusters: readonly string[] | null;
   /**
    * Runs the command and returns the text for standard output.
    *
@@ -36,6 +39,7 @@ interface KeysOptions {
   readonly config?: string;
   readonly actor?: string;
   readonly permissions?: string;
+  readonly clusters?: readonly string[];
   readonly label?: string;
   readonly expiresInDays?: string;
   readonly id?: string;
@@ -46,6 +50,8 @@ interface KeysOptions {
 export async function runKeysCommand(args: readonly string[]): Promise<number> {
   const command = readKeysCommand(args);
   if (command === null) return 0;
+  if (command.clusters !== null)
+    requireClusters(command.config, readConfigFile(command.config), command.clusters);
   const config = loadStoreConfig(command.config);
   process.stdout.write(await withStore(config, (store) => command.run(store, store.clock.now(), warn)));
   return 0;
@@ -65,6 +71,7 @@ export function readKeysCommand(args: readonly string[]): KeysCommand | null {
     .option('--config <FILE>', help.config())
     .option('--actor <NAME>', help.actor())
     .option('--permissions <LIST>', help.permissions())
+    .option('--clusters <LIST>', help.clusters(), collect)
     .option('--label <TEXT>', help.label())
     .option('--expires-in-days <N>', help.expiresInDays())
     .option('--id <ID>', help.id())
@@ -76,7 +83,9 @@ export function readKeysCommand(args: readonly string[]): KeysCommand | null {
   const [action] = command.args;
   if (action === undefined) throw new UsageError(cliMessages.actionRequired({ actions: actions.join(', ') }));
   if (values.config === undefined) throw new UsageError(cliMessages.configRequired());
-  return { config: values.config, run: actionOf(action, values) };
+  if (values.clusters !== undefined && action !== 'create')
+    throw new UsageError(cliMessages.clustersOnlyOnCreate());
+  return { config: values.config, clusters: clustersOf(values), run: actionOf(action, values) };
 }
 
 function actionOf(action: string, values: KeysOptions): KeysCommand['run'] {
@@ -99,7 +108,7 @@ function actionOf(action: string, values: KeysOptions): KeysCommand['run'] {
         keyOutput(() => keys.bootstrap(null, { ...newKey, expiresAtMs: null }, auditActor));
     }
     case 'create': {
-      const newKey = { ...ownerOf(values), permissions: permissionsOf(values) };
+      const newKey = { ...ownerOf(values), permissions: permissionsOf(values), clusters: clustersOf(values) };
       const days = expiryDaysOf(values);
       return async ({ keys }, nowMs, warn) => {
         const expiresAtMs = days === null ? null : nowMs + days * dayMs;
@@ -140,6 +149,15 @@ function permissionsOf(values: KeysOptions, fallback?: string) {
   return list.data;
 }
 
+function clustersOf({ clusters }: KeysOptions): string[] | null {
+  if (clusters === undefined) return null;
+  const list = clusterListSchema.safeParse(
+    clusters.flatMap((text) => text.split(',')).map((name) => name.trim()),
+  );
+  if (!list.success) throw new UsageError(cliMessages.invalidClusters());
+  return list.data;
+}
+
 function expiryDaysOf(values: KeysOptions): number | null {
   const text = values.expiresInDays;
   if (text === undefined) return null;
@@ -162,6 +180,7 @@ function formatKey(key: StoredKey, nowMs: number): string {
     key.permissions.join(','),
     cliMessages.keyCreated({ date: formatDate(key.createdAtMs), actor: key.createdBy }),
   ];
+  if (key.clusters !== null) parts.push(cliMessages.keyClusters({ clusters: key.clusters.join(',') }));
   if (key.label !== null) parts.push(`"${key.label}"`);
   if (key.expiresAtMs !== null) parts.push(cliMessages.keyExpires({ date: formatDate(key.expiresAtMs) }));
   if (key.lastUsedAtMs !== null) parts.push(cliMessages.keyLastUsed({ date: formatDate(key.lastUsedAtMs) }));

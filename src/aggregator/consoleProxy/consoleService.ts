@@ -5,6 +5,7 @@ import { type Clock, delay } from '../../base/clock.ts';
 import { formatAge } from '../../base/format.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
+import { allClusters, type ClusterLimit } from '../../contract/clusterLimit.ts';
 import { consoleCloseCodes, type consoleRequestSchema, type OpenedConsole } from '../../contract/consoles.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import type { PveConsole, PveConsoles } from '../../pve/pveConsole.ts';
@@ -72,9 +73,13 @@ export class ConsoleService {
   }
 
   /** Opens a console, which then waits for {@link join}. Throws a rejection if it cannot be opened. */
-  async open(request: z.output<typeof consoleRequestSchema>, actor: ConsoleActor): Promise<OpenedConsole> {
+  async open(
+    request: z.output<typeof consoleRequestSchema>,
+    actor: ConsoleActor,
+    limit: ClusterLimit = allClusters,
+  ): Promise<OpenedConsole> {
     const { intent, clock } = this.#options;
-    const cluster = intent.resolveCluster(request);
+    const cluster = intent.resolveCluster(request, limit);
     requireWrites(await intent.settings(), cluster);
     this.#requireCapacity(actor);
     const session: Session = {

@@ -1,3 +1,4 @@
+import type { ClusterLimit } from '../../contract/clusterLimit.ts';
 import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
 
 /** The storage interface of the timeline, and the rules that its implementations share. */
@@ -48,7 +49,7 @@ export interface ClusterTask {
   readonly status: string | null;
 }
 
-export interface HistoryFilter {
+export interface HistoryFilter extends Partial<ClusterLimit> {
   readonly cluster?: string | undefined;
   readonly vmid?: number | undefined;
   readonly node?: string | undefined;

@@ -1,4 +1,5 @@
 import { type Clock, systemClock } from '../../base/clock.ts';
+import { canAccessCluster } from '../../contract/clusterLimit.ts';
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import {
   type ClusterTask,
@@ -185,8 +186,9 @@ function isBefore({ event, row }: Row, position: HistoryPosition | null): boolea
 }
 
 function matchesFilter(event: FleetEvent, filter: HistoryFilter): boolean {
-  const { cluster, vmid, node, kinds, sinceMs, untilMs } = filter;
+  const { clusters = null, cluster, vmid, node, kinds, sinceMs, untilMs } = filter;
   return (
+    canAccessCluster({ clusters }, event.cluster) &&
     (cluster === undefined || event.cluster === cluster) &&
     (vmid === undefined || event.vmid === vmid) &&
     (node === undefined || event.node === node || event.fromNode === node) &&

@@ -3,7 +3,8 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Errors from managing API keys. */
 export const apiKeyMessages = defineMessages('apiKey', {
   alreadyBootstrapped: 'The first API key was already created. Use an admin key to create more.',
-  lastAdminKey: 'This is the last active key with the admin permission. Create another one first.',
+  lastAdminKey:
+    'This is the last active key with the admin permission for all clusters. Create another one first.',
   unknownKey: 'No API key has this ID.',
   alreadyRevoked: 'This API key is already revoked.',
   bootstrapSecretRequired:

@@ -1,4 +1,5 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
+import { deepEqual } from '../../base/deepEqual.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { ClusterLimit } from '../../contract/clusterLimit.ts';
 import type { Permission } from '../../contract/intent/permissions.ts';
@@ -47,19 +48,47 @@ export interface ConfiguredKey extends Partial<ClusterLimit> {
   readonly permissions: readonly Permission[];
 }
 
+/** The keys in the configuration file. Their IDs are `key-1`, `key-2` and so on, in the order of the file at startup. */
+export interface ConfiguredKeys extends ApiKeyVerifier {
+  readonly identities: readonly KeyIdentity[];
+  /**
+   * Replaces the keys after a reload. A key keeps its ID, so that its runs continue. A key that was removed, or whose
+   * access has changed, is reported as revoked.
+   */
+  replace(keys: readonly ConfiguredKey[]): void;
+}
+
 /**
  * Creates a verifier for the keys in the configuration. They are random and at least 32 characters long, so a single
  * SHA-256 is as safe as a slow hash and does not cost 250ms per request. All digests are compared in constant time,
  * so timing reveals neither which key matched nor how closely.
  */
-export function createConfiguredKeys(keys: readonly ConfiguredKey[]): ApiKeyVerifier {
-  const stored = keys.map(({ key, ...rest }, index) => ({
-    identity: { id: configuredKeyId(index), issuedBy: null, issuers: [], clusters: null, ...rest },
-    digest: sha256(key),
-  }));
+export function createConfiguredKeys(keys: readonly ConfiguredKey[]): ConfiguredKeys {
+  let count = 0;
+  let stored: { readonly identity: KeyIdentity; readonly digest: Buffer }[] = [];
   const revoked = new Emitter<string>();
+  const replace = (next: readonly ConfiguredKey[]): void => {
+    const before = stored;
+    const unclaimed = new Set(before);
+    stored = next.map(({ key, clusters = null, ...rest }) => {
+      const digest = sha256(key);
+      const known = [...unclaimed].find((candidate) => candidate.digest.equals(digest));
+      if (known === undefined) count += 1;
+      else unclaimed.delete(known);
+      const id = known?.identity.id ?? `key-${count}`;
+      return { identity: { id, issuedBy: null, issuers: [], clusters, ...rest }, digest };
+    });
+    for (const { identity } of before)
+      if (!stored.some((current) => hasSameAccess(current.identity, identity))) revoked.fire(identity.id);
+  };
+  replace(keys);
   return {
-    isConfigured: stored.length > 0,
+    get isConfigured() {
+      return stored.length > 0;
+    },
+    get identities() {
+      return stored.map(({ identity }) => identity);
+    },
     async verify(presented) {
       const digest = sha256(presented);
       let match: KeyIdentity | null = null;
@@ -68,13 +97,13 @@ export function createConfiguredKeys(keys: readonly ConfiguredKey[]): ApiKeyVeri
       }
       return match;
     },
+    replace,
     onDidRevoke: revoked.event,
   };
 }
 
-/** Returns the ID of a key from its position in the configuration. */
-export function configuredKeyId(index: number): string {
-  return `key-${index + 1}`;
+function hasSameAccess(a: KeyIdentity, b: KeyIdentity): boolean {
+  return deepEqual({ ...a, label: null }, { ...b, label: null });
 }
 
 /** Combines two verifiers. The first one that recognizes a key wins. */

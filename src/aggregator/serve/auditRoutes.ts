@@ -3,20 +3,21 @@ import { pipeline } from 'node:stream/promises';
 import { auditRoutes } from '../../contract/intent/audit.ts';
 import { exportCsv, exportJson } from '../audit/auditExport.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
+import { identityOf } from './identityRoutes.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
 /** Registers the routes for listing, verifying and exporting the audit journal. */
 export function registerAuditRoutes(registrar: RouteRegistrar, audit: AuditJournal): void {
-  registrar.route(auditRoutes.audit, async ({ query }) => {
-    const { entries, nextBefore } = await audit.list(query);
+  registrar.route(auditRoutes.audit, async ({ query }, request) => {
+    const { entries, nextBefore } = await audit.list({ ...query, clusters: identityOf(request).clusters });
     return { entries, next_before: nextBefore };
   });
 
   registrar.route(auditRoutes.auditVerify, () => audit.verify());
 
-  registrar.route(auditRoutes.auditExport, async ({ query }, _request, reply) => {
+  registrar.route(auditRoutes.auditExport, async ({ query }, request, reply) => {
     const { format, ...filter } = query;
-    const pages = audit.pages(filter);
+    const pages = audit.pages({ ...filter, clusters: identityOf(request).clusters });
     // Read the first page before sending anything, so that a store failure becomes a proper error response.
     const first = await pages.next();
     const all = async function* () {

@@ -15,6 +15,7 @@ import { requireRunPermissions } from '../changes/runPermissions.ts';
 import type { RunItemRecord, RunWithItems } from '../store/runRepository.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { idempotentRunId } from './idempotentRunId.ts';
+import { identityOf } from './identityRoutes.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import { streamMigration } from './stream/migrationStream.ts';
 import { watchRun } from './stream/watchRun.ts';
@@ -140,8 +141,8 @@ function registerRoutesFor(
   );
 
   /** Returns the newest run that started this task. */
-  const findRunByTask = async (upid: string): Promise<RunWithItems> => {
-    const page = await runs.list({ limit: 200 });
+  const findRunByTask = async (upid: string, request: FastifyRequest): Promise<RunWithItems> => {
+    const page = await runs.list({ limit: 200, clusters: identityOf(request).clusters });
     const found = page.runs.find(({ items }) => items.some((item) => item.upid === upid));
     if (found !== undefined) return found;
     throw new ChangeRejectedError(404, 'task_unknown', apiErrorMessages.migrationUnknown({ upid }));
@@ -151,7 +152,7 @@ function registerRoutesFor(
     routes.cancelMigration,
     translateErrors(async ({ params }, request) => {
       const actor = actorOf(request);
-      const found = await findRunByTask(params.upid);
+      const found = await findRunByTask(params.upid, request);
       requireRunPermissions(actor, found);
       await intent.runs.cancel(found.run.run_uuid, actor);
       return { cancelled: true };
@@ -160,7 +161,9 @@ function registerRoutesFor(
 
   registrar.route(routes.migrationStream, async (input, request, reply) => {
     const { params } = input;
-    const { run_uuid: uuid } = (await translateErrors(() => findRunByTask(params.upid))(input, request)).run;
+    const { run_uuid: uuid } = (
+      await translateErrors(() => findRunByTask(params.upid, request))(input, request)
+    ).run;
     reply.hijack();
     streamMigration(reply.raw, intent, { uuid, vmid: params.vmid, upid: params.upid });
   });

@@ -15,9 +15,9 @@ export function registerConsoleRoutes(
   sockets: ConsoleSockets,
 ): void {
   registrar.route(consoleRoutes.openConsole, async ({ body }, request) => {
-    const { actor, id: keyId } = identityOf(request);
+    const { actor, id: keyId, clusters } = identityOf(request);
     try {
-      return await consoles.open(body, { actor, keyId });
+      return await consoles.open(body, { actor, keyId }, { clusters });
     } catch (error) {
       throw error instanceof ChangeRejectedError ? toReplyError(error) : error;
     }

@@ -1,3 +1,4 @@
+import type { FastifyRequest } from 'fastify';
 import type { Clock } from '../../base/clock.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import { routes } from '../../contract/routes.ts';
@@ -9,7 +10,9 @@ import { readGuestBackups } from '../details/guestBackups.ts';
 import { readGuestFacts } from '../details/guestFacts.ts';
 import { readGuestSnapshot } from '../details/snapshotConfig.ts';
 import { readStorageDetail } from '../details/storageDetail.ts';
+import { ensureVisibleFresh, visibleClusters } from './access/limitedFleet.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
+import { identityOf } from './identityRoutes.ts';
 import { ReplyError, unknownCluster } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
@@ -35,6 +38,13 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
     const records = collector.records(key);
     if (records === null) throw unknownCluster();
     return { client, records };
+  };
+
+  /** Returns the given cluster, or else all clusters of the request's key, after reading them if necessary. */
+  const freshKeys = async (request: FastifyRequest, cluster: string | undefined): Promise<string[]> => {
+    if (cluster !== undefined) return [(await freshCluster(cluster)).client.key];
+    await ensureVisibleFresh(collector, identityOf(request), options);
+    return visibleClusters(collector, identityOf(request));
   };
 
   registrar.route(routes.guestFacts, async ({ params }) => {
@@ -75,11 +85,9 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
     );
   });
 
-  registrar.route(routes.failedTasks, async ({ query }) => {
+  registrar.route(routes.failedTasks, async ({ query }, request) => {
     const { cluster, node, since } = query;
-    if (cluster !== undefined) await freshCluster(cluster);
-    else await collector.ensureFresh(maxAgeMs, waitMs);
-    const keys = cluster === undefined ? collector.readers.map(({ key }) => key) : [cluster];
+    const keys = await freshKeys(request, cluster);
     const results = await Promise.all(
       keys.flatMap((key) => {
         const client = collector.apiClient(key);
@@ -97,10 +105,8 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
     };
   });
 
-  registrar.route(routes.guestSearch, async ({ query }) => {
-    if (query.cluster !== undefined) await freshCluster(query.cluster);
-    else await collector.ensureFresh(maxAgeMs, waitMs);
-    const keys = query.cluster === undefined ? collector.readers.map(({ key }) => key) : [query.cluster];
+  registrar.route(routes.guestSearch, async ({ query }, request) => {
+    const keys = await freshKeys(request, query.cluster);
     return addressIndex.search(query.address, keys);
   });
 }

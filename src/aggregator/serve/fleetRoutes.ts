@@ -6,18 +6,19 @@ import { explainPlacement } from '../../ha/prediction/explainPlacement.ts';
 import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetCollector } from '../collector.ts';
+import { ensureVisibleFresh, visibleClusters } from './access/limitedFleet.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { identityOf } from './identityRoutes.ts';
 import { ReplyError, unknownCluster } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import { sendJsonChunks } from './sendJson.ts';
 import { serializeSnapshot } from './serializeSnapshot.ts';
-import type { StreamHub } from './stream/streamHub.ts';
+import type { FleetViews } from './stream/fleetViews.ts';
 import { toClusterSnapshot } from './toClusterSnapshot.ts';
 
 export interface FleetRoutesOptions {
   readonly collector: FleetCollector;
-  readonly hub: StreamHub;
+  readonly views: FleetViews;
   /** The maximum data age for `GET /fleet`. */
   readonly maxAgeMs: number;
   /** How long `GET /fleet` waits for a cluster. A late cluster is reported with the age of its data. */
@@ -29,7 +30,7 @@ const localResourcesTimeoutMs = 1_500;
 
 /** Registers the `/fleet` routes: the snapshot, its stream, predictions and guest details. */
 export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRoutesOptions): void {
-  const { collector, hub, maxAgeMs, waitMs } = options;
+  const { collector, views, maxAgeMs, waitMs } = options;
 
   /** @param isAffected selects the guests whose local resources the prediction needs. */
   const snapshotOf = async (key: string, isAffected: (guest: Guest) => boolean): Promise<ClusterSnapshot> => {
@@ -53,12 +54,13 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
   };
 
   registrar.route(routes.fleet, async (_input, request, reply) => {
-    await collector.ensureFresh(maxAgeMs, waitMs);
-    return sendJsonChunks(request, reply, serializeSnapshot(collector.snapshot()));
+    const identity = identityOf(request);
+    await ensureVisibleFresh(collector, identity, options);
+    return sendJsonChunks(request, reply, serializeSnapshot(views.viewFor(identity).collector.snapshot()));
   });
 
   registrar.route(routes.fleetStream, (_input, request, reply) => {
-    if (hub.isFull) {
+    if (views.isFull) {
       throw ReplyError.application(
         503,
         apiErrorMessages.tooManyStreams(),
@@ -67,16 +69,19 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
     }
     reply.hijack();
     const lastEventId = request.headers['last-event-id'];
-    hub.open(reply.raw, {
-      keyId: identityOf(request).id,
+    const identity = identityOf(request);
+    views.viewFor(identity).hub.open(reply.raw, {
+      keyId: identity.id,
       lastEventId: typeof lastEventId === 'string' ? lastEventId : undefined,
       acceptsParts: request.headers[snapshotHeader] === snapshotInParts,
     });
   });
 
-  registrar.route(routes.fleetRefresh, async ({ query }) => {
+  registrar.route(routes.fleetRefresh, async ({ query }, request) => {
     if (query.cluster !== undefined) requireCluster(collector, query.cluster);
-    return { refreshed: await collector.refresh(query.cluster) };
+    const keys =
+      query.cluster === undefined ? visibleClusters(collector, identityOf(request)) : [query.cluster];
+    return { refreshed: (await Promise.all(keys.map((key) => collector.refresh(key)))).flat() };
   });
 
   registrar.route(routes.whatIf, async ({ body }) =>

@@ -1,12 +1,14 @@
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { Clock } from '../../base/clock.ts';
+import { type ClusterLimit, canAccessCluster } from '../../contract/clusterLimit.ts';
 import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import { routes } from '../../contract/routes.ts';
 import { exportEvents } from '../history/eventExport.ts';
 import type { HistoryRecorder } from '../history/historyRecorder.ts';
 import type { HistoryFilter, HistoryPosition } from '../history/historyStore.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
+import { identityOf } from './identityRoutes.ts';
 import { unknownCluster } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
@@ -23,10 +25,11 @@ export function registerHistoryRoutes(registrar: RouteRegistrar, options: Histor
   const { recorder, clusters, clock } = options;
   const { store, config } = recorder;
 
-  const filterOf = (query: EventsFilter): HistoryFilter => {
+  const filterOf = (query: EventsFilter, limit: ClusterLimit): HistoryFilter => {
     if (query.cluster !== undefined && !clusters.some(({ key }) => key === query.cluster))
       throw unknownCluster();
     return {
+      clusters: limit.clusters,
       cluster: query.cluster,
       vmid: query.vmid ?? (query.sid === undefined ? undefined : Number(query.sid.slice(3))),
       node: query.node,
@@ -36,8 +39,8 @@ export function registerHistoryRoutes(registrar: RouteRegistrar, options: Histor
     };
   };
 
-  registrar.route(routes.fleetEvents, async ({ query }) => {
-    const filter = filterOf(query);
+  registrar.route(routes.fleetEvents, async ({ query }, request) => {
+    const filter = filterOf(query, identityOf(request));
     await recorder.flush();
     const { events, next } = await store.page(filter, toPosition(query.before), query.limit ?? defaultLimit);
     const isInMemory = store.backend === 'memory';
@@ -47,7 +50,8 @@ export function registerHistoryRoutes(registrar: RouteRegistrar, options: Histor
       retentionDays: config.retentionDays,
       maxRows: config.maxRows,
       recorded: (await store.recorded()).filter(
-        ({ cluster }) => query.cluster === undefined || cluster === query.cluster,
+        ({ cluster }) =>
+          canAccessCluster(identityOf(request), cluster) && (query.cluster ?? cluster) === cluster,
       ),
       notice: isInMemory ? apiErrorMessages.historyInMemory() : null,
       events,
@@ -55,10 +59,10 @@ export function registerHistoryRoutes(registrar: RouteRegistrar, options: Histor
     };
   });
 
-  registrar.route(routes.fleetEventsExport, async ({ query }, _request, reply) => {
+  registrar.route(routes.fleetEventsExport, async ({ query }, request, reply) => {
     const { format } = query;
     await recorder.flush();
-    const file = exportEvents(store, filterOf(query), format);
+    const file = exportEvents(store, filterOf(query, identityOf(request)), format);
     // Read the first page before sending anything, so that a store failure becomes a proper error response.
     const first = await file.next();
     const all = async function* () {

@@ -1,4 +1,5 @@
 import type { FastifyRequest } from 'fastify';
+import { canAccessCluster, coversClusters } from '../../contract/clusterLimit.ts';
 import { requestActions } from '../../contract/intent/deletionRequest.ts';
 import { identityRoutes } from '../../contract/intent/identity.ts';
 import { actorSchema, permissionWarning } from '../../contract/intent/permissions.ts';
@@ -9,6 +10,7 @@ import type { BootstrapSecret } from '../identity/bootstrapSecret.ts';
 import { type AuditActor, isUsable, KeyChangeError, type StoredKey } from '../identity/keyRepository.ts';
 import type { KeyRing } from '../identity/keyRing.ts';
 import type { Store } from '../store/store.ts';
+import { apiErrorMessages } from './apiErrorMessages.ts';
 import { permissionMissing, ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
@@ -18,6 +20,8 @@ export interface IdentityRoutesOptions {
   readonly keyRing: KeyRing | null;
   /** All keys, including those in the configuration. */
   readonly keys: Pick<ApiKeyVerifier, 'isConfigured'>;
+  /** The current clusters. */
+  readonly clusters: readonly { readonly key: string }[];
   readonly bootstrapSecret: BootstrapSecret | null;
 }
 
@@ -27,13 +31,14 @@ const dayMs = 24 * 3600_000;
 export function registerIdentityRoutes(registrar: RouteRegistrar, options: IdentityRoutesOptions): void {
   const { store } = options;
   registrar.route(identityRoutes.me, async (_input, request) => {
-    const { id, actor, label, permissions } = identityOf(request);
+    const { id, actor, label, permissions, clusters } = identityOf(request);
     const settings = store === null ? null : await store.settings.read();
     return {
       actor,
       key_id: id,
       label,
       permissions,
+      clusters,
       intent_available: store !== null,
       four_eyes: store !== null,
       guarded_actions: store === null ? [] : [...requestActions],
@@ -41,7 +46,7 @@ export function registerIdentityRoutes(registrar: RouteRegistrar, options: Ident
       self_approval_allowed: settings?.intent_apply_authorization_self_approve_allowed ?? null,
       writes_enabled: settings?.netbox_to_proxmox_enabled ?? null,
       writable_clusters: (settings?.endpoints ?? [])
-        .filter((row) => row.allow_writes === 1)
+        .filter((row) => row.allow_writes === 1 && canAccessCluster({ clusters }, row.cluster))
         .map(({ cluster }) => cluster),
     };
   });
@@ -55,7 +60,11 @@ export function registerIdentityRoutes(registrar: RouteRegistrar, options: Ident
     if (isPluginKey(identity)) return { keys: [await toPluginRow(identity, store)] };
     if (!identity.permissions.includes('admin')) throw permissionMissing('admin');
     const stored = (await store?.keys.list()) ?? [];
-    return { keys: stored.map((key) => toRow(key, store?.clock.now() ?? 0)) };
+    return {
+      keys: stored
+        .filter((key) => coversClusters(identity, key))
+        .map((key) => toRow(key, store?.clock.now() ?? 0)),
+    };
   });
   if (store !== null && options.keyRing !== null)
     registerKeyRoutes(registrar, store, options.keyRing, options);
@@ -77,8 +86,15 @@ function registerKeyRoutes(
   registrar: RouteRegistrar,
   { keys, clock }: Store,
   keyRing: KeyRing,
-  { bootstrapSecret, keys: allKeys }: IdentityRoutesOptions,
+  { bootstrapSecret, keys: allKeys, clusters }: IdentityRoutesOptions,
 ): void {
+  /** A key with more clusters than the caller's is unknown to the caller. A key's clusters never change. */
+  const requireManageable = async (id: string, request: FastifyRequest): Promise<void> => {
+    const key = await keys.find(id);
+    if (key !== null && !coversClusters(identityOf(request), key))
+      throw new KeyChangeError('unknown_key', apiKeyMessages.unknownKey());
+  };
+
   registrar.route(identityRoutes.registerKey, async ({ body }, _request, reply) => {
     // Configured keys count too, because their holders can create other keys.
     if (allKeys.isConfigured)
@@ -108,11 +124,22 @@ function registerKeyRoutes(
 
   registrar.route(identityRoutes.createKey, async ({ body }, request, reply) => {
     const { actor, permissions, label, expires_in_days: days } = body;
+    const caller = identityOf(request);
+    const available = clusters.map(({ key }) => key).filter((key) => canAccessCluster(caller, key));
+    const unknown = body.clusters?.find((name) => !available.includes(name));
+    if (unknown !== undefined) {
+      const msg = apiErrorMessages.unknownClusterInSettings({
+        cluster: unknown,
+        clusters: available.join(', '),
+      });
+      throw ReplyError.detail(422, [{ type: 'value_error', loc: ['body', 'clusters'], msg }]);
+    }
     const { key, stored } = await translateErrors(() =>
       keys.create(
         {
           actor,
           permissions,
+          clusters: body.clusters ?? caller.clusters,
           label: label ?? null,
           expiresAtMs: days === undefined ? null : clock.now() + days * dayMs,
         },
@@ -125,12 +152,14 @@ function registerKeyRoutes(
   });
 
   registrar.route(identityRoutes.rotateKey, async ({ params }, request) => {
+    await translateErrors(() => requireManageable(params.id, request));
     const { key, stored } = await translateErrors(() => keys.rotate(params.id, auditActorOf(request)));
     await keyRing.refresh();
     return { ...toRow(stored, clock.now()), raw_key: key, note: permissionWarning(stored.permissions) };
   });
 
   registrar.route(identityRoutes.revokeKey, async ({ params }, request, reply) => {
+    await translateErrors(() => requireManageable(params.id, request));
     await translateErrors(() => keys.revoke(params.id, auditActorOf(request), true));
     await keyRing.refresh();
     await reply.code(204).send();
@@ -169,6 +198,7 @@ function toRow(key: StoredKey, nowMs: number) {
     label: key.label,
     actor: key.actor,
     permissions: key.permissions,
+    clusters: key.clusters,
     is_active: isUsable(key, nowMs),
     created_at: seconds(key.createdAtMs),
     created_by: key.createdBy,

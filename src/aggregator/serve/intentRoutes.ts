@@ -1,4 +1,5 @@
 import type { FastifyRequest } from 'fastify';
+import { canAccessCluster, coversClusters } from '../../contract/clusterLimit.ts';
 import type {
   DeletionExecution,
   DeletionRequest,
@@ -22,6 +23,7 @@ import { requireRunPermissions } from '../changes/runPermissions.ts';
 import { toWireRun } from '../changes/runs/runView.ts';
 import { isPluginKey, type KeyIdentity } from '../identity/apiKeys.ts';
 import type { DeletionRecord } from '../store/deletionRepository.ts';
+import { requireRouteScope } from './access/clusterScope.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { registerCompatOperationRoutes } from './compatOperationRoutes.ts';
 import { identityOf } from './identityRoutes.ts';
@@ -78,11 +80,15 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
         throw error instanceof ChangeRejectedError ? toReplyError(error) : error;
       }
     };
+  const clusterOf = (selector: ClusterSelector, request: FastifyRequest): IntentCluster =>
+    intent.resolveCluster(selector, identityOf(request));
   /** Returns the plugin's handler for a request from the NetBox plugin, unless the request selects its cluster by key. */
   const pluginFor = (selector: ClusterSelector, request: FastifyRequest): PluginChanges | undefined =>
-    isPluginKey(identityOf(request)) && (selector.endpoint_id !== undefined || selector.cluster === undefined)
+    (selector.endpoint_id !== undefined || selector.cluster === undefined) && isFromPlugin(request)
       ? options.pluginChanges
       : undefined;
+  const findRequest = (id: number, request: FastifyRequest): Promise<DeletionRecord> =>
+    intent.deletions.find(id, identityOf(request));
   const diffsOf = ({ diffs }: { readonly diffs: readonly IntentDiff[] }, request: FastifyRequest) =>
     isPluginKey(identityOf(request)) ? diffs.map(normalizeNetBoxDiff) : diffs;
   const toWire = async (record: DeletionRecord, actor: IntentActor): Promise<DeletionRequest> =>
@@ -97,7 +103,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     translateErrors(
       async ({ body }, request) =>
         pluginFor(body, request)?.plan(body.diffs, body.branch_id ?? null, actorOf(request)) ??
-        intent.plan(intent.resolveCluster(body), actorOf(request), diffsOf(body, request)),
+        intent.plan(clusterOf(body, request), actorOf(request), diffsOf(body, request)),
     ),
   );
 
@@ -115,7 +121,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
         if (run.state === 'running') reply.code(202);
         return run;
       }
-      const started = await intent.apply.start(intent.resolveCluster(query), actorOf(request), {
+      const started = await intent.apply.start(clusterOf(query, request), actorOf(request), {
         runUuid,
         diffs,
         planHash: body.plan_hash ?? null,
@@ -134,7 +140,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   registrar.route(operateRoutes.operate, async ({ body }, request, reply) =>
     translateErrors(async () => {
-      const started = await intent.operate.start(intent.resolveCluster(body), actorOf(request), {
+      const started = await intent.operate.start(clusterOf(body, request), actorOf(request), {
         runUuid: body.run_uuid,
         steps: body.steps,
         concurrency: body.at_once ?? defaultConcurrency(body.steps),
@@ -152,7 +158,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     chooseCluster: async (selector, vmid, request) => {
       const plugin = pluginFor(selector, request);
       return plugin === undefined || selector.endpoint_id === undefined
-        ? intent.resolveCluster(selector)
+        ? clusterOf(selector, request)
         : plugin.clusterOfOperation(selector.endpoint_id, vmid);
     },
   });
@@ -160,14 +166,14 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   registrar.route(
     operateRoutes.check,
     translateErrors(async ({ body }, request) => ({
-      results: await intent.operate.check(intent.resolveCluster(body), actorOf(request), body.steps),
+      results: await intent.operate.check(clusterOf(body, request), actorOf(request), body.steps),
     })),
   );
 
   registrar.route(
     operateRoutes.optionChoices,
-    translateErrors(async ({ params, query }) =>
-      intent.operate.choices(intent.resolveCluster(params), {
+    translateErrors(async ({ params, query }, request) =>
+      intent.operate.choices(clusterOf(params, request), {
         ...params,
         operation: params.verb,
         chosen: query,
@@ -177,16 +183,17 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   registrar.route(
     operateRoutes.drainPlan,
-    translateErrors(async ({ params }) =>
-      intent.operate.drainPlan(intent.resolveCluster(params), params.node),
+    translateErrors(async ({ params }, request) =>
+      intent.operate.drainPlan(clusterOf(params, request), params.node),
     ),
   );
 
   registrar.route(
     intentRoutes.runs,
-    translateErrors(async ({ query }) => {
+    translateErrors(async ({ query }, request) => {
       const { runs, nextBefore } = await intent.store.runs.list({
         limit: query.limit ?? defaultLimit,
+        clusters: identityOf(request).clusters,
         ...(query.cluster === undefined ? {} : { cluster: query.cluster }),
         ...(query.before === undefined ? {} : { before: query.before }),
       });
@@ -194,21 +201,21 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     }),
   );
 
-  const findRun = async (uuid: string) => {
+  const findRun = async (uuid: string, request: FastifyRequest) => {
     const found = await intent.store.runs.find(uuid);
-    if (found === null)
+    if (found === null || !canAccessCluster(identityOf(request), found.run.cluster))
       throw new ChangeRejectedError(404, 'run_unknown', apiErrorMessages.runUnknown({ run: uuid }));
     return found;
   };
 
   registrar.route(
     intentRoutes.run,
-    translateErrors(async ({ params }) => toWireRun(await findRun(params.run_uuid))),
+    translateErrors(async ({ params }, request) => toWireRun(await findRun(params.run_uuid, request))),
   );
 
   registrar.route(intentRoutes.runEvents, async (input, request, reply) => {
     const { params } = input;
-    await translateErrors(async () => findRun(params.run_uuid))(input, request);
+    await translateErrors(async () => findRun(params.run_uuid, request))(input, request);
     if (streams.isFull)
       throw ReplyError.application(
         503,
@@ -235,7 +242,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
       route,
       translateErrors(async ({ params }, request) => {
         const actor = actorOf(request);
-        requireRunPermissions(actor, await findRun(params.run_uuid));
+        requireRunPermissions(actor, await findRun(params.run_uuid, request));
         return toWireRun(await intent.runs[change](params.run_uuid, actor));
       }),
     );
@@ -247,6 +254,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
       const limit = query.limit ?? defaultLimit;
       const records = await intent.store.deletions.list({
         limit,
+        clusters: identityOf(request).clusters,
         ...(query.action === 'any' ? {} : { action: query.action ?? 'destroy' }),
         ...(query.state === undefined ? {} : { states: query.state }),
         ...(query.cluster === undefined ? {} : { cluster: query.cluster }),
@@ -264,7 +272,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     intentRoutes.createDeletionRequest,
     translateErrors(async ({ body }, request) => {
       const actor = actorOf(request);
-      const record = await intent.deletions.request(intent.resolveCluster(body), actor, {
+      const record = await intent.deletions.request(clusterOf(body, request), actor, {
         vmid: body.vmid,
         node: body.node,
         kind: body.kind,
@@ -281,20 +289,23 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     intentRoutes.deletionRequest,
     translateErrors(async ({ params }, request) => {
       const actor = actorOf(request);
-      return toWire(await intent.deletions.find(params.id), actor);
+      return toWire(await findRequest(params.id, request), actor);
     }),
   );
 
   registrar.route(
     intentRoutes.compareDeletion,
-    translateErrors(async ({ params }) => intent.deletions.compare(params.id)),
+    translateErrors(async ({ params }, request) =>
+      intent.deletions.compare((await findRequest(params.id, request)).id),
+    ),
   );
 
   registrar.route(
     intentRoutes.approveDeletion,
     translateErrors(async ({ params, body }, request) => {
       const actor = actorOf(request);
-      return toWire(await intent.deletions.approve(params.id, actor, body), actor);
+      const { id } = await findRequest(params.id, request);
+      return toWire(await intent.deletions.approve(id, actor, body), actor);
     }),
   );
 
@@ -302,7 +313,8 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     intentRoutes.rejectDeletion,
     translateErrors(async ({ params, body }, request) => {
       const actor = actorOf(request);
-      return toWire(await intent.deletions.reject(params.id, actor, body.reason), actor);
+      const { id } = await findRequest(params.id, request);
+      return toWire(await intent.deletions.reject(id, actor, body.reason), actor);
     }),
   );
 
@@ -310,9 +322,10 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     intentRoutes.executeDeletion,
     translateErrors(async ({ params, body }, request) => {
       const actor = actorOf(request);
-      if (options.pluginDeletions !== undefined && isPluginKey(identityOf(request)))
+      if (options.pluginDeletions !== undefined && isFromPlugin(request))
         return options.pluginDeletions.execute(params.id, body, actor);
-      const record = await intent.executor.execute(params.id, actor, body);
+      const { id } = await findRequest(params.id, request);
+      const record = await intent.executor.execute(id, actor, body);
       return { upid: record.upid, run_uuid: record.executor_run_uuid ?? '' };
     }),
   );
@@ -333,8 +346,16 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   registrar.route(
     intentRoutes.taskLog,
-    translateErrors(async ({ params }) => intent.taskLog(intent.resolveCluster(params), params.upid)),
+    translateErrors(async ({ params }, request) => intent.taskLog(clusterOf(params, request), params.upid)),
   );
+}
+
+/** Whether the NetBox plugin sent a request. Its changes name NetBox objects in any cluster, so a limited key is rejected. */
+function isFromPlugin(request: FastifyRequest): boolean {
+  const identity = identityOf(request);
+  if (!isPluginKey(identity)) return false;
+  requireRouteScope(identity, 'fleet');
+  return true;
 }
 
 /** Builds the actor from the API key alone. Nothing else in a request affects it. */
@@ -348,7 +369,10 @@ function toActor(identity: KeyIdentity, reverify: () => Promise<KeyIdentity | nu
     has: (permission) => permissions.some((granted) => granted === permission),
     refresh: async () => {
       const current = await reverify();
-      return current === null || current.id !== id || current.actor !== actor
+      return current === null ||
+        current.id !== id ||
+        current.actor !== actor ||
+        !coversClusters(current, identity)
         ? null
         : toActor(current, reverify);
     },

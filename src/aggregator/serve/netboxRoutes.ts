@@ -1,6 +1,8 @@
+import { canAccessCluster } from '../../contract/clusterLimit.ts';
 import { type NetBoxState, netboxRoutes } from '../../contract/netboxRoutes.ts';
 import { NetBoxRunError } from '../netbox/netboxRun.ts';
 import { NetBoxBusyError, type NetBoxSyncService } from '../netbox/netboxSyncService.ts';
+import { clusterOfId } from './access/limitedFleet.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { identityOf } from './identityRoutes.ts';
 import { ReplyError } from './replyError.ts';
@@ -34,9 +36,11 @@ export function registerNetBoxRoutes(
     translateErrors((await requireService()).compare()),
   );
 
-  registrar.route(netboxRoutes.netboxObjects, async () => ({
-    objects: await translateErrors((await requireService()).objects()),
-  }));
+  registrar.route(netboxRoutes.netboxObjects, async (_input, request) => {
+    const objects = await translateErrors((await requireService()).objects());
+    const identity = identityOf(request);
+    return { objects: objects.filter(({ subject }) => canAccessCluster(identity, clusterOfId(subject))) };
+  });
 
   registrar.route(netboxRoutes.updateNetBox, async ({ body }, request, reply) => {
     const { adopt = [], subjects = null, sweep } = body;

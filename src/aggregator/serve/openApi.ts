@@ -79,6 +79,7 @@ function toOperation(route: AnyRoute): JsonSchema {
     ...(description === '' ? {} : { description }),
     ...(permission === null ? {} : { 'x-permission': permission }),
     ...(route.oneOf === undefined ? {} : { 'x-permission-one-of': route.oneOf }),
+    'x-cluster-scope': route.scope ?? 'fleet',
     parameters: [...toParameters(route.params, 'path'), ...toParameters(route.query, 'query')],
     ...(route.body === undefined
       ? {}

@@ -1,7 +1,9 @@
+import { type ClusterLimit, canAccessCluster } from '../../contract/clusterLimit.ts';
 import { settingsRoutes } from '../../contract/intent/settings.ts';
 import { type Settings, SettingsChangeError, type SettingsRepository } from '../store/settingsRepository.ts';
+import { fleetAccessRequired } from './access/clusterScope.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
-import { auditActorOf } from './identityRoutes.ts';
+import { auditActorOf, identityOf } from './identityRoutes.ts';
 import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
@@ -15,14 +17,18 @@ export interface ClusterRef {
 export function registerSettingsRoutes(
   registrar: RouteRegistrar,
   settings: SettingsRepository,
-  clusters: readonly ClusterRef[],
+  configured: readonly ClusterRef[],
 ): void {
-  registrar.route(settingsRoutes.intentSettings, async () => toWire(await settings.read(), clusters));
+  registrar.route(settingsRoutes.intentSettings, async (_input, request) =>
+    toWire(await settings.read(), configured, identityOf(request)),
+  );
 
   registrar.route(settingsRoutes.changeIntentSettings, async ({ body }, request) => {
-    const unknown = (body.endpoints ?? []).find(
-      ({ cluster }) => !clusters.some(({ key }) => key === cluster),
-    );
+    const identity = identityOf(request);
+    const { endpoints = [], ...globalSettings } = body;
+    if (identity.clusters !== null && Object.keys(globalSettings).length > 0) throw fleetAccessRequired();
+    const clusters = configured.filter(({ key }) => canAccessCluster(identity, key));
+    const unknown = endpoints.find(({ cluster }) => !clusters.some(({ key }) => key === cluster));
     if (unknown !== undefined)
       throw ReplyError.detail(422, [
         {
@@ -35,7 +41,7 @@ export function registerSettingsRoutes(
         },
       ]);
     try {
-      return toWire(await settings.change(body, auditActorOf(request)), clusters);
+      return toWire(await settings.change(body, auditActorOf(request)), configured, identity);
     } catch (error) {
       if (error instanceof SettingsChangeError) throw ReplyError.rejection(403, error.code, error.message);
       throw error;
@@ -44,22 +50,25 @@ export function registerSettingsRoutes(
 }
 
 /** Lists every configured cluster, and also removed clusters that still have a stored setting. */
-function toWire(settings: Settings, clusters: readonly ClusterRef[]) {
+function toWire(settings: Settings, clusters: readonly ClusterRef[], limit: ClusterLimit) {
   const { endpoints, updated_at_ms: updatedMs, updated_by, ...flags } = settings;
   const keys = new Set([...clusters.map(({ key }) => key), ...endpoints.map(({ cluster }) => cluster)]);
   return {
     ...flags,
-    endpoints: [...keys].map((key) => {
-      const setting = endpoints.find(({ cluster }) => cluster === key);
-      return {
-        cluster: key,
-        endpoint_id: clusters.find((cluster) => cluster.key === key)?.endpointIds[0] ?? null,
-        allow_writes: setting?.allow_writes === 1,
-        updated_at: setting === undefined ? null : setting.updated_at_ms / 1000,
-        updated_by: setting?.updated_by ?? null,
-      };
-    }),
-    updated_at: updatedMs === null ? null : updatedMs / 1000,
-    updated_by,
+    endpoints: [...keys]
+      .filter((key) => canAccessCluster(limit, key))
+      .map((key) => {
+        const setting = endpoints.find(({ cluster }) => cluster === key);
+        return {
+          cluster: key,
+          endpoint_id: clusters.find((cluster) => cluster.key === key)?.endpointIds[0] ?? null,
+          allow_writes: setting?.allow_writes === 1,
+          updated_at: setting === undefined ? null : setting.updated_at_ms / 1000,
+          updated_by: setting?.updated_by ?? null,
+        };
+      }),
+    // The latest change may have concerned any cluster.
+    updated_at: updatedMs === null || limit.clusters !== null ? null : updatedMs / 1000,
+    updated_by: limit.clusters === null ? updated_by : null,
   };
 }

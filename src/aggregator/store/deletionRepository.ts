@@ -1,4 +1,5 @@
 import type { Insertable, Kysely, Updateable } from 'kysely';
+import type { ClusterLimit } from '../../contract/clusterLimit.ts';
 import {
   type GuestSnapshot,
   guestSnapshotSchema,
@@ -39,7 +40,7 @@ export type DeletionPatch = Updateable<DeletionRequestsTable>;
 /** The actor, journal entry and note of a step in a request's history. */
 export type DeletionStep = Pick<DeletionStepRow, 'actor' | 'key_made_by' | 'audit_entry_id' | 'note'>;
 
-interface DeletionFilter {
+interface DeletionFilter extends Partial<ClusterLimit> {
   readonly action?: DeletionRecord['action'];
   readonly states?: readonly DeletionRecord['state'][];
   readonly cluster?: string;
@@ -78,11 +79,12 @@ export function deletionRepository(db: Kysely<StoreSchema>, scrub: (text: string
       .execute();
   };
   const list = async (filter: DeletionFilter): Promise<DeletionRecord[]> => {
-    const { action, states, cluster, vmid, beforeId, limit } = filter;
+    const { action, states, clusters = null, cluster, vmid, beforeId, limit } = filter;
     let query = select().orderBy('id', 'desc').limit(limit);
     if (action !== undefined) query = query.where('action', '=', action);
     if (states !== undefined) query = query.where('state', 'in', states);
     if (cluster !== undefined) query = query.where('cluster', '=', cluster);
+    if (clusters !== null) query = query.where('cluster', 'in', clusters);
     if (vmid !== undefined) query = query.where('vmid', '=', vmid);
     if (beforeId !== undefined) query = query.where('id', '<', beforeId);
     return records(query);

@@ -297,8 +297,9 @@ async function recordPruned(db: Kysely<StoreSchema>, untilMs: number): Promise<v
 }
 
 function conditions(where: ExpressionBuilder<StoreSchema, 'timeline_events'>, filter: HistoryFilter) {
-  const { cluster, vmid, node, kinds, sinceMs, untilMs } = filter;
+  const { clusters = null, cluster, vmid, node, kinds, sinceMs, untilMs } = filter;
   return [
+    ...(clusters === null ? [] : [where('cluster', 'in', clusters)]),
     ...(cluster === undefined ? [] : [where('cluster', '=', cluster)]),
     ...(vmid === undefined ? [] : [where('vmid', '=', vmid)]),
     ...(node === undefined ? [] : [where.or([where('to_node', '=', node), where('from_node', '=', node)])]),

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Kysely, Updateable } from 'kysely';
+import type { ClusterLimit } from '../../contract/clusterLimit.ts';
 import type {
   IntentRunItemRow,
   IntentRunRow,
@@ -96,14 +97,17 @@ export function runRepository(db: Kysely<StoreSchema>) {
     },
 
     /** Returns runs newest first, starting after the cursor `before`. */
-    async list(scope: {
-      readonly cluster?: string;
-      readonly before?: number;
-      readonly limit: number;
-    }): Promise<RunPage> {
+    async list(
+      scope: Partial<ClusterLimit> & {
+        readonly cluster?: string;
+        readonly before?: number;
+        readonly limit: number;
+      },
+    ): Promise<RunPage> {
       // Sort by ID, because several runs can start in the same millisecond.
       let query = db.selectFrom('intent_runs').selectAll().orderBy('id', 'desc').limit(scope.limit);
       if (scope.cluster !== undefined) query = query.where('cluster', '=', scope.cluster);
+      if (scope.clusters != null) query = query.where('cluster', 'in', scope.clusters);
       if (scope.before !== undefined) query = query.where('id', '<', scope.before);
       const rows = await query.execute();
       const nextBefore = rows.length < scope.limit ? null : (rows.at(-1)?.id ?? null);

@@ -64,7 +64,13 @@ export function settingsRepository(
     ): Promise<Settings> {
       const { netbox_to_proxmox_typed_confirmation: phrase, ...changes } = patch;
       const details = { to: changes, was: currentValues(await readSettings(db), changes) };
-      const action = { ...auditActor, action: 'settings_change', target: 'settings:intent', details };
+      const action = {
+        ...auditActor,
+        action: 'settings_change',
+        target: 'settings:intent',
+        cluster: onlyClusterOf(changes),
+        details,
+      };
       return audit.change(action, async (tx) => {
         // An incorrect phrase is rejected even if none is required, because the user intended to enable something.
         const isWrongPhrase = phrase !== undefined && phrase !== '' && phrase !== enableWritesPhrase;
@@ -125,6 +131,12 @@ async function write(
       .onConflict((conflict) => conflict.column('cluster').doUpdateSet(change))
       .execute();
   }
+}
+
+/** Returns the cluster of a patch that changes nothing else, so that keys for that cluster see its journal entry. */
+function onlyClusterOf({ endpoints = [], ...globalSettings }: IntentSettingsPatch): string | null {
+  const [first, ...others] = endpoints;
+  return others.length === 0 && Object.keys(globalSettings).length === 0 ? (first?.cluster ?? null) : null;
 }
 
 /** Returns the current values of the settings in a patch. */

@@ -1,8 +1,12 @@
 import * as z from 'zod';
+import { clusterListSchema } from '../clusterLimit.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 import { noParams, noQuery, route } from '../routes.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 import { actorSchema, permissionListSchema, permissionSchema } from './permissions.ts';
+
+/** Additive: the clusters that a key is limited to, or `null` for all clusters. */
+const keyClusters = z.array(z.string()).nullable().optional().catch(undefined);
 
 /** Reply of `GET /me`: the identity of the calling key and what it may do. */
 export const meSchema = z.object({
@@ -11,6 +15,7 @@ export const meSchema = z.object({
   label: lenientText,
   /** Permissions that this version does not know are dropped, because it has no features that use them. */
   permissions: lenientRows(permissionSchema),
+  clusters: keyClusters,
   /** Whether the aggregator has a store, which all changes require. Defaults to false. */
   intent_available: z.boolean().catch(false).default(false),
   /** Whether the aggregator enforces the two-person rule: requester and approver must differ. Defaults to false. */
@@ -34,6 +39,7 @@ export const keyRowSchema = z.object({
   label: lenientText,
   actor: lenientText,
   permissions: lenientRows(permissionSchema),
+  clusters: keyClusters,
   /** Defaults to false. */
   is_active: z.boolean().catch(false).default(false),
   created_at: lenientNumber,
@@ -58,6 +64,8 @@ export const newKeyReplySchema = z.object({
 export const newKeySchema = z.strictObject({
   actor: actorSchema,
   permissions: permissionListSchema,
+  /** Limits the key to these clusters. Defaults to the clusters of the calling key. */
+  clusters: clusterListSchema.optional(),
   label: z.string().max(80).optional(),
   expires_in_days: z.number().int().min(1).max(3_650).optional(),
 });
@@ -73,6 +81,7 @@ export const identityRoutes = {
     path: '/me',
     keyless: false,
     permission: null,
+    scope: 'filtered',
     summary: 'Returns the identity and permissions of the calling key',
     params: noParams,
     query: noQuery,
@@ -82,6 +91,7 @@ export const identityRoutes = {
     method: 'GET',
     path: '/auth/bootstrap-status',
     keyless: true,
+    scope: 'none',
     summary: 'Reports whether the first key still has to be registered',
     params: noParams,
     query: noQuery,
@@ -91,6 +101,7 @@ export const identityRoutes = {
     method: 'POST',
     path: '/auth/register-key',
     keyless: true,
+    scope: 'none',
     summary:
       'Registers the first key. Works once, and requires the bootstrap secret from the file named in the startup log. A client that cannot send a separate secret, such as NetBox, registers the secret itself as its key',
     params: noParams,
@@ -112,6 +123,7 @@ export const identityRoutes = {
     path: '/auth/keys',
     keyless: false,
     permission: null,
+    scope: 'filtered',
     summary:
       'Lists all keys, including revoked ones, newest first. With netbox_plugin instead of admin, lists only the calling key',
     params: noParams,
@@ -124,6 +136,7 @@ export const identityRoutes = {
     path: '/auth/keys',
     keyless: false,
     permission: 'admin',
+    scope: 'filtered',
     summary: 'Creates a key and returns its secret once',
     params: noParams,
     query: noQuery,
@@ -136,6 +149,7 @@ export const identityRoutes = {
     path: '/auth/keys/{id}/rotate',
     keyless: false,
     permission: 'admin',
+    scope: 'filtered',
     summary: 'Replaces the secret of a key; the old secret stops working immediately',
     params: keyId,
     query: noQuery,
@@ -146,6 +160,7 @@ export const identityRoutes = {
     path: '/auth/keys/{id}',
     keyless: false,
     permission: 'admin',
+    scope: 'filtered',
     summary: 'Revokes a key permanently',
     params: keyId,
     query: noQuery,

@@ -75,6 +75,7 @@ export const operateRoutes = {
     method: 'POST',
     path: '/operate',
     keyless: false,
+    scope: 'filtered',
     summary:
       'Runs operations on guests, nodes or HA, such as start, stop and migrate. Returns the run immediately',
     params: noParams,
@@ -89,6 +90,7 @@ export const operateRoutes = {
     method: 'POST',
     path: '/operate/check',
     keyless: false,
+    scope: 'cluster',
     summary:
       'Checks the preconditions of steps against the live cluster without changing anything. For a step without `options`, checks that depend on options are skipped',
     params: noParams,
@@ -105,6 +107,7 @@ export const operateRoutes = {
     method: 'GET',
     path: '/operate/clusters/{cluster}/guests/{vmid}/choices/{verb}/{option}',
     keyless: false,
+    scope: 'cluster',
     summary: 'Lists the possible values of an operation option for a guest, and what blocks each value',
     params: z.strictObject({ cluster: segment, vmid, verb: z.enum(guestOperationNames), option: segment }),
     /** The options chosen so far. */
@@ -115,6 +118,7 @@ export const operateRoutes = {
     method: 'GET',
     path: '/operate/clusters/{cluster}/nodes/{node}/drain',
     keyless: false,
+    scope: 'cluster',
     summary: 'Plans the drain of a node without changing anything',
     params: z.strictObject({ cluster: segment, node: segment }),
     query: noQuery,

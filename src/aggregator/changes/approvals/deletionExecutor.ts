@@ -142,7 +142,13 @@ export class DeletionExecutor {
           message ?? approvalRequestMessages.notApproved(),
         );
       const action = actionOf(record);
-      if (!(await this.#options.hasAnyPermission(actor, [action.permission(record.kind), decidePermission])))
+      if (
+        !(await this.#options.hasAnyPermission(
+          actor,
+          [action.permission(record.kind), decidePermission],
+          record.cluster,
+        ))
+      )
         throw new ChangeRejectedError(
           403,
           'key_revoked',

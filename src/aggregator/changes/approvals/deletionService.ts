@@ -1,5 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
+import { allClusters, type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
 import type {
   DeletionComparison,
   DeletionTarget,
@@ -368,9 +369,9 @@ export class DeletionService {
     return this.guests.compare(record, this.clusterOf(record));
   }
 
-  async find(id: number): Promise<DeletionRecord> {
+  async find(id: number, limit: ClusterLimit = allClusters): Promise<DeletionRecord> {
     const record = await this.#options.store.find(id);
-    if (record === null)
+    if (record === null || !canAccessCluster(limit, record.cluster))
       throw new ChangeRejectedError(
         404,
         'deletion_request_unknown',

@@ -133,7 +133,7 @@ export class OperateService {
     return this.#createRunWork(
       { cluster, drainNode, canContinue: true, wasInterrupted: true },
       async (item, control) => {
-        const actor = await control.withStoreRetry(() => findActorByKey(keyId, name));
+        const actor = await control.withStoreRetry(() => findActorByKey(keyId, name, cluster.key));
         if (actor !== null) return this.#executeStep(item, storedStep(item), control, cluster, actor);
         return finishItem(
           item,

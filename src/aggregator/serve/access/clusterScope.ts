@@ -1,4 +1,4 @@
-import { type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
+import { type ClusterLimit, canAccessCluster, limitedKeyReason } from '../../../contract/clusterLimit.ts';
 import type { RouteScope } from '../../../contract/routes.ts';
 import { apiErrorMessages } from '../apiErrorMessages.ts';
 import { ReplyError, unknownCluster } from '../replyError.ts';
@@ -7,7 +7,7 @@ import { ReplyError, unknownCluster } from '../replyError.ts';
 
 /** Returns the 403 for a request that affects all clusters. */
 export function fleetAccessRequired(): ReplyError {
-  return ReplyError.rejection(403, 'key_limited_to_clusters', apiErrorMessages.fleetAccessRequired());
+  return ReplyError.rejection(403, limitedKeyReason, apiErrorMessages.fleetAccessRequired());
 }
 
 /** Rejects a limited key on a route that is fleet-wide or declares no scope. */

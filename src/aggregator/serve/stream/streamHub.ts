@@ -6,9 +6,9 @@ import { productVersion } from '../../../base/productVersion.ts';
 import type { FleetDelta, FleetRecords } from '../../../contract/model/fleet.ts';
 import { parseEventId } from '../../../contract/stream.ts';
 import { fleetSchemaVersion } from '../../../contract/version.ts';
-import type { FleetCollector } from '../../collector.ts';
 import { DeltaRing, type DeltaRingLimits } from './deltaRing.ts';
 import { eventFrame, partFrames, retryFrame, snapshotFrames } from './frames.ts';
+import type { StreamSource } from './limitedCollector.ts';
 import { SharedFrames } from './sharedFrames.ts';
 
 /** Broadcasts the fleet stream (`GET /fleet/stream`) to its clients. */
@@ -35,7 +35,7 @@ export const defaultStreamLimits: StreamLimits = {
 const snapshotShareMs = 200;
 
 export interface StreamHubOptions {
-  readonly collector: FleetCollector;
+  readonly collector: StreamSource;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly limits?: Partial<StreamLimits>;
@@ -57,7 +57,7 @@ export interface StreamRequest {
  * block the event loop.
  */
 export class StreamHub implements Disposable {
-  readonly #collector: FleetCollector;
+  readonly #collector: StreamSource;
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #limits: StreamLimits;
@@ -79,8 +79,8 @@ export class StreamHub implements Disposable {
     this.#disposables.add(options.collector.onDidChange((delta) => this.#onDelta(delta)));
   }
 
-  get isFull(): boolean {
-    return this.#clients.size >= this.#limits.maxStreams;
+  get streamCount(): number {
+    return this.#clients.size;
   }
 
   /**
