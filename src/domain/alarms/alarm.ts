@@ -23,7 +23,8 @@ export function isPersistent({ kind }: Pick<Alarm, 'kind'>): boolean {
 
 /** Returns the severity of an alarm. */
 export function severityOf({ kind, tone }: Pick<Alarm, 'kind' | 'tone'>): AlarmSeverity {
-  if (alarmKind(kind).isInformational === true) return 'info';
+  const { isInformational = false, escalates = false } = alarmKind(kind);
+  if (isInformational && !(escalates && tone === 'fail')) return 'info';
   return tone === 'fail' ? 'critical' : 'warning';
 }
 

@@ -55,6 +55,7 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
   },
   certificateEnds: { sections: [], isKnown: ({ cluster }) => cluster.certificateEndMs !== null },
   ruleBroken: { sections: placementSections },
+  ruleIgnored: { sections: placementSections },
   finding: {
     sections: placementSections,
     isKnown: ({ source, clusterId }) => source.findings(clusterId) !== undefined,

@@ -35,7 +35,10 @@ export interface AlarmKindDefinition {
    * status bar.
    */
   readonly isPersistent?: boolean;
-  /** The alarm has the severity `info`. It needs no action, and does not affect the color of its cluster. */
+  /**
+   * The alarm has the severity `info`, unless it escalates. It needs no action, and affects the color of its cluster
+   * only if it has guests down.
+   */
   readonly isInformational?: boolean;
   /**
    * The alarm starts as a warning. When it turns critical, it becomes a new alarm that an earlier acknowledgement
@@ -52,6 +55,8 @@ export interface AlarmKindDefinition {
   readonly scope?: 'cluster' | 'guests';
   /** Omitted if it causes no notification. */
   readonly notification?: NotificationRule;
+  /** How long the alarm must last before channels are notified. Default: as long as for a notification in the editor. */
+  readonly channelSettleMs?: number;
 }
 
 const guestDown = { usesFirstSeenTime: true, hasGuestsDown: true, scope: 'guests' } as const;
@@ -65,14 +70,16 @@ const definitions = {
     usesFirstSeenTime: true,
     scope: 'cluster',
     notification: { kind: 'quorum', settleMs: 2_000 },
+    channelSettleMs: 0,
   },
   // A network partition. The effect on guests is known only once the isolated nodes are reported as offline.
   splitView: {
     usesFirstSeenTime: true,
     scope: 'cluster',
     notification: { kind: 'quorum', settleMs: 15_000 },
+    channelSettleMs: 0,
   },
-  nodeLost: { hasGuestsDown: true, notification: { kind: 'node', settleMs: 5_000 } },
+  nodeLost: { hasGuestsDown: true, notification: { kind: 'node', settleMs: 5_000 }, channelSettleMs: 0 },
   nodeFailing: { usesFirstSeenTime: true, notification: { kind: 'node', settleMs: 15_000 } },
   unreachable: {
     usesFirstSeenTime: true,
@@ -85,7 +92,8 @@ const definitions = {
   guestHalted: { ...guestDown, notification: { kind: 'resource', settleMs: 2_000 } },
   // A guest is stopped although it should be running.
   guestOff: { ...guestDown, notification: { kind: 'resource', settleMs: 60_000 } },
-  plannedOutage: { escalates: true, hasGuestsDown: true },
+  // A node is rebooting, shut down cleanly, or off for maintenance.
+  plannedOutage: { isInformational: true, escalates: true, hasGuestsDown: true },
   storageFull: {
     escalates: true,
     isUrgentWarning: true,
@@ -96,9 +104,9 @@ const definitions = {
   // A node is out of memory or CPU.
   nodeExhausted: { escalates: true, notification: { kind: 'capacity', settleMs: 0 } },
   // An online node reports no statistics or no LRM status.
-  nodeSilent: {},
+  nodeSilent: { channelSettleMs: 60_000 },
   // Part of the HA status could not be loaded.
-  partUnread: {},
+  partUnread: { channelSettleMs: 60_000 },
   backupFailed: { isUrgentWarning: true, notification: { kind: 'backup', settleMs: 5_000 } },
   replicationFailed: { isUrgentWarning: true, notification: { kind: 'backup', settleMs: 5_000 } },
   // HA is disarmed or on standby.
@@ -111,18 +119,26 @@ const definitions = {
     isUrgentWarning: true,
     notification: { kind: 'quorumDevice', settleMs: 5_000 },
   },
-  // The cluster has no spare votes.
-  marginGone: { isRisk: true, isUrgentWarning: true, notification: { kind: 'margin', settleMs: 5_000 } },
+  // The cluster has no spare votes although all are present, which is normal with two nodes.
+  marginGone: {
+    isRisk: true,
+    isInformational: true,
+    isUrgentWarning: true,
+    notification: { kind: 'margin', settleMs: 5_000 },
+  },
   // A node has a warning, such as clock drift or a blocked drain.
-  nodeTrouble: { isRisk: true },
+  nodeTrouble: { isRisk: true, channelSettleMs: 60_000 },
   // A node's certificate has expired or will expire soon.
   certificateEnds: { isRisk: true, escalates: true },
-  ruleBroken: { isRisk: true },
-  backupWarned: { isRisk: true, isPersistent: true },
-  guestPaused: { isRisk: true, isPersistent: true, scope: 'guests' },
-  finding: { isRisk: true, isPersistent: true },
+  // An HA rule is violated. That is normal while the guests of a rule migrate one after another.
+  ruleBroken: { isRisk: true, channelSettleMs: 10 * 60_000 },
+  // Proxmox ignores an HA rule because it is infeasible.
+  ruleIgnored: { isRisk: true, isInformational: true },
+  backupWarned: { isRisk: true, isPersistent: true, isInformational: true },
+  guestPaused: { isRisk: true, isPersistent: true, isInformational: true, scope: 'guests' },
+  finding: { isRisk: true, isPersistent: true, isInformational: true },
   // The cluster cannot tolerate a node failure.
-  noSpare: { isRisk: true, isPersistent: true },
+  noSpare: { isRisk: true, isPersistent: true, isInformational: true },
   connection: { isRisk: true, isUrgentWarning: true, scope: 'cluster' },
 } as const satisfies Record<string, AlarmKindDefinition>;
 
@@ -139,6 +155,18 @@ export const alarmKinds = Object.keys(definitions) as readonly AlarmKind[];
 /** Returns the properties of a kind. */
 export function alarmKind(kind: AlarmKind): AlarmKindDefinition {
   return definitions[kind];
+}
+
+/** The settle time of kinds that define none. */
+const defaultSettleMs = 15_000;
+
+/**
+ * Returns how long an alarm must last before channels are notified. It accepts any kind, because the aggregator also
+ * raises alarms about itself.
+ */
+export function settleMsOf(kind: string): number {
+  const definition = Object.hasOwn(definitions, kind) ? alarmKind(kind as AlarmKind) : {};
+  return definition.channelSettleMs ?? definition.notification?.settleMs ?? defaultSettleMs;
 }
 
 /** Whether a kind causes a notification. */

@@ -29,7 +29,9 @@ function ruleAlarms({ source, entry }: AlarmContext): Alarm[] {
     return [
       clusterAlarm(entry, {
         ...fieldsFromState(state),
-        kind: 'ruleBroken',
+        kind: isRejected(rule) ? 'ruleIgnored' : 'ruleBroken',
+        // Both kinds share the id that acknowledgements have stored.
+        id: `ruleBroken ${id}`,
         tone: 'warn',
         recordId: id,
         subject: haAlarmMessages.rule({ name: nameText(rule.name) }),

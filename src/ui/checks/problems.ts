@@ -23,7 +23,7 @@ export interface Problem {
 }
 
 /** Alarms that are already reported as findings, on the lines of the affected rules. */
-const reportedByFindings: ReadonlySet<AlarmKind> = new Set(['finding', 'ruleBroken']);
+const reportedByFindings: ReadonlySet<AlarmKind> = new Set(['finding', 'ruleBroken', 'ruleIgnored']);
 
 /** Converts active alarms to problems on the cluster's line of the HA document. */
 export function alarmProblems(alarms: readonly Alarm[], document: HaDocument): Problem[] {

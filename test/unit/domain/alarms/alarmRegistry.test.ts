@@ -51,7 +51,7 @@ describe('alarm registry', () => {
         'backupFailed',
         'haOff',
         'certificateEnds',
-        'ruleBroken',
+        'ruleIgnored',
       ],
     );
     fixture.close();
