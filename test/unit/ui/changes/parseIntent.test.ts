@@ -180,7 +180,7 @@ ${Array.from({ length: 300 }, (_, index) => guest(300 + index)).join('')}`;
 });
 
 describe('an intent document that was pasted', () => {
-  const text = 'version: 1\ncluster: lab\nguests:\n  - { op: delete, kind: qemu, vmid: 105, node: pve2 }\n';
+  const text = 'version: 1\ncluster: lab\nguests:\n  - { op: update, kind: qemu, vmid: 105, cores: 2 }\n';
   const marked = (pasted: string): string[] =>
     parseIntent(pasted, 'yaml').findings.map(({ range }) => pasted.slice(range.start, range.end));
 
