@@ -125,7 +125,13 @@ const shutdownGraceMs = 500;
 export function createAggregator(options: AggregatorOptions): Aggregator {
   const { collector, keys, clock, logger, writeServices, plugin } = options;
   const access = new AccessCheck({ keys, clock, logger, rateLimitPerMinute: options.rateLimitPerMinute });
-  const views = new FleetViews({ collector, clock, logger, limits: options.streamLimits ?? {} });
+  const views = new FleetViews({
+    collector,
+    alarms: options.alarms,
+    clock,
+    logger,
+    limits: options.streamLimits ?? {},
+  });
   const runStreams =
     writeServices === null
       ? null

@@ -20,3 +20,15 @@ export function formatDay(epochMs: number): string {
 function twoDigits(value: number): string {
   return String(value).padStart(2, '0');
 }
+
+/** Returns the offset of the local time zone from UTC at a time, in minutes. East is positive. */
+export function utcOffsetMinutes(epochMs: number): number {
+  return 0 - new Date(epochMs).getTimezoneOffset();
+}
+
+/** Formats an offset from UTC: "UTC", "UTC+05:30". */
+export function formatUtcOffset(minutes: number): string {
+  const size = Math.abs(minutes);
+  if (size === 0) return 'UTC';
+  return `UTC${minutes < 0 ? '-' : '+'}${twoDigits(Math.floor(size / 60))}:${twoDigits(size % 60)}`;
+}

@@ -5,6 +5,7 @@ import { Emitter } from '../base/event.ts';
 import { type Disposable, toDisposable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/logger.ts';
 import { parseJson } from '../base/parseJson.ts';
+import { alarmUpdateSchema } from '../contract/model/alarmUpdate.ts';
 import type { ClusterAddresses } from '../contract/model/clusterAddresses.ts';
 import {
   emptyRecords,
@@ -292,6 +293,8 @@ class StreamedConnection implements FleetConnection {
       if (!isInSequence) this.#resync();
       // The last cluster that the snapshot was waiting for has been removed.
       else if (this.#needsSnapshot && this.store.isComplete) this.#completeSnapshot();
+    } else if (event.event === 'alarms') {
+      this.#receiveAlarms(data);
     } else if (event.event === 'heartbeat') {
       const parsed = fleetHeartbeatSchema.safeParse(data);
       const { position } = this.store;
@@ -333,6 +336,12 @@ class StreamedConnection implements FleetConnection {
     }
     this.store.applyPart(parsed.data, unreadableIds(data, 'records', parsed.data.records));
     if (this.store.isComplete) this.#completeSnapshot();
+  }
+
+  /** An invalid update discards the cluster's reported alarms, so that the rules are evaluated locally instead. */
+  #receiveAlarms(data: unknown): void {
+    const cluster = alarmUpdateSchema.shape.cluster.safeParse(fieldOf(data, 'cluster'));
+    if (cluster.success) this.store.setAlarms(cluster.data, alarmUpdateSchema.safeParse(data).data);
   }
 
   /** Returns whether a snapshot has a supported format and version. Fails the connection if it does not. */

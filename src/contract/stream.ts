@@ -1,3 +1,4 @@
+import type { AlarmUpdate } from './model/alarmUpdate.ts';
 import type { FleetBegin, FleetDelta, FleetHeartbeat, FleetPart, FleetSnapshot } from './model/fleet.ts';
 
 /**
@@ -12,6 +13,8 @@ export interface FleetStreamEvents {
   readonly part: FleetPart;
   readonly delta: FleetDelta;
   readonly heartbeat: FleetHeartbeat;
+  /** Sent for each cluster once it has been evaluated, on every connection, and whenever its alarms change. */
+  readonly alarms: AlarmUpdate & { readonly epoch: string; readonly seq: number };
 }
 
 /** The header with which a client selects the snapshot format. Older servers ignore it and send a single snapshot. */

@@ -1,20 +1,22 @@
 import type { Clock } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
 import { Emitter, type Event } from '../../base/event.ts';
+import { utcOffsetMinutes } from '../../base/formatTime.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
+import type { AlarmUpdate } from '../../contract/model/alarmUpdate.ts';
 import { alarmSeverities, type FleetAlarm } from '../../contract/model/fleetAlarm.ts';
-import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { hasRuleInputs } from '../../domain/alarms/alarmInputs.ts';
-import { toFleetAlarm, withoutConnection } from '../../domain/alarms/fleetAlarms.ts';
 import { type ClusterEntry, FleetModel, toFleetId } from '../../domain/fleet/fleetModel.ts';
 import { FindingsMonitor } from '../../domain/prediction/findingsMonitor.ts';
 import { PredictionMonitor } from '../../domain/prediction/predictionMonitor.ts';
 import type { MutableFleetCollector } from '../collect/fleetCollector.ts';
 import { alarmEngineMessages } from './alarmEngineMessages.ts';
-import type { AlarmFeed, AlarmReference } from './alarmFeed.ts';
+import type { AlarmFeed, AlarmReference, AlarmUpdates } from './alarmFeed.ts';
+import { ClusterAlarmState } from './clusterAlarmState.ts';
 import { CollectorSource, ownConnectionId } from './collectorSource.ts';
+import { PollingSession } from './pollingSession.ts';
 
 export interface AlarmEngineOptions {
   readonly collector: MutableFleetCollector;
@@ -30,55 +32,59 @@ export interface AlarmEngineOptions {
 const batchMs = 20;
 /** How long polling continues after a request. */
 const pollAfterRequestMs = 60_000;
-/** How long a cluster may take to respond after polling has resumed, before its old data counts as a failure. */
-const resumeGraceMs = 30_000;
 /** How long a request waits for predictions and configuration checks. */
-const predictionTimeoutMs = 2_000;
+const predictionTimeoutMs = 1_000;
 /** The limit of the finding about disarmed HA, which raises no alarm of its own. */
 const disarmedLimitMs = 30 * 60_000;
 
-/** The alarms of one cluster, as of its last evaluation. */
-interface ClusterAlarms {
-  /** The registry's result, which keeps its identity until the cluster changes. */
-  readonly evaluated: readonly Alarm[];
-  readonly alarms: readonly FleetAlarm[];
-  /** The start time of each alarm whose end has not been confirmed, including those that cannot be evaluated now. */
-  readonly open: ReadonlyMap<string, AlarmReference & { readonly sinceMs: number }>;
-}
-
 /** Evaluates the domain's alarm rules over the collector's records, for as long as the collector is polling. */
-export class AlarmEngine implements AlarmFeed, Disposable {
+export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   /** The evaluated fleet, for reading only. It is up to date after {@link ensureCurrent}. */
   readonly model: FleetModel;
   readonly onDidChange: Event<void>;
+  readonly onDidUpdate: Event<AlarmUpdate>;
   readonly #options: AlarmEngineOptions;
   readonly #source: CollectorSource;
   readonly #predictions: PredictionMonitor;
   readonly #findings: FindingsMonitor;
   readonly #changed: Emitter<void>;
+  readonly #updated: Emitter<AlarmUpdate>;
   readonly #disposables = new DisposableStore();
-  readonly #clusters = new Map<string, ClusterAlarms>();
+  readonly #clusters = new Map<string, ClusterAlarmState>();
   readonly #ownAlarms = new Map<string, readonly FleetAlarm[]>();
+  #ownUpdate: AlarmUpdate | null = null;
+  #storedStarts: ReadonlyMap<string, number> = new Map();
   #all: readonly FleetAlarm[] | null = null;
-  /** When polling started, or `null` while the collector is idle. */
-  #resumed: { readonly atMs: number; readonly monotonicMs: number } | null = null;
+  /** `null` while the collector is idle. */
+  #session: PollingSession | null = null;
   #batchTimer: Disposable | null = null;
   #requestWatch: { readonly watch: Disposable; readonly timer: Disposable } | null = null;
 
   constructor(options: AlarmEngineOptions) {
     const { collector, clock, logger } = options;
+    const disposables = this.#disposables;
+    const logListenerError = (error: unknown): void => logger.error('an alarm listener failed', { error });
     this.#options = options;
-    this.#changed = this.#disposables.add(
-      new Emitter<void>((error) => logger.error('an alarm listener failed', { error })),
-    );
+    this.#changed = disposables.add(new Emitter<void>(logListenerError));
+    this.#updated = disposables.add(new Emitter<AlarmUpdate>(logListenerError));
     this.onDidChange = this.#changed.event;
-    this.#source = this.#disposables.add(new CollectorSource(collector, clock));
-    this.model = this.#disposables.add(new FleetModel(clock));
-    this.#predictions = this.#disposables.add(new PredictionMonitor(this.model, clock));
-    this.#findings = this.#disposables.add(new FindingsMonitor(this.model, clock, () => disarmedLimitMs));
-    this.#disposables.add(this.model.onDidChangeNow(() => this.#scheduleEvaluation()));
-    this.#disposables.add(this.#predictions.onDidFinish(() => this.#scheduleEvaluation()));
-    this.#disposables.add(collector.onDidChangePolling((isPolling) => this.#setPolling(isPolling)));
+    this.onDidUpdate = this.#updated.event;
+    this.#source = disposables.add(new CollectorSource(collector, clock));
+    this.model = disposables.add(new FleetModel(clock));
+    this.#predictions = disposables.add(new PredictionMonitor(this.model, clock));
+    this.#findings = disposables.add(new FindingsMonitor(this.model, clock, () => disarmedLimitMs));
+    disposables.add(this.model.onDidChangeNow(() => this.#scheduleEvaluation()));
+    disposables.add(this.#predictions.onDidFinish(() => this.#scheduleEvaluation()));
+    disposables.add(
+      this.model.errors.onDidFail(({ clusterId, part, error }) =>
+        logger.error('could not evaluate a cluster', {
+          cluster: this.model.cluster(clusterId)?.key,
+          part,
+          error,
+        }),
+      ),
+    );
+    disposables.add(collector.onDidChangePolling((isPolling) => this.#setPolling(isPolling)));
     this.#setPolling(collector.isPolling);
   }
 
@@ -90,19 +96,38 @@ export class AlarmEngine implements AlarmFeed, Disposable {
     return this.#all;
   }
 
+  updates(): AlarmUpdate[] {
+    return [...[...this.#clusters.values()].map(({ update }) => update), this.#ownUpdate].filter(
+      (update) => update !== null,
+    );
+  }
+
   canConfirmEnd(alarm: AlarmReference): boolean {
     if (alarm.cluster === null) return true;
     const entry = this.model.clusterEntry(this.clusterId(alarm.cluster));
-    if (entry === undefined || this.#resumed === null || !this.#clusters.has(alarm.cluster)) return false;
-    // A pending evaluation may be about to raise the alarm.
-    return this.#batchTimer === null && this.#hasEvidence(entry, alarm);
+    if (entry === undefined || this.#session === null) return false;
+    // A pending evaluation of this cluster may be about to raise the alarm.
+    const isEvaluated = this.#clusters.get(alarm.cluster)?.isBasedOn(this.model.alarms.cached(entry.id));
+    return isEvaluated === true && this.#hasEvidence(entry, alarm);
   }
 
   setOwnAlarms(component: string, alarms: readonly FleetAlarm[]): void {
-    if (deepEqual(this.#ownAlarms.get(component), alarms)) return;
+    if (deepEqual(this.#ownAlarms.get(component) ?? [], alarms)) return;
     this.#ownAlarms.set(component, alarms);
     this.#all = null;
+    this.#ownUpdate = {
+      cluster: null,
+      utcOffsetMinutes: utcOffsetMinutes(this.#options.clock.now()),
+      alarms: [...this.#ownAlarms.values()].flat().map((alarm) => ({ ...alarm, display: null })),
+    };
+    this.#updated.fire(this.#ownUpdate);
     this.#changed.fire();
+  }
+
+  /** Sets the start times of the alarms that are open in the store, by alarm id. An alarm never starts later than these. */
+  setStoredStarts(starts: ReadonlyMap<string, number>): void {
+    this.#storedStarts = starts;
+    this.#scheduleEvaluation();
   }
 
   /** Returns the id of a cluster in {@link model}. */
@@ -111,18 +136,33 @@ export class AlarmEngine implements AlarmFeed, Disposable {
   }
 
   /**
+   * Returns the time of the data from which a cluster's alarms were evaluated, in epoch milliseconds. Returns `null` if
+   * the cluster is not being evaluated.
+   */
+  observedAtMs(key: string): number | null {
+    const entry = this.model.clusterEntry(this.clusterId(key));
+    if (entry === undefined || this.#session === null || this.#isUnread(entry)) return null;
+    return entry.record.freshness.lastAttemptMs;
+  }
+
+  /**
    * Brings the model and the alarms of one or all clusters up to date, and keeps polling for a minute. It waits a few
    * seconds at most for slow clusters.
    */
   async ensureCurrent(clusterKey?: string): Promise<void> {
     const { collector, clock, maxAgeMs, waitMs } = this.#options;
+    const selected = (): ClusterEntry[] =>
+      this.#entries().filter(({ record }) => (clusterKey ?? record.key) === record.key);
     this.#keepPolling();
     await collector.ensureFresh(maxAgeMs, waitMs, clusterKey);
-    if (this.#disposables.isDisposed) return;
-    const entries = this.#entries().filter(({ record }) => (clusterKey ?? record.key) === record.key);
-    const computed = entries.flatMap(({ id }) => [this.#findings.ensure(id), this.#predictions.ensure(id)]);
+    await Promise.all(selected().map(({ record }) => this.#session?.loadBackgroundData(record)));
+    this.model.flushChanges();
+    const computed = selected().flatMap(({ id }) => [
+      this.#findings.ensure(id),
+      this.#predictions.ensure(id),
+    ]);
     await waitWithTimeout(Promise.all(computed), clock, predictionTimeoutMs);
-    if (!this.#disposables.isDisposed) this.#evaluate();
+    this.#evaluate();
   }
 
   /**
@@ -131,14 +171,16 @@ export class AlarmEngine implements AlarmFeed, Disposable {
    */
   async read(clusterKey?: string): Promise<readonly FleetAlarm[]> {
     await this.ensureCurrent(clusterKey);
+    const sinceMs = this.#session?.startedMs ?? this.#options.clock.now();
     const unread = this.#entries()
-      .filter((entry) => this.#isAwaitingData(entry) || entry.record.freshness.lastAttemptMs === null)
-      .map((entry) => notReadAlarm(entry, this.#resumed?.atMs ?? this.#options.clock.now()));
+      .filter((entry) => this.#isUnread(entry))
+      .map((entry) => notReadAlarm(entry, sinceMs));
     const alarms = unread.length === 0 ? this.all() : sortBySeverity([...this.all(), ...unread]);
     return clusterKey === undefined ? alarms : alarms.filter(({ cluster }) => cluster === clusterKey);
   }
 
   dispose(): void {
+    this.#session = null;
     this.#batchTimer?.dispose();
     this.#requestWatch?.timer.dispose();
     this.#requestWatch?.watch.dispose();
@@ -164,9 +206,8 @@ export class AlarmEngine implements AlarmFeed, Disposable {
   }
 
   #setPolling(isPolling: boolean): void {
-    if (isPolling === (this.#resumed !== null)) return;
-    const { clock } = this.#options;
-    this.#resumed = isPolling ? { atMs: clock.now(), monotonicMs: clock.monotonicMs() } : null;
+    if (isPolling === (this.#session !== null)) return;
+    this.#session = isPolling ? new PollingSession(this.#options.collector, this.#options.clock) : null;
     if (!isPolling) {
       this.#source.stop();
       return;
@@ -178,63 +219,62 @@ export class AlarmEngine implements AlarmFeed, Disposable {
   }
 
   #scheduleEvaluation(): void {
-    if (this.#resumed !== null)
+    if (this.#session !== null)
       this.#batchTimer ??= this.#options.clock.setTimeout(() => this.#evaluate(), batchMs);
   }
 
-  /** Whether a cluster's data is old only because polling has just started. */
-  #isAwaitingData({ id, record: { freshness } }: ClusterEntry): boolean {
-    const resumed = this.#resumed;
-    if (resumed === null || this.#options.clock.monotonicMs() - resumed.monotonicMs > resumeGraceMs)
-      return false;
+  /** Whether a cluster's data is missing or old only because its first round has not ended yet. */
+  #isUnread({ id, record }: ClusterEntry): boolean {
+    if (record.freshness.lastAttemptMs === null) return true;
     const lastKnown = this.model.lastKnown(id);
-    if (lastKnown !== 'stale' && lastKnown !== 'neverRead') return false;
-    const lastResultMs = freshness.error === null ? freshness.lastSuccessMs : freshness.lastAttemptMs;
-    return lastResultMs === null || lastResultMs < resumed.atMs;
+    const isOld = lastKnown === 'stale' || lastKnown === 'neverRead';
+    return isOld && this.#session?.isFirstRoundPending(record) === true;
   }
 
   #evaluate(): void {
-    const entries = this.#resumed === null ? null : this.#entries();
-    for (const entry of entries ?? []) if (!this.#isAwaitingData(entry)) this.#evaluateCluster(entry);
-    const keys = new Set(entries?.map(({ record }) => record.key) ?? this.#clusters.keys());
-    for (const key of this.#clusters.keys())
-      if (!keys.has(key) && this.#clusters.delete(key)) this.#all = null;
+    const entries = this.#session === null ? null : this.#entries();
+    const updates = (entries ?? []).flatMap((entry) => this.#evaluateCluster(entry) ?? []);
     // Predictions that were computed above have scheduled another evaluation, which is not needed.
     this.#batchTimer?.dispose();
     this.#batchTimer = null;
+    if (entries === null) return;
+    const keys = new Set(entries.map(({ record }) => record.key));
+    for (const key of this.#clusters.keys())
+      if (!keys.has(key) && this.#clusters.delete(key)) this.#all = null;
+    if (updates.length > 0) this.#all = null;
+    for (const update of updates) this.#updated.fire(update);
     this.#changed.fire();
   }
 
-  #evaluateCluster(entry: ClusterEntry): void {
+  /** Returns the cluster's alarms if they have changed, and otherwise `null`. */
+  #evaluateCluster(entry: ClusterEntry): AlarmUpdate | null {
+    if (this.#isUnread(entry)) return null;
+    const state = this.#clusters.get(entry.record.key) ?? new ClusterAlarmState();
+    this.#clusters.set(entry.record.key, state);
     // The first message about an offline node must already say what HA will do.
-    this.#predictions.ensureRecovery(entry.id);
-    const before = this.#clusters.get(entry.record.key);
-    const evaluated = this.model.alarms.forCluster(entry.id);
-    if (evaluated === before?.evaluated) return;
-    const nowMs = this.#options.clock.now();
-    const alarms = evaluated.map((alarm) => {
-      const firstSeenMs = before?.open.get(withoutConnection(alarm.id, ownConnectionId))?.sinceMs;
-      return toFleetAlarm(alarm, entry, Math.min(firstSeenMs ?? nowMs, nowMs));
+    if (!state.isBasedOn(this.model.alarms.cached(entry.id))) this.#predictions.ensureRecovery(entry.id);
+    const hasChanged = state.apply({
+      entry,
+      found: this.model.alarms.forCluster(entry.id),
+      storedStarts: this.#storedStarts,
+      hasEnded: (alarm) => this.#hasEvidence(entry, alarm),
+      nowMs: this.#options.clock.now(),
     });
-    const open = new Map([...(before?.open ?? [])].filter(([, alarm]) => !this.#hasEvidence(entry, alarm)));
-    for (const alarm of alarms) open.set(alarm.id, alarm);
-    const isUnchanged = before !== undefined && deepEqual(before.alarms, alarms);
-    this.#clusters.set(entry.record.key, { evaluated, alarms: isUnchanged ? before.alarms : alarms, open });
-    if (!isUnchanged) this.#all = null;
+    return hasChanged ? state.update : null;
   }
 
   /** Whether the cluster's current data would raise the alarm if it still applied. */
-  #hasEvidence(
-    { id: clusterId, record: cluster }: ClusterEntry,
-    { id, kind, sinceMs }: AlarmReference,
-  ): boolean {
+  #hasEvidence({ id: clusterId, record: cluster }: ClusterEntry, alarm: AlarmReference): boolean {
     // Another aggregator may have raised the alarm from newer data.
-    if ((cluster.freshness.lastSuccessMs ?? 0) < (sinceMs ?? 0)) return false;
-    const recordId = id?.split(' ')[1];
+    if ((cluster.freshness.lastSuccessMs ?? 0) < (alarm.sinceMs ?? 0)) return false;
+    const recordId = alarm.id?.split(' ')[1];
     return hasRuleInputs(
       { source: this.model, clusterId, cluster, isPredictionPending: this.#predictions.isPending(clusterId) },
-      kind,
-      recordId === undefined ? null : toFleetId(ownConnectionId, recordId),
+      {
+        kind: alarm.kind,
+        recordId: recordId === undefined ? null : toFleetId(ownConnectionId, recordId),
+        vmids: alarm.guests?.map(({ vmid }) => vmid) ?? [],
+      },
     );
   }
 }

@@ -1,9 +1,10 @@
 import type { Event } from '../../base/event.ts';
+import type { AlarmUpdate } from '../../contract/model/alarmUpdate.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 
-/** Identifies an alarm. With `id` and `sinceMs`, its own node and the age of the data are taken into account. */
+/** Identifies an alarm. Its optional fields make the decision about its end more precise. */
 export type AlarmReference = Pick<FleetAlarm, 'cluster' | 'kind'> &
-  Partial<Pick<FleetAlarm, 'id' | 'sinceMs'>>;
+  Partial<Pick<FleetAlarm, 'id' | 'sinceMs' | 'guests'>>;
 
 /** The aggregator's current alarms, for routes, metrics and notifications. */
 export interface AlarmFeed {
@@ -18,4 +19,11 @@ export interface AlarmFeed {
   setOwnAlarms(component: string, alarms: readonly FleetAlarm[]): void;
   /** Fires when an alarm starts, changes or ends, and when `canConfirmEnd` may have changed. */
   readonly onDidChange: Event<void>;
+}
+
+/** The aggregator's current alarms, for the fleet stream. */
+export interface AlarmUpdates {
+  /** Returns the last update of each cluster that has been evaluated, and of the aggregator's own alarms. */
+  updates(): readonly AlarmUpdate[];
+  readonly onDidUpdate: Event<AlarmUpdate>;
 }

@@ -9,6 +9,7 @@ import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
 import type { Thresholds } from '../../contract/model/thresholds.ts';
 import { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
 import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
+import { toClusterTasks } from '../history/taskEvents.ts';
 import { buildRecords } from '../model/buildRecords.ts';
 import {
   applyRound,
@@ -201,6 +202,30 @@ export class ClusterCollector {
     ]);
     if (this.#rebuild === null) this.#applyLocalResources();
     else this.#rebuildNow();
+  }
+
+  /**
+   * Waits for the background reads that the last round has started, and adds their results to the records.
+   *
+   * @param includesGuests whether to also read the guest configurations that alarms depend on, without throttling.
+   */
+  async loadBackgroundData(includesGuests: boolean, timeoutMs: number): Promise<void> {
+    const guests = includesGuests ? this.#records.guests : [];
+    const vmids = guests.map(({ vmid }) => vmid);
+    const load = async (): Promise<void> => {
+      await Promise.all([
+        this.metadata.readDue(),
+        this.localResources.ensure(vmids, timeoutMs),
+        this.#missedStarts.ensure(guests, timeoutMs),
+        this.reader.read('tasks').then((result) => {
+          if (result.state === 'read')
+            this.metadata.recordTasks(toClusterTasks(result.rows), this.#clock.now());
+        }),
+      ]);
+      await this.reader.endpoints.backgroundReads.whenIdle(this.#clock);
+    };
+    await waitWithTimeout(load(), this.#clock, timeoutMs);
+    if (!this.#isDisposed) this.#rebuildNow();
   }
 
   dispose(): void {

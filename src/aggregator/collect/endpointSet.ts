@@ -1,3 +1,4 @@
+import { ActivityCounter } from '../../base/activityCounter.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { ClusterEndpoint, QuorumView } from '../../contract/model/cluster.ts';
@@ -53,6 +54,8 @@ const failoverFactor = 4;
  * preferred. A node without quorum is also replaced by one with quorum.
  */
 export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
+  /** The requests that were sent with {@link getWithoutFailover}. */
+  readonly backgroundReads = new ActivityCounter();
   readonly #addresses: readonly [Address, ...Address[]];
   readonly #clock: Clock;
   readonly #identity = new ClusterIdentity<object>();
@@ -116,7 +119,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   getWithoutFailover(path: string, deadlineMs?: number): Promise<unknown> {
     const { config, wrongClusterError } = this.#preferred;
     return wrongClusterError === null
-      ? config.reader.get(path, deadlineMs).then(redactResponse)
+      ? this.backgroundReads.track(config.reader.get(path, deadlineMs).then(redactResponse))
       : Promise.reject(wrongClusterError);
   }
 

@@ -58,6 +58,9 @@ const slackMs = 1_000;
 /** How long a refresh waits for privileges and certificates before it continues without them. */
 const metadataTimeoutMs = 1_000;
 
+/** In a larger fleet, guest configurations are left to the throttled background reads. */
+const maxGuestsReadAtOnce = 500;
+
 interface Member {
   readonly collector: ClusterCollector;
   /** Serves requests for individual lists. */
@@ -78,6 +81,8 @@ export interface MutableFleetCollector extends FleetCollector {
   add(reader: PveClusterReader): void;
   /** Removes a cluster and closes its connections. */
   remove(clusterKey: string): void;
+  /** Loads a cluster's backups, certificates and similar data now, and waits for up to `waitMs`. */
+  loadBackgroundData(clusterKey: string, waitMs: number): Promise<void>;
   /** Whether the clusters are polled continuously, because a handle from `watch` is held. */
   readonly isPolling: boolean;
   readonly onDidChangePolling: Event<boolean>;
@@ -320,6 +325,13 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       const member = memberOf(clusterKey);
       if (member === undefined || disposed) return;
       await member.collector.ensureLocalResources(vmids, waitMs);
+      publish(member);
+    },
+    async loadBackgroundData(clusterKey, waitMs) {
+      const member = memberOf(clusterKey);
+      if (member === undefined || disposed) return;
+      const guestCount = members.reduce((sum, { collector }) => sum + collector.records.guests.length, 0);
+      await member.collector.loadBackgroundData(guestCount <= maxGuestsReadAtOnce, waitMs);
       publish(member);
     },
     recordTasks(clusterKey, result) {

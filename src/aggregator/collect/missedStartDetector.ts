@@ -55,6 +55,15 @@ export class MissedStartDetector {
       .sort((a, b) => a - b);
   }
 
+  /** Checks the guests that have not been checked yet, without the usual throttling. */
+  ensure(guests: readonly Guest[], timeoutMs: number): Promise<void> {
+    const candidates = guests.filter((guest) => this.#isCandidate(guest));
+    return this.#view.ensure(
+      candidates.map(({ vmid }) => vmid),
+      timeoutMs,
+    );
+  }
+
   /** Selects the guests to check from the cluster's latest records. */
   update({ clusters, nodes, guests }: FleetRecords): void {
     const nowMs = this.#cache.clock.now();

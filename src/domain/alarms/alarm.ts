@@ -22,7 +22,12 @@ export function isPersistent({ kind }: Pick<Alarm, 'kind'>): boolean {
 }
 
 /** Returns the severity of an alarm. */
-export function severityOf({ kind, tone }: Pick<Alarm, 'kind' | 'tone'>): AlarmSeverity {
+export function severityOf({
+  kind,
+  tone,
+  reportedSeverity,
+}: Pick<Alarm, 'kind' | 'tone' | 'reportedSeverity'>): AlarmSeverity {
+  if (reportedSeverity !== undefined) return reportedSeverity;
   const { isInformational = false, escalates = false } = alarmKind(kind);
   if (isInformational && !(escalates && tone === 'fail')) return 'info';
   return tone === 'fail' ? 'critical' : 'warning';
@@ -48,10 +53,12 @@ export interface Alarm {
   /** The message parameters of the condition. */
   readonly params: MessageParams;
   readonly tone: 'fail' | 'unknown' | 'warn';
+  /** The severity according to the server that evaluated the alarm. Use {@link severityOf}. */
+  readonly reportedSeverity?: AlarmSeverity;
   /** Codicon id. */
   readonly icon: string;
   readonly connectionId: string;
-  /** `null` for a connection that has not reported any cluster. */
+  /** `null` for an alarm about a server, or about a connection that has not reported any cluster. */
   readonly clusterId: string | null;
   /** The fleet id of the record that the alarm is about. */
   readonly recordId: string;

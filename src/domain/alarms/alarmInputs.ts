@@ -1,5 +1,5 @@
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
-import type { AlarmKind } from './alarmKinds.ts';
+import { type AlarmKind, alarmKind, isAlarmKind } from './alarmKinds.ts';
 import type { AlarmSource } from './alarmSource.ts';
 
 /** What is needed to decide whether a rule could have raised an alarm. */
@@ -39,6 +39,7 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
   connection: { sections: [], worksWithoutQuorum: true },
   nodeLost: { sections: ['status', 'haStatus'], coversOfflineNodes: true },
   plannedOutage: { sections: ['status', 'haStatus'], coversOfflineNodes: true },
+  evaluationFailed: { sections: [] },
   partUnread: { sections: haSections },
   haOff: { sections: ['haStatus'] },
   managerSilent: { sections: ['haStatus'], coversOfflineNodes: true, isKnown: areAllNodesOnline },
@@ -72,20 +73,28 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
   },
 };
 
-/**
- * Whether the rule for a kind has all the data that it needs, so that an alarm that it does not raise has ended.
- *
- * @param recordId the fleet id of the record that the alarm is about, if known.
- */
-export function hasRuleInputs(context: InputContext, kind: string, recordId: string | null): boolean {
+/** The parts of an earlier alarm that determine which data its rule needs. */
+export interface EarlierAlarm {
+  readonly kind: string;
+  /** The fleet id of the record that the alarm is about, if known. */
+  readonly recordId: string | null;
+  readonly vmids: readonly number[];
+}
+
+/** Whether the rule of an earlier alarm has all the data that it needs, so that the alarm has ended unless it is raised. */
+export function hasRuleInputs(context: InputContext, { kind, recordId, vmids }: EarlierAlarm): boolean {
   const { source, clusterId, cluster } = context;
-  const inputs = Object.hasOwn(inputsByKind, kind) ? inputsByKind[kind as AlarmKind] : undefined;
+  const inputs = isAlarmKind(kind) ? inputsByKind[kind] : undefined;
   const { sections, worksWithoutQuorum, coversOfflineNodes, isKnown } = inputs ?? defaultInputs;
+  if (source.errors.firstOf(clusterId) !== null) return false;
   const lastKnown = source.lastKnown(clusterId);
   if (lastKnown !== null && !(lastKnown === 'noQuorum' && worksWithoutQuorum === true)) return false;
   if (sections.some((name) => ['failed', 'never', 'unknown'].includes(cluster.sections[name].state)))
     return false;
   if (coversOfflineNodes !== true && source.isOffline(clusterId, nodeOf(source, recordId))) return false;
+  if (recordId !== null && !isReported(context, recordId)) return false;
+  const isAboutGuests = isAlarmKind(kind) && alarmKind(kind).scope === 'guests';
+  if (isAboutGuests && !vmids.every((vmid) => isGuestReported(context, vmid))) return false;
   return isKnown?.(context) ?? true;
 }
 
@@ -95,4 +104,25 @@ function nodeOf(source: AlarmSource, recordId: string | null): string | null {
   if (record === undefined) return null;
   if ('online' in record) return record.name;
   return 'node' in record ? record.node : null;
+}
+
+function isGuestReported(context: InputContext, vmid: number): boolean {
+  const { source, clusterId } = context;
+  const id = source.guestId(clusterId, vmid);
+  return isReported(context, id) && !source.isOffline(clusterId, nodeOf(source, id));
+}
+
+/** Whether a record has a known state or was really removed, as opposed to being hidden or unparsable. */
+function isReported({ source, cluster }: InputContext, id: string): boolean {
+  const record = source.record(id);
+  if (record !== undefined) {
+    if ('haManaged' in record) return record.status !== null && record.status !== 'unknown';
+    return !('usedRatio' in record) || source.health(id)?.state.tone !== 'unknown';
+  }
+  const part = id.startsWith('guest:') ? 'guests' : id.startsWith('storage:') ? 'storages' : 'ha';
+  const { status, resources } = cluster.sections;
+  return (
+    status.droppedRows + resources.droppedRows === 0 &&
+    !cluster.missingRights?.some((row) => row.part === part)
+  );
 }

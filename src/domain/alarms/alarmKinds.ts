@@ -105,6 +105,10 @@ const definitions = {
   nodeExhausted: { escalates: true, notification: { kind: 'capacity', settleMs: 0 } },
   // An online node reports no statistics or no LRM status.
   nodeSilent: { channelSettleMs: 60_000 },
+  // A bug in a rule or a prediction prevented part of the cluster's evaluation.
+  evaluationFailed: { isUrgentWarning: true },
+  // An alarm that a server raised about itself, or one of a kind that only a newer server knows.
+  aggregator: { isUrgentWarning: true },
   // Part of the HA status could not be loaded.
   partUnread: { channelSettleMs: 60_000 },
   backupFailed: { isUrgentWarning: true, notification: { kind: 'backup', settleMs: 5_000 } },
@@ -152,6 +156,11 @@ export type NotifyingAlarmKind = {
 /** All kinds, most severe first. */
 export const alarmKinds = Object.keys(definitions) as readonly AlarmKind[];
 
+/** Whether this version defines a kind. */
+export function isAlarmKind(kind: string): kind is AlarmKind {
+  return Object.hasOwn(definitions, kind);
+}
+
 /** Returns the properties of a kind. */
 export function alarmKind(kind: AlarmKind): AlarmKindDefinition {
   return definitions[kind];
@@ -165,7 +174,7 @@ const defaultSettleMs = 15_000;
  * raises alarms about itself.
  */
 export function settleMsOf(kind: string): number {
-  const definition = Object.hasOwn(definitions, kind) ? alarmKind(kind as AlarmKind) : {};
+  const definition = isAlarmKind(kind) ? alarmKind(kind) : {};
   return definition.channelSettleMs ?? definition.notification?.settleMs ?? defaultSettleMs;
 }
 

@@ -7,6 +7,12 @@ export const alarmMessages = defineMessages('alarm', {
   withImpact: '{headline}, {impact}',
   withCluster: '{cluster}: {headline}',
   previousAlarms: 'Alarms before the connection was lost: {alarms}.',
+  serverTimeZone: 'Times are in {zone}.',
+
+  evaluationFailed: 'Alarms incomplete',
+  evaluationFailedExplanation:
+    'An internal error prevented the evaluation of this cluster, so alarms may be missing. The error is "{error}".',
+  evaluationFailedNextStep: 'Check the cluster in Proxmox. Report this problem, and include the log.',
 
   guestsDown: '{count} {count:guest|guests} down',
   guestsAtRisk: '{count} {count:guest|guests} at risk',

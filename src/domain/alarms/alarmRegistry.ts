@@ -12,13 +12,17 @@ import type { AlarmSource } from './alarmSource.ts';
 import { staticHeadline } from './alarmText.ts';
 import { clusterAlarms } from './clusterAlarms.ts';
 import { connectionAlarm } from './connectivityAlarms.ts';
+import { reportedClusterAlarms, reportedServerAlarms } from './reportedAlarms.ts';
 import { sharedAcknowledgements } from './sharedAcknowledgements.ts';
 import { findSilence } from './silences.ts';
 
 /** High load must last at least this long to raise an alarm. */
 const minOverloadMs = 2 * 60_000;
 
-/** Computes and caches the alarms of all clusters, and recomputes them only for clusters that changed. */
+/**
+ * Holds the alarms of all clusters, and updates them only for clusters that changed. It uses the alarms that a server
+ * reports, and evaluates the rules for all other clusters.
+ */
 export class AlarmRegistry {
   readonly acknowledgements = new Acknowledgements();
   readonly #source: AlarmSource;
@@ -46,11 +50,10 @@ export class AlarmRegistry {
   forCluster(clusterId: string): readonly Alarm[] {
     const cached = this.#cache.get(clusterId);
     if (cached !== undefined) return cached;
-    const found = clusterAlarms(this.#source, clusterId, this.#clock.now());
     const alarms = sortAlarms(
       this.#withAcknowledgements(
         clusterId,
-        this.#withPreviousAlarms(clusterId, this.#dropBriefOverloads(clusterId, found)).map((alarm) =>
+        this.#withPreviousAlarms(clusterId, this.#find(clusterId)).map((alarm) =>
           this.#withStartTime(clusterId, alarm),
         ),
       ),
@@ -59,6 +62,11 @@ export class AlarmRegistry {
     this.#firstSeen.set(clusterId, new Map(alarms.map(({ id, sinceMs }) => [id, sinceMs])));
     this.#cache.set(clusterId, alarms);
     return alarms;
+  }
+
+  /** Returns the last result of {@link forCluster}; `undefined` if the cluster has changed since. */
+  cached(clusterId: string): readonly Alarm[] | undefined {
+    return this.#cache.get(clusterId);
   }
 
   /** Sorts clusters for display: real ones before simulated ones, then by their most severe alarm. The sort is stable. */
@@ -73,9 +81,15 @@ export class AlarmRegistry {
   all(): readonly Alarm[] {
     const nowMs = this.#clock.now();
     const connectionAlarms = this.#source.connections
-      .filter(({ connection }) => connection.store.list('clusters').size === 0)
-      .flatMap((connection) => connectionAlarm(connection, nowMs) ?? [])
-      .map((alarm) => ({ ...alarm, acknowledged: this.acknowledgements.find(alarm, [], nowMs) }));
+      .flatMap((connection) => {
+        const isEmpty = connection.connection.store.list('clusters').size === 0;
+        const failure = isEmpty ? connectionAlarm(connection, nowMs) : null;
+        return [...(failure === null ? [] : [failure]), ...reportedServerAlarms(this.#source, connection)];
+      })
+      .map((alarm) => ({
+        ...alarm,
+        acknowledged: alarm.acknowledged ?? this.acknowledgements.find(alarm, [], nowMs),
+      }));
     return sortAlarms(
       [...this.#source.clusters().flatMap(({ id }) => this.forCluster(id)), ...connectionAlarms],
       ({ connectionId }) => this.#source.connection(connectionId)?.kind === 'demo',
@@ -101,6 +115,16 @@ export class AlarmRegistry {
       this.#overloadStarts.delete(id);
       this.#lastReachableAlarms.delete(id);
     }
+  }
+
+  /** Returns the alarms that the cluster's server reports, and otherwise evaluates the rules. */
+  #find(clusterId: string): readonly Alarm[] {
+    const entry = this.#source.clusterEntry(clusterId);
+    const nowMs = this.#clock.now();
+    return (
+      (entry === undefined ? null : reportedClusterAlarms(this.#source, entry, nowMs)) ??
+      this.#dropBriefOverloads(clusterId, clusterAlarms(this.#source, clusterId, nowMs))
+    );
   }
 
   /** Adds to each alarm the acknowledgement or silence that covers it. */

@@ -1,5 +1,6 @@
 import type { Finding } from '../../ha/checks/finding.ts';
 import type { ClusterContext, LastKnownReason } from '../model/clusterContext.ts';
+import type { EvaluationErrors } from '../model/evaluationErrors.ts';
 import type { Health } from '../model/health.ts';
 import type { JoinedRecords } from '../model/joinedRecords.ts';
 import type { NodeOutage } from '../model/nodeOutages.ts';
@@ -7,6 +8,7 @@ import type { FailureTolerance } from '../states/failureTolerance.ts';
 
 /** The part of the fleet model that the alarm rules read. */
 export interface AlarmSource extends JoinedRecords {
+  readonly errors: EvaluationErrors;
   clusterIdOf(id: string): string | undefined;
   context(clusterId: string, nowMs?: number): ClusterContext | undefined;
   lastKnown(clusterId: string): LastKnownReason;

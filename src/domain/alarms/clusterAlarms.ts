@@ -1,5 +1,8 @@
-import type { Alarm } from './alarm.ts';
+import { plainText } from '../../base/text.ts';
+import type { ClusterEntry } from '../model/connectedRecords.ts';
+import { type Alarm, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
+import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { loadAlarms, storageAlarms } from './capacityAlarms.ts';
 import { connectivityAlarms, incompleteDataAlarms } from './connectivityAlarms.ts';
@@ -28,16 +31,52 @@ const currentDataRules = [
   riskAlarms,
 ] as const satisfies ((input: AlarmContext) => Alarm[])[];
 
-/** Evaluates all alarm rules for a cluster as of `nowMs`. The result is unsorted. */
+/**
+ * Evaluates all alarm rules for a cluster as of `nowMs`. The result is unsorted. A rule that throws does not affect the
+ * others, and causes an alarm of its own.
+ */
 export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: number): Alarm[] {
   const entry = source.clusterEntry(clusterId);
-  const context = source.context(clusterId, nowMs);
-  if (entry === undefined || context === undefined) return [];
-  const hasOfflineNodes = source.offlineNodes(clusterId).length > 0;
-  const input: AlarmContext = { source, entry, context, hasOfflineNodes, nowMs };
+  if (entry === undefined) return [];
+  const input = ruleInput(source, entry, nowMs);
+  const rules = [
+    quorumAlarms,
+    connectivityAlarms,
+    ...(input?.context.lastKnown === null ? currentDataRules : []),
+  ];
+  const alarms =
+    input === undefined
+      ? []
+      : rules.flatMap(
+          (rule, index) => source.errors.attempt(clusterId, `rule ${index}`, () => rule(input)) ?? [],
+        );
+  return [...alarms, ...evaluationAlarms(source, entry)];
+}
+
+/** Evaluates only the rules about unreachable clusters and servers, and reports this client's evaluation errors. */
+export function localConnectivityAlarms(source: AlarmSource, entry: ClusterEntry, nowMs: number): Alarm[] {
+  const input = ruleInput(source, entry, nowMs);
+  const alarms = input && source.errors.attempt(entry.id, 'connectivity', () => connectivityAlarms(input));
+  return [...(alarms ?? []), ...evaluationAlarms(source, entry)];
+}
+
+function ruleInput(source: AlarmSource, entry: ClusterEntry, nowMs: number): AlarmContext | undefined {
+  const context = source.errors.attempt(entry.id, 'context', () => source.context(entry.id, nowMs));
+  const hasOfflineNodes = source.offlineNodes(entry.id).length > 0;
+  return context && { source, entry, context, hasOfflineNodes, nowMs };
+}
+
+function evaluationAlarms(source: AlarmSource, entry: ClusterEntry): Alarm[] {
+  const error = source.errors.firstOf(entry.id);
+  if (error === null) return [];
   return [
-    ...quorumAlarms(input),
-    ...connectivityAlarms(input),
-    ...(context.lastKnown === null ? currentDataRules.flatMap((rule) => rule(input)) : []),
+    clusterAlarm(entry, {
+      kind: 'evaluationFailed',
+      tone: 'unknown',
+      icon: 'bug',
+      condition: alarmMessages.evaluationFailed,
+      explanation: alarmMessages.evaluationFailedExplanation({ error: plainText(error, 200) }),
+      nextStep: alarmMessages.evaluationFailedNextStep(),
+    }),
   ];
 }

@@ -1,4 +1,6 @@
+import type { AlarmDisplay } from '../../contract/model/alarmUpdate.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import type { PageAction } from '../../contract/panels.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import { type Alarm, severityOf } from './alarm.ts';
 import { staticHeadline } from './alarmText.ts';
@@ -31,6 +33,39 @@ export function toFleetAlarm(alarm: Alarm, { record }: ClusterEntry, firstSeenMs
       .map(({ id, name }) => ({ vmid: vmidOf(id), name }))
       .filter(({ vmid }) => Number.isInteger(vmid)),
     sinceMs: Math.min(alarm.sinceMs ?? firstSeenMs, firstSeenMs),
-    acknowledgement: acknowledged === null ? null : { comment: null, expiresAtMs: null, ...acknowledged },
+    acknowledgement: acknowledged,
   };
+}
+
+/** Returns the fields with which a client can display an alarm as if it had evaluated the rule itself. */
+export function toAlarmDisplay(alarm: Alarm, hasStartTime: boolean): AlarmDisplay {
+  const toRecordId = (id: string): string => withoutConnection(id, alarm.connectionId);
+  return {
+    tone: alarm.tone,
+    icon: alarm.icon,
+    recordId: toRecordId(alarm.recordId),
+    subject: alarm.subject,
+    condition: { code: alarm.code, params: alarm.params, text: alarm.condition },
+    timedCondition: alarm.timedCondition ?? null,
+    impact: alarm.impactMessage,
+    hasStartTime,
+    mayBeOlder: alarm.mayBeOlder === true,
+    namesGuestInHeadline: alarm.namesGuestInHeadline === true,
+    namesAllGuests: alarm.namesAllGuests === true,
+    isRecoveryFinished: alarm.isRecoveryFinished,
+    actions: alarm.actions.flatMap(({ label, action }) => {
+      const shared = mapActionIds(action, toRecordId);
+      return shared === null ? [] : [{ label, action: shared }];
+    }),
+  };
+}
+
+/**
+ * Converts the record ids in an action. Returns `null` for an action on the client's own settings or state, which a
+ * server must not be able to offer.
+ */
+export function mapActionIds(action: PageAction, map: (id: string) => string): PageAction | null {
+  if ('ids' in action) return { ...action, ids: action.ids.map(map) };
+  if ('id' in action) return { ...action, id: map(action.id) };
+  return action.kind === 'refresh' ? action : null;
 }

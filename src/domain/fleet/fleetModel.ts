@@ -21,6 +21,7 @@ import {
   type ModelConnection,
   type OpenConnection,
 } from '../model/connectedRecords.ts';
+import { EvaluationErrors } from '../model/evaluationErrors.ts';
 import { parseFleetId, toFleetId } from '../model/fleetIds.ts';
 import { FleetIndexer } from '../model/fleetIndexer.ts';
 import type { Health, MemberKind } from '../model/health.ts';
@@ -53,6 +54,8 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
   readonly #events: ChangeEvents;
   readonly #results = new BackgroundResults();
   readonly #indexer: FleetIndexer;
+  /** The exceptions in the evaluation of each cluster. They are reported as alarms. */
+  readonly errors = new EvaluationErrors();
   /** The active alarms. */
   readonly alarms: AlarmRegistry;
   /** The queue for computations that must not block the editor. */
@@ -113,6 +116,11 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     this.invalidateOrder();
     this.#events.publish(change);
     this.#scheduleTick();
+  }
+
+  /** Fires {@link onDidChange} for the pending changes now, so that the monitors see them. */
+  flushChanges(): void {
+    this.#events.flush();
   }
 
   /** Returns all clusters: those with alarms first, simulated ones last, and otherwise by name. */
@@ -249,6 +257,17 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     this.#events.publish(change);
   }
 
+  /** Runs a background computation for a cluster, and returns whether it succeeded. A failure raises an alarm. */
+  attempt(clusterId: string, part: string, work: () => void): boolean {
+    const before = this.errors.firstOf(clusterId);
+    const hasSucceeded = this.errors.attempt(clusterId, part, () => {
+      work();
+      return true;
+    });
+    if (this.errors.firstOf(clusterId) !== before) this.#publishChanged([clusterId]);
+    return hasSucceeded === true;
+  }
+
   /** Reports records as changed after a background result for them was stored. */
   #publishChanged(ids: readonly string[]): void {
     const change = newChange();
@@ -353,6 +372,7 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     };
     this.openConnections.set(entry.id, openConnection);
     subscriptions.add(connection.store.onDidChange((update) => this.#storeChanged(openConnection, update)));
+    subscriptions.add(connection.store.onDidChangeAlarms((key) => this.#alarmsChanged(entry.id, key)));
     subscriptions.add(connection.onDidChangeState(() => this.#connectionChanged(entry.id)));
     change.connections.add(entry.id);
     const all = new Set<string>();
@@ -378,6 +398,13 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
       change.changed.add(id);
       this.#indexer.refreshContext(id, change);
     }
+    this.#events.publish(change);
+  }
+
+  #alarmsChanged(connectionId: string, clusterKey: string | null): void {
+    const change = newChange();
+    if (clusterKey === null) change.connections.add(connectionId);
+    else change.changed.add(toFleetId(connectionId, `cluster:${clusterKey}`));
     this.#events.publish(change);
   }
 

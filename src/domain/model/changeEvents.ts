@@ -40,7 +40,7 @@ export class ChangeEvents implements Disposable {
     if (isLargeBatch) this.#batchTimer?.dispose();
     if (isLargeBatch || this.#batchTimer === null)
       this.#batchTimer = this.#clock.setTimeout(
-        () => this.#flush(),
+        () => this.flush(),
         isLargeBatch ? largeBatchDelayMs : batchMs,
       );
   }
@@ -51,7 +51,9 @@ export class ChangeEvents implements Disposable {
     this.#batched.dispose();
   }
 
-  #flush(): void {
+  /** Emits the pending batch now. */
+  flush(): void {
+    this.#batchTimer?.dispose();
     const pending = this.#pending;
     this.#pending = null;
     this.#batchTimer = null;

@@ -3,6 +3,7 @@ import { AffectedRecords } from './affectedRecords.ts';
 import type { BackgroundResults } from './backgroundResults.ts';
 import { type ClusterContext, contextSignature, type LastKnownReason } from './clusterContext.ts';
 import { ClusterIndex } from './clusterIndex.ts';
+import type { EvaluationErrors } from './evaluationErrors.ts';
 import { parseFleetId, toFleetId } from './fleetIds.ts';
 import type { MemberKind } from './health.ts';
 import { indexedFieldsOf } from './indexedFields.ts';
@@ -13,6 +14,7 @@ import { nodeHealth, recordHealth } from './recordHealth.ts';
 
 /** The part of the fleet model that the indexer reads. */
 interface IndexedModel extends JoinedRecords {
+  readonly errors: EvaluationErrors;
   context(clusterId: string): ClusterContext | undefined;
 }
 
@@ -85,6 +87,7 @@ export class FleetIndexer {
       for (const clusterId of [...map.keys()]) {
         if (!clusterId.startsWith(prefix)) continue;
         map.delete(clusterId);
+        this.#model.errors.clear(clusterId);
         this.#results.delete(clusterId);
         change.removed.add(clusterId);
       }
@@ -98,11 +101,14 @@ export class FleetIndexer {
       change.changed.add(id);
       if (id.startsWith('node:')) affected.nodes.add(id);
     }
-    for (const id of affected.nodes) this.#reevaluateNode(id, affected, change);
+    const { errors } = this.#model;
+    for (const id of affected.nodes)
+      errors.attempt(this.#clusterOf.get(id) ?? '', id, () => this.#reevaluateNode(id, affected, change));
+    const nowMs = this.#clock.now();
     for (const id of affected.others) {
       const clusterId = this.#clusterOf.get(id);
       if (clusterId === undefined) continue;
-      const health = recordHealth(this.#model, id, clusterId, this.#clock.now());
+      const health = errors.attempt(clusterId, id, () => recordHealth(this.#model, id, clusterId, nowMs));
       if (health !== undefined && this.index(clusterId).setHealth(id, health)) change.changed.add(id);
     }
   }
@@ -117,9 +123,10 @@ export class FleetIndexer {
 
   /** Recomputes the context of a cluster. If that affects its rows, the cluster is added to `change.contexts`. */
   refreshContext(clusterId: string, change: MutableChange): void {
-    const context = this.#model.context(clusterId);
-    if (context === undefined) return;
+    if (this.#model.cluster(clusterId) === undefined) return;
     change.changed.add(clusterId);
+    const context = this.#model.errors.attempt(clusterId, 'context', () => this.#model.context(clusterId));
+    if (context === undefined) return;
     const signature = contextSignature(context);
     if (this.#signatures.get(clusterId) === signature) return;
     const isFirstContext = !this.#signatures.has(clusterId);
@@ -194,6 +201,7 @@ export class FleetIndexer {
   #removeRecord(id: string, affected: AffectedRecords): void {
     if (id.startsWith('cluster:')) {
       affected.clusters.add(id);
+      this.#model.errors.clear(id);
       this.#lastKnown.delete(id);
       this.#signatures.delete(id);
       this.#stoppedGuests.delete(id);
@@ -206,6 +214,7 @@ export class FleetIndexer {
     const index = this.index(clusterId);
     const before = index.fields(id);
     index.remove(id);
+    this.#model.errors.clear(clusterId, id);
     this.#clusterOf.delete(id);
     if (before === undefined) return;
     this.#results.delete(id);

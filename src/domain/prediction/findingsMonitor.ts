@@ -111,6 +111,11 @@ export class FindingsMonitor implements Disposable {
   }
 
   #check(clusterId: string, state: CheckState): void {
+    this.#model.attempt(clusterId, 'findings', () => this.#runChecks(clusterId, state));
+    if (this.#states.has(clusterId)) this.#checked.fire(clusterId);
+  }
+
+  #runChecks(clusterId: string, state: CheckState): void {
     const snapshot = clusterSnapshotOf(this.#model, clusterId);
     const entry = this.#model.clusterEntry(clusterId);
     if (snapshot === null || entry === undefined) {
@@ -134,7 +139,6 @@ export class FindingsMonitor implements Disposable {
     };
     this.#model.setFindings(clusterId, runChecks(input));
     this.#scheduleTimedCheck(clusterId, state, input);
-    this.#checked.fire(clusterId);
   }
 
   #scheduleTimedCheck(clusterId: string, state: CheckState, input: FindingsInput): void {

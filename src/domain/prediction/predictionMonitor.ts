@@ -77,8 +77,10 @@ export class PredictionMonitor implements Disposable {
     const offlineNodes = this.#model.offlineNodes(clusterId);
     if (offlineNodes.length === 0 || this.#model.recoveryPrediction(clusterId) !== undefined) return;
     const snapshot = clusterSnapshotOf(this.#model, clusterId);
-    if (snapshot !== null)
-      this.#model.setRecoveryPrediction(clusterId, predictRecovery(snapshot, offlineNodes));
+    if (snapshot === null || this.#model.errors.firstOf(clusterId) !== null) return;
+    this.#model.attempt(clusterId, 'prediction', () =>
+      this.#model.setRecoveryPrediction(clusterId, predictRecovery(snapshot, offlineNodes)),
+    );
   }
 
   /** Evaluates a cluster without the usual delay if its results are pending. Resolves when that evaluation ends. */
@@ -119,7 +121,17 @@ export class PredictionMonitor implements Disposable {
   }
 
   #enqueue(clusterId: string, delayMs: number, step: () => void, isUrgent = false): void {
-    this.#steps.set(clusterId, this.#model.background.schedule(delayMs, step, isUrgent));
+    const guarded = (): void => {
+      try {
+        step();
+      } catch (error) {
+        this.#finish(clusterId, () => {
+          this.#model.setFailureTolerance(clusterId, null);
+          throw error;
+        });
+      }
+    };
+    this.#steps.set(clusterId, this.#model.background.schedule(delayMs, guarded, isUrgent));
   }
 
   #evaluate(clusterId: string): void {
@@ -173,7 +185,7 @@ export class PredictionMonitor implements Disposable {
     this.#steps.delete(clusterId);
     const isOutdated = this.#outdated.delete(clusterId);
     this.#evaluated.add(clusterId);
-    publish();
+    this.#model.attempt(clusterId, 'prediction', publish);
     if (isOutdated) this.#schedule(clusterId);
     this.#finished.fire(clusterId);
   }

@@ -1,5 +1,6 @@
 import { deepEqual } from '../../base/deepEqual.ts';
 import { Emitter, type Event } from '../../base/event.ts';
+import type { AlarmUpdate } from '../../contract/model/alarmUpdate.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import {
   emptyRecords,
@@ -40,6 +41,9 @@ export class FleetStore {
   /** Records whose latest version could not be parsed, so the stored one is outdated. */
   readonly #unparsedIds = new Set<string>();
   readonly #changed = new Emitter<StoreChange>();
+  /** The alarms that the server has reported, by cluster key. `null` is the key of its own alarms. */
+  readonly #alarms = new Map<string | null, AlarmUpdate>();
+  readonly #alarmsChanged = new Emitter<string | null>();
   #position: { readonly epoch: string; readonly seq: number } | null = null;
   #clockOffsetMs = 0;
   /** During a snapshot in parts: the incomplete clusters by key, with the ids received so far. */
@@ -47,6 +51,9 @@ export class FleetStore {
 
   /** Fires once for each snapshot or delta that changes anything. */
   readonly onDidChange: Event<StoreChange> = this.#changed.event;
+
+  /** Fires with the key of a cluster whose reported alarms have changed, or `null` for the server's own alarms. */
+  readonly onDidChangeAlarms: Event<string | null> = this.#alarmsChanged.event;
 
   /** The store's position in the server's stream; `null` before the first snapshot. */
   get position(): { readonly epoch: string; readonly seq: number } | null {
@@ -187,6 +194,19 @@ export class FleetStore {
     this.#apply(records, staleIds.filter(isReceived), unparsedIds.filter(isReceived));
   }
 
+  /** Returns the reported alarms of a cluster, or of the server itself for `null`; `undefined` if there is no report. */
+  alarmsOf(clusterKey: string | null): AlarmUpdate | undefined {
+    return this.#alarms.get(clusterKey);
+  }
+
+  /** Replaces the reported alarms of a cluster, or of the server itself. `undefined` discards them. */
+  setAlarms(clusterKey: string | null, update: AlarmUpdate | undefined): void {
+    if (clusterKey !== null && !this.#maps.clusters.has(`cluster:${clusterKey}`)) return;
+    if (update === undefined) this.#alarms.delete(clusterKey);
+    else this.#alarms.set(clusterKey, update);
+    this.#alarmsChanged.fire(clusterKey);
+  }
+
   /** Updates the clock offset from a message that contains no changes. */
   updateServerTime(serverTimeMs: number, nowMs: number): void {
     const before = this.#clockOffsetMs;
@@ -232,6 +252,8 @@ export class FleetStore {
     this.#pendingClusters.clear();
     if (isServerRestarted) this.#retain(clusters);
     else this.#retained.clear();
+    // The new process may be a version that reports no alarms.
+    if (isServerRestarted) for (const key of [...this.#alarms.keys()]) this.setAlarms(key, undefined);
   }
 
   /** Retains the records of clusters that the restarted server has not loaded yet. */
@@ -271,6 +293,7 @@ export class FleetStore {
       if (record === undefined) continue;
       this.#maps[name].delete(id);
       if ('cluster' in record) this.#byCluster.get(record.cluster)?.[name as MemberListName].delete(id);
+      else this.#alarms.delete(record.key);
       return true;
     }
     return false;

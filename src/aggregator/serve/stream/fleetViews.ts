@@ -1,5 +1,6 @@
 import type { Disposable } from '../../../base/lifecycle.ts';
-import type { ClusterLimit } from '../../../contract/clusterLimit.ts';
+import { type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
+import type { AlarmUpdates } from '../../alarms/alarmFeed.ts';
 import { LimitedCollector, type StreamSource } from './limitedCollector.ts';
 import { defaultStreamLimits, StreamHub, type StreamHubOptions } from './streamHub.ts';
 
@@ -60,7 +61,8 @@ export class FleetViews implements Disposable {
   #createView(limit: ClusterLimit): LimitedView {
     const { clock, logger, limits = {} } = this.#options;
     const collector = new LimitedCollector(this.#options.collector, limit);
-    return { collector, hub: new StreamHub({ collector, clock, logger, limits }), idleTimer: null };
+    const alarms = this.#options.alarms && limitedAlarms(this.#options.alarms, limit);
+    return { collector, hub: new StreamHub({ collector, alarms, clock, logger, limits }), idleTimer: null };
   }
 
   #hubs(): StreamHub[] {
@@ -81,4 +83,14 @@ export class FleetViews implements Disposable {
     hub.dispose();
     collector.dispose();
   }
+}
+
+function limitedAlarms(alarms: AlarmUpdates, limit: ClusterLimit): AlarmUpdates {
+  return {
+    updates: () => alarms.updates().filter(({ cluster }) => canAccessCluster(limit, cluster)),
+    onDidUpdate: (listener) =>
+      alarms.onDidUpdate((update) => {
+        if (canAccessCluster(limit, update.cluster)) listener(update);
+      }),
+  };
 }

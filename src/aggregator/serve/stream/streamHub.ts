@@ -3,9 +3,11 @@ import type { Clock } from '../../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { productVersion } from '../../../base/productVersion.ts';
+import type { AlarmUpdate } from '../../../contract/model/alarmUpdate.ts';
 import type { FleetDelta, FleetRecords } from '../../../contract/model/fleet.ts';
 import { parseEventId } from '../../../contract/stream.ts';
 import { fleetSchemaVersion } from '../../../contract/version.ts';
+import type { AlarmUpdates } from '../../alarms/alarmFeed.ts';
 import { DeltaRing, type DeltaRingLimits } from './deltaRing.ts';
 import { eventFrame, partFrames, retryFrame, snapshotFrames } from './frames.ts';
 import type { StreamSource } from './limitedCollector.ts';
@@ -36,6 +38,8 @@ const snapshotShareMs = 200;
 
 export interface StreamHubOptions {
   readonly collector: StreamSource;
+  /** Without it, the stream has no `alarms` events. */
+  readonly alarms?: AlarmUpdates | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly limits?: Partial<StreamLimits>;
@@ -58,6 +62,7 @@ export interface StreamRequest {
  */
 export class StreamHub implements Disposable {
   readonly #collector: StreamSource;
+  readonly #alarms: AlarmUpdates | undefined;
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #limits: StreamLimits;
@@ -68,15 +73,20 @@ export class StreamHub implements Disposable {
   #snapshot: { readonly frames: SharedFrames; readonly seq: number; readonly atMs: number } | null = null;
   /** The last serialized records of each cluster, shared between clients. */
   readonly #parts = new Map<string, { readonly records: FleetRecords; readonly frames: SharedFrames }>();
+  /** The last serialized alarm update, shared between clients. */
+  #alarmFrame: { readonly update: AlarmUpdate; readonly seq: number; readonly frame: Buffer } | null = null;
   #position: { epoch: string; seq: number } | null = null;
 
   constructor(options: StreamHubOptions) {
     this.#collector = options.collector;
+    this.#alarms = options.alarms;
     this.#clock = options.clock;
     this.#logger = options.logger;
     this.#limits = { ...defaultStreamLimits, ...options.limits };
     this.#ring = new DeltaRing(this.#limits);
     this.#disposables.add(options.collector.onDidChange((delta) => this.#onDelta(delta)));
+    if (options.alarms !== undefined)
+      this.#disposables.add(options.alarms.onDidUpdate((update) => this.#onAlarms(update)));
   }
 
   get streamCount(): number {
@@ -121,6 +131,7 @@ export class StreamHub implements Disposable {
       client.destroy();
     });
     this.#clients.add(client);
+    for (const update of this.#alarms?.updates() ?? []) client.pendingAlarms.set(update.cluster, update);
     this.#heartbeat ??= this.#scheduleHeartbeat();
     client.write(retryFrame(this.#limits.retryMs));
 
@@ -171,6 +182,28 @@ export class StreamHub implements Disposable {
     for (const client of [...this.#clients]) this.#pump(client);
   }
 
+  #onAlarms(update: AlarmUpdate): void {
+    for (const client of [...this.#clients]) {
+      client.pendingAlarms.set(update.cluster, update);
+      this.#pump(client);
+    }
+  }
+
+  /** Returns the next alarm update of a client that has received all records. */
+  #nextAlarms({ pendingAlarms }: StreamClient): Buffer | undefined {
+    const [update] = pendingAlarms.values();
+    if (update === undefined) return undefined;
+    pendingAlarms.delete(update.cluster);
+    const position = this.#currentPosition();
+    if (this.#alarmFrame?.update !== update || this.#alarmFrame.seq !== position.seq)
+      this.#alarmFrame = {
+        update,
+        seq: position.seq,
+        frame: eventFrame('alarms', { ...position, ...update }),
+      };
+    return this.#alarmFrame.frame;
+  }
+
   /** Writes frames until the client has caught up or its socket is full. The `drain` event resumes writing. */
   #pump(client: StreamClient): void {
     while (!client.isCongested) {
@@ -180,7 +213,7 @@ export class StreamHub implements Disposable {
     }
   }
 
-  /** Returns the next delta, or otherwise the next pending cluster. `undefined` if the client has caught up. */
+  /** Returns the next delta, cluster or alarm update. `undefined` if the client has caught up. */
   #nextEvent(client: StreamClient): Buffer | undefined {
     const { seq: target } = this.#currentPosition();
     if (client.sentSeq !== null && client.sentSeq < target) {
@@ -195,7 +228,7 @@ export class StreamHub implements Disposable {
     const key = client.pendingClusters.shift();
     if (key === undefined) {
       if (![...this.#clients].some(({ pendingClusters }) => pendingClusters.length > 0)) this.#parts.clear();
-      return undefined;
+      return this.#nextAlarms(client);
     }
     const frames = this.#partsOf(key);
     if (frames !== null) client.startFrames(frames);
@@ -280,6 +313,8 @@ class StreamClient {
   readonly acceptsParts: boolean;
   /** The keys of the clusters that have not been sent yet. */
   pendingClusters: string[] = [];
+  /** The latest alarms that have not been sent yet, by cluster key. */
+  readonly pendingAlarms = new Map<string | null, AlarmUpdate>();
   onDidClose: () => void = () => undefined;
   onDidDrain: () => void = () => undefined;
   readonly #response: ServerResponse;

@@ -1,0 +1,78 @@
+import { deepEqual } from '../../base/deepEqual.ts';
+import { utcOffsetMinutes } from '../../base/formatTime.ts';
+import type { AlarmUpdate } from '../../contract/model/alarmUpdate.ts';
+import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import type { Alarm } from '../../domain/alarms/alarm.ts';
+import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { toAlarmDisplay, toFleetAlarm, withoutConnection } from '../../domain/alarms/fleetAlarms.ts';
+import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
+
+export interface ClusterEvaluation {
+  readonly entry: ClusterEntry;
+  /** The result of the rules. It keeps its identity until the cluster changes. */
+  readonly found: readonly Alarm[];
+  /** The start times in the store, by alarm id. The map is replaced when one of them changes. */
+  readonly storedStarts: ReadonlyMap<string, number>;
+  /** Returns whether an alarm that was not found has ended. */
+  readonly hasEnded: (alarm: FleetAlarm) => boolean;
+  readonly nowMs: number;
+}
+
+/** Holds the alarms of one cluster in the wire format, and keeps their start times for as long as they have not ended. */
+export class ClusterAlarmState {
+  #alarms: readonly FleetAlarm[] = [];
+  #update: AlarmUpdate | null = null;
+  #inputs: Pick<ClusterEvaluation, 'found' | 'storedStarts'> | null = null;
+  /** The last version of each alarm that has not ended, including those that cannot be evaluated now. */
+  readonly #open = new Map<string, FleetAlarm>();
+  #firstEvaluationMs: number | null = null;
+
+  get alarms(): readonly FleetAlarm[] {
+    return this.#alarms;
+  }
+
+  /** The alarms for the stream; `null` before the first evaluation. */
+  get update(): AlarmUpdate | null {
+    return this.#update;
+  }
+
+  /** Whether the alarms reflect this result of the rules. */
+  isBasedOn(found: readonly Alarm[] | undefined): boolean {
+    return found !== undefined && found === this.#inputs?.found;
+  }
+
+  /** Applies an evaluation, and returns whether the alarms changed. */
+  apply({ entry, found, storedStarts, hasEnded, nowMs }: ClusterEvaluation): boolean {
+    if (found === this.#inputs?.found && storedStarts === this.#inputs.storedStarts) return false;
+    this.#inputs = { found, storedStarts };
+    this.#firstEvaluationMs ??= nowMs;
+    const firstEvaluationMs = this.#firstEvaluationMs;
+    const rows = found.map((alarm) => {
+      const id = withoutConnection(alarm.id, alarm.connectionId);
+      // The system clock may have been set back, so no start is later than now.
+      const firstSeenMs = Math.min(
+        this.#open.get(id)?.sinceMs ?? nowMs,
+        storedStarts.get(id) ?? nowMs,
+        nowMs,
+      );
+      const isStartRestored =
+        alarmKind(alarm.kind).usesFirstSeenTime === true && firstSeenMs < firstEvaluationMs;
+      return {
+        alarm: toFleetAlarm(alarm, entry, firstSeenMs),
+        display: toAlarmDisplay(alarm, alarm.sinceMs !== null || isStartRestored),
+      };
+    });
+    const current = new Set(rows.map(({ alarm }) => alarm.id));
+    for (const [id, alarm] of this.#open) if (!current.has(id) && hasEnded(alarm)) this.#open.delete(id);
+    const update: AlarmUpdate = {
+      cluster: entry.record.key,
+      utcOffsetMinutes: utcOffsetMinutes(nowMs),
+      alarms: rows.map(({ alarm, display }) => ({ ...alarm, display })),
+    };
+    if (deepEqual(update, this.#update)) return false;
+    this.#update = update;
+    this.#alarms = rows.map(({ alarm }) => alarm);
+    for (const alarm of this.#alarms) this.#open.set(alarm.id, alarm);
+    return true;
+  }
+}

@@ -1,0 +1,54 @@
+import * as z from 'zod';
+import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
+import { pageActionSchema } from '../panels.ts';
+import { fleetAlarmSchema } from './fleetAlarm.ts';
+
+/** Alarms in the fleet stream, with the fields that the extension needs to display them. */
+
+const messageSchema = z.object({
+  code: z.string(),
+  params: z.record(z.string(), z.union([z.string(), z.number()])).catch({}),
+  text: z.string(),
+});
+
+/** The parts of an alarm's headline, and its buttons. IDs are record IDs. */
+const alarmDisplaySchema = z.object({
+  tone: z.enum(['fail', 'unknown', 'warn']).catch('warn'),
+  /** Codicon ID. */
+  icon: z
+    .string()
+    .regex(/^[a-z~-]+$/)
+    .catch('warning'),
+  recordId: z.string(),
+  /** `null` if the alarm is about the cluster itself. */
+  subject: lenientText,
+  condition: messageSchema,
+  /** The condition, split around its elapsed time. */
+  timedCondition: z.object({ before: z.string(), after: z.string() }).nullable().catch(null),
+  impact: messageSchema.nullable().catch(null),
+  /** False if `sinceMs` is only the time at which the aggregator found an existing condition. */
+  hasStartTime: z.boolean().catch(true),
+  mayBeOlder: z.boolean().catch(false),
+  namesGuestInHeadline: z.boolean().catch(false),
+  namesAllGuests: z.boolean().catch(false),
+  isRecoveryFinished: z.boolean().catch(false),
+  actions: lenientRows(z.object({ label: z.string(), action: pageActionSchema })),
+});
+export type AlarmDisplay = z.infer<typeof alarmDisplaySchema>;
+
+export const streamedAlarmSchema = fleetAlarmSchema.extend({
+  /** `null` for an alarm that is displayed by its summary. */
+  display: alarmDisplaySchema.nullable().catch(null).default(null),
+});
+export type StreamedAlarm = z.infer<typeof streamedAlarmSchema>;
+
+/** Stream event `alarms`: replaces all alarms of one cluster. */
+export const alarmUpdateSchema = z.object({
+  /** The key of the cluster, or `null` for the alarms about the aggregator itself. */
+  cluster: z.string().nullable(),
+  /** The offset from UTC of the times of day in the alarms' texts. */
+  utcOffsetMinutes: lenientNumber,
+  /** One invalid row invalidates the update, because a shorter list would hide an alarm. */
+  alarms: z.array(streamedAlarmSchema),
+});
+export type AlarmUpdate = z.infer<typeof alarmUpdateSchema>;

@@ -1,0 +1,134 @@
+import { formatUtcOffset, utcOffsetMinutes } from '../../base/formatTime.ts';
+import { joinSentences } from '../../base/text.ts';
+import type { AlarmDisplay, AlarmUpdate, StreamedAlarm } from '../../contract/model/alarmUpdate.ts';
+import type { ActionButton } from '../../contract/panels.ts';
+import type { ClusterEntry, ModelConnection } from '../model/connectedRecords.ts';
+import { toFleetId } from '../model/fleetIds.ts';
+import { nameText } from '../text/labels.ts';
+import { type Alarm, type AlarmGuest, alarmTextFields } from './alarm.ts';
+import { alarmKind, isAlarmKind } from './alarmKinds.ts';
+import { alarmMessages } from './alarmMessages.ts';
+import type { AlarmSource } from './alarmSource.ts';
+import { localConnectivityAlarms } from './clusterAlarms.ts';
+import { mapActionIds } from './fleetAlarms.ts';
+import { namesOf } from './guestNames.ts';
+
+/** Converts the alarms that a server has evaluated, and decides whether they still apply. */
+
+/**
+ * Returns a cluster's alarms as its server reported them, or `null` if the rules must be evaluated here: the server
+ * reports no alarms, or its last report is as old as the cluster's stale data.
+ */
+export function reportedClusterAlarms(
+  source: AlarmSource,
+  entry: ClusterEntry,
+  nowMs: number,
+): Alarm[] | null {
+  const { store, state } = entry.connection.connection;
+  const update = store.alarmsOf(entry.record.key);
+  if (update === undefined) return null;
+  const reported = update.alarms.map((alarm) => toAlarm(source, entry.connection, alarm, update));
+  const explainsStaleData =
+    state.kind === 'live' && reported.some(({ kind }) => alarmKind(kind).scope === 'cluster');
+  if (source.lastKnown(entry.id) !== null && !explainsStaleData) return null;
+  // Only the client knows the state of its connection, and which settings can fix a connection error.
+  const own = localConnectivityAlarms(source, entry, nowMs);
+  return [
+    ...own.map((alarm) => ({
+      ...alarm,
+      sinceMs: reported.find(({ id }) => id === alarm.id)?.sinceMs ?? alarm.sinceMs,
+    })),
+    ...reported.filter((alarm) => !own.some(({ id }) => id === alarm.id)),
+  ];
+}
+
+/** Returns the alarms that a server has raised about itself. */
+export function reportedServerAlarms(source: AlarmSource, connection: ModelConnection): Alarm[] {
+  const update = connection.connection.store.alarmsOf(null);
+  return update?.alarms.map((alarm) => toAlarm(source, connection, alarm, update)) ?? [];
+}
+
+function toAlarm(
+  source: AlarmSource,
+  { id: connectionId }: ModelConnection,
+  alarm: StreamedAlarm,
+  update: AlarmUpdate,
+): Alarm {
+  const toLocalId = (id: string): string => toFleetId(connectionId, id);
+  const clusterId = update.cluster === null ? null : toLocalId(`cluster:${update.cluster}`);
+  const display = alarm.display ?? summaryDisplay(alarm);
+  const { acknowledgement } = alarm;
+  const toLocalTime = (serverMs: number): number => source.toLocalTime(connectionId, serverMs);
+  const ownerId = clusterId ?? `connection:${connectionId}`;
+  return {
+    id: clusterId === null ? `aggregator ${ownerId} ${alarm.id}` : toLocalId(alarm.id),
+    kind: isAlarmKind(alarm.kind) ? alarm.kind : 'aggregator',
+    reportedSeverity: alarm.severity,
+    tone: display.tone,
+    icon: display.icon,
+    connectionId,
+    clusterId,
+    recordId: alarm.display === null ? ownerId : toLocalId(display.recordId),
+    subject: display.subject,
+    ...alarmTextFields(display.condition, display.impact),
+    ...(display.timedCondition === null ? {} : { timedCondition: display.timedCondition }),
+    sinceMs: display.hasStartTime ? toLocalTime(alarm.sinceMs) : null,
+    mayBeOlder: display.mayBeOlder,
+    explanation: withTimeZone(alarm.explanation, update.utcOffsetMinutes, alarm.sinceMs),
+    nextStep: alarm.nextStep,
+    guests: clusterId === null ? [] : alarm.guests.map((guest) => toGuest(source, clusterId, guest)),
+    namesGuestInHeadline: display.namesGuestInHeadline,
+    namesAllGuests: display.namesAllGuests,
+    actions: display.actions.flatMap(({ label, action }): ActionButton[] => {
+      const local = mapActionIds(action, toLocalId);
+      return local === null ? [] : [{ label, action: local }];
+    }),
+    isRecoveryFinished: display.isRecoveryFinished,
+    acknowledged:
+      acknowledgement === null
+        ? null
+        : {
+            ...acknowledgement,
+            atMs: toLocalTime(acknowledgement.atMs),
+            expiresAtMs:
+              acknowledgement.expiresAtMs === null ? null : toLocalTime(acknowledgement.expiresAtMs),
+          },
+  };
+}
+
+/** Returns the display of an alarm that has only a summary. */
+function summaryDisplay({ kind, severity, summary }: StreamedAlarm): AlarmDisplay {
+  return {
+    tone: severity === 'critical' ? 'fail' : 'warn',
+    icon: severity === 'critical' ? 'error' : 'warning',
+    recordId: '',
+    subject: null,
+    condition: { code: kind, params: {}, text: summary },
+    timedCondition: null,
+    impact: null,
+    hasStartTime: false,
+    mayBeOlder: false,
+    namesGuestInHeadline: false,
+    namesAllGuests: false,
+    isRecoveryFinished: false,
+    actions: [],
+  };
+}
+
+function toGuest(
+  source: AlarmSource,
+  clusterId: string,
+  { vmid, name }: StreamedAlarm['guests'][number],
+): AlarmGuest {
+  const id = source.guestId(clusterId, vmid);
+  const guest = source.guest(id);
+  return { id, ...(guest === undefined ? { label: nameText(`${vmid} ${name}`), name } : namesOf(guest)) };
+}
+
+/** Names the server's time zone if a text contains a time of day that would be wrong on the local clock. */
+function withTimeZone(text: string, serverOffsetMinutes: number | null, atMs: number): string {
+  if (serverOffsetMinutes === null || serverOffsetMinutes === utcOffsetMinutes(atMs)) return text;
+  return /(?:^|\s)\d\d:\d\d\b/.test(text)
+    ? joinSentences(text, alarmMessages.serverTimeZone({ zone: formatUtcOffset(serverOffsetMinutes) }))
+    : text;
+}

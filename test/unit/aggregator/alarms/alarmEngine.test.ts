@@ -1,0 +1,152 @@
+import assert from 'node:assert/strict';
+import { FakeClock } from '../../../support/fakeClock.ts';
+import { FakeProxmox, failure, healthyLists, never } from '../collect/harness.ts';
+import { changeResource, openEngine, setOnline } from './engineHarness.ts';
+
+describe('alarm engine', () => {
+  let clock: FakeClock;
+  let east: FakeProxmox;
+  let west: FakeProxmox;
+  let aggregator: ReturnType<typeof openEngine>;
+  const kindsOf = (alarms: readonly { kind: string; cluster: string | null }[], key: string): string[] =>
+    alarms.filter(({ cluster }) => cluster === key).map(({ kind }) => kind);
+
+  beforeEach(() => {
+    clock = new FakeClock();
+    east = new FakeProxmox(healthyLists('east'));
+    west = new FakeProxmox(healthyLists('west', ['w1', 'w2', 'w3']));
+    aggregator = openEngine(clock, { east, west });
+  });
+  afterEach(() => aggregator.close());
+
+  it('sends no request until it is asked, and stops polling after the last request', async () => {
+    await clock.advance(120_000);
+    assert.deepEqual(east.calls, []);
+    await aggregator.read();
+    await clock.advance(80_000);
+    east.calls.length = 0;
+    await clock.advance(120_000);
+    assert.deepEqual(east.calls, []);
+  });
+
+  it('includes predictions and failed backups in the first reply', async () => {
+    const upid = 'UPID:w2:00000001:00000001:00000001:vzdump:101:root@pam:';
+    const endtime = clock.now() / 1_000 - 600;
+    west.lists['/cluster/tasks'] = [
+      { upid, node: 'w2', type: 'vzdump', id: '101', starttime: endtime - 60, endtime, status: 'no space' },
+    ];
+    setOnline(east, 'n3', false);
+    const alarms = await aggregator.read();
+    assert.ok(kindsOf(alarms, 'east').includes('nodeLost'));
+    assert.ok(kindsOf(alarms, 'west').includes('noSpare'));
+    assert.ok(kindsOf(alarms, 'west').includes('backupFailed'));
+  });
+
+  it('reports a cluster that has not responded in replies, but not to channels', async () => {
+    west.lists['/cluster/status'] = never;
+    west.lists['/cluster/ha/status/current'] = never;
+    assert.deepEqual(kindsOf(await aggregator.read(), 'west'), ['notRead']);
+    assert.deepEqual(kindsOf(aggregator.engine.all(), 'west'), []);
+    assert.equal(aggregator.engine.canConfirmEnd({ cluster: 'west', kind: 'nodeLost' }), false);
+    assert.equal(aggregator.engine.canConfirmEnd({ cluster: 'east', kind: 'nodeLost' }), true);
+  });
+
+  it('does not report old data as a failure when polling resumes', async () => {
+    await aggregator.read();
+    const seen = new Set<string>();
+    aggregator.engine.onDidChange(() => {
+      for (const { kind } of aggregator.engine.all()) seen.add(kind);
+    });
+    await clock.advance(600_000);
+    const status = east.lists['/cluster/status'];
+    east.lists['/cluster/status'] = new Promise((resolve) => clock.setTimeout(() => resolve(status), 400));
+    await aggregator.read();
+    assert.ok(seen.has('noSpare'));
+    assert.equal(seen.has('unreachable'), false);
+  });
+
+  it('neither ends nor restarts an alarm while its cluster is unreachable', async () => {
+    aggregator.collector.watch();
+    changeResource(east, 'qemu/101', { status: 'io-error' });
+    await clock.advance(6_000);
+    const halted = aggregator.find('guestHalted');
+    assert.ok(halted !== undefined);
+
+    east.dead = failure('connectionRefused');
+    await clock.advance(40_000);
+    assert.deepEqual(kindsOf(aggregator.engine.all(), 'east'), ['unreachable']);
+    assert.equal(aggregator.engine.canConfirmEnd(halted), false);
+
+    east.dead = null;
+    await clock.advance(20_000);
+    assert.equal(aggregator.find('guestHalted')?.sinceMs, halted.sinceMs);
+
+    changeResource(east, 'qemu/101', { status: 'running' });
+    await clock.advance(6_000);
+    assert.equal(aggregator.find('guestHalted'), undefined);
+    assert.equal(aggregator.engine.canConfirmEnd(halted), true);
+  });
+
+  it("does not end a guest's alarm because the guest's status has become unknown", async () => {
+    aggregator.collector.watch();
+    changeResource(east, 'qemu/101', { status: 'io-error' });
+    await clock.advance(6_000);
+    const halted = aggregator.find('guestHalted');
+    assert.ok(halted !== undefined);
+    changeResource(east, 'qemu/101', { status: 'unknown' });
+    await clock.advance(6_000);
+    assert.equal(aggregator.engine.canConfirmEnd(halted), false);
+  });
+
+  it('does not end an alarm that depends on a pending prediction, or that is newer than its data', async () => {
+    aggregator.collector.watch();
+    await clock.advance(500);
+    const lost = { cluster: 'east', kind: 'nodeLost' };
+    assert.equal(aggregator.find('noSpare'), undefined);
+    assert.equal(aggregator.engine.canConfirmEnd({ cluster: 'east', kind: 'noSpare' }), false);
+    assert.equal(aggregator.engine.canConfirmEnd(lost), true);
+    assert.equal(aggregator.engine.canConfirmEnd({ ...lost, sinceMs: clock.now() }), false);
+  });
+
+  it('confines an exception in a rule to its cluster, and reports it until the rule works again', async () => {
+    const { model } = aggregator.engine;
+    const findings = model.findings.bind(model);
+    model.findings = (id) => {
+      if (id === aggregator.engine.clusterId('east')) throw new Error('broken rule');
+      return findings(id);
+    };
+    setOnline(east, 'n3', false);
+    aggregator.collector.watch();
+    await clock.advance(6_000);
+    assert.equal(aggregator.find('evaluationFailed')?.cluster, 'east');
+    assert.match(aggregator.find('evaluationFailed')?.explanation ?? '', /broken rule/);
+    assert.equal(aggregator.find('nodeLost')?.cluster, 'east');
+    assert.equal(aggregator.find('noSpare')?.cluster, 'west');
+    assert.equal(aggregator.engine.canConfirmEnd({ cluster: 'east', kind: 'ruleBroken' }), false);
+
+    model.findings = findings;
+    await clock.advance(6_000);
+    assert.equal(aggregator.find('evaluationFailed'), undefined);
+  });
+
+  it('reports an exception in a prediction instead of the previous result', async () => {
+    aggregator.engine.model.setDrains = () => {
+      throw new Error('broken prediction');
+    };
+    assert.deepEqual(
+      kindsOf(await aggregator.read(), 'east').filter((kind) =>
+        ['evaluationFailed', 'noSpare'].includes(kind),
+      ),
+      ['evaluationFailed'],
+    );
+  });
+
+  it('drops the alarms of a removed cluster without confirming their end', async () => {
+    setOnline(east, 'n3', false);
+    await aggregator.read();
+    aggregator.collector.remove('east');
+    await clock.advance(100);
+    assert.deepEqual(kindsOf(aggregator.engine.all(), 'east'), []);
+    assert.equal(aggregator.engine.canConfirmEnd({ cluster: 'east', kind: 'nodeLost' }), false);
+  });
+});
