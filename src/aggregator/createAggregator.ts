@@ -8,7 +8,7 @@ import type { Clock } from '../base/clock.ts';
 import type { Disposable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Permission } from '../contract/intent/permissions.ts';
-import { apiKeyHeader, type RouteScope } from '../contract/routes.ts';
+import type { RouteScope } from '../contract/routes.ts';
 import type { AlarmEngine } from './alarms/alarmEngine.ts';
 import { AuditUnavailableError } from './audit/auditUnavailableError.ts';
 import type { IntentService } from './changes/intentService.ts';
@@ -23,6 +23,7 @@ import type { Plugin } from './plugin/plugin.ts';
 import { registerPluginRoutes } from './plugin/registerPluginRoutes.ts';
 import { AccessCheck } from './serve/access/accessCheck.ts';
 import { requireRouteScope } from './serve/access/clusterScope.ts';
+import { presentedKey } from './serve/access/presentedKey.ts';
 import { rejectCrossSiteRequests } from './serve/access/sameSite.ts';
 import { registerAcknowledgementRoutes } from './serve/acknowledgementRoutes.ts';
 import { registerAlarmRoutes } from './serve/alarmRoutes.ts';
@@ -37,6 +38,7 @@ import { registerHistoryRoutes } from './serve/historyRoutes.ts';
 import { registerIdentityRoutes } from './serve/identityRoutes.ts';
 import { registerIntentRoutes } from './serve/intentRoutes.ts';
 import { registerMetaRoutes } from './serve/metaRoutes.ts';
+import { registerMetricsRoutes } from './serve/metricsRoutes.ts';
 import { type FindSyncService, registerNetBoxRoutes } from './serve/netboxRoutes.ts';
 import { notFound, permissionMissing, ReplyError, storeFailure } from './serve/replyError.ts';
 import { type AnyRoute, RouteRegistrar } from './serve/routeRegistrar.ts';
@@ -53,6 +55,7 @@ declare module 'fastify' {
   interface FastifyContextConfig {
     /** True for routes that require no API key. */
     keyless?: boolean;
+    acceptsBearerToken?: boolean;
     /** The required permission, or `null` if any valid key is accepted. */
     permission?: Permission | null;
     scope?: RouteScope;
@@ -165,10 +168,9 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     rejectCrossSiteRequests(request.headers, hostPolicy);
     // Unknown paths also require a key, so 401 takes precedence over 404.
     if (request.routeOptions.config.keyless === true) return;
-    const presented = request.headers[apiKeyHeader];
     request.identity = await access.check(
       request.socket.remoteAddress ?? 'unknown',
-      typeof presented === 'string' ? presented : undefined,
+      presentedKey(request.headers, request.routeOptions.config.acceptsBearerToken),
       request.method !== 'GET',
     );
     const { permission, scope } = request.routeOptions.config;
@@ -209,6 +211,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   });
   const { alarms } = options;
   if (alarms !== undefined) registerAlarmRoutes(registrar, { alarms, collector });
+  if (alarms !== undefined) registerMetricsRoutes(registrar, { alarms, collector, storeHealth, clock });
   const addressIndex = new FleetAddressIndex(collector);
   registerDetailRoutes(registrar, {
     collector,
@@ -234,8 +237,8 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
       pluginChanges: plugin?.changes,
       pluginDeletions: plugin?.deletions,
       reverifyIdentity: async ({ headers }) => {
-        const presented = headers[apiKeyHeader];
-        return typeof presented === 'string' ? options.keys.verify(presented, true) : null;
+        const presented = presentedKey(headers);
+        return presented === undefined ? null : options.keys.verify(presented, true);
       },
     });
     registerSettingsRoutes(registrar, store.settings, intent.clusters);

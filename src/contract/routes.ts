@@ -53,6 +53,8 @@ export interface Route<
   /** Path with `{name}` for parameters. */
   readonly path: string;
   readonly keyless: boolean;
+  /** Whether the key may also be sent as `Authorization: Bearer KEY`. */
+  readonly acceptsBearerToken?: boolean;
   /** Defaults to `fleet`, so that a new route is closed to limited keys. */
   readonly scope?: RouteScope;
   /** The required permission. Defaults to `view`. `null` allows any valid key. */
@@ -72,7 +74,7 @@ export interface Route<
   /** Success status codes. Defaults to 200. */
   readonly statuses?: readonly (101 | 200 | 201 | 202 | 204)[];
   /** Media types of the response. Defaults to JSON. */
-  readonly mediaTypes?: readonly ('application/json' | 'text/csv' | 'text/event-stream')[];
+  readonly mediaTypes?: readonly ('application/json' | 'text/csv' | 'text/plain' | 'text/event-stream')[];
   /** Lenient: clients map unrecognized values to `unknown`. */
   readonly reply: Reply;
 }

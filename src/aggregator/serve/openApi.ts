@@ -62,7 +62,10 @@ export function openApiDocument(routes: readonly AnyRoute[]): JsonSchema {
       schemas: Object.fromEntries(
         Object.entries(components).map(([name, schema]) => [name, toSchema(schema)]),
       ),
-      securitySchemes: { apiKey: { type: 'apiKey', in: 'header', name: 'X-Proxbox-API-Key' } },
+      securitySchemes: {
+        apiKey: { type: 'apiKey', in: 'header', name: 'X-Proxbox-API-Key' },
+        bearer: { type: 'http', scheme: 'bearer' },
+      },
     },
   };
 }
@@ -102,7 +105,9 @@ function toOperation(route: AnyRoute): JsonSchema {
             429: errorResponse(openApiMessages.tooManyRequests()),
           }),
     },
-    security: route.keyless ? [] : [{ apiKey: [] }],
+    security: route.keyless
+      ? []
+      : [{ apiKey: [] }, ...(route.acceptsBearerToken === true ? [{ bearer: [] }] : [])],
   };
 }
 

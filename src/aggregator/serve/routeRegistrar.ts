@@ -162,6 +162,7 @@ export class RouteRegistrar {
       url: route.path.replace(/\{(\w+)\}/g, ':$1'),
       config: {
         keyless: route.keyless,
+        acceptsBearerToken: route.acceptsBearerToken === true,
         scope: route.scope ?? 'fleet',
         permission: route.permission === undefined ? 'view' : route.permission,
       },

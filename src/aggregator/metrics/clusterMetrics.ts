@@ -1,0 +1,201 @@
+import type { Cluster } from '../../contract/model/cluster.ts';
+import type { FleetRecords } from '../../contract/model/fleet.ts';
+import { alarmSeverities, type FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import type { MemberListName } from '../../contract/model/fleetLists.ts';
+import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { ClusterContext } from '../../domain/model/clusterContext.ts';
+import { countBy, type Metric, type Sample, single, toSeconds } from './metric.ts';
+
+/** The metrics of a cluster's quorum, nodes, guests and HA. A value that is unknown or stale has no series. */
+
+/** One cluster at the time of a scrape. */
+export interface ScrapedCluster {
+  /** The cluster's id in the model. */
+  readonly id: string;
+  readonly model: FleetModel;
+  readonly cluster: Cluster;
+  readonly context: ClusterContext;
+  readonly alarms: readonly FleetAlarm[];
+  readonly nowMs: number;
+  /** Returns the records of one list. */
+  readonly list: <List extends MemberListName>(name: List) => FleetRecords[List][number][];
+}
+
+type Samples = Metric<ScrapedCluster>['samples'];
+
+/** Restricts a metric to clusters whose data is fresh and comes from a node with quorum. */
+export function whileCurrent(samples: Samples): Samples {
+  return (input) => (input.context.lastKnown === null ? samples(input) : []);
+}
+
+/** Restricts a metric to clusters in which a node has recently reported its quorum state. */
+function whileResponding(samples: Samples): Samples {
+  return (input) => (isResponding(input) ? samples(input) : []);
+}
+
+function isResponding({ context: { lastKnown } }: ScrapedCluster): boolean {
+  return lastKnown === null || lastKnown === 'noQuorum';
+}
+
+const perNode = (value: (node: FleetRecords['nodes'][number]) => Sample[1]): Samples =>
+  whileCurrent(({ list }) => list('nodes').map((node) => [{ node: node.name }, value(node)]));
+
+const haStates = ['started', 'stopped', 'disabled', 'ignored', 'migrate', 'fence', 'recovery', 'error'];
+
+/** Counts the guests that an outage alarm names and that are not running on an online node. */
+function countGuestsDown({ id, model, list }: ScrapedCluster): number {
+  const named = new Set(
+    model.alarms
+      .forCluster(id)
+      .flatMap(({ kind, guests }) => (alarmKind(kind).hasGuestsDown === true ? guests : []))
+      .map((guest) => model.guest(guest.id)?.vmid),
+  );
+  if (named.size === 0) return 0;
+  const offline = new Set(model.offlineNodes(id));
+  return list('guests').filter(
+    ({ vmid, status, node }) => named.has(vmid) && (status !== 'running' || offline.has(node ?? '')),
+  ).length;
+}
+
+function hasGuestList({ cluster }: ScrapedCluster): boolean {
+  return cluster.sections.resources.state === 'read';
+}
+
+export const clusterMetrics: readonly Metric<ScrapedCluster>[] = [
+  {
+    name: 'proxbox_cluster_up',
+    help: 'Whether a node of the cluster has recently reported its quorum state.',
+    samples: (input) => single(isResponding(input)),
+  },
+  {
+    name: 'proxbox_cluster_data_age_seconds',
+    help: 'Time since the cluster was last read successfully.',
+    samples: ({ cluster: { freshness }, nowMs }) =>
+      single(
+        toSeconds(freshness.lastSuccessMs === null ? null : Math.max(0, nowMs - freshness.lastSuccessMs)),
+      ),
+  },
+  {
+    name: 'proxbox_cluster_quorate',
+    help: 'Whether the cluster has quorum. A standalone node always has.',
+    samples: whileResponding(({ context }) => single(context.lastKnown === null)),
+  },
+  {
+    name: 'proxbox_cluster_split',
+    help: 'Whether the nodes of the cluster contradict each other about quorum.',
+    samples: whileResponding(({ cluster }) => single(cluster.quorum.state === 'split')),
+  },
+  {
+    name: 'proxbox_cluster_votes',
+    help: 'Corosync votes that are present.',
+    samples: whileResponding(({ cluster }) => single(cluster.quorum.votes)),
+  },
+  {
+    name: 'proxbox_cluster_expected_votes',
+    help: 'Corosync votes that are configured.',
+    samples: whileResponding(({ cluster }) => single(cluster.quorum.expectedVotes)),
+  },
+  {
+    name: 'proxbox_cluster_vote_margin',
+    help: 'Further failures that quorum would survive. Without quorum, the negative number of missing votes.',
+    samples: whileResponding(({ cluster }) => single(cluster.quorum.margin)),
+  },
+  {
+    name: 'proxbox_cluster_tolerates_node_failure',
+    help: 'Whether quorum, storage and all HA guests are predicted to survive the failure of any one node.',
+    samples: whileCurrent(({ model, id }) => single(toleratesNodeFailure(model.failureTolerance(id)))),
+  },
+  {
+    name: 'proxbox_alarms',
+    help: 'Current alarms, including acknowledged and silenced ones.',
+    samples: ({ alarms }) => countBySeverity(alarms),
+  },
+  {
+    name: 'proxbox_alarms_unacknowledged',
+    help: 'Current alarms that are neither acknowledged nor silenced.',
+    samples: ({ alarms }) =>
+      countBySeverity(alarms.filter(({ acknowledgement }) => acknowledgement === null)),
+  },
+  {
+    name: 'proxbox_nodes',
+    help: 'Nodes of the cluster.',
+    samples: whileResponding(({ list }) => single(list('nodes').length)),
+  },
+  {
+    name: 'proxbox_nodes_down',
+    help: 'Nodes that are offline, as seen from the responding node.',
+    samples: whileResponding(({ model, id }) => single(model.offlineNodes(id).length)),
+  },
+  {
+    name: 'proxbox_node_online',
+    help: 'Whether the node is a member of the cluster.',
+    samples: perNode(({ online }) => online),
+  },
+  {
+    name: 'proxbox_node_cpu_ratio',
+    help: 'CPU usage of the node, from 0 to 1.',
+    samples: perNode(({ cpuRatio }) => cpuRatio),
+  },
+  {
+    name: 'proxbox_node_memory_used_bytes',
+    help: 'Memory in use on the node.',
+    samples: perNode(({ memoryBytes }) => memoryBytes),
+  },
+  {
+    name: 'proxbox_node_memory_bytes',
+    help: 'Memory of the node.',
+    samples: perNode(({ maxMemoryBytes }) => maxMemoryBytes),
+  },
+  {
+    name: 'proxbox_guests',
+    help: 'Guests by the status that Proxmox reports, without templates.',
+    samples: whileCurrent((input) => {
+      const statuses = input
+        .list('guests')
+        .flatMap(({ template, status }) => (template ? [] : (status ?? 'unknown')));
+      return hasGuestList(input) ? countBy('status', statuses, ['running', 'stopped', 'unknown']) : [];
+    }),
+  },
+  {
+    name: 'proxbox_guests_down',
+    help: 'Guests that should be running and are not.',
+    samples: whileCurrent((input) => single(hasGuestList(input) ? countGuestsDown(input) : null)),
+  },
+  {
+    name: 'proxbox_ha_resources',
+    help: 'HA resources by state.',
+    samples: whileCurrent(({ list }) => {
+      const states = list('resources').map(({ state, crmState }) => state ?? crmState ?? 'unknown');
+      return countBy('state', states, haStates);
+    }),
+  },
+  {
+    name: 'proxbox_ha_master_state',
+    help: 'Always 1, with the state of the HA master as a label.',
+    samples: whileCurrent(({ cluster }) => [[{ state: cluster.master.state }, 1]]),
+  },
+  {
+    name: 'proxbox_ha_disarmed',
+    help: 'Whether HA is disarmed or being disarmed.',
+    samples: whileCurrent(({ cluster: { fencing } }) =>
+      single(
+        fencing.state === 'unknown' ? null : fencing.state === 'disarmed' || fencing.state === 'disarming',
+      ),
+    ),
+  },
+];
+
+/** Returns the number of alarms of each severity. */
+export function countBySeverity(alarms: readonly FleetAlarm[]): Sample[] {
+  return countBy(
+    'severity',
+    alarms.map(({ severity }) => severity),
+    alarmSeverities,
+  );
+}
+
+function toleratesNodeFailure(tolerance: ReturnType<FleetModel['failureTolerance']>): boolean | null {
+  if (tolerance?.tone === 'ok' || tolerance?.tone === 'held') return true;
+  return tolerance?.tone === 'warn' || tolerance?.tone === 'fail' ? false : null;
+}

@@ -1,0 +1,13 @@
+import { type ScrapedCluster, whileCurrent } from './clusterMetrics.ts';
+import type { Metric } from './metric.ts';
+
+/** The metrics of a cluster's storages, Ceph, replication and backups. */
+export const storageMetrics: readonly Metric<ScrapedCluster>[] = [
+  {
+    name: 'proxbox_storage_used_ratio',
+    help: 'Usage of the storage, from 0 to 1. The node is empty for a shared storage.',
+    samples: whileCurrent(({ list }) =>
+      list('storages').map(({ name, node, usedRatio }) => [{ storage: name, node: node ?? '' }, usedRatio]),
+    ),
+  },
+];
