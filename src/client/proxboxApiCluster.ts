@@ -82,6 +82,8 @@ export function toCluster(
     missingPrivileges: [],
     failedBackups: null,
     unaskedStops: [],
+    unexplainedStops: [],
+    taskListError: null,
     missedStarts: [],
     failedReplications: null,
     lateReplications: null,

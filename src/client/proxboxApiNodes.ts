@@ -91,6 +91,7 @@ export function toNodes(
         zfsCacheBytes: null,
         diskHealth: null,
         lostSinceMs: member.online === false ? (previous?.lostSinceMs ?? nowMs) : null,
+        shutdownSinceMs: null,
         lastOnlineMs:
           member.online === false
             ? previous?.online === true

@@ -140,6 +140,8 @@ export function buildCluster(key = 'prod', overrides: ClusterOverrides = {}): Cl
     missingPrivileges: [],
     failedBackups: [],
     unaskedStops: [],
+    unexplainedStops: [],
+    taskListError: null,
     missedStarts: [],
     failedReplications: null,
     lateReplications: null,
@@ -191,6 +193,7 @@ export function buildNode(name = 'pve1', overrides: Partial<ClusterNode> = {}): 
     diskHealth: null,
     lostSinceMs: null,
     lastOnlineMs: null,
+    shutdownSinceMs: null,
     storages: null,
     ...overrides,
   };

@@ -11,6 +11,7 @@ import { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
 import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import { toClusterTasks } from '../history/taskEvents.ts';
 import { buildRecords } from '../model/buildRecords.ts';
+import type { RoundResults } from '../model/clusterParts.ts';
 import {
   applyRound,
   type ClusterParts,
@@ -31,9 +32,11 @@ import { FreshnessTracker } from './freshnessTracker.ts';
 import { LoadBalancerDetector } from './loadBalancerDetector.ts';
 import { LocalResourceTracker } from './localResourceTracker.ts';
 import { MissedStartDetector } from './missedStartDetector.ts';
+import { PartitionFilter } from './partitionFilter.ts';
 import { reportedQuorum } from './reportedQuorum.ts';
 import { quorumSections, RoundReads } from './roundReads.ts';
 import { SerialQueue } from './serialQueue.ts';
+import { ShutdownDetector } from './shutdownDetector.ts';
 import { toFleetError } from './toFleetError.ts';
 
 /** Lists that rarely change are read once in this many rounds. */
@@ -63,6 +66,15 @@ const probeTimeoutMs = 1_000;
 /** How long the results of background reads are collected before they are published together. */
 const rebuildDelayMs = 250;
 
+/** How often a list is requested in one round while a load balancer sends it to the side of a split without quorum. */
+const maxAttemptsPerList = 4;
+
+/** How long the news of an offline node waits for the task list, which shows whether the node was shut down. */
+const taskListTimeoutMs = 500;
+
+/** The call that reboots or shuts down a node. */
+const nodePowerPath = /^\/nodes\/([^/]+)\/status$/;
+
 export interface CollectorEvents {
   /** The records changed during a round, or afterward when a late list arrived. */
   readonly changed: () => void;
@@ -87,6 +99,8 @@ export class ClusterCollector {
   readonly freshness: FreshnessTracker;
   readonly #missedStarts: MissedStartDetector;
   readonly #loadBalancer: LoadBalancerDetector;
+  readonly #partitions: PartitionFilter;
+  readonly #shutdowns = new ShutdownDetector();
   readonly #queue: SerialQueue;
   readonly #clock: Clock;
   readonly #clockJumps: ClockJumpDetector;
@@ -133,6 +147,20 @@ export class ClusterCollector {
     this.disks = new DiskHealthTracker({ get, clock, changed: () => this.#scheduleRebuild() });
     this.#missedStarts = new MissedStartDetector(this.guestConfigs);
     this.#loadBalancer = new LoadBalancerDetector(clock);
+    this.#partitions = new PartitionFilter(clock, intervalMs);
+    reader.onDidRead(({ list, result }) => {
+      if (list !== 'tasks') return;
+      this.metadata.recordTaskListError(result.state === 'failed' ? result.error : null, clock.now());
+      if (result.state === 'read') this.#shutdowns.recordTasks(toClusterTasks(result.rows), clock.now());
+    });
+    reader.endpoints.onDidWrite((path) => {
+      const node = nodePowerPath.exec(path)?.[1];
+      if (node === undefined) return;
+      this.#shutdowns.recordRequest(decodeURIComponent(node), clock.now());
+      // The node may be the only address, and stop responding before the next round.
+      this.#records = this.#build();
+      events.changed();
+    });
     this.metadata = new ClusterMetadata({
       get,
       clock,
@@ -308,6 +336,9 @@ export class ClusterCollector {
     const version =
       isFullRound && (isFirst ? this.#readVersion() : this.#queue.run(() => this.#readVersion()));
     const reads = await quorumRead;
+    const tasks = this.#hasNodeLeftUnannounced(reads.results)
+      ? waitWithTimeout(this.reader.read('tasks'), this.#clock, taskListTimeoutMs)
+      : null;
     const privileges = this.metadata.readDue();
     // The first round waits for the privileges, because an empty list is ambiguous without them.
     await waitWithTimeout(
@@ -315,6 +346,7 @@ export class ClusterCollector {
       this.#clock,
       publishDelayMs,
     );
+    if (tasks !== null) await tasks;
     if (reads.pending.size > 0) {
       this.#applyResults(reads);
       this.#events.changed();
@@ -343,11 +375,8 @@ export class ClusterCollector {
    */
   async #readQuorum(names: readonly SectionName[]): Promise<RoundReads> {
     const { endpoints } = this.reader;
-    const read = <Name extends SectionName>(name: Name): Promise<SectionResult<Name>> =>
-      this.#queue.run(async () => {
-        const result = await this.reader.read(name);
-        return result.state === 'read' ? { state: 'read', parsed: result.parsed } : result;
-      }, this.reader.timing(name).typicalMs);
+    const read = <Name extends SectionName>(name: Name): Promise<SectionResult<Name> | undefined> =>
+      this.#queue.run(() => this.#readList(name), this.reader.timing(name).typicalMs);
     for (let isLastAttempt = false; ; isLastAttempt = true) {
       const { source } = endpoints;
       const reads = new RoundReads(names, read);
@@ -358,6 +387,29 @@ export class ClusterCollector {
       }
       if (isLastAttempt || endpoints.source === source) return reads;
     }
+  }
+
+  /** Reads a list. Resolves with `undefined` if only the side of a split cluster without quorum responded. */
+  async #readList<Name extends SectionName>(name: Name): Promise<SectionResult<Name> | undefined> {
+    const { endpoints } = this.reader;
+    for (let attempt = 0; attempt < maxAttemptsPerList; attempt += 1) {
+      const response = await this.reader.read(name);
+      if (response.state !== 'read') return response;
+      const result = { state: 'read', parsed: response.parsed } as const;
+      if (this.#partitions.accepts(endpoints.preferredUrl, { [name]: result })) return result;
+    }
+    return undefined;
+  }
+
+  /** Whether the status shows a node as offline that was online, with no sign of a shutdown so far. */
+  #hasNodeLeftUnannounced({ status }: RoundResults): boolean {
+    if (status?.state !== 'read') return false;
+    return status.parsed.rows.some(
+      ({ name, online }) =>
+        online === false &&
+        this.#records.nodes.some((node) => node.name === name && node.online === true) &&
+        this.#shutdowns.sinceMs(name ?? '') === null,
+    );
   }
 
   /** Marks overdue lists as failed, so that their old rows are not shown as current. */
@@ -379,9 +431,8 @@ export class ClusterCollector {
     this.#compensateClockJump();
     const nowMs = this.#clock.now();
     const results = reads.drain();
-    const { endpoints } = this.reader;
-    this.#loadBalancer.recordQuorum(endpoints.describe()[endpoints.preferredIndex]?.url ?? '', results);
     this.#parts = applyRound(this.#parts, results, nowMs);
+    if (results.status?.state === 'read') this.#shutdowns.recordMembers(this.#parts, nowMs);
     this.#loadBalancer.recordGuests(this.#parts.guests ?? []);
     const outcome = this.#evaluate(nowMs, reads.pending);
     this.#records = this.#build();
@@ -440,7 +491,7 @@ export class ClusterCollector {
 
   #build(): FleetRecords {
     const { endpoints } = this.reader;
-    const conflictingViews = this.#loadBalancer.conflictingViews;
+    const conflictingViews = this.#partitions.conflictingViews;
     const records = buildRecords(
       this.#parts,
       {
@@ -451,7 +502,7 @@ export class ClusterCollector {
           ...endpoints.views.filter(({ node }) => !conflictingViews.some((view) => view.node === node)),
           ...conflictingViews,
         ],
-        isSinglePartition: conflictingViews.length === 0,
+        shutdownSinceMs: (node) => this.#shutdowns.sinceMs(node),
         endpoints: endpoints.describe(),
         freshness: this.freshness.toRecord(this.#intervalMs()),
         duplicateOf: this.#duplicateOf,
@@ -461,7 +512,12 @@ export class ClusterCollector {
       },
       this.#records,
     );
-    this.metadata.stops.observe(records.guests, this.#clock.now(), this.#parts.sections.resources.readAtMs);
+    this.metadata.stops.observe(
+      records.guests,
+      this.#clock.now(),
+      this.#parts.sections.resources.readAtMs,
+      records.nodes,
+    );
     return records;
   }
 }

@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import type { FleetError } from '../../contract/model/fleetError.ts';
 import {
   fingerprintsByNode,
   type NodeCertificates,
@@ -45,6 +46,7 @@ export class ClusterMetadata {
   readonly #privileges: SlowPoller<Privileges>;
   readonly #certificates: SlowPoller<NonNullable<KnownMetadata['certificates']>>;
 
+  #taskListError: FleetError | null = null;
   readonly #localNode: ClusterMetadataOptions['localNode'];
 
   constructor({ get, clock, localNode, guests }: ClusterMetadataOptions) {
@@ -100,6 +102,8 @@ export class ClusterMetadata {
       certificates: this.#certificates.value,
       failedBackups: this.#backups.failed,
       unexpectedStops: this.stops.list,
+      unexplainedStops: this.stops.pending,
+      taskListError: this.#taskListError,
     };
   }
 
@@ -111,6 +115,13 @@ export class ClusterMetadata {
     if (this.#privileges.value?.missingReadPrivileges.some(({ part }) => part === 'tasks') === true) return;
     void this.#backups.update(tasks);
     this.stops.evaluate(tasks, nowMs);
+  }
+
+  /** Records why the task list cannot be read, or with `null` that it can. */
+  recordTaskListError(error: FleetError | null, nowMs: number): void {
+    // A server that does not implement the list, such as a filtering proxy, is not failing.
+    const isFailure = error !== null && error.httpStatus !== 501 && error.httpStatus !== 404;
+    this.#taskListError = isFailure ? { ...error, sinceMs: this.#taskListError?.sinceMs ?? nowMs } : null;
   }
 
   /** Reads whatever is due. Resolves when the privileges are read, because they determine what an empty list means. */

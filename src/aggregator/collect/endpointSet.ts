@@ -1,5 +1,6 @@
 import { ActivityCounter } from '../../base/activityCounter.ts';
 import type { Clock } from '../../base/clock.ts';
+import { Emitter } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { ClusterEndpoint, QuorumView } from '../../contract/model/cluster.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
@@ -70,6 +71,9 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   /** Paths that fail at every address, with the end of their failover backoff on the monotonic clock. */
   readonly #failingPaths = new Map<string, { readonly failures: number; readonly untilMs: number }>();
   #changedAtMs = Number.NEGATIVE_INFINITY;
+  readonly #written = new Emitter<string>();
+  /** Fires with the path of each write that Proxmox has accepted. */
+  readonly onDidWrite = this.#written.event;
   /**
    * The client for code that changes the cluster. That code polls until its change completes, so each read
    * invalidates cached responses. Only these responses keep secrets in notes and comments, because a change must
@@ -124,8 +128,10 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   }
 
   /** Sends a write to the preferred endpoint. It fails over only if the write certainly had no effect. */
-  write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown> {
-    return this.#sendWrite(path, (endpoint) => endpoint.write(method, path, params));
+  async write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown> {
+    const data = await this.#sendWrite(path, (endpoint) => endpoint.write(method, path, params));
+    this.#written.fire(path);
+    return data;
   }
 
   [sendDestroy](path: string): Promise<unknown> {
@@ -183,6 +189,10 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
 
   get count(): number {
     return this.#addresses.length;
+  }
+
+  get preferredUrl(): string {
+    return this.#preferred.config.url;
   }
 
   get preferredIndex(): number {

@@ -14,10 +14,10 @@ export class RoundReads {
   #results: RoundResults = {};
   #onLate: ((name: SectionName) => void) | null = null;
 
-  /** @param read never rejects. */
+  /** @param read never rejects. It resolves with `undefined` for a response that must not be used. */
   constructor(
     names: readonly SectionName[],
-    read: <Name extends SectionName>(name: Name) => Promise<SectionResult<Name>>,
+    read: <Name extends SectionName>(name: Name) => Promise<SectionResult<Name> | undefined>,
   ) {
     this.#pending = new Set(names);
     const reads = names.map(async (name) => {

@@ -1,4 +1,5 @@
 import type { Guest } from '../../contract/model/guest.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
 import { explainsStop, taskListDelayMs, type UnexpectedStop } from '../../contract/model/unexpectedStop.ts';
 import type { ClusterTask } from '../history/historyStore.ts';
 import { shiftBy } from '../model/shiftTimestamps.ts';
@@ -13,6 +14,9 @@ const listedTasksPerNode = 25;
 
 /** Allows for a guest that is still reported as stopped after a backup, and for clock skew. */
 const backupMarginMs = 60_000;
+
+/** How long Proxmox may list a guest as running after it has stopped. */
+const statusLagMs = 30_000;
 
 interface Stop extends UnexpectedStop {
   readonly node: string | null;
@@ -38,6 +42,9 @@ export class UnexpectedStopDetector {
   readonly #runningSince = new Map<number, number>();
   readonly #stops = new Map<number, Stop>();
   #previousGuests: readonly Guest[] = [];
+  #offlineNodes: ReadonlySet<string | null> = new Set();
+  /** When each listed task was first seen finished, by UPID. This does not depend on the clocks of the nodes. */
+  #finishedMs: ReadonlyMap<string, number> = new Map();
   /** The times of the last two reads of the guest list. */
   #readAtMs: number | null = null;
   #previousReadMs: number | null = null;
@@ -48,18 +55,35 @@ export class UnexpectedStopDetector {
       .map(({ vmid, sinceMs }) => ({ vmid, sinceMs }));
   }
 
+  /** The VMIDs of the guests that have stopped, for which it is not known yet whether a task requested that. */
+  get pending(): readonly number[] {
+    return [...this.#stops.values()].filter(({ isConfirmed }) => !isConfirmed).map(({ vmid }) => vmid);
+  }
+
   /**
    * Processes the current guests. Unchanged guests must be the same objects as before.
    *
    * @param readAtMs when Proxmox reported them, or `null` if it never has.
    */
-  observe(guests: readonly Guest[], nowMs: number, readAtMs: number | null): void {
+  observe(
+    guests: readonly Guest[],
+    nowMs: number,
+    readAtMs: number | null,
+    nodes: readonly Pick<ClusterNode, 'name' | 'online'>[] = [],
+  ): void {
     const seen = this.#previousGuests;
+    const offline = new Set<string | null>(
+      nodes.filter(({ online }) => online === false).map(({ name }) => name),
+    );
+    const wasOffline = this.#offlineNodes;
+    this.#offlineNodes = offline;
+    const hasMembershipChanged =
+      offline.size !== wasOffline.size || [...offline].some((name) => !wasOffline.has(name));
     if (readAtMs !== this.#readAtMs) this.#previousReadMs = this.#readAtMs;
     this.#readAtMs = readAtMs;
     this.#previousGuests = guests;
     guests.forEach((guest, index) => {
-      if (guest !== seen[index]) this.#observeGuest(guest, nowMs);
+      if (hasMembershipChanged || guest !== seen[index]) this.#observeGuest(guest, nowMs);
     });
     if (this.#stops.size === 0 || guests.length === seen.length) return;
     const existing = new Set(guests.map(({ vmid }) => vmid));
@@ -68,9 +92,15 @@ export class UnexpectedStopDetector {
 
   /** Discards stops that a task explains, whether it stopped the guest or its whole node, and confirms the others. */
   evaluate(tasks: readonly ClusterTask[], nowMs: number): void {
+    const before = this.#finishedMs;
+    this.#finishedMs = new Map(
+      tasks.flatMap(({ upid, endMs }) => (endMs === null ? [] : [[upid, before.get(upid) ?? nowMs]])),
+    );
     for (const stop of this.#stops.values()) {
       const seen = { ...stop, atMs: stop.sinceMs };
-      const stopTasks = tasks.filter((task) => explainsStop(task, seen, nowMs));
+      const stopTasks = tasks.filter(
+        (task) => explainsStop(task, seen, nowMs) && !this.#hasRunSince(task, stop),
+      );
       // A backup restores the guest's previous state. It temporarily runs a stopped VM to read its disks.
       const wasRequested = stopTasks.some(
         ({ type, startMs }) =>
@@ -99,8 +129,19 @@ export class UnexpectedStopDetector {
         unlockedSinceMs: shift(stop.unlockedSinceMs),
       });
     for (const [vmid, sinceMs] of this.#runningSince) this.#runningSince.set(vmid, sinceMs + byMs);
+    this.#finishedMs = new Map([...this.#finishedMs].map(([upid, atMs]) => [upid, atMs + byMs]));
     this.#readAtMs = shift(this.#readAtMs);
     this.#previousReadMs = shift(this.#previousReadMs);
+  }
+
+  /** Whether a guest was seen running well after a task had ended, so that the task did not stop it. */
+  #hasRunSince({ upid, type, endMs, status }: ClusterTask, { afterMs, runningSinceMs }: Stop): boolean {
+    if (endMs === null || afterMs === null) return false;
+    if (type === 'vzdump' && endMs + backupMarginMs < afterMs) return true;
+    const finishedMs = this.#finishedMs.get(upid) ?? afterMs;
+    // A guest can still obey a shutdown request after its task has timed out.
+    const isPending = type.endsWith('shutdown') && status !== 'OK' && runningSinceMs < finishedMs;
+    return !isPending && finishedMs + statusLagMs < afterMs;
   }
 
   /** Guests on an unresponsive node keep their last known state. */
@@ -124,6 +165,9 @@ export class UnexpectedStopDetector {
         unlockedSinceMs,
         isConfirmed: false,
       });
+    } else if (this.#offlineNodes.has(node) && lastMs !== undefined) {
+      // Proxmox repeats the last status of a guest on an offline node for minutes.
+      if (lastMs === null) this.#running.set(vmid, this.#previousReadMs);
     } else if (status !== null && status !== 'unknown') {
       if (lastMs === undefined) this.#runningSince.set(vmid, nowMs);
       this.#running.set(vmid, null);

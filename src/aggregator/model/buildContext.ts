@@ -22,6 +22,8 @@ export interface KnownMetadata {
   } | null;
   readonly failedBackups: readonly FailedBackup[] | null;
   readonly unexpectedStops: readonly UnexpectedStop[];
+  readonly unexplainedStops: readonly number[];
+  readonly taskListError: FleetError | null;
   readonly missedStarts: readonly number[];
 }
 
@@ -31,6 +33,8 @@ export const emptyMetadata: KnownMetadata = {
   certificates: null,
   failedBackups: null,
   unexpectedStops: [],
+  unexplainedStops: [],
+  taskListError: null,
   missedStarts: [],
 };
 
@@ -48,8 +52,8 @@ export interface BuildContext {
   readonly nowMs: number;
   readonly pveVersion: string | null;
   readonly views: readonly QuorumView[];
-  /** Whether all responses came from the same side of a split cluster. */
-  readonly isSinglePartition?: boolean;
+  /** Returns when a node started to shut down cleanly, or `null`. */
+  readonly shutdownSinceMs?: (node: string) => number | null;
   readonly endpoints: readonly ClusterEndpoint[];
   readonly freshness: {
     readonly lastSuccessMs: number | null;

@@ -75,7 +75,7 @@ export type SectionResult<Name extends SectionName = SectionName> =
   | Exclude<ListResult<Name>, { readonly state: 'read' }>;
 
 /** The results of one round. Lists that were not requested are absent. */
-export type RoundResults = { readonly [Name in SectionName]?: SectionResult<Name> };
+export type RoundResults = { readonly [Name in SectionName]?: SectionResult<Name> | undefined };
 
 /** The sections whose rows are all of one kind. */
 type UniformSection = Exclude<SectionName, 'resources'>;
@@ -223,6 +223,7 @@ export function configVersion(status: ClusterParts['status']): number | null {
 }
 
 function failedSection(before: Section, error: FleetError, nowMs: number): Section {
-  const sinceMs = before.error?.code === error.code ? before.error.sinceMs : nowMs;
+  // The failure continues even if its cause changes, as with a list that alternately times out and returns an error.
+  const sinceMs = before.error?.sinceMs ?? nowMs;
   return { ...before, state: 'failed', error: { ...error, sinceMs } };
 }

@@ -34,10 +34,7 @@ export function buildCluster(
     quorum: computeQuorum({
       mode: quorumMode(parts),
       ...quorumFlags(parts),
-      answeringNode:
-        context.isSinglePartition === false
-          ? null
-          : (quorumRow?.node ?? nodes.find((node) => node.local === true)?.name ?? null),
+      answeringNode: quorumRow?.node ?? nodes.find((node) => node.local === true)?.name ?? null,
       members: quorumMembers(parts),
       device: quorumDevice(parts),
       views: context.views,
@@ -53,6 +50,8 @@ export function buildCluster(
     failedBackups: context.metadata.failedBackups === null ? null : [...context.metadata.failedBackups],
     unaskedStops: [...context.metadata.unexpectedStops],
     missingPrivileges: [...context.metadata.missingPrivileges],
+    unexplainedStops: [...context.metadata.unexplainedStops],
+    taskListError: context.metadata.taskListError,
     missedStarts: [...context.metadata.missedStarts],
     failedReplications: context.localResources.failed == null ? null : [...context.localResources.failed],
     lateReplications: context.localResources.late == null ? null : [...context.localResources.late],

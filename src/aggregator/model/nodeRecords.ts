@@ -62,6 +62,7 @@ export function buildNodes(
       sslFingerprint: row?.ssl_fingerprint ?? context.metadata.certificates?.byNode.get(name) ?? null,
       lostSinceMs: member.online === false ? (known?.lostSinceMs ?? context.nowMs) : null,
       lastOnlineMs: member.online === false ? lastOnlineMs(known, previous) : null,
+      shutdownSinceMs: context.shutdownSinceMs?.(name) ?? null,
       storages: storages === null ? null : withKnownAvailability(storages.get(name) ?? [], row),
       diskHealth: disks?.health ?? null,
     };

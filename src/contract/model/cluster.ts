@@ -199,6 +199,10 @@ export const clusterSchema = z.object({
   failedBackups: z.array(failedBackupSchema).nullable().catch(null).default(null),
   /** Unexpected stops: guests that stopped without a task that requested it. */
   unaskedStops: lenientRows(unexpectedStopSchema),
+  /** VMIDs of guests that have stopped, for which the task list has not yet shown whether that was requested. */
+  unexplainedStops: z.array(z.number()).catch([]).default([]),
+  /** Why the task list cannot be read; `null` if it can. */
+  taskListError: nullableError,
   /** VMIDs of guests that should have started at boot and are off, although they were not stopped since. */
   missedStarts: z.array(z.number()).catch([]).default([]),
   /** Failing replication jobs. `null` until their status has been loaded. */

@@ -63,6 +63,11 @@ export const clusterNodeSchema = z.object({
   /** When the aggregator last saw it online before that; `null` while online, and when it never saw it online. */
   lastOnlineMs: lenientNumber,
   /**
+   * When the node started to shut down or reboot, in epoch milliseconds, according to its `stopall` task or a request
+   * of the aggregator. A bulk shutdown runs the same task, so this is conclusive only once the node is offline.
+   */
+  shutdownSinceMs: lenientNumber,
+  /**
    * The node's storages, sorted by name. `null` if no storage of the cluster was reported (not loaded, or no
    * privilege). A storage that only other nodes report does not exist on this one.
    */

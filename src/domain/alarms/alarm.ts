@@ -70,6 +70,8 @@ export interface Alarm {
   readonly timedCondition?: TimedText;
   /** The start of the condition, in epoch milliseconds on the local clock; `null` if unknown. */
   readonly sinceMs: number | null;
+  /** How long the condition must last before the alarm is raised. Default: it is raised at once. */
+  readonly delayMs?: number;
   /** Whether the condition already existed when it was first observed, so that it may have started before `sinceMs`. */
   readonly mayBeOlder?: boolean;
   /** The impact in a few words, such as "11 guests down"; `null` if none is known. */

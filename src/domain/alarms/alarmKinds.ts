@@ -86,6 +86,8 @@ const definitions = {
     scope: 'cluster',
     notification: { kind: 'reading', settleMs: 60_000 },
   },
+  // The list of guests and storages cannot be read, or lacks the status of some guests.
+  statusUnavailable: { scope: 'cluster', notification: { kind: 'reading', settleMs: 0 } },
   resourceError: { ...guestDown, notification: { kind: 'resource', settleMs: 2_000 } },
   resourceStuck: { ...guestDown, notification: { kind: 'resource', settleMs: 0 } },
   // A guest is paused by a storage error or an internal error.
@@ -94,6 +96,8 @@ const definitions = {
   guestOff: { ...guestDown, notification: { kind: 'resource', settleMs: 60_000 } },
   // A node is rebooting, shut down cleanly, or off for maintenance.
   plannedOutage: { isInformational: true, escalates: true, hasGuestsDown: true },
+  // A node keeps leaving and rejoining its cluster.
+  nodeFlapping: { isUrgentWarning: true, notification: { kind: 'node', settleMs: 0 } },
   storageFull: {
     escalates: true,
     isUrgentWarning: true,
@@ -111,6 +115,8 @@ const definitions = {
   aggregator: { isUrgentWarning: true },
   // Part of the HA status could not be loaded.
   partUnread: { channelSettleMs: 60_000 },
+  // The task list cannot be read.
+  tasksUnavailable: { channelSettleMs: 0 },
   backupFailed: { isUrgentWarning: true, notification: { kind: 'backup', settleMs: 5_000 } },
   replicationFailed: { isUrgentWarning: true, notification: { kind: 'backup', settleMs: 5_000 } },
   // HA is disarmed or on standby.
@@ -143,7 +149,7 @@ const definitions = {
   finding: { isRisk: true, isPersistent: true, isInformational: true },
   // The cluster cannot tolerate a node failure.
   noSpare: { isRisk: true, isPersistent: true, isInformational: true },
-  connection: { isRisk: true, isUrgentWarning: true, scope: 'cluster' },
+  connection: { isRisk: true, isUrgentWarning: true, scope: 'cluster', channelSettleMs: 30_000 },
 } as const satisfies Record<string, AlarmKindDefinition>;
 
 export type AlarmKind = keyof typeof definitions;

@@ -5,6 +5,7 @@ import { toFleetId } from '../model/fleetIds.ts';
 import type { ModelChange } from '../model/modelChange.ts';
 import { Acknowledgements } from './acknowledgements.ts';
 import { type Alarm, isRisk } from './alarm.ts';
+import { AlarmDelays } from './alarmDelays.ts';
 import { type AlarmKind, alarmKind } from './alarmKinds.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { sortAlarms, sortClusters } from './alarmOrder.ts';
@@ -16,9 +17,6 @@ import { reportedClusterAlarms, reportedServerAlarms } from './reportedAlarms.ts
 import { sharedAcknowledgements } from './sharedAcknowledgements.ts';
 import { findSilence } from './silences.ts';
 
-/** High load must last at least this long to raise an alarm. */
-const minOverloadMs = 2 * 60_000;
-
 /**
  * Holds the alarms of all clusters, and updates them only for clusters that changed. It uses the alarms that a server
  * reports, and evaluates the rules for all other clusters.
@@ -28,8 +26,7 @@ export class AlarmRegistry {
   readonly #source: AlarmSource;
   readonly #clock: Clock;
   readonly #cache = new Map<string, readonly Alarm[]>();
-  /** When each node became overloaded, by cluster id and alarm id. */
-  readonly #overloadStarts = new Map<string, ReadonlyMap<string, number>>();
+  readonly #delays = new AlarmDelays();
   #order: { readonly entries: readonly ClusterEntry[]; readonly ordered: readonly ClusterEntry[] } | null =
     null;
   /** When each alarm was first seen, by cluster id and alarm id. Used if Proxmox reports no start time. */
@@ -67,6 +64,11 @@ export class AlarmRegistry {
   /** Returns the last result of {@link forCluster}; `undefined` if the cluster has changed since. */
   cached(clusterId: string): readonly Alarm[] | undefined {
     return this.#cache.get(clusterId);
+  }
+
+  /** Whether the condition of an alarm holds, but has not lasted long enough to raise it. */
+  isDelayed(clusterId: string, alarmId: string): boolean {
+    return this.#delays.isDelayed(clusterId, alarmId);
   }
 
   /** Sorts clusters for display: real ones before simulated ones, then by their most severe alarm. The sort is stable. */
@@ -112,7 +114,7 @@ export class AlarmRegistry {
       for (const id of ids) this.#cache.delete(this.#source.clusterIdOf(id) ?? id);
     for (const id of removed) {
       this.#firstSeen.delete(id);
-      this.#overloadStarts.delete(id);
+      this.#delays.delete(id);
       this.#lastReachableAlarms.delete(id);
     }
   }
@@ -138,23 +140,6 @@ export class AlarmRegistry {
       acknowledged:
         this.acknowledgements.find(alarm, shared, nowMs) ?? findSilence(this.#source, entry, alarm, nowMs),
     }));
-  }
-
-  /** Drops load alarms that have not lasted long enough, and sets the start time of the others. */
-  #dropBriefOverloads(clusterId: string, found: readonly Alarm[]): Alarm[] {
-    const before = this.#overloadStarts.get(clusterId);
-    const nowMs = this.#clock.now();
-    const overloadStarts = new Map(
-      found
-        .filter(({ kind }) => kind === 'nodeExhausted')
-        .map(({ id }) => [id, Math.min(before?.get(id) ?? nowMs, nowMs)]),
-    );
-    this.#overloadStarts.set(clusterId, overloadStarts);
-    return found.flatMap((alarm) => {
-      const sinceMs = overloadStarts.get(alarm.id);
-      if (sinceMs === undefined) return [alarm];
-      return nowMs - sinceMs >= minOverloadMs ? [{ ...alarm, sinceMs }] : [];
-    });
   }
 
   /**

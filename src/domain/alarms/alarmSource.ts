@@ -3,7 +3,8 @@ import type { ClusterContext, LastKnownReason } from '../model/clusterContext.ts
 import type { EvaluationErrors } from '../model/evaluationErrors.ts';
 import type { Health } from '../model/health.ts';
 import type { JoinedRecords } from '../model/joinedRecords.ts';
-import type { NodeOutage } from '../model/nodeOutages.ts';
+import type { NodeDepartures } from '../model/nodeDepartures.ts';
+import type { NodeOutage, NodeShutdown } from '../model/nodeOutages.ts';
 import type { FailureTolerance } from '../states/failureTolerance.ts';
 
 /** The part of the fleet model that the alarm rules read. */
@@ -16,6 +17,8 @@ export interface AlarmSource extends JoinedRecords {
   failureTolerance(clusterId: string): FailureTolerance | undefined;
   health(id: string): Health | undefined;
   outageOf(nodeId: string): NodeOutage | undefined;
+  nodeShutdown(nodeId: string): NodeShutdown | undefined;
+  departuresOf(nodeId: string): NodeDepartures | undefined;
   /** Returns the names of the offline nodes. */
   offlineNodes(clusterId: string): string[];
 }

@@ -1,4 +1,5 @@
 import { compareNatural } from '../../base/text.ts';
+import { hasUnknownZfsCache, usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { isNearlyFull, nodesAtRisk } from '../../contract/model/storageRisk.ts';
 import { usageLevel } from '../../contract/model/thresholds.ts';
@@ -12,6 +13,7 @@ import { type Alarm, type AlarmGuest, clusterAlarm, fieldsFromState } from './al
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { capacityAlarmMessages as messages } from './capacityAlarmMessages.ts';
+import { expectedGuests } from './expectedGuests.ts';
 import { byVmid, namesOf } from './guestNames.ts';
 import { diskStorages } from './guestStorages.ts';
 
@@ -103,35 +105,38 @@ function guestsOn(
   return { guests: guests.sort(byVmid), unknownCount };
 }
 
+/** High load must last this long to raise an alarm. */
+const minOverloadMs = 2 * 60_000;
+
 /** Returns alarms for nodes that are out of memory or CPU. */
 export function loadAlarms({ source, entry }: AlarmContext): Alarm[] {
   const index = source.index(entry.id);
   return [...index.ids.node].sort(compareNatural).flatMap((id) => {
     const node = source.node(id);
     if (node === undefined || isNodeOffline(node) === true) return [];
-    const { cpuRatio, memoryBytes, maxMemoryBytes } = node;
-    const memory = memoryBytes === null || !maxMemoryBytes ? null : memoryBytes / maxMemoryBytes;
-    const memoryLevel = usageLevel(memory, entry.record.thresholds.memory);
+    const { cpuRatio, maxMemoryBytes } = node;
+    const usedBytes = usedMemoryBytes(node);
+    const memory = usedBytes === null || !maxMemoryBytes ? null : usedBytes / maxMemoryBytes;
+    const levels = entry.record.thresholds.memory;
+    // The usage may consist mostly of a ZFS cache that shrinks on demand.
+    const memoryLevel = usageLevel(memory, hasUnknownZfsCache(node) ? { ...levels, critical: null } : levels);
     const cpuLevel = usageLevel(cpuRatio, entry.record.thresholds.cpu);
     const level = cpuLevel === 'critical' ? cpuLevel : (memoryLevel ?? cpuLevel);
     if (level === null) return [];
     const isOutOfMemory = memoryLevel === level;
-    const guests = [...index.guestsOn(node.name)].flatMap((guestId) => {
-      const guest = source.guest(guestId);
-      if (guest === undefined || guest.template || guest.status === 'stopped') return [];
-      return { id: guestId, ...namesOf(guest) };
-    });
+    const guests = expectedGuests({ source, entry }, [node.name]);
     return [
       clusterAlarm(entry, {
         kind: 'nodeExhausted',
         tone: level === 'critical' ? 'fail' : 'warn',
         icon: 'dashboard',
+        delayMs: minOverloadMs,
         recordId: id,
         subject: nameText(node.name),
         // The usage is omitted, because it would change the headline with every update.
         condition: isOutOfMemory ? messages.outOfMemory : messages.cpuOverloaded,
         impact: alarmMessages.guestsAffected.message({ count: guests.length }),
-        guests: guests.sort(byVmid),
+        guests,
         explanation: isOutOfMemory ? messages.outOfMemoryExplanation() : messages.cpuOverloadedExplanation(),
         nextStep: messages.migrateGuests(),
         // Given a node, the command opens a picker with that node's guests.

@@ -5,9 +5,10 @@ import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { loadAlarms, storageAlarms } from './capacityAlarms.ts';
-import { connectivityAlarms, incompleteDataAlarms } from './connectivityAlarms.ts';
+import { connectivityAlarms } from './connectivityAlarms.ts';
 import { guestAlarms } from './guestAlarms.ts';
-import { nodeAlarms } from './nodeAlarms.ts';
+import { missingDataAlarms } from './missingDataAlarms.ts';
+import { flappingAlarms, nodeAlarms } from './nodeAlarms.ts';
 import { plannedOutageAlarms } from './plannedOutageAlarms.ts';
 import { quorumAlarms, voteAlarms } from './quorumAlarms.ts';
 import { riskAlarms } from './riskAlarms.ts';
@@ -22,7 +23,7 @@ const currentDataRules = [
   guestAlarms,
   storageAlarms,
   loadAlarms,
-  incompleteDataAlarms,
+  missingDataAlarms,
   backupAlarms,
   replicationAlarms,
   certificateAlarms,
@@ -42,6 +43,7 @@ export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: num
   const rules = [
     quorumAlarms,
     connectivityAlarms,
+    flappingAlarms,
     ...(input?.context.lastKnown === null ? currentDataRules : []),
   ];
   const alarms =

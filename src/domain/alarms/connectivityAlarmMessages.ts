@@ -16,6 +16,17 @@ export const connectivityAlarmMessages = defineMessages('connectivityAlarm', {
   haResourcesUnknown: '{count} HA {count:resource|resources} unknown',
   haResourcesUnknownExplanation: 'The state of these HA resources was not reported.',
   haIncompleteNextStep: 'Refresh. If this persists, see the Proxbox log.',
+  statusUnavailable: 'Guest and storage status unavailable',
+  statusUnavailableExplanation:
+    'The list of guests and storages cannot be read, so stopped guests and full storages are not detected. {error}',
+  statusUnavailableNextStep: 'Check pveproxy, pvestatd and pve-cluster on the connected node.',
+  guestStatusIncomplete: 'Guest status incomplete',
+  guestsWithoutStatusExplanation: 'Proxmox reports no usable status for these guests, so they may be down.',
+  grantPrivilege: 'Grant the missing privilege to the token.',
+  tasksUnavailable: 'Task list unavailable',
+  tasksUnavailableExplanation:
+    'The task list cannot be read, so crashed guests and failed backups are not detected. {error}',
+  unexplainedStops: '{count} {count:guest|guests} stopped for an unknown reason',
   noResponse: 'No response',
   noResponseExplanation: 'The server has not responded yet, so its clusters are unknown.',
   clustersNotMonitored: 'clusters not monitored',

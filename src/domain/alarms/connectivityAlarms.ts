@@ -1,24 +1,25 @@
 import { formatTime } from '../../base/formatTime.ts';
-import type { Message } from '../../base/messageCatalog.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { ActionButton } from '../../contract/panels.ts';
-import { defaultTimedText } from '../../contract/timedText.ts';
+import { defaultTimedText, timedText } from '../../contract/timedText.ts';
 import type { ModelConnection } from '../model/connectedRecords.ts';
-import { describeMissingSections } from '../model/missingSections.ts';
+import { plannedOutageMs } from '../model/nodeOutages.ts';
 import { failureState } from '../states/failureStates.ts';
 import { connectionStateView, isRejection } from '../states/freshnessStates.ts';
 import { stateMessages } from '../states/stateMessages.ts';
 import { explainFleetError } from '../text/errorText.ts';
-import { type Alarm, alarmTextFields, clusterAlarm, labelMessage } from './alarm.ts';
+import { nameText } from '../text/labels.ts';
+import { type Alarm, type AlarmDetails, alarmTextFields, clusterAlarm, labelMessage } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import { haSummaryRoute, refreshButton } from './bannerParts.ts';
+import { haSummaryRoute } from './bannerParts.ts';
 import { connectivityAlarmMessages as messages } from './connectivityAlarmMessages.ts';
+import { expectedGuests } from './expectedGuests.ts';
+import { briefFailureMs } from './missingDataAlarms.ts';
+import { nodeAlarmMessages } from './nodeAlarmMessages.ts';
 
 /** How long the first request may take before the server counts as unresponsive. */
 const firstResponseTimeoutMs = 10_000;
-/** How long a list may fail before its data counts as unknown: two polls at the default interval. */
-const briefFailureMs = 10_000;
 
 /** The impact text for each last known quorum state. */
 const lastQuorumImpacts = {
@@ -41,7 +42,7 @@ export function connectivityAlarms(input: AlarmContext): Alarm[] {
   if (lastKnown === 'quorumUnknown') return [quorumUnknownAlarm(input)];
   const { error, consecutiveFailures } = record.freshness;
   const isFirstRead = lastKnown === 'neverRead' && error === null && consecutiveFailures === 0;
-  return isFirstRead ? [] : [unreachableAlarm(input, error, false)];
+  return isFirstRead ? [] : [plannedUnreachableAlarm(input, error) ?? unreachableAlarm(input, error, false)];
 }
 
 /** @param isServerFailure whether the connection to the server failed, rather than the server's connection to the cluster. */
@@ -50,7 +51,7 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
   const { readAtMs, freshness } = context;
   const { record, connection } = entry;
   const dataAgeNote = readAtMs === null ? '' : messages.dataFrom({ time: formatTime(readAtMs) });
-  const common = { impact: unknownGuestsImpact(input) ?? lastQuorumImpacts[record.quorum.state] };
+  const common = unknownGuests(input);
   if (error === null)
     return clusterAlarm(entry, {
       ...common,
@@ -106,16 +107,53 @@ function quorumUnknownAlarm(input: AlarmContext): Alarm {
     icon: 'question',
     condition: messages.quorumUnknown,
     sinceMs: failedSinceMs(input),
-    impact: unknownGuestsImpact(input),
+    ...unknownGuests(input),
     explanation: quorum.explanation,
     nextStep: quorum.nextStep ?? '',
     actions: [testButton(input.entry.connection)],
   });
 }
 
-function unknownGuestsImpact({ source, entry }: AlarmContext): Message | null {
-  const guests = source.index(entry.id).tallies.guest.total;
-  return guests === 0 ? null : messages.guestsUnknown.message({ count: guests });
+/** Returns the guests whose status is unknown, and the impact text that counts them. */
+function unknownGuests(input: AlarmContext): Pick<AlarmDetails, 'guests' | 'impact'> {
+  const guests = expectedGuests(input);
+  const { quorum } = input.entry.record;
+  const count = guests.length;
+  return {
+    guests,
+    impact: count === 0 ? lastQuorumImpacts[quorum.state] : messages.guestsUnknown.message({ count }),
+  };
+}
+
+/**
+ * Returns the alarm for a cluster that is unreachable because the connected node is rebooting or has shut down cleanly;
+ * `null` if there is another cause or the time limit has passed.
+ */
+function plannedUnreachableAlarm(input: AlarmContext, error: FleetError | null): Alarm | null {
+  const { source, entry, context, nowMs } = input;
+  const { readAtMs } = context;
+  if (readAtMs === null || nowMs < readAtMs || nowMs - readAtMs >= plannedOutageMs) return null;
+  if (error !== null && isRejection(error.code)) return null;
+  const nodeIds = [...source.index(entry.id).ids.node];
+  const id = nodeIds.find((nodeId) => source.node(nodeId)?.local === true);
+  const node = source.node(id ?? '');
+  if (id === undefined || node === undefined) return null;
+  if (source.nodeShutdown(id) === undefined && node.shutdownSinceMs === null) return null;
+  // Another configured node that is not expected to be offline should have responded.
+  if (entry.record.endpoints.some((endpoint) => endpoint.node !== null && endpoint.node !== node.name))
+    return null;
+  return clusterAlarm(entry, {
+    ...unknownGuests(input),
+    kind: 'plannedOutage',
+    tone: 'warn',
+    icon: 'debug-disconnect',
+    recordId: id,
+    condition: nodeAlarmMessages.plannedUnreachable,
+    timedCondition: timedText((age) => nodeAlarmMessages.plannedUnreachableWithAge({ age })),
+    sinceMs: readAtMs,
+    explanation: nodeAlarmMessages.plannedUnreachableExplanation({ node: nameText(node.name) }),
+    nextStep: nodeAlarmMessages.waitForNode(),
+  });
 }
 
 /** Returns when the lists that report quorum started to fail, on the local clock. */
@@ -139,36 +177,6 @@ function connectionFailure({ connection: { state } }: ModelConnection, nowMs: nu
   const { error } = state;
   const isBrief = error.sinceMs !== null && nowMs - error.sinceMs < briefFailureMs;
   return isBrief && !isRejection(error.code) ? null : error;
-}
-
-/** The lists that report nodes and HA resources. */
-const haSections = ['status', 'haStatus', 'haResources'] as const;
-
-/** Returns the alarm for missing data about nodes and HA resources. A single failed poll is ignored. */
-export function incompleteDataAlarms({ source, entry, hasOfflineNodes, nowMs }: AlarmContext): Alarm[] {
-  const { record, connection } = entry;
-  const serverMs = nowMs - source.clockOffsetMs(connection.id);
-  const missing = haSections.flatMap((name) => {
-    const sinceMs = record.sections[name].error?.sinceMs ?? null;
-    return sinceMs !== null && serverMs - sinceMs < briefFailureMs
-      ? []
-      : describeMissingSections(record, [name]);
-  });
-  // Resources on an offline node are unknown for that reason, and the node has its own alarm.
-  const unknown = hasOfflineNodes ? 0 : source.index(entry.id).tallies.ha.count('unknown');
-  if (missing.length === 0 && unknown === 0) return [];
-  return [
-    clusterAlarm(entry, {
-      kind: 'partUnread',
-      tone: 'unknown',
-      icon: 'question',
-      condition: messages.haIncomplete,
-      impact: unknown === 0 ? null : messages.haResourcesUnknown.message({ count: unknown }),
-      explanation: missing.length === 0 ? messages.haResourcesUnknownExplanation() : missing.join(' '),
-      nextStep: messages.haIncompleteNextStep(),
-      actions: [refreshButton],
-    }),
-  ];
 }
 
 /** Returns the alarm for a connection that has not reported any cluster; `null` if it has no problem. */

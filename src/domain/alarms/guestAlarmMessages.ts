@@ -7,6 +7,7 @@ export const guestAlarmMessages = defineMessages('guestAlarm', {
   noEligibleNode: 'without an eligible node',
   notRunning: 'not running',
   notRunningImpact: 'reported as started by HA',
+  notStartedByHa: 'not started by HA',
   stoppedUnexpectedly: 'stopped unexpectedly',
   stoppedUnexpectedlyWithAge: 'stopped unexpectedly {age} ago',
   notStartedAtBoot: 'not started at boot',

@@ -3,8 +3,9 @@ import type { MessageFormat } from '../../base/messageCatalog.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
+import { mayBeTransient } from '../model/guestTransitions.ts';
 import { unexpectedStopReason } from '../states/guestStates.ts';
-import { shouldBeRunning } from '../states/haResourceStates.ts';
+import { requestedStateOf, shouldBeRunning } from '../states/haResourceStates.ts';
 import { operationButton, recoverButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
@@ -13,6 +14,7 @@ import { alarmMessages } from './alarmMessages.ts';
 import { guestAlarmMessages as messages } from './guestAlarmMessages.ts';
 import { byVmid, namesOf, resourceNames } from './guestNames.ts';
 import { describeGuestStorages } from './guestStorages.ts';
+import { guestsAwaitingStart } from './plannedOutageAlarms.ts';
 
 /** A problem that guests can have. All guests with the same problem share one alarm. */
 interface GuestProblem {
@@ -47,6 +49,13 @@ const notRunning: GuestProblem = {
   tone: 'fail',
   condition: messages.notRunning,
   impact: messages.notRunningImpact,
+};
+const notStartedByHa: GuestProblem = {
+  kind: 'guestOff',
+  key: 'not started by HA',
+  tone: 'fail',
+  condition: messages.notStartedByHa,
+  impact: 'down',
 };
 const stoppedUnexpectedly: GuestProblem = {
   kind: 'guestOff',
@@ -100,9 +109,15 @@ interface AffectedGuest extends AlarmGuest {
 export function guestAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
   const groups = new Map<GuestProblem, AffectedGuest[]>();
+  const starting = new Set(
+    [...source.index(entry.id).ids.node].flatMap((id) => {
+      const returned = source.returnOf(id);
+      return returned === undefined ? [] : guestsAwaitingStart(input, returned);
+    }),
+  );
   for (const id of source.index(entry.id).problems) {
     const state = source.health(id)?.state;
-    const problem = problemOf(input, id);
+    const problem = problemOf(input, id, starting);
     const affected = problem === null || state === undefined ? null : toAffectedGuest(input, id, state);
     if (problem === null || affected === null) continue;
     const group = groups.get(problem);
@@ -115,15 +130,24 @@ export function guestAlarms(input: AlarmContext): Alarm[] {
 /**
  * Returns the problem of a guest or HA resource. Guests on a node that is offline or shutting down are covered by
  * that node's alarm.
+ *
+ * @param starting the guests that a planned outage stopped and that are expected to start.
  */
-function problemOf({ source, entry }: AlarmContext, id: string): GuestProblem | null {
+function problemOf(
+  { source, entry, nowMs }: AlarmContext,
+  id: string,
+  starting: ReadonlySet<string>,
+): GuestProblem | null {
   const resource = source.resource(id);
   if (resource !== undefined) {
     if (source.isOffline(entry.id, resource.node)) return null;
     if (resource.state === 'error') return inError;
     if (resource.state === 'recovery') return noEligibleNode;
     if (source.shutdownOf(entry.id, resource.node) !== null && shouldBeRunning(resource)) return null;
-    return resource.state === 'started' && source.guestOf(id)?.status === 'stopped' ? notRunning : null;
+    const guestId = source.guestId(entry.id, resource.vmid ?? 0);
+    if (source.guest(guestId)?.status !== 'stopped' || requestedStateOf(resource) !== 'started') return null;
+    if (starting.has(guestId) || mayBeTransient(source.transitionOf(guestId), nowMs)) return null;
+    return resource.state === 'started' ? notRunning : notStartedByHa;
   }
   const guest = source.guest(id);
   const stopReason = guest === undefined ? null : unexpectedStopReason(guest, entry.record);
@@ -134,7 +158,7 @@ function problemOf({ source, entry }: AlarmContext, id: string): GuestProblem | 
     case 'internal-error':
       return internalError;
     case 'paused':
-      return paused;
+      return mayBeTransient(source.transitionOf(id), nowMs) ? null : paused;
     default:
       return null;
   }
@@ -170,7 +194,7 @@ function remedyButtons(
   const { kind } = problem;
   if (kind === 'resourceStuck') return placementButtons(input, ids);
   if (kind === 'resourceError') return [recoverButton(ids)];
-  if (kind === 'guestOff' && problem !== notRunning) return [operationButton('start', ids)];
+  if (problem === stoppedUnexpectedly || problem === notStarted) return [operationButton('start', ids)];
   // A reset would leave the VM paused.
   if (problem === internalError) return [operationButton('stop', ids)];
   return kind === 'guestHalted' || kind === 'guestPaused' ? [operationButton('resume', ids)] : [];

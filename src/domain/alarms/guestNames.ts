@@ -1,6 +1,8 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import { guestLabel, nameText, resourceLabel } from '../text/labels.ts';
+import type { AlarmGuest } from './alarm.ts';
+import type { AlarmSource } from './alarmSource.ts';
 
 /** The names by which an alarm refers to a guest. */
 export interface GuestNames {
@@ -28,6 +30,16 @@ export function namesOf(guest: Guest): GuestNames {
 /** Returns the names of an HA resource. */
 export function resourceNames(resource: HaResource): GuestNames {
   return { label: resourceLabel(resource), name: nameText(resource.name ?? resource.sid) };
+}
+
+/** Returns the listed guests among these fleet ids, once each and sorted by VMID. */
+export function toAlarmGuests(source: Pick<AlarmSource, 'guest'>, ids: Iterable<string>): AlarmGuest[] {
+  return [...new Set(ids)]
+    .flatMap((id) => {
+      const guest = source.guest(id);
+      return guest === undefined ? [] : { id, ...namesOf(guest) };
+    })
+    .sort(byVmid);
 }
 
 /** Compares guests or HA resources by the VMID in their id, which is much faster than a natural sort. */

@@ -10,15 +10,35 @@ export const nodeAlarmMessages = defineMessages('nodeAlarm', {
   guestsUnknown: 'status of {count} {count:guest|guests} unknown',
   guestsDownAndUnknown: '{count} {count:guest|guests} down, {unknown} unknown',
   minimumGuestsDownAndUnknown: 'at least {count} {count:guest|guests} down, {unknown} unknown',
+  guestsUnreachable: '{count} {count:guest|guests} unreachable',
+  notReturned: 'did not return from a planned outage',
+  notReturnedWithAge: 'still offline {age} after a planned shutdown',
+  frozenNextStep:
+    'Bring the node back online. If that is not possible, make sure that it stays powered off, and move the configuration files of the frozen guests to another node.',
   noMarginLeft: 'The cluster cannot lose another vote.',
 
+  flapping: 'flapping',
+  flappingExplanation:
+    'The node left the cluster {count} times in {duration}. HA will fence it if it stays away for 60s. This warning will end when the node has been stable for {minutes} minutes.',
+  flappingNextStep: "Check the node's Corosync links and its log.",
+
   shuttingDown: 'shutting down',
+  shutdownStuck: 'stuck while shutting down',
+  shutdownStuckNextStep: "Check the node's console for a service or guest that does not stop.",
+  backOnline: 'back online',
+  backOnlineExplanation:
+    '{count} {count:guest has|guests have} not started since the node returned ({names}).',
+  backOnlineNextStep: 'Wait for the guests to start. Start those that are not configured to start at boot.',
+  plannedUnreachable: 'Unreachable (planned)',
+  plannedUnreachableWithAge: 'Unreachable for {age} (planned)',
+  plannedUnreachableExplanation:
+    '{node} is shutting down or rebooting, and no other configured address of the cluster responds.',
   plannedOffline: 'offline (planned)',
   plannedOfflineWithAge: 'offline for {age} (planned)',
   shuttingDownFreezeExplanation:
-    'The node stopped its HA guests ({names}). They will stay down until the node is back.',
+    'The node stopped its guests ({names}). They will stay down until the node is back.',
   shuttingDownFailoverExplanation:
-    'The node stopped its HA guests ({names}). HA will try to restart them on other nodes about a minute after the node goes offline.',
+    'The node stopped its guests ({names}). HA will try to restart the HA guests on other nodes about a minute after the node goes offline.',
   frozenGuests: '{count} {count:guest|guests} ({names}) will stay down until the node is back.',
   waitForNode: 'Wait for the node to return.',
   waitForHa: 'Wait for HA to recover the guests.',

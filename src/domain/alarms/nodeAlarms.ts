@@ -1,31 +1,32 @@
+import { formatCoarseDuration } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { timedText } from '../../contract/timedText.ts';
-import type { ClusterEntry } from '../model/connectedRecords.ts';
-import type { NodeOutage } from '../model/nodeOutages.ts';
+import { fenceS } from '../../ha/prediction/timeline.ts';
+import { flappingDepartures, stableAfterMs } from '../model/nodeDepartures.ts';
+import { isOutagePlanned, type NodeOutage, plannedOutageMs } from '../model/nodeOutages.ts';
 import { isMaintenanceRequested, isNodeOffline, isOutageStartKnown } from '../states/nodeStates.ts';
 import { stateMessages } from '../states/stateMessages.ts';
-import type { StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
-import { operationButton } from '../text/operationButtons.ts';
-import { type Alarm, clusterAlarm } from './alarm.ts';
+import { drainButton, operationButton } from '../text/operationButtons.ts';
+import { type Alarm, type AlarmDetails, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import type { AlarmSource } from './alarmSource.ts';
+import { expectedGuests } from './expectedGuests.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
-import { offlineNodeGuests } from './offlineNodeGuests.ts';
+import { affectedGuests, describeGuestsDown, offlineNodeGuests } from './offlineNodeGuests.ts';
 import { describeRecovery } from './recoveryText.ts';
 
 /**
- * Returns an alarm for each node that is unexpectedly offline. It lasts until the node is back, even after HA has
- * recovered its guests.
+ * Returns an alarm for each node that has failed, or has not returned from a planned outage in time. It lasts until the
+ * node is back, even after HA has recovered its guests.
  */
 export function nodeAlarms(input: AlarmContext): Alarm[] {
-  const { source, entry, context } = input;
+  const { source, entry, context, nowMs } = input;
   const alarms = [...source.index(entry.id).ids.node].flatMap((id) => {
     const node = source.node(id);
     const outage = source.outageOf(id);
     if (node === undefined || outage === undefined || isNodeOffline(node) !== true) return [];
-    return isExpected(node, outage) || source.shutdownOf(entry.id, node.name) !== null
+    return isRemoved(input, node) || isOutagePlanned(outage, nowMs)
       ? []
       : [offlineNodeAlarm(input, id, node, outage)];
   });
@@ -34,34 +35,41 @@ export function nodeAlarms(input: AlarmContext): Alarm[] {
   return [{ ...first, explanation: `${first.explanation} ${messages.noMarginLeft()}` }, ...others];
 }
 
-/** Whether the node was removed from the cluster or drained for maintenance. */
-function isExpected(node: ClusterNode, outage: NodeOutage): boolean {
-  if (node.haState === 'gone') return true;
-  if (node.haState === 'fence') return false;
-  return isMaintenanceRequested(node) && outage.wasDrained;
+/** Whether the node was removed from the cluster and left no guests behind. */
+function isRemoved(input: AlarmContext, node: ClusterNode): boolean {
+  return node.haState === 'gone' && affectedGuests(offlineNodeGuests(input, [node.name])).length === 0;
 }
 
 function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, outage: NodeOutage): Alarm {
   const { source, entry, nowMs } = input;
   const affected = offlineNodeGuests(input, [node.name]);
-  const { down, unknownCount, moved } = affected;
-  const mayBeOlder = node.lostSinceMs !== null && !isOutageStartKnown(node);
+  const { down, moved, frozen } = affected;
+  const sinceMs =
+    node.lostSinceMs === null ? outage.seenMs : source.toLocalTime(entry.connection.id, node.lostSinceMs);
+  const isOverdue = outage.plannedUntilMs !== null;
+  const mayBeRunning =
+    !isOverdue &&
+    node.haState !== 'fence' &&
+    nowMs - sinceMs < fenceS * 1000 &&
+    isLinkSuspect(input, id, node);
+  // The outage was expected, but the node was switched off with non-HA guests still running.
+  const isInMaintenanceWindow =
+    !isOverdue && isMaintenanceRequested(node) && outage.wasDrained && nowMs - sinceMs < plannedOutageMs;
   return clusterAlarm(entry, {
     kind: 'nodeLost',
-    tone: 'fail',
+    tone: isInMaintenanceWindow ? 'warn' : 'fail',
     icon: 'debug-disconnect',
     recordId: id,
     subject: nameText(node.name),
-    condition: messages.offline,
-    ...(mayBeOlder
-      ? { mayBeOlder, timedCondition: timedText((age) => messages.offlineWithMinimumAge({ age })) }
-      : {}),
-    sinceMs:
-      node.lostSinceMs === null ? outage.seenMs : source.toLocalTime(entry.connection.id, node.lostSinceMs),
-    impact: describeImpact(down.length, unknownCount, isGuestListLoaded(source, entry)),
+    ...offlineCondition(node, isOverdue),
+    sinceMs,
+    impact:
+      mayBeRunning && down.length > 0
+        ? messages.guestsUnreachable.message({ count: down.length })
+        : describeGuestsDown(input, affected),
     explanation: describeRecovery(affected, nowMs),
-    nextStep: stateMessages.checkPowerAndNetwork(),
-    guests: down.map(({ id: guestId, label, name }) => ({ id: guestId, label, name })),
+    nextStep: frozen.length === 0 ? stateMessages.checkPowerAndNetwork() : messages.frozenNextStep(),
+    guests: affectedGuests(affected),
     isRecoveryFinished:
       node.haState !== 'fence' && !affected.isWaiting && moved.all > 0 && moved.running === moved.all,
     actions: [
@@ -71,19 +79,58 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
   });
 }
 
-/** Whether the guest list of a cluster has been loaded at least once. */
-function isGuestListLoaded(source: AlarmSource, { id, record }: ClusterEntry): boolean {
-  return record.sections.resources.state === 'read' || source.index(id).ids.guest.size > 0;
+function offlineCondition(
+  node: ClusterNode,
+  isOverdue: boolean,
+): Pick<AlarmDetails, 'condition' | 'timedCondition' | 'mayBeOlder'> {
+  const condition = isOverdue ? messages.notReturned : messages.offline;
+  if (node.lostSinceMs !== null && !isOutageStartKnown(node))
+    return {
+      condition,
+      mayBeOlder: true,
+      timedCondition: timedText((age) => messages.offlineWithMinimumAge({ age })),
+    };
+  return isOverdue
+    ? { condition, timedCondition: timedText((age) => messages.notReturnedWithAge({ age })) }
+    : { condition };
 }
 
-function describeImpact(count: number, unknown: number, isListComplete: boolean): StateLabel {
-  if (count === 0 && unknown === 0)
-    return isListComplete ? messages.noGuestsDown : messages.guestStatusUnknown;
-  if (count === 0) return messages.guestsUnknown.message({ count: unknown });
-  if (unknown === 0)
-    return (isListComplete ? alarmMessages.guestsDown : messages.minimumGuestsDown).message({ count });
-  return (isListComplete ? messages.guestsDownAndUnknown : messages.minimumGuestsDownAndUnknown).message({
-    count,
-    unknown,
+/** Whether an offline node is probably still running: it responds without quorum, or it has dropped out before. */
+function isLinkSuspect({ source, entry }: AlarmContext, id: string, { name }: ClusterNode): boolean {
+  return (
+    (source.departuresOf(id)?.count ?? 0) > 1 ||
+    entry.record.quorum.views.some(({ node, quorate }) => node === name && quorate === false)
+  );
+}
+
+/** Returns a warning for each node that keeps leaving its cluster. That often ends with the node being fenced. */
+export function flappingAlarms(input: AlarmContext): Alarm[] {
+  const { source, entry } = input;
+  return [...source.index(entry.id).ids.node].flatMap((id) => {
+    const [node, departures] = [source.node(id), source.departuresOf(id)];
+    if (node === undefined || departures === undefined || departures.count < flappingDepartures) return [];
+    const { count, firstMs, lastMs } = departures;
+    const guests = expectedGuests(input, [node.name]);
+    return clusterAlarm(entry, {
+      kind: 'nodeFlapping',
+      tone: 'warn',
+      icon: 'pulse',
+      recordId: id,
+      subject: nameText(node.name),
+      condition: messages.flapping,
+      sinceMs: firstMs,
+      impact: guests.length === 0 ? null : alarmMessages.guestsAtRisk.message({ count: guests.length }),
+      explanation: messages.flappingExplanation({
+        count,
+        duration: formatCoarseDuration(Math.max(60_000, lastMs - firstMs)),
+        minutes: stableAfterMs / 60_000,
+      }),
+      nextStep: messages.flappingNextStep(),
+      guests,
+      actions: [
+        { label: alarmMessages.openTimeline(), action: { kind: 'timeline', id: entry.id } },
+        drainButton(id),
+      ],
+    });
   });
 }

@@ -2,14 +2,17 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import type { NodeOutage } from '../model/nodeOutages.ts';
-import { isRecoverable, requestedStateOf } from '../states/haResourceStates.ts';
+import { isRecoverable, requestedStateOf, shouldBeRunning } from '../states/haResourceStates.ts';
+import type { StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
 import type { AlarmGuest } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
+import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { failoverOf } from './failover.ts';
 import { byVmid, namesOf, resourceNames } from './guestNames.ts';
 import { describeGuestStorages } from './guestStorages.ts';
+import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 import { recoveryMessages } from './recoveryMessages.ts';
 import type { RecoveryStatus } from './recoveryText.ts';
 
@@ -17,6 +20,8 @@ import type { RecoveryStatus } from './recoveryText.ts';
 export interface OfflineNodeGuests extends RecoveryStatus {
   /** The guests that are down, sorted by VMID. */
   readonly down: readonly DownGuest[];
+  /** The guests for which it is unknown whether they were running. */
+  readonly unknown: readonly AlarmGuest[];
   /** Whether HA still has to recover a resource from these nodes. */
   readonly isWaiting: boolean;
 }
@@ -38,16 +43,18 @@ export function offlineNodeGuests(
       ...countMovedGuests(source, node, outage),
     };
   });
-  const sum = (field: 'unknownCount' | 'all' | 'running'): number =>
-    nodes.reduce((count, node) => count + node[field], 0);
+  const sum = (field: 'all' | 'running'): number => nodes.reduce((count, node) => count + node[field], 0);
   const resources = nodes.flatMap((node) => node.resources);
   const remaining = nodes.flatMap((node) => node.down).sort(byVmid);
   const starting = nodes.flatMap((node) => node.starting);
+  const unknown = nodes.flatMap((node) => node.unknown);
   const managed = new Map(
-    resources.map((item) => [
-      item.sid,
-      { name: nameText(item.name ?? item.sid), detailedName: nameWithBlockingState(item) },
-    ]),
+    resources
+      .filter((item) => !isFrozen(item))
+      .map((item) => [
+        item.sid,
+        { name: nameText(item.name ?? item.sid), detailedName: nameWithBlockingState(item) },
+      ]),
   );
   const outcomes = source.recoveryPrediction(entry.id)?.outcomes;
   const recoveries = nodes.flatMap(({ id }) => failoverOf(source, entry, id)?.recovery.atMs ?? []);
@@ -62,11 +69,39 @@ export function offlineNodeGuests(
       'fail',
     ),
     unmanaged: remaining.filter(({ isManaged }) => !isManaged).map(({ name }) => name),
-    unknownCount: sum('unknownCount'),
+    unknown,
+    unknownCount: unknown.length,
+    frozen: resources.filter(isFrozen).map(({ name, sid }) => nameText(name ?? sid)),
     moved: { all: sum('all'), running: sum('running'), starting: starting.length },
     // Use the latest recovery time, because it is the only one by which all nodes are recovered.
     recoveryAtMs: recoveries.length === 0 ? null : Math.max(...recoveries),
   };
+}
+
+/** Returns the guests that an alarm names: those that are down, and those that may be. */
+export function affectedGuests({ down, unknown }: OfflineNodeGuests): AlarmGuest[] {
+  return [...down, ...unknown].map(({ id, label, name }) => ({ id, label, name })).sort(byVmid);
+}
+
+/** Returns the impact of an alarm about offline nodes. */
+export function describeGuestsDown(
+  { source, entry }: AlarmContext,
+  { down: { length: count }, unknownCount: unknown }: OfflineNodeGuests,
+): StateLabel {
+  const isListLoaded =
+    entry.record.sections.resources.state === 'read' || source.index(entry.id).ids.guest.size > 0;
+  if (count === 0 && unknown === 0) return isListLoaded ? messages.noGuestsDown : messages.guestStatusUnknown;
+  if (count === 0) return messages.guestsUnknown.message({ count: unknown });
+  if (unknown === 0)
+    return (isListLoaded ? alarmMessages.guestsDown : messages.minimumGuestsDown).message({ count });
+  return (isListLoaded ? messages.guestsDownAndUnknown : messages.minimumGuestsDownAndUnknown).message({
+    count,
+    unknown,
+  });
+}
+
+function isFrozen(resource: HaResource): boolean {
+  return resource.state === 'freeze' && shouldBeRunning(resource);
 }
 
 /** Returns the name of a resource, with its actual or requested state if that keeps HA from starting it. */
@@ -126,7 +161,7 @@ interface DownGuest extends AlarmGuest {
 }
 
 /**
- * Returns the guests that are down with their node, and the number whose status is unknown. HA resources whose guest is not
+ * Returns the guests that are down with their node, and those whose status is unknown. HA resources whose guest is not
  * listed count too.
  */
 function guestsOn(
@@ -135,21 +170,22 @@ function guestsOn(
   node: ClusterNode,
   outage: NodeOutage,
   resources: readonly HaResource[],
-): { readonly down: readonly DownGuest[]; readonly unknownCount: number } {
+): { readonly down: readonly DownGuest[]; readonly unknown: readonly AlarmGuest[] } {
   const down: DownGuest[] = [];
-  let unknownCount = 0;
+  const unknown: AlarmGuest[] = [];
   const managed = new Set(resources.map(({ vmid }) => vmid));
   for (const id of source.index(clusterId).guestsOn(node.name)) {
     const guest = source.guest(id);
     if (guest === undefined || guest.template || nodeOf(source, id) !== node.name) continue;
     const isManaged = managed.has(guest.vmid);
     if (outage.runningGuests.has(id) || isManaged) down.push({ id, ...namesOf(guest), isManaged });
-    else if (guest.status === 'unknown' && !outage.stoppedGuests.has(id)) unknownCount += 1;
+    else if (guest.status === 'unknown' && !outage.stoppedGuests.has(id))
+      unknown.push({ id, ...namesOf(guest) });
   }
   for (const resource of resources) {
     const id = resource.vmid === null ? resource.id : source.guestId(clusterId, resource.vmid);
     if (source.guest(id) !== undefined) continue;
     down.push({ id, ...resourceNames(resource), isManaged: true });
   }
-  return { down: down.sort(byVmid), unknownCount };
+  return { down: down.sort(byVmid), unknown };
 }

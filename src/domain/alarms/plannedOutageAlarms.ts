@@ -1,74 +1,109 @@
 import { formatNameList } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { timedText } from '../../contract/timedText.ts';
-import { shouldBeRunning } from '../states/haResourceStates.ts';
-import { plannedOfflineState, type ShutdownMode } from '../states/nodeStates.ts';
+import {
+  guestsStoppedSince,
+  isOutagePlanned,
+  type NodeOutage,
+  type NodeShutdown,
+} from '../model/nodeOutages.ts';
+import { isStarting, type NodeReturn } from '../model/nodeReturn.ts';
+import { isRecoverable, shouldBeRunning } from '../states/haResourceStates.ts';
+import { isMaintenanceRequested, plannedOfflineState } from '../states/nodeStates.ts';
 import { nameText } from '../text/labels.ts';
 import { operationButton } from '../text/operationButtons.ts';
-import { type Alarm, type AlarmDetails, clusterAlarm } from './alarm.ts';
+import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import { byVmid, namesOf } from './guestNames.ts';
+import { toAlarmGuests } from './guestNames.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
-import { offlineNodeGuests } from './offlineNodeGuests.ts';
+import { affectedGuests, describeGuestsDown, offlineNodeGuests } from './offlineNodeGuests.ts';
 import { describeRecovery } from './recoveryText.ts';
 
 const maxNames = 3;
+/** A shutdown that keeps guests down for this long without taking the node offline is stuck. */
+const stuckShutdownMs = 10 * 60_000;
+/** How long after a boot Proxmox may list a guest's status from before the shutdown. */
+const staleStatusMs = 15_000;
 
-/** Returns one alarm for each node whose clean shutdown or reboot keeps guests down. It ends when they run again. */
+/** The fields of the alarm that depend on whether the node is shutting down, offline, or back. */
+type PhaseDetails = Omit<AlarmDetails, 'kind'> & Pick<Alarm, 'guests'>;
+
+/**
+ * Returns one alarm for each node in a clean shutdown, a reboot or offline maintenance. It lasts from the first stopped
+ * guest until the guests run again. If the node does not return in time, the alarm for an offline node replaces it.
+ */
 export function plannedOutageAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
   return [...source.index(entry.id).ids.node].flatMap((id) => {
     const node = source.node(id);
-    const mode = source.shutdownOf(entry.id, node?.name ?? null);
-    if (node === undefined || mode === null) return [];
-    const phase = source.outageOf(id) === undefined ? shuttingDownDetails : offlineDetails;
-    const { guests, ...details } = phase(input, id, node, mode);
-    if (guests.length === 0) return [];
+    const details = node === undefined ? null : phaseDetails(input, id, node);
+    if (node === undefined || details === null) return [];
     return clusterAlarm(entry, {
-      ...details,
       kind: 'plannedOutage',
       recordId: id,
       subject: nameText(node.name),
-      impact: alarmMessages.guestsDown.message({ count: guests.length }),
-      guests: guests.map((guest) => ({ id: guest.id, label: guest.label, name: guest.name })),
+      impact: alarmMessages.guestsDown.message({ count: details.guests.length }),
+      ...details,
     });
   });
 }
 
-/** The fields of the alarm that depend on whether the node is still shutting down or already offline. */
-type PhaseDetails = Omit<AlarmDetails, 'kind'> & Pick<Alarm, 'guests'>;
+function phaseDetails(input: AlarmContext, id: string, node: ClusterNode): PhaseDetails | null {
+  const { source, nowMs } = input;
+  const [outage, shutdown, returned] = [source.outageOf(id), source.nodeShutdown(id), source.returnOf(id)];
+  if (outage !== undefined)
+    return isOutagePlanned(outage, nowMs) && node.haState !== 'gone'
+      ? offlineDetails(input, id, node, outage)
+      : null;
+  if (shutdown !== undefined) return shuttingDownDetails(input, node, shutdown, returned);
+  return returned === undefined ? null : returnedDetails(input, returned);
+}
 
-function shuttingDownDetails(
-  { source, entry }: AlarmContext,
-  _id: string,
-  node: ClusterNode,
-  mode: ShutdownMode,
-): PhaseDetails {
-  const guests = [...source.index(entry.id).resourcesOn(node.name)]
-    .flatMap((resourceId) => {
-      const [resource, guest] = [source.resource(resourceId), source.guestOf(resourceId)];
-      if (resource === undefined || guest?.status !== 'stopped' || !shouldBeRunning(resource)) return [];
-      return { id: source.guestId(entry.id, guest.vmid), ...namesOf(guest) };
-    })
-    .sort(byVmid);
-  const names = formatNameList(
+function namesText(guests: readonly AlarmGuest[]): string {
+  return formatNameList(
     guests.map(({ name }) => name),
     maxNames,
   );
+}
+
+function shuttingDownDetails(
+  input: AlarmContext,
+  node: ClusterNode,
+  { mode, seenMs }: NodeShutdown,
+  returned: NodeReturn | undefined,
+): PhaseDetails | null {
+  const { source, entry, nowMs } = input;
+  const managed = [...source.index(entry.id).resourcesOn(node.name)].flatMap((id) => {
+    const [resource, guest] = [source.resource(id), source.guestOf(id)];
+    const isDown = resource !== undefined && guest?.status === 'stopped' && shouldBeRunning(resource);
+    return isDown ? source.guestId(entry.id, guest.vmid) : [];
+  });
+  const startMs =
+    node.shutdownSinceMs === null ? seenMs : source.toLocalTime(entry.connection.id, node.shutdownSinceMs);
+  const unmanaged = [
+    ...guestsStoppedSince(source, entry.id, node.name, Math.min(startMs, seenMs)),
+    ...(returned === undefined ? [] : guestsAwaitingStart(input, returned)),
+  ].filter((id) => source.resourceIdOf(id) === undefined);
+  const guests = toAlarmGuests(source, [...managed, ...unmanaged]);
+  if (guests.length === 0) return null;
+  const isStuck = nowMs - seenMs >= stuckShutdownMs;
+  const willFailOver = mode === 'failover' && managed.length > 0;
+  const names = namesText(guests);
   return {
-    tone: 'warn',
+    tone: isStuck ? 'fail' : 'warn',
     icon: 'debug-stop',
-    condition: messages.shuttingDown,
-    sinceMs: null,
-    explanation:
-      mode === 'freeze'
-        ? messages.shuttingDownFreezeExplanation({ names })
-        : messages.shuttingDownFailoverExplanation({ names }),
-    nextStep: mode === 'freeze' ? messages.waitForNode() : messages.waitForHa(),
+    condition: isStuck ? messages.shutdownStuck : messages.shuttingDown,
+    explanation: willFailOver
+      ? messages.shuttingDownFailoverExplanation({ names })
+      : messages.shuttingDownFreezeExplanation({ names }),
+    nextStep: isStuck
+      ? messages.shutdownStuckNextStep()
+      : willFailOver
+        ? messages.waitForHa()
+        : messages.waitForNode(),
     namesAllGuests: guests.length <= maxNames,
     guests,
-    actions: [],
   };
 }
 
@@ -76,30 +111,61 @@ function offlineDetails(
   input: AlarmContext,
   id: string,
   node: ClusterNode,
-  mode: ShutdownMode,
+  outage: NodeOutage,
 ): PhaseDetails {
+  const { source, entry, nowMs } = input;
+  const mode = isMaintenanceRequested(node)
+    ? 'failover'
+    : (source.shutdownOf(entry.id, node.name) ?? 'freeze');
   const affected = offlineNodeGuests(input, [node.name]);
+  const { down, unknown, outcomes, moved } = affected;
   const { icon, nextStep } = plannedOfflineState(mode, null);
-  const hasUnrecoverableGuest =
-    affected.outcomes?.some(({ fate: outcome }) => outcome === 'stuck' || outcome === 'fails') === true;
-  const names = formatNameList(
-    affected.down.map(({ name }) => name),
-    maxNames,
-  );
+  const hasUnrecoverableGuest = outcomes?.some(({ fate }) => fate === 'stuck' || fate === 'fails') === true;
+  const isFrozen = down.length > 0 && mode === 'freeze' && !affected.isWaiting && moved.all === 0;
   return {
     tone: hasUnrecoverableGuest ? 'fail' : 'warn',
     icon,
     condition: messages.plannedOffline,
     timedCondition: timedText((age) => messages.plannedOfflineWithAge({ age })),
-    sinceMs: input.source.health(id)?.state.sinceMs ?? null,
-    explanation:
-      mode === 'freeze' && !affected.isWaiting && affected.moved.all === 0
-        ? messages.frozenGuests({ count: affected.down.length, names })
-        : describeRecovery(affected, input.nowMs),
+    sinceMs: source.health(id)?.state.sinceMs ?? outage.seenMs,
+    impact: describeGuestsDown(input, affected),
+    explanation: isFrozen
+      ? messages.frozenGuests({ count: down.length, names: namesText(down) })
+      : describeRecovery(affected, nowMs),
     nextStep: nextStep ?? '',
-    guests: affected.down,
-    namesAllGuests:
-      affected.down.length <= maxNames && affected.moved.starting === 0 && affected.outcomes !== null,
+    guests: affectedGuests(affected),
+    namesAllGuests: down.length <= maxNames && unknown.length + moved.starting === 0 && outcomes !== null,
     actions: [operationButton('wake_node', [id])],
   };
+}
+
+function returnedDetails(input: AlarmContext, returned: NodeReturn): PhaseDetails | null {
+  const guests = toAlarmGuests(input.source, guestsAwaitingStart(input, returned));
+  if (guests.length === 0) return null;
+  return {
+    tone: 'warn',
+    icon: 'sync',
+    condition: messages.backOnline,
+    sinceMs: returned.atMs,
+    explanation: messages.backOnlineExplanation({ count: guests.length, names: namesText(guests) }),
+    nextStep: messages.backOnlineNextStep(),
+    namesAllGuests: guests.length <= maxNames,
+    guests,
+  };
+}
+
+/**
+ * Returns the fleet ids of the guests that a planned outage stopped and that have not run since. HA guests count only
+ * while the node is starting. After that, they have an alarm of their own.
+ */
+export function guestsAwaitingStart({ source, nowMs }: AlarmContext, returned: NodeReturn): string[] {
+  return [...returned.stoppedGuests].filter((id) => {
+    const status = source.guest(id)?.status;
+    if (status !== 'stopped' && status !== 'unknown') return false;
+    // It has run and stopped again since the return.
+    if ((source.transitionOf(id)?.sinceMs ?? 0) > returned.atMs + staleStatusMs) return false;
+    const resource = source.resource(source.resourceIdOf(id) ?? '');
+    if (resource === undefined) return true;
+    return isStarting(returned, nowMs) && (shouldBeRunning(resource) || isRecoverable(resource));
+  });
 }

@@ -11,7 +11,8 @@ import { operationButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm, fieldsFromState } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import { byVmid, namesOf, resourceNames } from './guestNames.ts';
+import { expectedGuests } from './expectedGuests.ts';
+import { byVmid, resourceNames } from './guestNames.ts';
 import { offlineNodeGuests } from './offlineNodeGuests.ts';
 import { quorumAlarmMessages as messages } from './quorumAlarmMessages.ts';
 import { describeRecovery } from './recoveryText.ts';
@@ -37,19 +38,23 @@ function splitAlarm(input: AlarmContext): Alarm {
     context.lastKnown === null
       ? source.offlineNodes(entry.id).filter((node) => !minority.includes(node))
       : [];
-  const guests = guestsOn(input, [...minority, ...missing]);
+  const isolated = expectedGuests(input, [...minority, ...missing]);
+  // Without data from the quorate partition, the status of every guest is unknown.
+  const guests = context.lastKnown === null ? isolated : expectedGuests(input);
   const common = {
     ...fieldsFromState(context.quorum),
     kind: 'splitView',
     condition: messages.partitioned,
+    guests,
+    ...(minority.length > 0 && minority.every((node) => isBooting(input, node)) ? { delayMs: joinMs } : {}),
   } as const;
   if (minority.length === 0 || majority.length === 0) return clusterAlarm(entry, common);
   return clusterAlarm(entry, {
     ...common,
     impact:
-      guests.length === 0
+      isolated.length === 0
         ? messages.nodesIsolated.message({ nodes: nodesText(minority) })
-        : messages.guestsIsolated.message({ count: guests.length }),
+        : messages.guestsIsolated.message({ count: isolated.length }),
     explanation: [
       messages.partitionExplanation({
         minority: nodesText(minority),
@@ -62,8 +67,16 @@ function splitAlarm(input: AlarmContext): Alarm {
       ...describeSelfFencing(input, minority),
       ...describePartitionRecovery(input, [...selfFencingNodes(input, minority), ...missing]),
     ].join(' '),
-    guests,
   });
+}
+
+/** How long a node that has just booted may respond without quorum before it has joined its cluster. */
+const joinMs = 30_000;
+
+/** Whether a node that responds without quorum may be shutting down or booting, because its outage is not new. */
+function isBooting({ source, entry, nowMs }: AlarmContext, node: string): boolean {
+  const id = source.nodeId(entry.id, node);
+  return source.nodeShutdown(id) !== undefined || nowMs - (source.outageOf(id)?.seenMs ?? nowMs) > joinMs;
 }
 
 /** Describes how the quorate partition recovers the guests of these nodes, once it considers them offline. */
@@ -80,12 +93,10 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
   const online = [...source.index(entry.id).ids.node]
     .flatMap((id) => source.node(id)?.name ?? [])
     .filter((name) => !offline.includes(name));
-  const atRisk = [
-    ...haGuests(source, entry.id),
-    ...guestsOn(input, [...offline, ...selfFencingNodes(input, online)]),
-  ];
+  // The status of every guest is uncertain, and none can be restarted if it stops.
+  const atRisk = [...haGuests(source, entry.id), ...expectedGuests(input)];
   const guests = [...new Map(atRisk.map((guest) => [guest.id, guest])).values()].sort(byVmid);
-  const unreachableGuestCount = guestsOn(input, offline).length;
+  const unreachableGuestCount = expectedGuests(input, offline).length;
   const node = quorum.answeringNode;
   const rejected = describeRejectedNodes(quorum);
   return clusterAlarm(entry, {
@@ -127,19 +138,6 @@ function nodesText(names: readonly string[]): string {
   );
 }
 
-/** Returns the guests on these nodes, except for templates and stopped guests. */
-function guestsOn({ source, entry }: AlarmContext, nodes: readonly string[]): AlarmGuest[] {
-  const ids = nodes.flatMap((node) => [...source.index(entry.id).guestsOn(node)]);
-  return ids
-    .flatMap((id) => {
-      const guest = source.guest(id);
-      return guest === undefined || guest.template || guest.status === 'stopped'
-        ? []
-        : [{ id, ...namesOf(guest) }];
-    })
-    .sort(byVmid);
-}
-
 /** Returns the nodes that will self-fence without quorum: those with an active HA manager or LRM. */
 function selfFencingNodes({ source, entry }: AlarmContext, nodes: readonly string[]): string[] {
   if (entry.record.fencing.state === 'disarmed') return [];
@@ -159,7 +157,7 @@ function selfFencingNodes({ source, entry }: AlarmContext, nodes: readonly strin
 function describeSelfFencing(input: AlarmContext, nodes: readonly string[]): string[] {
   if (input.entry.record.fencing.state === 'disarmed') return [];
   const selfFencing = selfFencingNodes(input, nodes);
-  const count = guestsOn(input, selfFencing).length;
+  const count = expectedGuests(input, selfFencing).length;
   return [
     count === 0 ? messages.selfFencing() : messages.watchdogReset({ nodes: nodesText(selfFencing), count }),
   ];

@@ -13,7 +13,10 @@ export const recoveryMessages = defineMessages('recovery', {
   storageMayPrevent: 'A problem with storage {storages} may prevent this.',
   notRecoverable: '{name} will not be recovered. {reason}',
   uncertain: '{name} might not be recovered. {reason}',
-  waiting: '{name} is waiting to be recovered. {reason}',
+  waiting: 'The recovery of {name} is blocked. {reason}',
+  frozen:
+    '{count} HA {count:guest is|guests are} frozen ({names}) and will not be recovered on another node.',
+  sameForOthers: 'The same applies to {names}.',
   moreNotRecoverable: '{count} more {count:guest|guests} will not be recovered.',
   notStartedByHa: 'HA will not start {names}.',
   withState: '{name} (state: {state})',

@@ -2,6 +2,7 @@ import { formatNameList } from '../../base/format.ts';
 import { formatTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
+import { nameText } from '../text/labels.ts';
 import { recoveryMessages as messages } from './recoveryMessages.ts';
 
 /** The status of the guests and HA resources on an offline node. */
@@ -10,6 +11,8 @@ export interface RecoveryStatus {
   readonly outcomes: readonly ResourceOutcome[] | null;
   /** Its HA resources that were or should be running, by sid. `detailedName` includes the state that keeps HA from starting one. */
   readonly managed: ReadonlyMap<string, { readonly name: string; readonly detailedName: string }>;
+  /** The names of its frozen HA resources, which are not in `managed`. */
+  readonly frozen: readonly string[];
   /** The failing storages that hold their disks; `null` if there are none. */
   readonly failingStorages: string | null;
   /** The names of the non-HA guests that were running on it. */
@@ -62,8 +65,7 @@ function describeHaGuests(status: RecoveryStatus, nowMs: number): string[] {
       status,
       nowMs,
     ),
-    ...blocked.slice(0, maxNames).map(describeBlockedGuest),
-    ...(blocked.length > maxNames ? [messages.moreNotRecoverable({ count: blocked.length - maxNames })] : []),
+    ...describeBlockedGuests(blocked),
     ...(skipped.length === 0 ? [] : [messages.notStartedByHa({ names: formatNameList(skipped, maxNames) })]),
   ];
 }
@@ -81,19 +83,41 @@ function describeRestarts(
   return [format({ ...guests, time: formatTime(recoveryAtMs) }), ...caveat];
 }
 
-function describeBlockedGuest({ name, sid, fate: outcome, why: reason }: ResourceOutcome): string {
+/** Describes the guests that HA will not recover now, with one sentence for all that share a reason. */
+function describeBlockedGuests(blocked: readonly ResourceOutcome[]): string[] {
+  const byReason = new Map<string, [ResourceOutcome, ...ResourceOutcome[]]>();
+  for (const outcome of blocked) {
+    const key = `${outcome.fate} ${outcome.why}`;
+    if (byReason.get(key)?.push(outcome) === undefined) byReason.set(key, [outcome]);
+  }
+  const groups = [...byReason.values()];
+  const count = groups.slice(maxNames).flat().length;
+  return [
+    ...groups.slice(0, maxNames).map(describeBlockedGroup),
+    ...(count === 0 ? [] : [messages.moreNotRecoverable({ count })]),
+  ];
+}
+
+function describeBlockedGroup(group: readonly [ResourceOutcome, ...ResourceOutcome[]]): string {
+  const [{ name, sid, fate: outcome, why: reason }, ...others] = group;
   const format =
     outcome === 'unknown'
       ? messages.uncertain
       : outcome === 'waits'
         ? messages.waiting
         : messages.notRecoverable;
-  return plainText(format({ name: name ?? sid, reason: reason ?? '' }).trimEnd(), 220);
+  const text = plainText(format({ name: name ?? sid, reason: reason ?? '' }).trimEnd(), 220);
+  if (others.length === 0) return text;
+  const names = others.map((other) => nameText(other.name ?? other.sid));
+  return `${text} ${messages.sameForOthers({ names: formatNameList(names, maxNames) })}`;
 }
 
-function describeOtherGuests({ unmanaged, unknownCount }: RecoveryStatus): string[] {
+function describeOtherGuests({ frozen, unmanaged, unknownCount }: RecoveryStatus): string[] {
   const count = unmanaged.length;
   return [
+    ...(frozen.length === 0
+      ? []
+      : [messages.frozen({ count: frozen.length, names: formatNameList(frozen, maxNames) })]),
     ...(count === 0 ? [] : [messages.unmanaged({ count, names: formatNameList(unmanaged, maxNames) })]),
     ...(unknownCount === 0 ? [] : [messages.unknownGuests({ count: unknownCount })]),
   ];

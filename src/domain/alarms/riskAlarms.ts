@@ -136,6 +136,8 @@ function failureToleranceAlarms({ source, entry, hasOfflineNodes }: AlarmContext
   return [
     clusterAlarm(entry, {
       kind: 'noSpare',
+      // Resources stay frozen for a few HA rounds after a node has rebooted or HA was armed.
+      ...(source.index(entry.id).tallies.ha.count('held') > 0 ? { delayMs: 60_000 } : {}),
       tone: 'warn',
       icon: tolerance.icon,
       condition: { code: tolerance.code, params: tolerance.params, text: tolerance.badge },

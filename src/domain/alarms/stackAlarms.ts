@@ -3,6 +3,7 @@ import type { StateView } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
+import { isStarting } from '../model/nodeReturn.ts';
 import { haStackStateMessages } from '../states/haStackStateMessages.ts';
 import { nodeStateMessages } from '../states/nodeStateMessages.ts';
 import { isNodeOffline } from '../states/nodeStates.ts';
@@ -13,15 +14,25 @@ import { drainButton, operationButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmDetails, clusterAlarm, fieldsFromState } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
+import { expectedGuests } from './expectedGuests.ts';
 import { haAlarmMessages } from './haAlarmMessages.ts';
 import { nodeAlarmMessages } from './nodeAlarmMessages.ts';
 
+/** How long HA may be on standby before a master takes over, as after it was armed or the master shut down. */
+const takeoverMs = 30_000;
+/** How long a node may stay online after its LRM has stopped for a shutdown. */
+const slowShutdownMs = 2 * 60_000;
+
 /** Returns alarms for an HA stack that is not protecting its resources, and for an unhealthy HA master. */
-export function stackAlarms({ source, entry, context }: AlarmContext): Alarm[] {
+export function stackAlarms({ source, entry, context, nowMs }: AlarmContext): Alarm[] {
   const { fencing, master } = context;
   const alarms: Alarm[] = [];
   const resources = source.index(entry.id).tallies.ha.total;
-  if (isProblemTone(fencing.tone))
+  const { node } = entry.record.master;
+  const isMasterOffline = node !== null && source.isOffline(entry.id, node);
+  const isOnStandby = entry.record.fencing.state === 'standby';
+  // Proxmox reports standby while no master is active. The master or its node has its own alarm then.
+  if (isProblemTone(fencing.tone) && !(isOnStandby && (isMasterOffline || master.tone === 'fail')))
     alarms.push(
       clusterAlarm(entry, {
         ...fieldsFromState(fencing),
@@ -29,13 +40,15 @@ export function stackAlarms({ source, entry, context }: AlarmContext): Alarm[] {
         ...(isDisarmed(entry) ? { explanation: haAlarmMessages.disarmedExplanation() } : {}),
         ...stackCondition(entry.record.fencing),
         sinceMs: fencing.sinceMs,
+        ...(isOnStandby ? { delayMs: takeoverMs } : {}),
         impact: resources === 0 ? null : haAlarmMessages.noFailover.message({ count: resources }),
         actions: isDisarmed(entry) ? [operationButton('arm_ha', [entry.id])] : [],
       }),
     );
-  const { node } = entry.record.master;
-  const isMasterOffline = node !== null && source.isOffline(entry.id, node);
-  if (isProblemTone(master.tone) && !isMasterOffline)
+  // The lock of a master that failed must expire before another one can take over, even if its node is back.
+  const isTakeoverPending =
+    master.tone === 'fail' && isStarting(source.returnOf(source.nodeId(entry.id, node ?? '')), nowMs);
+  if (isProblemTone(master.tone) && !isMasterOffline && !isTakeoverPending)
     alarms.push(
       clusterAlarm(entry, {
         ...fieldsFromState(master),
@@ -79,7 +92,7 @@ export function unhealthyNodeAlarms({ source, entry }: AlarmContext): Alarm[] {
     if (!isProblemTone(state.tone) && state.tone !== 'unknown') return [];
     const kind =
       state.tone === 'fail' ? 'nodeFailing' : state.tone === 'unknown' ? 'nodeSilent' : 'nodeTrouble';
-    const guests = index.guestsOn(node.name).size;
+    const guests = expectedGuests({ source, entry }, [node.name]);
     return [
       clusterAlarm(entry, {
         ...fieldsFromState(state),
@@ -89,9 +102,13 @@ export function unhealthyNodeAlarms({ source, entry }: AlarmContext): Alarm[] {
         condition: nodeCondition(state),
         sinceMs: state.sinceMs,
         impact:
-          kind === 'nodeTrouble' || guests === 0
+          kind === 'nodeTrouble' || guests.length === 0
             ? null
-            : alarmMessages.guestsAffected.message({ count: guests }),
+            : alarmMessages.guestsAffected.message({ count: guests.length }),
+        guests,
+        ...(kind === 'nodeFailing' && source.nodeShutdown(id) !== undefined
+          ? { delayMs: slowShutdownMs }
+          : {}),
         actions: [
           { label: alarmMessages.revealNode(), action: { kind: 'reveal', id } },
           // A drain migrates or shuts down the guests that HA cannot move.

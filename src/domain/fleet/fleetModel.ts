@@ -24,12 +24,15 @@ import {
 import { EvaluationErrors } from '../model/evaluationErrors.ts';
 import { parseFleetId, toFleetId } from '../model/fleetIds.ts';
 import { FleetIndexer } from '../model/fleetIndexer.ts';
+import type { GuestTransition } from '../model/guestTransitions.ts';
 import type { Health, MemberKind } from '../model/health.ts';
 import type { JoinedRecords } from '../model/joinedRecords.ts';
 import { staleRecordsOf } from '../model/missingSections.ts';
 import { type ModelChange, type MutableChange, newChange } from '../model/modelChange.ts';
 import type { NetBoxStatus } from '../model/netboxStatus.ts';
-import type { NodeOutage } from '../model/nodeOutages.ts';
+import type { NodeDepartures } from '../model/nodeDepartures.ts';
+import type { NodeOutage, NodeShutdown } from '../model/nodeOutages.ts';
+import type { NodeReturn } from '../model/nodeReturn.ts';
 import type { RecoveryPrediction } from '../model/recoveryPrediction.ts';
 import type { WritePermissions } from '../model/writePermissions.ts';
 import type { FailureTolerance } from '../states/failureTolerance.ts';
@@ -357,9 +360,29 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     return this.#indexer.outages.has(id) || (members.size > 0 && !members.has(id));
   }
 
-  /** Returns the mode of a node's clean shutdown or reboot, from its start until five minutes offline; else `null`. */
+  /** Returns the mode of a node's clean shutdown or reboot, from its start until its time limit; else `null`. */
   shutdownOf(clusterId: string, node: string | null): ShutdownMode | null {
-    return node === null ? null : this.#indexer.outages.shutdownOf(this.nodeId(clusterId, node));
+    return node === null ? null : (this.nodeShutdown(this.nodeId(clusterId, node))?.mode ?? null);
+  }
+
+  /** Returns a node's clean shutdown or reboot, from its start until its time limit. */
+  nodeShutdown(nodeId: string): NodeShutdown | undefined {
+    return this.#indexer.outages.shutdownOf(nodeId);
+  }
+
+  /** Returns a node's recent return from a reboot or an outage. */
+  returnOf(nodeId: string): NodeReturn | undefined {
+    return this.#indexer.outages.returnOf(nodeId, this.#clock.now());
+  }
+
+  /** Returns a node's recent unplanned departures from its cluster. */
+  departuresOf(nodeId: string): NodeDepartures | undefined {
+    return this.#indexer.departures.get(nodeId, this.#clock.now());
+  }
+
+  /** Returns since when a guest is not running; `undefined` while it is. */
+  transitionOf(guestId: string): GuestTransition | undefined {
+    return this.#indexer.transitions.get(guestId);
   }
 
   #add(entry: ModelConnection, change: MutableChange): void {

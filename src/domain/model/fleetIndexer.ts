@@ -1,16 +1,20 @@
 import type { Clock } from '../../base/clock.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
 import { AffectedRecords } from './affectedRecords.ts';
 import type { BackgroundResults } from './backgroundResults.ts';
 import { type ClusterContext, contextSignature, type LastKnownReason } from './clusterContext.ts';
 import { ClusterIndex } from './clusterIndex.ts';
 import type { EvaluationErrors } from './evaluationErrors.ts';
 import { parseFleetId, toFleetId } from './fleetIds.ts';
+import { GuestTransitionTracker } from './guestTransitions.ts';
 import type { MemberKind } from './health.ts';
 import { indexedFieldsOf } from './indexedFields.ts';
 import type { JoinedRecords } from './joinedRecords.ts';
 import type { MutableChange } from './modelChange.ts';
+import { hasLeftCluster, NodeDepartureTracker } from './nodeDepartures.ts';
 import { captureNodeState, NodeOutageTracker } from './nodeOutages.ts';
-import { nodeHealth, recordHealth } from './recordHealth.ts';
+import { clockOffsetOf, nodeHealth, recordHealth } from './recordHealth.ts';
 
 /** The part of the fleet model that the indexer reads. */
 interface IndexedModel extends JoinedRecords {
@@ -23,6 +27,8 @@ const emptyIndex = new ClusterIndex();
 /** Keeps the index of each cluster and the health of its records up to date, reevaluating only what a change affects. */
 export class FleetIndexer {
   readonly outages = new NodeOutageTracker();
+  readonly departures = new NodeDepartureTracker();
+  readonly transitions = new GuestTransitionTracker();
   readonly #model: IndexedModel;
   readonly #results: BackgroundResults;
   readonly #clock: Clock;
@@ -78,8 +84,7 @@ export class FleetIndexer {
     for (const [id, clusterId] of [...this.#clusterOf]) {
       if (!clusterId.startsWith(prefix)) continue;
       this.#clusterOf.delete(id);
-      this.outages.delete(id);
-      this.#results.delete(id);
+      this.#forget(id);
       change.changed.delete(id);
       change.removed.add(id);
     }
@@ -147,17 +152,37 @@ export class FleetIndexer {
     const clusterId = this.#clusterOf.get(id);
     const node = model.node(id);
     if (clusterId === undefined || node === undefined) return;
-    const previousShutdown = this.outages.shutdownOf(id);
-    const hasMembershipChanged = this.outages.observe(id, node, this.#clock.now(), () =>
-      captureNodeState(model, clusterId, node.name),
-    );
-    if (this.outages.shutdownOf(id) !== previousShutdown) affected.addNodeMembers(model, id, clusterId);
-    const health = nodeHealth(model, id, clusterId, node, this.outages.get(id));
+    const nowMs = this.#clock.now();
+    const previousMode = this.outages.shutdownOf(id)?.mode;
+    const hasMembershipChanged = this.outages.observe(id, {
+      node,
+      nowMs,
+      clockOffsetMs: clockOffsetOf(model, id),
+      capture: (shutdownStartMs) => captureNodeState(model, clusterId, node.name, shutdownStartMs),
+    });
+    this.#observeDeparture(id, clusterId, node, nowMs);
+    if (this.outages.shutdownOf(id)?.mode !== previousMode) affected.addNodeMembers(model, id, clusterId);
+    const health = nodeHealth(model, id, clusterId, node, this.outages.get(id), nowMs);
     if (this.index(clusterId).setHealth(id, health)) change.changed.add(id);
     if (!hasMembershipChanged) return;
     if (this.outages.has(id)) this.#results.discardPositiveTolerance(clusterId);
     else this.#results.setFailureTolerance(clusterId, null);
     affected.addNodeMembers(model, id, clusterId);
+  }
+
+  #observeDeparture(id: string, clusterId: string, node: ClusterNode, nowMs: number): void {
+    const cluster = this.#model.cluster(clusterId);
+    if (cluster === undefined) return;
+    const isPlanned = (this.outages.get(id)?.plannedUntilMs ?? null) !== null;
+    const members = (): ClusterNode[] =>
+      [...this.index(clusterId).ids.node].flatMap((member) => this.#model.node(member) ?? []);
+    this.departures.observe(id, isPlanned ? false : hasLeftCluster(node, cluster, members), nowMs);
+  }
+
+  /** Discards what was tracked and computed for a removed record. */
+  #forget(id: string): void {
+    for (const tracker of [this.#results, this.outages, this.departures, this.transitions])
+      tracker.delete(id);
   }
 
   /** Adds or updates a record in its cluster's index, and collects the records that depend on it. */
@@ -181,6 +206,8 @@ export class FleetIndexer {
     index.put(id, after);
     this.#clusterOf.set(id, clusterId);
     affected.clusters.add(clusterId);
+    if (after.kind === 'guest')
+      this.transitions.observe(id, record as Guest, before === undefined, this.#clock.now());
     if (after.kind === 'guest' && after.node !== null && model.guest(id)?.status === 'running')
       this.outages.addRunningGuest(model.nodeId(clusterId, after.node), id);
     if (before === undefined && after.kind === 'node') affected.addNodeMembers(model, id, clusterId);
@@ -217,8 +244,7 @@ export class FleetIndexer {
     this.#model.errors.clear(clusterId, id);
     this.#clusterOf.delete(id);
     if (before === undefined) return;
-    this.#results.delete(id);
-    this.outages.delete(id);
+    this.#forget(id);
     if (before.kind === 'node') affected.addNodeMembers(this.#model, id, clusterId);
     affected.addWithRelated(this.#model, id, clusterId, before, undefined);
     affected.delete(id);

@@ -63,18 +63,38 @@ export interface NodeHealthContext extends LrmContext {
   readonly drain: DrainProgress | null;
   readonly unmanaged: number;
   readonly shutdown?: ShutdownMode | null;
+  /** Whether the node has just booted or rejoined its cluster. */
+  readonly isStarting?: boolean;
 }
 
 /** Evaluates the health of a node, including its LRM. */
 export function evaluateNode(node: ClusterNode, context: NodeHealthContext): Health {
   const baseState = nodeState(node, context);
   // The LRM adds information only on a healthy member. On an offline node, it is unresponsive for the same reason.
-  const state =
+  const reported =
     isNodeOffline(node) === false && baseState.tone === 'calm'
       ? worstState(noStatisticsState(node) ?? baseState, worstWithLrm(node, baseState, context))
       : baseState;
-  return { state, category: nodeCategory(node, state), isTimeDependent: context.shutdown != null };
+  const { isStarting = false, shutdown = null } = context;
+  const state = isStarting && startingCodes.has(reported.code) ? startingState : reported;
+  return { state, category: nodeCategory(node, state), isTimeDependent: isStarting || shutdown !== null };
 }
+
+/** The states that a node passes through until its services have reported for the first time. */
+const startingCodes: ReadonlySet<string> = new Set([
+  nodeStateMessages.rejoining.code,
+  nodeStateMessages.noStatistics.code,
+  nodeStateMessages.noLrmStatus.code,
+  haStackStateMessages.lrmNoStatus.code,
+  haStackStateMessages.lrmUnresponsive.code,
+]);
+
+const startingState = stateView(
+  nodeStateMessages.starting,
+  'busy',
+  'sync',
+  nodeStateMessages.startingExplanation(),
+);
 
 function worstWithLrm(node: ClusterNode, baseState: StateView, context: NodeHealthContext): StateView {
   if (node.lrm === null) return context.haUsed && context.isLrmReported ? noLrmStatusState : baseState;

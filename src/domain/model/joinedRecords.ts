@@ -3,6 +3,8 @@ import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { ShutdownMode } from '../states/nodeStates.ts';
 import type { ClusterIndex } from './clusterIndex.ts';
 import type { ConnectedRecords } from './connectedRecords.ts';
+import type { GuestTransition } from './guestTransitions.ts';
+import type { NodeReturn } from './nodeReturn.ts';
 import type { RecoveryPrediction } from './recoveryPrediction.ts';
 
 /** The part of the fleet model that health evaluation reads: the records and their relationships. */
@@ -11,6 +13,8 @@ export interface JoinedRecords extends ConnectedRecords {
   drain(nodeId: string): DrainProgress | undefined;
   isOffline(clusterId: string, node: string | null): boolean;
   shutdownOf(clusterId: string, node: string | null): ShutdownMode | null;
+  returnOf(nodeId: string): NodeReturn | undefined;
+  transitionOf(guestId: string): GuestTransition | undefined;
   guestOf(resourceId: string): Guest | undefined;
   resourceIdOf(guestId: string): string | undefined;
   recoveryPrediction(clusterId: string): RecoveryPrediction | undefined;

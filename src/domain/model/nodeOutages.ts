@@ -1,33 +1,71 @@
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { isRecoverable, shouldBeRunning } from '../states/haResourceStates.ts';
-import { isNodeOffline, type ShutdownMode } from '../states/nodeStates.ts';
+import {
+  isMaintenanceRequested,
+  isNodeOffline,
+  isOutageStartKnown,
+  type ShutdownMode,
+} from '../states/nodeStates.ts';
 import type { JoinedRecords } from './joinedRecords.ts';
+import { isStarting, type NodeReturn } from './nodeReturn.ts';
 
-/** The state of a node at the time it went offline. Proxmox stops reporting this later. */
-export interface NodeOutage {
-  /** When the node was first seen offline. */
-  readonly seenMs: number;
+/** The guests and HA resources of a node at the time it went offline. Proxmox stops reporting this later. */
+export interface CapturedNodeState {
   /** Whether it was the HA master. */
   readonly wasMaster: boolean;
   /** Whether no HA resource that should be running was left on it. */
   readonly wasDrained: boolean;
-  /** The fleet ids of the guests that were running on it. Proxmox reports them as unknown after a few minutes. */
+  /** The fleet ids of the guests that were running on it, including those that its shutdown stopped. */
   readonly runningGuests: ReadonlySet<string>;
-  /** The fleet ids of the guests that were stopped, and are therefore unaffected. */
+  /** The fleet ids of the guests that were stopped before, and are therefore unaffected. */
   readonly stoppedGuests: ReadonlySet<string>;
+}
+
+/** An offline node. Times are epoch milliseconds on the local clock. */
+export interface NodeOutage extends CapturedNodeState {
+  /** When the node was first seen offline. */
+  readonly seenMs: number;
+  /** Until when the outage counts as planned; `null` if the node failed. */
+  readonly plannedUntilMs: number | null;
+}
+
+/** A clean shutdown or reboot. */
+export interface NodeShutdown {
+  readonly mode: ShutdownMode;
+  readonly seenMs: number;
 }
 
 interface TrackedOutage extends NodeOutage {
   readonly runningGuests: Set<string>;
+  plannedUntilMs: number | null;
 }
 
-/** A node that stays offline for longer than this after a clean shutdown counts as failed. */
-const plannedOutageMs = 5 * 60_000;
+/** One observation of a node. */
+export interface NodeObservation {
+  readonly node: ClusterNode;
+  readonly nowMs: number;
+  /** Add this to a server time to get the local time. */
+  readonly clockOffsetMs: number;
+  /** Captures the node's guests. Those that have stopped since `shutdownStartMs` count as running. */
+  readonly capture: (shutdownStartMs: number | null) => CapturedNodeState;
+}
 
-/** Tracks the offline nodes, and the state of each at the time it was first seen offline. */
+/** How long a node may stay offline after a clean shutdown, or in maintenance mode with guests down. */
+export const plannedOutageMs = 5 * 60_000;
+/** How long a node in maintenance mode may stay offline if no guest is down. */
+export const maintenanceOutageMs = 15 * 60_000;
+/** How long a return is remembered, which is as long as a node may take to start its guests. */
+const returnMemoryMs = 10 * 60_000;
+/** A node stops its non-HA guests before its LRM announces the shutdown, and waits this long for each by default. */
+const guestShutdownMs = 3 * 60_000;
+
+/** Tracks the shutdown, outage and return of each node. */
 export class NodeOutageTracker {
   readonly #outages = new Map<string, TrackedOutage>();
-  readonly #shutdowns = new Map<string, ShutdownMode>();
+  readonly #shutdowns = new Map<string, NodeShutdown>();
+  readonly #returns = new Map<string, NodeReturn & { readonly lrmReportS: number | null }>();
+  /** The last reported uptime of each node, in seconds. */
+  readonly #uptimes = new Map<string, number>();
 
   get(id: string): NodeOutage | undefined {
     return this.#outages.get(id);
@@ -37,25 +75,30 @@ export class NodeOutageTracker {
     return this.#outages.has(id);
   }
 
-  /** Returns the mode of a clean shutdown that is in progress or recent, else `null`. */
-  shutdownOf(id: string): ShutdownMode | null {
-    return this.#shutdowns.get(id) ?? null;
+  /** Returns a clean shutdown that is in progress or recent. */
+  shutdownOf(id: string): NodeShutdown | undefined {
+    return this.#shutdowns.get(id);
+  }
+
+  /** Returns the node's return during the last ten minutes. */
+  returnOf(id: string, nowMs: number): NodeReturn | undefined {
+    const known = this.#returns.get(id);
+    return known !== undefined && Math.abs(nowMs - known.atMs) < returnMemoryMs ? known : undefined;
   }
 
   /** Records the current state of a node, and returns whether it has just gone offline or come back. */
-  observe(
-    id: string,
-    node: ClusterNode,
-    nowMs: number,
-    capture: () => Omit<TrackedOutage, 'seenMs'>,
-  ): boolean {
+  observe(id: string, observation: NodeObservation): boolean {
+    const { node, nowMs } = observation;
     const isOffline = isNodeOffline(node) === true;
     const isChanged = isOffline !== this.#outages.has(id);
-    if (isChanged && isOffline) this.#outages.set(id, { ...capture(), seenMs: nowMs });
-    else if (isChanged) this.delete(id);
+    if (!isOffline) this.#observeOnline(id, observation);
+    else if (isChanged) this.#startOutage(id, observation);
+    const outage = this.#outages.get(id);
+    // A node stays in `fence` only if it did not release its lock.
+    if (outage !== undefined && node.haState === 'fence') outage.plannedUntilMs = null;
     const mode = this.#nextShutdownMode(id, node, nowMs);
     if (mode === null) this.#shutdowns.delete(id);
-    else this.#shutdowns.set(id, mode);
+    else this.#shutdowns.set(id, { mode, seenMs: this.#shutdowns.get(id)?.seenMs ?? nowMs });
     return isChanged;
   }
 
@@ -68,21 +111,105 @@ export class NodeOutageTracker {
   }
 
   delete(id: string): void {
+    for (const map of [this.#outages, this.#shutdowns, this.#returns, this.#uptimes]) map.delete(id);
+  }
+
+  #observeOnline(id: string, observation: NodeObservation): void {
+    const { node, nowMs, capture } = observation;
+    const outage = this.#outages.get(id);
+    // A reboot is not seen as an outage if the node is the only configured address, or was faster than a poll.
+    const hasRebooted = node.uptimeS !== null && node.uptimeS < (this.#uptimes.get(id) ?? 0);
+    if (node.uptimeS !== null) this.#uptimes.set(id, node.uptimeS);
+    if (outage === undefined && (!hasRebooted || isStarting(this.returnOf(id, nowMs), nowMs))) return;
+    const startMs = outage === undefined ? this.#shutdownStartMs(id, observation) : null;
+    const wasPlanned = outage === undefined ? startMs !== null : isOutagePlanned(outage, nowMs);
+    const stoppedGuests = wasPlanned ? (outage ?? capture(startMs)).runningGuests : new Set<string>();
+    this.#returns.set(id, { atMs: nowMs, stoppedGuests, lrmReportS: node.lrm?.timestampS ?? null });
     this.#outages.delete(id);
     this.#shutdowns.delete(id);
   }
 
-  /** Proxmox reports the LRM's mode for only 30s after its last update, so the mode is kept while the node is offline. */
-  #nextShutdownMode(id: string, { lrm, haState }: ClusterNode, nowMs: number): ShutdownMode | null {
-    const offlineMs = nowMs - (this.#outages.get(id)?.seenMs ?? nowMs);
-    // A node stays in `fence` only if it did not release its lock. A negative age means that the clock was set back.
-    if (haState === 'fence' || offlineMs < 0 || offlineMs >= plannedOutageMs) return null;
-    if (lrm?.state === 'shuttingDown') return 'failover';
-    if (lrm?.state === 'restarting') return 'freeze';
-    const previous = this.shutdownOf(id);
-    // A slow shutdown outlasts the LRM's report. Mode `restart` is also used for package updates, so it is not kept then.
-    return this.#outages.has(id) || (previous === 'failover' && lrm?.state === 'silent') ? previous : null;
+  #startOutage(id: string, observation: NodeObservation): void {
+    const { node, nowMs, capture } = observation;
+    const shutdownStartMs = this.#shutdownStartMs(id, observation);
+    const captured = capture(shutdownStartMs);
+    // Guests that an earlier reboot stopped and that were about to start are down too.
+    const runningGuests = new Set([
+      ...captured.runningGuests,
+      ...[...(this.returnOf(id, nowMs)?.stoppedGuests ?? [])].filter((guest) =>
+        captured.stoppedGuests.has(guest),
+      ),
+    ]);
+    // HA fences a node that leaves with active resources, unless its LRM has announced the shutdown.
+    const isAnnounced = this.#shutdowns.has(id) || announcedMode(node) !== null;
+    const isClean = isAnnounced || (shutdownStartMs !== null && captured.wasDrained);
+    const isIdleInMaintenance = isMaintenanceRequested(node) && runningGuests.size === 0;
+    const limitMs = isIdleInMaintenance ? maintenanceOutageMs : isClean ? plannedOutageMs : null;
+    this.#outages.set(id, {
+      ...captured,
+      runningGuests,
+      seenMs: nowMs,
+      plannedUntilMs: limitMs === null ? null : offlineSinceMs(observation) + limitMs,
+    });
+    this.#returns.delete(id);
   }
+
+  /** Returns the earliest time at which the node may have started to shut down; `null` without a sign of that. */
+  #shutdownStartMs(id: string, { node, nowMs, clockOffsetMs }: NodeObservation): number | null {
+    const seenMs = this.#shutdowns.get(id)?.seenMs ?? (announcedMode(node) === null ? null : nowMs);
+    if (node.shutdownSinceMs !== null) return Math.min(node.shutdownSinceMs + clockOffsetMs, seenMs ?? nowMs);
+    return seenMs === null ? null : seenMs - guestShutdownMs;
+  }
+
+  /** Proxmox reports the LRM's mode for only 30s after its last update, so the mode is kept while the node is offline. */
+  #nextShutdownMode(id: string, node: ClusterNode, nowMs: number): ShutdownMode | null {
+    const announced = announcedMode(node);
+    const previous = this.#shutdowns.get(id)?.mode ?? null;
+    const outage = this.#outages.get(id);
+    if (outage !== undefined)
+      return isOutagePlanned(outage, nowMs) ? (announced ?? previous ?? 'freeze') : null;
+    // After a fast reboot, Proxmox still shows the LRM's last report from before it.
+    if (node.lrm?.timestampS != null && node.lrm.timestampS === this.#returns.get(id)?.lrmReportS)
+      return null;
+    // A slow shutdown outlasts the LRM's report. Mode `restart` is also used for package updates, so it needs more proof.
+    const isSlow = node.lrm?.state === 'silent' && (previous === 'failover' || node.shutdownSinceMs !== null);
+    return announced ?? (isSlow ? previous : null);
+  }
+}
+
+/** Whether an outage is planned and still within its time limit. */
+export function isOutagePlanned({ plannedUntilMs, seenMs }: NodeOutage, nowMs: number): boolean {
+  // If the clock was set back, the remaining time is unknown.
+  return plannedUntilMs !== null && nowMs >= seenMs && nowMs < plannedUntilMs;
+}
+
+function announcedMode({ lrm }: ClusterNode): ShutdownMode | null {
+  if (lrm?.state === 'shuttingDown') return 'failover';
+  return lrm?.state === 'restarting' ? 'freeze' : null;
+}
+
+/** Returns when a node went offline. If the server did not see that, the last report of its LRM is the best estimate. */
+function offlineSinceMs({ node, nowMs, clockOffsetMs }: NodeObservation): number {
+  if (node.lostSinceMs === null) return nowMs;
+  const reportS = isOutageStartKnown(node) ? null : (node.lrm?.timestampS ?? null);
+  const sinceMs = Math.min(node.lostSinceMs, reportS === null ? node.lostSinceMs : reportS * 1000);
+  return Math.min(nowMs, sinceMs + clockOffsetMs);
+}
+
+/** The time that a stop may precede the first sign of the shutdown, because they are read separately. */
+const readMarginMs = 15_000;
+
+/** Returns the fleet ids of the guests on a node that have stopped since its shutdown started. */
+export function guestsStoppedSince(
+  model: JoinedRecords,
+  clusterId: string,
+  node: string,
+  shutdownStartMs: number,
+): string[] {
+  return [...model.index(clusterId).guestsOn(node)].filter((id) => {
+    const { status, sinceMs = null } = model.transitionOf(id) ?? {};
+    return status === 'stopped' && sinceMs !== null && sinceMs >= shutdownStartMs - readMarginMs;
+  });
 }
 
 /** Captures the guests and HA resources of a node that has just gone offline, and whether it was the master. */
@@ -90,20 +217,27 @@ export function captureNodeState(
   model: JoinedRecords,
   clusterId: string,
   node: string,
-): Pick<TrackedOutage, 'wasMaster' | 'wasDrained' | 'runningGuests' | 'stoppedGuests'> {
+  shutdownStartMs: number | null,
+): CapturedNodeState {
   const index = model.index(clusterId);
-  const guestsWithStatus = (status: string): Set<string> =>
-    new Set([...index.guestsOn(node)].filter((id) => model.guest(id)?.status === status));
+  const guestsWithStatus = (status: string): string[] =>
+    [...index.guestsOn(node)].filter((id) => model.guest(id)?.status === status);
   const resources = [...index.resourcesOn(node)].flatMap((id) => model.resource(id) ?? []);
-  // A clean shutdown stops HA guests before the node goes offline, but they are still down because of it.
-  const expectedRunning = resources
+  // A clean shutdown stops guests before the node goes offline, but they are still down because of it.
+  const managed = resources
     .filter(shouldBeRunning)
     .flatMap(({ vmid }) => (vmid === null ? [] : model.guestId(clusterId, vmid)));
-  const runningGuests = new Set([...guestsWithStatus('running'), ...expectedRunning]);
+  const stoppedByShutdown =
+    shutdownStartMs === null ? [] : guestsStoppedSince(model, clusterId, node, shutdownStartMs);
+  const runningGuests = new Set([
+    ...guestsWithStatus('running'),
+    ...managed,
+    ...stoppedByShutdown.filter((id) => model.resourceIdOf(id) === undefined),
+  ]);
   return {
     wasMaster: model.cluster(clusterId)?.master.node === node,
     wasDrained: !resources.some(isRecoverable),
     runningGuests,
-    stoppedGuests: new Set([...guestsWithStatus('stopped')].filter((id) => !runningGuests.has(id))),
+    stoppedGuests: new Set(guestsWithStatus('stopped').filter((id) => !runningGuests.has(id))),
   };
 }

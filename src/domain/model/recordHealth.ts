@@ -17,6 +17,7 @@ import {
 } from './health.ts';
 import type { JoinedRecords } from './joinedRecords.ts';
 import type { NodeOutage } from './nodeOutages.ts';
+import { isStarting } from './nodeReturn.ts';
 
 /** Gathers the related records of a node from the model and evaluates its health. */
 export function nodeHealth(
@@ -25,6 +26,7 @@ export function nodeHealth(
   clusterId: string,
   node: ClusterNode,
   outage: NodeOutage | undefined,
+  nowMs: number,
 ): Health {
   const wasAffected = (guestId: string): boolean =>
     outage?.runningGuests.has(guestId) === true || outage?.stoppedGuests.has(guestId) === false;
@@ -36,6 +38,7 @@ export function nodeHealth(
       isInMaintenance(node) === true ? model.index(clusterId).pendingResourcesOn(node.name) : null,
     drain: model.drain(id) ?? null,
     shutdown: model.shutdownOf(clusterId, node.name),
+    isStarting: isStarting(model.returnOf(id), nowMs),
     unmanaged:
       outage === undefined ? 0 : model.index(clusterId).unmanagedOn(node.name).filter(wasAffected).length,
     clockOffsetMs: clockOffsetOf(model, id),
@@ -117,6 +120,7 @@ export function recordHealth(
   return evaluateGroup(record as HaGroup, model.cluster(clusterId)?.placementModel === 'both');
 }
 
-function clockOffsetOf(model: JoinedRecords, id: string): number {
+/** Returns the clock offset of the server that reports a record. */
+export function clockOffsetOf(model: JoinedRecords, id: string): number {
   return model.clockOffsetMs(parseFleetId(id)?.connectionId ?? '');
 }

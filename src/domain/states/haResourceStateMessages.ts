@@ -4,6 +4,8 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const haResourceStateMessages = defineMessages('haResourceState', {
   started: 'Started',
   startedExplanation: 'The guest is running, and HA will restart it if it fails.',
+  notStartedByHa: '{state}, not running',
+  notStartedByHaExplanation: 'The guest is stopped although it should be running. {explanation}',
   justStarted: 'Just started',
   justStartedExplanation: 'HA has started the guest, but the guest list does not reflect this yet.',
   notRunning: 'Not running',
@@ -48,7 +50,7 @@ export const haResourceStateMessages = defineMessages('haResourceState', {
   frozen: 'Frozen',
   frozenExplanation:
     'HA does not manage or recover the guest during a planned reboot or while HA is disarmed.',
-  frozenNextStep: 'HA will resume automatically when the node is back or HA is armed.',
+  frozenNextStep: 'HA will resume once the node is online and HA is armed.',
   error: 'Error',
   errorExplanation:
     'HA could not start or stop this guest. The resource must be disabled to clear the error.',

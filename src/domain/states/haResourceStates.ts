@@ -25,6 +25,9 @@ export interface ResourceContext {
 /** Proxmox's own guest list is up to 10s old, so a guest that has just started may still be listed as stopped. */
 const startGraceMs = 30_000;
 
+/** How long HA may take to start a guest. It starts four at a time on each node. */
+const startLimitMs = 2 * 60_000;
+
 /** States that describe activity on the node itself. All others are decisions of the HA manager. */
 const reportedByNode: ReadonlySet<string> = new Set([
   'started',
@@ -50,6 +53,14 @@ export function haResourceState(resource: HaResource, context: ResourceContext):
   if (context.nodeShutdown != null && context.inactiveStatus === 'stopped' && shouldBeRunning(resource))
     return stoppedWithNodeState(context.nodeShutdown);
   if (isStartedButStopped(resource, context)) return startedButStoppedState(sinceMs, context.nowMs);
+  if (isWaitingForHa(resource, context) && (sinceMs === null || context.nowMs - sinceMs > startLimitMs))
+    return stateView(
+      haResourceStateMessages.notStartedByHa.message({ state: reported.label }),
+      'warn',
+      'vm-outline',
+      haResourceStateMessages.notStartedByHaExplanation({ explanation: reported.explanation }),
+      reported.nextStep,
+    );
   // HA only checks the process, which keeps running while the guest is paused or its disk has failed.
   if (resource.state === 'started' && !context.isNodeOffline && context.inactiveStatus != null)
     return guestState({ status: context.inactiveStatus, template: false }, { isNodeOffline: false });
@@ -67,6 +78,25 @@ function isStartedButStopped(
   { isNodeOffline, inactiveStatus }: ResourceContext,
 ): boolean {
   return state === 'started' && !isNodeOffline && inactiveStatus === 'stopped';
+}
+
+/** The states in which a guest stays stopped until HA acts. */
+const waitingStates: ReadonlySet<string | null> = new Set([
+  'freeze',
+  'request_start',
+  'request_start_balance',
+  'starting',
+  'queued',
+]);
+
+/** Whether a guest that should be running is stopped on an online node, and HA has not started it yet. */
+function isWaitingForHa(resource: HaResource, { isNodeOffline, inactiveStatus }: ResourceContext): boolean {
+  return (
+    inactiveStatus === 'stopped' &&
+    !isNodeOffline &&
+    waitingStates.has(resource.state) &&
+    requestedStateOf(resource) === 'started'
+  );
 }
 
 /** Whether HA has started a resource and still wants it to run. A node's shutdown stops the guest without changing this. */
@@ -259,7 +289,10 @@ function stateForName(stateName: string, context: StateNameContext): StateView {
 /** Whether the state can change with time alone: to "no eligible node", or from "just started" to "not running". */
 export function isTimeDependent(resource: HaResource, context: ResourceContext): boolean {
   return (
-    resource.state === 'recovery' || resource.state === 'fence' || isStartedButStopped(resource, context)
+    resource.state === 'recovery' ||
+    resource.state === 'fence' ||
+    isStartedButStopped(resource, context) ||
+    isWaitingForHa(resource, context)
   );
 }
 

@@ -9,6 +9,8 @@ export const nodeStateMessages = defineMessages('nodeState', {
   rejoiningExplanation:
     'The node has rejoined the cluster. HA will not start or move guests there until the HA manager has detected it.',
   rejoiningNextStep: 'Wait about 10s for the HA manager. If this persists, check pve-ha-crm on the master.',
+  starting: 'Online, starting services',
+  startingExplanation: 'The node has just returned. Its HA services and statistics have not reported yet.',
   noLrmStatus: 'Online, no LRM status',
   noLrmStatusExplanation:
     'The node is online, but it is unknown whether it is running and protecting HA guests.',

@@ -17,7 +17,7 @@ export type ShutdownMode = 'failover' | 'freeze';
 
 /** The inputs for a node's state that its own record does not contain. */
 export interface NodeContext {
-  /** Set while the node is offline after a clean shutdown. */
+  /** Set while the node is offline as planned, after a clean shutdown or in maintenance mode. */
   readonly shutdown?: ShutdownMode | null;
   /** The number of HA resources that the CRM still places on this node. */
   readonly resources: number;
@@ -99,9 +99,10 @@ export function nodeState(node: ClusterNode, context: NodeContext): StateView {
   if (isOffline === true) {
     if (hasMaintenanceMode && pendingResources !== null && pendingResources > 0)
       return offlineWhileDrainingState(pendingResources, sinceMs);
-    if (hasMaintenanceMode) return maintenancePoweredOff();
-    if (context.shutdown != null) return plannedOfflineState(context.shutdown, sinceMs);
-    return offlineState(context, sinceMs, isOutageStartKnown(node));
+    if (context.shutdown == null) return offlineState(context, sinceMs, isOutageStartKnown(node));
+    return hasMaintenanceMode && (context.unmanaged ?? 0) === 0
+      ? maintenancePoweredOff()
+      : plannedOfflineState(context.shutdown, sinceMs);
   }
   if (hasMaintenanceMode) return maintenanceState(pendingResources, context.drain ?? null);
   if (isOffline === null) return notReportedState(messages.membershipNotReported());

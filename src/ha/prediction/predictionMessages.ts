@@ -11,7 +11,7 @@ export const predictionMessages = defineMessages('haPrediction', {
 
   errorNotRecovered: 'It is in the error state and will not be recovered.',
   frozenNotRecovered: 'It is frozen and will not be recovered.',
-  disarmedNotRecovered: 'HA is disarmed. It will not be recovered until HA is armed again.',
+  disarmedNotRecovered: 'HA is disarmed and will not recover it.',
   noQuorumNotRecovered: 'HA cannot recover it without quorum.',
   selfFencedNotRecovered: 'Its node will self-fence, and HA cannot recover it without quorum.',
   selfFencingUnknown: 'It is unknown whether {node} will self-fence.',

@@ -191,6 +191,7 @@ class LiveBehavior implements WorldBehavior {
     if (node.power !== 'on') throw new WorldCommandError(`Node '${name}' is not running.`);
     for (const guest of this.#guestsOn(node))
       if (guest.startedAtMs !== null && !this.#isHandledByHa(guest)) this.#jobs.stop(guest, nowMs);
+    this.#cluster.tasks.finish(this.#cluster.tasks.start(name, 'stopall', '', nowMs), nowMs);
     this.#ha.shutDown(node, kind);
     this.#cluster.revision += 1;
   }

@@ -118,8 +118,10 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], mostSevere: Ala
 }
 
 /** Lists the first affected guests, " (db-01, web-1, …)", unless the headline already names them. */
-function affectedGuestsSuffix({ impact, guests, namesGuestInHeadline }: Alarm): string {
+function affectedGuestsSuffix({ tone, kind, impact, guests, namesGuestInHeadline }: Alarm): string {
   const names = guests.slice(0, 2).map(({ name }) => name);
+  // Naming two guests would mislead if the status of all is unknown.
+  if (tone === 'unknown' || kind === 'unreachable' || kind === 'connection') return '';
   if (impact === null || names.length === 0 || namesGuestInHeadline === true) return '';
   return ` (${names.join(', ')}${guests.length > names.length ? ', …' : ''})`;
 }

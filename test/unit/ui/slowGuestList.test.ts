@@ -38,6 +38,9 @@ describe('a cluster whose guest list fails to load', () => {
     assert.equal(usual.notices.length, 1);
     assertIncludes(usual.statusBar, offlineHeadline('pve4', 11, { age: '10s' }));
     assert.ok(usual.badge > 0);
-    assert.deepEqual(await watchLoss({ resources: { state: 'failed', readAtMs: builtAtMs, error } }), usual);
+    const failing = await watchLoss({ resources: { state: 'failed', readAtMs: builtAtMs, error } });
+    assert.deepEqual(failing.notices, usual.notices);
+    assertIncludes(failing.statusBar, usual.statusBar);
+    assert.equal(failing.badge, usual.badge + 1, 'the guest list has an alarm of its own');
   });
 });

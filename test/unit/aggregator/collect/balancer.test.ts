@@ -39,7 +39,7 @@ describe('a load balancer in front of a cluster', () => {
       'n1 true',
       'n3 false',
     ]);
-    assert.equal(cluster.cluster.quorum.answeringNode, null);
+    assert.equal(cluster.cluster.quorum.answeringNode, 'n1');
   });
 
   it('reports no split while the nodes agree, or once they agree again', async () => {

@@ -78,6 +78,7 @@ describe('alarm registry', () => {
         ],
       },
     );
+    await fixture.clock.advance(25_000);
     assert.deepEqual(
       fixture
         .alarms()

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { formatTime } from '../../../../src/base/formatTime.ts';
+import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { failoverOf } from '../../../../src/domain/alarms/failover.ts';
 import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
@@ -164,11 +165,7 @@ describe('offline node alarm', () => {
     fixture.close();
   });
 
-  it('is not raised for a drained or rebooting node unless it stays offline', async () => {
-    const drained = await openAlarmFixture({ ...fleet(), resources: [] });
-    await drained.change({}, { nodes: [buildOfflineNode('pve3', 1, { haState: 'maintenance' })] });
-    assert.deepEqual(drained.headlines(), []);
-    drained.close();
+  it('is not raised for a rebooting node unless it stays offline', async () => {
     const restarted = await openAlarmFixture();
     await restarted.change({}, { nodes: [buildNode('pve3', { lrm: buildLrm({ state: 'restarting' }) })] });
     await restarted.change(twoVotes, { nodes: [buildOfflineNode('pve3', restarted.clock.now())] });
@@ -178,7 +175,14 @@ describe('offline node alarm', () => {
     );
     await restarted.clock.advance(300_000);
     await restarted.change(twoVotes);
-    assert.equal(restarted.headlines()[0], offlineHeadline('pve3', 3, 302_000));
+    assert.equal(
+      restarted.headlines()[0],
+      headline(
+        'pve3',
+        nodeAlarmMessages.notReturnedWithAge({ age: '5m 2s' }),
+        alarmMessages.guestsDown({ count: 3 }),
+      ),
+    );
     restarted.close();
   });
 });

@@ -16,7 +16,7 @@ import { fleet, guestNames, openAlarmFixture } from './support.ts';
 const twoVotes = { quorum: { votes: 2, margin: 0 } } as const;
 const nodeId = 'node:c0.prod/pve3';
 const haGuests = [102, 103] as const;
-const haLabels = ['102 cad-licence', '103 web-1'];
+const labels = ['102 cad-licence', '103 web-1', '105 guest-105'];
 
 const lrm = (state: Lrm['state']) => ({ lrm: buildLrm({ state }) });
 const guests = (node: string, status: string) =>
@@ -51,9 +51,9 @@ async function openStopped(overrides: Parameters<typeof openAlarmFixture>[0] = {
 }
 
 describe('a clean node shutdown', () => {
-  const warning = [['plannedOutage', 'warn', haLabels]];
+  const warning = [['plannedOutage', 'warn', labels]];
 
-  it('warns of the stopped HA guests until they run on another node', async () => {
+  it('lists the stopped guests until they run on another node', async () => {
     const fixture = await openStopped();
     await fixture.setLrm('shuttingDown');
     assert.deepEqual(fixture.shown(), warning);
@@ -70,7 +70,7 @@ describe('a clean node shutdown', () => {
       resources: resources('pve1', 'started'),
       guests: guests('pve1', 'running'),
     });
-    assert.deepEqual(fixture.shown(), []);
+    assert.deepEqual(fixture.shown(), [['plannedOutage', 'warn', ['105 guest-105']]]);
     fixture.close();
   });
 
@@ -89,9 +89,11 @@ describe('a clean node shutdown', () => {
         guests: guests('pve3', 'running'),
       },
     );
+    assert.deepEqual(fixture.shown(), [['plannedOutage', 'warn', ['105 guest-105']]]);
+    await fixture.change({}, { guests: [buildGuest(105, { node: 'pve3', haManaged: 'notManaged' })] });
     assert.deepEqual(fixture.shown(), []);
     await fixture.goOffline('active');
-    assert.deepEqual(fixture.shown(), [['nodeLost', 'fail', haLabels]]);
+    assert.deepEqual(fixture.shown(), [['nodeLost', 'fail', labels]]);
     fixture.close();
   });
 
@@ -105,7 +107,7 @@ describe('a clean node shutdown', () => {
   it('is critical when no other node may run a guest', async () => {
     const fixture = await openStopped({ rules: [buildNodeRule('dongle', ['pve3'], ['vm:102'])] });
     await fixture.goOffline('shuttingDown');
-    assert.deepEqual(fixture.shown(), [['plannedOutage', 'fail', haLabels]]);
+    assert.deepEqual(fixture.shown(), [['plannedOutage', 'fail', labels]]);
     fixture.close();
   });
 
@@ -117,7 +119,7 @@ describe('a clean node shutdown', () => {
     });
     assert.deepEqual(
       [fixture.shown(), fixture.marks()],
-      [[['nodeLost', 'fail', haLabels]], [[recoveryMessages.earliestRecovery(), 120]]],
+      [[['nodeLost', 'fail', labels]], [[recoveryMessages.earliestRecovery(), 120]]],
     );
     fixture.close();
   });
@@ -129,7 +131,7 @@ describe('a clean node shutdown', () => {
     await fixture.clock.advance(305_000);
     assert.equal(fixture.model.health(nodeId)?.state.tone, 'fail');
     await fixture.change(twoVotes);
-    assert.deepEqual(fixture.shown(), [['nodeLost', 'fail', haLabels]]);
+    assert.deepEqual(fixture.shown(), [['nodeLost', 'fail', labels]]);
     fixture.close();
   });
 

@@ -20,6 +20,7 @@ describe('alarms in the Problems panel', () => {
         guests: [buildGuest(104, { status: 'paused' })],
       },
     );
+    await fixture.clock.advance(25_000);
     const records = clusterSnapshotOf(fixture.model, fixture.clusterId);
     assert.ok(records !== null);
     const document = haDocument(records, 'prod');

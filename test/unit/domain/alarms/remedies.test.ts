@@ -25,6 +25,7 @@ describe('actions of a guest alarm', () => {
         { unaskedStops: [{ vmid: 105, sinceMs: fixture.clock.now() }] },
         { guests: [guest] },
       );
+      await fixture.clock.advance(25_000);
       const actionsOf = fixture
         .alarms()
         .filter(({ guests }) => guests.some(({ label }) => label === '105 ci-runner'))

@@ -224,7 +224,7 @@ describe('quorum notifications', () => {
   });
 
   it('are sent once for a cluster with two connections, and twice for two clusters with the same name', async () => {
-    const certified = { nodes: [buildNode('pve1', { sslFingerprint: 'AA:BB' })] };
+    const certified = { nodes: [buildNode('pve1', { sslFingerprint: 'AA:BB' }), buildNode('pve4')] };
     const duplicates = await openNotificationFixture({ connections: ['c0', 'c1'], records: certified });
     duplicates.change(lostQuorum);
     await duplicates.advance(minute);
@@ -301,14 +301,14 @@ describe('notifications about spare votes and the quorum device', () => {
   });
 
   it('are not sent if the missing nodes are in maintenance mode', async () => {
-    const fixture = await openNotificationFixture({ records: { resources: [] } });
+    const fixture = await openNotificationFixture({ records: { resources: [], guests: [] } });
     fixture.change(
       { quorum: { votes: 3, margin: 0 } },
       {
         nodes: ['pve4', 'pve5'].map((name) => buildOfflineNode(name, builtAtMs, { haState: 'maintenance' })),
       },
     );
-    await fixture.advance(20 * minute);
+    await fixture.advance(10 * minute);
     assert.deepEqual(fixture.texts(), []);
   });
 
@@ -445,12 +445,12 @@ describe('node notifications', () => {
   });
 
   it('are not sent when a drained node goes offline or returns', async () => {
-    const fixture = await openNotificationFixture({ records: { resources: [] } });
+    const fixture = await openNotificationFixture({ records: { resources: [], guests: [] } });
     const inMaintenance = { haState: 'maintenance', lrm: buildLrm({ state: 'maintenance' }) };
     fixture.change({}, { nodes: [buildNode('pve4', inMaintenance)] });
     await fixture.advance(minute);
     fixture.change(fourVotes, { nodes: [lost(fixture.clock.now(), inMaintenance)] });
-    await fixture.advance(20 * minute);
+    await fixture.advance(10 * minute);
     fixture.change(quorate, { nodes: [buildNode('pve4')] });
     await fixture.advance(minute);
     assert.deepEqual(fixture.texts(), []);

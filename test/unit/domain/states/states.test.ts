@@ -521,7 +521,7 @@ describe('node state', () => {
 
   it('covers fencing, maintenance and removal', () => {
     const stateOf = (haState: string, online = true) =>
-      nodeState(buildNode('pve4', { haState, online }), node);
+      nodeState(buildNode('pve4', { haState, online }), { ...node, shutdown: 'freeze' });
     assert.deepEqual(
       [
         stateOf('fence', false),
@@ -544,6 +544,7 @@ describe('state of a draining node', () => {
     nodeState(buildNode('pve4', { haState: 'maintenance', online }), {
       resources: 3,
       pendingResources,
+      shutdown: 'freeze',
       clockOffsetMs: 0,
     });
 

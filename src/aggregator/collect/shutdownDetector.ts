@@ -1,0 +1,79 @@
+import type { ClusterTask } from '../history/historyStore.ts';
+import type { ClusterParts } from '../model/clusterParts.ts';
+
+/** How long after it has stopped its guests a node may take to leave the cluster. */
+const afterStopAllMs = 2 * 60_000;
+/** How long after a request a node may take to leave the cluster, unless its `stopall` task is seen. */
+const afterRequestMs = 5 * 60_000;
+/** A boot time is computed from an uptime that is up to this old. */
+const uptimeAgeMs = 10_000;
+
+/** A sign that a node is shutting down. Times are epoch milliseconds. */
+interface ShutdownSign {
+  readonly sinceMs: number;
+  /** The sign is discarded if the node is still online at this time. */
+  expiresMs: number;
+  hasLeft: boolean;
+}
+
+/**
+ * Detects clean shutdowns and reboots without the HA stack, which reports them only in clusters that use HA. A node
+ * runs a `stopall` task as `root@pam` on its way down, even if it has no guests.
+ */
+export class ShutdownDetector {
+  readonly #signs = new Map<string, ShutdownSign>();
+  /** The newest finished `stopall` task of each node. A task counts for one outage only. */
+  readonly #finishedTasks = new Map<string, string>();
+  /** When each node last booted or returned. Earlier tasks belong to an earlier shutdown. */
+  readonly #upSinceMs = new Map<string, number>();
+
+  /** Returns when a node started to shut down, or `null`. */
+  sinceMs(node: string): number | null {
+    return this.#signs.get(node)?.sinceMs ?? null;
+  }
+
+  /** Records that the aggregator has requested a node's reboot or shutdown. */
+  recordRequest(node: string, nowMs: number): void {
+    this.#signs.set(node, { sinceMs: nowMs, expiresMs: nowMs + afterRequestMs, hasLeft: false });
+  }
+
+  /** Processes the cluster's task list. */
+  recordTasks(tasks: readonly ClusterTask[], nowMs: number): void {
+    const newest = new Map<string, ClusterTask>();
+    for (const task of tasks) {
+      const { type, user, node, startMs } = task;
+      if (
+        type === 'stopall' &&
+        user === 'root@pam' &&
+        node !== null &&
+        startMs > (newest.get(node)?.startMs ?? 0)
+      )
+        newest.set(node, task);
+    }
+    for (const [node, { upid, startMs, endMs }] of newest) {
+      if (this.#finishedTasks.get(node) === upid || startMs < (this.#upSinceMs.get(node) ?? 0)) continue;
+      if (endMs !== null) this.#finishedTasks.set(node, upid);
+      const expiresMs = Math.min(endMs ?? nowMs, nowMs) + afterStopAllMs;
+      if (expiresMs <= nowMs) continue;
+      const { sinceMs = Math.min(startMs, nowMs), hasLeft = false } = this.#signs.get(node) ?? {};
+      this.#signs.set(node, { sinceMs, expiresMs, hasLeft });
+    }
+  }
+
+  /** Processes a current member list. Signs are kept while the cluster is unreachable, because this is not called then. */
+  recordMembers({ status, nodeRows, sections }: ClusterParts, nowMs: number): void {
+    const readAtMs = sections.resources.readAtMs ?? nowMs;
+    const uptimes = new Map(nodeRows?.map(({ node, uptime }) => [node, uptime]));
+    for (const { type, name, online } of status ?? []) {
+      if (type !== 'node' || name === null) continue;
+      const uptimeS = uptimes.get(name) ?? null;
+      const sign = this.#signs.get(name);
+      const bootMs = online === true && uptimeS !== null ? readAtMs - uptimeS * 1000 - uptimeAgeMs : 0;
+      const upSinceMs = online === true && sign?.hasLeft === true ? nowMs : bootMs;
+      this.#upSinceMs.set(name, Math.min(nowMs, Math.max(upSinceMs, this.#upSinceMs.get(name) ?? 0)));
+      if (sign === undefined) continue;
+      if (upSinceMs > sign.sinceMs || (!sign.hasLeft && nowMs >= sign.expiresMs)) this.#signs.delete(name);
+      else if (online === false) sign.hasLeft = true;
+    }
+  }
+}

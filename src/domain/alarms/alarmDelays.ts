@@ -1,0 +1,38 @@
+import type { Alarm } from './alarm.ts';
+
+interface Condition {
+  /** When the condition was first seen, in epoch milliseconds. */
+  readonly sinceMs: number;
+  readonly isRaised: boolean;
+}
+
+/** Holds back alarms whose condition must last for some time first. Once raised, an alarm stays until its condition ends. */
+export class AlarmDelays {
+  /** The current conditions, by cluster id and alarm id. */
+  readonly #conditions = new Map<string, ReadonlyMap<string, Condition>>();
+
+  /** Returns the alarms of a cluster that are due. A delayed alarm starts when its condition was first seen. */
+  filter(clusterId: string, found: readonly Alarm[], nowMs: number): Alarm[] {
+    const before = this.#conditions.get(clusterId);
+    const conditions = new Map<string, Condition>();
+    this.#conditions.set(clusterId, conditions);
+    return found.flatMap((alarm) => {
+      const known = before?.get(alarm.id);
+      // The system clock may have been set back.
+      const sinceMs = Math.min(known?.sinceMs ?? nowMs, nowMs);
+      const isRaised = known?.isRaised === true || nowMs - sinceMs >= (alarm.delayMs ?? 0);
+      conditions.set(alarm.id, { sinceMs, isRaised });
+      if (!isRaised) return [];
+      return alarm.delayMs === undefined ? alarm : { ...alarm, sinceMs: alarm.sinceMs ?? sinceMs };
+    });
+  }
+
+  /** Whether the condition of an alarm holds, but has not lasted long enough. */
+  isDelayed(clusterId: string, alarmId: string): boolean {
+    return this.#conditions.get(clusterId)?.get(alarmId)?.isRaised === false;
+  }
+
+  delete(clusterId: string): void {
+    this.#conditions.delete(clusterId);
+  }
+}

@@ -1,0 +1,58 @@
+import type { Guest } from '../../contract/model/guest.ts';
+
+/** The recent history of a guest that is not running. Times are epoch milliseconds on the local clock. */
+export interface GuestTransition {
+  readonly status: string;
+  /** When the guest entered this status; `null` if it already had it when it was first seen. */
+  readonly sinceMs: number | null;
+  readonly isLocked: boolean;
+  /** When its lock was released while it had this status. */
+  readonly unlockedMs: number | null;
+}
+
+/** Tracks since when guests are not running, which Proxmox does not report. */
+export class GuestTransitionTracker {
+  readonly #transitions = new Map<string, GuestTransition>();
+
+  /** Returns `undefined` for a running guest. */
+  get(id: string): GuestTransition | undefined {
+    return this.#transitions.get(id);
+  }
+
+  /**
+   * Records the current state of a guest. While its status is unknown, the previous one is kept.
+   *
+   * @param isNew whether the guest is seen for the first time.
+   */
+  observe(id: string, { status, lock }: Guest, isNew: boolean, nowMs: number): void {
+    if (status === 'running') {
+      this.#transitions.delete(id);
+      return;
+    }
+    if (status === null || status === 'unknown') return;
+    const known = this.#transitions.get(id);
+    const isLocked = lock !== null;
+    if (known?.status !== status)
+      this.#transitions.set(id, { status, sinceMs: isNew ? null : nowMs, isLocked, unlockedMs: null });
+    else if (known.isLocked !== isLocked)
+      this.#transitions.set(id, { ...known, isLocked, unlockedMs: isLocked ? null : nowMs });
+  }
+
+  delete(id: string): void {
+    this.#transitions.delete(id);
+  }
+}
+
+/** Proxmox's guest list lags by up to 10s, so it can show a state that a task has already ended. */
+const unlockedGraceMs = 20_000;
+/** A lock usually belongs to a running task, but a task that died leaves its lock behind. */
+const lockedGraceMs = 5 * 60_000;
+
+/** Whether a guest may be stopped or paused only in passing, as during a reboot, a migration, a clone or a rollback. */
+export function mayBeTransient(transition: GuestTransition | undefined, nowMs: number): boolean {
+  if (transition?.sinceMs == null) return false;
+  const { sinceMs, isLocked, unlockedMs } = transition;
+  const ageMs = nowMs - sinceMs;
+  if (ageMs < 0 || ageMs >= lockedGraceMs) return false;
+  return isLocked || nowMs - (unlockedMs ?? sinceMs) < unlockedGraceMs;
+}

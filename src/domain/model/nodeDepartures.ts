@@ -1,0 +1,62 @@
+import type { Cluster } from '../../contract/model/cluster.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
+import { isNodeOffline } from '../states/nodeStates.ts';
+
+/** The unplanned departures of a node from its cluster. Times are epoch milliseconds on the local clock. */
+export interface NodeDepartures {
+  readonly count: number;
+  readonly firstMs: number;
+  readonly lastMs: number;
+}
+
+/** A node is flapping from its third departure on. */
+export const flappingDepartures = 3;
+/** The count is reset once a node has stayed in its cluster for this long. */
+export const stableAfterMs = 30 * 60_000;
+
+interface TrackedDepartures extends NodeDepartures {
+  /** `null` while the node is away. */
+  readonly returnedMs: number | null;
+}
+
+/** Counts how often each node has left its cluster without a clean shutdown. */
+export class NodeDepartureTracker {
+  readonly #departures = new Map<string, TrackedDepartures>();
+
+  /** Returns `undefined` for a node that is stable. */
+  get(id: string, nowMs: number): NodeDepartures | undefined {
+    const known = this.#departures.get(id);
+    return nowMs - (known?.returnedMs ?? nowMs) < stableAfterMs ? known : undefined;
+  }
+
+  /** @param hasLeft whether the node is away without a clean shutdown; `null` if that is unknown. */
+  observe(id: string, hasLeft: boolean | null, nowMs: number): void {
+    const known = this.#departures.get(id);
+    if (hasLeft === null || hasLeft === (known?.returnedMs === null)) return;
+    if (hasLeft) {
+      const { count = 0, firstMs = nowMs } = this.get(id, nowMs) ?? {};
+      this.#departures.set(id, { count: count + 1, firstMs, lastMs: nowMs, returnedMs: null });
+    } else if (known !== undefined) this.#departures.set(id, { ...known, returnedMs: nowMs });
+  }
+
+  delete(id: string): void {
+    this.#departures.delete(id);
+  }
+}
+
+/**
+ * Whether a node has left its cluster; `null` if unknown. An isolated node reports all others as offline, so in that
+ * view it is the one that has left.
+ */
+export function hasLeftCluster(
+  node: ClusterNode,
+  { quorum }: Cluster,
+  members: () => readonly ClusterNode[],
+): boolean | null {
+  if (quorum.state === 'notQuorate') {
+    const all = members();
+    if (all.length > 2 && all.filter(({ online }) => online === true).length === 1)
+      return node.online === true ? true : null;
+  }
+  return node.online === null ? isNodeOffline(node) : !node.online;
+}

@@ -1,0 +1,68 @@
+import type { IncomingMessage } from 'node:http';
+import { Readable } from 'node:stream';
+import { HttpFailure } from '../../../src/http/httpFailure.ts';
+import { type PveEndpoint, type PveParams, sendDestroy } from '../../../src/pve/pveClient.ts';
+import type { FaultRegistry } from '../../../src/simulator/faults/fault.ts';
+import type { NodeApi } from '../../../src/simulator/nodeApi.ts';
+
+export interface InProcessEndpointOptions {
+  readonly endpoint: string;
+  /** Returns the node that receives the next request, or `undefined` if none is running. */
+  readonly route: () => NodeApi | undefined;
+  readonly token: string;
+  readonly faults: FaultRegistry;
+}
+
+/** An address of a simulated cluster that is called without sockets, so that a fake clock controls all timing. */
+export class InProcessEndpoint implements PveEndpoint {
+  readonly endpoint: string;
+  readonly #options: InProcessEndpointOptions;
+
+  constructor(options: InProcessEndpointOptions) {
+    this.endpoint = options.endpoint;
+    this.#options = options;
+  }
+
+  get(path: string): Promise<unknown> {
+    return this.#call('GET', path, {});
+  }
+
+  write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown> {
+    return this.#call(method, path, params);
+  }
+
+  openConsole(): Promise<never> {
+    return Promise.reject(new Error('consoles need sockets'));
+  }
+
+  [sendDestroy](path: string): Promise<unknown> {
+    return this.#call('DELETE', path, {});
+  }
+
+  dispose(): void {
+    // There is no socket to close.
+  }
+
+  async #call(method: string, pathAndQuery: string, params: PveParams): Promise<unknown> {
+    const { route, token, faults } = this.#options;
+    const target = new URL(pathAndQuery, 'http://simulator.invalid');
+    const fault = faults.matching(0, target.pathname);
+    const api = route();
+    if (api === undefined || fault?.kind === 'down')
+      throw new HttpFailure('connectionRefused', this.endpoint, 'refused');
+    if (fault?.kind === 'hang') throw new HttpFailure('timeout', this.endpoint, 'timeout');
+    const headers = { authorization: `PVEAPIToken=${token}`, 'content-type': 'application/json' };
+    const stream = method === 'GET' ? {} : Readable.from([Buffer.from(JSON.stringify(params))]);
+    const request = Object.assign(stream, { headers }) as unknown as IncomingMessage;
+    const { status, reason, body } = await api.handle({
+      request,
+      method,
+      path: target.pathname,
+      target,
+      fault,
+    });
+    if (status === 200) return (JSON.parse(body) as { data: unknown }).data;
+    const code = status === 401 ? 'unauthorized' : 'httpError';
+    throw new HttpFailure(code, this.endpoint, reason, { httpStatus: status });
+  }
+}

@@ -1,0 +1,183 @@
+import { AlarmEngine } from '../../../src/aggregator/alarms/alarmEngine.ts';
+import { PveClusterReader } from '../../../src/aggregator/collect/clusterReader.ts';
+import { EndpointSet } from '../../../src/aggregator/collect/endpointSet.ts';
+import {
+  createFleetCollector,
+  type MutableFleetCollector,
+} from '../../../src/aggregator/collect/fleetCollector.ts';
+import { type HistoryRecorder, recordHistory } from '../../../src/aggregator/history/historyRecorder.ts';
+import { createMemoryHistory } from '../../../src/aggregator/history/memoryHistory.ts';
+import { type Logger, nullLogger } from '../../../src/base/logger.ts';
+import type { FleetAlarm } from '../../../src/contract/model/fleetAlarm.ts';
+import type { PveParams } from '../../../src/pve/pveClient.ts';
+import { AccessControl } from '../../../src/simulator/auth.ts';
+import { FaultRegistry } from '../../../src/simulator/faults/fault.ts';
+import { NodeApi } from '../../../src/simulator/nodeApi.ts';
+import type { WorldBehavior } from '../../../src/simulator/world/behavior.ts';
+import { generateClusterSpecs } from '../../../src/simulator/world/generatedClusters.ts';
+import type { SimCluster, SimGuest } from '../../../src/simulator/world/model.ts';
+import { createRandom, type Random } from '../../../src/simulator/world/random.ts';
+import type { ReleaseName } from '../../../src/simulator/world/release.ts';
+import { World } from '../../../src/simulator/world/world.ts';
+import { FakeClock } from '../fakeClock.ts';
+import { InProcessEndpoint } from './inProcessEndpoint.ts';
+
+/** How the aggregator reaches the cluster: at every node, at the first node only, or through a load balancer. */
+export type Addressing = 'everyNode' | 'firstNode' | 'loadBalancer';
+
+export interface WatchedClusterOptions {
+  readonly seed?: number;
+  readonly nodes?: number;
+  readonly guests?: number;
+  /** How many of the guests HA manages. */
+  readonly ha?: number;
+  readonly release?: ReleaseName;
+  readonly addressing?: Addressing;
+}
+
+const clusterKey = 'sim';
+
+/** A simulated cluster with the aggregator's collector, timeline and alarm engine, all on one fake clock. */
+export class WatchedCluster {
+  readonly clock = new FakeClock();
+  readonly faults = new FaultRegistry();
+  readonly random: Random;
+  readonly collector: MutableFleetCollector;
+  readonly history: HistoryRecorder;
+  readonly engine: AlarmEngine;
+  /** The names of the nodes. */
+  readonly nodes: readonly string[];
+  /** The errors that the aggregator has logged. */
+  readonly errors: unknown[] = [];
+  readonly logger: Logger = { ...nullLogger, error: (...entry) => this.errors.push(entry) };
+  readonly #world: World;
+  readonly #reader: PveClusterReader;
+  /** An operator's own access to the cluster, which the aggregator does not see. */
+  readonly #operator: InProcessEndpoint;
+
+  constructor(options: WatchedClusterOptions = {}) {
+    const { seed = 1, nodes = 3, guests = 9, ha = 3, release = '9.2', addressing = 'everyNode' } = options;
+    const { clock, logger } = this;
+    this.random = createRandom(seed).fork('test');
+    const specs = generateClusterSpecs({
+      clusterNames: [clusterKey],
+      nodes,
+      guests,
+      ha,
+      releases: [release],
+    });
+    this.#world = new World({ specs, clock, seed, speed: 1, calm: true });
+    const cluster = this.#world.cluster(clusterKey);
+    this.nodes = [...cluster.world.nodes.keys()];
+    const access = new AccessControl(cluster.world.standalone ? null : clusterKey);
+    const token = access.setToken('root@pam!test');
+    const apis = [...cluster.world.nodes.values()].map(
+      (node) => new NodeApi(node, { cluster, access, clock }),
+    );
+    const routing = this.random.fork('routing');
+    const endpointFor = (backends: readonly NodeApi[], faults: FaultRegistry, index = 0): InProcessEndpoint =>
+      new InProcessEndpoint({
+        endpoint: `host${index}:8006`,
+        route: () => routing.shuffle(backends).find(({ node }) => node.power === 'on'),
+        token,
+        faults,
+      });
+    const backends = {
+      everyNode: apis.map((api) => [api]),
+      firstNode: [apis.slice(0, 1)],
+      loadBalancer: [apis],
+    }[addressing];
+    this.#operator = endpointFor(apis, new FaultRegistry());
+    this.#reader = createReader(
+      backends.map((group, index) => endpointFor(group, this.faults, index)),
+      clock,
+    );
+    const reader = this.#reader;
+    const collector = createFleetCollector({
+      readers: [reader],
+      clock,
+      logger,
+      random: this.random.fork('polling').next,
+      pollIntervalMs: 5_000,
+    });
+    this.collector = collector;
+    const readTasks = async () => {
+      const result = await reader.read('tasks');
+      collector.recordTasks(clusterKey, result);
+      return result;
+    };
+    this.history = recordHistory({
+      collector,
+      clusters: [{ key: clusterKey, readTasks }],
+      store: createMemoryHistory(10_000, clock),
+      config: { retentionDays: 30, maxRows: 10_000, readAlways: true },
+      clock,
+      readClusterTime: async () => null,
+      logger,
+    });
+    this.engine = new AlarmEngine({ collector, clock, logger, maxAgeMs: 5_000, waitMs: 1_000 });
+    collector.watch({ guestConfigs: true });
+  }
+
+  /** The true state of the cluster. */
+  get truth(): SimCluster {
+    return this.#world.cluster(clusterKey).world;
+  }
+
+  /** The id of the cluster in the engine's model. */
+  get clusterId(): string {
+    return this.engine.clusterId(clusterKey);
+  }
+
+  /** Returns the guests that are on a node now. */
+  guestsOn(node: string): SimGuest[] {
+    return [...(this.truth.guestsByNode.get(node) ?? [])];
+  }
+
+  /** Returns the current alarms, or those of one kind. */
+  alarms(kind?: string): FleetAlarm[] {
+    return this.engine.all().filter((alarm) => (kind ?? alarm.kind) === alarm.kind);
+  }
+
+  /** Changes the simulated cluster. */
+  command(run: (behavior: WorldBehavior, nowMs: number) => void): void {
+    this.#world.command(clusterKey, run);
+  }
+
+  /** Sends a write, through the aggregator or as an operator who uses Proxmox directly. */
+  post(sender: 'aggregator' | 'operator', path: string, params: PveParams = {}): Promise<unknown> {
+    return (sender === 'aggregator' ? this.#reader.endpoints : this.#operator).write('POST', path, params);
+  }
+
+  /** Advances time in steps of five seconds, and calls `observe` after each. */
+  async run(durationMs: number, observe?: () => void): Promise<void> {
+    for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += 5_000) {
+      await this.clock.advance(5_000);
+      observe?.();
+    }
+  }
+
+  async dispose(): Promise<void> {
+    this.engine.dispose();
+    await this.history.dispose();
+    this.collector.dispose();
+    this.#world.dispose();
+  }
+}
+
+function createReader(endpoints: readonly InProcessEndpoint[], clock: FakeClock): PveClusterReader {
+  const configs = endpoints.map((reader, index) => ({
+    endpointId: index + 1,
+    url: `https://${reader.endpoint}`,
+    tls: 'verified' as const,
+    canLockAccount: false,
+    reader,
+  }));
+  return new PveClusterReader({
+    key: clusterKey,
+    addresses: configs.map(({ endpointId }, index) => ({ endpointId, host: `host${index}`, port: 8006 })),
+    endpoints: new EndpointSet(configs, clock),
+    clock,
+    callDeadlineMs: 5_000,
+  });
+}
