@@ -125,7 +125,7 @@ export class AlarmRegistry {
     const nowMs = this.#clock.now();
     return (
       (entry === undefined ? null : reportedClusterAlarms(this.#source, entry, nowMs)) ??
-      this.#dropBriefOverloads(clusterId, clusterAlarms(this.#source, clusterId, nowMs))
+      this.#delays.filter(clusterId, clusterAlarms(this.#source, clusterId, nowMs), nowMs)
     );
   }
 
