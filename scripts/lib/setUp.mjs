@@ -31,11 +31,20 @@ import { netboxPackages, setUpNetBox } from './netbox.mjs';
 import { findNode, setUpNode } from './node.mjs';
 import { setUpPostgres } from './postgres.mjs';
 import { setUpProxies } from './proxies.mjs';
+import { setUpReceivers } from './receivers.mjs';
 import { setUpSshd } from './sshd.mjs';
 import { commitStagingDir, createStagingDir } from './stagingDir.mjs';
 import { slowComponents } from './suites.mjs';
 
-const defaultComponents = ['dependencies', 'editor-host', 'browser', 'postgres', 'proxies', 'sshd'];
+const defaultComponents = [
+  'dependencies',
+  'editor-host',
+  'browser',
+  'postgres',
+  'proxies',
+  'sshd',
+  'receivers',
+];
 export const allComponents = [
   'dependencies',
   'editor-host',
@@ -44,6 +53,7 @@ export const allComponents = [
   'postgres',
   'proxies',
   'sshd',
+  'receivers',
   'netbox',
 ];
 
@@ -264,6 +274,7 @@ const steps = {
   postgres: setUpPostgres,
   proxies: setUpProxies,
   sshd: setUpSshd,
+  receivers: setUpReceivers,
   netbox: setUpNetBox,
 };
 

@@ -7,7 +7,7 @@ export const suiteComponents = {
   store: ['postgres'],
   released: ['postgres'],
   webview: ['browser'],
-  service: ['proxies', 'sshd'],
+  service: ['proxies', 'sshd', 'receivers'],
   'pve-simulated': [],
   smoke: ['editor-host', 'browser'],
   host: ['editor-host', 'browser'],

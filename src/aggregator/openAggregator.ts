@@ -34,6 +34,9 @@ import { NetBoxRunError } from './netbox/netboxRun.ts';
 import { NetBoxSyncService } from './netbox/netboxSyncService.ts';
 import { openNetBox } from './netbox/openNetBox.ts';
 import { syncAfterRuns } from './netbox/syncAfterRuns.ts';
+import { fleetPolling } from './notifications/fleetPolling.ts';
+import { NotificationService } from './notifications/notificationService.ts';
+import { transientOutboxStore } from './notifications/outboxStore.ts';
 import { Plugin } from './plugin/plugin.ts';
 import type { RegisteredNetBox } from './plugin/pluginNetBox.ts';
 import { RegisteredSyncService } from './plugin/registeredSyncService.ts';
@@ -73,6 +76,7 @@ export interface OpenedAggregator {
   readonly collector: FleetCollector;
   readonly history: HistoryRecorder;
   readonly alarms: AlarmEngine;
+  readonly notifications: NotificationService;
   /** `null` without a store. */
   readonly writeServices: WriteServices | null;
   /** Resolves when all runs started by this process have ended. */
@@ -188,6 +192,16 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     configuredSync === null || writeServices === null
       ? null
       : syncAfterRuns(writeServices.intent, configuredSync, logger);
+  const notifications = new NotificationService({
+    alarms,
+    polling: fleetPolling(collector, clock, () => config.pollIntervalMs),
+    store: store?.outbox ?? transientOutboxStore,
+    listPendingRequests: async () => store?.deletions.list({ states: ['pending'], limit: 10_000 }) ?? [],
+    clock,
+    logger,
+    random,
+  });
+  await notifications.update(config.notifications);
   const aggregator = createAggregator({
     ...options,
     clock,
@@ -209,6 +223,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     collector,
     history,
     alarms,
+    notifications,
     writeServices,
     waitForRuns: async () => writeServices?.intent.runs.allSettled(),
     async dispose() {
@@ -217,7 +232,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       runSubscription?.dispose();
       configuredSync?.dispose();
       registeredSync?.dispose();
-      await aggregator.dispose();
+      await Promise.all([notifications.dispose(), aggregator.dispose()]);
       await writeServices?.intent.dispose();
       writeServices?.keyRing.dispose();
       writeServices?.bootstrapSecret?.dispose();

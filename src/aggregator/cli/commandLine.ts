@@ -60,7 +60,8 @@ export function collect(value: string, previous: readonly string[] = []): string
 
 /** Formats a help section with a heading and one row per name. */
 export function helpSection(heading: string, rows: Readonly<Record<string, string>>): string {
-  const lines = Object.entries(rows).map(([name, text]) => `  ${name.padEnd(12)}${text}`);
+  const width = Math.max(10, ...Object.keys(rows).map(({ length }) => length));
+  const lines = Object.entries(rows).map(([name, text]) => `  ${name.padEnd(width)}  ${text}`);
   return ['', heading, ...lines].join('\n');
 }
 

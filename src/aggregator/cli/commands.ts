@@ -1,6 +1,8 @@
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import { runKeysCommand } from './keysCommand.ts';
 import { runSyncCommand } from './syncCommand.ts';
+import { runTestNotificationCommand } from './testNotificationCommand.ts';
+import { testNotificationMessages } from './testNotificationMessages.ts';
 
 /** A command that does one job and exits. */
 export interface Subcommand {
@@ -15,4 +17,5 @@ export interface Subcommand {
 export const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subcommand>([
   ['keys', { summary: cliHelpMessages.keysSummary, run: runKeysCommand }],
   ['sync', { summary: cliHelpMessages.syncSummary, run: runSyncCommand }],
+  ['test-notification', { summary: testNotificationMessages.summary, run: runTestNotificationCommand }],
 ]);

@@ -345,6 +345,16 @@ export interface OffMarksTable {
   expires_at_ms: number | null;
 }
 
+/** The lease and the health of each notification channel. */
+export interface NotificationChannelsTable {
+  channel: string;
+  lease_owner: string | null;
+  lease_expires_at_ms: number | null;
+  /** When the holder of the lease last wrote the channel's state. */
+  saved_at_ms: number | null;
+  failure_json: string | null;
+}
+
 export interface StoreSchema {
   keys: KeysTable;
   settings: SettingsTable;
@@ -363,6 +373,11 @@ export interface StoreSchema {
   plugin_endpoints: PluginEndpointsTable;
   /** One row that the health check overwrites with random data to test whether the store accepts writes. */
   write_probe: { id: number; filler: string };
+  notification_channels: NotificationChannelsTable;
+  /** The alarms that each channel has announced and not yet resolved. */
+  notification_incidents: { channel: string; incident: string; incident_json: string };
+  /** The events that each channel's receiver has not confirmed yet. */
+  notification_outbox: { channel: string; seq: number; entry_json: string };
   acknowledgements: AcknowledgementsTable;
   silences: SilencesTable;
   off_marks: OffMarksTable;

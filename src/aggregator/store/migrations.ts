@@ -19,6 +19,7 @@ import { sentCalls } from './migrations/014SentCalls.ts';
 import { runContinuation } from './migrations/015RunContinuation.ts';
 import { writeProbeTable } from './migrations/016WriteProbe.ts';
 import { silenceTables } from './migrations/018Silences.ts';
+import { notificationTables } from './migrations/019Notifications.ts';
 import { keyClusters } from './migrations/020KeyClusters.ts';
 import { StoreError } from './storeError.ts';
 import { storeMessages } from './storeMessages.ts';
@@ -43,6 +44,7 @@ function migrationsOf(dialect: Dialect): Record<string, Migration> {
     '015RunContinuation': { up: runContinuation },
     '016WriteProbe': { up: writeProbeTable },
     '018Silences': { up: silenceTables },
+    '019Notifications': { up: notificationTables },
     '020KeyClusters': { up: keyClusters },
   };
 }

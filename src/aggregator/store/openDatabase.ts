@@ -10,6 +10,7 @@ import { deletionRepository } from './deletionRepository.ts';
 import { describePostgresUrl } from './describePostgresUrl.ts';
 import { historyRepository } from './historyRepository.ts';
 import { migrate } from './migrations.ts';
+import { outboxRepository } from './outboxRepository.ts';
 import { planRepository } from './planRepository.ts';
 import { pluginRepository } from './pluginRepository.ts';
 import { runRepository } from './runRepository.ts';
@@ -51,6 +52,7 @@ export async function openDatabase(
     audit,
     keys: new KeyRepository({ db, dialect, clock, audit }),
     settings: settingsRepository(db, clock, audit, forbidsSelfApproval),
+    outbox: outboxRepository(db, clock),
     plans: planRepository(db),
     runs: runRepository(db),
     deletions: deletionRepository(db, (text) => scrubText(text, secrets)),

@@ -6,6 +6,7 @@ import type { Dialect } from '../database/dialect.ts';
 import type { StoreSchema } from '../database/schema.ts';
 import type { HistoryStore } from '../history/historyStore.ts';
 import type { KeyRepository } from '../identity/keyRepository.ts';
+import type { OutboxStore } from '../notifications/outboxStore.ts';
 import type { AcknowledgementRepository } from './acknowledgementRepository.ts';
 import type { IntentStore } from './intentStore.ts';
 import type { PluginRepository } from './pluginRecord.ts';
@@ -36,6 +37,7 @@ export interface Store extends IntentStore {
   readonly audit: AuditJournal;
   readonly history: HistoryStore;
   readonly plugin: PluginRepository;
+  readonly outbox: OutboxStore;
   readonly acknowledgements: AcknowledgementRepository;
   close(): Promise<void>;
 }

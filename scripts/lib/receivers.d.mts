@@ -1,0 +1,5 @@
+export const debianReceiversDir: string;
+export function findReceiver(
+  name: 'prometheus-alertmanager' | 'promtool' | 'ntfy' | 'mailpit',
+): string | undefined;
+export function setUpReceivers(): Promise<void>;

@@ -1,0 +1,82 @@
+import type { ChannelFailure, Incident, IncidentEvent, OutboxEntry } from './incident.ts';
+import type { ChannelChanges, ChannelState } from './outboxStore.ts';
+
+/** Beyond this number of unsent events, the oldest are dropped. */
+const maxOutboxEntries = 10_000;
+
+/** The sender's copy of a channel's state. It tracks which records still have to be stored. */
+export class ChannelLedger {
+  failure: ChannelFailure | null;
+  readonly #incidents: Map<string, Incident>;
+  readonly #outbox: Map<number, OutboxEntry>;
+  #changedIncidents = new Set<string>();
+  #changedEntries = new Set<number>();
+  #nextSeq: number;
+
+  constructor({ incidents, outbox, failure }: ChannelState) {
+    this.failure = failure;
+    this.#incidents = new Map(incidents.map((incident) => [incident.key, incident]));
+    this.#outbox = new Map(outbox.map((entry) => [entry.seq, entry]));
+    this.#nextSeq = (outbox.at(-1)?.seq ?? 0) + 1;
+  }
+
+  /** The open incidents by key. */
+  get incidents(): ReadonlyMap<string, Incident> {
+    return this.#incidents;
+  }
+
+  /** The unconfirmed events, oldest first. */
+  get outbox(): readonly OutboxEntry[] {
+    return [...this.#outbox.values()];
+  }
+
+  /** Adds or replaces an incident, or deletes it with `null`. */
+  setIncident(key: string, incident: Incident | null): void {
+    if (incident === null) this.#incidents.delete(key);
+    else this.#incidents.set(key, incident);
+    this.#changedIncidents.add(key);
+  }
+
+  /** Appends an event to the outbox. Returns `false` if an older event had to be dropped for it. */
+  enqueue(event: IncidentEvent): boolean {
+    const seq = this.#nextSeq++;
+    this.#outbox.set(seq, { seq, event, messageId: null });
+    this.#changedEntries.add(seq);
+    if (this.#outbox.size <= maxOutboxEntries) return true;
+    this.remove(this.outbox.filter(({ messageId }) => messageId === null).slice(0, 1));
+    return false;
+  }
+
+  /** Makes these entries one message. */
+  assign(entries: readonly OutboxEntry[], messageId: string): void {
+    for (const entry of entries) {
+      this.#outbox.set(entry.seq, { ...entry, messageId });
+      this.#changedEntries.add(entry.seq);
+    }
+  }
+
+  remove(entries: readonly OutboxEntry[]): void {
+    for (const { seq } of entries) {
+      this.#outbox.delete(seq);
+      this.#changedEntries.add(seq);
+    }
+  }
+
+  /** Passes the unsaved changes to `write`. If it rejects, they are included in the next call. */
+  async save<Result>(write: (changes: ChannelChanges) => Promise<Result>): Promise<Result> {
+    const [keys, seqs] = [[...this.#changedIncidents], [...this.#changedEntries]];
+    this.#changedIncidents = new Set();
+    this.#changedEntries = new Set();
+    try {
+      return await write({
+        incidents: new Map(keys.map((key) => [key, this.#incidents.get(key) ?? null])),
+        outbox: new Map(seqs.map((seq) => [seq, this.#outbox.get(seq) ?? null])),
+        failure: this.failure,
+      });
+    } catch (error) {
+      for (const key of keys) this.#changedIncidents.add(key);
+      for (const seq of seqs) this.#changedEntries.add(seq);
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,143 @@
+import type { Clock } from '../../base/clock.ts';
+import { deepEqual } from '../../base/deepEqual.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import { ChannelLease } from './channelLease.ts';
+import type { ChannelLedger } from './channelLedger.ts';
+import type { Channel } from './channels/channel.ts';
+import type { ChannelFailure } from './incident.ts';
+import { type AlarmView, IncidentTracker } from './incidentTracker.ts';
+import { isOutage } from './outages.ts';
+import { OutboxSender } from './outboxSender.ts';
+import type { OutboxStore } from './outboxStore.ts';
+import { channelAlarmId } from './ownAlarms.ts';
+import type { ResolvedChannel } from './resolveNotifications.ts';
+
+export interface ChannelWorkerOptions {
+  readonly view: AlarmView;
+  readonly store: OutboxStore;
+  /** Identifies this process in leases. */
+  readonly owner: string;
+  readonly openChannel: (config: ResolvedChannel) => Channel;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly random: () => number;
+}
+
+/** The state of a channel in this process. */
+export interface ChannelStatus {
+  readonly name: string;
+  readonly type: ResolvedChannel['type'];
+  /** Whether this process sends the channel's messages. If not, it has no pending events. */
+  readonly isSender: boolean;
+  readonly pendingCount: number;
+  readonly isFailing: boolean;
+  /** When the receiver last confirmed a request of this process, in epoch milliseconds. */
+  readonly lastSuccessMs: number | null;
+}
+
+/** Runs one channel: it turns alarms into events and sends them, for as long as this process holds the lease. */
+export class ChannelWorker {
+  readonly #options: ChannelWorkerOptions;
+  readonly #lease: ChannelLease;
+  #config: ResolvedChannel;
+  #sender: OutboxSender;
+  #tracker: IncidentTracker | null = null;
+  /** The outages that were seen while another process held the lease, by alarm id. */
+  readonly #seenOnStandby = new Map<string, { readonly alarm: FleetAlarm; readonly lastSeenMs: number }>();
+
+  constructor(config: ResolvedChannel, options: ChannelWorkerOptions) {
+    this.#options = options;
+    this.#config = config;
+    this.#lease = new ChannelLease({
+      ...options,
+      channel: config.name,
+      onAcquired: (ledger, savedAtMs) => this.#takeOver(ledger, savedAtMs),
+    });
+    this.#sender = this.#createSender();
+    this.#lease.start();
+  }
+
+  get failure(): ChannelFailure | null {
+    return this.#lease.failure;
+  }
+
+  get status(): ChannelStatus {
+    const { ledger } = this.#lease;
+    return {
+      name: this.#config.name,
+      type: this.#config.type,
+      isSender: ledger !== null,
+      pendingCount: ledger?.outbox.length ?? 0,
+      isFailing: this.failure !== null,
+      lastSuccessMs: this.#sender.lastSuccessMs,
+    };
+  }
+
+  /** Whether an alarm would reach the receiver, as far as this process knows. */
+  get isWorking(): boolean {
+    return this.#lease.isAvailable && this.failure === null;
+  }
+
+  /** Compares the current alarms with what the channel has sent. */
+  evaluate(): void {
+    const { ledger } = this.#lease;
+    const { view, clock } = this.#options;
+    if (ledger !== null) this.#track(ledger, view.all());
+    else
+      for (const alarm of view.all().filter(isOutage))
+        this.#seenOnStandby.set(alarm.id, { alarm, lastSeenMs: clock.now() });
+  }
+
+  /** Applies new settings. Open incidents are kept, and unsent messages go to the new receiver immediately. */
+  async update(config: ResolvedChannel): Promise<void> {
+    const hasNewReceiver =
+      config.type !== this.#config.type || !deepEqual(config.target, this.#config.target);
+    this.#config = config;
+    if (!hasNewReceiver) return;
+    await this.#sender.dispose();
+    if (this.#lease.ledger !== null) this.#lease.ledger.failure = null;
+    this.#sender = this.#createSender();
+  }
+
+  async dispose(): Promise<void> {
+    await this.#sender.dispose();
+    await this.#lease.dispose();
+  }
+
+  #createSender(): OutboxSender {
+    const channel = this.#options.openChannel(this.#config);
+    return new OutboxSender({ ...this.#options, name: this.#config.name, channel, lease: this.#lease });
+  }
+
+  /** Also announces the outages that began and ended after the previous sender had stopped. */
+  #takeOver(ledger: ChannelLedger, savedAtMs: number | null): void {
+    const { view, clock } = this.#options;
+    const missed = [...this.#seenOnStandby.values()]
+      .filter(({ lastSeenMs }) => lastSeenMs > (savedAtMs ?? 0))
+      .map(({ alarm }) => alarm)
+      .filter(({ id }) => !view.all().some((alarm) => alarm.id === id));
+    this.#seenOnStandby.clear();
+    this.#tracker = new IncidentTracker(ledger, view, clock);
+    this.#track(ledger, [...view.all(), ...missed]);
+    this.#sender.wake();
+  }
+
+  #track(ledger: ChannelLedger, alarms: readonly FleetAlarm[]): void {
+    const { name } = this.#config;
+    // A channel's own failure could only arrive after it has ended.
+    const ownId = channelAlarmId(name);
+    const events =
+      this.#tracker?.evaluate(
+        alarms.filter(({ id }) => id !== ownId),
+        this.#config,
+      ) ?? [];
+    if (events.length === 0) return;
+    const dropped = events.filter((event) => !ledger.enqueue(event)).length;
+    if (dropped > 0)
+      this.#options.logger.error('the outbox of a channel is full', { channel: name, dropped });
+    this.#sender.wake();
+    // The sender may be waiting for a retry or for a slow receiver.
+    void this.#lease.save();
+  }
+}

@@ -1,0 +1,97 @@
+import type { Clock } from '../../../base/clock.ts';
+import { capitalized, plainText } from '../../../base/text.ts';
+import type { FleetAlarm } from '../../../contract/model/fleetAlarm.ts';
+import { type Incident, type IncidentEvent, incidentKey } from '../incident.ts';
+import { testKind } from '../notificationRules.ts';
+import { guestList } from '../notificationText.ts';
+import type { Channel } from './channel.ts';
+import type { HttpReceiver } from './httpReceiver.ts';
+
+const alertsPath = '/api/v2/alerts';
+/** How long an alert lasts unless it is repeated. It is long, so that a restart of the aggregator resolves nothing. */
+const alertLifetimeMs = 3_600_000;
+/** How long the end of an alert is repeated, and how long a test alert lasts. */
+const briefLifetimeMs = 300_000;
+
+interface Alert {
+  /** The identity of the alert. */
+  readonly labels: Readonly<Record<string, string>>;
+  readonly annotations: Readonly<Record<string, string>>;
+  readonly startsAt: string;
+  readonly endsAt: string;
+}
+
+/** Returns the URL of the alerts API for an Alertmanager's base URL, or for the API's own URL. */
+export function alertsUrl(configured: string): string {
+  const url = new URL(configured);
+  const path = url.pathname.replace(/\/+$/, '');
+  url.pathname = path.endsWith(alertsPath) ? path : `${path}${alertsPath}`;
+  return url.href;
+}
+
+/** Creates a channel that keeps one alert per incident active in Alertmanager, which does its own grouping. */
+export function createAlertmanagerChannel(receiver: HttpReceiver, clock: Clock): Channel {
+  /** The recently ended alerts by their labels. */
+  const ended = new Map<string, { readonly alert: Alert; readonly atMs: number }>();
+  const post = (alerts: readonly Alert[]): Promise<void> =>
+    receiver.request({
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify(alerts),
+    });
+  const activeAlert = ({ alarm, startedAtMs }: Incident): Alert => {
+    const lifetimeMs = alarm.kind === testKind ? briefLifetimeMs : alertLifetimeMs;
+    const alert = toAlert(alarm, startedAtMs, clock.now() + lifetimeMs);
+    ended.delete(identityOf(alert));
+    return alert;
+  };
+  const endedAlert = (alarm: FleetAlarm, { incident, atMs }: IncidentEvent): Alert => {
+    const alert = toAlert(alarm, incident.startedAtMs, atMs);
+    ended.set(identityOf(alert), { alert, atMs: clock.monotonicMs() });
+    return alert;
+  };
+  const alertsOf = (event: IncidentEvent): Alert[] => {
+    if (event.change === 'resolved') return [endedAlert(event.incident.alarm, event)];
+    // Other labels make another alert, so the previous one must end.
+    const previous = event.replaces === null ? [] : [endedAlert(event.replaces, event)];
+    const current = activeAlert(event.incident);
+    return [...previous.filter((alert) => identityOf(alert) !== identityOf(current)), current];
+  };
+  return {
+    send: ({ events }) => post(events.flatMap(alertsOf)),
+    prepareRepeat(incidents) {
+      for (const [identity, { atMs }] of ended)
+        if (clock.monotonicMs() - atMs > briefLifetimeMs) ended.delete(identity);
+      if (incidents.length + ended.size === 0) return null;
+      return () => post([...incidents.map(activeAlert), ...[...ended.values()].map(({ alert }) => alert)]);
+    },
+    dispose: () => receiver.dispose(),
+  };
+}
+
+function identityOf({ labels }: Alert): string {
+  return JSON.stringify(labels);
+}
+
+function toAlert(alarm: FleetAlarm, startsAtMs: number, endsAtMs: number): Alert {
+  const { kind, cluster } = alarm;
+  return {
+    labels: {
+      alertname: `Proxbox${capitalized(kind)}`,
+      alarm: plainText(incidentKey(alarm)),
+      kind,
+      severity: alarm.severity,
+      ...(cluster === null ? {} : { cluster }),
+      subject: plainText(alarm.subject),
+    },
+    annotations: {
+      summary: plainText(alarm.summary),
+      description: plainText(alarm.explanation, 4_000),
+      next_step: plainText(alarm.nextStep, 1_000),
+      guests: guestList(alarm, 100),
+    },
+    // Alertmanager rejects an alert that ends before it starts.
+    startsAt: new Date(Math.min(startsAtMs, endsAtMs)).toISOString(),
+    endsAt: new Date(endsAtMs).toISOString(),
+  };
+}

@@ -1,0 +1,40 @@
+import type { Disposable } from '../../../base/lifecycle.ts';
+import { deliveryMessages } from '../deliveryMessages.ts';
+import type { Incident, Notification } from '../incident.ts';
+
+/** The time limit for one attempt to send a message, in milliseconds. */
+export const sendDeadlineMs = 10_000;
+
+/** Sends messages in the protocol of one kind of receiver. Disposing of it aborts a running attempt. */
+export interface Channel extends Disposable {
+  /** Resolves when the receiver has confirmed the message. Rejects with a {@link DeliveryError}. */
+  send(notification: Notification): Promise<void>;
+  /** For a receiver that forgets incidents: returns the call that sends them again, or `null` if there are none. */
+  prepareRepeat?(incidents: readonly Incident[]): (() => Promise<void>) | null;
+}
+
+/**
+ * `temporary`: the receiver is down or busy. `rejected`: it accepts no messages with these settings. `invalid`: it
+ * does not accept this message.
+ */
+export type DeliveryErrorKind = 'temporary' | 'rejected' | 'invalid';
+
+/** A failed attempt. The message is shown to users, so it contains no part of the receiver's URL. */
+export class DeliveryError extends Error {
+  readonly kind: DeliveryErrorKind;
+  /** The pause that the receiver asked for, or 0. */
+  readonly retryAfterMs: number;
+
+  constructor(kind: DeliveryErrorKind, message: string, retryAfterMs = 0) {
+    super(message);
+    this.kind = kind;
+    this.retryAfterMs = retryAfterMs;
+  }
+}
+
+/** Converts any error. The text of an unknown error is discarded, because it may quote the URL. */
+export function toDeliveryError(error: unknown): DeliveryError {
+  if (error instanceof DeliveryError) return error;
+  const code = error instanceof Error ? ('code' in error ? String(error.code) : error.name) : typeof error;
+  return new DeliveryError('temporary', deliveryMessages.unexpected({ code }));
+}

@@ -1,0 +1,122 @@
+import { unescape as percentDecode } from 'node:querystring';
+import type { Clock } from '../../../base/clock.ts';
+import type { Disposable } from '../../../base/lifecycle.ts';
+import { productVersion } from '../../../base/productVersion.ts';
+import { HttpConnection, type RawReply } from '../../../http/httpConnection.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import type { TlsTrust } from '../../../http/tlsConnect.ts';
+import { deliveryMessages as messages } from '../deliveryMessages.ts';
+import type { HttpTarget } from '../resolveNotifications.ts';
+import { DeliveryError, sendDeadlineMs } from './channel.ts';
+import { readReceiverCa } from './receiverCa.ts';
+
+export interface ReceiverRequest {
+  readonly method: 'GET' | 'POST';
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
+}
+
+/** Statuses that reject the content of one message. */
+const invalidMessageStatuses = [400, 413, 422];
+
+/** Sends requests to one secret URL. It follows no redirect, which could pass the message on to another server. */
+export class HttpReceiver implements Disposable {
+  readonly #target: HttpTarget;
+  readonly #url: URL;
+  readonly #clock: Clock;
+  #connection: HttpConnection | null = null;
+
+  constructor(target: HttpTarget, clock: Clock) {
+    this.#target = target;
+    this.#url = new URL(target.url);
+    this.#clock = clock;
+  }
+
+  /** Resolves for a 2xx status. Otherwise it rejects with a {@link DeliveryError}. */
+  async request({ headers, ...request }: ReceiverRequest): Promise<void> {
+    const { origin, pathname, search } = this.#url;
+    // Each request has its own connection. A reused one may have just been closed, which would delay the message.
+    const connection = new HttpConnection({
+      origin,
+      trust: this.#trust(),
+      maxSockets: 1,
+      maxBodyBytes: 1_048_576,
+    });
+    this.#connection = connection;
+    try {
+      const reply = await connection.request({
+        ...request,
+        path: `${pathname}${search}`,
+        headers: {
+          'user-agent': `proxbox-aggregator/${productVersion}`,
+          ...this.#authorization(),
+          ...headers,
+        },
+        deadlineMs: sendDeadlineMs,
+      });
+      if (reply.status < 200 || reply.status > 299) throw statusError(reply, this.#clock.now());
+    } catch (error) {
+      throw error instanceof HttpFailure ? new DeliveryError('temporary', describeFailure(error)) : error;
+    } finally {
+      connection.dispose();
+    }
+  }
+
+  dispose(): void {
+    this.#connection?.dispose();
+  }
+
+  #trust(): TlsTrust {
+    const { verifyTls, caFile } = this.#target;
+    if (!verifyTls) return { mode: 'notVerified' };
+    return caFile === null ? { mode: 'verified' } : { mode: 'customCa', caPem: readReceiverCa(caFile) };
+  }
+
+  #authorization(): Record<string, string> {
+    const { username, password } = this.#url;
+    if (this.#target.token !== null) return { authorization: `Bearer ${this.#target.token}` };
+    if (username === '' && password === '') return {};
+    const login = `${percentDecode(username)}:${percentDecode(password)}`;
+    return { authorization: `Basic ${Buffer.from(login).toString('base64')}` };
+  }
+}
+
+/** The response's body is not quoted, because receivers repeat the URL in it. */
+function statusError({ status, headers }: RawReply, nowMs: number): DeliveryError {
+  if (status === 429 || status === 408 || status >= 500) {
+    const text = status === 429 ? messages.rateLimited() : messages.httpError({ status });
+    return new DeliveryError('temporary', text, parseRetryAfterMs(headers['retry-after'] ?? '', nowMs));
+  }
+  if (status < 400) return new DeliveryError('rejected', messages.redirected({ status }));
+  if (status === 401 || status === 403)
+    return new DeliveryError('rejected', messages.unauthorized({ status }));
+  if (status === 404 || status === 410) return new DeliveryError('rejected', messages.notFound({ status }));
+  const kind = invalidMessageStatuses.includes(status) ? 'invalid' : 'rejected';
+  return new DeliveryError(kind, messages.httpError({ status }));
+}
+
+/** Parses a number of seconds or an HTTP date. */
+function parseRetryAfterMs(value: string, nowMs: number): number {
+  const delayMs = /^\d+(\.\d+)?$/.test(value) ? Number(value) * 1_000 : Date.parse(value) - nowMs;
+  return delayMs > 0 ? delayMs : 0;
+}
+
+/** The failure's own message is not used, because it names the host. */
+function describeFailure({ code }: HttpFailure): string {
+  switch (code) {
+    case 'timeout':
+      return messages.timedOut();
+    case 'connectionRefused':
+      return messages.connectionRefused();
+    case 'hostNotFound':
+      return messages.hostNotFound();
+    case 'tlsUntrusted':
+      return messages.certificateUntrusted();
+    case 'tlsToPlainPort':
+    case 'tlsTooOld':
+    case 'tlsHandshake':
+      return messages.tlsFailed();
+    default:
+      return messages.connectionFailed({ code });
+  }
+}

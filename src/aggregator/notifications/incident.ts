@@ -1,0 +1,63 @@
+import * as z from 'zod';
+import { alarmSeverities, type FleetAlarm, fleetAlarmSchema } from '../../contract/model/fleetAlarm.ts';
+
+/** The records that a channel keeps in the store. */
+
+/** An alarm that a channel has announced and not yet resolved. */
+export const incidentSchema = z.object({
+  /** See {@link incidentKey}. */
+  key: z.string(),
+  /** Distinguishes this incident from earlier ones with the same key. */
+  id: z.string(),
+  /** The alarm as it was last announced. */
+  alarm: fleetAlarmSchema,
+  startedAtMs: z.number(),
+  /** The incident has become worse when its alarm exceeds this severity or these guests. */
+  baseline: z.object({ severity: z.enum(alarmSeverities), vmids: z.array(z.number()) }),
+  wasAcknowledged: z.boolean(),
+});
+export type Incident = z.infer<typeof incidentSchema>;
+
+/** A change of an incident that must be sent. */
+export const incidentEventSchema = z.object({
+  /** `reminder`: the acknowledgement has ended, but the alarm has not. */
+  change: z.enum(['started', 'worsened', 'reminder', 'resolved']),
+  atMs: z.number(),
+  incident: incidentSchema,
+  /** The alarm of the previous message about this incident, if the event replaces it. */
+  replaces: fleetAlarmSchema.nullable(),
+  /** For the end of an outage: the serious alarms that remain in its cluster. */
+  remaining: z.array(z.object({ summary: z.string(), isAnnounced: z.boolean() })),
+});
+export type IncidentEvent = z.infer<typeof incidentEventSchema>;
+
+/** An event that the receiver has not confirmed yet. */
+export const outboxEntrySchema = z.object({
+  /** The position in the channel's outbox. */
+  seq: z.number(),
+  event: incidentEventSchema,
+  /** Assigned and stored before the first attempt, so that every repeat has the same id and content. */
+  messageId: z.string().nullable(),
+});
+export type OutboxEntry = z.infer<typeof outboxEntrySchema>;
+
+/** Why a receiver is not getting its messages. */
+export const channelFailureSchema = z.object({ sinceMs: z.number(), reason: z.string() });
+export type ChannelFailure = z.infer<typeof channelFailureSchema>;
+
+/** One message. All of its events have the same status, and the most severe is first. */
+export interface Notification {
+  readonly id: string;
+  readonly status: 'firing' | 'resolved';
+  readonly events: readonly [IncidentEvent, ...IncidentEvent[]];
+}
+
+/** Returns the status of a message about an event. */
+export function statusOf({ change }: IncidentEvent): Notification['status'] {
+  return change === 'resolved' ? 'resolved' : 'firing';
+}
+
+/** Identifies an alarm across severities. Some alarms get a new id when they turn critical. */
+export function incidentKey({ id }: Pick<FleetAlarm, 'id'>): string {
+  return id.replace(/ critical$/, '');
+}

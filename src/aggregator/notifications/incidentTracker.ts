@@ -1,0 +1,170 @@
+import { randomUUID } from 'node:crypto';
+import type { Clock } from '../../base/clock.ts';
+import { type FleetAlarm, isAtLeast } from '../../contract/model/fleetAlarm.ts';
+import type { ChannelLedger } from './channelLedger.ts';
+import { type Incident, type IncidentEvent, incidentKey } from './incident.ts';
+import { hasSettled, worsensWithGuests } from './notificationRules.ts';
+import { isOutage, isPartOfOutage, Outages } from './outages.ts';
+import type { ChannelFilter } from './resolveNotifications.ts';
+
+/** The alarms that are sent, and what is known about the absent ones. */
+export interface AlarmView {
+  /** Returns the current alarms. */
+  all(): readonly FleetAlarm[];
+  /** Whether the absence of an alarm proves that it has ended. */
+  canConfirmEnd(alarm: FleetAlarm): boolean;
+  /** Whether the cluster is still configured. */
+  hasCluster(key: string): boolean;
+  /** In milliseconds. */
+  pollIntervalMs(): number;
+}
+
+/** The longest time for which an alarm must be absent before it is resolved. */
+const maxEndSettleMs = 6_000;
+/** How long an alarm must have improved before a relapse is sent as a change for the worse. */
+const improvementSettleMs = 5 * 60_000;
+/** How long an acknowledgement must be gone before a reminder is sent. Replacing one briefly removes it. */
+const reminderSettleMs = 2_000;
+
+/** What an alarm is waiting for. Each of these must last for a while before it has an effect. */
+type Pending = 'started' | 'worsened' | 'reminder' | 'improved' | 'resolved';
+
+/** Compares the current alarms with the incidents of one channel, and decides what must be sent. */
+export class IncidentTracker {
+  readonly #ledger: ChannelLedger;
+  readonly #view: AlarmView;
+  readonly #clock: Clock;
+  readonly #createdAtMs: number;
+  readonly #outages = new Outages();
+  /** By incident key. Times are monotonic. */
+  #pending = new Map<string, { readonly state: Pending; readonly sinceMs: number }>();
+
+  constructor(ledger: ChannelLedger, view: AlarmView, clock: Clock) {
+    this.#ledger = ledger;
+    this.#view = view;
+    this.#clock = clock;
+    this.#createdAtMs = clock.monotonicMs();
+  }
+
+  /** Updates the ledger's incidents and returns the events to send. */
+  evaluate(all: readonly FleetAlarm[], filter: ChannelFilter): IncidentEvent[] {
+    const nowMs = this.#clock.monotonicMs();
+    const isCovered = ({ cluster }: FleetAlarm): boolean =>
+      filter.clusters === null || (cluster !== null && filter.clusters.includes(cluster));
+    const alarms = all.filter(isCovered);
+    const raised = new Map(alarms.map((alarm) => [incidentKey(alarm), alarm]));
+    for (const [key, { alarm }] of this.#ledger.incidents)
+      if (!isCovered(alarm) || (alarm.cluster !== null && !this.#view.hasCluster(alarm.cluster)))
+        this.#ledger.setIncident(key, null);
+    const open = [...this.#ledger.incidents.values()];
+    this.#outages.update(
+      alarms,
+      open.map(({ alarm }) => alarm),
+      nowMs,
+    );
+
+    const before = this.#pending;
+    this.#pending = new Map();
+    const wait = (key: string, state: Pending): number => {
+      const known = before.get(key);
+      const sinceMs = known?.state === state ? known.sinceMs : nowMs;
+      this.#pending.set(key, { state, sinceMs });
+      return sinceMs;
+    };
+    const events: IncidentEvent[] = [];
+    for (const [key, alarm] of raised) {
+      const incident = this.#ledger.incidents.get(key);
+      const state = this.#compare(alarm, incident, filter);
+      if (state === null) continue;
+      const sinceMs = wait(key, state);
+      if (state === 'improved') {
+        if (incident !== undefined && nowMs - sinceMs >= improvementSettleMs)
+          this.#ledger.setIncident(key, { ...incident, baseline: baselineOf(alarm) });
+      } else if (this.#isDue(alarm, state, sinceMs, nowMs)) events.push(this.#announce(alarm, state));
+    }
+    for (const incident of open) {
+      const { key, alarm } = incident;
+      if (raised.has(key) || this.#outages.replaces(alarm)) continue;
+      const isConfirmed = this.#view.canConfirmEnd(alarm);
+      if (!isConfirmed && before.get(key)?.state !== 'resolved') continue;
+      if (this.#hasEnded(wait(key, 'resolved'), nowMs) && isConfirmed)
+        events.push(this.#resolve(incident, alarms));
+    }
+    for (const { incident } of events) this.#pending.delete(incident.key);
+    return events;
+  }
+
+  /** Returns how a raised alarm differs from what was announced, or `null` if that is still accurate. */
+  #compare(
+    alarm: FleetAlarm,
+    incident: Incident | undefined,
+    { minSeverity }: ChannelFilter,
+  ): Exclude<Pending, 'resolved'> | null {
+    if (alarm.acknowledgement !== null) {
+      if (incident?.wasAcknowledged === false)
+        this.#ledger.setIncident(incident.key, { ...incident, wasAcknowledged: true });
+      return null;
+    }
+    const isWanted = isAtLeast(alarm.severity, minSeverity);
+    if (incident === undefined) return isWanted ? 'started' : null;
+    const { severity, vmids } = incident.baseline;
+    const known = new Set(vmids);
+    const countsGuests = worsensWithGuests(alarm);
+    const hasNewGuests = countsGuests && alarm.guests.some(({ vmid }) => !known.has(vmid));
+    if (isWanted && (!isAtLeast(severity, alarm.severity) || hasNewGuests)) return 'worsened';
+    if (isWanted && incident.wasAcknowledged) return 'reminder';
+    return severity !== alarm.severity || (countsGuests && alarm.guests.length < known.size)
+      ? 'improved'
+      : null;
+  }
+
+  #isDue(alarm: FleetAlarm, state: Pending, sinceMs: number, nowMs: number): boolean {
+    if (state === 'reminder') return nowMs - sinceMs >= reminderSettleMs;
+    if (this.#outages.explains(alarm, sinceMs, nowMs)) return false;
+    return hasSettled(
+      alarm.kind,
+      nowMs - sinceMs,
+      state === 'started' ? this.#clock.now() - alarm.sinceMs : 0,
+    );
+  }
+
+  /** An alarm must be absent in two polls. The previous sender's data may also have been a poll ahead of ours. */
+  #hasEnded(absentSinceMs: number, nowMs: number): boolean {
+    const pollMs = this.#view.pollIntervalMs() + 1_000;
+    return nowMs - absentSinceMs >= Math.min(pollMs, maxEndSettleMs) && nowMs - this.#createdAtMs >= pollMs;
+  }
+
+  #announce(alarm: FleetAlarm, change: IncidentEvent['change']): IncidentEvent {
+    const key = incidentKey(alarm);
+    const previous = this.#ledger.incidents.get(key);
+    const incident = {
+      key,
+      id: previous?.id ?? randomUUID(),
+      alarm,
+      startedAtMs: previous?.startedAtMs ?? alarm.sinceMs,
+      baseline: baselineOf(alarm),
+      wasAcknowledged: false,
+    };
+    this.#ledger.setIncident(key, incident);
+    return { change, atMs: this.#clock.now(), incident, replaces: previous?.alarm ?? null, remaining: [] };
+  }
+
+  #resolve(incident: Incident, alarms: readonly FleetAlarm[]): IncidentEvent {
+    this.#ledger.setIncident(incident.key, null);
+    const remaining = (isPartOfOutage(incident.alarm) ? alarms : [])
+      .filter((alarm) => alarm.cluster === incident.alarm.cluster)
+      .filter((alarm) => alarm.severity === 'critical' || isOutage(alarm))
+      .map((alarm) => ({
+        summary: alarm.summary,
+        isAnnounced: this.#pending.get(incidentKey(alarm))?.state !== 'started',
+      }));
+    return { change: 'resolved', atMs: this.#clock.now(), incident, replaces: null, remaining };
+  }
+}
+
+function baselineOf(alarm: FleetAlarm): Incident['baseline'] {
+  return {
+    severity: alarm.severity,
+    vmids: worsensWithGuests(alarm) ? alarm.guests.map(({ vmid }) => vmid) : [],
+  };
+}

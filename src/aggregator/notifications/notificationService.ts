@@ -1,0 +1,174 @@
+import { randomUUID } from 'node:crypto';
+import type { Clock } from '../../base/clock.ts';
+import { deepEqual } from '../../base/deepEqual.ts';
+import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
+import type { Logger } from '../../base/logger.ts';
+import { Poller } from '../../base/poller.ts';
+import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import type { AlarmFeed } from '../alarms/alarmFeed.ts';
+import type { Channel } from './channels/channel.ts';
+import { HttpReceiver } from './channels/httpReceiver.ts';
+import { openChannel } from './channels/openChannel.ts';
+import { type ChannelStatus, ChannelWorker } from './channelWorker.ts';
+import { Heartbeat } from './heartbeat.ts';
+import type { AlarmView } from './incidentTracker.ts';
+import { approvalKind } from './notificationRules.ts';
+import type { OutboxStore } from './outboxStore.ts';
+import { channelAlarm, heartbeatAlarm } from './ownAlarms.ts';
+import type { ResolvedChannel, ResolvedHeartbeat, ResolvedNotifications } from './resolveNotifications.ts';
+import { WaitingApprovals, type WaitingRequest } from './waitingApprovals.ts';
+
+/** What the notification service needs to know about the polling of the clusters. */
+export interface FleetPolling extends Pick<AlarmView, 'hasCluster' | 'pollIntervalMs'> {
+  /** Keeps all clusters polled until the handle is disposed. */
+  watch(): Disposable;
+  /** Whether a poll of every cluster has finished recently, successfully or not. */
+  isProgressing(): boolean;
+}
+
+export interface NotificationServiceOptions {
+  readonly alarms: AlarmFeed;
+  readonly polling: FleetPolling;
+  readonly store: OutboxStore;
+  /** Returns the approval requests that wait for a second person. */
+  readonly listPendingRequests: () => Promise<readonly WaitingRequest[]>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly random: () => number;
+  /** Default: the channel for the configured type. */
+  readonly openChannel?: (config: ResolvedChannel) => Channel;
+}
+
+/** How often settle times are checked. A change of the alarms is evaluated immediately. */
+const tickMs = 500;
+/** How long the state of a channel is kept after it was removed from the configuration. */
+const unusedChannelRetentionMs = 7 * 86_400_000;
+
+/** Sends the aggregator's alarms through the configured channels. Channels are independent of each other. */
+export class NotificationService {
+  readonly #options: NotificationServiceOptions;
+  readonly #owner = randomUUID();
+  readonly #workers = new Map<string, ChannelWorker>();
+  readonly #view: AlarmView;
+  #heartbeat: { readonly config: ResolvedHeartbeat; readonly beat: Heartbeat } | null = null;
+  /** Everything that runs only while a channel or a heartbeat is configured. */
+  #running: { readonly approvals: WaitingApprovals; readonly disposables: DisposableStore } | null = null;
+  #updating: Promise<void> = Promise.resolve();
+  #isDisposed = false;
+
+  constructor(options: NotificationServiceOptions) {
+    const { alarms, polling } = options;
+    this.#options = options;
+    this.#view = {
+      all: (): readonly FleetAlarm[] => [...alarms.all(), ...(this.#running?.approvals.alarms ?? [])],
+      canConfirmEnd: (alarm) =>
+        alarm.kind === approvalKind
+          ? this.#running?.approvals.isCurrent === true
+          : alarms.canConfirmEnd(alarm),
+      hasCluster: (key) => polling.hasCluster(key),
+      pollIntervalMs: () => polling.pollIntervalMs(),
+    };
+  }
+
+  /** Returns the state of each channel. */
+  statuses(): ChannelStatus[] {
+    return [...this.#workers.values()].map(({ status }) => status);
+  }
+
+  /** Starts, changes and stops channels to match a configuration. A channel keeps its state as long as its name. */
+  update(config: ResolvedNotifications): Promise<void> {
+    this.#updating = this.#updating.then(() => (this.#isDisposed ? undefined : this.#apply(config)));
+    return this.#updating;
+  }
+
+  /** Waits briefly for messages that are being sent, and hands the channels over to other aggregators. */
+  async dispose(): Promise<void> {
+    this.#isDisposed = true;
+    await this.#updating;
+    await this.#apply({ channels: [], heartbeat: null });
+  }
+
+  async #apply({ channels, heartbeat }: ResolvedNotifications): Promise<void> {
+    const { store, clock, logger, random } = this.#options;
+    const names = channels.map(({ name }) => name);
+    const removed = [...this.#workers].filter(([name]) => !names.includes(name));
+    for (const [name] of removed) this.#workers.delete(name);
+    this.#setRunning(channels.length > 0 || heartbeat !== null);
+    const open = this.#options.openChannel ?? ((config) => openChannel(config, clock));
+    const options = { view: this.#view, store, owner: this.#owner, openChannel: open, clock, logger, random };
+    const updates = channels.flatMap((config) => {
+      const worker = this.#workers.get(config.name);
+      if (worker === undefined) this.#workers.set(config.name, new ChannelWorker(config, options));
+      return worker?.update(config) ?? [];
+    });
+    this.#setHeartbeat(heartbeat);
+    this.#publishFailures();
+    await Promise.all([...updates, ...removed.map(([, worker]) => worker.dispose())]);
+    if (names.length > 0)
+      void store
+        .deleteUnused(clock.now() - unusedChannelRetentionMs, names)
+        .catch((error: unknown) => logger.warn('cannot delete unused notification channels', { error }));
+  }
+
+  #setRunning(isRunning: boolean): void {
+    if (isRunning === (this.#running !== null)) return;
+    this.#running?.disposables.dispose();
+    this.#running = null;
+    if (!isRunning) return;
+    const { alarms, polling, listPendingRequests, clock } = this.#options;
+    const disposables = new DisposableStore();
+    disposables.add(polling.watch());
+    let evaluated = alarms.all();
+    disposables.add(
+      alarms.onDidChange(() => {
+        if (alarms.all() === evaluated) return;
+        evaluated = alarms.all();
+        this.#evaluate();
+      }),
+    );
+    const ticker = new Poller(clock, async () => {
+      this.#evaluate();
+      this.#publishFailures();
+      return tickMs;
+    });
+    disposables.add(ticker).start(tickMs);
+    this.#running = {
+      approvals: disposables.add(new WaitingApprovals(listPendingRequests, clock)),
+      disposables,
+    };
+  }
+
+  #setHeartbeat(config: ResolvedHeartbeat | null): void {
+    if (deepEqual(config, this.#heartbeat?.config ?? null)) return;
+    this.#heartbeat?.beat.dispose();
+    this.#heartbeat = null;
+    if (config === null) return;
+    const { polling, clock, logger } = this.#options;
+    const isMonitoring = (): boolean =>
+      polling.isProgressing() &&
+      (this.#workers.size === 0 || [...this.#workers.values()].some(({ isWorking }) => isWorking));
+    const receiver = new HttpReceiver(config.target, clock);
+    const beat = new Heartbeat({ receiver, intervalMs: config.intervalMs, isMonitoring, clock, logger });
+    this.#heartbeat = { config, beat };
+  }
+
+  #evaluate(): void {
+    for (const [channel, worker] of this.#workers) {
+      try {
+        worker.evaluate();
+      } catch (error) {
+        this.#options.logger.error('cannot evaluate the alarms of a channel', { channel, error });
+      }
+    }
+  }
+
+  #publishFailures(): void {
+    const heartbeatFailure = this.#heartbeat?.beat.failure ?? null;
+    this.#options.alarms.setOwnAlarms('notifications', [
+      ...[...this.#workers].flatMap(([name, { failure }]) =>
+        failure === null ? [] : [channelAlarm(name, failure)],
+      ),
+      ...(heartbeatFailure === null ? [] : [heartbeatAlarm(heartbeatFailure)]),
+    ]);
+  }
+}

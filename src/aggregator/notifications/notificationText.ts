@@ -1,0 +1,110 @@
+import { formatDuration, formatNameList } from '../../base/format.ts';
+import { plainText } from '../../base/text.ts';
+import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import type { IncidentEvent, Notification } from './incident.ts';
+import { isDigest } from './messageBatcher.ts';
+import { approvalKind } from './notificationRules.ts';
+import { notificationTextMessages as messages } from './notificationTextMessages.ts';
+
+/** Formats notifications as plain text. Names cannot add lines, because every line is sanitized. */
+
+const maxGuestNames = 20;
+const maxDigestLines = 30;
+const maxTitleLength = 200;
+const maxLineLength = 1_500;
+
+/** A message in plain text. */
+export interface NotificationText {
+  /** One line. */
+  readonly title: string;
+  readonly body: string;
+}
+
+/** Formats a message. The result depends only on its events, so a repeat has the same text. */
+export function notificationText(notification: Notification): NotificationText {
+  const { events, status } = notification;
+  const [first, ...others] = events;
+  if (!isDigest(notification))
+    return toText(headlineOf(first), [
+      ...detailLines(first),
+      ...others.flatMap((event) => ['', headlineOf(event), ...detailLines(event)]),
+      ...remainingLines(events.at(-1) ?? first),
+    ]);
+  const title = status === 'firing' ? messages.firingDigest : messages.resolvedDigest;
+  const hidden = events.length - maxDigestLines;
+  return toText(title({ count: events.length, headline: headlineOf(first) }), [
+    ...(status === 'firing' ? [...detailLines(first), ''] : []),
+    ...events.slice(0, maxDigestLines).map((event) => `- ${digestLine(event)}`),
+    ...(hidden > 0 ? [messages.moreAlarms({ count: hidden })] : []),
+  ]);
+}
+
+/** Formats the affected guests of an alarm: "101 (web-1), 102 (db-1) and 3 more". */
+export function guestList({ guests }: FleetAlarm, maxNames = maxGuestNames): string {
+  const names = guests.map(({ vmid, name }) =>
+    name === String(vmid) ? name : messages.guest({ vmid, name: plainText(name, 64) }),
+  );
+  return formatNameList(names, maxNames);
+}
+
+/** Formats a time in UTC, because the reader's time zone is unknown: "2026-03-01 04:57:10". */
+export function formatUtc(epochMs: number): string {
+  return new Date(epochMs).toISOString().slice(0, 19).replace('T', ' ');
+}
+
+function toText(title: string, lines: readonly string[]): NotificationText {
+  return {
+    title: plainText(title, maxTitleLength),
+    body: lines.map((line) => plainText(line, maxLineLength)).join('\n'),
+  };
+}
+
+function headlineOf({ change, incident: { alarm } }: IncidentEvent): string {
+  const { cluster, summary } = alarm;
+  const severity = messages[alarm.severity]();
+  const label = {
+    started: severity,
+    worsened: messages.worsened({ severity }),
+    reminder: messages.reminder({ severity }),
+    resolved: messages.resolved(),
+  }[change];
+  return cluster === null
+    ? messages.headline({ label, summary })
+    : messages.clusterHeadline({ label, cluster, summary });
+}
+
+function digestLine(event: IncidentEvent): string {
+  const { alarm } = event.incident;
+  const namesGuests = event.change !== 'resolved' && alarm.guests.length > 0;
+  return [
+    `${headlineOf(event)}.`,
+    ...(namesGuests ? [messages.guests({ guests: guestList(alarm, 5) })] : remainingLines(event)),
+  ].join(' ');
+}
+
+function detailLines({ change, atMs, incident: { alarm, startedAtMs } }: IncidentEvent): string[] {
+  if (change === 'resolved')
+    return [
+      alarm.kind === approvalKind
+        ? messages.approvalEnded()
+        : messages.ended({ duration: formatDuration(atMs - startedAtMs) }),
+    ];
+  return [
+    change === 'reminder' ? messages.reminderNote() : '',
+    alarm.explanation,
+    alarm.guests.length === 0 ? '' : messages.guests({ guests: guestList(alarm) }),
+    alarm.nextStep === '' ? '' : messages.nextStep({ nextStep: alarm.nextStep }),
+    messages.since({ time: formatUtc(startedAtMs) }),
+  ].filter((line) => line !== '');
+}
+
+/** Lists what is still wrong, so that the end of one alarm is not mistaken for an all-clear. */
+function remainingLines({ remaining }: IncidentEvent): string[] {
+  return [true, false].flatMap((isAnnounced) => {
+    const summaries = remaining
+      .filter((alarm) => alarm.isAnnounced === isAnnounced)
+      .map(({ summary }) => summary);
+    const format = isAnnounced ? messages.stillActive : messages.stillRecovering;
+    return summaries.length === 0 ? [] : [format({ alarms: summaries.join('; ') })];
+  });
+}

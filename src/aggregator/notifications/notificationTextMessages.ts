@@ -1,0 +1,40 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** The texts of the messages that channels send. */
+export const notificationTextMessages = defineMessages('notificationText', {
+  critical: 'Critical',
+  warning: 'Warning',
+  info: 'Info',
+  resolved: 'Resolved',
+  worsened: '{severity} (worse)',
+  reminder: '{severity} (reminder)',
+  headline: '{label}: {summary}',
+  clusterHeadline: '{label} in {cluster}: {summary}',
+  firingDigest: '{count} alarms. {headline}',
+  resolvedDigest: '{count} alarms resolved. {headline}',
+  moreAlarms:
+    '{count} more {count:alarm is|alarms are} not shown. Run "proxbox-aggregator status" for the current alarms.',
+
+  guest: '{vmid} ({name})',
+  guests: 'Affected guests: {guests}',
+  nextStep: 'Next step: {nextStep}',
+  since: 'Since: {time} UTC',
+  reminderNote: 'The acknowledgement or silence has ended, but the alarm is still active.',
+  ended: 'The alarm ended after {duration}.',
+  stillActive: 'Still active: {alarms}.',
+  stillRecovering: 'Not yet back to normal: {alarms}. Another message will follow if this continues.',
+
+  vm: 'VM {vmid}',
+  container: 'CT {vmid}',
+  namedGuest: '{guest} ({name})',
+  destroyWaiting: 'Request {id} to destroy {guest} is waiting for approval',
+  rollbackWaiting: 'Request {id} to roll back {guest} is waiting for approval',
+  requestedBy: '{actor} made the request. It expires at {time} UTC.',
+  requestReason: 'Reason: {reason}',
+  approvalNextStep: 'Approve or reject the request in the extension.',
+  approvalEnded: 'The request was approved, rejected or withdrawn, or it has expired.',
+
+  testSummary: 'Test notification from the Proxbox aggregator',
+  testExplanation: 'The channel {name} works.',
+  testNextStep: 'No action is needed.',
+});

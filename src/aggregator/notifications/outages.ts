@@ -1,0 +1,174 @@
+import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import { type AlarmKind, alarmKind, isAlarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { incidentKey } from './incident.ts';
+
+/** Decides which alarms belong to an outage, so that the outage causes one message instead of many. */
+
+/** How long a cluster may take to return to normal after an outage. */
+const recoveryMs = 60_000;
+/** How long after the start of an outage a new warning is attributed to it. */
+const aftermathMs = 15 * 60_000;
+/** How long HA may take to restart guests or to elect a master. A critical alarm that lasts longer is sent. */
+const failoverMs = 180_000;
+
+const kinds = (...list: AlarmKind[]): ReadonlySet<string> => new Set(list);
+
+const clusterOutageKinds = kinds('quorumLost', 'splitView');
+const nodeOutageKinds = kinds('nodeLost', 'plannedOutage');
+/** Alarms about a node that precede or follow its outage. */
+const nodeKinds = kinds('nodeFailing', 'nodeSilent', 'nodeTrouble');
+/** Alarms that an outage causes elsewhere in its cluster. A kind that is not listed is always sent. */
+const sideEffectKinds = kinds(
+  'managerSilent',
+  'partUnread',
+  'marginGone',
+  'noSpare',
+  'finding',
+  'ruleBroken',
+  'ruleIgnored',
+  'storageAway',
+  'replicationFailed',
+  'nodeExhausted',
+);
+
+/** Whether an alarm reports the loss of a node or of quorum. */
+export function isOutage({ kind }: FleetAlarm): boolean {
+  return clusterOutageKinds.has(kind) || nodeOutageKinds.has(kind);
+}
+
+/** Whether an alarm's events share a message with those of an outage in the same cluster. */
+export function isPartOfOutage(alarm: FleetAlarm): boolean {
+  return isOutage(alarm) || nodeKinds.has(alarm.kind) || alarm.kind === 'unreachable';
+}
+
+interface Outage {
+  readonly alarm: FleetAlarm;
+  /** All guests that the alarm has named. It stops naming those that HA has recovered. */
+  readonly vmids: ReadonlySet<number>;
+  readonly firstSeenMs: number;
+  /** Whether an earlier evaluation has sent a message about it. */
+  readonly wasAnnounced: boolean;
+  /** When the alarm disappeared, or `null` while it is raised. */
+  readonly absentSinceMs: number | null;
+  /** The last time at which the alarm was raised or its incident was open. */
+  readonly lastOpenMs: number;
+}
+
+/** The current and recent outages of all clusters, including acknowledged ones. Times are monotonic. */
+export class Outages {
+  readonly #byKey = new Map<string, Outage>();
+  #byCluster = new Map<string | null, Outage[]>();
+
+  /**
+   * @param raised the current alarms.
+   * @param announced the alarms of the open incidents, which may not be raised while a cluster is unreachable.
+   */
+  update(raised: readonly FleetAlarm[], announced: readonly FleetAlarm[], nowMs: number): void {
+    const open = new Map(
+      [...announced, ...raised].filter(isOutage).map((alarm) => [incidentKey(alarm), alarm]),
+    );
+    const raisedKeys = new Set(raised.filter(isOutage).map(incidentKey));
+    const announcedKeys = new Set(announced.map(incidentKey));
+    for (const [key, alarm] of open) {
+      const previous = this.#byKey.get(key);
+      const known = announcedKeys.has(key) || previous?.absentSinceMs === null ? previous : undefined;
+      this.#byKey.set(key, {
+        alarm,
+        vmids: new Set([...(known?.vmids ?? []), ...alarm.guests.map(({ vmid }) => vmid)]),
+        firstSeenMs: known?.firstSeenMs ?? nowMs,
+        wasAnnounced: announcedKeys.has(key),
+        absentSinceMs: raisedKeys.has(key) ? null : (known?.absentSinceMs ?? nowMs),
+        lastOpenMs: nowMs,
+      });
+    }
+    for (const [key, outage] of this.#byKey) {
+      if (open.has(key)) continue;
+      if (nowMs - outage.lastOpenMs > recoveryMs) this.#byKey.delete(key);
+      else this.#byKey.set(key, { ...outage, absentSinceMs: outage.absentSinceMs ?? nowMs });
+    }
+    this.#byCluster = new Map();
+    for (const outage of this.#byKey.values())
+      this.#byCluster.set(outage.alarm.cluster, [...this.#of(outage.alarm), outage]);
+  }
+
+  /** Whether an outage explains a new alarm, so that the alarm needs no message of its own for now. */
+  explains(alarm: FleetAlarm, firstSeenMs: number, nowMs: number): boolean {
+    return this.#of(alarm).some((outage) => isConsequence(alarm, outage, firstSeenMs, nowMs));
+  }
+
+  /** Whether an alarm may have disappeared only because an outage has replaced it. It is not resolved then. */
+  replaces(alarm: FleetAlarm): boolean {
+    return this.#of(alarm).some(({ alarm: outage, absentSinceMs }) => {
+      if (absentSinceMs !== null) return false;
+      if (alarm.kind === 'nodeLost') return false;
+      // An isolated node self-fences, and then only appears offline.
+      if (alarm.kind === 'splitView') return outage.kind !== 'plannedOutage';
+      if (alarm.kind === 'quorumLost' || alarm.kind === 'unreachable')
+        return clusterOutageKinds.has(outage.kind);
+      if (isPartOfOutage(alarm)) return isAboutNode(alarm, outage);
+      return hasGuestsDown(alarm) && alarm.guests.some(({ vmid }) => namesGuest(outage, vmid));
+    });
+  }
+
+  #of({ cluster }: FleetAlarm): readonly Outage[] {
+    return this.#byCluster.get(cluster) ?? [];
+  }
+}
+
+function isConsequence(alarm: FleetAlarm, outage: Outage, firstSeenMs: number, nowMs: number): boolean {
+  const { alarm: cause, absentSinceMs } = outage;
+  // Nodes without quorum self-fence, and then the cluster is unreachable.
+  if (alarm.kind === 'unreachable') return cause.kind === 'quorumLost' && firstSeenMs <= outage.lastOpenMs;
+  const isFailingOver = nowMs - firstSeenMs < failoverMs;
+  if (isOutage(alarm)) return isSameOutage(alarm, outage, firstSeenMs, isFailingOver);
+  if (hasGuestsDown(alarm)) {
+    // A resource in the error state contradicts the announced recovery.
+    if (alarm.kind === 'resourceError' || alarm.guests.length === 0) return false;
+    if (absentSinceMs === null && alarm.guests.every(({ vmid }) => namesGuest(cause, vmid))) return true;
+    return isFailingOver && alarm.guests.every(({ vmid }) => outage.vmids.has(vmid));
+  }
+  if (!nodeKinds.has(alarm.kind) && !sideEffectKinds.has(alarm.kind)) return false;
+  if (isAboutNode(alarm, cause)) return true;
+  if (nodeKinds.has(alarm.kind) && nodeOutageKinds.has(cause.kind) && alarm.id.includes(' node:'))
+    return false;
+  if (alarm.severity === 'critical' && !isFailingOver) return false;
+  return absentSinceMs !== null || alarm.sinceMs <= cause.sinceMs + aftermathMs;
+}
+
+/** Whether an outage alarm is another view of an outage that began earlier. */
+function isSameOutage(
+  alarm: FleetAlarm,
+  outage: Outage,
+  firstSeenMs: number,
+  isFailingOver: boolean,
+): boolean {
+  const cause = outage.alarm.kind;
+  // The nodes that are still missing become visible when quorum returns.
+  if (cause === 'quorumLost')
+    return alarm.kind !== cause && outage.wasAnnounced && firstSeenMs <= outage.lastOpenMs;
+  const hasSameGuests = alarm.guests.every(({ vmid }) => outage.vmids.has(vmid));
+  if (cause === 'splitView') {
+    const isSoonAfter = firstSeenMs <= Math.min(outage.lastOpenMs, outage.firstSeenMs + failoverMs);
+    return alarm.kind === 'nodeLost' && outage.wasAnnounced && isSoonAfter && hasSameGuests;
+  }
+  // A node that is booting has no quorum until it has joined.
+  const isEarlier = outage.wasAnnounced || outage.firstSeenMs < firstSeenMs;
+  return (
+    alarm.kind === 'splitView' &&
+    isEarlier &&
+    (isFailingOver || (hasSameGuests && outage.absentSinceMs === null))
+  );
+}
+
+/** Whether an alarm is about the node of an outage, or about a storage on it. Ids look like `kind node:prod/pve1`. */
+function isAboutNode({ id }: FleetAlarm, outage: FleetAlarm): boolean {
+  return nodeOutageKinds.has(outage.kind) && id.split(' ')[1]?.split('/')[1] === outage.subject;
+}
+
+function hasGuestsDown({ kind }: FleetAlarm): boolean {
+  return isAlarmKind(kind) && alarmKind(kind).hasGuestsDown === true;
+}
+
+function namesGuest({ guests }: FleetAlarm, vmid: number): boolean {
+  return guests.some((guest) => guest.vmid === vmid);
+}

@@ -1,0 +1,40 @@
+import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import { deliveryMessages as messages } from './deliveryMessages.ts';
+import type { ChannelFailure } from './incident.ts';
+
+/** Alarms about the delivery of notifications. */
+
+const common = { severity: 'warning', cluster: null, guests: [] as [], acknowledgement: null } as const;
+
+/** Returns the id of the alarm about a channel. The name is encoded, because spaces separate the parts of an id. */
+export function channelAlarmId(name: string): string {
+  return `channelFailing channel:${encodeURIComponent(name)}`;
+}
+
+/** Returns the alarm for a channel that cannot deliver its messages. */
+export function channelAlarm(name: string, { sinceMs, reason }: ChannelFailure): FleetAlarm {
+  return {
+    ...common,
+    id: channelAlarmId(name),
+    kind: 'channelFailing',
+    subject: name,
+    summary: messages.channelFailing({ name }),
+    explanation: reason,
+    nextStep: messages.channelFailingNextStep(),
+    sinceMs,
+  };
+}
+
+/** Returns the alarm for a heartbeat URL that cannot be reached. */
+export function heartbeatAlarm({ sinceMs, reason }: ChannelFailure): FleetAlarm {
+  return {
+    ...common,
+    id: 'heartbeatFailing heartbeat',
+    kind: 'heartbeatFailing',
+    subject: 'heartbeat',
+    summary: messages.heartbeatFailing(),
+    explanation: reason,
+    nextStep: messages.heartbeatFailingNextStep(),
+    sinceMs,
+  };
+}

@@ -1,0 +1,30 @@
+import { randomUUID } from 'node:crypto';
+import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import type { Notification } from './incident.ts';
+import { testKind } from './notificationRules.ts';
+import { notificationTextMessages as messages } from './notificationTextMessages.ts';
+
+/** Returns a message that shows whether a channel works. It belongs to no stored incident. */
+export function testNotification(channel: string, nowMs: number): Notification {
+  const id = randomUUID();
+  const alarm: FleetAlarm = {
+    id: `${testKind} ${id}`,
+    kind: testKind,
+    severity: 'info',
+    cluster: null,
+    subject: channel,
+    summary: messages.testSummary(),
+    explanation: messages.testExplanation({ name: channel }),
+    nextStep: messages.testNextStep(),
+    guests: [],
+    sinceMs: nowMs,
+    acknowledgement: null,
+  };
+  const baseline = { severity: alarm.severity, vmids: [] };
+  const incident = { key: alarm.id, id, alarm, startedAtMs: nowMs, baseline, wasAcknowledged: false };
+  return {
+    id,
+    status: 'firing',
+    events: [{ change: 'started', atMs: nowMs, incident, replaces: null, remaining: [] }],
+  };
+}

@@ -1,0 +1,145 @@
+import type { Kysely } from 'kysely';
+import type { Clock } from '../../base/clock.ts';
+import type { StoreSchema } from '../database/schema.ts';
+import {
+  type ChannelFailure,
+  channelFailureSchema,
+  incidentSchema,
+  outboxEntrySchema,
+} from '../notifications/incident.ts';
+import {
+  type ChannelChanges,
+  type ChannelState,
+  leaseMs,
+  type OutboxStore,
+} from '../notifications/outboxStore.ts';
+import { isLeaseExpired } from './leaseExpiry.ts';
+import { parseStoredJson } from './storedJson.ts';
+
+type Database = Kysely<StoreSchema>;
+
+/** Creates the store of the notification channels for a database. */
+export function outboxRepository(db: Database, clock: Clock): OutboxStore {
+  const ownRow = (tx: Database, channel: string, owner: string) =>
+    tx.updateTable('notification_channels').where('channel', '=', channel).where('lease_owner', '=', owner);
+  return {
+    claim: (channel, owner) =>
+      db.transaction().execute(async (tx) => {
+        await tx
+          .insertInto('notification_channels')
+          .values({ channel })
+          .onConflict((conflict) => conflict.doNothing())
+          .execute();
+        const row = await tx
+          .updateTable('notification_channels')
+          .set({ lease_owner: owner, lease_expires_at_ms: clock.now() + leaseMs })
+          .where('channel', '=', channel)
+          .where((eb) => eb.or([eb('lease_owner', '=', owner), isLeaseExpired(clock.now())]))
+          .returning(['saved_at_ms', 'failure_json'])
+          .executeTakeFirst();
+        if (row === undefined) return null;
+        const records = await readRecords(tx, channel);
+        return { ...records, failure: toFailure(row.failure_json), savedAtMs: row.saved_at_ms };
+      }),
+
+    save: (channel, owner, changes) =>
+      db.transaction().execute(async (tx) => {
+        const { numUpdatedRows } = await ownRow(tx, channel, owner)
+          .set({
+            lease_expires_at_ms: clock.now() + leaseMs,
+            saved_at_ms: clock.now(),
+            failure_json: changes.failure === null ? null : JSON.stringify(changes.failure),
+          })
+          .executeTakeFirst();
+        if (numUpdatedRows === 0n) return false;
+        await writeRecords(tx, channel, changes);
+        return true;
+      }),
+
+    async release(channel, owner) {
+      await ownRow(db, channel, owner).set({ lease_owner: null, lease_expires_at_ms: null }).execute();
+    },
+
+    async readFailure(channel) {
+      const row = await db
+        .selectFrom('notification_channels')
+        .select('failure_json')
+        .where('channel', '=', channel)
+        .executeTakeFirst();
+      return toFailure(row?.failure_json ?? null);
+    },
+
+    deleteUnused: (beforeMs, except) =>
+      db.transaction().execute(async (tx) => {
+        const rows = await tx
+          .selectFrom('notification_channels')
+          .select('channel')
+          .where('saved_at_ms', '<', beforeMs)
+          .where(isLeaseExpired(clock.now()))
+          .execute();
+        const unused = rows.map(({ channel }) => channel).filter((channel) => !except.includes(channel));
+        if (unused.length === 0) return;
+        for (const table of [
+          'notification_channels',
+          'notification_incidents',
+          'notification_outbox',
+        ] as const)
+          await tx.deleteFrom(table).where('channel', 'in', unused).execute();
+      }),
+  };
+}
+
+function toFailure(json: string | null): ChannelFailure | null {
+  return channelFailureSchema.safeParse(parseStoredJson(json)).data ?? null;
+}
+
+/** Skips unreadable rows, so that one of them cannot block the channel. */
+async function readRecords(
+  tx: Database,
+  channel: string,
+): Promise<Pick<ChannelState, 'incidents' | 'outbox'>> {
+  const incidents = await tx
+    .selectFrom('notification_incidents')
+    .select('incident_json')
+    .where('channel', '=', channel)
+    .execute();
+  const outbox = await tx
+    .selectFrom('notification_outbox')
+    .select('entry_json')
+    .where('channel', '=', channel)
+    .orderBy('seq')
+    .execute();
+  return {
+    incidents: incidents.flatMap(
+      (row) => incidentSchema.safeParse(parseStoredJson(row.incident_json)).data ?? [],
+    ),
+    outbox: outbox.flatMap((row) => outboxEntrySchema.safeParse(parseStoredJson(row.entry_json)).data ?? []),
+  };
+}
+
+async function writeRecords(tx: Database, channel: string, changes: ChannelChanges): Promise<void> {
+  for (const [incident, record] of changes.incidents) {
+    await tx
+      .deleteFrom('notification_incidents')
+      .where('channel', '=', channel)
+      .where('incident', '=', incident)
+      .execute();
+    if (record !== null)
+      await tx
+        .insertInto('notification_incidents')
+        .values({ channel, incident, incident_json: JSON.stringify(record) })
+        .execute();
+  }
+  for (const [seq, entry] of changes.outbox) {
+    await tx
+      .deleteFrom('notification_outbox')
+      .where('channel', '=', channel)
+      .where('seq', '=', seq)
+      .execute();
+    if (entry !== null)
+      await tx
+        .insertInto('notification_outbox')
+        .values({ channel, seq, entry_json: JSON.stringify(entry) })
+        .execute();
+  }
+}
