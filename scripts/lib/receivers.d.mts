@@ -1,4 +1,3 @@
-export const debianReceiversDir: string;
 export function findReceiver(
   name: 'prometheus-alertmanager' | 'promtool' | 'ntfy' | 'mailpit',
 ): string | undefined;

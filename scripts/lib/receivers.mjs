@@ -1,19 +1,22 @@
 // Installs the programs against which the notification channels and the metrics are tested.
-import { existsSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { cacheDir, SetupError } from './base.mjs';
 import { findMicromamba, installFromCondaForge } from './condaForge.mjs';
 import { unpackPackages } from './debianPackages.mjs';
 import { commitStagingDir, createStagingDir } from './stagingDir.mjs';
 
-/** The folder into which Debian's Alertmanager and promtool are unpacked. */
-export const debianReceiversDir = path.join(cacheDir, 'prometheus');
+const debianDir = path.join(cacheDir, 'prometheus');
 const condaDir = path.join(cacheDir, 'receivers');
 
-/** Returns the path of `prometheus-alertmanager`, `promtool`, `ntfy` or `mailpit`: the one that setup installed, or the system's. */
+/**
+ * Returns the path of `prometheus-alertmanager`, `promtool`, `ntfy` or `mailpit`: the one that setup installed, or the
+ * system's. Run Alertmanager in the folder of its program, where it looks for its templates.
+ */
 export function findReceiver(name) {
   const folders = [
-    path.join(debianReceiversDir, 'usr', 'bin'),
+    path.join(debianDir, 'usr', 'bin'),
     path.join(condaDir, 'conda', 'bin'),
     ...(process.env.PATH ?? '').split(path.delimiter),
   ];
@@ -23,19 +26,29 @@ export function findReceiver(name) {
     .find((file) => existsSync(file));
 }
 
-/** Unpacks Debian's packages, because installing them would start a service. conda-forge has no Alertmanager. */
-async function setUpDebianReceivers() {
-  const names = ['prometheus-alertmanager', 'promtool'];
-  if (names.every((name) => findReceiver(name) !== undefined)) return;
-  const stagingDir = createStagingDir(debianReceiversDir);
+/** Debian compiles the folder of the templates into Alertmanager. This makes it a relative path of the same length. */
+function relocateAlertmanager(program) {
+  const installed = '/usr/share/prometheus/alertmanager';
+  const text = readFileSync(program, 'latin1').replaceAll(installed, installed.replace('/usr', './..'));
+  writeFileSync(program, text, 'latin1');
+}
+
+/** Unpacks Debian's packages, because installing them would start services. conda-forge has neither program. */
+async function setUpPrometheusTools() {
+  if (['prometheus-alertmanager', 'promtool'].every((name) => findReceiver(name) !== undefined)) return;
+  const stagingDir = createStagingDir(debianDir);
   try {
-    await unpackPackages(names, stagingDir);
+    await unpackPackages(['prometheus-alertmanager'], stagingDir);
+    // Before Debian 13, promtool was part of the server's package.
+    const hasOwnPackage = spawnSync('apt-cache', ['show', 'promtool']).stdout?.length > 0;
+    await unpackPackages([hasOwnPackage ? 'promtool' : 'prometheus'], stagingDir);
   } catch (error) {
     throw new SetupError(
-      `Could not set up ${names.join(' ')}. Install them manually, then try again. (${error.message})`,
+      `Could not set up prometheus-alertmanager and promtool. Install them manually, then try again. (${error.message})`,
     );
   }
-  commitStagingDir(stagingDir, debianReceiversDir);
+  relocateAlertmanager(path.join(stagingDir, 'usr', 'bin', 'prometheus-alertmanager'));
+  commitStagingDir(stagingDir, debianDir);
 }
 
 /** Installs ntfy and Mailpit from conda-forge. Without micromamba, their tests are reported as skipped. */
@@ -50,5 +63,5 @@ async function setUpCondaReceivers() {
 
 /** Installs Alertmanager, promtool, ntfy and Mailpit if they are missing. */
 export async function setUpReceivers() {
-  await Promise.all([setUpDebianReceivers(), setUpCondaReceivers()]);
+  await Promise.all([setUpPrometheusTools(), setUpCondaReceivers()]);
 }

@@ -12,6 +12,9 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
     'off_marks',
     'migration_claims',
     'write_probe',
+    'notification_channels',
+    'notification_incidents',
+    'notification_outbox',
   ])
     await db.schema.dropTable(table).execute();
   await db.schema.dropIndex('intent_run_items_by_upid').execute();
