@@ -7,6 +7,7 @@ import {
   apiKeyConfigSchema,
   type EndpointConfig,
   type HistoryConfig,
+  type IntentionallyOffConfig,
 } from '../contract/aggregatorConfig.ts';
 import { findPasteArtifacts } from '../contract/pastedText.ts';
 import { parsePveToken, pveTokenText } from '../contract/pveToken.ts';
@@ -46,6 +47,7 @@ export interface ResolvedEndpoint {
 export interface ResolvedCluster {
   readonly name: string;
   readonly endpoints: readonly ResolvedEndpoint[];
+  readonly intentionallyOff?: IntentionallyOffConfig;
 }
 
 /** A validated configuration with all secrets resolved. */
@@ -223,6 +225,7 @@ export function resolveConfig(
 
   const clusters = config.clusters.map((cluster, clusterIndex) => ({
     name: cluster.name,
+    ...(cluster.intentionallyOff === undefined ? {} : { intentionallyOff: cluster.intentionallyOff }),
     endpoints: cluster.endpoints.map((endpoint, index) => ({
       url: endpoint.url,
       credential: resolveCredential(endpoint, `clusters[${clusterIndex}].endpoints[${index}]`),

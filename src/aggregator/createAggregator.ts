@@ -5,7 +5,6 @@ import Fastify, {
   type FastifyRequest,
 } from 'fastify';
 import type { Clock } from '../base/clock.ts';
-import type { Disposable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Permission } from '../contract/intent/permissions.ts';
 import type { RouteScope } from '../contract/routes.ts';
@@ -43,9 +42,11 @@ import { type FindSyncService, registerNetBoxRoutes } from './serve/netboxRoutes
 import { notFound, permissionMissing, ReplyError, storeFailure } from './serve/replyError.ts';
 import { type AnyRoute, RouteRegistrar } from './serve/routeRegistrar.ts';
 import { registerSettingsRoutes } from './serve/settingsRoutes.ts';
+import { registerOffMarkRoutes, registerSilenceRoutes } from './serve/silenceRoutes.ts';
 import { FleetViews } from './serve/stream/fleetViews.ts';
 import { RunEventStreams } from './serve/stream/runEventStreams.ts';
 import type { StreamLimits } from './serve/stream/streamHub.ts';
+import type { SuppressionPublisher } from './silences/suppressionPublisher.ts';
 import type { Store } from './store/store.ts';
 import { isStoreFailure } from './store/storeFailure.ts';
 import { StoreHealth } from './store/storeHealth.ts';
@@ -72,6 +73,8 @@ export interface AggregatorOptions {
   readonly history: HistoryRecorder;
   /** The alarm engine. The caller disposes of it. Without it, there are no alarm routes. */
   readonly alarms?: AlarmEngine;
+  /** Without it, there are no routes for acknowledgements, silences and marks. The caller disposes of it. */
+  readonly suppressions?: SuppressionPublisher;
   readonly keys: ApiKeyVerifier;
   /** The services that can make changes. `null` on a read-only aggregator. */
   readonly writeServices: WriteServices | null;
@@ -228,7 +231,6 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     clusters: collector.readers,
     bootstrapSecret: writeServices?.bootstrapSecret ?? null,
   });
-  let acknowledgements: Disposable | null = null;
   if (writeServices !== null && runStreams !== null) {
     const { intent, store } = writeServices;
     registerIntentRoutes(registrar, {
@@ -243,13 +245,12 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     });
     registerSettingsRoutes(registrar, store.settings, intent.clusters);
     registerAuditRoutes(registrar, store.audit);
-    acknowledgements = registerAcknowledgementRoutes(registrar, {
-      repository: store.acknowledgements,
-      journal: store.audit,
-      collector,
-      clock,
-      logger,
-    });
+    if (alarms !== undefined && options.suppressions !== undefined) {
+      const routeOptions = { store, publisher: options.suppressions, alarms, collector, clock };
+      registerAcknowledgementRoutes(registrar, routeOptions);
+      registerSilenceRoutes(registrar, routeOptions);
+      registerOffMarkRoutes(registrar, routeOptions);
+    }
     registerConsoleRoutes(registrar, writeServices.consoles, new ConsoleSockets(app));
   }
   if (plugin != null) registerPluginRoutes(registrar, plugin, { clock, logger });
@@ -269,7 +270,6 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     revocations.dispose();
     views.dispose();
     addressIndex.dispose();
-    acknowledgements?.dispose();
     runStreams?.dispose();
     // The server waits for all open connections, but Node does not track upgraded WebSocket connections.
     await writeServices?.consoles.dispose();

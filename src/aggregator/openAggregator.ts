@@ -41,6 +41,8 @@ import { Plugin } from './plugin/plugin.ts';
 import type { RegisteredNetBox } from './plugin/pluginNetBox.ts';
 import { RegisteredSyncService } from './plugin/registeredSyncService.ts';
 import { warmUpPrediction } from './serve/warmUpPrediction.ts';
+import { AcknowledgementCleaner } from './silences/acknowledgementCleaner.ts';
+import { SuppressionPublisher } from './silences/suppressionPublisher.ts';
 import { openStore } from './store/openStore.ts';
 import type { SettingsRepository } from './store/settingsRepository.ts';
 import type { Store } from './store/store.ts';
@@ -127,6 +129,15 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     },
   });
   clusters.collector = collector;
+  const suppressions = new SuppressionPublisher({
+    store,
+    clusters: config.clusters,
+    collector,
+    clock,
+    logger,
+  });
+  // No alarm may be evaluated before its silences are known.
+  await suppressions.reload();
   const alarms = new AlarmEngine({
     collector,
     clock,
@@ -134,6 +145,10 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     maxAgeMs: config.pollIntervalMs,
     waitMs: input.fleetTimeoutMs ?? 2_000,
   });
+  const cleaner =
+    store === null
+      ? null
+      : new AcknowledgementCleaner({ alarms, publisher: suppressions, store, clock, logger });
   const history = recordHistory({
     collector,
     // A getter, because clusters can be added at runtime.
@@ -210,6 +225,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     plugin,
     history,
     alarms,
+    suppressions,
     keys: writeServices === null ? configuredKeys : combineVerifiers(configuredKeys, writeServices.keyRing),
     writeServices,
     rateLimitPerMinute: config.rateLimitPerMinute,
@@ -237,6 +253,9 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       writeServices?.keyRing.dispose();
       writeServices?.bootstrapSecret?.dispose();
       await history.dispose();
+      cleaner?.dispose();
+      await cleaner?.settled();
+      suppressions.dispose();
       alarms.dispose();
       collector.dispose();
       await writeServices?.store.close();

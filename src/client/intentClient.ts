@@ -1,5 +1,10 @@
 import type { Disposable } from '../base/lifecycle.ts';
-import { acknowledgementRoutes } from '../contract/acknowledgementRoutes.ts';
+import {
+  type AcknowledgeRequest,
+  acknowledgementRoutes,
+  type OffMarkRequest,
+  type SilenceRequest,
+} from '../contract/acknowledgementRoutes.ts';
 import {
   type AuditEntry,
   type AuditQuery,
@@ -29,7 +34,7 @@ import {
   settingsRoutes,
 } from '../contract/intent/settings.ts';
 import type { TaskLog } from '../contract/intent/taskLog.ts';
-import type { SharedAcknowledgement } from '../contract/model/acknowledgement.ts';
+import type { OffMark, SharedAcknowledgement, Silence } from '../contract/model/acknowledgement.ts';
 import type { DrainPlan } from '../contract/operate/drain.ts';
 import type { GuestOperation } from '../contract/operate/guest/guestOperations.ts';
 import { type OperateStep, operateRoutes, type StepCheck } from '../contract/operate/operateRoutes.ts';
@@ -64,12 +69,14 @@ export interface Page<T> {
 export interface IntentClient {
   me(): Promise<Me>;
   /** Acknowledges an alarm for all users of this server. */
-  acknowledge(
-    cluster: string,
-    alarm: Pick<SharedAcknowledgement, 'alarm' | 'guests'>,
-  ): Promise<SharedAcknowledgement>;
-  /** Removes the acknowledgment made at `atMs`, because the alarm has cleared. */
+  acknowledge(cluster: string, request: AcknowledgeRequest): Promise<SharedAcknowledgement>;
+  /** Removes the acknowledgment made at `atMs`. */
   endAcknowledgement(cluster: string, ended: Pick<SharedAcknowledgement, 'alarm' | 'atMs'>): Promise<void>;
+  silence(cluster: string, request: SilenceRequest): Promise<Silence>;
+  endSilence(cluster: string, id: string): Promise<void>;
+  /** Marks a node or a storage as intentionally off. */
+  markOff(cluster: string, request: OffMarkRequest): Promise<OffMark>;
+  endOffMark(cluster: string, mark: Pick<OffMark, 'type' | 'name'>): Promise<void>;
   settings(): Promise<IntentSettings>;
   changeSettings(patch: IntentSettingsPatch): Promise<IntentSettings>;
   plan(cluster: string, diffs: readonly IntentDiff[]): Promise<PlanReply>;
@@ -143,6 +150,14 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
     acknowledge: (cluster, body) => call(acknowledgementRoutes.acknowledge, { params: { cluster }, body }),
     async endAcknowledgement(cluster, body) {
       await call(acknowledgementRoutes.endAcknowledgement, { params: { cluster }, body });
+    },
+    silence: (cluster, body) => call(acknowledgementRoutes.silence, { params: { cluster }, body }),
+    async endSilence(cluster, id) {
+      await call(acknowledgementRoutes.endSilence, { params: { cluster }, body: { id } });
+    },
+    markOff: (cluster, body) => call(acknowledgementRoutes.markOff, { params: { cluster }, body }),
+    async endOffMark(cluster, { type, name }) {
+      await call(acknowledgementRoutes.endOffMark, { params: { cluster }, body: { type, name } });
     },
     settings: () => call(settingsRoutes.intentSettings),
     changeSettings: (patch) => call(settingsRoutes.changeIntentSettings, { body: patch }),

@@ -1,31 +1,141 @@
 import * as z from 'zod';
-import { sharedAcknowledgementSchema } from './model/acknowledgement.ts';
+import { lenientRows } from './lenient.ts';
+import {
+  objectNameSchema,
+  offMarkSchema,
+  offMarkTypes,
+  sharedAcknowledgementSchema,
+  silenceSchema,
+} from './model/acknowledgement.ts';
 import { noQuery, route, segment, vmid } from './routes.ts';
 
-const alarm = z.string().min(1).max(600);
+/**
+ * Routes for acknowledgments, silences and marks as intentionally off. They change nothing in Proxmox. An
+ * acknowledgment covers one known alarm, so `view` is enough. The others also cover future failures.
+ */
 
-/** Routes for acknowledging alarms. They change nothing in Proxmox, so the `view` permission is enough. */
+/** The maximum length of a comment. */
+export const maxCommentLength = 500;
+
+/** The permissions of which one is required for silences and marks. */
+export const silencePermissions = ['operate_guests', 'operate_nodes', 'manage_ha', 'admin'] as const;
+
+const alarm = z.string().min(1).max(600);
+const time = z.number().int().min(0).max(Date.UTC(9999, 0));
+const note = {
+  comment: z
+    .string()
+    .trim()
+    .max(maxCommentLength)
+    .regex(/^(?:[^\p{Cc}]|[\t\r\n])*$/u)
+    .nullish(),
+  /** Epoch milliseconds. It must be in the future. */
+  expiresAtMs: time.nullish(),
+};
+const markedObject = { type: z.enum(offMarkTypes), name: objectNameSchema };
+const ended = z.object({ ended: z.boolean() });
+const ofCluster = {
+  keyless: false,
+  scope: 'cluster',
+  params: z.strictObject({ cluster: segment }),
+  query: noQuery,
+} as const;
+
+const acknowledgeRequestSchema = z.strictObject({
+  /** The `id` from `GET /fleet/alarms`. */
+  alarm,
+  /** The affected guests that the user has seen. Default: all that are affected now. */
+  guests: z.array(vmid).max(10_000).optional(),
+  ...note,
+});
+export type AcknowledgeRequest = z.infer<typeof acknowledgeRequestSchema>;
+
+const silenceRequestSchema = z.strictObject({
+  node: objectNameSchema.nullish(),
+  vmid: z.number().int().min(1).max(999_999_999).nullish(),
+  storage: objectNameSchema.nullish(),
+  kind: z.string().min(1).max(60).nullish(),
+  /** Default: now. */
+  startsAtMs: time.nullish(),
+  ...note,
+});
+export type SilenceRequest = z.infer<typeof silenceRequestSchema>;
+
+const offMarkRequestSchema = z.strictObject({ ...markedObject, ...note });
+export type OffMarkRequest = z.infer<typeof offMarkRequestSchema>;
+
 export const acknowledgementRoutes = {
+  listAcknowledgements: route({
+    ...ofCluster,
+    method: 'GET',
+    path: '/fleet/clusters/{cluster}/acknowledgements',
+    summary: 'Lists the acknowledgments of a cluster',
+    reply: z.object({ acknowledgements: lenientRows(sharedAcknowledgementSchema) }),
+  }),
   acknowledge: route({
+    ...ofCluster,
     method: 'POST',
     path: '/fleet/clusters/{cluster}/acknowledgements',
-    keyless: false,
-    scope: 'cluster',
-    summary: "Acknowledges an alarm for all clients, on behalf of the key's actor",
-    params: z.strictObject({ cluster: segment }),
-    query: noQuery,
-    body: z.strictObject({ alarm, guests: z.array(vmid).max(10_000) }),
+    summary: 'Stops the notifications of an alarm until it ends or gets worse',
+    body: acknowledgeRequestSchema,
     reply: sharedAcknowledgementSchema,
   }),
   endAcknowledgement: route({
+    ...ofCluster,
     method: 'POST',
     path: '/fleet/clusters/{cluster}/acknowledgements/end',
-    keyless: false,
-    scope: 'cluster',
-    summary: 'Removes the acknowledgment of a cleared alarm, if it was made at the given time',
-    params: z.strictObject({ cluster: segment }),
-    query: noQuery,
-    body: z.strictObject({ alarm, atMs: z.number().int().min(0) }),
-    reply: z.object({ ended: z.boolean() }),
+    summary: 'Removes the acknowledgment of an alarm; with atMs, only if it was made at that time',
+    body: z.strictObject({ alarm, atMs: z.number().int().min(0).optional() }),
+    reply: ended,
+  }),
+  listSilences: route({
+    ...ofCluster,
+    method: 'GET',
+    path: '/fleet/clusters/{cluster}/silences',
+    summary: 'Lists the active and scheduled silences of a cluster',
+    reply: z.object({ silences: lenientRows(silenceSchema) }),
+  }),
+  silence: route({
+    ...ofCluster,
+    method: 'POST',
+    path: '/fleet/clusters/{cluster}/silences',
+    oneOf: silencePermissions,
+    summary: 'Stops the notifications of all matching alarms, including future ones',
+    body: silenceRequestSchema,
+    reply: silenceSchema,
+  }),
+  endSilence: route({
+    ...ofCluster,
+    method: 'POST',
+    path: '/fleet/clusters/{cluster}/silences/end',
+    oneOf: silencePermissions,
+    summary: 'Removes a silence',
+    body: z.strictObject({ id: z.uuid() }),
+    reply: ended,
+  }),
+  listOffMarks: route({
+    ...ofCluster,
+    method: 'GET',
+    path: '/fleet/clusters/{cluster}/intentionally-off',
+    summary: 'Lists the nodes and storages that are marked as intentionally off',
+    reply: z.object({ intentionallyOff: lenientRows(offMarkSchema) }),
+  }),
+  markOff: route({
+    ...ofCluster,
+    method: 'POST',
+    path: '/fleet/clusters/{cluster}/intentionally-off',
+    oneOf: silencePermissions,
+    summary: 'Marks a node or a storage as intentionally off',
+    body: offMarkRequestSchema,
+    reply: offMarkSchema,
+  }),
+  endOffMark: route({
+    ...ofCluster,
+    method: 'POST',
+    path: '/fleet/clusters/{cluster}/intentionally-off/end',
+    oneOf: silencePermissions,
+    summary: 'Removes the mark of a node or a storage',
+    body: z.strictObject(markedObject),
+    reply: ended,
   }),
 } as const;

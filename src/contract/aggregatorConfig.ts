@@ -3,6 +3,7 @@ import { clusterListSchema, clusterNameSchema } from './clusterLimit.ts';
 import { configSchemaMessages } from './configSchemaMessages.ts';
 import { fingerprintSchema } from './fingerprint.ts';
 import { actorSchema, permissionListSchema } from './intent/permissions.ts';
+import { objectNameSchema } from './model/acknowledgement.ts';
 import { netboxConfigSchema } from './netboxConfig.ts';
 import { notificationsConfigSchema } from './notificationConfig.ts';
 import { parsePveToken, pveTokenText } from './pveToken.ts';
@@ -72,6 +73,13 @@ export const endpointConfigSchema = z
   });
 export type EndpointConfig = z.infer<typeof endpointConfigSchema>;
 
+/** The nodes and storages that may be off without raising an alarm. */
+const intentionallyOffConfigSchema = z.strictObject({
+  nodes: z.array(objectNameSchema).max(200).optional(),
+  storages: z.array(objectNameSchema).max(200).optional(),
+});
+export type IntentionallyOffConfig = z.infer<typeof intentionallyOffConfigSchema>;
+
 export const clusterConfigSchema = z.strictObject({
   /** Key of the cluster in ids and routes. */
   name: clusterNameSchema,
@@ -81,6 +89,7 @@ export const clusterConfigSchema = z.strictObject({
    * under any host name if this CA signed their certificate.
    */
   ca: z.string().min(1).optional(),
+  intentionallyOff: intentionallyOffConfigSchema.optional(),
   /** Overrides the global thresholds for this cluster. */
   thresholds: thresholdsConfigSchema.optional(),
 });

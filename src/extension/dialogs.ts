@@ -90,10 +90,14 @@ export function showNotificationUntil(
   end: Promise<void>,
 ): Thenable<void> {
   const title = `${escapeEditorMessage(text)} ${links.join(' · ')}`;
-  return vscode.window.withProgress({ location: vscode.ProgressLocation.Notification, title }, (progress) => {
+  const options = { location: vscode.ProgressLocation.Notification, title, cancellable: true };
+  return vscode.window.withProgress(options, (progress, token) => {
     // Report zero progress, so that the bar is not animated.
     progress.report({ increment: 0 });
-    return end;
+    return Promise.race([
+      end,
+      new Promise<void>((resolve) => token.onCancellationRequested(() => resolve())),
+    ]);
   });
 }
 

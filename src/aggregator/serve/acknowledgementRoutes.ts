@@ -1,135 +1,91 @@
-import type { Clock } from '../../base/clock.ts';
-import type { Disposable } from '../../base/lifecycle.ts';
-import type { Logger } from '../../base/logger.ts';
-import { acknowledgementRoutes } from '../../contract/acknowledgementRoutes.ts';
-import type { AuditJournal } from '../audit/auditJournal.ts';
-import type { FleetCollector } from '../collector.ts';
-import type { AcknowledgementRepository } from '../store/acknowledgementRepository.ts';
-import { acknowledgementLimits, withinLimits } from './acknowledgementLimits.ts';
+import { type AcknowledgeRequest, acknowledgementRoutes } from '../../contract/acknowledgementRoutes.ts';
+import { baseAlarmId, type SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
+import { acknowledgementLimits, retentionMs, withinLimits } from '../silences/acknowledgementLimits.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { auditActorOf } from './identityRoutes.ts';
-import { ReplyError, unknownCluster } from './replyError.ts';
+import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
+import { silenceMessages } from './silenceMessages.ts';
+import {
+  applyJournaled,
+  readNote,
+  readSuppressions,
+  type SuppressionRoutesOptions,
+} from './suppressionRequests.ts';
 
-export interface AcknowledgementsOptions {
-  readonly repository: AcknowledgementRepository;
-  readonly journal: Pick<AuditJournal, 'begin' | 'complete'>;
-  readonly collector: FleetCollector;
-  readonly clock: Clock;
-  readonly logger: Logger;
-}
-
-/** How soon clients see acknowledgements made on another aggregator with the same store. */
-const reloadIntervalMs = 5_000;
-
-/** Acknowledgements expire after a month, when their reason is likely to be forgotten. */
-const retentionMs = 30 * 24 * 3_600_000;
-
-/** The maximum age of the guest list that an acknowledgement is checked against, and how long to wait for it. */
-const guestsMaxAgeMs = 60_000;
-const guestsTimeoutMs = 2_000;
-
-/**
- * Registers the routes for acknowledging alarms, and publishes the acknowledgements in the cluster records. Dispose
- * of the result to stop publishing.
- */
+/** Registers the routes that list, create and remove acknowledgements. */
 export function registerAcknowledgementRoutes(
   registrar: RouteRegistrar,
-  { repository, journal, collector, clock, logger }: AcknowledgementsOptions,
-): Disposable {
-  let reloadedMs = Number.NEGATIVE_INFINITY;
-  let lastReload: Promise<void> = Promise.resolve();
-  const publish = async (): Promise<void> => {
-    const byCluster = await repository.list(clock.now() - retentionMs);
-    for (const { key } of collector.readers)
-      collector.setSuppressions(key, {
-        acknowledgements: [...withinLimits(byCluster.get(key) ?? [])],
-        silences: [],
-        intentionallyOff: [],
-      });
-  };
-  /** Reloads sequentially, so that an older list never replaces a newer one. */
-  const reload = (): Promise<void> => {
-    reloadedMs = clock.monotonicMs();
-    lastReload = lastReload.catch(() => undefined).then(publish);
-    return lastReload;
-  };
-  const reloadIfDue = (): void => {
-    if (clock.monotonicMs() - reloadedMs < reloadIntervalMs) return;
-    reload().catch((error: unknown) => logger.warn('could not read the acknowledgments', { error }));
-  };
-  const requireCluster = (key: string): void => {
-    if (!collector.readers.some((reader) => reader.key === key)) throw unknownCluster();
-  };
-  /** Drops unknown guests instead of rejecting them, because a guest may have been removed since the alarm was shown. */
-  const existingGuests = async (cluster: string, vmids: readonly number[]): Promise<number[]> => {
-    if (vmids.length > 0) await collector.ensureFresh(guestsMaxAgeMs, guestsTimeoutMs, cluster);
-    const records = collector.records(cluster);
-    const known = new Set(records?.guests.map(({ vmid }) => vmid));
-    // A cluster that was never read has no lists to check against.
-    const isRead = (records?.nodes.length ?? 0) > 0;
-    return [...new Set(vmids)].filter((vmid) => !isRead || known.has(vmid));
-  };
+  options: SuppressionRoutesOptions,
+): void {
+  const { clock } = options;
+  const repository = options.store.acknowledgements;
+
+  registrar.route(acknowledgementRoutes.listAcknowledgements, async ({ params: { cluster } }) => ({
+    acknowledgements: (await readSuppressions(options, cluster)).acknowledgements,
+  }));
 
   registrar.route(acknowledgementRoutes.acknowledge, async ({ params: { cluster }, body }, request) => {
-    requireCluster(cluster);
-    const auditActor = auditActorOf(request);
+    const current = (await readSuppressions(options, cluster)).acknowledgements;
+    const note = readNote(body, clock.now());
     const { alarm } = body;
-    const guests = await existingGuests(cluster, body.guests);
-    const acknowledgement = {
-      alarm,
-      guests,
-      by: auditActor.actor,
-      atMs: clock.now(),
-      severity: null,
-      comment: null,
-      expiresAtMs: null,
-    };
-    const current = (await repository.list(clock.now() - retentionMs)).get(cluster) ?? [];
-    const all = [...current.filter((existing) => existing.alarm !== alarm), acknowledgement];
+    const extent = await extentOf(options, cluster, body);
+    const acknowledgement = { alarm, by: auditActorOf(request).actor, atMs: clock.now(), ...extent, ...note };
+    const replaced = current.filter((existing) => baseAlarmId(existing.alarm) === baseAlarmId(alarm));
+    const all = [...current.filter((existing) => !replaced.includes(existing)), acknowledgement];
     if (withinLimits(all).length < all.length) throw limitReached(cluster);
-    const details = { guests: guests.length };
-    const entry = await journal.begin({
-      ...auditActor,
-      action: 'alarm_acknowledge',
-      cluster,
-      target: alarm,
-      details,
+    const details = { guests: extent.guests.length, comment: note.comment, expires_at_ms: note.expiresAtMs };
+    const action = { action: 'alarm_acknowledge', cluster, target: alarm, details };
+    await applyJournaled(options, request, action, async () => {
+      await repository.deleteBefore(clock.now() - retentionMs);
+      await repository.save(cluster, acknowledgement);
+      for (const old of replaced) if (old.alarm !== alarm) await repository.end(cluster, old.alarm, old.atMs);
+      return true;
     });
-    await repository.deleteBefore(clock.now() - retentionMs);
-    await repository.save(cluster, acknowledgement);
-    await journal.complete(entry, { result: 'succeeded' });
-    await reload();
     return acknowledgement;
   });
 
   registrar.route(
     acknowledgementRoutes.endAcknowledgement,
     async ({ params: { cluster }, body }, request) => {
-      requireCluster(cluster);
-      const { alarm, atMs } = body;
-      // Every client reports the end of an alarm, but only the first report is journaled.
-      const found = (await repository.list(atMs))
-        .get(cluster)
-        ?.find((existing) => existing.alarm === alarm && existing.atMs === atMs);
+      // Every older client reports the end of an alarm, but only the first report is journaled.
+      const found = (await readSuppressions(options, cluster)).acknowledgements.find(
+        ({ alarm, atMs }) => baseAlarmId(alarm) === baseAlarmId(body.alarm) && atMs === (body.atMs ?? atMs),
+      );
       if (found === undefined) return { ended: false };
-      const entry = await journal.begin({
-        ...auditActorOf(request),
-        action: 'alarm_acknowledgement_end',
-        cluster,
-        target: alarm,
-        details: { acknowledged_by: found.by },
-      });
-      const ended = await repository.end(cluster, alarm, atMs);
-      await journal.complete(entry, { result: ended ? 'succeeded' : 'skipped' });
-      if (ended) await reload();
-      return { ended };
+      const { alarm, atMs, by } = found;
+      const details = { acknowledged_by: by };
+      const action = { action: 'alarm_acknowledgement_end', cluster, target: alarm, details };
+      return {
+        ended: await applyJournaled(options, request, action, () => repository.end(cluster, alarm, atMs)),
+      };
     },
   );
+}
 
-  reloadIfDue();
-  // Records change constantly while clusters are polled, so this reloads regularly then, and never while idle.
-  return collector.onDidChange(reloadIfDue);
+/**
+ * Returns the severity and the guests that an acknowledgement covers. A request that lists guests may refer to an
+ * alarm that only the client has evaluated.
+ */
+async function extentOf(
+  { alarms, collector }: SuppressionRoutesOptions,
+  cluster: string,
+  { alarm: id, guests }: AcknowledgeRequest,
+): Promise<Pick<SharedAcknowledgement, 'severity' | 'guests'>> {
+  const alarm = (await alarms.read(cluster)).find((candidate) => candidate.id === id);
+  if (alarm !== undefined && (guests === undefined || guests.length === 0))
+    return { severity: alarm.severity, guests: alarm.guests.map(({ vmid }) => vmid) };
+  if (guests === undefined)
+    throw ReplyError.rejection(404, 'unknown_alarm', silenceMessages.unknownAlarm({ cluster }));
+  // Unknown guests are dropped instead of rejected, because a guest may have been removed since the alarm was shown.
+  const records = collector.records(cluster);
+  const known = new Set([...(records?.guests ?? []), ...(alarm?.guests ?? [])].map(({ vmid }) => vmid));
+  // A cluster that was never read has no lists to check against.
+  const isRead = (records?.nodes.length ?? 0) > 0;
+  return {
+    severity: alarm?.severity ?? null,
+    guests: [...new Set(guests)].filter((vmid) => !isRead || known.has(vmid)),
+  };
 }
 
 function limitReached(cluster: string): ReplyError {

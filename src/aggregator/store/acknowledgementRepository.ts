@@ -5,7 +5,7 @@ import type { StoreSchema } from '../database/schema.ts';
 
 /** Stores the latest acknowledgement of each alarm. */
 export interface AcknowledgementRepository {
-  /** Returns the acknowledgements since a time by cluster key, oldest first. */
+  /** Returns the acknowledgements that were made or expire after a time, by cluster key, oldest first. */
   list(sinceMs: number): Promise<ReadonlyMap<string, readonly SharedAcknowledgement[]>>;
   save(cluster: string, acknowledgement: SharedAcknowledgement): Promise<void>;
   /** Deletes an acknowledgement unless the alarm was acknowledged again since. Returns whether it existed. */
@@ -23,7 +23,7 @@ export function acknowledgementRepository(db: Kysely<StoreSchema>): Acknowledgem
       const rows = await db
         .selectFrom('acknowledgements')
         .selectAll()
-        .where('at_ms', '>=', sinceMs)
+        .where((eb) => eb('at_ms', '>=', sinceMs).or('expires_at_ms', '>=', sinceMs))
         .orderBy('at_ms')
         .execute();
       const byCluster = new Map<string, SharedAcknowledgement[]>();
@@ -75,7 +75,7 @@ export function acknowledgementRepository(db: Kysely<StoreSchema>): Acknowledgem
         .offset(minRetained - 1);
       await db
         .deleteFrom('acknowledgements')
-        .where('at_ms', '<', ms)
+        .where((eb) => eb(eb.fn.coalesce('expires_at_ms', 'at_ms'), '<', ms))
         .where('at_ms', '<', oldestRetained)
         .execute();
     },

@@ -15,6 +15,7 @@ import { planRepository } from './planRepository.ts';
 import { pluginRepository } from './pluginRepository.ts';
 import { runRepository } from './runRepository.ts';
 import { settingsRepository } from './settingsRepository.ts';
+import { silenceRepository } from './silenceRepository.ts';
 import type { ResolvedStore, Store, StoreOptions } from './store.ts';
 import { StoreClock } from './storeClock.ts';
 import { StoreError } from './storeError.ts';
@@ -59,6 +60,7 @@ export async function openDatabase(
     history: historyRepository(db, clock),
     plugin: pluginRepository({ db, clock, audit }),
     acknowledgements: acknowledgementRepository(db),
+    silences: silenceRepository(db),
     close: () => db.destroy(),
   };
 }

@@ -11,6 +11,7 @@ import type { AcknowledgementRepository } from './acknowledgementRepository.ts';
 import type { IntentStore } from './intentStore.ts';
 import type { PluginRepository } from './pluginRecord.ts';
 import type { SettingsRepository } from './settingsRepository.ts';
+import type { SilenceRepository } from './silenceRepository.ts';
 import type { StoreClock } from './storeClock.ts';
 
 /** The interface of the aggregator's persistent store. */
@@ -39,6 +40,7 @@ export interface Store extends IntentStore {
   readonly plugin: PluginRepository;
   readonly outbox: OutboxStore;
   readonly acknowledgements: AcknowledgementRepository;
+  readonly silences: SilenceRepository;
   close(): Promise<void>;
 }
 

@@ -40,6 +40,9 @@ export const silenceSchema = z.object({
 });
 export type Silence = z.infer<typeof silenceSchema>;
 
+/** The name of a node or a storage. */
+export const objectNameSchema = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/);
+
 export const offMarkTypes = ['node', 'storage'] as const;
 
 /** Marks a node or a storage as intentionally off, so that being off is not a failure. */

@@ -1,6 +1,7 @@
 import { formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import { type Alarm, isPersistent, isRisk } from '../alarms/alarm.ts';
+import { type Alarm, isRisk } from '../alarms/alarm.ts';
+import { canBeHeadline } from '../alarms/alarmProminence.ts';
 import { staticHeadline } from '../alarms/alarmText.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import { alarmSummaryMessages } from './alarmSummaryMessages.ts';
@@ -16,12 +17,10 @@ const maxNames = 4;
 
 /**
  * Summarizes the most severe alarm, its guests and the other active alarms, for which the status bar and the rows
- * have no room. The text has no elapsed times. It is empty if there are no unacknowledged alarms.
+ * have no room. The text has no elapsed times. It is empty if there are no alarms.
  */
 export function alarmSummary(model: FleetModel): string {
-  const [first, ...others] = model.alarms
-    .prominent()
-    .filter((alarm) => alarm.acknowledged === null && !isPersistent(alarm));
+  const [first, ...others] = model.alarms.prominent().filter(canBeHeadline);
   if (first === undefined) return '';
   const isSameOutage = ({ kind, clusterId }: Alarm): boolean =>
     kind === 'nodeLost' && clusterId === first.clusterId;

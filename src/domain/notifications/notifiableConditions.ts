@@ -1,5 +1,6 @@
 import type { Alarm } from '../alarms/alarm.ts';
 import { alarmKind, causesNotification } from '../alarms/alarmKinds.ts';
+import { needsAttention } from '../alarms/alarmProminence.ts';
 import type { NotificationSettings, TransitionName } from './notificationTypes.ts';
 
 /** An active condition that causes a notification once it has lasted long enough. */
@@ -10,7 +11,7 @@ export interface NotifiableCondition {
   readonly alarm: Alarm;
 }
 
-/** Returns the conditions among a cluster's alarms that can cause a notification. Acknowledged alarms cause none. */
+/** Returns the conditions among a cluster's alarms that can cause a notification. Informational, acknowledged and silenced alarms cause none. */
 export function notifiableConditions(
   alarms: readonly Alarm[],
   settings: Pick<NotificationSettings, 'stuckAfterMs' | 'disarmReminderMs'>,
@@ -18,7 +19,7 @@ export function notifiableConditions(
 ): NotifiableCondition[] {
   return alarms.flatMap((alarm): NotifiableCondition[] => {
     const transition = alarm.kind;
-    if (!causesNotification(transition) || alarm.acknowledged !== null) return [];
+    if (!causesNotification(transition) || !needsAttention(alarm) || alarm.acknowledged !== null) return [];
     const ageMs = alarm.sinceMs === null ? null : nowMs - alarm.sinceMs;
     if (transition === 'resourceStuck' && ageMs !== null && ageMs < settings.stuckAfterMs) return [];
     const started =

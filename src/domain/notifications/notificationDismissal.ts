@@ -1,23 +1,27 @@
 import { type Clock, delay } from '../../base/clock.ts';
 import type { Notification } from './notificationTypes.ts';
 
-/** How long the user gets to read a notification. The alarm remains in the tree and the status bar after that. */
+/** How long the user gets to read a notification about a recovery. */
 const readingTimeMs = 30_000;
 const pollMs = 1_000;
 
+/** The transitions that report a recovery, which has no end. */
+const recoveries: ReadonlySet<Notification['transition']> = new Set(['quorumRegained', 'nodeFenced']);
+
 /**
- * Resolves when a notification should be dismissed: once it no longer applies, or the user has had time to read it.
+ * Resolves when a notification should be dismissed. One about a problem stays for as long as it applies. One about a
+ * recovery is dismissed once the user has had time to read it.
  *
  * @param isUserActive returns whether the user is active in the window.
  */
 export async function waitForDismissal(
-  { isRelevant }: Pick<Notification, 'isRelevant'>,
+  { isRelevant, transition }: Pick<Notification, 'isRelevant' | 'transition'>,
   clock: Clock,
   isUserActive: () => boolean,
 ): Promise<void> {
   let readMs = 0;
   while (isRelevant() && readMs < readingTimeMs) {
     await delay(clock, pollMs);
-    if (isUserActive()) readMs += pollMs;
+    if (recoveries.has(transition) && isUserActive()) readMs += pollMs;
   }
 }

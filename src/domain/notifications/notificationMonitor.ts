@@ -158,7 +158,13 @@ export class NotificationMonitor implements Disposable {
     due: DueTransition,
     elapsedMs: number,
   ): boolean {
-    const { settings, isPageVisible } = this.#options;
+    const { model, settings, isPageVisible } = this.#options;
+    // Acknowledging an alarm also ends its condition, but does not restore quorum.
+    if (
+      due.transition === 'quorumRegained' &&
+      model.alarms.forCluster(clusterId).some(({ id }) => id === due.alarm.id)
+    )
+      return false;
     if (!settings.isEnabled(transitionRule(due.transition).kind) || isPageVisible(clusterId)) return false;
     // Each connection reports its own loss of contact.
     const before = due.transition === 'unreachable' ? undefined : this.#findReport(clusterId, due);

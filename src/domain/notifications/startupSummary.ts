@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
+import { severityOf } from '../alarms/alarm.ts';
 import { staticHeadline } from '../alarms/alarmText.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import { headlineWithCluster } from './clusterHeadline.ts';
@@ -35,7 +36,8 @@ export function scheduleStartupSummary({
     const alarms = model.alarms
       .all()
       .filter(
-        ({ tone, clusterId, acknowledged }) => tone === 'fail' && clusterId !== null && acknowledged === null,
+        (alarm) =>
+          severityOf(alarm) === 'critical' && alarm.clusterId !== null && alarm.acknowledged === null,
       );
     const worstByCluster = new Map([...alarms].reverse().map((alarm) => [alarm.clusterId ?? '', alarm]));
     const failing = alarms.filter(

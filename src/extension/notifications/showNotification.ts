@@ -8,7 +8,7 @@ import { showNotificationUntil } from '../dialogs.ts';
 import { extensionMessages } from '../extensionMessages.ts';
 
 /**
- * Shows a notification until its condition ends or the user has had time to read it. It uses a progress notification,
+ * Shows a notification until its condition ends or the user dismisses it. It uses a progress notification,
  * because a regular one cannot be withdrawn and would keep reporting a node that is back online. Never rejects.
  */
 export async function showNotification(logger: Logger, notification: Notification): Promise<void> {

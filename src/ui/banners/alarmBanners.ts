@@ -1,13 +1,14 @@
-import { formatTime } from '../../base/formatTime.ts';
 import type { ActionButton, Banner, PageAction } from '../../contract/panels.ts';
 import { timedText } from '../../contract/timedText.ts';
-import { type Alarm, isPersistent } from '../../domain/alarms/alarm.ts';
+import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { canBeHeadline, needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { headlineWithAge, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { describeMissingSections } from '../../domain/model/missingSections.ts';
 import { headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
 import { checkAvailability } from '../operations/availability.ts';
+import { acknowledgementText, severityCountsText } from '../text/alarmStatus.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { bannerMessages } from './bannerMessages.ts';
 
@@ -38,9 +39,10 @@ export function alarmBanners(
         )
         .map((alarm) => alarmBanner(model, withoutLinkTo(alarm, recordId))),
     );
-  const active = alarms.filter((alarm) => !isPersistent(alarm));
-  const persistent = persistentAlarmsBanner(model, alarms.filter(isPersistent), clusters.length > 1);
-  if (active.length > 0)
+  const active = alarms.filter(canBeHeadline);
+  const minor = alarms.filter((alarm) => !canBeHeadline(alarm));
+  const persistent = minorAlarmsBanner(model, minor, clusters.length > 1);
+  if (alarms.some(needsAttention))
     return [
       ...dedupeDisabledReasons(active.map((alarm) => alarmBanner(model, alarm, clusters.length > 1))),
       ...persistent,
@@ -59,7 +61,7 @@ export function alarmBanners(
 /** Summarizes the most severe alarms for screen readers, without elapsed times. */
 export function alarmAnnouncement(model: FleetModel, clusters: readonly ClusterEntry[]): string {
   return visibleAlarms(model, clusters)
-    .filter((alarm) => alarm.acknowledged === null && !isPersistent(alarm))
+    .filter((alarm) => alarm.acknowledged === null && canBeHeadline(alarm))
     .slice(0, 3)
     .map((alarm) => `${headlineWithCluster(model, alarm, staticHeadline(alarm))}.`)
     .join(' ');
@@ -72,9 +74,7 @@ function visibleAlarms(model: FleetModel, clusters: readonly ClusterEntry[]): Al
   // running.
   const partitionedClusterIds = new Set(
     alarms
-      .filter(
-        ({ kind, impact, acknowledged }) => kind === 'splitView' && impact !== null && acknowledged === null,
-      )
+      .filter(({ kind, impact }) => kind === 'splitView' && impact !== null)
       .map(({ clusterId }) => clusterId),
   );
   const isInOtherPartition = ({ kind, clusterId, subject }: Alarm): boolean =>
@@ -113,16 +113,13 @@ export function alarmBanner(model: FleetModel, alarm: Alarm, includeCluster = tr
   const { id, tone, icon, sinceMs, explanation, nextStep, guests, actions, acknowledged } = alarm;
   // The guest that the alarm is about already appears in the headline and has a button.
   const named = guests.filter((guest) => guest.id !== alarm.recordId).slice(0, maxNamedGuests);
-  const acknowledgement =
-    acknowledged === null
-      ? ''
-      : ` ${bannerMessages.acknowledgedBy({ user: acknowledged.by, time: formatTime(acknowledged.atMs) })}`;
+  const acknowledgement = acknowledged === null ? '' : ` ${acknowledgementText(acknowledged)}`;
   const acknowledge = { label: commonMessages.acknowledge(), action: { kind: 'acknowledge', id } } as const;
   const withCluster = (headline: string): string =>
     includeCluster || alarm.subject === null ? headlineWithCluster(model, alarm, headline) : headline;
   return {
     id,
-    tone: acknowledged === null ? tone : 'calm',
+    tone: needsAttention(alarm) ? tone : 'calm',
     icon,
     what: withCluster(staticHeadline(alarm)),
     ...(sinceMs === null
@@ -147,7 +144,7 @@ function allClearBanner(persistent: Banner | undefined): Banner {
     id: 'well',
     tone: 'ok',
     icon: 'pass',
-    what: bannerMessages.allClear(),
+    what: persistent === undefined ? bannerMessages.allClear() : bannerMessages.onlyInformation(),
     why: persistent === undefined ? null : `${persistent.what} ${persistent.why}`,
     next: null,
     buttons: persistent?.buttons ?? [],
@@ -155,8 +152,8 @@ function allClearBanner(persistent: Banner | undefined): Banner {
   };
 }
 
-/** Combines persistent alarms (configuration risks) into one low-key banner, with one button for each. */
-function persistentAlarmsBanner(
+/** Combines configuration risks and informational alarms into one banner, in the color of the most severe one. */
+function minorAlarmsBanner(
   model: FleetModel,
   persistent: readonly Alarm[],
   includeCluster: boolean,
@@ -169,13 +166,14 @@ function persistentAlarmsBanner(
       includeCluster ? headlineWithCluster(model, alarm, staticHeadline(alarm)) : staticHeadline(alarm),
     )
     .join('; ');
+  const worst = persistent.find(needsAttention);
   const buttons = named.flatMap(({ actions }) => actions.slice(0, 1));
   return [
     {
       id: 'standing',
-      tone: 'calm',
-      icon: 'info',
-      what: bannerMessages.warnings(),
+      tone: worst?.tone ?? 'calm',
+      icon: worst === undefined ? 'info' : 'warning',
+      what: bannerMessages.minorAlarms({ counts: severityCountsText(persistent) }),
       why:
         more > 0
           ? bannerMessages.warningListWithMore({ warnings, count: more })

@@ -3,10 +3,10 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts of the banners at the top of pages. */
 export const bannerMessages = defineMessages('banner', {
   allClear: 'No active alarms.',
-  warnings: 'Warnings:',
+  onlyInformation: 'No critical alarms or warnings.',
+  minorAlarms: '{counts}:',
   warningList: '{warnings}.',
   warningListWithMore: '{warnings}; and {count} more.',
-  acknowledgedBy: 'Acknowledged by {user} at {time}.',
 
   fallbackUnavailable: 'The fallback address {endpoint} is unavailable: {error}',
 

@@ -1,4 +1,4 @@
-import { type Alarm, isPersistent } from '../../domain/alarms/alarm.ts';
+import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import type { AlarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { Finding, FindingCode, FindingSeverity } from '../../ha/checks/finding.ts';
@@ -25,16 +25,18 @@ export interface Problem {
 /** Alarms that are already reported as findings, on the lines of the affected rules. */
 const reportedByFindings: ReadonlySet<AlarmKind> = new Set(['finding', 'ruleBroken', 'ruleIgnored']);
 
+const problemSeverities = { critical: 'error', warning: 'warning', info: 'information' } as const;
+
 /** Converts active alarms to problems on the cluster's line of the HA document. */
 export function alarmProblems(alarms: readonly Alarm[], document: HaDocument): Problem[] {
   const range = rangeOf(document.lines.get('cluster') ?? 0, document);
   return alarms
     .filter(({ kind }) => !reportedByFindings.has(kind))
     .map((alarm) => {
-      const { kind, tone, explanation, nextStep } = alarm;
+      const { kind, explanation, nextStep } = alarm;
       return {
         code: kind,
-        severity: isPersistent(alarm) ? 'information' : tone === 'fail' ? 'error' : 'warning',
+        severity: problemSeverities[severityOf(alarm)],
         message: `${staticHeadline(alarm)}. ${explanation}${nextStep === '' ? '' : ` ${commonMessages.nextStep({ step: nextStep })}`}`,
         range,
         related: [],

@@ -1,5 +1,6 @@
 import type { Card, Fact } from '../../contract/panels.ts';
 import { type StateView, type Tone, toneRank } from '../../contract/stateView.ts';
+import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { alarmHeadline } from '../../domain/alarms/alarmText.ts';
 import { clusterCapacity, cpuText, freeCapacityText } from '../../domain/fleet/clusterCapacity.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
@@ -15,6 +16,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
+import { severityCountsText } from '../text/alarmStatus.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { toneIcons } from '../text/rowFormatting.ts';
@@ -252,7 +254,12 @@ function alarmsCard(
 ): ClusterCard {
   const title = clusterLabelMessages.alarms();
   const alarms = model.alarms.forCluster(entry.id);
-  const [worst] = alarms;
+  const worst = alarms.find(needsAttention);
+  const facts = alarms.slice(0, 4).map((alarm) => ({ label: '', value: alarmHeadline(alarm, nowMs) }));
+  const label = haStatusMessages.alarmCounts.message({
+    count: alarms.length,
+    counts: severityCountsText(alarms),
+  });
   const overall = clusterState(model, context, entry.id);
   if (worst === undefined) {
     const state =
@@ -264,19 +271,19 @@ function alarmsCard(
             overall.explanation,
             overall.nextStep,
           )
-        : stateView(haStatusMessages.noAlarms, 'ok', 'pass', haStatusMessages.noAlarmsExplanation());
-    return { id: 'attention', title, state, facts: [] };
+        : stateView(
+            alarms.length === 0 ? haStatusMessages.noAlarms : label,
+            'ok',
+            'pass',
+            haStatusMessages.noAlarmsExplanation(),
+          );
+    return { id: 'attention', title, state, facts };
   }
   return {
     id: 'attention',
     title,
-    state: stateView(
-      haStatusMessages.alarmCount.message({ count: alarms.length }),
-      worst.tone,
-      toneIcons[worst.tone],
-      overall.explanation,
-    ),
-    facts: alarms.slice(0, 4).map((alarm) => ({ label: '', value: alarmHeadline(alarm, nowMs) })),
+    state: stateView(label, worst.tone, toneIcons[worst.tone], overall.explanation),
+    facts,
   };
 }
 

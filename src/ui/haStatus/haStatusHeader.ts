@@ -1,5 +1,6 @@
 import type { Banner } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { allClusters, clusterDisplayName, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { alarmAnnouncement } from '../banners/alarmBanners.ts';
@@ -59,7 +60,7 @@ export function haStatusHeader(model: FleetModel, selected: string, nowMs: numbe
  * card stays if the state is unknown.
  */
 function withoutRedundantCards(model: FleetModel, group: CardGroup): CardGroup {
-  const hasAlarms = model.alarms.forCluster(group.clusterId).length > 0;
+  const hasAlarms = model.alarms.forCluster(group.clusterId).some(needsAttention);
   return {
     ...group,
     cards: group.cards.filter(

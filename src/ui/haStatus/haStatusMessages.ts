@@ -39,7 +39,7 @@ export const haStatusMessages = defineMessages('haStatus', {
   lastKnownCount: '{count} (last known)',
   droppedCount: '{count} could not be parsed',
 
-  alarmCount: '{count} {count:alarm|alarms}',
+  alarmCounts: '{count} {count:alarm|alarms} ({counts})',
   alarmsUnknown: 'Unknown',
   noAlarms: 'None',
   noAlarmsExplanation: 'No nodes, HA resources, rules or guests need attention.',

@@ -1,5 +1,6 @@
 import type { StateView } from '../../contract/stateView.ts';
 import { toneRank } from '../../contract/stateView.ts';
+import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
@@ -14,9 +15,9 @@ import { statusBarMessages } from './statusBarMessages.ts';
  */
 export function clusterState(model: FleetModel, context: ClusterContext, clusterId: string): StateView {
   const base = worstState(freshnessIfNoteworthy(context), context.quorum);
-  const [alarm] = model.alarms.forCluster(clusterId);
+  const alarm = model.alarms.forCluster(clusterId).find(needsAttention);
   const [missingDataText] = context.lastKnown === null ? describeMissingSections(context.cluster) : [];
-  if (alarm !== undefined && alarm.acknowledged === null)
+  if (alarm !== undefined)
     return {
       ...base,
       tone: alarm.tone,

@@ -1,8 +1,9 @@
 import { formatAge } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
-import { type Alarm, isPersistent } from '../../domain/alarms/alarm.ts';
+import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { canBeHeadline, needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import {
   alarmHeadline,
   mergeLeadingAlarms,
@@ -17,6 +18,7 @@ import { quorumStateMessages } from '../../domain/states/quorumStateMessages.ts'
 import { formatVoteCounts, marginText } from '../../domain/states/quorumStates.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { acknowledgedCountText, acknowledgementText, severityCountsText } from '../text/alarmStatus.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { type CommandLink, editorCommandLink, escapeIcons, escapeMarkdown } from '../text/markdown.ts';
@@ -59,9 +61,8 @@ export function summarizeQuorum(
   link: CommandLink = editorCommandLink,
 ): QuorumSummary {
   const alarms = model.alarms.all();
-  const active = model.alarms.prominent().filter((alarm) => !isPersistent(alarm));
-  const [first] = active;
-  const shown = first === undefined ? healthyLabel(model, nowMs) : alarmLabel(model, active, first, nowMs);
+  const prominent = model.alarms.prominent();
+  const shown = alarmLabel(model, prominent, nowMs) ?? withRisks(healthyLabel(model, nowMs), prominent);
   return {
     ...shown,
     tooltipMarkdown: tooltip(model, alarms, nowMs, link),
@@ -73,41 +74,38 @@ type Label = Omit<QuorumSummary, 'tooltipMarkdown' | 'visible'>;
 
 /**
  * Builds the label for active alarms. The headline comes first, because VS Code truncates a status bar item at 40% of
- * the window width.
+ * the window width. Returns `null` if no alarm can be the headline.
  */
-function alarmLabel(model: FleetModel, alarms: readonly Alarm[], mostSevere: Alarm, nowMs: number): Label {
-  const { alarm: first, count } = mergeLeadingAlarms(alarms) ?? { alarm: mostSevere, count: 1 };
+function alarmLabel(model: FleetModel, alarms: readonly Alarm[], nowMs: number): Label | null {
+  const active = alarms.filter(canBeHeadline);
+  const leading = mergeLeadingAlarms(active);
+  if (leading === null) return null;
+  const { alarm: first, count } = leading;
   const isSingleCluster = primaryClusters(model).length === 1;
   const timedHeadline = alarmHeadline(first, nowMs);
-  const rest = alarms.filter(({ acknowledged }) => acknowledged === null).length - count;
+  const rest = alarms.length - count;
   const title =
     isSingleCluster && first.subject !== null
       ? timedHeadline
       : headlineWithCluster(model, first, timedHeadline);
-  const isAcknowledged = first.acknowledged !== null;
-  // Count acknowledged alarms, so that an acknowledged node failure is not hidden by a minor alarm.
-  const acknowledgedCount = isAcknowledged
-    ? 0
-    : alarms.filter(({ acknowledged }) => acknowledged !== null).length;
+  const isQuorumAtRisk = count > 1 && model.cluster(first.clusterId ?? '')?.quorum.margin === 0;
+  const acknowledged = acknowledgedCountText(alarms);
   const text = [
     `${title}${isSingleCluster ? affectedGuestsSuffix(first) : ''}`,
+    ...(isQuorumAtRisk ? [statusBarMessages.quorumAtRisk()] : []),
     ...(rest > 0 ? [statusBarMessages.moreAlarms({ count: rest })] : []),
-    ...(acknowledgedCount > 0 ? [statusBarMessages.acknowledgedCount({ count: acknowledgedCount })] : []),
+    ...(acknowledged === null ? [] : [acknowledged]),
   ].join(' · ');
-  const prefix = isAcknowledged ? `$(bell-slash) ${statusBarMessages.acknowledged()} ·` : `$(${first.icon})`;
-  const headline = headlineWithCluster(model, first, staticHeadline(first));
   return {
-    text: `${prefix} ${escapeIcons(text)}${isAllSimulated(model) ? ` · ${statusBarMessages.demo()}` : ''}`,
-    background: backgroundOf(first),
+    text: `$(${first.icon}) ${escapeIcons(text)}${isAllSimulated(model) ? ` · ${statusBarMessages.demo()}` : ''}`,
+    background: backgroundOf(active),
     accessibleLabel: joinSentences(
-      isAcknowledged
-        ? statusBarMessages.accessibleAcknowledgedAlarm({ headline })
-        : statusBarMessages.accessibleAlarm({ headline }),
+      statusBarMessages.accessibleAlarm({
+        headline: headlineWithCluster(model, first, staticHeadline(first)),
+      }),
       first.explanation,
       rest > 0 ? statusBarMessages.accessibleMoreAlarms({ count: rest }) : null,
-      acknowledgedCount > 0
-        ? statusBarMessages.accessibleAcknowledgedCount({ count: acknowledgedCount })
-        : null,
+      acknowledged === null ? null : `${acknowledged}.`,
     ),
     target:
       first.clusterId === null
@@ -137,11 +135,21 @@ function primaryClusters(model: FleetModel): readonly ClusterEntry[] {
     : model.clusters().filter(({ connection }) => connection.kind !== 'demo');
 }
 
-/** Returns red for critical alarms, yellow for urgent warnings, and no color for acknowledged alarms. */
-function backgroundOf({ tone, kind, acknowledged }: Alarm): QuorumSummary['background'] {
-  if (acknowledged !== null) return 'none';
-  if (tone === 'fail') return 'error';
-  return alarmKind(kind).isUrgentWarning === true ? 'warning' : 'none';
+/** Returns red if any alarm is critical, and yellow if any is an urgent warning. */
+function backgroundOf(alarms: readonly Alarm[]): QuorumSummary['background'] {
+  if (alarms.some(({ tone }) => tone === 'fail')) return 'error';
+  return alarms.some(({ kind }) => alarmKind(kind).isUrgentWarning === true) ? 'warning' : 'none';
+}
+
+/** Replaces the check mark and adds the alarm counts if the configuration of a cluster has risks. */
+function withRisks(label: Label, alarms: readonly Alarm[]): Label {
+  if (!alarms.some(needsAttention)) return label;
+  const counts = severityCountsText(alarms);
+  return {
+    ...label,
+    text: `${label.text.replace(/^\$\((pass|check)\)/, () => '$(warning)')} · ${counts}`,
+    accessibleLabel: `${label.accessibleLabel}, ${counts}`,
+  };
 }
 
 function healthyLabel(model: FleetModel, nowMs: number): Label {
@@ -239,7 +247,7 @@ function tooltip(model: FleetModel, alarms: readonly Alarm[], nowMs: number, lin
           link(statusBarMessages.whatIf(), 'proxbox.cluster.whatIf', shownId),
         ]),
     link(commonMessages.refresh(), 'proxbox.view.refresh'),
-    ...(first !== undefined && first.acknowledged === null
+    ...(alarms.some(({ acknowledged }) => acknowledged === null)
       ? [link(commonMessages.acknowledge(), 'proxbox.quorum.acknowledge')]
       : []),
     link(commonMessages.openLog(), 'proxbox.view.openLog'),
@@ -259,19 +267,23 @@ function tooltip(model: FleetModel, alarms: readonly Alarm[], nowMs: number, lin
   ].join('\n');
 }
 
-/** Lists each alarm with its explanation. */
+/** Counts the alarms by severity, and lists each with its explanation. */
 function alarmLines(model: FleetModel, alarms: readonly Alarm[], nowMs: number): string[] {
   if (alarms.length === 0) return [];
   const lines = alarms.slice(0, maxTooltipAlarms).map((alarm) => {
     const headline = escapeMarkdown(headlineWithCluster(model, alarm, alarmHeadline(alarm, nowMs)), 200);
     const acknowledgedBy =
-      alarm.acknowledged === null
-        ? ''
-        : ` *${statusBarMessages.acknowledgedBy({ user: escapeMarkdown(alarm.acknowledged.by, 60) })}*`;
-    return `- **${headline}**${acknowledgedBy}: ${escapeMarkdown(alarm.explanation, 400)}`;
+      alarm.acknowledged === null ? '' : ` *${escapeMarkdown(acknowledgementText(alarm.acknowledged), 400)}*`;
+    return `- **${headline}**: ${escapeMarkdown(alarm.explanation, 400)}${acknowledgedBy}`;
   });
   const more = alarms.length - maxTooltipAlarms;
-  return [...lines, ...(more > 0 ? [`- ${statusBarMessages.moreAlarms({ count: more })}`] : []), ''];
+  return [
+    statusBarMessages.alarmCounts({ counts: severityCountsText(alarms) }),
+    '',
+    ...lines,
+    ...(more > 0 ? [`- ${statusBarMessages.moreAlarms({ count: more })}`] : []),
+    '',
+  ];
 }
 
 function tooltipRow(model: FleetModel, clusterId: string, nowMs: number): string {

@@ -3,8 +3,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts of the status bar item and its tooltip. */
 export const statusBarMessages = defineMessages('statusBar', {
   moreAlarms: '{count} more {count:alarm|alarms}',
-  acknowledgedCount: '{count} acknowledged',
-  acknowledged: 'Acknowledged',
+  quorumAtRisk: 'quorum at risk',
   demo: 'Demo',
   loading: 'Loading {name}…',
   noClusters: 'No clusters',
@@ -12,9 +11,7 @@ export const statusBarMessages = defineMessages('statusBar', {
   clusterCount: '{count} {count:cluster|clusters}',
 
   accessibleAlarm: 'Proxbox: {headline}.',
-  accessibleAcknowledgedAlarm: 'Proxbox, acknowledged alarm: {headline}.',
   accessibleMoreAlarms: '{count} more {count:alarm|alarms}.',
-  accessibleAcknowledgedCount: '{count} acknowledged.',
   accessibleQuorum: 'Proxbox quorum: {status}',
 
   tooltipNoClusters: 'No clusters have been loaded.',
@@ -29,7 +26,7 @@ export const statusBarMessages = defineMessages('statusBar', {
   minorityNode: '{node} (minority)',
   moreClusters: '{count} more {count:cluster|clusters}.',
   moreHealthyClusters: '{count} more {count:cluster|clusters} without alarms.',
-  acknowledgedBy: 'acknowledged by {user}',
+  alarmCounts: 'Alarms: {counts}',
 
   incompleteDataNextStep: 'Refresh, or open the HA status page for details.',
 });

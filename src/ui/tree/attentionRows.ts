@@ -1,4 +1,5 @@
-import { type Alarm, isPersistent } from '../../domain/alarms/alarm.ts';
+import type { Alarm } from '../../domain/alarms/alarm.ts';
+import { canBeHeadline, needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { leadingAlarms, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { failoverCountdowns, failoverOf } from '../../domain/alarms/failover.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -19,7 +20,7 @@ export function attentionRow(
 ): RenderedRow | undefined {
   const base = memberRow(model, recordId, location);
   if (base === undefined) return undefined;
-  const alarms = model.alarms.forCluster(location.clusterId);
+  const alarms = model.alarms.forCluster(location.clusterId).filter(needsAttention);
   const records = recordsInRow(model, recordId);
   const isHealthy = !records.some((id) => model.index(location.clusterId).problems.has(id));
   const alarm = isHealthy ? alarms.find(({ recordId: subjectId }) => records.includes(subjectId)) : undefined;
@@ -63,7 +64,7 @@ function nextStepsOf(
   alarms: readonly Alarm[],
   { clusterId, nowMs }: MemberLocation,
 ): string {
-  const active = leadingAlarms(alarms.filter((alarm) => alarm.acknowledged === null && !isPersistent(alarm)));
+  const active = leadingAlarms(alarms.filter(canBeHeadline));
   const alarm = active.find(({ recordId: subjectId }) => rowOf(model, subjectId) === recordId);
   const isPartitioned =
     model.outageOf(recordId) !== undefined &&

@@ -2,7 +2,7 @@ import { formatCoarseDuration } from '../../base/format.ts';
 import { formatTime } from '../../base/formatTime.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { formatTimedText } from '../../contract/timedText.ts';
-import { isPersistent } from '../../domain/alarms/alarm.ts';
+import { canBeHeadline, needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { mergeLeadingAlarms, rowHeadline, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
@@ -13,6 +13,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { disabledTags } from '../operations/disabledOperations.ts';
 import { hiddenClusterOperations, hiddenTreeTags } from '../operations/hiddenOperations.ts';
 import { clusterState } from '../quorum/clusterState.ts';
+import { acknowledgedCountText } from '../text/alarmStatus.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { TreeRow } from './treeRow.ts';
@@ -73,21 +74,22 @@ function clusterFacts(
 ): RowFact[] {
   const { freshness, quorum, cluster, lastKnown, readAtMs } = context;
   const alarms = model.alarms.forCluster(clusterId);
-  const active = alarms.filter((candidate) => !isPersistent(candidate));
-  const { alarm, count } = mergeLeadingAlarms(active) ?? {};
+  const { alarm, count = 1 } = mergeLeadingAlarms(alarms.filter(canBeHeadline)) ?? {};
+  const moreAlarms = alarms.length > count ? treeMessages.moreAlarms({ count: alarms.length - count }) : null;
   const { label, sinceMs } = freshness;
   const freshnessFact =
     sinceMs === null
       ? label
       : formatTimedText(timedLabelOf(freshness), formatCoarseDuration(nowMs - sinceMs));
-  if (alarm !== undefined && alarm.acknowledged === null)
+  if (alarm !== undefined)
     return [
       {
         text: rowHeadline(alarm, nowMs),
         accessibleText: alarm.kind === 'nodeLost' ? staticHeadline(alarm) : rowHeadline(alarm, nowMs),
       },
-      active.length > (count ?? 0) ? treeMessages.moreAlarms({ count: active.length - (count ?? 0) }) : null,
+      moreAlarms,
       alarm.kind === 'quorumLost' ? reportedByText(cluster) : quorum.label,
+      acknowledgedCountText(alarms),
     ];
   if (lastKnown === 'neverRead') return [freshness.code === quorum.code ? null : freshnessFact];
   if (lastKnown === 'stale') return [freshnessFact, quorum.label];
@@ -104,13 +106,15 @@ function clusterFacts(
       ? null
       : treeMessages.possibleDuplicate({ cluster: nameText(cluster.duplicateOf) });
   const tolerance = lastKnown === null ? (model.failureTolerance(clusterId)?.badge ?? null) : null;
-  const [persistent] = alarms;
+  const persistent = alarms.find(needsAttention);
   return [
     quorum.label,
     duplicate,
     size,
     lastUpdate,
-    persistent === undefined ? tolerance : rowHeadline(persistent, nowMs),
+    ...(persistent === undefined
+      ? [tolerance]
+      : [rowHeadline(persistent, nowMs), moreAlarms, acknowledgedCountText(alarms)]),
   ];
 }
 

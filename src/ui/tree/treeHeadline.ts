@@ -1,3 +1,4 @@
+import { severityOf } from '../../domain/alarms/alarm.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { alarmSummary } from '../../domain/notifications/alarmSummary.ts';
@@ -38,11 +39,9 @@ export function treeMessage(model: FleetModel, matches: TreeMatches, members: Tr
 
 const maxNamedAlarms = 4;
 
-/** Returns the view's badge: the number of unacknowledged critical alarms, with the most severe ones in the tooltip. */
+/** Returns the view's badge: the number of critical alarms, with the most severe ones in the tooltip. */
 export function treeBadge(model: FleetModel): { readonly count: number; readonly tooltip: string } {
-  const critical = model.alarms
-    .prominent()
-    .filter(({ tone, acknowledged }) => tone === 'fail' && acknowledged === null);
+  const critical = model.alarms.prominent().filter((alarm) => severityOf(alarm) === 'critical');
   const named = critical
     .slice(0, maxNamedAlarms)
     .map((alarm) => headlineWithCluster(model, alarm, staticHeadline(alarm)));

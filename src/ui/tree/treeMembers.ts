@@ -1,5 +1,6 @@
-import { isPersistent, isRisk } from '../../domain/alarms/alarm.ts';
+import { isRisk } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { canBeHeadline } from '../../domain/alarms/alarmProminence.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type MemberKind, memberKinds } from '../../domain/model/health.ts';
 import { sortMemberIds } from '../../domain/model/memberOrder.ts';
@@ -107,7 +108,7 @@ export class TreeMembers {
     const model = this.#model;
     const alarms = model.alarms.forCluster(clusterId);
     const subjects = alarms
-      .filter((alarm) => !isPersistent(alarm) && model.state(alarm.recordId) !== undefined)
+      .filter((alarm) => canBeHeadline(alarm) && model.state(alarm.recordId) !== undefined)
       .map(({ recordId: subjectId }) => subjectId);
     const rows = new Set([...model.index(clusterId).problems, ...subjects].map((id) => rowOf(model, id)));
     const problems = [...rows].filter((id) => this.#matches.isShown(id));

@@ -74,6 +74,6 @@ export interface FleetTree extends Disposable {
   guestGrouping: GuestGrouping;
   /** The message above the tree; empty to hide it. */
   readonly message: string;
-  /** The view's badge: the number of unacknowledged critical alarms, and a tooltip. */
+  /** The view's badge: the number of critical alarms, and a tooltip. */
   readonly badge: { readonly count: number; readonly tooltip: string };
 }

@@ -4,17 +4,19 @@ import { FakeClock } from '../../../support/fakeClock.ts';
 import { builtAtMs } from '../../../support/fleetBuilders.ts';
 
 describe('dismissal of a notification', () => {
-  const open = (isUserActive: () => boolean) => {
+  const open = (isUserActive: () => boolean, transition: 'nodeLost' | 'quorumRegained') => {
     const clock = new FakeClock(builtAtMs);
     const shown = { isRelevant: true, isDismissed: false };
-    void waitForDismissal({ isRelevant: () => shown.isRelevant }, clock, isUserActive).then(() => {
-      shown.isDismissed = true;
-    });
+    void waitForDismissal({ isRelevant: () => shown.isRelevant, transition }, clock, isUserActive).then(
+      () => {
+        shown.isDismissed = true;
+      },
+    );
     return { clock, shown };
   };
 
-  it('happens as soon as it no longer applies, even if it was not read', async () => {
-    const { clock, shown } = open(() => false);
+  it('happens only when the problem has ended, however long the user is active', async () => {
+    const { clock, shown } = open(() => true, 'nodeLost');
     await clock.advance(3_600_000);
     assert.equal(shown.isDismissed, false);
     shown.isRelevant = false;
@@ -23,9 +25,9 @@ describe('dismissal of a notification', () => {
     assert.equal(clock.pendingTimers, 0);
   });
 
-  it('happens after the user has been active for a total of 30 seconds', async () => {
+  it('happens for a recovery after the user has been active for a total of 30 seconds', async () => {
     let isActive = true;
-    const { clock, shown } = open(() => isActive);
+    const { clock, shown } = open(() => isActive, 'quorumRegained');
     await clock.advance(20_000);
     isActive = false;
     await clock.advance(600_000);

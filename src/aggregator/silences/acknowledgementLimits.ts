@@ -10,3 +10,9 @@ export function withinLimits(all: readonly SharedAcknowledgement[]): readonly Sh
   while (guests > acknowledgementLimits.guests) guests -= newest.shift()?.guests.length ?? guests;
   return newest;
 }
+
+/** The maximum number of silences per cluster, and of marks. */
+export const maxSilences = 200;
+
+/** An acknowledgement without an expiry time ends after a month, when its reason is likely to be forgotten. */
+export const retentionMs = 30 * 24 * 3_600_000;

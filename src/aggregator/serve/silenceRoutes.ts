@@ -1,0 +1,165 @@
+import { randomUUID } from 'node:crypto';
+import type { FastifyRequest } from 'fastify';
+import {
+  acknowledgementRoutes as routes,
+  type SilenceRequest,
+  silencePermissions,
+} from '../../contract/acknowledgementRoutes.ts';
+import type { OffMark, Silence } from '../../contract/model/acknowledgement.ts';
+import { alarmKinds } from '../../domain/alarms/alarmKinds.ts';
+import { maxSilences, retentionMs } from '../silences/acknowledgementLimits.ts';
+import { auditActorOf, identityOf } from './identityRoutes.ts';
+import { ReplyError } from './replyError.ts';
+import type { RouteRegistrar } from './routeRegistrar.ts';
+import { silenceMessages as messages } from './silenceMessages.ts';
+import {
+  applyJournaled,
+  readNote,
+  readSuppressions,
+  type SuppressionRoutesOptions,
+} from './suppressionRequests.ts';
+
+/** The maximum age of the lists that a name is checked against, and how long to wait for them. */
+const recordsMaxAgeMs = 60_000;
+const recordsTimeoutMs = 2_000;
+
+/** Registers the routes that list, create and remove silences. */
+export function registerSilenceRoutes(registrar: RouteRegistrar, options: SuppressionRoutesOptions): void {
+  const { store, clock } = options;
+
+  registrar.route(routes.listSilences, async ({ params: { cluster } }) => ({
+    silences: (await readSuppressions(options, cluster)).silences,
+  }));
+
+  registrar.route(routes.silence, async ({ params: { cluster }, body }, request) => {
+    requirePermission(request);
+    const { silences } = await readSuppressions(options, cluster);
+    const silence = toSilence(body, auditActorOf(request).actor, clock.now());
+    // The guest is not checked, so that one can be silenced before it is created or restored.
+    if (silence.node !== null) await requireObject(options, cluster, { type: 'node', name: silence.node });
+    if (silence.storage !== null)
+      await requireObject(options, cluster, { type: 'storage', name: silence.storage });
+    if (silences.length >= maxSilences)
+      throw ReplyError.rejection(
+        409,
+        'too_many_silences',
+        messages.tooManySilences({ cluster, limit: maxSilences }),
+      );
+    await applyJournaled(options, request, silenceAction('alarm_silence', cluster, silence), async () => {
+      await store.silences.deleteExpired(clock.now() - retentionMs);
+      await store.silences.addSilence(cluster, silence);
+      return true;
+    });
+    return silence;
+  });
+
+  registrar.route(routes.endSilence, async ({ params: { cluster }, body }, request) => {
+    requirePermission(request);
+    const silence = (await readSuppressions(options, cluster)).silences.find(({ id }) => id === body.id);
+    if (silence === undefined) return { ended: false };
+    const action = silenceAction('alarm_silence_end', cluster, silence);
+    return {
+      ended: await applyJournaled(options, request, action, () =>
+        store.silences.deleteSilence(cluster, silence.id),
+      ),
+    };
+  });
+}
+
+/** Registers the routes that mark nodes and storages as intentionally off. */
+export function registerOffMarkRoutes(registrar: RouteRegistrar, options: SuppressionRoutesOptions): void {
+  const { store, clock } = options;
+
+  registrar.route(routes.listOffMarks, async ({ params: { cluster } }) => ({
+    intentionallyOff: (await readSuppressions(options, cluster)).intentionallyOff,
+  }));
+
+  registrar.route(routes.markOff, async ({ params: { cluster }, body }, request) => {
+    requirePermission(request);
+    const { intentionallyOff: marks } = await readSuppressions(options, cluster);
+    const { type, name } = body;
+    const atMs = clock.now();
+    const mark = { type, name, by: auditActorOf(request).actor, atMs, ...readNote(body, atMs) };
+    if (findChangeableMark(marks, body) === undefined && marks.length >= maxSilences)
+      throw ReplyError.rejection(
+        409,
+        'too_many_marks',
+        messages.tooManyMarks({ cluster, limit: maxSilences }),
+      );
+    await requireObject(options, cluster, body);
+    await applyJournaled(options, request, markAction('mark_intentionally_off', cluster, mark), async () => {
+      await store.silences.deleteExpired(atMs - retentionMs);
+      await store.silences.saveMark(cluster, mark);
+      return true;
+    });
+    return mark;
+  });
+
+  registrar.route(routes.endOffMark, async ({ params: { cluster }, body }, request) => {
+    requirePermission(request);
+    const mark = findChangeableMark((await readSuppressions(options, cluster)).intentionallyOff, body);
+    if (mark === undefined) return { ended: false };
+    const action = markAction('unmark_intentionally_off', cluster, mark);
+    return {
+      ended: await applyJournaled(options, request, action, () => store.silences.deleteMark(cluster, mark)),
+    };
+  });
+}
+
+function requirePermission(request: FastifyRequest): void {
+  const { permissions } = identityOf(request);
+  if (silencePermissions.some((permission) => permissions.includes(permission))) return;
+  const detail = messages.permissionMissing({ permissions: silencePermissions.join(', ') });
+  throw ReplyError.rejection(403, 'permission_missing', detail);
+}
+
+/** Builds a silence, and rejects one that could never match. */
+function toSilence(body: SilenceRequest, by: string, atMs: number): Silence {
+  const { node = null, vmid = null, storage = null, kind = null } = body;
+  const note = readNote(body, atMs);
+  const startsAtMs = Math.max(body.startsAtMs ?? atMs, atMs);
+  if (note.expiresAtMs !== null && note.expiresAtMs <= startsAtMs)
+    throw ReplyError.rejection(422, 'invalid_expiry', messages.expiryBeforeStart());
+  if (vmid !== null && storage !== null)
+    throw ReplyError.rejection(422, 'invalid_silence', messages.guestAndStorage());
+  if (kind !== null && !alarmKinds.some((known) => known === kind))
+    throw ReplyError.rejection(422, 'unknown_kind', messages.unknownKind({ kinds: alarmKinds.join(', ') }));
+  return { id: randomUUID(), node, vmid, storage, kind, by, atMs, startsAtMs, ...note };
+}
+
+/** Rejects a misspelled name, which would have no effect. A list that was never read rejects nothing. */
+async function requireObject(
+  { collector }: SuppressionRoutesOptions,
+  cluster: string,
+  { type, name }: Pick<OffMark, 'type' | 'name'>,
+): Promise<void> {
+  await collector.ensureFresh(recordsMaxAgeMs, recordsTimeoutMs, cluster);
+  const known = collector.records(cluster)?.[type === 'node' ? 'nodes' : 'storages'] ?? [];
+  if (known.length === 0 || known.some((record) => record.name === name)) return;
+  const message = type === 'node' ? messages.unknownNode : messages.unknownStorage;
+  throw ReplyError.rejection(422, `unknown_${type}`, message({ cluster, name }));
+}
+
+/** Returns the mark of an object, and rejects the request if the configuration file sets it. */
+function findChangeableMark(
+  marks: readonly OffMark[],
+  { type, name }: Pick<OffMark, 'type' | 'name'>,
+): OffMark | undefined {
+  const found = marks.find((mark) => mark.type === type && mark.name === name);
+  if (found?.by === null)
+    throw ReplyError.rejection(409, 'mark_configured', messages.configuredMark({ name }));
+  return found;
+}
+
+function silenceAction(action: string, cluster: string, silence: Silence) {
+  const { id, node, vmid, storage, kind, comment } = silence;
+  const target = Object.entries({ node, vmid, storage, kind })
+    .flatMap(([field, value]) => (value === null ? [] : `${field}:${value}`))
+    .join(' ');
+  const times = { starts_at_ms: silence.startsAtMs, expires_at_ms: silence.expiresAtMs };
+  return { action, cluster, target: target || null, details: { id, comment, ...times } };
+}
+
+function markAction(action: string, cluster: string, { type, name, comment, expiresAtMs }: OffMark) {
+  return { action, cluster, target: `${type}:${name}`, details: { comment, expires_at_ms: expiresAtMs } };
+}

@@ -1,0 +1,59 @@
+import type { FastifyRequest } from 'fastify';
+import type { Clock } from '../../base/clock.ts';
+import type { Silence, Suppressions } from '../../contract/model/acknowledgement.ts';
+import type { AlarmEngine } from '../alarms/alarmEngine.ts';
+import type { AuditAction } from '../audit/auditJournal.ts';
+import type { FleetCollector } from '../collector.ts';
+import type { SuppressionPublisher } from '../silences/suppressionPublisher.ts';
+import type { Store } from '../store/store.ts';
+import { auditActorOf } from './identityRoutes.ts';
+import { ReplyError, unknownCluster } from './replyError.ts';
+import { silenceMessages } from './silenceMessages.ts';
+
+/** The steps that the routes for acknowledgements, silences and marks share. */
+
+export interface SuppressionRoutesOptions {
+  readonly store: Pick<Store, 'acknowledgements' | 'silences' | 'audit'>;
+  readonly publisher: SuppressionPublisher;
+  readonly alarms: Pick<AlarmEngine, 'read'>;
+  readonly collector: FleetCollector;
+  readonly clock: Clock;
+}
+
+/** Returns a cluster's entries, including those that other aggregators have just stored. */
+export async function readSuppressions(
+  { collector, publisher }: SuppressionRoutesOptions,
+  cluster: string,
+): Promise<Suppressions> {
+  if (!collector.readers.some(({ key }) => key === cluster)) throw unknownCluster();
+  await publisher.reload();
+  return publisher.of(cluster);
+}
+
+/** Returns the comment and the expiry time of a request, and rejects a time in the past. */
+export function readNote(
+  { comment, expiresAtMs }: { comment?: string | null | undefined; expiresAtMs?: number | null | undefined },
+  nowMs: number,
+): Pick<Silence, 'comment' | 'expiresAtMs'> {
+  if (expiresAtMs != null && expiresAtMs <= nowMs)
+    throw ReplyError.rejection(422, 'invalid_expiry', silenceMessages.expiryNotInFuture());
+  return { comment: comment || null, expiresAtMs: expiresAtMs ?? null };
+}
+
+/**
+ * Journals a change, makes it and publishes the result.
+ *
+ * @param write returns `false` if there was nothing to change.
+ */
+export async function applyJournaled(
+  { store, publisher }: SuppressionRoutesOptions,
+  request: FastifyRequest,
+  action: Pick<AuditAction, 'action' | 'cluster' | 'target' | 'details'>,
+  write: () => Promise<boolean>,
+): Promise<boolean> {
+  const entry = await store.audit.begin({ ...auditActorOf(request), ...action });
+  const isChanged = await write();
+  await store.audit.complete(entry, { result: isChanged ? 'succeeded' : 'skipped' });
+  await publisher.reload();
+  return isChanged;
+}

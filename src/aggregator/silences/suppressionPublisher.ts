@@ -1,0 +1,155 @@
+import type { Clock } from '../../base/clock.ts';
+import type { Disposable } from '../../base/lifecycle.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { IntentionallyOffConfig } from '../../contract/aggregatorConfig.ts';
+import {
+  hasExpired,
+  type OffMark,
+  type SharedAcknowledgement,
+  type Silence,
+  type Suppressions,
+} from '../../contract/model/acknowledgement.ts';
+import type { FleetCollector } from '../collector.ts';
+import type { Store } from '../store/store.ts';
+import { retentionMs, withinLimits } from './acknowledgementLimits.ts';
+
+/** The part of a cluster's configuration that marks nodes and storages. */
+interface ConfiguredCluster {
+  readonly name: string;
+  readonly intentionallyOff?: IntentionallyOffConfig;
+}
+
+export interface SuppressionPublisherOptions {
+  /** Without a store, only the marks from the configuration are published. */
+  readonly store: Pick<Store, 'acknowledgements' | 'silences'> | null;
+  readonly clusters: readonly ConfiguredCluster[];
+  readonly collector: Pick<FleetCollector, 'readers' | 'setSuppressions' | 'onDidChange'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** The minimum time between two reads of what other aggregators have stored. */
+const reloadIntervalMs = 2_000;
+
+/** Publishes acknowledgements, silences and marks in the cluster records, where the alarm rules and clients read them. */
+export class SuppressionPublisher implements Disposable {
+  readonly #options: SuppressionPublisherOptions;
+  readonly #subscription: Disposable;
+  #configured: readonly ConfiguredCluster[];
+  #acknowledgements: ReadonlyMap<string, readonly SharedAcknowledgement[]> = new Map();
+  #silences: ReadonlyMap<string, readonly Silence[]> = new Map();
+  #marks: ReadonlyMap<string, readonly OffMark[]> = new Map();
+  /** The acknowledgements that have ended but may still be stored, as `<cluster> <time> <alarm>`. */
+  readonly #withdrawn = new Set<string>();
+  #reloadedMs = Number.NEGATIVE_INFINITY;
+  #lastReload: Promise<void> = Promise.resolve();
+  #pendingReloads = 0;
+  #isDisposed = false;
+
+  constructor(options: SuppressionPublisherOptions) {
+    this.#options = options;
+    this.#configured = options.clusters;
+    // Records change constantly while clusters are polled, so this reloads regularly then, and never while idle.
+    this.#subscription = options.collector.onDidChange(() => this.#reloadIfDue());
+  }
+
+  /** Returns what applies to a cluster now, as of the last reload. */
+  of(cluster: string): Suppressions {
+    const nowMs = this.#options.clock.now();
+    const current = <Item extends Pick<Silence, 'expiresAtMs'>>(items: readonly Item[] = []): Item[] =>
+      items.filter((item) => !hasExpired(item, nowMs));
+    const configured = configuredMarks(this.#configured.find(({ name }) => name === cluster));
+    const isConfigured = ({ type, name }: OffMark): boolean =>
+      configured.some((mark) => mark.type === type && mark.name === name);
+    const acknowledgements = current(this.#acknowledgements.get(cluster)).filter(
+      (item) => !this.#withdrawn.has(keyOf(cluster, item)),
+    );
+    return {
+      acknowledgements: [...withinLimits(acknowledgements)],
+      silences: current(this.#silences.get(cluster)),
+      intentionallyOff: [
+        ...configured,
+        ...current(this.#marks.get(cluster)).filter((mark) => !isConfigured(mark)),
+      ],
+    };
+  }
+
+  /** Reads the store and publishes the result. Reloads run in sequence, so an older result never replaces a newer one. */
+  reload(): Promise<void> {
+    this.#reloadedMs = this.#options.clock.monotonicMs();
+    this.#pendingReloads += 1;
+    this.#lastReload = this.#lastReload
+      .catch(() => undefined)
+      .then(() => this.#read())
+      .finally(() => {
+        this.#pendingReloads -= 1;
+        this.#publish();
+      });
+    return this.#lastReload;
+  }
+
+  /** Replaces the marks from the configuration. */
+  setConfiguredClusters(clusters: readonly ConfiguredCluster[]): void {
+    this.#configured = clusters;
+    this.#publish();
+  }
+
+  /** Stops publishing an acknowledgement at once, so that it covers no new alarm while it is being deleted. */
+  withdraw(cluster: string, acknowledgement: SharedAcknowledgement): void {
+    this.#withdrawn.add(keyOf(cluster, acknowledgement));
+    this.#options.collector.setSuppressions(cluster, this.of(cluster));
+  }
+
+  /** Returns the stored acknowledgements of all clusters, including withdrawn and expired ones. */
+  get storedAcknowledgements(): ReadonlyMap<string, readonly SharedAcknowledgement[]> {
+    return this.#acknowledgements;
+  }
+
+  dispose(): void {
+    this.#isDisposed = true;
+    this.#subscription.dispose();
+  }
+
+  async #read(): Promise<void> {
+    const { store, clock } = this.#options;
+    if (store === null || this.#isDisposed) return;
+    this.#acknowledgements = await store.acknowledgements.list(clock.now() - retentionMs);
+    this.#silences = await store.silences.listSilences();
+    this.#marks = await store.silences.listMarks();
+    const stored = new Set(
+      [...this.#acknowledgements].flatMap(([cluster, items]) => items.map((item) => keyOf(cluster, item))),
+    );
+    for (const key of this.#withdrawn) if (!stored.has(key)) this.#withdrawn.delete(key);
+  }
+
+  #publish(): void {
+    if (this.#isDisposed) return;
+    const { collector } = this.#options;
+    for (const { key } of collector.readers) collector.setSuppressions(key, this.of(key));
+  }
+
+  #reloadIfDue(): void {
+    const { clock, logger } = this.#options;
+    if (this.#pendingReloads > 0 || clock.monotonicMs() - this.#reloadedMs < reloadIntervalMs) return;
+    this.reload().catch((error: unknown) => logger.warn('could not read the silences', { error }));
+  }
+}
+
+/** Identifies an acknowledgement among those of all clusters and all times. */
+export function keyOf(cluster: string, { alarm, atMs }: SharedAcknowledgement): string {
+  return `${cluster} ${atMs} ${alarm}`;
+}
+
+function configuredMarks(cluster: ConfiguredCluster | undefined): OffMark[] {
+  const { nodes = [], storages = [] } = cluster?.intentionallyOff ?? {};
+  const toMarks = (type: OffMark['type'], names: readonly string[]): OffMark[] =>
+    [...new Set(names)].map((name) => ({
+      type,
+      name,
+      by: null,
+      atMs: null,
+      comment: null,
+      expiresAtMs: null,
+    }));
+  return [...toMarks('node', nodes), ...toMarks('storage', storages)];
+}

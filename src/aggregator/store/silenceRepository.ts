@@ -1,0 +1,104 @@
+import type { Kysely } from 'kysely';
+import type { OffMark, Silence } from '../../contract/model/acknowledgement.ts';
+import type { StoreSchema } from '../database/schema.ts';
+
+/** A mark that a user has set. */
+export type StoredOffMark = OffMark & { readonly by: string; readonly atMs: number };
+
+/** Stores silences, and the marks of nodes and storages as intentionally off. */
+export interface SilenceRepository {
+  /** Returns the silences by cluster key, oldest first. */
+  listSilences(): Promise<ReadonlyMap<string, readonly Silence[]>>;
+  addSilence(cluster: string, silence: Silence): Promise<void>;
+  /** Returns whether the silence existed. */
+  deleteSilence(cluster: string, id: string): Promise<boolean>;
+  /** Returns the marks by cluster key, oldest first. */
+  listMarks(): Promise<ReadonlyMap<string, readonly StoredOffMark[]>>;
+  /** Replaces an existing mark of the same object. */
+  saveMark(cluster: string, mark: StoredOffMark): Promise<void>;
+  /** Returns whether the mark existed. */
+  deleteMark(cluster: string, mark: Pick<OffMark, 'type' | 'name'>): Promise<boolean>;
+  /** Deletes the silences and marks that expired before a time. */
+  deleteExpired(beforeMs: number): Promise<void>;
+}
+
+/** Creates the repository for a database. */
+export function silenceRepository(db: Kysely<StoreSchema>): SilenceRepository {
+  return {
+    async listSilences() {
+      const rows = await db.selectFrom('silences').selectAll().orderBy('at_ms').orderBy('id').execute();
+      return byCluster(rows, ({ id, node, vmid, storage, kind, comment, ...row }) => ({
+        id,
+        node,
+        vmid,
+        storage,
+        kind,
+        by: row.actor,
+        atMs: row.at_ms,
+        comment,
+        startsAtMs: row.starts_at_ms,
+        expiresAtMs: row.expires_at_ms,
+      }));
+    },
+    async addSilence(cluster, { by, atMs, startsAtMs, expiresAtMs, ...columns }) {
+      const times = { at_ms: atMs, starts_at_ms: startsAtMs, expires_at_ms: expiresAtMs };
+      await db
+        .insertInto('silences')
+        .values({ cluster, actor: by, ...times, ...columns })
+        .execute();
+    },
+    async deleteSilence(cluster, id) {
+      const { numDeletedRows } = await db
+        .deleteFrom('silences')
+        .where('cluster', '=', cluster)
+        .where('id', '=', id)
+        .executeTakeFirst();
+      return numDeletedRows > 0n;
+    },
+    async listMarks() {
+      const rows = await db.selectFrom('off_marks').selectAll().orderBy('at_ms').orderBy('name').execute();
+      return byCluster(rows, ({ type, name, actor, comment, ...row }) => ({
+        type,
+        name,
+        by: actor,
+        atMs: row.at_ms,
+        comment,
+        expiresAtMs: row.expires_at_ms,
+      }));
+    },
+    async saveMark(cluster, { type, name, by, atMs, comment, expiresAtMs }) {
+      const columns = { actor: by, at_ms: atMs, comment, expires_at_ms: expiresAtMs };
+      await db
+        .insertInto('off_marks')
+        .values({ cluster, type, name, ...columns })
+        .onConflict((conflict) => conflict.columns(['cluster', 'type', 'name']).doUpdateSet(columns))
+        .execute();
+    },
+    async deleteMark(cluster, { type, name }) {
+      const { numDeletedRows } = await db
+        .deleteFrom('off_marks')
+        .where('cluster', '=', cluster)
+        .where('type', '=', type)
+        .where('name', '=', name)
+        .executeTakeFirst();
+      return numDeletedRows > 0n;
+    },
+    async deleteExpired(beforeMs) {
+      for (const table of ['silences', 'off_marks'] as const)
+        await db.deleteFrom(table).where('expires_at_ms', '<', beforeMs).execute();
+    },
+  };
+}
+
+function byCluster<Row extends { cluster: string }, Item>(
+  rows: readonly Row[],
+  toItem: (row: Row) => Item,
+): Map<string, Item[]> {
+  const lists = new Map<string, Item[]>();
+  for (const row of rows) {
+    const list = lists.get(row.cluster) ?? [];
+    list.push(toItem(row));
+    lists.set(row.cluster, list);
+  }
+  return lists;
+}

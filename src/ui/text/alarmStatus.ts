@@ -1,0 +1,46 @@
+import { formatDay, formatTime } from '../../base/formatTime.ts';
+import { plainText } from '../../base/text.ts';
+import { alarmSeverities } from '../../contract/model/fleetAlarm.ts';
+import type { Acknowledgement } from '../../domain/alarms/acknowledgement.ts';
+import type { Alarm } from '../../domain/alarms/alarm.ts';
+import { countBySeverity } from '../../domain/alarms/alarmProminence.ts';
+import { alarmStatusMessages as messages } from './alarmStatusMessages.ts';
+
+/** Formats the number of alarms of each severity that has any: "1 critical, 2 warnings". */
+export function severityCountsText(alarms: readonly Alarm[]): string {
+  const counts = countBySeverity(alarms);
+  return alarmSeverities
+    .flatMap((severity) => (counts[severity] === 0 ? [] : messages[severity]({ count: counts[severity] })))
+    .join(', ');
+}
+
+/** Describes who acknowledged or silenced an alarm, until when and why, as plain text. */
+export function acknowledgementText({
+  by: user,
+  atMs,
+  comment,
+  expiresAtMs,
+  silenceId,
+}: Acknowledgement): string {
+  const [open, limited] =
+    silenceId === undefined
+      ? [messages.acknowledged, messages.acknowledgedUntil]
+      : [messages.silenced, messages.silencedUntil];
+  const time = formatDayAndTime(atMs);
+  const text =
+    expiresAtMs === null
+      ? open({ user, time })
+      : limited({ user, time, until: formatDayAndTime(expiresAtMs) });
+  return comment === null ? text : `${text} ${messages.comment({ comment: plainText(comment, 300) })}`;
+}
+
+/** Counts the alarms that are acknowledged or silenced: "2 acknowledged". Returns `null` if there are none. */
+export function acknowledgedCountText(alarms: readonly Alarm[]): string | null {
+  const count = alarms.filter(({ acknowledged }) => acknowledged !== null).length;
+  return count === 0 ? null : messages.acknowledgedCount({ count });
+}
+
+/** Formats a time with its date, because an acknowledgement can last for weeks: "21 Nov 12:03". */
+export function formatDayAndTime(epochMs: number): string {
+  return `${formatDay(epochMs)} ${formatTime(epochMs)}`;
+}
