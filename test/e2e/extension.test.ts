@@ -12,6 +12,7 @@ import { settingProblemMessages } from '../../src/extension/settings/settingProb
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
 import { haStatusMessages } from '../../src/ui/haStatus/haStatusMessages.ts';
 import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
+import { alarmStatusMessages } from '../../src/ui/text/alarmStatusMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { recordedStateMessages } from '../../src/ui/timeline/recordedStateMessages.ts';
 import { timelinePageMessages } from '../../src/ui/timeline/timelinePageMessages.ts';
@@ -232,9 +233,7 @@ describe('the extension in a workbench', function () {
 
   it('shows in the status bar that the alarm about a rule is acknowledged', async () => {
     await workbench.runCommand('Proxbox: Acknowledge');
-    await waitForStatus(
-      new RegExp(`${statusBarMessages.acknowledged()} · ${withCluster('prod', ignoredRule).source}`),
-    );
+    await waitForStatus(messagePattern(alarmStatusMessages.acknowledgedCount, { count: 1 }));
     await workbench.screenshot('acknowledged');
   });
 

@@ -1,10 +1,11 @@
+import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
 import { extensionMessages } from '../../src/extension/extensionMessages.ts';
-import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
+import { alarmStatusMessages } from '../../src/ui/text/alarmStatusMessages.ts';
 import { inOrder, quorateText, startsWith } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { access, eventually, setConnections } from './support/access.ts';
@@ -109,7 +110,7 @@ describe('the status bar item in a real extension host', () => {
     await waitForText(startsWith(`$(pass) ${quorateText(3)}`));
   });
 
-  it('turns red without quorum, and keeps only the text after acknowledgment', async () => {
+  it('turns red without quorum, and stays red after acknowledgment', async () => {
     const { world } = simulated.simulator;
     const names = simulated.simulator.clusters[0]?.nodes.slice(1) ?? [];
     const setPower = (on: boolean): void =>
@@ -120,16 +121,12 @@ describe('the status bar item in a real extension host', () => {
     await waitForText(startsWith(`$(error) lab: ${quorumAlarmMessages.noQuorum()}`, '1/3'));
     const background = (): string | undefined => parts.quorumItem.visibleItem?.backgroundColor?.id;
     assert.equal(background(), 'statusBarItem.errorBackground');
-    await vscode.commands.executeCommand('proxbox.quorum.acknowledge');
-    await eventually(
-      'the background to go',
-      () => (background() === undefined ? true : undefined),
-      background,
+    const [alarm] = parts.services.model.alarms.all();
+    await vscode.commands.executeCommand('proxbox.quorum.acknowledge', { id: alarm?.id, comment: 'Known' });
+    await waitForText(
+      inOrder(quorumAlarmMessages.noQuorum(), '1/3', alarmStatusMessages.acknowledgedCount({ count: 1 })),
     );
-    assert.match(
-      text() ?? '',
-      inOrder(statusBarMessages.acknowledged(), quorumAlarmMessages.noQuorum(), '1/3'),
-    );
+    assert.equal(background(), 'statusBarItem.errorBackground');
     setPower(true);
   });
 });

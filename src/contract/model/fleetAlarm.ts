@@ -20,6 +20,8 @@ export const alarmAcknowledgementSchema = z.object({
   comment: lenientText,
   /** `null` if it lasts as long as the alarm. */
   expiresAtMs: lenientNumber,
+  /** Set if a silence covers the alarm. */
+  silenceId: z.string().optional().catch(undefined),
 });
 export type AlarmAcknowledgement = z.infer<typeof alarmAcknowledgementSchema>;
 

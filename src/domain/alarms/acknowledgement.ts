@@ -10,7 +10,7 @@ export interface Acknowledgement {
   /** `null` if it has no time limit. */
   readonly expiresAtMs: number | null;
   /** Set if a silence covers the alarm. */
-  readonly silenceId?: string;
+  readonly silenceId?: string | undefined;
 }
 
 /** An alarm at one point in time. `Guest` identifies a guest. */

@@ -1,3 +1,4 @@
+import { failedNodes, isNextFailureRelevant } from './failedNodes.ts';
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import { type AlarmKind, alarmKind, isAlarmKind } from './alarmKinds.ts';
 import type { AlarmSource } from './alarmSource.ts';
@@ -28,7 +29,7 @@ const placementSections = [...guestSections, 'haRules', 'haGroups'] as const;
 const defaultInputs: AlarmInputs = { sections: guestSections };
 
 const areAllNodesOnline = ({ source, clusterId }: InputContext): boolean =>
-  source.offlineNodes(clusterId).length === 0;
+  failedNodes(source, clusterId).length === 0;
 const areBackupsKnown = ({ cluster }: InputContext): boolean => cluster.failedBackups !== null;
 
 /** The kinds whose inputs differ from {@link defaultInputs}. */
@@ -68,7 +69,7 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
     sections: placementSections,
     isKnown: (context) => {
       const { source, clusterId, cluster, isPredictionPending } = context;
-      if (isPredictionPending || !areAllNodesOnline(context)) return false;
+      if (isPredictionPending || !isNextFailureRelevant(source, clusterId)) return false;
       if (cluster.fencing.state === 'disarmed' || cluster.fencing.state === 'disarming') return false;
       const tolerance = source.failureTolerance(clusterId);
       return tolerance === undefined ? cluster.mode === 'standalone' : tolerance.tone !== 'unknown';

@@ -1,6 +1,7 @@
 import { alarmSeverities } from '../../contract/model/fleetAlarm.ts';
 import { type Alarm, severityOf } from './alarm.ts';
 import { alarmKind, alarmKinds } from './alarmKinds.ts';
+import { needsAttention } from './alarmProminence.ts';
 
 /** The order of alarms and of the clusters that have them. It never depends on acknowledgements. */
 
@@ -47,7 +48,7 @@ export function sortAlarms(
 
 /**
  * Sorts clusters for display: real ones before simulated ones, then by their most urgent alarm, then by their number
- * of guests down. Informational alarms are ignored. The sort is stable.
+ * of guests down. Alarms that do not color the cluster are ignored. The sort is stable.
  *
  * @param alarmsOf returns the sorted alarms of a cluster.
  */
@@ -56,7 +57,7 @@ export function sortClusters<
 >(entries: readonly Entry[], alarmsOf: (clusterId: string) => readonly Alarm[]): Entry[] {
   return entries
     .map((entry) => {
-      const alarms = alarmsOf(entry.id).filter((alarm) => severityOf(alarm) !== 'info');
+      const alarms = alarmsOf(entry.id).filter(needsAttention);
       return {
         entry,
         isSimulated: entry.connection.kind === 'demo',

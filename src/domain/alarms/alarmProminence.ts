@@ -1,11 +1,22 @@
 import type { AlarmSeverity } from '../../contract/model/fleetAlarm.ts';
+import type { Tone } from '../../contract/stateView.ts';
 import { type Alarm, isPersistent, severityOf } from './alarm.ts';
+import { alarmKind } from './alarmKinds.ts';
 
 /** Decides how prominently alarms are shown. Acknowledgements play no part in it. */
 
-/** Whether an alarm colors its cluster. Informational alarms are only listed and counted. */
+/**
+ * Whether an alarm colors its cluster. Informational alarms are only listed and counted, except for planned outages,
+ * because a cluster must not be green while guests are down.
+ */
 export function needsAttention(alarm: Alarm): boolean {
-  return severityOf(alarm) !== 'info';
+  return severityOf(alarm) !== 'info' || alarmKind(alarm.kind).hasGuestsDown === true;
+}
+
+/** Returns the color of an alarm. Informational alarms never have the color of a problem. */
+export function toneOfAlarm(alarm: Alarm): Tone {
+  if (severityOf(alarm) !== 'info') return alarm.tone;
+  return needsAttention(alarm) ? 'held' : 'calm';
 }
 
 /** Whether an alarm can be the headline of a row, a page or the status bar. */

@@ -1,3 +1,4 @@
+import { failedNodes } from './failedNodes.ts';
 import { plainText } from '../../base/text.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import { type Alarm, clusterAlarm } from './alarm.ts';
@@ -64,7 +65,7 @@ export function localConnectivityAlarms(source: AlarmSource, entry: ClusterEntry
 
 function ruleInput(source: AlarmSource, entry: ClusterEntry, nowMs: number): AlarmContext | undefined {
   const context = source.errors.attempt(entry.id, 'context', () => source.context(entry.id, nowMs));
-  const hasOfflineNodes = source.offlineNodes(entry.id).length > 0;
+  const hasOfflineNodes = failedNodes(source, entry.id).length > 0;
   return context && { source, entry, context, hasOfflineNodes, nowMs };
 }
 

@@ -13,7 +13,7 @@ import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { expectedGuests } from './expectedGuests.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
-import { affectedGuests, describeGuestsDown, offlineNodeGuests } from './offlineNodeGuests.ts';
+import { affectedGuests, describeGuestsDown, isHarmlessOutage, offlineNodeGuests } from './offlineNodeGuests.ts';
 import { describeRecovery } from './recoveryText.ts';
 
 /**
@@ -26,7 +26,7 @@ export function nodeAlarms(input: AlarmContext): Alarm[] {
     const node = source.node(id);
     const outage = source.outageOf(id);
     if (node === undefined || outage === undefined || isNodeOffline(node) !== true) return [];
-    return isRemoved(input, node) || isOutagePlanned(outage, nowMs)
+    return isRemoved(input, node) || isHarmlessOutage(input, node.name) || isOutagePlanned(outage, nowMs)
       ? []
       : [offlineNodeAlarm(input, id, node, outage)];
   });

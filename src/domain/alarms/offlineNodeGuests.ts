@@ -1,3 +1,4 @@
+import { offMarkOf } from '../model/intentionallyOff.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
@@ -24,6 +25,11 @@ export interface OfflineNodeGuests extends RecoveryStatus {
   readonly unknown: readonly AlarmGuest[];
   /** Whether HA still has to recover a resource from these nodes. */
   readonly isWaiting: boolean;
+}
+
+/** Whether an offline node is marked as intentionally off, and none of its guests is known to be down. */
+export function isHarmlessOutage(input: AlarmContext, name: string): boolean {
+  return offMarkOf(input.entry.record, 'node', name) !== undefined && offlineNodeGuests(input, [name]).down.length === 0;
 }
 
 /** Collects the guests of the named nodes and their predicted outcomes. Nodes that are online are skipped. */

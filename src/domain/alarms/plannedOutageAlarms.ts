@@ -1,3 +1,4 @@
+import { intentionallyOffMessages } from '../states/intentionallyOffMessages.ts';
 import { formatNameList } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { timedText } from '../../contract/timedText.ts';
@@ -17,7 +18,7 @@ import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { toAlarmGuests } from './guestNames.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
-import { affectedGuests, describeGuestsDown, offlineNodeGuests } from './offlineNodeGuests.ts';
+import { affectedGuests, describeGuestsDown, isHarmlessOutage, offlineNodeGuests } from './offlineNodeGuests.ts';
 import { describeRecovery } from './recoveryText.ts';
 
 const maxNames = 3;
@@ -52,6 +53,7 @@ export function plannedOutageAlarms(input: AlarmContext): Alarm[] {
 function phaseDetails(input: AlarmContext, id: string, node: ClusterNode): PhaseDetails | null {
   const { source, nowMs } = input;
   const [outage, shutdown, returned] = [source.outageOf(id), source.nodeShutdown(id), source.returnOf(id)];
+  if (outage !== undefined && isHarmlessOutage(input, node.name)) return intentionallyOffDetails(input, node);
   if (outage !== undefined)
     return isOutagePlanned(outage, nowMs) && node.haState !== 'gone'
       ? offlineDetails(input, id, node, outage)
@@ -136,6 +138,23 @@ function offlineDetails(
     guests: affectedGuests(affected),
     namesAllGuests: down.length <= maxNames && unknown.length + moved.starting === 0 && outcomes !== null,
     actions: [operationButton('wake_node', [id])],
+  };
+}
+
+/** A node that is intentionally off has an alarm only if it has guests that may have been running. */
+function intentionallyOffDetails(input: AlarmContext, node: ClusterNode): PhaseDetails | null {
+  const affected = offlineNodeGuests(input, [node.name]);
+  const guests = affectedGuests(affected);
+  if (guests.length === 0) return null;
+  return {
+    tone: 'warn',
+    icon: 'circle-slash',
+    condition: intentionallyOffMessages.condition,
+    impact: describeGuestsDown(input, affected),
+    explanation: intentionallyOffMessages.unknownGuestsExplanation({ names: namesText(guests) }),
+    nextStep: intentionallyOffMessages.unknownGuestsNextStep(),
+    namesAllGuests: guests.length <= maxNames,
+    guests,
   };
 }
 

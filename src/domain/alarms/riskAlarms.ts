@@ -1,3 +1,4 @@
+import { isNextFailureRelevant } from './failedNodes.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { Finding, FindingCode } from '../../ha/checks/finding.ts';
@@ -128,10 +129,10 @@ const placementFindings: ReadonlySet<FindingCode> = new Set([
   'not-on-best-node',
 ]);
 
-/** Returns the alarm for a cluster that cannot tolerate a node failure. It is suppressed while a node is offline. */
-function failureToleranceAlarms({ source, entry, hasOfflineNodes }: AlarmContext): Alarm[] {
+/** Returns the alarm for a cluster that cannot tolerate a node failure. It is suppressed during a node outage. */
+function failureToleranceAlarms({ source, entry }: AlarmContext): Alarm[] {
   const tolerance = source.failureTolerance(entry.id);
-  if (tolerance === undefined || !isProblemTone(tolerance.tone) || hasOfflineNodes) return [];
+  if (tolerance === undefined || !isProblemTone(tolerance.tone) || !isNextFailureRelevant(source, entry.id)) return [];
   if (entry.record.fencing.state === 'disarmed' || entry.record.fencing.state === 'disarming') return [];
   return [
     clusterAlarm(entry, {

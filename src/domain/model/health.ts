@@ -1,3 +1,5 @@
+import { intentionallyOffMessages } from '../states/intentionallyOffMessages.ts';
+import { isIntentionallyOffState } from '../states/intentionallyOffStates.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
@@ -62,6 +64,7 @@ export interface NodeHealthContext extends LrmContext {
   readonly isLrmReported: boolean;
   readonly drain: DrainProgress | null;
   readonly unmanaged: number;
+  readonly isIntentionallyOff?: boolean;
   readonly shutdown?: ShutdownMode | null;
   /** Whether the node has just booted or rejoined its cluster. */
   readonly isStarting?: boolean;
@@ -110,6 +113,7 @@ const noLrmStatusState = stateView(
 );
 
 function nodeCategory(node: ClusterNode, state: StateView): string | null {
+  if (isIntentionallyOffState(state)) return intentionallyOffMessages.condition();
   if (node.haState === 'fence') return rollUpMessages.beingFenced();
   if (isRejoiningHa(node)) return rollUpMessages.rejoining();
   if (isInMaintenance(node) === true) {

@@ -1,3 +1,5 @@
+import { isNodeIntentionallyOff, mayStorageBeOff } from './intentionallyOff.ts';
+import { isIntentionallyOffState } from '../states/intentionallyOffStates.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
@@ -36,6 +38,7 @@ export function nodeHealth(
     // Counted only in maintenance mode, because an active node has many resources.
     pendingResources:
       isInMaintenance(node) === true ? model.index(clusterId).pendingResourcesOn(node.name) : null,
+    isIntentionallyOff: isNodeIntentionallyOff(model, clusterId, node.name, outage),
     drain: model.drain(id) ?? null,
     shutdown: model.shutdownOf(clusterId, node.name),
     isStarting: isStarting(model.returnOf(id), nowMs),
@@ -107,6 +110,8 @@ export function recordHealth(
       ),
       startingNodes: nodesWhere((node) => node?.uptimeS == null || node.uptimeS < storageGraceS),
       thresholds: model.cluster(clusterId)?.thresholds ?? defaultThresholds,
+      mayBeOff: mayStorageBeOff(model, clusterId, storage),
+      areNodesOff: storage.nodes.length > 0 && storage.nodes.every((name) => isIntentionallyOffState(model.index(clusterId).health(model.nodeId(clusterId, name))?.state)),
     });
   }
   if (id.startsWith('rule:')) {

@@ -1,6 +1,5 @@
-import type { Alarm } from '../alarms/alarm.ts';
+import { type Alarm, severityOf } from '../alarms/alarm.ts';
 import { alarmKind, causesNotification } from '../alarms/alarmKinds.ts';
-import { needsAttention } from '../alarms/alarmProminence.ts';
 import type { NotificationSettings, TransitionName } from './notificationTypes.ts';
 
 /** An active condition that causes a notification once it has lasted long enough. */
@@ -19,7 +18,8 @@ export function notifiableConditions(
 ): NotifiableCondition[] {
   return alarms.flatMap((alarm): NotifiableCondition[] => {
     const transition = alarm.kind;
-    if (!causesNotification(transition) || !needsAttention(alarm) || alarm.acknowledged !== null) return [];
+    if (!causesNotification(transition) || severityOf(alarm) === 'info' || alarm.acknowledged !== null)
+      return [];
     const ageMs = alarm.sinceMs === null ? null : nowMs - alarm.sinceMs;
     if (transition === 'resourceStuck' && ageMs !== null && ageMs < settings.stuckAfterMs) return [];
     const started =

@@ -1,3 +1,5 @@
+import { intentionallyOffMessages } from './intentionallyOffMessages.ts';
+import { intentionallyOffState } from './intentionallyOffStates.ts';
 import { isChangeTimeKnown } from '../../contract/model/changeTime.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
@@ -19,6 +21,8 @@ export type ShutdownMode = 'failover' | 'freeze';
 export interface NodeContext {
   /** Set while the node is offline as planned, after a clean shutdown or in maintenance mode. */
   readonly shutdown?: ShutdownMode | null;
+  /** Whether the node is offline as its mark allows, with no guest down. */
+  readonly isIntentionallyOff?: boolean;
   /** The number of HA resources that the CRM still places on this node. */
   readonly resources: number;
   /** How many of those a drain is waiting for; `null` if not reported. Needed only in maintenance mode. */
@@ -72,6 +76,7 @@ export function isOutageStartKnown({
 /** Returns the state of a node, combining its cluster membership and its HA status. */
 export function nodeState(node: ClusterNode, context: NodeContext): StateView {
   const sinceMs = node.lostSinceMs === null ? null : node.lostSinceMs + context.clockOffsetMs;
+  if (context.isIntentionallyOff === true) return intentionallyOffState(intentionallyOffMessages.nodeExplanation());
   if (node.haState === 'fence') {
     return stateView(
       messages.beingFenced,

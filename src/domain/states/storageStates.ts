@@ -1,3 +1,5 @@
+import { intentionallyOffMessages } from './intentionallyOffMessages.ts';
+import { intentionallyOffState } from './intentionallyOffStates.ts';
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
@@ -14,14 +16,19 @@ export interface StorageContext {
   /** Nodes that have just started and may not have checked their storages yet. */
   readonly startingNodes: ReadonlySet<string>;
   readonly thresholds: Thresholds;
+  /** Whether the storage is marked as intentionally off, and no running guest depends on it. */
+  readonly mayBeOff?: boolean;
+  /** Whether all of its nodes are intentionally off. */
+  readonly areNodesOff?: boolean;
 }
 
 /** Returns the state of a storage: its usage, and whether its nodes can reach it. */
 export function storageState(
   storage: ClusterStorage,
-  { offlineNodes, startingNodes, thresholds }: StorageContext,
+  { offlineNodes, startingNodes, thresholds, mayBeOff = false, areNodesOff = false }: StorageContext,
 ): StateView {
   const { nodes, silentNodes, usedRatio } = storage;
+  if (areNodesOff) return intentionallyOffState(intentionallyOffMessages.storageNodesExplanation());
   if (nodes.length > 0 && nodes.every((node) => offlineNodes.has(node)))
     return notReportedState(messages.nodesOffline({ count: nodes.length }));
   const level = usageLevel(usedRatio, thresholds.storage);
@@ -34,6 +41,7 @@ export function storageState(
       messages.fullNextStep(),
     );
   const unreported = silentNodes.filter((node) => !offlineNodes.has(node));
+  if (mayBeOff && unreported.length > 0) return intentionallyOffState(intentionallyOffMessages.storageExplanation());
   const unavailable = unreported.filter((node) => !startingNodes.has(node));
   const names = plainText((unavailable.length > 0 ? unavailable : unreported).join(', '), 80);
   if (unavailable.length > 0)
@@ -42,7 +50,7 @@ export function storageState(
       storage.node === null ? messages.unavailableOn.message({ nodes: names }) : messages.unavailable,
       'warn',
       'debug-disconnect',
-      messages.unavailableExplanation(),
+      unavailableExplanation(storage),
       messages.unavailableNextStep(),
     );
   if (unreported.length > 0)
@@ -54,6 +62,11 @@ export function storageState(
     'database',
     messages.usedExplanation(),
   );
+}
+
+function unavailableExplanation(storage: ClusterStorage): string {
+  if (mayHoldDisks(storage)) return messages.unavailableExplanation();
+  return storage.content.includes('backup') ? messages.unavailableBackupsExplanation() : messages.unavailableFilesExplanation();
 }
 
 function fullExplanation(storage: ClusterStorage, isFull: boolean): string {

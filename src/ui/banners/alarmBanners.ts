@@ -2,7 +2,7 @@ import type { ActionButton, Banner, PageAction } from '../../contract/panels.ts'
 import { timedText } from '../../contract/timedText.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { canBeHeadline, needsAttention } from '../../domain/alarms/alarmProminence.ts';
+import { canBeHeadline, needsAttention, toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
 import { headlineWithAge, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { describeMissingSections } from '../../domain/model/missingSections.ts';
@@ -110,7 +110,7 @@ function dedupeDisabledReasons(banners: readonly Banner[]): Banner[] {
  * @param includeCluster whether to name the cluster; a single-cluster page already has the name in its title.
  */
 export function alarmBanner(model: FleetModel, alarm: Alarm, includeCluster = true): Banner {
-  const { id, tone, icon, sinceMs, explanation, nextStep, guests, actions, acknowledged } = alarm;
+  const { id, icon, sinceMs, explanation, nextStep, guests, actions, acknowledged } = alarm;
   // The guest that the alarm is about already appears in the headline and has a button.
   const named = guests.filter((guest) => guest.id !== alarm.recordId).slice(0, maxNamedGuests);
   const acknowledgement = acknowledged === null ? '' : ` ${acknowledgementText(acknowledged)}`;
@@ -119,7 +119,7 @@ export function alarmBanner(model: FleetModel, alarm: Alarm, includeCluster = tr
     includeCluster || alarm.subject === null ? headlineWithCluster(model, alarm, headline) : headline;
   return {
     id,
-    tone: needsAttention(alarm) ? tone : 'calm',
+    tone: toneOfAlarm(alarm),
     icon,
     what: withCluster(staticHeadline(alarm)),
     ...(sinceMs === null

@@ -1,6 +1,6 @@
 import type { Card, Fact } from '../../contract/panels.ts';
 import { type StateView, type Tone, toneRank } from '../../contract/stateView.ts';
-import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
+import { needsAttention, toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
 import { alarmHeadline } from '../../domain/alarms/alarmText.ts';
 import { clusterCapacity, cpuText, freeCapacityText } from '../../domain/fleet/clusterCapacity.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
@@ -282,7 +282,7 @@ function alarmsCard(
   return {
     id: 'attention',
     title,
-    state: stateView(label, worst.tone, toneIcons[worst.tone], overall.explanation),
+    state: stateView(label, toneOfAlarm(worst), toneIcons[toneOfAlarm(worst)], overall.explanation),
     facts,
   };
 }

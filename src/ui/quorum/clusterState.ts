@@ -1,6 +1,6 @@
 import type { StateView } from '../../contract/stateView.ts';
 import { toneRank } from '../../contract/stateView.ts';
-import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
+import { needsAttention, toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
@@ -20,8 +20,8 @@ export function clusterState(model: FleetModel, context: ClusterContext, cluster
   if (alarm !== undefined)
     return {
       ...base,
-      tone: alarm.tone,
-      icon: rollUpIcon(alarm.tone) ?? alarm.icon,
+      tone: toneOfAlarm(alarm),
+      icon: rollUpIcon(toneOfAlarm(alarm)) ?? alarm.icon,
       explanation: `${staticHeadline(alarm)}. ${alarm.explanation}${missingDataText === undefined ? '' : ` ${missingDataText}`}`,
       nextStep: alarm.nextStep,
     };

@@ -147,7 +147,7 @@ function withRisks(label: Label, alarms: readonly Alarm[]): Label {
   const counts = severityCountsText(alarms);
   return {
     ...label,
-    text: `${label.text.replace(/^\$\((pass|check)\)/, () => '$(warning)')} · ${counts}`,
+    text: `${label.text.replace('$(pass)', '$(warning)')} · ${counts}`,
     accessibleLabel: `${label.accessibleLabel}, ${counts}`,
   };
 }

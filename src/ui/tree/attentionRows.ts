@@ -1,5 +1,5 @@
 import type { Alarm } from '../../domain/alarms/alarm.ts';
-import { canBeHeadline, needsAttention } from '../../domain/alarms/alarmProminence.ts';
+import { canBeHeadline, needsAttention, toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
 import { leadingAlarms, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { failoverCountdowns, failoverOf } from '../../domain/alarms/failover.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -36,6 +36,7 @@ export function attentionRow(
  * backup.
  */
 function withAlarm({ row }: RenderedRow, alarm: Alarm): RenderedRow {
+  const tone = toneOfAlarm(alarm);
   // Omit the subject if it is the record itself, whose name is already the label.
   const description = staticHeadline({
     ...alarm,
@@ -47,9 +48,9 @@ function withAlarm({ row }: RenderedRow, alarm: Alarm): RenderedRow {
       ...row,
       description,
       icon: alarm.icon,
-      tone: alarm.tone,
-      badgeLetter: badgeLetter(alarm.tone, false),
-      accessibleLabel: accessibleText([row.label, description, toneLabels[alarm.tone]]),
+      tone,
+      badgeLetter: badgeLetter(tone, false),
+      accessibleLabel: accessibleText([row.label, description, toneLabels[tone]]),
     },
   };
 }

@@ -1,3 +1,4 @@
+import { offMarkOf } from '../../domain/model/intentionallyOff.ts';
 import { formatPercent } from '../../base/format.ts';
 import {
   type Failover,
@@ -7,7 +8,7 @@ import {
   isCountdownActive,
 } from '../../domain/alarms/failover.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
-import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { haManagedState } from '../../domain/states/guestStates.ts';
 import { differsFromRequested, requestedStateOf } from '../../domain/states/haResourceStates.ts';
 import { lrmState } from '../../domain/states/haStackStates.ts';
@@ -84,6 +85,11 @@ function memberBase(model: FleetModel, recordId: string, { rowId, clusterId }: M
   };
 }
 
+/** Returns the context tag of a node or storage that is marked as intentionally off. */
+function markTag({ record }: Pick<ClusterEntry, 'record'>, type: 'node' | 'storage', name: string): string {
+  return offMarkOf(record, type, name) === undefined ? '' : '+markedOff';
+}
+
 function nodeRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
   const node = model.node(id);
   const base = memberBase(model, id, location);
@@ -130,7 +136,7 @@ function nodeRow(model: FleetModel, id: string, location: MemberLocation): Rende
       ...base.parts,
       label: nameText(node.name),
       facts,
-      contextValue: `node${isOffline ? '+lost' : ''}${maintenanceTag}${base.demo}${hiddenTreeTags(disabledTags(model, id))}`,
+      contextValue: `node${isOffline ? '+lost' : ''}${maintenanceTag}${markTag(entry, 'node', node.name)}${base.demo}${hiddenTreeTags(disabledTags(model, id))}`,
       kindLabel: commonMessages.node(),
       open: { kind: 'haStatus', clusterId: location.clusterId },
     }),
@@ -218,7 +224,7 @@ function storageRow(model: FleetModel, id: string, location: MemberLocation): Re
         formatFreeSpace(storage),
         storage.node === null ? treeMessages.shared() : null,
       ],
-      contextValue: `storage${base.demo}`,
+      contextValue: `storage${markTag(base.entry, 'storage', storage.name)}${base.demo}`,
       kindLabel: commonMessages.storage(),
       open: { kind: 'command', command: 'proxbox.cluster.capacity', argument: id },
     }),

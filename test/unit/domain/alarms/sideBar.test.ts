@@ -104,12 +104,14 @@ describe('alarms in the side bar', () => {
     );
   });
 
-  it('stay hidden once acknowledged, until a storage warning becomes critical', async () => {
+  it('stay visible once acknowledged, and are no longer acknowledged when they become critical', async () => {
     await fixture.change({}, { storages: [{ ...full, usedRatio: 0.9 }] });
     fixture.model.alarms.acknowledgements.add(fixture.alarms(), 'mira', fixture.clock.now());
     await fixture.change({}, { storages: [{ ...full, usedRatio: 0.92 }] });
-    assert.equal(alarmSummary(fixture.model), '');
+    assert.equal(fixture.alarms()[0]?.acknowledged?.by, 'mira');
+    assert.notEqual(alarmSummary(fixture.model), '');
     await fixture.change({}, { storages: [full] });
+    assert.equal(fixture.alarms()[0]?.acknowledged, null);
     assert.match(
       alarmSummary(fixture.model),
       summaryOf(ceph, messagePattern(storageStateMessages.fullDisksExplanation)),
@@ -174,7 +176,7 @@ describe('alarms in the side bar', () => {
     );
   });
 
-  it('show no banner for a node behind a partition until the partition is acknowledged', async () => {
+  it('show no banner for a node behind a partition, even if the partition is acknowledged', async () => {
     const view = (node: string, quorate: boolean) => buildQuorumView(node, quorate, fixture.clock.now());
     await fixture.change(
       { quorum: { state: 'split', views: [view('pve1', true), view('pve2', false)] } },
@@ -190,7 +192,7 @@ describe('alarms in the side bar', () => {
     assert.deepEqual(lostOnPage(), ['pve3']);
     model.alarms.acknowledgements.add(model.alarms.all().slice(0, 1), 'mira', fixture.clock.now());
     await fixture.clock.advance(300);
-    assert.deepEqual(lostOnPage(), ['pve2', 'pve3']);
+    assert.deepEqual(lostOnPage(), ['pve3']);
   });
 
   it('list the previous alarms of a cluster that has become unreachable', async () => {

@@ -26,6 +26,7 @@ import { bannerMessages } from '../../../../src/ui/banners/bannerMessages.ts';
 import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts';
 import { haStatusMessages } from '../../../../src/ui/haStatus/haStatusMessages.ts';
 import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
+import { alarmStatusMessages } from '../../../../src/ui/text/alarmStatusMessages.ts';
 import { clusterLabelMessages } from '../../../../src/ui/text/clusterLabelMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import {
@@ -318,21 +319,20 @@ describe('HA status page', () => {
     assert.ok(model.header.cardGroups[0]?.cards.every(({ id }) => id !== 'attention'));
   });
 
-  it('lists persistent warnings after active alarms, each with a button', () => {
+  it('lists informational alarms after active alarms, each with a button', () => {
     const fleet = buildFleet();
     const paused = { ...fleet, guests: [buildGuest(105, { name: 'debug-vm', status: 'paused' })] };
+    const oneInfo = bannerMessages.minorAlarms({ counts: alarmStatusMessages.info({ count: 1 }) });
     const quiet = page(paused).header.banners;
     const warnings = headline(guestAlarmMessages.paused(), { subject: 'debug-vm' });
     assert.deepEqual(
-      quiet.map(({ what, why }) => `${what} ${why}`),
-      [
-        `${bannerMessages.allClear()} ${bannerMessages.warnings()} ${bannerMessages.warningList({ warnings })}`,
-      ],
+      quiet.map(({ tone, what, why }) => [tone, what, why]),
+      [['ok', bannerMessages.onlyInformation(), `${oneInfo} ${bannerMessages.warningList({ warnings })}`]],
     );
     const lost = page({ ...paused, nodes: [buildNode('pve1'), buildOfflineNode('pve3', builtAtMs)] });
     assert.deepEqual(
       lost.header.banners.map(({ what }) => what),
-      [offlineHeadline('pve3', 0), bannerMessages.warnings()],
+      [offlineHeadline('pve3', 0), oneInfo],
     );
     for (const [button] of [quiet[0]?.buttons ?? [], lost.header.banners[1]?.buttons ?? []])
       assert.deepEqual(button, {

@@ -13,6 +13,7 @@ import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMe
 import type { ConnectionState } from '../../../../src/domain/store/fleetSource.ts';
 import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
 import { statusBarMessages } from '../../../../src/ui/quorum/statusBarMessages.ts';
+import { alarmStatusMessages } from '../../../../src/ui/text/alarmStatusMessages.ts';
 import {
   buildCluster,
   buildError,
@@ -67,7 +68,6 @@ const twoClusters = (name: string, margin: string): string =>
   facts(statusBarMessages.clusterCount({ count: 2 }), `${name}: ${margin}`);
 const guestsUnknown = { cluster: 'prod', impact: connectivityAlarmMessages.guestsUnknown({ count: 3 }) };
 const notMonitored = { cluster: 'server', impact: connectivityAlarmMessages.clustersNotMonitored() };
-const acknowledgedPrefix = `$(bell-slash) ${statusBarMessages.acknowledged()} ·`;
 
 describe('quorum in the status bar', () => {
   const lost = {
@@ -310,19 +310,18 @@ describe('quorum in the status bar', () => {
     assert.deepEqual(seen, ['f-none', 'e-split', 'c-stale', 'd-unknown', 'b-disarmed', 'a-margin']);
   });
 
-  it('drops the background of an acknowledged alarm until more guests are affected', async () => {
+  it('keeps its color and headline when an alarm is acknowledged, and shows the comment as text', () => {
     const fixture = openModel({ server: lost });
     const summary = () => summarizeQuorum(fixture.model, fixture.clock.now());
     const first = summary();
-    fixture.model.alarms.acknowledgements.add(fixture.model.alarms.all(), 'mira', fixture.clock.now());
+    const { alarms } = fixture.model;
+    alarms.acknowledgements.add(alarms.all(), 'mira', fixture.clock.now(), { comment: 'PSU [x](command:y)' });
     assert.deepEqual(
-      [first.background, summary().background, summary().text],
-      ['error', 'none', first.text.replace('$(debug-disconnect)', acknowledgedPrefix)],
+      [summary().background, summary().text],
+      ['error', facts(first.text, alarmStatusMessages.acknowledgedCount({ count: 1 }))],
     );
-    assert.match(
-      summary().tooltipMarkdown,
-      messagePattern(statusBarMessages.acknowledgedBy, { user: 'mira' }),
-    );
+    assert.match(summary().tooltipMarkdown, /mira.*PSU/);
+    assert.ok(!summary().tooltipMarkdown.includes('[x](command:y)'));
     onlyConnection(fixture).change({ guests: [buildGuest(109, { node: 'pve2' })] });
     assert.deepEqual(
       [summary().background, summary().text],
@@ -330,21 +329,13 @@ describe('quorum in the status bar', () => {
     );
   });
 
-  it('marks an acknowledged alarm even if it has no background or no cluster', () => {
-    const expiring = fleets(['prod', { certificateEndMs: builtAtMs + 3_600_000 }]);
-    for (const [records, background] of [
-      [expiring, 'none'],
-      [null, 'error'],
-    ] as const) {
-      const fixture = openModel({ server: records });
-      if (records === null) onlyConnection(fixture).setState(waiting({ code: 'unauthorized' }));
-      const summary = () => summarizeQuorum(fixture.model, fixture.clock.now());
-      assert.equal(summary().background, background);
-      fixture.model.alarms.acknowledgements.add(fixture.model.alarms.all(), 'mira', fixture.clock.now());
-      assert.equal(summary().background, 'none');
-      assertStartsWith(summary().text, `${acknowledgedPrefix} `);
-      assert.match(summary().accessibleLabel, messagePattern(statusBarMessages.accessibleAcknowledgedAlarm));
-    }
+  it('keeps the color of an acknowledged alarm that has no cluster', () => {
+    const fixture = openModel({ server: null });
+    onlyConnection(fixture).setState(waiting({ code: 'unauthorized' }));
+    fixture.model.alarms.acknowledgements.add(fixture.model.alarms.all(), 'mira', fixture.clock.now());
+    const { background, text } = summarizeQuorum(fixture.model, fixture.clock.now());
+    assert.equal(background, 'error');
+    assert.ok(text.endsWith(alarmStatusMessages.acknowledgedCount({ count: 1 })), text);
   });
 
   it('keeps its accessible label while only the elapsed time changes', async () => {

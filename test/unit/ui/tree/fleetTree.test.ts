@@ -278,6 +278,7 @@ describe('clusters tree', () => {
           age: '<1m',
           impact: guestAlarmMessages.inErrorImpact(),
         }),
+        treeMessages.moreAlarms({ count: 1 }),
         quorateLabel(),
       ),
     );

@@ -1,0 +1,45 @@
+import type { OffMark } from '../../contract/model/acknowledgement.ts';
+import type { Cluster } from '../../contract/model/cluster.ts';
+import type { ClusterStorage } from '../../contract/model/storage.ts';
+import { inactiveStatusOf } from '../states/guestStates.ts';
+import { isRecoverable } from '../states/haResourceStates.ts';
+import type { JoinedRecords } from './joinedRecords.ts';
+import type { NodeOutage } from './nodeOutages.ts';
+
+/** Decides whether a mark as intentionally off applies. It never does while guests suffer from the outage. */
+
+/** Returns the mark of a node or a storage, whether or not the object is off. */
+export function offMarkOf(
+  cluster: Pick<Cluster, 'intentionallyOff'> | undefined,
+  type: OffMark['type'],
+  name: string,
+): OffMark | undefined {
+  return cluster?.intentionallyOff.find((mark) => mark.type === type && mark.name === name);
+}
+
+/** Whether an offline node is marked, and no guest that should be running is left on it. */
+export function isNodeIntentionallyOff(
+  model: JoinedRecords,
+  clusterId: string,
+  name: string,
+  outage: NodeOutage | undefined,
+): boolean {
+  if (outage === undefined || offMarkOf(model.cluster(clusterId), 'node', name) === undefined) return false;
+  const index = model.index(clusterId);
+  const resources = [...index.resourcesOn(name)].flatMap((id) => model.resource(id) ?? []);
+  return !resources.some(isRecoverable) && ![...index.guestsOn(name)].some((id) => outage.runningGuests.has(id));
+}
+
+/** Whether a storage is marked, and no running guest has a disk on it on a node that cannot reach it. */
+export function mayStorageBeOff(model: JoinedRecords, clusterId: string, storage: ClusterStorage): boolean {
+  if (offMarkOf(model.cluster(clusterId), 'storage', storage.name) === undefined) return false;
+  return !storage.silentNodes
+    .filter((node) => !model.isOffline(clusterId, node))
+    .flatMap((node) => [...model.index(clusterId).guestsOn(node)].flatMap((id) => model.guest(id) ?? []))
+    .some(
+      (guest) =>
+        !guest.template &&
+        inactiveStatusOf(guest) !== 'stopped' &&
+        guest.ties?.storages.some(({ name, use }) => use === 'disk' && name === storage.name) === true,
+    );
+}

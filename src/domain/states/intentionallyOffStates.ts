@@ -1,0 +1,13 @@
+import type { StateView } from '../../contract/stateView.ts';
+import { intentionallyOffMessages as messages } from './intentionallyOffMessages.ts';
+import { stateView } from './states.ts';
+
+/** Returns the state of a node or a storage that is off, as its mark allows. */
+export function intentionallyOffState(explanation: string): StateView {
+  return stateView(messages.label, 'off', 'circle-slash', explanation);
+}
+
+/** Whether a state was created by {@link intentionallyOffState}. */
+export function isIntentionallyOffState(state: StateView | undefined): boolean {
+  return state?.code === messages.label.message().code;
+}
