@@ -1,10 +1,10 @@
-import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
 import { extensionMessages } from '../../src/extension/extensionMessages.ts';
+import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
 import { alarmStatusMessages } from '../../src/ui/text/alarmStatusMessages.ts';
 import { inOrder, quorateText, startsWith } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -121,8 +121,7 @@ describe('the status bar item in a real extension host', () => {
     await waitForText(startsWith(`$(error) lab: ${quorumAlarmMessages.noQuorum()}`, '1/3'));
     const background = (): string | undefined => parts.quorumItem.visibleItem?.backgroundColor?.id;
     assert.equal(background(), 'statusBarItem.errorBackground');
-    const [alarm] = parts.services.model.alarms.all();
-    await vscode.commands.executeCommand('proxbox.quorum.acknowledge', { id: alarm?.id, comment: 'Known' });
+    await vscode.commands.executeCommand('proxbox.quorum.acknowledge');
     await waitForText(
       inOrder(quorumAlarmMessages.noQuorum(), '1/3', alarmStatusMessages.acknowledgedCount({ count: 1 })),
     );

@@ -1,7 +1,7 @@
-import { failedNodes, isNextFailureRelevant } from './failedNodes.ts';
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import { type AlarmKind, alarmKind, isAlarmKind } from './alarmKinds.ts';
 import type { AlarmSource } from './alarmSource.ts';
+import { failedNodes, isNextFailureRelevant } from './failedNodes.ts';
 
 /** What is needed to decide whether a rule could have raised an alarm. */
 export interface InputContext {

@@ -1,4 +1,3 @@
-import { failedNodes } from './failedNodes.ts';
 import { plainText } from '../../base/text.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import { type Alarm, clusterAlarm } from './alarm.ts';
@@ -7,6 +6,7 @@ import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { loadAlarms, storageAlarms } from './capacityAlarms.ts';
 import { connectivityAlarms } from './connectivityAlarms.ts';
+import { failedNodes } from './failedNodes.ts';
 import { guestAlarms } from './guestAlarms.ts';
 import { missingDataAlarms } from './missingDataAlarms.ts';
 import { flappingAlarms, nodeAlarms } from './nodeAlarms.ts';

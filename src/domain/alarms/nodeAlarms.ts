@@ -13,7 +13,12 @@ import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { expectedGuests } from './expectedGuests.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
-import { affectedGuests, describeGuestsDown, isHarmlessOutage, offlineNodeGuests } from './offlineNodeGuests.ts';
+import {
+  affectedGuests,
+  describeGuestsDown,
+  isHarmlessOutage,
+  offlineNodeGuests,
+} from './offlineNodeGuests.ts';
 import { describeRecovery } from './recoveryText.ts';
 
 /**

@@ -1,7 +1,7 @@
-import { offMarkOf } from '../model/intentionallyOff.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
+import { offMarkOf } from '../model/intentionallyOff.ts';
 import type { NodeOutage } from '../model/nodeOutages.ts';
 import { isRecoverable, requestedStateOf, shouldBeRunning } from '../states/haResourceStates.ts';
 import type { StateLabel } from '../states/states.ts';
@@ -29,7 +29,10 @@ export interface OfflineNodeGuests extends RecoveryStatus {
 
 /** Whether an offline node is marked as intentionally off, and none of its guests is known to be down. */
 export function isHarmlessOutage(input: AlarmContext, name: string): boolean {
-  return offMarkOf(input.entry.record, 'node', name) !== undefined && offlineNodeGuests(input, [name]).down.length === 0;
+  return (
+    offMarkOf(input.entry.record, 'node', name) !== undefined &&
+    offlineNodeGuests(input, [name]).down.length === 0
+  );
 }
 
 /** Collects the guests of the named nodes and their predicted outcomes. Nodes that are online are skipped. */

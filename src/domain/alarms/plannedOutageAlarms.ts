@@ -1,4 +1,3 @@
-import { intentionallyOffMessages } from '../states/intentionallyOffMessages.ts';
 import { formatNameList } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { timedText } from '../../contract/timedText.ts';
@@ -10,6 +9,7 @@ import {
 } from '../model/nodeOutages.ts';
 import { isStarting, type NodeReturn } from '../model/nodeReturn.ts';
 import { isRecoverable, shouldBeRunning } from '../states/haResourceStates.ts';
+import { intentionallyOffMessages } from '../states/intentionallyOffMessages.ts';
 import { isMaintenanceRequested, plannedOfflineState } from '../states/nodeStates.ts';
 import { nameText } from '../text/labels.ts';
 import { operationButton } from '../text/operationButtons.ts';
@@ -18,7 +18,12 @@ import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { toAlarmGuests } from './guestNames.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
-import { affectedGuests, describeGuestsDown, isHarmlessOutage, offlineNodeGuests } from './offlineNodeGuests.ts';
+import {
+  affectedGuests,
+  describeGuestsDown,
+  isHarmlessOutage,
+  offlineNodeGuests,
+} from './offlineNodeGuests.ts';
 import { describeRecovery } from './recoveryText.ts';
 
 const maxNames = 3;

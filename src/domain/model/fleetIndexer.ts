@@ -192,7 +192,8 @@ export class FleetIndexer {
       affected.clusters.add(id);
       for (const nodeId of this.index(id).ids.node) affected.nodes.add(nodeId);
       // The record marks storages as intentionally off, which matters only for those that a node does not report.
-      for (const timedId of this.index(id).timeDependent) if (timedId.startsWith('storage:')) affected.others.add(timedId);
+      for (const timedId of this.index(id).timeDependent)
+        if (timedId.startsWith('storage:')) affected.others.add(timedId);
       this.#updateStoppedGuests(id, affected);
       return;
     }

@@ -1,5 +1,3 @@
-import { intentionallyOffMessages } from '../states/intentionallyOffMessages.ts';
-import { isIntentionallyOffState } from '../states/intentionallyOffStates.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
@@ -17,6 +15,8 @@ import {
 } from '../states/haResourceStates.ts';
 import { haStackStateMessages } from '../states/haStackStateMessages.ts';
 import { type LrmContext, lrmState } from '../states/haStackStates.ts';
+import { intentionallyOffMessages } from '../states/intentionallyOffMessages.ts';
+import { isIntentionallyOffState } from '../states/intentionallyOffStates.ts';
 import { nodeStateMessages } from '../states/nodeStateMessages.ts';
 import {
   isNodeOffline,

@@ -27,7 +27,9 @@ export function isNodeIntentionallyOff(
   if (outage === undefined || offMarkOf(model.cluster(clusterId), 'node', name) === undefined) return false;
   const index = model.index(clusterId);
   const resources = [...index.resourcesOn(name)].flatMap((id) => model.resource(id) ?? []);
-  return !resources.some(isRecoverable) && ![...index.guestsOn(name)].some((id) => outage.runningGuests.has(id));
+  return (
+    !resources.some(isRecoverable) && ![...index.guestsOn(name)].some((id) => outage.runningGuests.has(id))
+  );
 }
 
 /** Whether a storage is marked, and no running guest has a disk on it on a node that cannot reach it. */

@@ -1,5 +1,3 @@
-import { isNodeIntentionallyOff, mayStorageBeOff } from './intentionallyOff.ts';
-import { isIntentionallyOffState } from '../states/intentionallyOffStates.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
@@ -7,6 +5,7 @@ import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { defaultThresholds } from '../../contract/model/thresholds.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { inactiveStatusOf, unexpectedStopReason } from '../states/guestStates.ts';
+import { isIntentionallyOffState } from '../states/intentionallyOffStates.ts';
 import { parseFleetId } from './fleetIds.ts';
 import {
   evaluateGroup,
@@ -17,6 +16,7 @@ import {
   evaluateStorage,
   type Health,
 } from './health.ts';
+import { isNodeIntentionallyOff, mayStorageBeOff } from './intentionallyOff.ts';
 import type { JoinedRecords } from './joinedRecords.ts';
 import type { NodeOutage } from './nodeOutages.ts';
 import { isStarting } from './nodeReturn.ts';
@@ -111,7 +111,11 @@ export function recordHealth(
       startingNodes: nodesWhere((node) => node?.uptimeS == null || node.uptimeS < storageGraceS),
       thresholds: model.cluster(clusterId)?.thresholds ?? defaultThresholds,
       mayBeOff: mayStorageBeOff(model, clusterId, storage),
-      areNodesOff: storage.nodes.length > 0 && storage.nodes.every((name) => isIntentionallyOffState(model.index(clusterId).health(model.nodeId(clusterId, name))?.state)),
+      areNodesOff:
+        storage.nodes.length > 0 &&
+        storage.nodes.every((name) =>
+          isIntentionallyOffState(model.index(clusterId).health(model.nodeId(clusterId, name))?.state),
+        ),
     });
   }
   if (id.startsWith('rule:')) {

@@ -18,8 +18,9 @@ export function notifiableConditions(
 ): NotifiableCondition[] {
   return alarms.flatMap((alarm): NotifiableCondition[] => {
     const transition = alarm.kind;
-    if (!causesNotification(transition) || severityOf(alarm) === 'info' || alarm.acknowledged !== null)
-      return [];
+    if (!causesNotification(transition) || alarm.acknowledged !== null) return [];
+    // The loss of the last spare vote is informational, but has a notification setting of its own.
+    if (severityOf(alarm) === 'info' && transition !== 'marginGone') return [];
     const ageMs = alarm.sinceMs === null ? null : nowMs - alarm.sinceMs;
     if (transition === 'resourceStuck' && ageMs !== null && ageMs < settings.stuckAfterMs) return [];
     const started =

@@ -4,7 +4,8 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const intentionallyOffMessages = defineMessages('intentionallyOff', {
   label: 'Intentionally off',
   condition: 'intentionally off',
-  nodeExplanation: 'The node is offline and marked as intentionally off. Its votes are missing from the quorum.',
+  nodeExplanation:
+    'The node is offline and marked as intentionally off. Its votes are missing from the quorum.',
   storageExplanation: 'The storage is unavailable and marked as intentionally off.',
   storageNodesExplanation: 'The storage is available only on nodes that are intentionally off.',
   unknownGuestsExplanation:

@@ -1,5 +1,3 @@
-import { intentionallyOffMessages } from './intentionallyOffMessages.ts';
-import { intentionallyOffState } from './intentionallyOffStates.ts';
 import { isChangeTimeKnown } from '../../contract/model/changeTime.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
@@ -7,6 +5,8 @@ import type { StateView } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { maintenancePoweredOff } from './haStackStates.ts';
+import { intentionallyOffMessages } from './intentionallyOffMessages.ts';
+import { intentionallyOffState } from './intentionallyOffStates.ts';
 import { nodeStateMessages as messages } from './nodeStateMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { notReportedState, stateView, unrecognizedState } from './states.ts';
@@ -76,7 +76,8 @@ export function isOutageStartKnown({
 /** Returns the state of a node, combining its cluster membership and its HA status. */
 export function nodeState(node: ClusterNode, context: NodeContext): StateView {
   const sinceMs = node.lostSinceMs === null ? null : node.lostSinceMs + context.clockOffsetMs;
-  if (context.isIntentionallyOff === true) return intentionallyOffState(intentionallyOffMessages.nodeExplanation());
+  if (context.isIntentionallyOff === true)
+    return intentionallyOffState(intentionallyOffMessages.nodeExplanation());
   if (node.haState === 'fence') {
     return stateView(
       messages.beingFenced,

@@ -16,8 +16,10 @@ export const storageStateMessages = defineMessages('storageState', {
   unavailableOn: 'Unavailable on {nodes}',
   unavailableExplanation:
     'The node cannot reach this storage. Guests with disks on it may freeze, and backups to it will fail.',
-  unavailableBackupsExplanation: 'The node cannot reach this storage. Backups to it and restores from it will fail.',
-  unavailableFilesExplanation: 'The node cannot reach this storage. Its ISO images, templates and other files are unavailable.',
+  unavailableBackupsExplanation:
+    'The node cannot reach this storage. Backups to it and restores from it will fail.',
+  unavailableFilesExplanation:
+    'The node cannot reach this storage. Its ISO images, templates and other files are unavailable.',
   unavailableNextStep: 'Run "pvesm status" on the node, and check the storage server.',
   nodesOffline: "The storage's {count:node is|nodes are} offline.",
   nodesStarting: '{nodes} {count:has|have} just started and {count:has|have} not reported this storage yet.',

@@ -1,11 +1,11 @@
-import { intentionallyOffMessages } from './intentionallyOffMessages.ts';
-import { intentionallyOffState } from './intentionallyOffStates.ts';
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { mayHoldDisks } from '../../contract/model/storageRisk.ts';
 import { type Thresholds, usageLevel } from '../../contract/model/thresholds.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { intentionallyOffMessages } from './intentionallyOffMessages.ts';
+import { intentionallyOffState } from './intentionallyOffStates.ts';
 import { notReportedState, stateView } from './states.ts';
 import { storageStateMessages as messages } from './storageStateMessages.ts';
 
@@ -41,7 +41,8 @@ export function storageState(
       messages.fullNextStep(),
     );
   const unreported = silentNodes.filter((node) => !offlineNodes.has(node));
-  if (mayBeOff && unreported.length > 0) return intentionallyOffState(intentionallyOffMessages.storageExplanation());
+  if (mayBeOff && unreported.length > 0)
+    return intentionallyOffState(intentionallyOffMessages.storageExplanation());
   const unavailable = unreported.filter((node) => !startingNodes.has(node));
   const names = plainText((unavailable.length > 0 ? unavailable : unreported).join(', '), 80);
   if (unavailable.length > 0)
@@ -66,7 +67,9 @@ export function storageState(
 
 function unavailableExplanation(storage: ClusterStorage): string {
   if (mayHoldDisks(storage)) return messages.unavailableExplanation();
-  return storage.content.includes('backup') ? messages.unavailableBackupsExplanation() : messages.unavailableFilesExplanation();
+  return storage.content.includes('backup')
+    ? messages.unavailableBackupsExplanation()
+    : messages.unavailableFilesExplanation();
 }
 
 function fullExplanation(storage: ClusterStorage, isFull: boolean): string {

@@ -53,7 +53,9 @@ export function alarmBanners(
     describeMissingSections(record).length === 0;
   const allServersReachable =
     !isFleetPage || model.connections.every(({ connection }) => connection.state.kind === 'live');
-  return allServersReachable && clusters.length > 0 && clusters.every(isFullyRead)
+  // A cluster without spare votes has only an informational alarm, but its row is not green either.
+  const hasSpareVotes = alarms.every(({ kind }) => kind !== 'marginGone');
+  return allServersReachable && hasSpareVotes && clusters.length > 0 && clusters.every(isFullyRead)
     ? [allClearBanner(persistent[0])]
     : persistent;
 }

@@ -1,4 +1,3 @@
-import { offMarkOf } from '../../domain/model/intentionallyOff.ts';
 import { formatPercent } from '../../base/format.ts';
 import {
   type Failover,
@@ -9,6 +8,7 @@ import {
 } from '../../domain/alarms/failover.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { offMarkOf } from '../../domain/model/intentionallyOff.ts';
 import { haManagedState } from '../../domain/states/guestStates.ts';
 import { differsFromRequested, requestedStateOf } from '../../domain/states/haResourceStates.ts';
 import { lrmState } from '../../domain/states/haStackStates.ts';

@@ -10,6 +10,7 @@ import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMe
 import { upkeepAlarmMessages } from '../../../../src/domain/alarms/upkeepAlarmMessages.ts';
 import { failureStateMessages } from '../../../../src/domain/states/failureStateMessages.ts';
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
+import { marginText } from '../../../../src/domain/states/quorumStates.ts';
 import type { ConnectionState } from '../../../../src/domain/store/fleetSource.ts';
 import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
 import { statusBarMessages } from '../../../../src/ui/quorum/statusBarMessages.ts';
@@ -121,8 +122,8 @@ describe('quorum in the status bar', () => {
     [
       'a cluster without spare votes',
       () => summarize(fleets(['prod', marginGone], ['lab'])),
-      `$(warning) ${headline(quorumAlarmMessages.noMargin(), { cluster: 'prod', impact: quorumAlarmMessages.votesPresent({ votes: 3, expected: 5 }) })}`,
-      'warning',
+      `$(warning) ${twoClusters('prod', marginText(0))}`,
+      'none',
     ],
     [
       'an offline node',
