@@ -6,6 +6,7 @@ import { measureAggregator } from './aggregatorBench.ts';
 import { measureAlarms } from './alarmBench.ts';
 import { measureConnections } from './connectionBench.ts';
 import { measureConsole } from './consoleBench.ts';
+import { measureDelivery } from './deliveryBench.ts';
 import { measureFailover } from './failoverBench.ts';
 import type { Figure } from './figure.ts';
 import { measureFindings } from './findingsBench.ts';
@@ -14,6 +15,7 @@ import { measureHaEngine } from './haBench.ts';
 import { measureIntent } from './intentBench.ts';
 import { measureLimits } from './limitsBench.ts';
 import { measureNetBox } from './netboxBench.ts';
+import { measureNotifications } from './notificationBench.ts';
 import { measureOperate } from './operateBench.ts';
 import { measurePage } from './pageBench.ts';
 import { measurePredictions } from './predictionBench.ts';
@@ -33,6 +35,8 @@ const measures = {
   findings: measureFindings,
   console: measureConsole,
   alarms: measureAlarms,
+  notifications: measureNotifications,
+  delivery: measureDelivery,
   page: measurePage,
   activation: measureActivation,
   fleet: measureFleetSize,

@@ -47,9 +47,14 @@ export function guestList({ guests }: FleetAlarm, maxNames = maxGuestNames): str
   return formatNameList(names, maxNames);
 }
 
-/** Formats a time in UTC, because the reader's time zone is unknown: "2026-03-01 04:57:10". */
-export function formatUtc(epochMs: number): string {
-  return new Date(epochMs).toISOString().slice(0, 19).replace('T', ' ');
+/**
+ * Formats a time in the server's time zone, which the times in explanations also use: "2026-03-01 04:57:10 UTC+01:00".
+ */
+export function formatTimestamp(epochMs: number): string {
+  const offsetMinutes = -new Date(epochMs).getTimezoneOffset();
+  const local = new Date(epochMs + offsetMinutes * 60_000).toISOString().slice(0, 19).replace('T', ' ');
+  const offset = new Date(Math.abs(offsetMinutes) * 60_000).toISOString().slice(11, 16);
+  return offsetMinutes === 0 ? `${local} UTC` : `${local} UTC${offsetMinutes > 0 ? '+' : '-'}${offset}`;
 }
 
 function toText(title: string, lines: readonly string[]): NotificationText {
@@ -94,7 +99,7 @@ function detailLines({ change, atMs, incident: { alarm, startedAtMs } }: Inciden
     alarm.explanation,
     alarm.guests.length === 0 ? '' : messages.guests({ guests: guestList(alarm) }),
     alarm.nextStep === '' ? '' : messages.nextStep({ nextStep: alarm.nextStep }),
-    messages.since({ time: formatUtc(startedAtMs) }),
+    messages.since({ time: formatTimestamp(startedAtMs) }),
   ].filter((line) => line !== '');
 }
 

@@ -21,6 +21,8 @@ const nodeKinds = kinds('nodeFailing', 'nodeSilent', 'nodeTrouble');
 const sideEffectKinds = kinds(
   'managerSilent',
   'partUnread',
+  'statusUnavailable',
+  'tasksUnavailable',
   'marginGone',
   'noSpare',
   'finding',

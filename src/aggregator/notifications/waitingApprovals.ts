@@ -5,7 +5,7 @@ import { joinSentences } from '../../base/text.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { DeletionRequestRow } from '../database/schema.ts';
 import { approvalKind } from './notificationRules.ts';
-import { formatUtc } from './notificationText.ts';
+import { formatTimestamp } from './notificationText.ts';
 import { notificationTextMessages as messages } from './notificationTextMessages.ts';
 
 /** The fields of an approval request that its notification shows. */
@@ -72,7 +72,7 @@ function toAlarm(request: WaitingRequest): FleetAlarm {
       guest,
     }),
     explanation: joinSentences(
-      messages.requestedBy({ actor: request.requested_by, time: formatUtc(request.expires_at_ms) }),
+      messages.requestedBy({ actor: request.requested_by, time: formatTimestamp(request.expires_at_ms) }),
       reason === null || reason === '' ? null : messages.requestReason({ reason }),
     ),
     nextStep: messages.approvalNextStep(),

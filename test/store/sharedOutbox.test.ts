@@ -1,0 +1,170 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { type Channel, DeliveryError } from '../../src/aggregator/notifications/channels/channel.ts';
+import type { Notification } from '../../src/aggregator/notifications/incident.ts';
+import type { OutboxStore } from '../../src/aggregator/notifications/outboxStore.ts';
+import { openStore } from '../../src/aggregator/store/openStore.ts';
+import type { Store } from '../../src/aggregator/store/store.ts';
+import { delay } from '../../src/base/clock.ts';
+import { nullLogger } from '../../src/base/logger.ts';
+import type { FleetAlarm } from '../../src/contract/model/fleetAlarm.ts';
+import { createRandom } from '../../src/simulator/world/random.ts';
+import { FakeClock } from '../support/fakeClock.ts';
+import { type FakeAggregator, FakeFleet, nodeAlarm } from '../support/notifications/fakeFleet.ts';
+import { channelConfig, RecordingChannel } from '../support/notifications/recordingChannel.ts';
+
+const incident = ['started nodeLost pve3', 'resolved nodeLost pve3'];
+
+describe('aggregators that share a store', () => {
+  let clock: FakeClock;
+  let fleet: FakeFleet;
+  let channel: RecordingChannel;
+  let folder: string;
+  let store: Store;
+  let isStoreDown: boolean;
+  const start = async (receiver: Channel = channel): Promise<FakeAggregator> => {
+    const { outbox } = store;
+    const fail = (): Promise<never> => Promise.reject(new Error('the store is down'));
+    const unreliable: OutboxStore = {
+      ...outbox,
+      claim: (...args) => (isStoreDown ? fail() : outbox.claim(...args)),
+      save: (...args) => (isStoreDown ? fail() : outbox.save(...args)),
+      readFailure: (...args) => (isStoreDown ? fail() : outbox.readFailure(...args)),
+    };
+    const aggregator = fleet.createAggregator(unreliable, () => receiver);
+    await aggregator.service.update({ channels: [channelConfig('ops')], heartbeat: null });
+    await clock.advance(100);
+    return aggregator;
+  };
+  const show = async (seconds: number, ...alarms: FleetAlarm[]): Promise<void> => {
+    fleet.set(...alarms);
+    await clock.advance(seconds * 1_000);
+  };
+  beforeEach(async () => {
+    clock = new FakeClock();
+    fleet = new FakeFleet(clock);
+    channel = new RecordingChannel(clock);
+    isStoreDown = false;
+    folder = mkdtempSync(path.join(tmpdir(), 'proxbox-outbox-'));
+    store = await openStore(
+      { kind: 'sqlite', file: path.join(folder, 'store.db') },
+      { clock, logger: nullLogger, secrets: [] },
+    );
+  });
+  afterEach(async () => {
+    await store.close();
+    rmSync(folder, { recursive: true });
+  });
+
+  it('send each message once, and take over without repeating it', async () => {
+    const [first] = [await start(), await start()];
+    await show(10, nodeAlarm('pve3'));
+    first.kill();
+    await clock.advance(20_000);
+    await show(10);
+    assert.deepEqual(channel.lines, incident);
+  });
+
+  it('report what began and what ended while no aggregator was running', async () => {
+    const first = await start();
+    await show(10, nodeAlarm('pve3'));
+    await first.service.dispose();
+    await show(60, nodeAlarm('pve4'));
+    await start();
+    assert.equal(channel.lines[1], 'started nodeLost pve4');
+    await clock.advance(10_000);
+    assert.deepEqual(channel.lines.slice(2), ['resolved nodeLost pve3']);
+  });
+
+  it('repeat an unconfirmed message with the same id and content', async () => {
+    const [first] = [await start(), await start()];
+    channel.response = 'hang';
+    await show(1, nodeAlarm('pve3'));
+    first.kill();
+    channel.response = 'confirm';
+    await clock.advance(10_000);
+    assert.equal(channel.attempts.length, 2);
+    assert.deepEqual(channel.attempts[0]?.notification, channel.attempts[1]?.notification);
+  });
+
+  it('report an outage that ends before the takeover', async () => {
+    const [first] = [await start(), await start()];
+    first.kill();
+    await show(2, nodeAlarm('pve3'));
+    await show(20);
+    assert.deepEqual(channel.lines, incident);
+  });
+
+  it('keep sending while the store is down, and repeat nothing when it returns', async () => {
+    const [first] = [await start(), await start()];
+    isStoreDown = true;
+    await show(0, nodeAlarm('pve3'));
+    assert.equal(channel.lines.length, 1);
+    // The standby is the first to reach the store again.
+    await clock.advance(29_850);
+    isStoreDown = false;
+    await clock.advance(10_000);
+    first.kill();
+    await show(30);
+    assert.deepEqual(channel.lines, incident);
+  });
+
+  it("all show the sender's failure", async () => {
+    const aggregators = [await start(), await start()];
+    channel.response = new DeliveryError('temporary', 'down');
+    await show(15, nodeAlarm('pve3'));
+    const [ofSender, ofStandby] = aggregators.map(({ ownAlarms }) => ownAlarms());
+    assert.equal(ofSender?.length, 1);
+    assert.deepEqual(ofStandby, ofSender);
+  });
+
+  it('lose none of 40 random incidents despite kills and a flaky receiver', async () => {
+    const random = createRandom(1);
+    const received = new Map<string, Notification>();
+    const confirmed = new Set<string>();
+    /** The messages whose confirmation a killed sender may have missed. */
+    const interrupted = new Set<string>();
+    let latestId = '';
+    const unjustifiedRepeats: string[] = [];
+    const receiver: Channel = {
+      async send(notification) {
+        const { id } = notification;
+        if (confirmed.has(id) && !interrupted.has(id)) unjustifiedRepeats.push(id);
+        latestId = id;
+        if (random.next() < 0.2) throw new DeliveryError('temporary', 'refused');
+        assert.deepEqual(received.get(id) ?? notification, notification);
+        received.set(id, notification);
+        await delay(clock, random.next() * 1_500);
+        if (random.next() < 0.2) throw new DeliveryError('temporary', 'the response was lost');
+        confirmed.add(id);
+      },
+      dispose: () => undefined,
+    };
+    const aggregators = [await start(receiver), await start(receiver)];
+    const clusters = Array.from({ length: 40 }, (_, index) => `c${index}`);
+    let active: FleetAlarm[] = [];
+    for (const [index, cluster] of clusters.entries()) {
+      active = [...active.filter(() => random.next() < 0.6), nodeAlarm('pve1', { cluster })];
+      await show(random.next() * 2, ...active);
+      if (index % 4 === 0) {
+        const position = random.next() < 0.5 ? 0 : 1;
+        aggregators[position]?.kill();
+        if (!confirmed.has(latestId)) interrupted.add(latestId);
+        aggregators[position] = await start(receiver);
+      }
+      await clock.advance(2_000 + random.next() * 2_000);
+    }
+    await show(180);
+    const statuses = (cluster: string): string[] =>
+      [...received.values()].flatMap(({ status, events }) =>
+        events.filter((event) => event.incident.alarm.cluster === cluster).map(() => status),
+      );
+    assert.deepEqual(
+      clusters.map(statuses),
+      clusters.map(() => ['firing', 'resolved']),
+    );
+    assert.deepEqual(unjustifiedRepeats, []);
+  });
+});

@@ -1,0 +1,123 @@
+import type { AlarmFeed } from '../../../src/aggregator/alarms/alarmFeed.ts';
+import type { Channel } from '../../../src/aggregator/notifications/channels/channel.ts';
+import { NotificationService } from '../../../src/aggregator/notifications/notificationService.ts';
+import type { OutboxStore } from '../../../src/aggregator/notifications/outboxStore.ts';
+import type { WaitingRequest } from '../../../src/aggregator/notifications/waitingApprovals.ts';
+import type { Clock } from '../../../src/base/clock.ts';
+import { Emitter } from '../../../src/base/event.ts';
+import { toDisposable } from '../../../src/base/lifecycle.ts';
+import { nullLogger } from '../../../src/base/logger.ts';
+import type { FleetAlarm } from '../../../src/contract/model/fleetAlarm.ts';
+import type { FakeClock } from '../fakeClock.ts';
+
+/** Builds an alarm about a node of the cluster `prod`. Its kind is `nodeLost` by default. */
+export function nodeAlarm(node: string, fields: Partial<FleetAlarm> = {}): FleetAlarm {
+  const { kind = 'nodeLost', cluster = 'prod' } = fields;
+  return {
+    id: `${kind} node:${cluster}/${node}`,
+    kind,
+    severity: 'critical',
+    cluster,
+    subject: node,
+    summary: `${node} offline`,
+    explanation: 'HA will restart 1 guest.',
+    nextStep: 'Check the power.',
+    guests: [{ vmid: 101, name: 'web-1' }],
+    sinceMs: Date.UTC(2026, 0, 1),
+    acknowledgement: null,
+    ...fields,
+  };
+}
+
+/** Builds an alarm about the cluster `prod` as a whole. */
+export function clusterWideAlarm(kind: string, fields: Partial<FleetAlarm> = {}): FleetAlarm {
+  return nodeAlarm('prod', { kind, id: `${kind} cluster:prod`, summary: kind, ...fields });
+}
+
+/** An aggregator's notification service that a test can kill. */
+export interface FakeAggregator {
+  readonly service: NotificationService;
+  /** The alarms that the service has raised about itself. */
+  ownAlarms(): readonly FleetAlarm[];
+  /** Stops its timers, store and channels without any cleanup. */
+  kill(): void;
+}
+
+/** The alarms of a fleet as a test sets them, for any number of aggregators. */
+export class FakeFleet {
+  /** Whether the absence of an alarm proves its end. */
+  isReadable = true;
+  isProgressing = true;
+  removedCluster: string | null = null;
+  requests: readonly WaitingRequest[] = [];
+  /** The number of aggregators that keep the fleet polled. */
+  watchCount = 0;
+  readonly #clock: FakeClock;
+  readonly #changed = new Emitter<void>();
+  #alarms: readonly FleetAlarm[] = [];
+
+  constructor(clock: FakeClock) {
+    this.#clock = clock;
+  }
+
+  set(...alarms: FleetAlarm[]): void {
+    this.#alarms = alarms;
+    this.#changed.fire();
+  }
+
+  /** Creates a service without channels. */
+  createAggregator(store: OutboxStore, channelOf: (name: string) => Channel): FakeAggregator {
+    let isAlive = true;
+    let ownAlarms: readonly FleetAlarm[] = [];
+    const never = new Promise<never>(() => undefined);
+    const whileAlive =
+      <Args extends unknown[], Result>(call: (...args: Args) => Promise<Result>) =>
+      (...args: Args): Promise<Result> =>
+        isAlive ? call(...args).then((result) => (isAlive ? result : never)) : never;
+    const clock: Clock = {
+      now: () => this.#clock.now(),
+      monotonicMs: () => this.#clock.monotonicMs(),
+      setTimeout: (callback, delayMs) => this.#clock.setTimeout(() => isAlive && callback(), delayMs),
+    };
+    const alarms: AlarmFeed = {
+      all: () => [...this.#alarms, ...ownAlarms],
+      canConfirmEnd: ({ cluster }) => cluster === null || this.isReadable,
+      setOwnAlarms: (_, own) => {
+        ownAlarms = own;
+      },
+      onDidChange: (listener) => this.#changed.event(() => isAlive && listener()),
+    };
+    const service = new NotificationService({
+      alarms,
+      polling: {
+        pollIntervalMs: () => 5_000,
+        hasCluster: (key) => key !== this.removedCluster,
+        isProgressing: () => this.isProgressing,
+        watch: () => {
+          this.watchCount += 1;
+          return toDisposable(() => this.watchCount--);
+        },
+      },
+      store: { ...store, claim: whileAlive(store.claim), save: whileAlive(store.save) },
+      listPendingRequests: async () => this.requests,
+      openChannel: ({ name }) => {
+        const channel = channelOf(name);
+        return {
+          send: whileAlive((notification) => channel.send(notification)),
+          prepareRepeat: (incidents) => channel.prepareRepeat?.(incidents) ?? null,
+          dispose: () => channel.dispose(),
+        };
+      },
+      clock,
+      logger: nullLogger,
+      random: () => 0.99,
+    });
+    return {
+      service,
+      ownAlarms: () => ownAlarms,
+      kill() {
+        isAlive = false;
+      },
+    };
+  }
+}

@@ -1,0 +1,26 @@
+import { fleetPolling } from '../../../src/aggregator/notifications/fleetPolling.ts';
+import { NotificationService } from '../../../src/aggregator/notifications/notificationService.ts';
+import { transientOutboxStore } from '../../../src/aggregator/notifications/outboxStore.ts';
+import type { WatchedCluster } from '../alarmSimulation/watchedCluster.ts';
+import { channelConfig, RecordingChannel } from './recordingChannel.ts';
+
+/** Sends the alarms of a simulated cluster through one channel with the default settings, and returns that channel. */
+export async function notifyCluster({
+  engine,
+  collector,
+  clock,
+  logger,
+}: WatchedCluster): Promise<RecordingChannel> {
+  const channel = new RecordingChannel(clock);
+  await new NotificationService({
+    alarms: engine,
+    polling: fleetPolling(collector, clock, () => 5_000),
+    store: transientOutboxStore,
+    listPendingRequests: async () => [],
+    openChannel: () => channel,
+    clock,
+    logger,
+    random: () => 0.5,
+  }).update({ channels: [channelConfig('ops')], heartbeat: null });
+  return channel;
+}
