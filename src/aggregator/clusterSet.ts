@@ -13,8 +13,8 @@ import { createReaders } from './createReaders.ts';
 export class ClusterSet {
   readonly readers: PveClusterReader[];
   readonly intentClusters: IntentCluster[];
-  /** The keys of the clusters in the configuration file. */
-  readonly configuredKeys: ReadonlySet<string>;
+  /** The clusters of the configuration file, each with the settings that it was opened with. */
+  readonly #configured = new Map<string, string>();
   readonly #callDeadlineMs: number;
   readonly #clock: Clock;
   #nextEndpointId: number;
@@ -25,8 +25,13 @@ export class ClusterSet {
     this.#clock = clock;
     this.readers = createReaders(config, readFileSync, clock);
     this.intentClusters = this.readers.map(toIntentCluster);
-    this.configuredKeys = new Set(this.readers.map(({ key }) => key));
+    for (const cluster of config.clusters) this.#configured.set(cluster.name, settingsOf(cluster));
     this.#nextEndpointId = 1 + config.clusters.reduce((count, { endpoints }) => count + endpoints.length, 0);
+  }
+
+  /** The keys of the clusters in the configuration file. */
+  get configuredKeys(): Pick<ReadonlySet<string>, 'has'> {
+    return this.#configured;
   }
 
   /** Sets the collector to notify when clusters are added or removed. */
@@ -50,23 +55,72 @@ export class ClusterSet {
 
   /** Adds a cluster. Its name must not be in use. */
   add(cluster: ResolvedCluster): void {
-    const config = { clusters: [cluster], callDeadlineMs: this.#callDeadlineMs };
-    for (const reader of createReaders(config, readFileSync, this.#clock, this.#nextEndpointId)) {
-      this.readers.push(reader);
-      this.intentClusters.push(toIntentCluster(reader));
-      this.#collector?.add(reader);
-    }
-    this.#nextEndpointId += cluster.endpoints.length;
+    this.#open(cluster, this.readers.length, []);
   }
 
   /** Removes a cluster that was added at runtime. Configured clusters are ignored. */
   remove(key: string): void {
+    if (!this.#configured.has(key)) this.#close(key);
+  }
+
+  /**
+   * Applies the clusters of a reloaded configuration, and returns whether any have changed. Unchanged clusters are not
+   * interrupted. A changed cluster is opened again and keeps its position and endpoint IDs.
+   *
+   * @param waitForWork resolves when no change is in progress. Until then, changes keep their old connections, because
+   * the new addresses could lead to a different cluster.
+   */
+  reconfigure(clusters: readonly ResolvedCluster[], waitForWork: () => Promise<unknown>): boolean {
+    const retire = (key: string): void => {
+      this.readers.find((reader) => reader.key === key)?.endpoints.keepOpenUntil(waitForWork());
+      this.#close(key);
+    };
+    const removed = [...this.#configured.keys()].filter((key) => !clusters.some(({ name }) => name === key));
+    for (const key of removed) {
+      this.#configured.delete(key);
+      retire(key);
+    }
+    const changed = clusters.filter((cluster) => this.#configured.get(cluster.name) !== settingsOf(cluster));
+    for (const cluster of changed) {
+      const index = this.readers.findIndex(({ key }) => key === cluster.name);
+      const endpointIds = this.intentClusters[index]?.endpointIds ?? [];
+      retire(cluster.name);
+      this.#configured.set(cluster.name, settingsOf(cluster));
+      this.#open(cluster, index < 0 ? this.readers.length : index, endpointIds);
+    }
+    return removed.length + changed.length > 0;
+  }
+
+  /** The ID of an endpoint never passes to another cluster, because clients select clusters by it. */
+  #open(cluster: ResolvedCluster, position: number, endpointIds: readonly number[]): void {
+    const config = { clusters: [cluster], callDeadlineMs: this.#callDeadlineMs };
+    const endpointIdAt = (index: number): number => endpointIds[index] ?? this.#nextEndpointId++;
+    for (const reader of createReaders(config, readFileSync, this.#clock, endpointIdAt)) {
+      this.readers.splice(position, 0, reader);
+      this.intentClusters.splice(position, 0, toIntentCluster(reader));
+      this.#collector?.add(reader, position);
+    }
+  }
+
+  #close(key: string): void {
     const index = this.readers.findIndex((reader) => reader.key === key);
-    if (index < 0 || this.configuredKeys.has(key)) return;
+    if (index < 0) return;
     this.readers.splice(index, 1);
     this.intentClusters.splice(index, 1);
     this.#collector?.remove(key);
   }
+}
+
+/** Serializes everything that a cluster's connections depend on, including the contents of its CA files. */
+function settingsOf({ endpoints }: ResolvedCluster): string {
+  const contentsOf = (file: string): string | null => {
+    try {
+      return readFileSync(file, 'base64');
+    } catch {
+      return null;
+    }
+  };
+  return JSON.stringify([endpoints, endpoints.map(({ caFile }) => caFile && contentsOf(caFile))]);
 }
 
 function toIntentCluster({ key, addresses, users, endpoints }: PveClusterReader): IntentCluster {

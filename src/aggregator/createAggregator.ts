@@ -23,7 +23,7 @@ import { registerPluginRoutes } from './plugin/registerPluginRoutes.ts';
 import { AccessCheck } from './serve/access/accessCheck.ts';
 import { requireRouteScope } from './serve/access/clusterScope.ts';
 import { presentedKey } from './serve/access/presentedKey.ts';
-import { rejectCrossSiteRequests } from './serve/access/sameSite.ts';
+import { type HostPolicy, rejectCrossSiteRequests } from './serve/access/sameSite.ts';
 import { registerAcknowledgementRoutes } from './serve/acknowledgementRoutes.ts';
 import { registerAlarmRoutes } from './serve/alarmRoutes.ts';
 import { registerAuditRoutes } from './serve/auditRoutes.ts';
@@ -114,6 +114,10 @@ export interface WriteServices {
 export interface Aggregator {
   /** Accepts injected requests immediately. Call `listen` to open a socket. */
   readonly app: FastifyInstance;
+  /** Changes the number of requests per client and minute. */
+  setRateLimit(perMinute: number): void;
+  /** Changes the accepted host names. */
+  setHostPolicy(policy: HostPolicy): void;
   /** Ends streams, waits briefly for running requests, then closes all sockets. It does not dispose of the collector. */
   dispose(): Promise<void>;
 }
@@ -143,7 +147,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
       ? null
       : new RunEventStreams({ intent: writeServices.intent, clock, logger, maxStreams: maxRunStreams });
   const storeHealth = writeServices === null ? null : new StoreHealth(writeServices.store, clock);
-  const hostPolicy = { hosts: options.allowedHosts, publicOrigin: options.publicOrigin ?? null };
+  let hostPolicy: HostPolicy = { hosts: options.allowedHosts, publicOrigin: options.publicOrigin ?? null };
   const revocations = keys.onDidRevoke((keyId) => {
     views.endStreamsOfKey(keyId);
     runStreams?.endStreamsOfKey(keyId);
@@ -282,6 +286,10 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   };
   return {
     app,
+    setRateLimit: (perMinute) => access.setRateLimit(perMinute),
+    setHostPolicy(policy) {
+      hostPolicy = policy;
+    },
     dispose() {
       closing ??= close();
       return closing;

@@ -19,17 +19,18 @@ import { collectMessages } from './collect/collectMessages.ts';
 import { EndpointSet } from './collect/endpointSet.ts';
 import type { ResolvedConfig, ResolvedEndpoint } from './config.ts';
 
-/** Creates one reader per cluster. Endpoints are numbered in configuration order, starting at `firstEndpointId`. */
+/** Creates one reader per cluster. By default, endpoints are numbered from 1 in configuration order. */
 export function createReaders(
   config: Pick<ResolvedConfig, 'clusters' | 'callDeadlineMs'>,
   readCaFile: (path: string) => Uint8Array,
   clock: Clock,
-  firstEndpointId = 1,
+  endpointIdAt = (index: number): number => index + 1,
 ): PveClusterReader[] {
-  let endpointId = firstEndpointId - 1;
+  let count = 0;
   return config.clusters.map((cluster) => {
     const addressConfigs = cluster.endpoints.map((endpoint) => {
-      endpointId += 1;
+      const endpointId = endpointIdAt(count);
+      count += 1;
       const url = new URL(endpoint.url);
       const port = portOf(endpoint.url, url);
       const { tls, trust } = trustOf(endpoint, url, `${url.hostname}:${port}`);

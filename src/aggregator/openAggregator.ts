@@ -13,6 +13,7 @@ import { ClusterSet } from './clusterSet.ts';
 import { createFleetCollector } from './collect/fleetCollector.ts';
 import type { FleetCollector } from './collector.ts';
 import { type ResolvedConfig, secretsOf } from './config.ts';
+import { createConfigReload, type ReloadResult } from './configReload.ts';
 import { ConsoleService } from './consoleProxy/consoleService.ts';
 import {
   type Aggregator,
@@ -40,6 +41,7 @@ import { transientOutboxStore } from './notifications/outboxStore.ts';
 import { Plugin } from './plugin/plugin.ts';
 import type { RegisteredNetBox } from './plugin/pluginNetBox.ts';
 import { RegisteredSyncService } from './plugin/registeredSyncService.ts';
+import type { HostPolicy } from './serve/access/sameSite.ts';
 import { warmUpPrediction } from './serve/warmUpPrediction.ts';
 import { AcknowledgementCleaner } from './silences/acknowledgementCleaner.ts';
 import { SuppressionPublisher } from './silences/suppressionPublisher.ts';
@@ -67,6 +69,8 @@ export interface OpenAggregatorOptions
    * store's folder is used instead. Default: the temporary folder, which may be private to the service.
    */
   readonly stateFolder?: string | undefined;
+  /** Returns the accepted host names for a reloaded configuration. Default: they never change. */
+  readonly hostPolicyOf?: (config: ResolvedConfig) => HostPolicy;
   /** The interval for polling a Proxmox task. Default: 1,000. */
   readonly taskPollIntervalMs?: number;
   /** How long the status of a task may be unavailable. Default: two minutes. */
@@ -81,6 +85,8 @@ export interface OpenedAggregator {
   readonly notifications: NotificationService;
   /** `null` without a store. */
   readonly writeServices: WriteServices | null;
+  /** Applies a changed configuration, as far as that is possible without a restart. */
+  reload(config: ResolvedConfig): Promise<ReloadResult>;
   /** Resolves when all runs started by this process have ended. */
   waitForRuns(): Promise<void>;
   /** Waits for running work to stop, then closes everything. */
@@ -231,6 +237,24 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     rateLimitPerMinute: config.rateLimitPerMinute,
     maxAgeMs: config.pollIntervalMs,
   });
+  const applyHostPolicy = (next: ResolvedConfig): void => {
+    if (input.hostPolicyOf !== undefined) aggregator.setHostPolicy(input.hostPolicyOf(next));
+  };
+  const reload = createConfigReload({
+    config,
+    secrets,
+    journal: store?.audit ?? null,
+    logger,
+    apply: {
+      apiKeys: (next) => configuredKeys.replace(next.apiKeys),
+      thresholds: (next) => collector.setThresholds(next.thresholds),
+      clusters: (next) => clusters.reconfigure(next.clusters, async () => writeServices?.intent.allSettled()),
+      notifications: (next) => notifications.update(next.notifications),
+      publicUrl: applyHostPolicy,
+      allowedHosts: applyHostPolicy,
+      rateLimitPerMinute: (next) => aggregator.setRateLimit(next.rateLimitPerMinute),
+    },
+  });
   const warmUp = warmUpPrediction(collector, clock);
   writeServices?.intent.cleanup.start();
   configuredSync?.start();
@@ -241,6 +265,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     alarms,
     notifications,
     writeServices,
+    reload,
     waitForRuns: async () => writeServices?.intent.runs.allSettled(),
     async dispose() {
       warmUp.dispose();

@@ -71,8 +71,8 @@ export interface Route<
   readonly body?: Body;
   /** Maximum body size, in bytes. The default is enough for a form but not for a document. */
   readonly maxBodyBytes?: number;
-  /** Success status codes. Defaults to 200. */
-  readonly statuses?: readonly (101 | 200 | 201 | 202 | 204)[];
+  /** The status codes that come with `reply`. Defaults to 200. */
+  readonly statuses?: readonly (101 | 200 | 201 | 202 | 204 | 503)[];
   /** Media types of the response. Defaults to JSON. */
   readonly mediaTypes?: readonly ('application/json' | 'text/csv' | 'text/plain' | 'text/event-stream')[];
   /** Lenient: clients map unrecognized values to `unknown`. */
@@ -146,6 +146,17 @@ export const routes = {
       init_ok: z.boolean().catch(false),
       store: openEnum(storeStates),
     }),
+  }),
+  ready: route({
+    method: 'GET',
+    path: '/ready',
+    keyless: true,
+    scope: 'none',
+    summary: 'Returns 200 if the store accepts writes or none is configured, and otherwise 503',
+    params: noParams,
+    query: noQuery,
+    statuses: [200, 503],
+    reply: z.object({ ready: z.boolean().catch(false), store: openEnum(storeStates) }),
   }),
   openapi: route({
     method: 'GET',

@@ -1,50 +1,126 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { rootDir } from '../../scripts/lib/base.mjs';
-import { FakeClock } from '../support/fakeClock.ts';
+import { findPostgres } from '../../scripts/lib/postgres.mjs';
+import { toLibpqConnection } from '../../src/aggregator/store/backupStore.ts';
+import type { ResolvedStore } from '../../src/aggregator/store/store.ts';
+import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
+import { runCommand } from '../support/runCommand.ts';
+import { describeOnEngines } from './support/engines.ts';
 import { miraKey, startWriteServer } from './support/writeServer.ts';
 
-describe('a SQLite store that is backed up and restored as the manual describes', () => {
+describeOnEngines('the backup command', (stores) => {
   const manual = readFileSync(path.join(rootDir, 'docs', 'aggregator.md'), 'utf8');
-  const [backUp, restore] = [...manual.matchAll(/```sh\n([^`]*\/var\/lib\/proxbox\/store\.db[^`]*)```/g)].map(
-    ([, script]) => script ?? '',
-  );
+  const scripts = [...manual.matchAll(/```sh\n([^`]*)```/g)].map(([, script]) => script ?? '');
   let folder: string;
-  beforeEach(() => {
+  let backups: string;
+  let store: ResolvedStore;
+  let environment: { readonly PATH: string };
+  beforeEach(async () => {
     folder = mkdtempSync(path.join(tmpdir(), 'proxbox-backup-'));
+    backups = path.join(folder, 'backups');
+    mkdirSync(backups);
+    store = await stores.next();
+    environment = { PATH: `${findPostgres()}:${process.env.PATH}` };
+    const location = store.kind === 'sqlite' ? { sqlite: store.file } : { postgres: store.url };
+    writeFileSync(path.join(folder, 'config.json'), JSON.stringify({ clusters: [], store: location }));
   });
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  const run = (script: string | undefined): void => {
-    assert.ok(script);
-    const here = script.replaceAll('/var/lib/proxbox', folder).replaceAll('/var/backups', folder);
+  const backUp = (output: string, variables = environment) =>
+    runCommand(['backup', '--config', path.join(folder, 'config.json'), '--output', output], variables);
+
+  /** Runs the manual's restore script, and returns the restored store. */
+  const restore = async (backup: string): Promise<ResolvedStore> => {
+    const target = store.kind === 'sqlite' ? store : await stores.next();
+    const script = scripts.find((text) =>
+      text.includes(target.kind === 'sqlite' ? 'store.db-wal' : 'pg_restore'),
+    );
+    const here = (script ?? assert.fail('the manual has no restore script'))
+      .replaceAll('/var/lib/proxbox/store.db', target.kind === 'sqlite' ? target.file : '')
+      .replaceAll(/\/var\/backups\/\S+/g, backup);
     execFileSync('sh', ['-e', '-c', here], {
-      env: { ...process.env, PATH: `${path.dirname(process.execPath)}:${process.env.PATH}` },
+      env: { ...environment, STORE: target.kind === 'postgres' ? target.url : '' },
     });
+    return target;
   };
 
-  it('contains the state at the time of the backup', async () => {
-    const place = { kind: 'sqlite', file: path.join(folder, 'store.db') } as const;
-    const clock = new FakeClock();
-    const server = await startWriteServer(place, clock);
-    const make = (actor: string) =>
+  it('copies a store that is in use, and the manual restores the state of that moment', async () => {
+    const server = await startWriteServer(store, stores.clock);
+    const createKey = (actor: string) =>
       server.ask(miraKey, 'POST', '/auth/keys', { actor, permissions: ['view'] });
-    await make('anna');
-    run(backUp);
-    assert.ok(existsSync(path.join(folder, 'proxbox.db')));
-    await make('late');
+    const key = String((await createKey('anna')).body.raw_key);
+    const { code, stdout, stderr } = await backUp(backups);
+    await createKey('late');
     await server.opened.dispose();
-    run(restore);
-    const restored = await startWriteServer(place, clock);
-    const { keys } = (await restored.ask(miraKey, 'GET', '/auth/keys')).body as { keys: { actor: string }[] };
-    assert.deepEqual(
-      keys.map(({ actor }) => actor),
-      ['anna'],
-    );
-    assert.equal((await restored.ask(miraKey, 'GET', '/audit/verify')).body.intact, true);
-    await restored.opened.dispose();
+    assert.equal(code, 0, stderr);
+    assert.deepEqual(readdirSync(backups), [path.basename(stdout.trim())]);
+    assert.equal(statSync(stdout.trim()).mode & 0o777, 0o600);
+
+    const restored = await startWriteServer(await restore(stdout.trim()), stores.clock);
+    try {
+      const { keys } = (await restored.ask(miraKey, 'GET', '/auth/keys')).body as {
+        keys: { actor: string }[];
+      };
+      assert.deepEqual(
+        keys.map(({ actor }) => actor),
+        ['anna'],
+      );
+      assert.equal(
+        (await restored.ask(miraKey, 'POST', '/auth/keys', { actor: 'b', permissions: ['view'] })).status,
+        201,
+      );
+      assert.equal((await restored.ask(key, 'GET', '/audit/verify')).body.intact, true);
+    } finally {
+      await restored.opened.dispose();
+    }
+  });
+
+  it('never replaces a file', async () => {
+    await stores.open(store);
+    const file = path.join(backups, 'last-night');
+    writeFileSync(file, 'precious');
+    assert.equal((await backUp(file)).code, 2);
+    assert.equal(readFileSync(file, 'utf8'), 'precious');
+  });
+
+  it('fails for a store that does not exist, and leaves no file', async () => {
+    assert.equal((await backUp(backups)).code, 1);
+    assert.deepEqual(readdirSync(backups), []);
+    assert.equal(store.kind === 'sqlite' && existsSync(store.file), false);
+  });
+
+  if (stores.engine === 'PostgreSQL')
+    it('explains that pg_dump is missing', async () => {
+      await stores.open(store);
+      const { code, stderr } = await backUp(backups, { PATH: folder });
+      assert.equal(code, 1);
+      assert.ok(stderr.includes(storeMessages.pgDumpMissing()));
+      assert.deepEqual(readdirSync(backups), []);
+    });
+});
+
+describe('the connection string for pg_dump', () => {
+  it('never contains the password', () => {
+    assert.deepEqual(toLibpqConnection('postgres://ops:p%40s:s@x@db:5433/main?sslmode=no-verify'), {
+      libpqUrl: 'postgres://ops@db:5433/main?sslmode=require',
+      password: 'p@s:s@x',
+    });
+    assert.deepEqual(toLibpqConnection('postgresql://ops@/main?host=/run/pg&password=hidden'), {
+      libpqUrl: 'postgresql://ops@/main?host=%2Frun%2Fpg',
+      password: 'hidden',
+    });
   });
 });

@@ -15,7 +15,7 @@ const readOnly = {
   ],
 } as const;
 
-describeOnEngines('GET /health', (stores) => {
+describeOnEngines('GET /health and /ready', (stores) => {
   let server: WriteServer;
   let store: Store;
   beforeEach(async () => {
@@ -26,10 +26,12 @@ describeOnEngines('GET /health', (stores) => {
 
   const ready = [200, { status: 'ready', init_ok: true, store: 'ok' }];
   const unwritable = [200, { status: 'degraded', init_ok: false, store: 'unwritable' }];
-  const health = async () => {
-    const { status, body } = await server.ask(null, 'GET', '/health');
+  const get = async (route: string) => {
+    const { status, body } = await server.ask(null, 'GET', route);
     return [status, body];
   };
+  const health = () => get('/health');
+  const readiness = () => get('/ready');
   const healthLater = async () => {
     await stores.clock.advance(5_000);
     return health();
@@ -40,8 +42,10 @@ describeOnEngines('GET /health', (stores) => {
     assert.deepEqual(await health(), ready);
     await sql.raw(refuse).execute(store.db);
     assert.deepEqual(await healthLater(), unwritable);
+    assert.deepEqual(await readiness(), [503, { ready: false, store: 'unwritable' }]);
     await sql.raw(accept).execute(store.db);
     assert.deepEqual(await healthLater(), ready);
+    assert.deepEqual(await readiness(), [200, { ready: true, store: 'ok' }]);
   });
 
   it('writes once for any number of calls within five seconds', async () => {

@@ -222,6 +222,11 @@ export class IntentService {
     return readTaskLog(cluster, upid, this.#options.clock);
   }
 
+  /** Resolves when this process is working on no run and executing no approved request. */
+  async allSettled(): Promise<void> {
+    await Promise.all([this.runs.allSettled(), this.executor.allSettled()]);
+  }
+
   /** Stops starting new work, and resolves when the work in progress has stopped. */
   async dispose(): Promise<void> {
     this.cleanup.dispose();

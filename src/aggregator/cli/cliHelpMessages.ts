@@ -19,7 +19,7 @@ export const cliHelpMessages = defineMessages('cliHelp', {
   keysSummary: 'manage API keys',
   syncSummary: 'sync Proxmox to NetBox once',
   serveOutput:
-    'When the server is ready, it prints one JSON line to standard output:\n{example}\nLogs are written to standard error as JSON lines.',
+    'When the server is ready, it prints one JSON line to standard output:\n{example}\nLogs are written to standard error as JSON lines. SIGHUP reloads the configuration.',
 
   keys: 'Manages the API keys in the store. The aggregator can be running at the same time.',
   action: 'one of the actions below',

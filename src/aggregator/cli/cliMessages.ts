@@ -18,6 +18,8 @@ export const cliMessages = defineMessages('cli', {
   inputUnreadable: 'Cannot read standard input.',
   cannotListen:
     'Cannot listen on {host} port {port} ({code}). Use --port or --host to choose another address.',
+  cannotCreate:
+    'Cannot create {file} ({code}). Check that its directory exists and that this user can write to it.',
   unknownErrorCode: 'unknown error',
   unexpectedError: 'An unexpected error occurred: {cause}',
 

@@ -1,4 +1,3 @@
-import { userInfo } from 'node:os';
 import { clusterListSchema } from '../../contract/clusterLimit.ts';
 import {
   actorSchema,
@@ -6,14 +5,13 @@ import {
   permissions,
   permissionWarning,
 } from '../../contract/intent/permissions.ts';
-import { serverActorSuffix } from '../changes/intentActor.ts';
-import { type AuditActor, isUsable, type StoredKey } from '../identity/keyRepository.ts';
+import { isUsable, type StoredKey } from '../identity/keyRepository.ts';
 import type { Store } from '../store/store.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import { cliMessages } from './cliMessages.ts';
 import { collect, createCommand, helpSection, parseOptions, UsageError, warn } from './commandLine.ts';
 import { loadStoreConfig, readConfigFile, requireClusters } from './configFile.ts';
-import { withStore } from './withStore.ts';
+import { commandLineActor, withStore } from './withStore.ts';
 
 /** The `aggregator keys` command, which manages the API keys in the store. */
 
@@ -89,7 +87,7 @@ export function readKeysCommand(args: readonly string[]): KeysCommand | null {
 }
 
 function actionOf(action: string, values: KeysOptions): KeysCommand['run'] {
-  const auditActor: AuditActor = { actor: `${userInfo().username}${serverActorSuffix}`, keyId: null };
+  const auditActor = commandLineActor();
   const id = (): string => {
     if (values.id === undefined) throw new UsageError(cliMessages.idRequired());
     return values.id;

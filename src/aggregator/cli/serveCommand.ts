@@ -5,12 +5,13 @@ import type { Logger } from '../../base/logger.ts';
 import { type AggregatorConfig, siteConfigSchema } from '../../contract/aggregatorConfig.ts';
 import { type ResolvedConfig, secretsOf } from '../config.ts';
 import { openAggregator } from '../openAggregator.ts';
-import { createHostPolicy } from '../serve/access/sameSite.ts';
+import { createHostPolicy, type HostPolicy } from '../serve/access/sameSite.ts';
 import { type LogLevel, logLevels } from '../serve/jsonLogger.ts';
 import { cliMessages } from './cliMessages.ts';
 import { CommandError, codeOf, UsageError } from './commandLine.ts';
 import { loadConfig, readConfigFile } from './configFile.ts';
 import { readEmbeddedConfig } from './embeddedInput.ts';
+import { reloadOnSignal } from './reloadOnSignal.ts';
 import { defaultHost, defaultPort, readServeArguments, type ServeOptions } from './serveArguments.ts';
 import { createCliLogger } from './withStore.ts';
 
@@ -18,6 +19,8 @@ import { createCliLogger } from './withStore.ts';
 
 interface StartOptions {
   readonly config: ResolvedConfig;
+  /** Reads the configuration again. `null` if it did not come from a file. */
+  readonly readConfig: (() => ResolvedConfig) | null;
   readonly host: string;
   readonly port: number;
   readonly logLevel: LogLevel;
@@ -40,8 +43,10 @@ export async function serve(args: readonly string[]): Promise<void> {
 function optionsFromFile(flags: ServeOptions): StartOptions {
   const file = flags.config;
   if (file === undefined) throw new UsageError(cliMessages.configRequired());
+  const readConfig = (): ResolvedConfig => loadConfig(file, withHostNames(readConfigFile(file), flags));
   return {
-    config: loadConfig(file, withHostNames(readConfigFile(file), flags)),
+    config: readConfig(),
+    readConfig,
     host: flags.host ?? defaultHost,
     port: readPort(flags.port),
     logLevel: readLogLevel(flags),
@@ -65,7 +70,13 @@ function withHostNames(config: AggregatorConfig, flags: ServeOptions): Aggregato
 async function optionsFromInput(flags: ServeOptions): Promise<StartOptions> {
   if (flags.config !== undefined || flags.port !== undefined || flags.host !== undefined)
     throw new UsageError(cliMessages.embeddedConflict());
-  return { config: await readEmbeddedConfig(), host: '127.0.0.1', port: 0, logLevel: readLogLevel(flags) };
+  return {
+    config: await readEmbeddedConfig(),
+    readConfig: null,
+    host: '127.0.0.1',
+    port: 0,
+    logLevel: readLogLevel(flags),
+  };
 }
 
 function readPort(text: string | undefined): number {
@@ -89,13 +100,15 @@ async function run(plan: StartOptions, isEmbedded: boolean): Promise<void> {
   // Some Proxmox rows are long-lived, so V8 would allocate all of them in the old generation and then need a full
   // garbage collection every few seconds.
   setFlagsFromString('--no-allocation-site-pretenuring');
-  const { config } = plan;
+  const { config, readConfig } = plan;
   const secrets = secretsOf(config);
   const logger = createCliLogger(secrets, plan.logLevel);
   exitOnUncaughtErrors(logger);
   const isLoopback = isLoopbackHost(plan.host);
-  const hostPolicy = createHostPolicy(plan.host, isLoopback, config.publicUrl, config.allowedHosts);
-  const aggregator = await openAggregator({
+  const hostPolicyOf = ({ publicUrl, allowedHosts }: ResolvedConfig): HostPolicy =>
+    createHostPolicy(plan.host, isLoopback, publicUrl, allowedHosts);
+  const hostPolicy = hostPolicyOf(config);
+  const opening = openAggregator({
     config,
     secrets,
     clock: systemClock,
@@ -103,9 +116,13 @@ async function run(plan: StartOptions, isEmbedded: boolean): Promise<void> {
     random: Math.random,
     allowedHosts: hostPolicy.hosts,
     publicOrigin: hostPolicy.publicOrigin,
+    hostPolicyOf,
     // The directories that systemd provides. With PrivateTmp, other processes cannot see files in /tmp.
     stateFolder: (process.env.STATE_DIRECTORY ?? process.env.RUNTIME_DIRECTORY)?.split(':')[0],
   });
+  // Without a handler, a SIGHUP during a long migration would end the process.
+  if (readConfig !== null) reloadOnSignal(async () => (await opening).reload(readConfig()), logger);
+  const aggregator = await opening;
 
   let isStopping = false;
   const stop = (reason: string): void => {

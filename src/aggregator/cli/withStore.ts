@@ -1,6 +1,9 @@
+import { userInfo } from 'node:os';
 import { systemClock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { serverActorSuffix } from '../changes/intentActor.ts';
 import { type ResolvedConfig, secretsOf } from '../config.ts';
+import type { AuditActor } from '../identity/keyRepository.ts';
 import { createJsonLogger, type LogLevel } from '../serve/jsonLogger.ts';
 import { openStore } from '../store/openStore.ts';
 import type { Store } from '../store/store.ts';
@@ -36,4 +39,18 @@ export async function withStore<T>(config: ResolvedConfig, use: (store: Store) =
   } finally {
     await store.close();
   }
+}
+
+/** Returns the name of the operating system's user, or its number in a container that has no name for it. */
+export function systemUserName(): string {
+  try {
+    return userInfo().username;
+  } catch {
+    return `uid ${process.getuid?.()}`;
+  }
+}
+
+/** Returns the actor that the journal records for a change from the command line. */
+export function commandLineActor(): AuditActor {
+  return { actor: `${systemUserName()}${serverActorSuffix}`, keyId: null };
 }

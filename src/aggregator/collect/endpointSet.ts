@@ -70,6 +70,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   #typicalMs = failoverDelayMs;
   /** Paths that fail at every address, with the end of their failover backoff on the monotonic clock. */
   readonly #failingPaths = new Map<string, { readonly failures: number; readonly untilMs: number }>();
+  #pendingWork: Promise<unknown> | null = null;
   #changedAtMs = Number.NEGATIVE_INFINITY;
   readonly #written = new Emitter<string>();
   /** Fires with the path of each write that Proxmox has accepted. */
@@ -204,8 +205,17 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     return this.#addresses.map((address) => address.describe(address === this.#preferred));
   }
 
+  /** Makes {@link dispose} wait for work that is still using the connections. */
+  keepOpenUntil(work: Promise<unknown>): void {
+    this.#pendingWork = work;
+  }
+
   dispose(): void {
-    for (const { config } of this.#addresses) config.reader.dispose();
+    const close = (): void => {
+      for (const { config } of this.#addresses) config.reader.dispose();
+    };
+    if (this.#pendingWork === null) close();
+    else void this.#pendingWork.then(close, close);
   }
 
   #recordWrite(): void {

@@ -77,8 +77,8 @@ interface Member {
 
 /** A collector whose clusters can be added and removed at runtime. */
 export interface MutableFleetCollector extends FleetCollector {
-  /** Starts collecting another cluster. Its key must not be in use. */
-  add(reader: PveClusterReader): void;
+  /** Starts collecting another cluster. Its key must not be in use. By default, it is listed last. */
+  add(reader: PveClusterReader, position?: number): void;
   /** Removes a cluster and closes its connections. */
   remove(clusterKey: string): void;
   /** Loads a cluster's backups, certificates and similar data now, and waits for up to `waitMs`. */
@@ -246,10 +246,10 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
 
   return {
     readers,
-    add(reader) {
+    add(reader, position = members.length) {
       const member = createMember(reader, 0);
-      members.push(member);
-      readers.push(member.lists);
+      members.splice(position, 0, member);
+      readers.splice(position, 0, member.lists);
       member.published = emptyRecords();
       publish(member);
       if (active.loops) member.loop.setEnabled(true);

@@ -1,18 +1,26 @@
 import { productVersion } from '../../base/productVersion.ts';
-import { routes } from '../../contract/routes.ts';
+import { routes, type StoreState } from '../../contract/routes.ts';
 import type { StoreHealth } from '../store/storeHealth.ts';
 import { openApiDocument } from './openApi.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
-/** Registers the routes for the server's identity, health, version and OpenAPI document. */
+/** Registers the routes for the server's identity, health, readiness, version and OpenAPI document. */
 export function registerMetaRoutes(registrar: RouteRegistrar, storeHealth: StoreHealth | null): void {
   registrar.route(routes.root, () => ({
     // The NetBox plugin recognizes its backend by the first two words.
     message: 'Proxbox Backend: quorum and high-availability state of Proxmox VE clusters.',
   }));
-  registrar.route(routes.health, async () => {
+  const checkStore = async (): Promise<{ readonly store: StoreState; readonly isReady: boolean }> => {
     const store = (await storeHealth?.check()) ?? 'none';
-    const isReady = store === 'ok' || store === 'none';
+    return { store, isReady: store === 'ok' || store === 'none' };
+  };
+  registrar.route(routes.ready, async (_input, _request, reply) => {
+    const { store, isReady } = await checkStore();
+    if (!isReady) reply.code(503);
+    return { ready: isReady, store };
+  });
+  registrar.route(routes.health, async () => {
+    const { store, isReady } = await checkStore();
     // The status is still 200, as in proxbox-api, because clusters can be read without the store.
     return { status: isReady ? 'ready' : 'degraded', init_ok: isReady, store };
   });

@@ -117,6 +117,7 @@ const successDescriptions = {
   201: openApiMessages.created,
   202: openApiMessages.accepted,
   204: openApiMessages.noContent,
+  503: openApiMessages.unavailable,
 } as const;
 
 function successResponse(status: keyof typeof successDescriptions, route: AnyRoute): JsonSchema {

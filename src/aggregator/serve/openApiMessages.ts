@@ -9,6 +9,7 @@ export const openApiMessages = defineMessages('openApi', {
   ok: 'Successful response',
   created: 'Created',
   accepted: 'Accepted. Processing continues in the background.',
+  unavailable: 'Service unavailable',
   noContent: 'Completed. The response has no body.',
   unauthorized: 'Missing or invalid API key (header {header})',
   forbidden: 'Missing permission',

@@ -63,7 +63,7 @@ export async function migrate(db: Kysely<StoreSchema>, dialect: Dialect): Promis
       provider: { getMigrations: () => Promise.resolve(migrations) },
     }).migrateToLatest();
     if (error === undefined) return;
-    throw (await hasUnknownMigrations(connection, migrations))
+    throw (await schemaStateOf(connection, dialect).catch(() => null)) === 'newer'
       ? new StoreError(storeMessages.newerVersion())
       : new StoreError(storeMessages.migrationFailed(), error);
   };
@@ -73,14 +73,13 @@ export async function migrate(db: Kysely<StoreSchema>, dialect: Dialect): Promis
   else await run(db);
 }
 
-async function hasUnknownMigrations(
-  db: Kysely<StoreSchema>,
-  known: Record<string, Migration>,
-): Promise<boolean> {
-  try {
-    const { rows } = await sql<{ name: string }>`select name from kysely_migration`.execute(db);
-    return rows.some(({ name }) => !(name in known));
-  } catch {
-    return false;
-  }
+/** How the schema of an existing store compares with that of this version. */
+export type SchemaState = 'older' | 'current' | 'newer';
+
+/** Compares the applied migrations with the known ones. @throws if the store has no migration table. */
+export async function schemaStateOf(db: Kysely<StoreSchema>, dialect: Dialect): Promise<SchemaState> {
+  const known = migrationsOf(dialect);
+  const { rows } = await sql<{ name: string }>`select name from kysely_migration`.execute(db);
+  if (rows.some(({ name }) => !(name in known))) return 'newer';
+  return rows.length < Object.keys(known).length ? 'older' : 'current';
 }

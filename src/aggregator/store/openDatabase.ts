@@ -30,10 +30,7 @@ export async function openDatabase(
   // Opening the file would create it.
   if (config.kind === 'sqlite' && config.mustExist === true && !existsSync(config.file))
     throw missingStoreError(config);
-  const db =
-    config.kind === 'sqlite'
-      ? await (await import('./sqliteStore.ts')).openSqlite(config.file)
-      : await (await import('./postgresStore.ts')).openPostgres(config.url, systemClock, logger);
+  const db = await connect(config, { clock: systemClock, logger });
   const clock = new StoreClock(systemClock, dialect === 'postgres' ? () => databaseTime(db) : null);
   try {
     const isNew = !(await hasTables(db));
@@ -65,12 +62,23 @@ export async function openDatabase(
   };
 }
 
+/** Connects to the database without migrating it. A missing SQLite file is created. @throws StoreError */
+export async function connect(
+  config: ResolvedStore,
+  { clock, logger }: Pick<StoreOptions, 'clock' | 'logger'>,
+): Promise<Kysely<StoreSchema>> {
+  return config.kind === 'sqlite'
+    ? (await import('./sqliteStore.ts')).openSqlite(config.file)
+    : (await import('./postgresStore.ts')).openPostgres(config.url, clock, logger);
+}
+
 /** Describes the store's location, without user name and password. */
-function locationOf(config: ResolvedStore): string {
+export function locationOf(config: ResolvedStore): string {
   return config.kind === 'sqlite' ? path.resolve(config.file) : describePostgresUrl(config.url);
 }
 
-async function hasTables(db: Kysely<StoreSchema>): Promise<boolean> {
+/** Whether the database contains a store of any version. */
+export async function hasTables(db: Kysely<StoreSchema>): Promise<boolean> {
   const tables = await db.introspection.getTables();
   return tables.some(({ name }) => name === 'audit');
 }

@@ -80,7 +80,8 @@ function makeFolder(folder: string): void {
   }
 }
 
-async function loadSqlite(): Promise<typeof import('node:sqlite')> {
+/** Loads Node's SQLite module. @throws StoreError if this Node version lacks it. */
+export async function loadSqlite(): Promise<typeof import('node:sqlite')> {
   let sqlite: typeof import('node:sqlite') | undefined;
   try {
     sqlite = await import('node:sqlite');

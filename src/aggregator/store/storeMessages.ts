@@ -5,13 +5,20 @@ export const storeMessages = defineMessages('store', {
   newerVersion: 'The store was written by a newer version of the aggregator. Start that version instead.',
   migrationFailed: 'Could not upgrade the database schema. The store was not changed.',
   missing:
-    'No store was found at {location}, and store.mustExist is set. Check the location and that its volume is mounted. For the first start, omit store.mustExist.',
+    'No store was found at {location}. Check the location and that its volume is mounted. The first start creates the store, unless store.mustExist is set.',
   sqliteFailed:
     'Could not open the store {file} ({reason}). Check that the file is a Proxbox store and that this user can write to it.',
   sqliteUnsupported:
     'A SQLite store requires Node 22.16 or later, but this is Node {version}. Upgrade Node or use a PostgreSQL store.',
   postgresFailed:
     'Could not connect to PostgreSQL at {location} ({reason}). Check the connection string, the server and the password.',
+  nothingToBackUp: 'No store was found at {location}, so no backup was written. Check the location.',
+  backupFailed:
+    'Could not copy the store ({reason}). Check the free space at the destination, and that the store is intact.',
+  pgDumpMissing:
+    'Backing up a PostgreSQL store requires pg_dump, which is not in PATH. Install the PostgreSQL client, in at least the version of the server.',
+  pgDumpFailed: 'Could not copy the store. pg_dump reported: {reason}',
+  notPostgresUrl: 'Backing up a PostgreSQL store requires a connection string that starts with postgres://.',
   defaultHost: 'the default host',
   unparsedUrl: 'the configured address',
   timedOut: 'timed out',

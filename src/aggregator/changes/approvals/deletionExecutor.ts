@@ -247,6 +247,11 @@ export class DeletionExecutor {
     await this.#running.get(id);
   }
 
+  /** Resolves when the executions that are in progress have ended. */
+  async allSettled(): Promise<void> {
+    await Promise.all(this.#running.values());
+  }
+
   /** Stops following tasks. They continue in Proxmox and are recovered after the next start. */
   async dispose(): Promise<void> {
     this.#isDisposed = true;

@@ -31,6 +31,10 @@ export class AccessCheck {
     this.#lockout = new Lockout(options.clock);
   }
 
+  setRateLimit(perMinute: number): void {
+    this.#rateLimit.perMinute = perMinute;
+  }
+
   /**
    * Returns the identity of the key, or throws a 401 or 429.
    *

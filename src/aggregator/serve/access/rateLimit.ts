@@ -7,14 +7,15 @@ const maxAddresses = 10_000;
 
 /** Limits the requests per client in a sliding one-minute window. Rejected requests are not counted. */
 export class RateLimit {
+  /** The limit, which a reload can change. */
+  perMinute: number;
   readonly #clock: Clock;
-  readonly #perMinute: number;
   /** The request times of each client, oldest first. Clients are ordered by their latest request. */
   readonly #times = new Map<string, number[]>();
 
   constructor(clock: Clock, perMinute: number) {
     this.#clock = clock;
-    this.#perMinute = perMinute;
+    this.perMinute = perMinute;
   }
 
   /** Counts a request. Returns `null` if it is allowed, otherwise the seconds until the next one will be. */
@@ -22,7 +23,7 @@ export class RateLimit {
     const now = this.#clock.monotonicMs();
     const times = (this.#times.get(address) ?? []).filter((time) => time > now - windowMs);
     const oldest = times[0];
-    const isFull = times.length >= this.#perMinute;
+    const isFull = times.length >= this.perMinute;
     if (!isFull) times.push(now);
     this.#times.delete(address);
     this.#times.set(address, times);

@@ -1,0 +1,70 @@
+import { randomBytes } from 'node:crypto';
+import { closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { systemClock } from '../../base/clock.ts';
+import { secretsOf } from '../config.ts';
+import type { ResolvedStore } from '../store/store.ts';
+import { StoreError } from '../store/storeError.ts';
+import { backupMessages } from './backupMessages.ts';
+import { cliHelpMessages } from './cliHelpMessages.ts';
+import { cliMessages } from './cliMessages.ts';
+import { CommandError, codeOf, createCommand, parseOptions, print, UsageError, warn } from './commandLine.ts';
+import { loadStoreConfig } from './configFile.ts';
+import { createCliLogger } from './withStore.ts';
+
+/** Runs `aggregator backup …`, and prints the path of the backup. A file with that path is always complete. */
+export async function runBackupCommand(args: readonly string[]): Promise<number> {
+  const command = createCommand('proxbox-aggregator backup', backupMessages.description())
+    .usage('--config FILE --output PATH')
+    .option('--config <FILE>', cliHelpMessages.config())
+    .option('--output <PATH>', backupMessages.outputOption())
+    .addHelpText('after', `\n${backupMessages.exitCodes()}`);
+  const options = parseOptions<{ readonly config?: string; readonly output?: string }>(command, args);
+  if (options === null) return 0;
+  if (options.config === undefined) throw new UsageError(cliMessages.configRequired());
+  if (options.output === undefined) throw new UsageError(backupMessages.outputRequired());
+  const config = loadStoreConfig(options.config);
+  if (config.store === null) throw new CommandError(cliMessages.storeRequired());
+  const file = targetOf(options.output, config.store);
+  const secrets = secretsOf(config);
+  const partial = `${file}.${randomBytes(4).toString('hex')}.partial`;
+  requireAbsent(file);
+  const descriptor = createPrivateFile(partial, file);
+  try {
+    const { backupStore } = await import('../store/backupStore.ts');
+    const logger = createCliLogger(secrets, 'error');
+    await backupStore(config.store, partial, { clock: systemClock, logger, secrets });
+    fsyncSync(descriptor);
+    requireAbsent(file);
+    renameSync(partial, file);
+  } catch (error) {
+    if (!(error instanceof StoreError)) throw error;
+    warn(error.message);
+    return 1;
+  } finally {
+    closeSync(descriptor);
+    rmSync(partial, { force: true });
+  }
+  print(file);
+  return 0;
+}
+
+/** Returns the path of the backup. In a directory, it is named after the current time. */
+function targetOf(output: string, { kind }: ResolvedStore): string {
+  const isDirectory = /[/\\]$/.test(output) || (existsSync(output) && statSync(output).isDirectory());
+  if (!isDirectory) return path.resolve(output);
+  const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
+  return path.resolve(output, `proxbox-${time}.${kind === 'sqlite' ? 'db' : 'dump'}`);
+}
+
+function requireAbsent(file: string): void {
+  if (existsSync(file)) throw new CommandError(backupMessages.outputExists({ file }));
+}
+
+function createPrivateFile(partial: string, file: string): number {
+  try {
+    return openSync(partial, 'wx', 0o600);
+  } catch (error) {
+    throw new CommandError(cliMessages.cannotCreate({ file, code: codeOf(error) }));
+  }
+}

@@ -1,0 +1,34 @@
+import { existsSync } from 'node:fs';
+import type { Kysely } from 'kysely';
+import type { StoreSchema } from '../database/schema.ts';
+import { type SchemaState, schemaStateOf } from './migrations.ts';
+import { connect, hasTables, locationOf } from './openDatabase.ts';
+import type { ResolvedStore, StoreOptions } from './store.ts';
+
+/** A store as it is now. */
+export type InspectedStore = { readonly location: string } & (
+  | { readonly schema: 'missing' }
+  | { readonly schema: SchemaState; readonly db: Kysely<StoreSchema> }
+);
+
+/**
+ * Connects to a store for the duration of a function, without creating or migrating it. An aggregator of another
+ * version may be using it.
+ *
+ * @throws StoreError if the connection fails.
+ */
+export async function inspectStore<T>(
+  store: ResolvedStore,
+  options: Pick<StoreOptions, 'clock' | 'logger'>,
+  use: (inspected: InspectedStore) => Promise<T>,
+): Promise<T> {
+  const location = locationOf(store);
+  if (store.kind === 'sqlite' && !existsSync(store.file)) return use({ location, schema: 'missing' });
+  const db = await connect(store, options);
+  try {
+    if (!(await hasTables(db))) return await use({ location, schema: 'missing' });
+    return await use({ location, schema: await schemaStateOf(db, store.kind), db });
+  } finally {
+    await db.destroy();
+  }
+}

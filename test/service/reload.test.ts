@@ -1,0 +1,108 @@
+import assert from 'node:assert/strict';
+import type { Cluster } from '../../src/contract/model/cluster.ts';
+import { EventReader } from '../unit/aggregator/serve/eventReader.ts';
+import { serviceKey } from './harness.ts';
+import { startTwoClusters, type TwoClusterService } from './twoClusterHarness.ts';
+
+const teamKey = { key: 'team-key-of-at-least-thirty-two-characters', actor: 'team' };
+const otherKey = { key: 'other-key-of-at-least-thirty-two-characters', actor: 'other' };
+
+describe('reloading the configuration', function () {
+  this.timeout(120_000);
+  let service: TwoClusterService;
+  beforeEach(async () => {
+    service = await startTwoClusters({ apiKeys: [teamKey, otherKey] });
+  });
+  afterEach(() => service.stop());
+
+  const clusters = async (): Promise<Cluster[]> => {
+    await service.opened.collector.refresh();
+    return service.opened.collector.snapshot().clusters;
+  };
+  const withToken = (name: string, token: string) =>
+    service.config.clusters.map((cluster) =>
+      cluster.name === name
+        ? { ...cluster, endpoints: cluster.endpoints.map((endpoint) => ({ ...endpoint, token })) }
+        : cluster,
+    );
+
+  it('reopens only the cluster that changed, at the same position and with the same endpoint IDs', async () => {
+    const idsOf = (list: Cluster[]) =>
+      list.map(({ key, endpoints }) => [key, endpoints.map(({ endpointId }) => endpointId)]);
+    const before = idsOf(await clusters());
+    const untouched = service.opened.collector.apiClient('zebra');
+    const result = await service.reload({ clusters: withToken('ours', 'root@pam!old=expired-secret') });
+    assert.deepEqual(result, { changed: ['clusters'], restartRequired: [] });
+    assert.deepEqual(
+      (await clusters()).map(({ freshness }) => freshness.error?.code),
+      ['unauthorized', undefined],
+    );
+    await service.reload({});
+    assert.deepEqual(
+      (await clusters()).map(({ freshness }) => freshness.error),
+      [null, null],
+    );
+    assert.deepEqual(idsOf(await clusters()), before);
+    assert.equal(service.opened.collector.apiClient('zebra'), untouched);
+  });
+
+  it('removes and adds clusters', async () => {
+    const plan = async () =>
+      (await service.ask(serviceKey, 'POST', '/intent/plan', { cluster: 'ours' })).status;
+    await service.reload({ clusters: service.config.clusters.slice(1) });
+    assert.deepEqual([(await clusters()).map(({ key }) => key), await plan()], [['zebra'], 403]);
+    await service.reload({});
+    assert.deepEqual([(await clusters()).map(({ key }) => key), await plan()], [['zebra', 'ours'], 200]);
+  });
+
+  it('lets a run finish on the connections that it started with', async () => {
+    const running =
+      service.opened.collector.records('ours')?.guests.filter(({ status }) => status === 'running') ?? [];
+    const steps = running
+      .slice(-2)
+      .map(({ vmid }) => ({ verb: 'snapshot', vmid, options: { name: 'before' } }));
+    await service.ask(serviceKey, 'POST', '/operate', { cluster: 'ours', run_uuid: 'snapshots', steps });
+    await service.reload({ clusters: withToken('ours', 'root@pam!new=wrong-secret') });
+    await service.opened.waitForRuns();
+    const run = await service.opened.writeServices?.store.runs.find('snapshots');
+    assert.deepEqual(
+      run?.items.map(({ status }) => status),
+      ['succeeded', 'succeeded'],
+    );
+  });
+
+  it('ends the streams of removed and narrowed keys, and keeps the IDs of the others', async () => {
+    const [root] = service.config.apiKeys ?? [];
+    assert.ok(root);
+    const streams = await Promise.all(
+      [teamKey, otherKey].map(({ key }) => EventReader.open(service.url, key)),
+    );
+    await service.reload({ apiKeys: [{ ...otherKey, clusters: ['ours'] }, root] });
+    await Promise.all(streams.map(({ ended }) => ended));
+    assert.equal((await service.ask(teamKey.key, 'GET', '/me')).status, 401);
+    assert.partialDeepStrictEqual((await service.ask(otherKey.key, 'GET', '/me')).json(), {
+      key_id: 'key-3',
+      clusters: ['ours'],
+    });
+    assert.equal((await service.ask(serviceKey, 'GET', '/me')).json().key_id, 'key-1');
+  });
+
+  it('applies thresholds and the rate limit, journals them, and names what needs a restart', async () => {
+    const before = (await clusters())[0]?.thresholds;
+    const change = { thresholds: { storage: { warning: 50 } }, rateLimitPerMinute: 1, pollIntervalMs: 9_000 };
+    assert.deepEqual(await service.reload(change), {
+      changed: ['thresholds', 'rateLimitPerMinute'],
+      restartRequired: ['pollIntervalMs'],
+    });
+    assert.notDeepEqual((await clusters())[0]?.thresholds, before);
+    assert.deepEqual(await service.reload(change), { changed: [], restartRequired: ['pollIntervalMs'] });
+    const { entries } = (await service.ask(teamKey.key, 'GET', '/audit?action=config_reload')).json<{
+      entries: { details: unknown }[];
+    }>();
+    assert.deepEqual(
+      entries.map(({ details }) => details),
+      [{ changed: ['thresholds', 'rateLimitPerMinute'] }],
+    );
+    assert.equal((await service.ask(teamKey.key, 'GET', '/me')).status, 429);
+  });
+});

@@ -1,0 +1,89 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { parseConfig, resolveConfig } from '../../src/aggregator/config.ts';
+import type { ReloadResult } from '../../src/aggregator/configReload.ts';
+import { type OpenedAggregator, openAggregator } from '../../src/aggregator/openAggregator.ts';
+import { loopbackHosts } from '../../src/aggregator/serve/access/sameSite.ts';
+import { systemClock } from '../../src/base/clock.ts';
+import { nullLogger } from '../../src/base/logger.ts';
+import type { AggregatorConfigInput } from '../../src/contract/aggregatorConfig.ts';
+import { permissions } from '../../src/contract/intent/permissions.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
+import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
+import { configFor, serviceKey } from './harness.ts';
+
+/** An aggregator with a store in front of two writable clusters, `ours` and `zebra`. */
+export interface TwoClusterService {
+  readonly simulator: Simulator;
+  readonly opened: OpenedAggregator;
+  readonly url: string;
+  /** The configuration at startup. {@link serviceKey} has all permissions for all clusters. */
+  readonly config: AggregatorConfigInput;
+  ask(key: string, method: string, route: string, body?: unknown): Promise<Answer>;
+  /** Reloads the startup configuration with these settings replaced. */
+  reload(change: Partial<AggregatorConfigInput>): Promise<ReloadResult>;
+  stop(): Promise<void>;
+}
+
+export interface Answer {
+  readonly status: number;
+  readonly text: string;
+  json<T = Record<string, unknown>>(): T;
+}
+
+export async function startTwoClusters(
+  change: Partial<AggregatorConfigInput> = {},
+): Promise<TwoClusterService> {
+  const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-two-clusters-'));
+  const simulator = await startSimulator({
+    clusters: ['ours', 'zebra'],
+    ...{ nodes: 3, guests: 6, ha: 2, calm: true, speed: 200, unauthorizedDelayMs: 0 },
+  });
+  const config = configFor(simulator.clusters, {
+    store: { sqlite: path.join(folder, 'store.db') },
+    callDeadlineMs: 60_000,
+    ...change,
+    apiKeys: [{ key: serviceKey, actor: 'root', permissions: [...permissions] }, ...(change.apiKeys ?? [])],
+  });
+  const resolve = (input: AggregatorConfigInput) => resolveConfig(parseConfig(input), {});
+  const opened = await openAggregator({
+    config: resolve(config),
+    clock: systemClock,
+    logger: nullLogger,
+    random: () => 0.5,
+    allowedHosts: loopbackHosts,
+    taskPollIntervalMs: 10,
+  });
+  await opened.writeServices?.store.settings.change(
+    {
+      netbox_to_proxmox_enabled: true,
+      netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
+      endpoints: simulator.clusters.map(({ name }) => ({ cluster: name, allow_writes: true })),
+    },
+    { actor: 'root', keyId: null },
+  );
+  await opened.collector.refresh();
+  const url = await opened.app.listen({ host: '127.0.0.1', port: 0 });
+  return {
+    simulator,
+    opened,
+    url,
+    config,
+    async ask(key, method, route, body) {
+      const reply = await fetch(`${url}${route}`, {
+        method,
+        headers: { 'x-proxbox-api-key': key },
+        ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+      });
+      const text = await reply.text();
+      return { status: reply.status, text, json: () => JSON.parse(text) };
+    },
+    reload: (next) => opened.reload(resolve({ ...config, ...next })),
+    async stop() {
+      await opened.dispose();
+      await simulator.close();
+      rmSync(folder, { recursive: true, force: true });
+    },
+  };
+}
