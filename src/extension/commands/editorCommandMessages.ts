@@ -18,10 +18,6 @@ export const editorCommandMessages = defineMessages('editorCommand', {
   filterHaOnly: 'HA-managed guests only',
   filterShowTemplates: 'Show templates',
 
-  noAlarmToAcknowledge: 'There is no alarm to acknowledge.',
-  acknowledgedLocally:
-    'The alarm is acknowledged only for you because the aggregator could not store the acknowledgment. See the Proxbox log for details.',
-
   snapshotsNotReported: 'The snapshots of {guest} could not be read. Open the guest page for details.',
   noSnapshotsToCompare: '{guest} has no snapshots to compare.',
   selectFirstSnapshot: 'Select a snapshot of {guest} to compare',

@@ -55,7 +55,7 @@ const commands = {
   refresh: 'proxbox.view.refresh',
   openLog: 'proxbox.view.openLog',
   removeDemo: 'proxbox.demo.remove',
-  acknowledge: 'proxbox.quorum.acknowledge',
+  acknowledge: 'proxbox.alarm.acknowledge',
   turnOnWrites: 'proxbox.intent.turnOnWrites',
   manageTrust: 'workbench.trust.manage',
 } as const satisfies Partial<Record<PageAction['kind'], string>>;

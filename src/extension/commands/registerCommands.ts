@@ -162,7 +162,22 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     (await import('./row/copyRow.ts')).copyRows(services, 'json', argument, selection),
   );
   register('proxbox.quorum.acknowledge', async (argument) =>
-    (await import('./view/acknowledge.ts')).acknowledgeAlarm(services, changes, argument),
+    (await import('./alarms/acknowledge.ts')).acknowledgeImmediately(services, changes, argument),
+  );
+  register('proxbox.alarm.acknowledge', async (argument) =>
+    (await import('./alarms/acknowledge.ts')).acknowledgeAlarm(services, changes, argument),
+  );
+  register('proxbox.alarm.silence', async (argument) =>
+    (await import('./alarms/silenceAlarms.ts')).silenceAlarms(services, argument),
+  );
+  register('proxbox.alarm.manageSilences', async (argument) =>
+    (await import('./alarms/removeSuppression.ts')).manageSuppressions(services, argument),
+  );
+  register('proxbox.alarm.markOff', async (argument) =>
+    (await import('./alarms/markOff.ts')).markIntentionallyOff(services, argument),
+  );
+  register('proxbox.alarm.unmarkOff', async (argument) =>
+    (await import('./alarms/removeSuppression.ts')).unmarkIntentionallyOff(services, argument),
   );
   register('proxbox.intent.newDocument', async () =>
     (await import('./intent/newDocument.ts')).newDocument(services, await intent.load()),

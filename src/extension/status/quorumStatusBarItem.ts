@@ -72,7 +72,7 @@ export class QuorumStatusBarItem implements Disposable {
         'proxbox.cluster.openHaStatus',
         'proxbox.cluster.whatIf',
         'proxbox.view.refresh',
-        'proxbox.quorum.acknowledge',
+        'proxbox.alarm.acknowledge',
         'proxbox.view.openLog',
         'proxbox.connection.test',
       ],

@@ -248,7 +248,7 @@ function tooltip(model: FleetModel, alarms: readonly Alarm[], nowMs: number, lin
         ]),
     link(commonMessages.refresh(), 'proxbox.view.refresh'),
     ...(alarms.some(({ acknowledged }) => acknowledged === null)
-      ? [link(commonMessages.acknowledge(), 'proxbox.quorum.acknowledge')]
+      ? [link(commonMessages.acknowledge(), 'proxbox.alarm.acknowledge')]
       : []),
     link(commonMessages.openLog(), 'proxbox.view.openLog'),
   ];

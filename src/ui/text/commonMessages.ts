@@ -8,7 +8,7 @@ export const commonMessages = defineMessages('common', {
   yes: 'Yes',
   no: 'No',
   refresh: 'Refresh',
-  acknowledge: 'Acknowledge',
+  acknowledge: 'Acknowledge…',
   openLog: 'Open Log',
   allClusters: 'All clusters',
   andMore: 'and {count} more',

@@ -1,0 +1,45 @@
+import { silenceUiMessages as messages } from '../../../ui/silences/silenceUiMessages.ts';
+import { scopeText } from '../../../ui/silences/suppressionRows.ts';
+import { showInfo } from '../../dialogs.ts';
+import { showQuickPick } from '../../quickPick.ts';
+import type { Services } from '../../services.ts';
+import { knownRecordId } from '../knownRecord.ts';
+import { pickClusterId } from '../pickCluster.ts';
+import { callClusterServer, noteFields } from './callClusterServer.ts';
+import { promptForNote } from './promptForNote.ts';
+import { criteriaOfRecord, nodeAndStorageItems } from './silenceScopes.ts';
+
+/**
+ * Marks a node or a storage as intentionally off.
+ *
+ * @param argument its row. Without one, the user selects it.
+ */
+export async function markIntentionallyOff(services: Services, argument: unknown): Promise<void> {
+  const { model } = services;
+  const entry = model.clusterEntry(
+    (await pickClusterId(model, argument, messages.selectClusterToMark())) ?? '',
+  );
+  if (entry === undefined) return;
+  const ofRow = criteriaOfRecord(model, knownRecordId(model, argument) ?? '');
+  const criteria =
+    ofRow !== null && ofRow.vmid === undefined
+      ? ofRow
+      : (
+          await showQuickPick(nodeAndStorageItems(model, entry), {
+            placeHolder: messages.selectObjectToMark(),
+          })
+        )?.criteria;
+  const type = criteria?.storage == null ? 'node' : 'storage';
+  const name = criteria?.[type];
+  if (name == null) return;
+  const scope = scopeText(model, entry, { [type]: name });
+  const note = await promptForNote(messages.markTitle({ scope }), {
+    label: messages.untilRemoved(),
+    isDefault: true,
+  });
+  if (note === undefined) return;
+  await callClusterServer(services, entry, (client) =>
+    client.markOff(entry.record.key, { type, name, ...noteFields(services, entry.connection.id, note) }),
+  );
+  void showInfo(messages.marked({ scope }));
+}

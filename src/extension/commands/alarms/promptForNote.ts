@@ -1,0 +1,44 @@
+import { maxCommentLength } from '../../../contract/acknowledgementRoutes.ts';
+import { silenceUiMessages as messages } from '../../../ui/silences/silenceUiMessages.ts';
+import { escapeIcons } from '../../../ui/text/markdown.ts';
+import { promptForText } from '../../dialogs.ts';
+import { showQuickPick } from '../../quickPick.ts';
+
+const hourMs = 3_600_000;
+
+/** The user's answers for an acknowledgment, a silence or a mark. */
+export interface Note {
+  /** `null` for no time limit. */
+  readonly durationMs: number | null;
+  readonly comment: string | null;
+}
+
+/**
+ * Prompts for a duration and a comment. Resolves to `undefined` if the user cancels.
+ *
+ * @param unlimited the label for no time limit, and whether it is the default choice.
+ */
+export async function promptForNote(
+  title: string,
+  unlimited: { readonly label: string; readonly isDefault: boolean },
+): Promise<Note | undefined> {
+  const limited = [
+    ...[1, 4, 12].map((count) => ({ label: messages.hours({ count }), durationMs: count * hourMs })),
+    ...[1, 3, 7, 30].map((count) => ({ label: messages.days({ count }), durationMs: count * 24 * hourMs })),
+  ];
+  const open = { label: unlimited.label, durationMs: null };
+  const duration = await showQuickPick<{ label: string; durationMs: number | null }>(
+    unlimited.isDefault ? [open, ...limited] : [...limited, open],
+    { title: escapeIcons(title), placeHolder: messages.selectDuration() },
+  );
+  if (duration === undefined) return undefined;
+  const comment = await promptForText({
+    title,
+    prompt: messages.commentPrompt(),
+    validateInput: (text) =>
+      text.trim().length > maxCommentLength ? messages.commentTooLong({ limit: maxCommentLength }) : null,
+  });
+  return comment === undefined
+    ? undefined
+    : { durationMs: duration.durationMs, comment: comment.trim() || null };
+}

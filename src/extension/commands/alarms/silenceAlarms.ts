@@ -1,0 +1,107 @@
+import { systemClock } from '../../../base/clock.ts';
+import { alarmKinds } from '../../../domain/alarms/alarmKinds.ts';
+import { staticHeadline } from '../../../domain/alarms/alarmText.ts';
+import { namesOf } from '../../../domain/alarms/guestNames.ts';
+import type { ClusterEntry, FleetModel } from '../../../domain/fleet/fleetModel.ts';
+import { silenceUiMessages as messages } from '../../../ui/silences/silenceUiMessages.ts';
+import { parseStartTime } from '../../../ui/silences/startTime.ts';
+import { type SilenceCriteria, scopeText } from '../../../ui/silences/suppressionRows.ts';
+import { escapeIcons } from '../../../ui/text/markdown.ts';
+import { promptForText, showInfo } from '../../dialogs.ts';
+import { showQuickPick } from '../../quickPick.ts';
+import type { Services } from '../../services.ts';
+import { knownRecordId } from '../knownRecord.ts';
+import { pickClusterId } from '../pickCluster.ts';
+import { callClusterServer, noteFields, toServerTime } from './callClusterServer.ts';
+import { promptForNote } from './promptForNote.ts';
+import { criteriaOfRecord, nodeAndStorageItems } from './silenceScopes.ts';
+
+/**
+ * Prompts for the criteria, the period and the comment of a silence, and stores it on the cluster's server.
+ *
+ * @param argument the row of a cluster, node, storage or guest.
+ */
+export async function silenceAlarms(services: Services, argument: unknown): Promise<void> {
+  const { model } = services;
+  const entry = model.clusterEntry(
+    (await pickClusterId(model, argument, messages.selectClusterToSilence())) ?? '',
+  );
+  if (entry === undefined) return;
+  const rowId = knownRecordId(model, argument);
+  const subject =
+    (rowId === null ? null : criteriaOfRecord(model, rowId)) ?? (await pickSubject(model, entry));
+  if (subject === undefined) return;
+  const kind = await pickKind(model, entry);
+  if (kind === undefined) return;
+  const criteria = { ...subject, kind };
+  const scope = scopeText(model, entry, criteria);
+  const title = messages.silenceTitle({ scope });
+  const startMs = await promptForStart(title);
+  if (startMs === undefined) return;
+  const note = await promptForNote(title, { label: messages.untilRemoved(), isDefault: false });
+  if (note === undefined) return;
+  const connectionId = entry.connection.id;
+  await callClusterServer(services, entry, (client) =>
+    client.silence(entry.record.key, {
+      ...criteria,
+      startsAtMs: startMs === null ? null : toServerTime(services, connectionId, startMs),
+      ...noteFields(services, connectionId, note, startMs ?? undefined),
+    }),
+  );
+  void showInfo(messages.silenced({ scope }));
+}
+
+async function pickSubject(model: FleetModel, entry: ClusterEntry): Promise<SilenceCriteria | undefined> {
+  const guests = [...model.index(entry.id).ids.guest]
+    .flatMap((id) => model.guest(id) ?? [])
+    .filter(({ template }) => !template)
+    .sort((a, b) => a.vmid - b.vmid)
+    .map((guest) => ({
+      label: `$(vm) ${escapeIcons(namesOf(guest).label)}`,
+      criteria: { vmid: guest.vmid },
+    }));
+  const items: { label: string; criteria: SilenceCriteria }[] = [
+    { label: `$(layers) ${messages.wholeCluster()}`, criteria: {} },
+    ...nodeAndStorageItems(model, entry),
+    ...guests,
+  ];
+  return (await showQuickPick(items, { placeHolder: messages.selectScope() }))?.criteria;
+}
+
+/** Resolves to `null` for all kinds. The kinds of the cluster's current alarms come first. */
+async function pickKind(model: FleetModel, entry: ClusterEntry): Promise<string | null | undefined> {
+  const alarms = model.alarms.forCluster(entry.id);
+  const items = [...new Set([...alarms.map(({ kind }) => kind), ...alarmKinds])].map((value) => {
+    const example = alarms.find(({ kind }) => kind === value);
+    return {
+      label: value,
+      description: example === undefined ? '' : escapeIcons(staticHeadline(example)),
+      value,
+    };
+  });
+  const chosen = await showQuickPick<{ label: string; value: string | null }>(
+    [{ label: messages.allKinds(), value: null }, ...items],
+    { placeHolder: messages.selectKind(), matchOnDescription: true },
+  );
+  return chosen?.value;
+}
+
+/** Resolves to the start on the local clock, or to `null` for now. */
+async function promptForStart(title: string): Promise<number | null | undefined> {
+  const chosen = await showQuickPick(
+    [
+      { label: messages.startNow(), isNow: true },
+      { label: messages.startLater(), isNow: false },
+    ],
+    { title: escapeIcons(title), placeHolder: messages.selectStart() },
+  );
+  if (chosen === undefined) return undefined;
+  if (chosen.isNow) return null;
+  const parse = (text: string): number | null => parseStartTime(text, systemClock.now());
+  const text = await promptForText({
+    title,
+    prompt: messages.startPrompt(),
+    validateInput: (input) => (parse(input) === null ? messages.invalidStart() : null),
+  });
+  return text === undefined ? undefined : parse(text);
+}

@@ -1,0 +1,66 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Prompts and results of the commands for acknowledgments, silences and marks. */
+export const silenceUiMessages = defineMessages('silenceUi', {
+  selectAlarm: 'Select the alarm to acknowledge',
+  noAlarmToAcknowledge: 'There is no alarm to acknowledge.',
+  acknowledgeTitle: 'Acknowledge {alarm}',
+  untilAlarmEnds: 'Until the alarm ends or gets worse',
+  alarmChanged:
+    'The alarm was not acknowledged because it has ended or gotten worse. Review the current alarms.',
+  acknowledgedLocally:
+    'The alarm is acknowledged only in your editor because the aggregator could not store the acknowledgment. Its notification channels are not affected. See the Proxbox log for details.',
+
+  selectDuration: 'Select how long it applies',
+  untilRemoved: 'Until it is removed',
+  hours: '{count} {count:hour|hours}',
+  days: '{count} {count:day|days}',
+  commentPrompt: 'Enter a comment for other operators, or leave it empty.',
+  commentTooLong: 'The comment is too long. Use at most {limit} characters.',
+
+  selectClusterToSilence: 'Select the cluster whose alarms you want to silence',
+  selectScope: 'Select what to silence',
+  wholeCluster: 'Entire cluster',
+  silenceTitle: 'Silence {scope}',
+  selectKind: 'Select the kind of alarm to silence',
+  allKinds: 'All alarms',
+  selectStart: 'Select when the silence starts',
+  startNow: 'Now',
+  startLater: 'Later…',
+  startPrompt: 'Enter the local start time as HH:MM or YYYY-MM-DD HH:MM.',
+  invalidStart: 'Enter a future time, such as 22:00 or 2030-01-31 22:00.',
+  silenced: 'The silence for {scope} was saved. It stops notifications, and the alarms stay visible.',
+
+  selectClusterToMark: 'Select the cluster of the node or storage',
+  selectObjectToMark: 'Select the node or storage that may be off',
+  markTitle: 'Mark {scope} as Intentionally Off',
+  marked: '{scope} is marked as intentionally off. Guests that are down because of it still raise an alarm.',
+  selectMarkToRemove: 'Select the mark to remove',
+  noMarks: 'No node or storage is marked as intentionally off.',
+  configuredMark:
+    "The mark cannot be removed here because it is set in the aggregator's configuration file. Edit intentionallyOff in that file.",
+
+  selectEntryToRemove: 'Select an entry to remove',
+  noEntries: 'There are no acknowledgments, silences or marks.',
+  confirmRemove: 'Remove this entry?',
+  remove: 'Remove',
+
+  node: 'node {name}',
+  storage: 'storage {name}',
+  guest: 'guest {vmid}',
+  kind: 'kind {kind}',
+  allAlarms: 'all alarms',
+  scope: '{cluster}: {criteria}',
+  acknowledgementType: 'Acknowledgment',
+  localAcknowledgementType: 'Acknowledgment in this editor',
+  silenceType: 'Silence',
+  scheduledSilenceType: 'Silence from {time}',
+  markType: 'Intentionally off',
+  markedBy: 'Marked by {user} on {time}.',
+  markedByUntil: 'Marked by {user} on {time}, until {until}.',
+  markedInConfiguration: "Set in the aggregator's configuration file.",
+
+  notConnected: 'The change was not saved because {connection} is not connected. Reconnect and try again.',
+  notSupported:
+    'The change was not saved because {connection} does not support silences and marks. Use a current aggregator with a store.',
+});

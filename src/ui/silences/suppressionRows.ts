@@ -1,0 +1,136 @@
+import { plainText } from '../../base/text.ts';
+import {
+  baseAlarmId,
+  type OffMark,
+  type SharedAcknowledgement,
+  type Silence,
+} from '../../contract/model/acknowledgement.ts';
+import type { Alarm } from '../../domain/alarms/alarm.ts';
+import { staticHeadline } from '../../domain/alarms/alarmText.ts';
+import { toSharedAlarm } from '../../domain/alarms/sharedAcknowledgements.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
+import { actorName } from '../../domain/text/actorName.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { acknowledgementText, formatDayAndTime } from '../text/alarmStatus.ts';
+import { alarmStatusMessages } from '../text/alarmStatusMessages.ts';
+import { silenceUiMessages as messages } from './silenceUiMessages.ts';
+
+/** What a silence applies to within its cluster. */
+export type SilenceCriteria = Partial<Pick<Silence, 'node' | 'vmid' | 'storage' | 'kind'>>;
+
+/** An acknowledgement, a silence or a mark that the user can remove. */
+export type SuppressionTarget =
+  | { readonly type: 'local'; readonly alarm: Alarm }
+  | { readonly type: 'acknowledgement'; readonly entry: ClusterEntry; readonly item: SharedAcknowledgement }
+  | { readonly type: 'silence'; readonly entry: ClusterEntry; readonly item: Silence }
+  | { readonly type: 'mark'; readonly entry: ClusterEntry; readonly item: OffMark };
+
+/** A row of the list, as plain text. */
+export interface SuppressionRow {
+  readonly label: string;
+  readonly description: string;
+  readonly detail: string;
+  readonly target: SuppressionTarget;
+}
+
+/** Describes what a silence or a mark applies to: "prod: node pve3, kind nodeLost". */
+export function scopeText(model: FleetModel, entry: ClusterEntry, criteria: SilenceCriteria): string {
+  return messages.scope({ cluster: clusterDisplayName(model, entry), criteria: criteriaText(criteria) });
+}
+
+/** Describes the criteria of a silence without its cluster. */
+export function criteriaText({ node, vmid, storage, kind }: SilenceCriteria): string {
+  const parts = [
+    ...(node == null ? [] : [messages.node({ name: nameText(node) })]),
+    ...(vmid == null ? [] : [messages.guest({ vmid: String(vmid) })]),
+    ...(storage == null ? [] : [messages.storage({ name: nameText(storage) })]),
+    ...(kind == null ? [] : [messages.kind({ kind: nameText(kind) })]),
+  ];
+  return parts.length === 0 ? messages.allAlarms() : parts.join(', ');
+}
+
+/** Lists the acknowledgements, silences and marks of one cluster, or of all clusters and connections. */
+export function suppressionRows(
+  model: FleetModel,
+  clusterId: string | null,
+  nowMs: number,
+): SuppressionRow[] {
+  const entries = model.clusters().filter(({ id }) => id === (clusterId ?? id));
+  const local = (clusterId === null ? model.alarms.all() : model.alarms.forCluster(clusterId)).flatMap(
+    (alarm): SuppressionRow[] => {
+      const acknowledgement = model.alarms.acknowledgements.find(alarm, [], nowMs);
+      if (acknowledgement === null) return [];
+      const label = headlineWithCluster(model, alarm, staticHeadline(alarm));
+      const description = messages.localAcknowledgementType();
+      return [
+        {
+          label,
+          description,
+          detail: acknowledgementText(acknowledgement),
+          target: { type: 'local', alarm },
+        },
+      ];
+    },
+  );
+  return [...local, ...entries.flatMap((entry) => clusterRows(model, entry, nowMs))];
+}
+
+function clusterRows(model: FleetModel, entry: ClusterEntry, nowMs: number): SuppressionRow[] {
+  const { record, connection } = entry;
+  const toLocal = (ms: number): number => model.toLocalTime(connection.id, ms);
+  const noteOf = ({ by, atMs, comment, expiresAtMs }: SharedAcknowledgement | Silence) => ({
+    by: actorName(by),
+    atMs: toLocal(atMs),
+    comment,
+    expiresAtMs: expiresAtMs === null ? null : toLocal(expiresAtMs),
+  });
+  const acknowledgements = record.acknowledgements.map((item): SuppressionRow => {
+    const alarm = model.alarms
+      .forCluster(entry.id)
+      .find((candidate) => baseAlarmId(toSharedAlarm(candidate).alarm) === baseAlarmId(item.alarm));
+    const criteria = alarm === undefined ? plainText(item.alarm, 100) : staticHeadline(alarm);
+    return {
+      label: messages.scope({ cluster: clusterDisplayName(model, entry), criteria }),
+      description: messages.acknowledgementType(),
+      detail: acknowledgementText(noteOf(item)),
+      target: { type: 'acknowledgement', entry, item },
+    };
+  });
+  const silences = record.silences.map(
+    (item): SuppressionRow => ({
+      label: scopeText(model, entry, item),
+      description:
+        item.startsAtMs > item.atMs && toLocal(item.startsAtMs) > nowMs
+          ? messages.scheduledSilenceType({ time: formatDayAndTime(toLocal(item.startsAtMs)) })
+          : messages.silenceType(),
+      detail: acknowledgementText({ ...noteOf(item), silenceId: item.id }),
+      target: { type: 'silence', entry, item },
+    }),
+  );
+  const marks = record.intentionallyOff.map(
+    (item): SuppressionRow => ({
+      label: scopeText(model, entry, { [item.type]: item.name }),
+      description: messages.markType(),
+      detail: markText(item, toLocal),
+      target: { type: 'mark', entry, item },
+    }),
+  );
+  return [...acknowledgements, ...silences, ...marks];
+}
+
+function markText(
+  { by, atMs, comment, expiresAtMs }: OffMark,
+  toLocal: (serverMs: number) => number,
+): string {
+  if (by === null || atMs === null) return messages.markedInConfiguration();
+  const who = { user: actorName(by), time: formatDayAndTime(toLocal(atMs)) };
+  const text =
+    expiresAtMs === null
+      ? messages.markedBy(who)
+      : messages.markedByUntil({ ...who, until: formatDayAndTime(toLocal(expiresAtMs)) });
+  return comment === null
+    ? text
+    : `${text} ${alarmStatusMessages.comment({ comment: plainText(comment, 300) })}`;
+}
