@@ -9,6 +9,7 @@ import type { Logger } from '../base/logger.ts';
 import type { Permission } from '../contract/intent/permissions.ts';
 import type { RouteScope } from '../contract/routes.ts';
 import type { AlarmEngine } from './alarms/alarmEngine.ts';
+import type { AlarmRecorder } from './alarms/alarmRecorder.ts';
 import { AuditUnavailableError } from './audit/auditUnavailableError.ts';
 import type { IntentService } from './changes/intentService.ts';
 import type { FleetCollector } from './collector.ts';
@@ -75,6 +76,8 @@ export interface AggregatorOptions {
   readonly alarms?: AlarmEngine;
   /** Without it, there are no routes for acknowledgements, silences and marks. The caller disposes of it. */
   readonly suppressions?: SuppressionPublisher;
+  /** Without it, there is no route for the history of alarms. */
+  readonly alarmRecorder?: AlarmRecorder;
   readonly keys: ApiKeyVerifier;
   /** The services that can make changes. `null` on a read-only aggregator. */
   readonly writeServices: WriteServices | null;
@@ -217,7 +220,8 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     waitMs: options.fleetTimeoutMs ?? 2_000,
   });
   const { alarms } = options;
-  if (alarms !== undefined) registerAlarmRoutes(registrar, { alarms, collector });
+  if (alarms !== undefined)
+    registerAlarmRoutes(registrar, { alarms, recorder: options.alarmRecorder, collector });
   if (alarms !== undefined) registerMetricsRoutes(registrar, { alarms, collector, storeHealth, clock });
   const addressIndex = new FleetAddressIndex(collector);
   registerDetailRoutes(registrar, {

@@ -4,7 +4,9 @@ import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { ApprovalsConfig, HistoryConfig } from '../contract/aggregatorConfig.ts';
 import { createActorLookup, createPermissionCheck } from './actorLookup.ts';
-import { AlarmEngine } from './alarms/alarmEngine.ts';
+import type { AlarmEngine } from './alarms/alarmEngine.ts';
+import { createMemoryAlarmStore } from './alarms/memoryAlarmStore.ts';
+import { openAlarms } from './alarms/openAlarms.ts';
 import { readClusterTime } from './changes/clusterTime.ts';
 import type { IntentCluster } from './changes/intentCluster.ts';
 import { IntentService } from './changes/intentService.ts';
@@ -93,7 +95,7 @@ export interface OpenedAggregator {
   dispose(): Promise<void>;
 }
 
-/** The maximum number of timeline events without a store. */
+/** The maximum number of timeline events, and of alarm occurrences, without a store. */
 const maxRowsInMemory = 10_000;
 
 /**
@@ -144,13 +146,19 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   });
   // No alarm may be evaluated before its silences are known.
   await suppressions.reload();
-  const alarms = new AlarmEngine({
+  const openedAlarms = await openAlarms({
     collector,
     clock,
     logger,
     maxAgeMs: config.pollIntervalMs,
     waitMs: input.fleetTimeoutMs ?? 2_000,
+    store: store?.alarms ?? createMemoryAlarmStore(),
+    retention:
+      store === null
+        ? { ...config.history, maxRows: Math.min(config.history.maxRows, maxRowsInMemory) }
+        : config.history,
   });
+  const alarms = openedAlarms.engine;
   const cleaner =
     store === null
       ? null
@@ -232,6 +240,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     history,
     alarms,
     suppressions,
+    alarmRecorder: openedAlarms.recorder,
     keys: writeServices === null ? configuredKeys : combineVerifiers(configuredKeys, writeServices.keyRing),
     writeServices,
     rateLimitPerMinute: config.rateLimitPerMinute,
@@ -281,7 +290,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       cleaner?.dispose();
       await cleaner?.settled();
       suppressions.dispose();
-      alarms.dispose();
+      await openedAlarms.dispose();
       collector.dispose();
       await writeServices?.store.close();
     },

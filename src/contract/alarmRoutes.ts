@@ -1,7 +1,9 @@
 import * as z from 'zod';
-import { lenientRows } from './lenient.ts';
+import { lenientNumber, lenientRows, lenientText, openEnum } from './lenient.ts';
 import { alarmSeverities, fleetAlarmSchema } from './model/fleetAlarm.ts';
 import { noParams, route, segment } from './routes.ts';
+
+const epochMs = z.coerce.number().int().min(0);
 
 const alarmFilters = {
   cluster: segment.optional().describe('Only the alarms of the cluster with this key.'),
@@ -20,5 +22,35 @@ export const alarmRoutes = {
     params: noParams,
     query: z.strictObject(alarmFilters),
     reply: z.object({ alarms: lenientRows(fleetAlarmSchema) }),
+  }),
+  alarmHistory: route({
+    method: 'GET',
+    path: '/fleet/alarms/history',
+    keyless: false,
+    scope: 'filtered',
+    summary: 'Lists past and current alarms with their start and end, most recently raised first',
+    params: noParams,
+    query: z.strictObject({
+      ...alarmFilters,
+      since: epochMs.optional().describe('Only the alarms that had not ended by this time.'),
+      until: epochMs.optional().describe('Only the alarms that had started by this time.'),
+      limit: z.coerce.number().int().min(1).max(1_000).optional(),
+      before: z
+        .string()
+        .regex(/^\d{1,15}$/)
+        .optional()
+        .describe('The `next` value of the previous page.'),
+    }),
+    reply: z.object({
+      /** `memory`: there is no store, so the history is lost on restart. */
+      kept: openEnum(['store', 'memory']),
+      retentionDays: lenientNumber,
+      /** Each alarm as it was at its worst. `endedMs` is `null` until its end has been confirmed. */
+      alarms: lenientRows(
+        fleetAlarmSchema.omit({ acknowledgement: true }).extend({ endedMs: lenientNumber }),
+      ),
+      /** Pass as `before` for older alarms; `null` at the end. */
+      next: lenientText,
+    }),
   }),
 } as const;

@@ -32,5 +32,18 @@ describe('GET /fleet/alarms', function () {
     assert.equal((await readAlarms(service, '?minSeverity=warning')).some(isLost), true);
     assert.equal((await service.ask('/fleet/alarms?cluster=missing')).status, 404);
     assert.equal((await service.ask('/fleet/alarms?severity=red')).status, 422);
+
+    const history = await service.ask('/fleet/alarms/history?cluster=lab&severity=critical');
+    assert.partialDeepStrictEqual(history.body, {
+      kept: 'memory',
+      alarms: [{ id: 'nodeLost node:lab/pve3', endedMs: null }],
+      next: null,
+    });
+    const first = alarmRoutes.alarmHistory.reply.parse(
+      (await service.ask('/fleet/alarms/history?limit=1')).body,
+    );
+    const older = await service.ask(`/fleet/alarms/history?limit=1&before=${first.next}`);
+    assert.notDeepEqual(alarmRoutes.alarmHistory.reply.parse(older.body).alarms, first.alarms);
+    assert.equal((await service.ask('/fleet/alarms/history?before=x')).status, 422);
   });
 });

@@ -8,6 +8,7 @@ import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import type { AlarmUpdate } from '../../contract/model/alarmUpdate.ts';
 import { alarmSeverities, type FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import { hasRuleInputs } from '../../domain/alarms/alarmInputs.ts';
+import { withoutConnection } from '../../domain/alarms/fleetAlarms.ts';
 import { type ClusterEntry, FleetModel, toFleetId } from '../../domain/fleet/fleetModel.ts';
 import { FindingsMonitor } from '../../domain/prediction/findingsMonitor.ts';
 import { PredictionMonitor } from '../../domain/prediction/predictionMonitor.ts';
@@ -73,6 +74,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     this.model = disposables.add(new FleetModel(clock));
     this.#predictions = disposables.add(new PredictionMonitor(this.model, clock));
     this.#findings = disposables.add(new FindingsMonitor(this.model, clock, () => disarmedLimitMs));
+    this.model.alarms.setOngoing((id) => this.#storedStarts.has(withoutConnection(id, ownConnectionId)));
     disposables.add(this.model.onDidChangeNow(() => this.#scheduleEvaluation()));
     disposables.add(this.#predictions.onDidFinish(() => this.#scheduleEvaluation()));
     disposables.add(
@@ -265,13 +267,19 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
 
   /** Whether the cluster's current data would raise the alarm if it still applied. */
   #hasEvidence({ id: clusterId, record: cluster }: ClusterEntry, alarm: AlarmReference): boolean {
-    // Another aggregator may have raised the alarm from newer data.
-    if ((cluster.freshness.lastSuccessMs ?? 0) < (alarm.sinceMs ?? 0)) return false;
+    if (this.model.alarms.isDelayed(clusterId, toFleetId(ownConnectionId, alarm.id ?? ''))) return false;
     const recordId = alarm.id?.split(' ')[1];
     return hasRuleInputs(
-      { source: this.model, clusterId, cluster, isPredictionPending: this.#predictions.isPending(clusterId) },
+      {
+        source: this.model,
+        clusterId,
+        cluster,
+        isPredictionPending: this.#predictions.isPending(clusterId),
+        nowMs: this.#options.clock.now(),
+      },
       {
         kind: alarm.kind,
+        sinceMs: alarm.sinceMs ?? 0,
         recordId: recordId === undefined ? null : toFleetId(ownConnectionId, recordId),
         vmids: alarm.guests?.map(({ vmid }) => vmid) ?? [],
       },

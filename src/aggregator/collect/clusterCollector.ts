@@ -38,6 +38,7 @@ import { quorumSections, RoundReads } from './roundReads.ts';
 import { SerialQueue } from './serialQueue.ts';
 import { ShutdownDetector } from './shutdownDetector.ts';
 import { toFleetError } from './toFleetError.ts';
+import type { UnexpectedStopDetector } from './unexpectedStopDetector.ts';
 
 /** Lists that rarely change are read once in this many rounds. */
 const fullRoundInterval = 6;
@@ -83,6 +84,11 @@ export interface CollectorEvents {
 }
 
 const noEvents: CollectorEvents = { changed: () => undefined, internalError: () => undefined };
+
+/** What has been observed about a cluster's guests and cannot be read again, as plain data. */
+export interface SavedGuestState extends ReturnType<UnexpectedStopDetector['save']> {
+  readonly missedStarts: readonly number[];
+}
 
 export interface RoundResult {
   readonly outcome: RoundOutcome;
@@ -254,6 +260,17 @@ export class ClusterCollector {
     };
     await waitWithTimeout(load(), this.#clock, timeoutMs);
     if (!this.#isDisposed) this.#rebuildNow();
+  }
+
+  /** Returns the state of the guests for saving. */
+  saveGuestState(): SavedGuestState {
+    return { ...this.metadata.stops.save(), missedStarts: this.#missedStarts.list };
+  }
+
+  /** Restores a saved state. Call it before the first round. */
+  restoreGuestState(state: SavedGuestState, savedAtMs: number): void {
+    this.metadata.stops.restore(state, savedAtMs);
+    this.#missedStarts.restore(state.missedStarts);
   }
 
   dispose(): void {

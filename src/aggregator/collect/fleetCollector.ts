@@ -22,7 +22,7 @@ import { duplicateCheckKey, findDuplicates, fingerprintCluster } from '../model/
 import { AdaptivePollInterval, type AdaptivePollIntervalOptions } from './adaptivePollInterval.ts';
 import { CachedReader } from './cachedReader.ts';
 import { readClusterAddresses } from './clusterAddresses.ts';
-import { ClusterCollector } from './clusterCollector.ts';
+import { ClusterCollector, type SavedGuestState } from './clusterCollector.ts';
 import { ClusterLoop } from './clusterLoop.ts';
 import type { PveClusterReader } from './clusterReader.ts';
 import { ConfigChangeDetector } from './configChangeDetector.ts';
@@ -83,6 +83,10 @@ export interface MutableFleetCollector extends FleetCollector {
   remove(clusterKey: string): void;
   /** Loads a cluster's backups, certificates and similar data now, and waits for up to `waitMs`. */
   loadBackgroundData(clusterKey: string, waitMs: number): Promise<void>;
+  /** Returns what has been observed about a cluster's guests, or `null` for an unknown key. */
+  saveGuestState(clusterKey: string): SavedGuestState | null;
+  /** Restores a saved state. Call it before the cluster's first round. */
+  restoreGuestState(clusterKey: string, state: SavedGuestState, savedAtMs: number): void;
   /** Whether the clusters are polled continuously, because a handle from `watch` is held. */
   readonly isPolling: boolean;
   readonly onDidChangePolling: Event<boolean>;
@@ -327,6 +331,9 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       await member.collector.ensureLocalResources(vmids, waitMs);
       publish(member);
     },
+    saveGuestState: (clusterKey) => memberOf(clusterKey)?.collector.saveGuestState() ?? null,
+    restoreGuestState: (clusterKey, state, savedAtMs) =>
+      memberOf(clusterKey)?.collector.restoreGuestState(state, savedAtMs),
     async loadBackgroundData(clusterKey, waitMs) {
       const member = memberOf(clusterKey);
       if (member === undefined || disposed) return;

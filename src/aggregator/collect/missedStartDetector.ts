@@ -39,6 +39,8 @@ export class MissedStartDetector {
   readonly #view: GuestConfigView<boolean>;
   /** The boot time of each online node, in epoch milliseconds. */
   #bootTimes: ReadonlyMap<string, number> = new Map();
+  /** Guests that had missed their start before a restart, and have not been checked again yet. */
+  #restored: readonly number[] = [];
 
   constructor(cache: GuestConfigCache) {
     this.#cache = cache;
@@ -50,9 +52,14 @@ export class MissedStartDetector {
 
   /** The VMIDs of the guests that missed their start, in ascending order. */
   get list(): readonly number[] {
-    return [...this.#view.entries]
-      .flatMap(([vmid, { value }]) => (value ? [vmid] : []))
-      .sort((a, b) => a - b);
+    const { entries } = this.#view;
+    const missed = [...entries].flatMap(([vmid, { value }]) => (value ? [vmid] : []));
+    return [...missed, ...this.#restored.filter((vmid) => !entries.has(vmid))].sort((a, b) => a - b);
+  }
+
+  /** Restores an earlier {@link list}. Each guest stays listed until it is checked again or has started. */
+  restore(vmids: readonly number[]): void {
+    this.#restored = vmids;
   }
 
   /** Checks the guests that have not been checked yet, without the usual throttling. */
@@ -74,6 +81,8 @@ export class MissedStartDetector {
     const stopped = guests.filter(
       (guest): guest is Guest & GuestLocation => canSeeTasks && this.#isCandidate(guest),
     );
+    if (guests.length > 0)
+      this.#restored = this.#restored.filter((vmid) => stopped.some((guest) => guest.vmid === vmid));
     this.#view.setGuests(stopped, {
       online: new Set(this.#bootTimes.keys()),
       isReadable: clusters[0]?.freshness.error === null,

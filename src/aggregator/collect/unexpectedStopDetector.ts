@@ -18,7 +18,8 @@ const backupMarginMs = 60_000;
 /** How long Proxmox may list a guest as running after it has stopped. */
 const statusLagMs = 30_000;
 
-interface Stop extends UnexpectedStop {
+/** A guest that has stopped, and the evidence for deciding whether that was requested. */
+export interface Stop extends UnexpectedStop {
   readonly node: string | null;
   /** When the guest was last seen running, or `null` if that is unknown. */
   readonly afterMs: number | null;
@@ -41,6 +42,8 @@ export class UnexpectedStopDetector {
   readonly #running = new Map<number, number | null>();
   readonly #runningSince = new Map<number, number>();
   readonly #stops = new Map<number, Stop>();
+  /** Stops that were confirmed before a restart, against a task list that is no longer available. */
+  readonly #restoredStops = new WeakSet<Stop>();
   #previousGuests: readonly Guest[] = [];
   #offlineNodes: ReadonlySet<string | null> = new Set();
   /** When each listed task was first seen finished, by UPID. This does not depend on the clocks of the nodes. */
@@ -85,9 +88,11 @@ export class UnexpectedStopDetector {
     guests.forEach((guest, index) => {
       if (hasMembershipChanged || guest !== seen[index]) this.#observeGuest(guest, nowMs);
     });
-    if (this.#stops.size === 0 || guests.length === seen.length) return;
+    if (guests.length === seen.length) return;
     const existing = new Set(guests.map(({ vmid }) => vmid));
-    for (const vmid of this.#stops.keys()) if (!existing.has(vmid)) this.#stops.delete(vmid);
+    // The running guests that were restored may have been destroyed before the first list.
+    for (const known of seen.length === 0 ? [this.#stops, this.#running] : [this.#stops])
+      for (const vmid of known.keys()) if (!existing.has(vmid)) known.delete(vmid);
   }
 
   /** Discards stops that a task explains, whether it stopped the guest or its whole node, and confirms the others. */
@@ -97,6 +102,7 @@ export class UnexpectedStopDetector {
       tasks.flatMap(({ upid, endMs }) => (endMs === null ? [] : [[upid, before.get(upid) ?? nowMs]])),
     );
     for (const stop of this.#stops.values()) {
+      if (this.#restoredStops.has(stop)) continue;
       const seen = { ...stop, atMs: stop.sinceMs };
       const stopTasks = tasks.filter(
         (task) => explainsStop(task, seen, nowMs) && !this.#hasRunSince(task, stop),
@@ -113,6 +119,23 @@ export class UnexpectedStopDetector {
       if (wasRequested || (!stop.isConfirmed && mayHaveLeftTaskList(tasks, stop)))
         this.#stops.delete(stop.vmid);
       else if (nowMs >= dueMs) stop.isConfirmed = true;
+    }
+  }
+
+  /** Returns the guests that were last seen running, and the stops. */
+  save(): { readonly running: readonly number[]; readonly stops: readonly Stop[] } {
+    return { running: [...this.#running.keys()], stops: [...this.#stops.values()] };
+  }
+
+  /** Restores an earlier result of {@link save}, so that a guest that has crashed since then is detected. */
+  restore({ running, stops }: ReturnType<UnexpectedStopDetector['save']>, savedAtMs: number): void {
+    for (const vmid of running) {
+      this.#running.set(vmid, savedAtMs);
+      this.#runningSince.set(vmid, savedAtMs);
+    }
+    for (const stop of stops) {
+      this.#stops.set(stop.vmid, stop);
+      if (stop.isConfirmed) this.#restoredStops.add(stop);
     }
   }
 

@@ -355,7 +355,25 @@ export interface NotificationChannelsTable {
   failure_json: string | null;
 }
 
+/** The occurrences of alarms. At most one per alarm has no end. */
+export interface AlarmOccurrencesTable {
+  id: Generated<number>;
+  /** The SHA-256 hash of the alarm's id. */
+  alarm_hash: string;
+  /** `null` for an alarm about an aggregator. */
+  cluster: string | null;
+  severity: string;
+  since_ms: number;
+  /** When an aggregator last reported the alarm as active. */
+  seen_ms: number;
+  ended_ms: number | null;
+  alarm_json: string;
+}
+
 export interface StoreSchema {
+  alarm_occurrences: AlarmOccurrencesTable;
+  /** What the alarm rules have observed about each cluster and need after a restart. */
+  alarm_rule_states: { cluster: string; updated_ms: number; state_json: string };
   keys: KeysTable;
   settings: SettingsTable;
   endpoint_settings: EndpointSettingsTable;

@@ -1,7 +1,8 @@
 import { alarmRoutes } from '../../contract/alarmRoutes.ts';
 import { canAccessCluster } from '../../contract/clusterLimit.ts';
-import { isAtLeast } from '../../contract/model/fleetAlarm.ts';
+import { type AlarmSeverity, alarmSeverities, isAtLeast } from '../../contract/model/fleetAlarm.ts';
 import type { AlarmEngine } from '../alarms/alarmEngine.ts';
+import type { AlarmRecorder } from '../alarms/alarmRecorder.ts';
 import type { FleetCollector } from '../collector.ts';
 import { identityOf } from './identityRoutes.ts';
 import { unknownCluster } from './replyError.ts';
@@ -9,28 +10,66 @@ import type { RouteRegistrar } from './routeRegistrar.ts';
 
 export interface AlarmRoutesOptions {
   readonly alarms: AlarmEngine;
+  readonly recorder: AlarmRecorder | undefined;
   readonly collector: Pick<FleetCollector, 'readers'>;
 }
 
-/** Registers the routes for reading alarms. */
+const defaultLimit = 200;
+
+/** Registers the routes for reading the current alarms and their history. */
 export function registerAlarmRoutes(
   registrar: RouteRegistrar,
-  { alarms, collector }: AlarmRoutesOptions,
+  { alarms, recorder, collector }: AlarmRoutesOptions,
 ): void {
-  registrar.route(
-    alarmRoutes.alarms,
-    async ({ query: { cluster, severity, minSeverity = 'info' } }, request) => {
-      if (cluster !== undefined && !collector.readers.some(({ key }) => key === cluster))
-        throw unknownCluster();
-      const current = await alarms.read(cluster);
-      return {
-        alarms: current.filter(
-          (alarm) =>
-            canAccessCluster(identityOf(request), alarm.cluster) &&
-            (severity ?? alarm.severity) === alarm.severity &&
-            isAtLeast(alarm.severity, minSeverity),
-        ),
-      };
-    },
+  const requireCluster = (cluster: string | undefined): void => {
+    if (cluster !== undefined && !collector.readers.some(({ key }) => key === cluster))
+      throw unknownCluster();
+  };
+
+  registrar.route(alarmRoutes.alarms, async ({ query }, request) => {
+    requireCluster(query.cluster);
+    const severities = selectedSeverities(query);
+    const identity = identityOf(request);
+    const current = await alarms.read(query.cluster);
+    return {
+      alarms: current.filter(
+        ({ cluster, severity }) => canAccessCluster(identity, cluster) && severities.includes(severity),
+      ),
+    };
+  });
+
+  if (recorder === undefined) return;
+  registrar.route(alarmRoutes.alarmHistory, async ({ query }, request) => {
+    const { cluster, since, until, before, limit = defaultLimit } = query;
+    requireCluster(cluster);
+    await recorder.flush();
+    const filter = {
+      clusters: cluster === undefined ? identityOf(request).clusters : [cluster],
+      severities: selectedSeverities(query),
+      sinceMs: since,
+      untilMs: until,
+      beforeRow: before === undefined ? undefined : Number(before),
+    };
+    const occurrences = await recorder.store.page(filter, limit + 1);
+    const page = occurrences.slice(0, limit);
+    return {
+      kept: recorder.store.backend,
+      retentionDays: recorder.config.retentionDays,
+      alarms: page.map(({ alarm: { acknowledgement: _omitted, ...alarm }, endedMs }) => ({
+        ...alarm,
+        endedMs,
+      })),
+      next: occurrences.length > limit ? String(page.at(-1)?.row) : null,
+    };
+  });
+}
+
+function selectedSeverities(query: {
+  readonly severity?: AlarmSeverity | undefined;
+  readonly minSeverity?: AlarmSeverity | undefined;
+}): AlarmSeverity[] {
+  const { severity: exact, minSeverity = 'info' } = query;
+  return alarmSeverities.filter(
+    (severity) => (exact ?? severity) === severity && isAtLeast(severity, minSeverity),
   );
 }

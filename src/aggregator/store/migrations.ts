@@ -18,6 +18,7 @@ import { earlierRotations } from './migrations/013EarlierRotations.ts';
 import { sentCalls } from './migrations/014SentCalls.ts';
 import { runContinuation } from './migrations/015RunContinuation.ts';
 import { writeProbeTable } from './migrations/016WriteProbe.ts';
+import { alarmTables } from './migrations/017Alarms.ts';
 import { silenceTables } from './migrations/018Silences.ts';
 import { notificationTables } from './migrations/019Notifications.ts';
 import { keyClusters } from './migrations/020KeyClusters.ts';
@@ -43,6 +44,7 @@ function migrationsOf(dialect: Dialect): Record<string, Migration> {
     '014SentCalls': { up: sentCalls },
     '015RunContinuation': { up: runContinuation },
     '016WriteProbe': { up: writeProbeTable },
+    '017Alarms': { up: (db) => alarmTables(db, dialect) },
     '018Silences': { up: silenceTables },
     '019Notifications': { up: notificationTables },
     '020KeyClusters': { up: keyClusters },

@@ -6,6 +6,7 @@ import { scrubText } from '../audit/scrub.ts';
 import type { StoreSchema } from '../database/schema.ts';
 import { KeyRepository } from '../identity/keyRepository.ts';
 import { acknowledgementRepository } from './acknowledgementRepository.ts';
+import { alarmRepository } from './alarmRepository.ts';
 import { deletionRepository } from './deletionRepository.ts';
 import { describePostgresUrl } from './describePostgresUrl.ts';
 import { historyRepository } from './historyRepository.ts';
@@ -55,6 +56,7 @@ export async function openDatabase(
     runs: runRepository(db),
     deletions: deletionRepository(db, (text) => scrubText(text, secrets)),
     history: historyRepository(db, clock),
+    alarms: alarmRepository(db),
     plugin: pluginRepository({ db, clock, audit }),
     acknowledgements: acknowledgementRepository(db),
     silences: silenceRepository(db),

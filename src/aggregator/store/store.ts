@@ -1,6 +1,7 @@
 import type { Kysely } from 'kysely';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { AlarmStore } from '../alarms/alarmStore.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
 import type { Dialect } from '../database/dialect.ts';
 import type { StoreSchema } from '../database/schema.ts';
@@ -37,6 +38,7 @@ export interface Store extends IntentStore {
   readonly settings: SettingsRepository;
   readonly audit: AuditJournal;
   readonly history: HistoryStore;
+  readonly alarms: AlarmStore;
   readonly plugin: PluginRepository;
   readonly outbox: OutboxStore;
   readonly acknowledgements: AcknowledgementRepository;

@@ -11,6 +11,9 @@ export class AlarmDelays {
   /** The current conditions, by cluster id and alarm id. */
   readonly #conditions = new Map<string, ReadonlyMap<string, Condition>>();
 
+  /** Returns whether an alarm was raised elsewhere or before a restart and has not ended, so that it needs no delay. */
+  isOngoing: (alarmId: string) => boolean = () => false;
+
   /** Returns the alarms of a cluster that are due. A delayed alarm starts when its condition was first seen. */
   filter(clusterId: string, found: readonly Alarm[], nowMs: number): Alarm[] {
     const before = this.#conditions.get(clusterId);
@@ -20,7 +23,8 @@ export class AlarmDelays {
       const known = before?.get(alarm.id);
       // The system clock may have been set back.
       const sinceMs = Math.min(known?.sinceMs ?? nowMs, nowMs);
-      const isRaised = known?.isRaised === true || nowMs - sinceMs >= (alarm.delayMs ?? 0);
+      const isRaised =
+        known?.isRaised === true || nowMs - sinceMs >= (alarm.delayMs ?? 0) || this.isOngoing(alarm.id);
       conditions.set(alarm.id, { sinceMs, isRaised });
       if (!isRaised) return [];
       return alarm.delayMs === undefined ? alarm : { ...alarm, sinceMs: alarm.sinceMs ?? sinceMs };

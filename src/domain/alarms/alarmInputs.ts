@@ -1,4 +1,5 @@
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
+import { mayBeTransient } from '../model/guestTransitions.ts';
 import { type AlarmKind, alarmKind, isAlarmKind } from './alarmKinds.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { failedNodes, isNextFailureRelevant } from './failedNodes.ts';
@@ -10,6 +11,7 @@ export interface InputContext {
   readonly cluster: Cluster;
   /** Whether the failure tolerance still has to be computed from the current records. */
   readonly isPredictionPending: boolean;
+  readonly nowMs: number;
 }
 
 /** The data that the rule for a kind of alarm reads. Without it, the absence of the alarm proves nothing. */
@@ -30,14 +32,16 @@ const defaultInputs: AlarmInputs = { sections: guestSections };
 
 const areAllNodesOnline = ({ source, clusterId }: InputContext): boolean =>
   failedNodes(source, clusterId).length === 0;
+const isResponding = ({ cluster: { freshness, quorum } }: InputContext): boolean =>
+  freshness.error === null || quorum.state === 'notQuorate';
 const areBackupsKnown = ({ cluster }: InputContext): boolean => cluster.failedBackups !== null;
 
 /** The kinds whose inputs differ from {@link defaultInputs}. */
 const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
   quorumLost: { sections: ['status'] },
   splitView: { sections: ['status'] },
-  unreachable: { sections: [], worksWithoutQuorum: true },
-  connection: { sections: [], worksWithoutQuorum: true },
+  unreachable: { sections: [], worksWithoutQuorum: true, isKnown: isResponding },
+  connection: { sections: [], worksWithoutQuorum: true, isKnown: isResponding },
   nodeLost: { sections: ['status', 'haStatus'], coversOfflineNodes: true },
   plannedOutage: { sections: ['status', 'haStatus'], coversOfflineNodes: true },
   evaluationFailed: { sections: [] },
@@ -83,10 +87,14 @@ export interface EarlierAlarm {
   /** The fleet id of the record that the alarm is about, if known. */
   readonly recordId: string | null;
   readonly vmids: readonly number[];
+  readonly sinceMs: number;
 }
 
 /** Whether the rule of an earlier alarm has all the data that it needs, so that the alarm has ended unless it is raised. */
-export function hasRuleInputs(context: InputContext, { kind, recordId, vmids }: EarlierAlarm): boolean {
+export function hasRuleInputs(
+  context: InputContext,
+  { kind, recordId, vmids, sinceMs }: EarlierAlarm,
+): boolean {
   const { source, clusterId, cluster } = context;
   const inputs = isAlarmKind(kind) ? inputsByKind[kind] : undefined;
   const { sections, worksWithoutQuorum, coversOfflineNodes, isKnown } = inputs ?? defaultInputs;
@@ -95,6 +103,11 @@ export function hasRuleInputs(context: InputContext, { kind, recordId, vmids }: 
   if (lastKnown !== null && !(lastKnown === 'noQuorum' && worksWithoutQuorum === true)) return false;
   if (sections.some((name) => ['failed', 'never', 'unknown'].includes(cluster.sections[name].state)))
     return false;
+  // Another aggregator may have raised the alarm from newer data. The resource list can lag behind the others.
+  const readAtMs = sections.includes('resources')
+    ? cluster.sections.resources.readAtMs
+    : cluster.freshness.lastSuccessMs;
+  if ((readAtMs ?? 0) < sinceMs) return false;
   if (coversOfflineNodes !== true && source.isOffline(clusterId, nodeOf(source, recordId))) return false;
   if (recordId !== null && !isReported(context, recordId)) return false;
   const isAboutGuests = isAlarmKind(kind) && alarmKind(kind).scope === 'guests';
@@ -111,8 +124,10 @@ function nodeOf(source: AlarmSource, recordId: string | null): string | null {
 }
 
 function isGuestReported(context: InputContext, vmid: number): boolean {
-  const { source, clusterId } = context;
+  const { source, clusterId, cluster, nowMs } = context;
   const id = source.guestId(clusterId, vmid);
+  // The rules wait before they report such a guest.
+  if (cluster.unexplainedStops.includes(vmid) || mayBeTransient(source.transitionOf(id), nowMs)) return false;
   return isReported(context, id) && !source.isOffline(clusterId, nodeOf(source, id));
 }
 

@@ -61,6 +61,11 @@ export class AlarmRegistry {
     return alarms;
   }
 
+  /** Sets the function that identifies alarms that were already raised before, and therefore need no delay. */
+  setOngoing(isOngoing: (alarmId: string) => boolean): void {
+    this.#delays.isOngoing = isOngoing;
+  }
+
   /** Returns the last result of {@link forCluster}; `undefined` if the cluster has changed since. */
   cached(clusterId: string): readonly Alarm[] | undefined {
     return this.#cache.get(clusterId);

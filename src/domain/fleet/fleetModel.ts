@@ -34,6 +34,7 @@ import type { NodeDepartures } from '../model/nodeDepartures.ts';
 import type { NodeOutage, NodeShutdown } from '../model/nodeOutages.ts';
 import type { NodeReturn } from '../model/nodeReturn.ts';
 import type { RecoveryPrediction } from '../model/recoveryPrediction.ts';
+import { type RestoredNodeState, type SavedNodeState, saveNodeState } from '../model/savedNodeState.ts';
 import type { WritePermissions } from '../model/writePermissions.ts';
 import type { FailureTolerance } from '../states/failureTolerance.ts';
 import { nodeStateWithoutQuorum, type ShutdownMode } from '../states/nodeStates.ts';
@@ -383,6 +384,18 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
   /** Returns since when a guest is not running; `undefined` while it is. */
   transitionOf(guestId: string): GuestTransition | undefined {
     return this.#indexer.transitions.get(guestId);
+  }
+
+  /** Returns what has been observed about a cluster's nodes and cannot be read again, by node id. */
+  saveNodeStates(clusterId: string): Record<string, SavedNodeState> {
+    const nowMs = this.#clock.now();
+    const ids = [...this.index(clusterId).ids.node];
+    return Object.fromEntries(ids.map((id) => [id, saveNodeState(this.#indexer, id, nowMs)]));
+  }
+
+  /** Restores a saved state. Call it before the node is first reported. */
+  restoreNodeState(nodeId: string, state: RestoredNodeState): void {
+    this.#indexer.restoredNodes.set(nodeId, state);
   }
 
   #add(entry: ModelConnection, change: MutableChange): void {

@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
+import { isNodeOffline } from '../states/nodeStates.ts';
 import { AffectedRecords } from './affectedRecords.ts';
 import type { BackgroundResults } from './backgroundResults.ts';
 import { type ClusterContext, contextSignature, type LastKnownReason } from './clusterContext.ts';
@@ -15,6 +16,7 @@ import type { MutableChange } from './modelChange.ts';
 import { hasLeftCluster, NodeDepartureTracker } from './nodeDepartures.ts';
 import { captureNodeState, NodeOutageTracker } from './nodeOutages.ts';
 import { clockOffsetOf, nodeHealth, recordHealth } from './recordHealth.ts';
+import { type RestoredNodeState, restoreNodeState } from './savedNodeState.ts';
 
 /** The part of the fleet model that the indexer reads. */
 interface IndexedModel extends JoinedRecords {
@@ -29,6 +31,8 @@ export class FleetIndexer {
   readonly outages = new NodeOutageTracker();
   readonly departures = new NodeDepartureTracker();
   readonly transitions = new GuestTransitionTracker();
+  /** Saved states by node id. Each is applied when its node is first observed. */
+  readonly restoredNodes = new Map<string, RestoredNodeState>();
   readonly #model: IndexedModel;
   readonly #results: BackgroundResults;
   readonly #clock: Clock;
@@ -153,6 +157,10 @@ export class FleetIndexer {
     const node = model.node(id);
     if (clusterId === undefined || node === undefined) return;
     const nowMs = this.#clock.now();
+    const restored = this.restoredNodes.get(id);
+    this.restoredNodes.delete(id);
+    if (restored !== undefined)
+      restoreNodeState(this, id, restored, { isOffline: isNodeOffline(node) === true, nowMs });
     const previousMode = this.outages.shutdownOf(id)?.mode;
     const hasMembershipChanged = this.outages.observe(id, {
       node,
@@ -160,6 +168,12 @@ export class FleetIndexer {
       clockOffsetMs: clockOffsetOf(model, id),
       capture: (shutdownStartMs) => captureNodeState(model, clusterId, node.name, shutdownStartMs),
     });
+    // Proxmox no longer reports the guests of a node that failed while the state was not being tracked.
+    for (const vmid of restored?.outage === null && this.outages.has(id) ? restored.runningVmids : []) {
+      const guest = model.guest(model.guestId(clusterId, vmid));
+      if (guest?.node === node.name && guest.status === 'unknown')
+        this.outages.addRunningGuest(id, model.guestId(clusterId, vmid));
+    }
     this.#observeDeparture(id, clusterId, node, nowMs);
     if (this.outages.shutdownOf(id)?.mode !== previousMode) affected.addNodeMembers(model, id, clusterId);
     const health = nodeHealth(model, id, clusterId, node, this.outages.get(id), nowMs);

@@ -14,7 +14,8 @@ export const flappingDepartures = 3;
 /** The count is reset once a node has stayed in its cluster for this long. */
 export const stableAfterMs = 30 * 60_000;
 
-interface TrackedDepartures extends NodeDepartures {
+/** The departures of a node, and its last return. */
+export interface TrackedDepartures extends NodeDepartures {
   /** `null` while the node is away. */
   readonly returnedMs: number | null;
 }
@@ -24,7 +25,7 @@ export class NodeDepartureTracker {
   readonly #departures = new Map<string, TrackedDepartures>();
 
   /** Returns `undefined` for a node that is stable. */
-  get(id: string, nowMs: number): NodeDepartures | undefined {
+  get(id: string, nowMs: number): TrackedDepartures | undefined {
     const known = this.#departures.get(id);
     return nowMs - (known?.returnedMs ?? nowMs) < stableAfterMs ? known : undefined;
   }
@@ -37,6 +38,11 @@ export class NodeDepartureTracker {
       const { count = 0, firstMs = nowMs } = this.get(id, nowMs) ?? {};
       this.#departures.set(id, { count: count + 1, firstMs, lastMs: nowMs, returnedMs: null });
     } else if (known !== undefined) this.#departures.set(id, { ...known, returnedMs: nowMs });
+  }
+
+  /** Restores an earlier result of {@link get}. */
+  restore(id: string, departures: TrackedDepartures): void {
+    this.#departures.set(id, departures);
   }
 
   delete(id: string): void {

@@ -40,6 +40,18 @@ interface TrackedOutage extends NodeOutage {
   plannedUntilMs: number | null;
 }
 
+/** Replaces the sets of ids in a type with arrays. */
+type WithArrays<T> = {
+  readonly [Key in keyof T]: T[Key] extends ReadonlySet<string> ? readonly string[] : T[Key];
+};
+
+/** The tracked state of a node, as plain data. */
+export interface SavedOutageState {
+  readonly outage: WithArrays<NodeOutage> | null;
+  readonly shutdown: NodeShutdown | null;
+  readonly returned: (WithArrays<NodeReturn> & { readonly lrmReportS: number | null }) | null;
+}
+
 /** One observation of a node. */
 export interface NodeObservation {
   readonly node: ClusterNode;
@@ -108,6 +120,33 @@ export class NodeOutageTracker {
    */
   addRunningGuest(nodeId: string, guestId: string): void {
     this.#outages.get(nodeId)?.runningGuests.add(guestId);
+  }
+
+  /** Returns the state of a node for saving. */
+  save(id: string, nowMs: number): SavedOutageState {
+    const outage = this.#outages.get(id);
+    const returned = this.returnOf(id, nowMs) && this.#returns.get(id);
+    return {
+      outage:
+        outage === undefined
+          ? null
+          : { ...outage, runningGuests: [...outage.runningGuests], stoppedGuests: [...outage.stoppedGuests] },
+      shutdown: this.#shutdowns.get(id) ?? null,
+      returned: returned === undefined ? null : { ...returned, stoppedGuests: [...returned.stoppedGuests] },
+    };
+  }
+
+  /** Restores an earlier result of {@link save}. */
+  restore(id: string, { outage, shutdown, returned }: SavedOutageState): void {
+    if (outage !== null)
+      this.#outages.set(id, {
+        ...outage,
+        runningGuests: new Set(outage.runningGuests),
+        stoppedGuests: new Set(outage.stoppedGuests),
+      });
+    if (shutdown !== null) this.#shutdowns.set(id, shutdown);
+    if (returned !== null)
+      this.#returns.set(id, { ...returned, stoppedGuests: new Set(returned.stoppedGuests) });
   }
 
   delete(id: string): void {

@@ -15,6 +15,8 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
     'notification_channels',
     'notification_incidents',
     'notification_outbox',
+    'alarm_occurrences',
+    'alarm_rule_states',
   ])
     await db.schema.dropTable(table).execute();
   await db.schema.dropIndex('intent_run_items_by_upid').execute();

@@ -7,15 +7,15 @@ describe('alarm engine', () => {
   let clock: FakeClock;
   let east: FakeProxmox;
   let west: FakeProxmox;
-  let aggregator: ReturnType<typeof openEngine>;
+  let aggregator: Awaited<ReturnType<typeof openEngine>>;
   const kindsOf = (alarms: readonly { kind: string; cluster: string | null }[], key: string): string[] =>
     alarms.filter(({ cluster }) => cluster === key).map(({ kind }) => kind);
 
-  beforeEach(() => {
+  beforeEach(async () => {
     clock = new FakeClock();
     east = new FakeProxmox(healthyLists('east'));
     west = new FakeProxmox(healthyLists('west', ['w1', 'w2', 'w3']));
-    aggregator = openEngine(clock, { east, west });
+    aggregator = await openEngine(clock, { east, west });
   });
   afterEach(() => aggregator.close());
 

@@ -1,4 +1,6 @@
-import { AlarmEngine } from '../../../../src/aggregator/alarms/alarmEngine.ts';
+import type { AlarmStore } from '../../../../src/aggregator/alarms/alarmStore.ts';
+import { createMemoryAlarmStore } from '../../../../src/aggregator/alarms/memoryAlarmStore.ts';
+import { openAlarms } from '../../../../src/aggregator/alarms/openAlarms.ts';
 import { createFleetCollector } from '../../../../src/aggregator/collect/fleetCollector.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import type { FleetAlarm } from '../../../../src/contract/model/fleetAlarm.ts';
@@ -6,7 +8,11 @@ import type { FakeClock } from '../../../support/fakeClock.ts';
 import { createReader, type FakeProxmox, rowsOf } from '../collect/harness.ts';
 
 /** Runs a collector and an alarm engine over fake clusters, by key. The collector is idle at first. */
-export function openEngine(clock: FakeClock, clusters: Readonly<Record<string, FakeProxmox>>) {
+export async function openEngine(
+  clock: FakeClock,
+  clusters: Readonly<Record<string, FakeProxmox>>,
+  store: AlarmStore = createMemoryAlarmStore(),
+) {
   const collector = createFleetCollector({
     readers: Object.entries(clusters).map(([key, proxmox]) => createReader([proxmox], clock, key)),
     clock,
@@ -14,10 +20,21 @@ export function openEngine(clock: FakeClock, clusters: Readonly<Record<string, F
     random: () => 0.5,
     pollIntervalMs: 5_000,
   });
-  const engine = new AlarmEngine({ collector, clock, logger: nullLogger, maxAgeMs: 5_000, waitMs: 2_000 });
+  const retention = { retentionDays: 30, maxRows: 1_000 };
+  const alarms = await openAlarms({
+    collector,
+    clock,
+    logger: nullLogger,
+    maxAgeMs: 5_000,
+    waitMs: 2_000,
+    store,
+    retention,
+  });
+  const { engine, recorder } = alarms;
   return {
     collector,
     engine,
+    recorder,
     find: (kind: string): FleetAlarm | undefined => engine.all().find((alarm) => alarm.kind === kind),
     /** Reads the alarms as a request does, and advances the clock until the reply is ready. */
     async read(): Promise<readonly FleetAlarm[]> {
@@ -29,8 +46,8 @@ export function openEngine(clock: FakeClock, clusters: Readonly<Record<string, F
       while (!isDone) await clock.advance(50);
       return reply;
     },
-    close(): void {
-      engine.dispose();
+    async close(): Promise<void> {
+      await alarms.dispose();
       collector.dispose();
     },
   };

@@ -1,0 +1,213 @@
+import type { Clock } from '../../base/clock.ts';
+import { deepEqual } from '../../base/deepEqual.ts';
+import type { Disposable } from '../../base/lifecycle.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { HistoryConfig } from '../../contract/aggregatorConfig.ts';
+import { type FleetAlarm, isAtLeast } from '../../contract/model/fleetAlarm.ts';
+import type { AlarmEngine } from './alarmEngine.ts';
+import type { AlarmOccurrence, AlarmStore } from './alarmStore.ts';
+import type { RuleStates } from './ruleStates.ts';
+
+export interface AlarmRecorderOptions {
+  readonly engine: Pick<
+    AlarmEngine,
+    'all' | 'canConfirmEnd' | 'observedAtMs' | 'onDidChange' | 'setStoredStarts'
+  >;
+  readonly store: AlarmStore;
+  readonly ruleStates: Pick<RuleStates, 'save'>;
+  readonly config: Pick<HistoryConfig, 'retentionDays' | 'maxRows'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** How long changes are collected before they are written. */
+const batchMs = 250;
+const retryMs = 5_000;
+/** How often active alarms are marked as seen, and those of other aggregators are loaded. */
+const refreshMs = 20_000;
+/** How long an alarm that another aggregator raised must go unseen before this one may end it. */
+const abandonedMs = 50_000;
+/** How often the rule state is saved while no alarm changes. */
+const ruleStateIntervalMs = 10_000;
+const pruneIntervalMs = 3_600_000;
+
+type Write = () => Promise<void>;
+
+/**
+ * Records the start and end of every alarm. Aggregators that share a store read their clusters at different times and may
+ * even disagree, so an aggregator ends only the alarms that it has raised itself or that no other one still reports.
+ */
+export class AlarmRecorder {
+  readonly store: AlarmStore;
+  readonly config: AlarmRecorderOptions['config'];
+  readonly #options: AlarmRecorderOptions;
+  readonly #subscription: Disposable;
+  readonly #createdMs: number;
+  /** The open occurrences as of the last load, by alarm id. */
+  #open = new Map<string, AlarmOccurrence>();
+  /** The rows whose alarms this aggregator has raised. */
+  readonly #raised = new Set<number>();
+  /** Since when this aggregator has found an open row's alarm to be over. */
+  readonly #absentSince = new Map<number, number>();
+  #starts: ReadonlyMap<string, number> = new Map();
+  /** When each periodic task last ran, on the monotonic clock. */
+  readonly #lastRunMs = new Map<'refresh' | 'ruleState' | 'prune', number>();
+  #timer: Disposable | null = null;
+  #writing: Promise<void> = Promise.resolve();
+  #isFailing = false;
+  #isDisposed = false;
+
+  constructor(options: AlarmRecorderOptions) {
+    this.#options = options;
+    this.#createdMs = options.clock.now();
+    this.store = options.store;
+    this.config = options.config;
+    this.#subscription = options.engine.onDidChange(() => this.#schedule());
+  }
+
+  /** Loads the open alarms, so that they keep their start times. Never rejects. */
+  start(): Promise<void> {
+    return this.#enqueue(() => this.#load());
+  }
+
+  /** Resolves when the current alarms were written or the write has failed. */
+  flush(): Promise<void> {
+    return this.#enqueue(() => this.#write());
+  }
+
+  /** Writes the current state one last time. Call it before the engine is disposed of. */
+  async dispose(): Promise<void> {
+    this.#isDisposed = true;
+    this.#subscription.dispose();
+    this.#timer?.dispose();
+    this.#lastRunMs.delete('ruleState');
+    await (this.#isFailing ? this.#writing : this.flush());
+  }
+
+  #schedule(): void {
+    if (this.#isDisposed) return;
+    this.#timer ??= this.#options.clock.setTimeout(
+      () =>
+        void this.flush().then(() => {
+          this.#timer = null;
+          if (this.#isFailing || this.#pendingWrites().length > 0) this.#schedule();
+        }),
+      this.#isFailing ? retryMs : batchMs,
+    );
+  }
+
+  #enqueue(work: Write): Promise<void> {
+    this.#writing = this.#writing.then(work).then(
+      () => {
+        this.#isFailing = false;
+      },
+      (error: unknown) => {
+        if (!this.#isFailing) this.#options.logger.warn('could not record the alarms', { error });
+        this.#isFailing = true;
+      },
+    );
+    return this.#writing;
+  }
+
+  async #write(): Promise<void> {
+    const { clock, config, ruleStates } = this.#options;
+    const hasChanges = this.#pendingWrites().length > 0;
+    // The state comes first, so that a stored alarm can always be raised again after a crash.
+    if (hasChanges || this.#isDue('ruleState', ruleStateIntervalMs)) await ruleStates.save();
+    if (this.#isDisposed && !hasChanges) return;
+    const isRefreshDue = this.#isDue('refresh', refreshMs);
+    if (hasChanges || isRefreshDue) {
+      await this.#load();
+      const writes = this.#pendingWrites();
+      for (const write of writes) await write();
+      if (writes.length > 0) await this.#load();
+    }
+    if (isRefreshDue) await this.store.markSeen(this.#activeRows(), clock.now());
+    if (!this.#isDisposed && this.#isDue('prune', pruneIntervalMs))
+      await this.store.prune(clock.now() - config.retentionDays * 86_400_000, config.maxRows);
+  }
+
+  async #load(): Promise<void> {
+    const open = await this.store.listOpen();
+    this.#open = new Map(open.map((occurrence) => [occurrence.alarm.id, occurrence]));
+    const rows = new Set(open.map(({ row }) => row));
+    for (const known of [this.#raised, this.#absentSince])
+      for (const row of known.keys()) if (!rows.has(row)) known.delete(row);
+    this.#publishStarts();
+  }
+
+  /** Compares the current alarms with the open occurrences, and returns the writes that reconcile them. */
+  #pendingWrites(): Write[] {
+    const current = this.#options.engine.all();
+    const currentIds = new Set(current.map(({ id }) => id));
+    const writes = [
+      ...current.flatMap((alarm) => this.#writesForActive(alarm)),
+      ...[...this.#open.values()].flatMap((open) =>
+        currentIds.has(open.alarm.id) ? [] : this.#writesForAbsent(open),
+      ),
+    ];
+    this.#publishStarts();
+    return writes;
+  }
+
+  #writesForActive(active: FleetAlarm): Write[] {
+    const observedAtMs = this.#observedAtMs(active);
+    if (observedAtMs === null) return [];
+    const alarm = { ...active, acknowledgement: null };
+    const open = this.#open.get(alarm.id);
+    const start = (): Promise<void> => this.store.open(alarm, observedAtMs);
+    if (open === undefined) return [start];
+    const absentSinceMs = this.#absentSince.get(open.row);
+    // The alarm ended during a restart, and has started again before its occurrence counted as abandoned.
+    if (absentSinceMs !== undefined && open.seenMs < this.#createdMs)
+      return [() => this.store.end(open.row, absentSinceMs), start];
+    this.#absentSince.delete(open.row);
+    this.#raised.add(open.row);
+    const worst = { ...alarm, sinceMs: Math.min(alarm.sinceMs, open.alarm.sinceMs) };
+    return isWorse(alarm, open.alarm) ? [() => this.store.replace(open.row, worst)] : [];
+  }
+
+  #writesForAbsent({ row, alarm, seenMs }: AlarmOccurrence): Write[] {
+    const observedAtMs = this.#observedAtMs(alarm);
+    if (observedAtMs === null || !this.#options.engine.canConfirmEnd(alarm)) return [];
+    const knownMs = this.#absentSince.get(row);
+    const endedMs = knownMs === undefined || knownMs < seenMs ? observedAtMs : knownMs;
+    this.#absentSince.set(row, endedMs);
+    const isAbandoned = Math.abs(observedAtMs - seenMs) > abandonedMs;
+    return this.#raised.has(row) || isAbandoned
+      ? [() => this.store.end(row, Math.max(endedMs, alarm.sinceMs))]
+      : [];
+  }
+
+  #observedAtMs({ cluster }: FleetAlarm): number | null {
+    return cluster === null ? this.#options.clock.now() : this.#options.engine.observedAtMs(cluster);
+  }
+
+  #activeRows(): number[] {
+    return this.#options.engine
+      .all()
+      .flatMap((alarm) => (this.#observedAtMs(alarm) === null ? [] : (this.#open.get(alarm.id)?.row ?? [])));
+  }
+
+  #publishStarts(): void {
+    const ongoing = [...this.#open.values()].filter(({ row }) => !this.#absentSince.has(row));
+    const starts = ongoing.map(({ alarm }) => [alarm.id, alarm.sinceMs] as const);
+    if (deepEqual(starts, [...this.#starts])) return;
+    this.#starts = new Map(starts);
+    this.#options.engine.setStoredStarts(this.#starts);
+  }
+
+  /** Returns whether a periodic task is due, and if so, counts it as run. */
+  #isDue(task: 'refresh' | 'ruleState' | 'prune', intervalMs: number): boolean {
+    const nowMs = this.#options.clock.monotonicMs();
+    if (nowMs - (this.#lastRunMs.get(task) ?? Number.NEGATIVE_INFINITY) < intervalMs) return false;
+    this.#lastRunMs.set(task, nowMs);
+    return true;
+  }
+}
+
+function isWorse(alarm: FleetAlarm, before: FleetAlarm): boolean {
+  return alarm.severity === before.severity
+    ? alarm.guests.length > before.guests.length
+    : isAtLeast(alarm.severity, before.severity);
+}

@@ -1,0 +1,134 @@
+import * as z from 'zod';
+import type { Clock } from '../../base/clock.ts';
+import type { Disposable } from '../../base/lifecycle.ts';
+import type { SavedNodeState } from '../../domain/model/savedNodeState.ts';
+import type { SavedGuestState } from '../collect/clusterCollector.ts';
+import type { MutableFleetCollector } from '../collect/fleetCollector.ts';
+import type { AlarmEngine } from './alarmEngine.ts';
+import type { AlarmStore } from './alarmStore.ts';
+
+const ids = z.array(z.string());
+const vmids = z.array(z.number());
+const optionalTime = z.number().nullable();
+
+const nodeStateSchema: z.ZodType<SavedNodeState> = z.object({
+  outage: z
+    .object({
+      seenMs: z.number(),
+      plannedUntilMs: optionalTime,
+      wasMaster: z.boolean(),
+      wasDrained: z.boolean(),
+      runningGuests: ids,
+      stoppedGuests: ids,
+    })
+    .nullable(),
+  shutdown: z.object({ mode: z.enum(['failover', 'freeze']), seenMs: z.number() }).nullable(),
+  returned: z.object({ atMs: z.number(), stoppedGuests: ids, lrmReportS: optionalTime }).nullable(),
+  departures: z
+    .object({ count: z.number(), firstMs: z.number(), lastMs: z.number(), returnedMs: optionalTime })
+    .nullable(),
+});
+
+const guestStateSchema: z.ZodType<SavedGuestState> = z.object({
+  running: vmids,
+  stops: z.array(
+    z.object({
+      vmid: z.number(),
+      node: z.string().nullable(),
+      sinceMs: z.number(),
+      afterMs: optionalTime,
+      runningSinceMs: z.number(),
+      unlockedSinceMs: optionalTime,
+      isConfirmed: z.boolean(),
+    }),
+  ),
+  missedStarts: vmids,
+});
+
+const ruleStateSchema = z.object({
+  savedAtMs: z.number(),
+  guests: guestStateSchema,
+  /** By fleet id. */
+  nodes: z.record(z.string(), nodeStateSchema),
+});
+type RuleState = z.infer<typeof ruleStateSchema>;
+
+/** An unchanged state is saved again after this long, because its time shows until when it was valid. */
+const resaveMs = 4 * 60_000;
+/** After a longer pause, a guest that is no longer running says nothing about a failure. */
+const runningGuestsMaxAgeMs = 24 * 3_600_000;
+
+export interface RuleStatesOptions {
+  readonly collector: Pick<
+    MutableFleetCollector,
+    'readers' | 'records' | 'onDidChange' | 'saveGuestState' | 'restoreGuestState'
+  >;
+  readonly engine: Pick<AlarmEngine, 'model' | 'clusterId' | 'observedAtMs'>;
+  readonly store: AlarmStore;
+  readonly clock: Clock;
+}
+
+/**
+ * Carries what the alarm rules have observed across a restart: which guests were running or stopped unexpectedly, and the
+ * outages and departures of nodes. Proxmox reports none of this afterward.
+ */
+export class RuleStates implements Disposable {
+  readonly #options: RuleStatesOptions;
+  /** The states of clusters that have not been added to the collector yet, by key. */
+  readonly #unclaimed = new Map<string, RuleState>();
+  /** The last saved state of each cluster, without its time. */
+  readonly #saved = new Map<string, { readonly json: string; readonly atMs: number }>();
+  readonly #subscription: Disposable;
+
+  constructor(options: RuleStatesOptions) {
+    this.#options = options;
+    this.#subscription = options.collector.onDidChange(({ upserted }) => {
+      for (const { key } of upserted.clusters) this.#restoreCluster(key);
+    });
+  }
+
+  /** Restores the saved states. Call it before polling starts. A state that cannot be parsed is ignored. */
+  async restore(): Promise<void> {
+    for (const [key, stored] of await this.#options.store.ruleStates()) {
+      const { data } = ruleStateSchema.safeParse(stored);
+      if (data !== undefined) this.#unclaimed.set(key, data);
+    }
+    for (const { key } of this.#options.collector.readers) this.#restoreCluster(key);
+  }
+
+  /** Saves the states that have changed. A cluster that has not been read keeps its earlier state. */
+  async save(): Promise<void> {
+    const { collector, engine, store } = this.#options;
+    if (store.backend === 'memory') return;
+    for (const { key } of [...collector.readers]) {
+      const atMs = collector.records(key)?.clusters[0]?.sections.resources.readAtMs ?? null;
+      if (atMs === null || engine.observedAtMs(key) === null) continue;
+      const state = {
+        guests: collector.saveGuestState(key),
+        nodes: engine.model.saveNodeStates(engine.clusterId(key)),
+      };
+      const json = JSON.stringify(state);
+      const saved = this.#saved.get(key);
+      if (saved?.json === json && Math.abs(atMs - saved.atMs) < resaveMs) continue;
+      await store.saveRuleState(key, JSON.stringify({ savedAtMs: atMs, ...state }), atMs);
+      this.#saved.set(key, { json, atMs });
+    }
+  }
+
+  dispose(): void {
+    this.#subscription.dispose();
+  }
+
+  #restoreCluster(key: string): void {
+    const state = this.#unclaimed.get(key);
+    if (state === undefined) return;
+    this.#unclaimed.delete(key);
+    const { collector, engine, clock } = this.#options;
+    const { savedAtMs, guests, nodes } = state;
+    const running = Math.abs(clock.now() - savedAtMs) < runningGuestsMaxAgeMs ? guests.running : [];
+    collector.restoreGuestState(key, { ...guests, running }, savedAtMs);
+    const runningVmids = new Set(running);
+    for (const [id, node] of Object.entries(nodes))
+      engine.model.restoreNodeState(id, { ...node, savedAtMs, runningVmids });
+  }
+}

@@ -1,0 +1,42 @@
+import type { NodeDepartureTracker, TrackedDepartures } from './nodeDepartures.ts';
+import { stableAfterMs } from './nodeDepartures.ts';
+import type { NodeOutageTracker, SavedOutageState } from './nodeOutages.ts';
+
+/** What the rules have observed about a node and cannot read again, as plain data. */
+export interface SavedNodeState extends SavedOutageState {
+  readonly departures: TrackedDepartures | null;
+}
+
+/** A saved state, and what else was known at that time. */
+export interface RestoredNodeState extends SavedNodeState {
+  readonly savedAtMs: number;
+  /** The VMIDs of the cluster's guests that were running. */
+  readonly runningVmids: ReadonlySet<number>;
+}
+
+interface NodeTrackers {
+  readonly outages: NodeOutageTracker;
+  readonly departures: NodeDepartureTracker;
+}
+
+/** Returns the state of a node for saving. */
+export function saveNodeState(
+  { outages, departures }: NodeTrackers,
+  id: string,
+  nowMs: number,
+): SavedNodeState {
+  return { ...outages.save(id, nowMs), departures: departures.get(id, nowMs) ?? null };
+}
+
+/** Restores the state of a node before it is first observed. An old state is used only if the node is still offline. */
+export function restoreNodeState(
+  { outages, departures }: NodeTrackers,
+  id: string,
+  saved: RestoredNodeState,
+  { isOffline, nowMs }: { readonly isOffline: boolean; readonly nowMs: number },
+): void {
+  const isSameOutage = isOffline && saved.outage !== null;
+  if (!isSameOutage && Math.abs(nowMs - saved.savedAtMs) >= stableAfterMs) return;
+  outages.restore(id, saved);
+  if (saved.departures !== null) departures.restore(id, saved.departures);
+}
