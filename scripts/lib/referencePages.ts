@@ -3,8 +3,11 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { subcommands as aggregatorCommands } from '../../src/aggregator/cli/commands.ts';
+import { clusterMetrics } from '../../src/aggregator/metrics/clusterMetrics.ts';
+import { serverMetrics } from '../../src/aggregator/metrics/serverMetrics.ts';
+import { storageMetrics } from '../../src/aggregator/metrics/storageMetrics.ts';
 
-/** Generates the reference pages of the manual from the extension's manifest and the programs' help. */
+/** Generates the reference pages of the manual from the extension's manifest, the programs' help and the metrics. */
 
 interface Setting {
   readonly default?: unknown;
@@ -38,6 +41,7 @@ export async function referencePages(): Promise<ReadonlyMap<URL, string>> {
     settings: settingsPage(contributes),
     commands: commandsPage(contributes),
     cli: await cliPage(),
+    metrics: metricsPage(),
   };
   return new Map(
     Object.entries(pages).map(([name, blocks]) => [
@@ -45,6 +49,24 @@ export async function referencePages(): Promise<ReadonlyMap<URL, string>> {
       `${[notice, ...blocks].join('\n\n')}\n`,
     ]),
   );
+}
+
+function metricsPage(): string[] {
+  const table = (metrics: readonly { readonly name: string; readonly help: string }[]): string =>
+    [
+      '| Metric | Meaning |',
+      '| --- | --- |',
+      ...metrics.map(({ name, help }) => `| \`${name}\` | ${help} |`),
+    ].join('\n');
+  return [
+    '# Metrics',
+    'See [Prometheus](../alarms.md#prometheus) for how to scrape them.',
+    '## Clusters',
+    'Each series has the label `cluster`.',
+    table([...clusterMetrics, ...storageMetrics]),
+    '## Aggregator',
+    table(serverMetrics),
+  ];
 }
 
 function settingsPage({ configuration }: Manifest['contributes']): string[] {

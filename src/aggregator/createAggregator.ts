@@ -19,6 +19,7 @@ import type { HistoryRecorder } from './history/historyRecorder.ts';
 import type { ApiKeyVerifier, KeyIdentity } from './identity/apiKeys.ts';
 import type { BootstrapSecret } from './identity/bootstrapSecret.ts';
 import type { KeyRing } from './identity/keyRing.ts';
+import type { NotificationService } from './notifications/notificationService.ts';
 import type { Plugin } from './plugin/plugin.ts';
 import { registerPluginRoutes } from './plugin/registerPluginRoutes.ts';
 import { AccessCheck } from './serve/access/accessCheck.ts';
@@ -78,6 +79,8 @@ export interface AggregatorOptions {
   readonly suppressions?: SuppressionPublisher;
   /** Without it, there is no route for the history of alarms. */
   readonly alarmRecorder?: AlarmRecorder;
+  /** The notification channels, whose state appears in the metrics. */
+  readonly notifications?: Pick<NotificationService, 'statuses'>;
   readonly keys: ApiKeyVerifier;
   /** The services that can make changes. `null` on a read-only aggregator. */
   readonly writeServices: WriteServices | null;
@@ -219,10 +222,11 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     maxAgeMs: options.maxAgeMs ?? 5_000,
     waitMs: options.fleetTimeoutMs ?? 2_000,
   });
-  const { alarms } = options;
-  if (alarms !== undefined)
+  const { alarms, notifications } = options;
+  if (alarms !== undefined) {
     registerAlarmRoutes(registrar, { alarms, recorder: options.alarmRecorder, collector });
-  if (alarms !== undefined) registerMetricsRoutes(registrar, { alarms, collector, storeHealth, clock });
+    registerMetricsRoutes(registrar, { alarms, collector, notifications, storeHealth, clock });
+  }
   const addressIndex = new FleetAddressIndex(collector);
   registerDetailRoutes(registrar, {
     collector,

@@ -233,6 +233,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   await notifications.update(config.notifications);
   const aggregator = createAggregator({
     ...options,
+    notifications,
     clock,
     collector,
     netbox: syncsNetBox ? async () => registeredSync?.current() ?? configuredSync : null,

@@ -1,8 +1,39 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { findReceiver } from '../../scripts/lib/receivers.mjs';
+import { clusterMetrics } from '../../src/aggregator/metrics/clusterMetrics.ts';
+import { serverMetrics } from '../../src/aggregator/metrics/serverMetrics.ts';
+import { storageMetrics } from '../../src/aggregator/metrics/storageMetrics.ts';
 import { alarmRoutes } from '../../src/contract/alarmRoutes.ts';
 import { configFor, eventually, type Service, serviceKey, startService } from './harness.ts';
 
 const labKey = 'a-key-that-is-limited-to-the-lab-cluster';
+
+function promtool(args: readonly string[], input = ''): void {
+  const { status, stdout, stderr } = spawnSync(findReceiver('promtool') ?? 'promtool', args, {
+    input,
+    encoding: 'utf8',
+  });
+  assert.equal(status, 0, `${stdout}${stderr}`);
+}
+
+describe('the example alert rules', () => {
+  const file = fileURLToPath(new URL('../../deploy/prometheus-rules.yml', import.meta.url));
+
+  it('are accepted by promtool', () => promtool(['check', 'rules', file]));
+
+  it('use only metrics that exist', () => {
+    const known = [...clusterMetrics, ...storageMetrics, ...serverMetrics].map(({ name }) => name);
+    const used = readFileSync(file, 'utf8').match(/proxbox_\w+/g) ?? [];
+    assert.notEqual(used.length, 0);
+    assert.deepEqual(
+      used.filter((name) => !known.includes(name)),
+      [],
+    );
+  });
+});
 
 describe('GET /metrics', function () {
   this.timeout(120_000);
@@ -34,6 +65,11 @@ describe('GET /metrics', function () {
     assert.match(reply.headers.get('content-type') ?? '', /^text\/plain; version=0\.0\.4/);
     assert.equal((await get('/metrics', `${serviceKey}x`)).status, 401);
     assert.equal((await get('/fleet', serviceKey)).status, 401);
+  });
+
+  it('is accepted by promtool', async () => {
+    await eventually(readSeries, (all) => lab('guests_down') in all);
+    promtool(['check', 'metrics'], await scrape());
   });
 
   it('gives a limited key only its clusters', async () => {

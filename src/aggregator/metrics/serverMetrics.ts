@@ -1,12 +1,15 @@
 import { productVersion } from '../../base/productVersion.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { StoreState } from '../../contract/routes.ts';
+import type { ChannelStatus } from '../notifications/channelWorker.ts';
 import { countBySeverity } from './clusterMetrics.ts';
-import { type Metric, single } from './metric.ts';
+import { type Metric, single, toSeconds } from './metric.ts';
 
 /** The aggregator itself at the time of a scrape. */
 export interface ScrapedServer {
   readonly store: StoreState;
+  /** The notification channels that this aggregator sends for. */
+  readonly channels: readonly ChannelStatus[];
   /** The alarms that belong to no cluster. */
   readonly alarms: readonly FleetAlarm[];
 }
@@ -27,6 +30,22 @@ export const serverMetrics: readonly Metric<ScrapedServer>[] = [
     name: 'proxbox_aggregator_alarms',
     help: 'Current alarms about the aggregator itself, such as a failing notification channel.',
     samples: ({ alarms }) => countBySeverity(alarms),
+  },
+  {
+    name: 'proxbox_notification_channel_up',
+    help: 'Whether the channel accepts messages. Only the aggregator that sends for a channel reports it.',
+    samples: ({ channels }) => channels.map(({ name, isFailing }) => [{ channel: name }, !isFailing]),
+  },
+  {
+    name: 'proxbox_notifications_pending',
+    help: 'Messages that are waiting to be delivered.',
+    samples: ({ channels }) => channels.map(({ name, pendingCount }) => [{ channel: name }, pendingCount]),
+  },
+  {
+    name: 'proxbox_notification_last_success_timestamp_seconds',
+    help: 'Time of the last delivery to the channel.',
+    samples: ({ channels }) =>
+      channels.map(({ name, lastSuccessMs }) => [{ channel: name }, toSeconds(lastSuccessMs)]),
   },
   {
     name: 'process_start_time_seconds',

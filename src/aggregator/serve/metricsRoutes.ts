@@ -7,6 +7,7 @@ import { clusterMetrics, type ScrapedCluster } from '../metrics/clusterMetrics.t
 import { Scrape } from '../metrics/metric.ts';
 import { serverMetrics } from '../metrics/serverMetrics.ts';
 import { storageMetrics } from '../metrics/storageMetrics.ts';
+import type { NotificationService } from '../notifications/notificationService.ts';
 import type { StoreHealth } from '../store/storeHealth.ts';
 import { identityOf } from './identityRoutes.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
@@ -14,6 +15,7 @@ import type { RouteRegistrar } from './routeRegistrar.ts';
 export interface MetricsRoutesOptions {
   readonly alarms: AlarmEngine;
   readonly collector: Pick<FleetCollector, 'readers'>;
+  readonly notifications: Pick<NotificationService, 'statuses'> | undefined;
   readonly storeHealth: StoreHealth | null;
   readonly clock: Clock;
 }
@@ -21,7 +23,7 @@ export interface MetricsRoutesOptions {
 /** Registers `GET /metrics`. A key that is limited to clusters gets only their metrics. */
 export function registerMetricsRoutes(
   registrar: RouteRegistrar,
-  { alarms: engine, collector, storeHealth, clock }: MetricsRoutesOptions,
+  { alarms: engine, collector, notifications, storeHealth, clock }: MetricsRoutesOptions,
 ): void {
   registrar.route(metricsRoutes.metrics, async (_input, request, reply) => {
     const identity = identityOf(request);
@@ -39,7 +41,9 @@ export function registerMetricsRoutes(
     });
     const scrape = new Scrape();
     scrape.add([...clusterMetrics, ...storageMetrics], clusters, ({ cluster }) => ({ cluster: cluster.key }));
-    if (canAccessCluster(identity, null)) scrape.add(serverMetrics, [{ store, alarms: alarmsOf(null) }]);
+    const channels = notifications?.statuses().filter(({ isSender }) => isSender) ?? [];
+    if (canAccessCluster(identity, null))
+      scrape.add(serverMetrics, [{ store, channels, alarms: alarmsOf(null) }]);
     await reply.type(scrape.contentType).send(await scrape.text());
   });
 }
