@@ -49,6 +49,7 @@ import { FleetViews } from './serve/stream/fleetViews.ts';
 import { RunEventStreams } from './serve/stream/runEventStreams.ts';
 import type { StreamLimits } from './serve/stream/streamHub.ts';
 import type { SuppressionPublisher } from './silences/suppressionPublisher.ts';
+import { toClusterSnapshot } from './serve/toClusterSnapshot.ts';
 import type { Store } from './store/store.ts';
 import { isStoreFailure } from './store/storeFailure.ts';
 import { StoreHealth } from './store/storeHealth.ts';
@@ -248,6 +249,10 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     registerIntentRoutes(registrar, {
       intent,
       streams: runStreams,
+      readSnapshot: async (key) => {
+        await collector.ensureFresh(options.maxAgeMs ?? 5_000, options.fleetTimeoutMs ?? 2_000, key);
+        return toClusterSnapshot(collector.records(key));
+      },
       pluginChanges: plugin?.changes,
       pluginDeletions: plugin?.deletions,
       reverifyIdentity: async ({ headers }) => {

@@ -130,6 +130,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     logger,
     random,
     pollIntervalMs: config.pollIntervalMs,
+    placementRepository: store?.placement,
     thresholds: config.thresholds,
     cpuTimeMs: () => {
       const { user, system } = process.cpuUsage();

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { parsePropertyString } from './propertyString.ts';
+import { isRow, type RawRow, readNumber, readText } from './values.ts';
 
 /** Finds the storages, devices and paths in a guest's configuration that bind it to a node. */
 
@@ -14,14 +15,31 @@ export interface ConfiguredLocalResources {
     readonly use: VolumeUse;
     /** Whether every volume on this storage is marked as available on all nodes (`shared=1`). */
     readonly markedShared: boolean;
+    /** The total configured size of the disks. */
+    readonly sizeBytes?: number;
+    readonly skipsReplication?: boolean;
+    readonly hasImage?: boolean;
+    /** Present only for a linked clone. */
+    readonly isLinkedClone?: boolean;
   }[];
-  readonly hostDevices: readonly { readonly key: string; readonly mapping: string | null }[];
-  readonly hostPaths: readonly string[];
+  readonly hostDevices: { key: string; mapping: string | null }[];
+  readonly hostPaths: string[];
   /** Whether a disk is based on a template's disk. */
   readonly isLinkedClone: boolean;
   /** Whether the guest has a snapshot. */
   readonly hasSnapshot: boolean;
+  readonly bridges?: string[];
+  /** Sockets times cores of a VM. */
+  readonly vcpus?: number;
+  readonly cpuType?: string;
+  /** The storages that hold only unused volumes. */
+  readonly unusedStorages?: string[];
+  /** Keys that prevent a live migration but not a start on another node. */
+  readonly unmigratableKeys?: string[];
 }
+
+/** Settings with which Proxmox refuses to migrate a running VM. */
+const unmigratableSettings: ReadonlySet<string> = new Set(['ivshmem', 'amd-sev', 'intel-tdx']);
 
 const volumeKeys = {
   qemu: /^(?:(?:ide|sata|scsi|virtio)\d+|efidisk0|tpmstate0|vmstate)$/,
@@ -46,7 +64,7 @@ const universalDevices = /^\/(?:proc|sys)(?:\/|$)|^\/dev\/(?:fuse|kvm|net\/tun|n
  * the absence of a local resource.
  */
 export function parseLocalResources(kind: 'qemu' | 'lxc', config: unknown): ConfiguredLocalResources | null {
-  if (typeof config !== 'object' || config === null || Array.isArray(config)) return null;
+  if (!isRow(config)) return null;
   // Every configuration has a digest, and every container a rootfs. A response without them is incomplete.
   if (!('digest' in config) || (kind === 'lxc' && !('rootfs' in config))) return null;
   const resources = new LocalResourceList();
@@ -54,7 +72,17 @@ export function parseLocalResources(kind: 'qemu' | 'lxc', config: unknown): Conf
     const add = parserFor(kind, key);
     if (add !== null && !add(resources, value, key)) return null;
   }
-  return { ...resources.sorted(), hasSnapshot: 'parent' in config };
+  const cpu = kind === 'qemu' ? parseCpu(config) : {};
+  return cpu === null ? null : { ...resources.sorted(), hasSnapshot: 'parent' in config, ...cpu };
+}
+
+function parseCpu(config: RawRow): Pick<ConfiguredLocalResources, 'vcpus' | 'cpuType'> | null {
+  const [sockets, cores] = [readNumber(config.sockets ?? config.smp ?? 1), readNumber(config.cores ?? 1)];
+  const text = readText(config.cpu ?? '');
+  if (sockets === null || cores === null || text === null) return null;
+  const { head, pairs } = parsePropertyString(text);
+  const cpuType = head ?? pairs.get('cputype');
+  return { vcpus: sockets * cores, ...(cpuType === undefined ? {} : { cpuType }) };
 }
 
 /** Adds the resources in a value to the list. Returns whether the value could be parsed. */
@@ -62,10 +90,10 @@ type AddResource = (resources: LocalResourceList, value: unknown, key: string) =
 
 /** Returns the parser for a key, or `null` if the key never refers to a local resource. */
 function parserFor(kind: 'qemu' | 'lxc', key: string): AddResource | null {
-  if (volumeKeys[kind].test(key))
-    return requireString((resources, value) =>
-      addVolume(resources, kind === 'qemu' ? 'file' : 'volume', value),
-    );
+  if (volumeKeys[kind].test(key)) return requireString(addVolume);
+  if (/^net\d+$/.test(key)) return requireString(addBridge);
+  if (/^unused\d+$/.test(key)) return requireString(addUnusedVolume);
+  if (unmigratableSettings.has(key)) return addUnmigratable;
   if (deviceKeys[kind].test(key)) return requireString(addDevice);
   if (key === 'hookscript' || key === 'cicustom') return requireString(addScripts);
   if (kind === 'qemu') return key === 'args' ? requireString(addArguments) : null;
@@ -78,13 +106,31 @@ function requireString(
   return (resources, value, key) => typeof value === 'string' && add(resources, value, key);
 }
 
-function addVolume(resources: LocalResourceList, volumeName: string, value: string): boolean {
+function addBridge(resources: LocalResourceList, value: string): boolean {
+  const bridge = parsePropertyString(value).pairs.get('bridge');
+  if (bridge !== undefined) resources.bridges.add(bridge);
+  return true;
+}
+
+function addUnusedVolume(resources: LocalResourceList, value: string): boolean {
+  const storage = /^(?:file=|volume=)?([\w.-]+):/.exec(value)?.[1];
+  if (storage !== undefined) resources.unusedStorages.add(storage);
+  return true;
+}
+
+function addUnmigratable(resources: LocalResourceList, _value: unknown, key: string): boolean {
+  resources.unmigratableKeys.add(key);
+  return true;
+}
+
+function addVolume(resources: LocalResourceList, value: string, key: string): boolean {
   const { head, pairs } = parsePropertyString(value);
-  const volume = head ?? pairs.get(volumeName);
+  const volume = head ?? pairs.get('file') ?? pairs.get('volume');
   if (volume === undefined || volume === '') return false;
-  // An empty drive, or the physical drive of whichever node runs the guest.
-  if (volume === 'none' || volume === 'cdrom') return true;
-  const markedShared = ['1', 'on', 'yes', 'true'].includes(pairs.get('shared') ?? '');
+  if (volume === 'none') return true;
+  // The physical drive of whichever node runs the guest.
+  if (volume === 'cdrom') return addUnmigratable(resources, value, key);
+  const markedShared = /^(?:1|on|yes|true)$/i.test(pairs.get('shared') ?? '');
   if (volume.startsWith('/')) {
     if (!markedShared) resources.addPath(volume);
     return true;
@@ -93,9 +139,21 @@ function addVolume(resources: LocalResourceList, volumeName: string, value: stri
   if (colon <= 0) return false;
   const isCloudInit = /(?:^|[/:])(?:vm-\d+-)?cloudinit(?:\.\w+)?$/.test(volume.slice(colon));
   const use = isCloudInit ? 'cloudInit' : pairs.get('media') === 'cdrom' ? 'file' : 'disk';
-  if (linkedCloneVolume.test(volume)) resources.isLinkedClone = true;
-  resources.addStorage(volume.slice(0, colon), use, markedShared);
+  const storage = resources.addStorage(volume.slice(0, colon), use, markedShared);
+  if (linkedCloneVolume.test(volume)) storage.isLinkedClone = true;
+  if (use === 'file') storage.hasImage = true;
+  if (use !== 'disk') return true;
+  if (/^(?:0|off|no|false)$/i.test(pairs.get('replicate') ?? '')) storage.skipsReplication = true;
+  const sizeBytes = parseSizeBytes(pairs.get('size'));
+  if (sizeBytes !== null) storage.sizeBytes = (storage.sizeBytes ?? 0) + sizeBytes;
   return true;
+}
+
+/** Parses a size such as `32G` or `528K`. A number without a unit is in bytes. */
+function parseSizeBytes(text: string | undefined): number | null {
+  const [, number, unit] = /^(\d+(?:\.\d+)?)([KMGT])?$/.exec(text ?? '') ?? [];
+  if (number === undefined) return null;
+  return Math.round(Number(number) * 1024 ** (unit === undefined ? 0 : 'KMGT'.indexOf(unit) + 1));
 }
 
 function addDevice(resources: LocalResourceList, value: string, key: string): boolean {
@@ -138,42 +196,55 @@ function addRawLxcOptions(resources: LocalResourceList, value: unknown): boolean
     if (name !== 'lxc.mount.entry') continue;
     const source = text.trim().split(/\s+/)[0] ?? '';
     if (!source.startsWith('/') || universalDevices.test(source)) continue;
-    if (source.startsWith('/dev/'))
-      resources.hostDevices.push({ key: `lxc.mount.entry ${source}`, mapping: null });
-    else resources.addPath(source);
+    // Unlike a mount point, a raw entry does not make Proxmox refuse a migration.
+    resources.hostDevices.push({ key: `lxc.mount.entry ${source}`, mapping: null });
   }
   return true;
 }
 
+type StorageUse = ConfiguredLocalResources['storages'][number];
+type MutableStorageUse = { -readonly [Key in keyof StorageUse]: StorageUse[Key] };
+
 class LocalResourceList {
   readonly hostDevices: { readonly key: string; readonly mapping: string | null }[] = [];
-  isLinkedClone = false;
-  readonly #storages = new Map<string, { use: VolumeUse; markedShared: boolean }>();
+  readonly bridges = new Set<string>();
+  readonly unusedStorages = new Set<string>();
+  readonly unmigratableKeys = new Set<string>();
+  readonly #storages = new Map<string, MutableStorageUse>();
   readonly #paths = new Set<string>();
 
-  addStorage(name: string, use: VolumeUse, markedShared: boolean): void {
-    const existing = this.#storages.get(name);
-    if (existing === undefined) this.#storages.set(name, { use, markedShared });
-    else {
-      if (uses.indexOf(use) > uses.indexOf(existing.use)) existing.use = use;
-      existing.markedShared &&= markedShared;
-    }
+  addStorage(name: string, use: VolumeUse, markedShared: boolean): MutableStorageUse {
+    const storage = this.#storages.get(name) ?? { name, use, markedShared };
+    this.#storages.set(name, storage);
+    if (uses.indexOf(use) > uses.indexOf(storage.use)) storage.use = use;
+    storage.markedShared &&= markedShared;
+    return storage;
   }
 
   addPath(path: string): void {
     this.#paths.add(path);
   }
 
-  /** Sorts the lists, because Proxmox returns keys in random order and a different order would look like a change. */
+  /**
+   * Sorts the lists, because Proxmox returns keys in random order and a different order would look like a change.
+   * Optional lists are omitted when empty, because a large fleet keeps this value for every HA guest.
+   */
   sorted(): Omit<ConfiguredLocalResources, 'hasSnapshot'> {
     const byText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+    const storages = [...this.#storages.values()].sort((a, b) => byText(a.name, b.name));
+    const isLinkedClone = storages.some((storage) => storage.isLinkedClone === true);
+    if (isLinkedClone) for (const storage of storages) storage.isLinkedClone ??= false;
+    const unused = [...this.unusedStorages].filter((name) => !this.#storages.has(name));
     return {
-      storages: [...this.#storages]
-        .map(([name, rest]) => ({ name, ...rest }))
-        .sort((a, b) => byText(a.name, b.name)),
+      storages,
       hostDevices: this.hostDevices.sort((a, b) => byText(a.key, b.key)),
       hostPaths: [...this.#paths].sort(byText),
-      isLinkedClone: this.isLinkedClone,
+      isLinkedClone,
+      ...(this.bridges.size === 0 ? {} : { bridges: [...this.bridges].sort(byText) }),
+      ...(unused.length === 0 ? {} : { unusedStorages: unused.sort(byText) }),
+      ...(this.unmigratableKeys.size === 0
+        ? {}
+        : { unmigratableKeys: [...this.unmigratableKeys].sort(byText) }),
     };
   }
 }

@@ -17,7 +17,7 @@ describe('migration targets', () => {
     await enableWrites(service);
     cluster = worldOf(service, 'lab');
     cluster.bridgeNodes.set('vmbr1', ['pve1', 'pve3']);
-    cluster.deviceMappings.set('dongle', { nodes: ['pve1', 'pve3'] });
+    cluster.deviceMappings.set('dongle', { kind: 'usb', nodes: ['pve1', 'pve3'] });
     cluster.deviceMappings.set('vgpu', { nodes: ['pve1', 'pve3'], isLiveMigratable: true });
   });
   after(() => service.stop());

@@ -6,6 +6,7 @@ import { operationStepMessages } from '../../src/aggregator/changes/operations/o
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
 import { preconditionMessages } from '../../src/contract/operate/preconditionMessages.ts';
+import { localResourceMessages } from '../../src/ha/localResources/localResourceMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { patternSequence } from '../support/patternSequence.ts';
 import { putGuest } from '../support/putGuest.ts';
@@ -79,7 +80,7 @@ describe('guest operations under adverse conditions', () => {
       async () => only({ verb: 'migrate', vmid: 251, options: { target: 'pve2' } }),
       ({ message }) =>
         message ===
-        `${migrationCheckMessages.targetBlocked({ node: 'pve2', blocker: migrationCheckMessages.targetOffline() })} ${changeServiceMessages.nothingChanged()}`,
+        `${migrationCheckMessages.targetBlocked({ vmid: 251, node: 'pve2', reason: localResourceMessages.nodeOffline({ node: 'pve2' }) })} ${changeServiceMessages.nothingChanged()}`,
     );
     assert.equal(service.guest(251)?.status, 'running');
   });

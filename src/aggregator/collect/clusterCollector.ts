@@ -146,9 +146,12 @@ export class ClusterCollector {
     const get = (path: string, deadlineMs?: number): Promise<unknown> =>
       reader.endpoints.getWithoutFailover(path, deadlineMs);
     this.guestConfigs = new GuestConfigCache({ get, clock, random, throttle, isBusy: () => reader.isBusy });
-    this.localResources = new LocalResourceTracker(this.guestConfigs, () => {
-      this.#applyLocalResources();
-      events.changed();
+    this.localResources = new LocalResourceTracker(this.guestConfigs, {
+      guestsChanged: () => {
+        this.#applyLocalResources();
+        events.changed();
+      },
+      recordsChanged: () => this.#scheduleRebuild(),
     });
     this.disks = new DiskHealthTracker({ get, clock, changed: () => this.#scheduleRebuild() });
     this.#missedStarts = new MissedStartDetector(this.guestConfigs);
@@ -222,7 +225,7 @@ export class ClusterCollector {
   setGuestReadsEnabled(isEnabled: boolean): void {
     this.#areBackgroundReadsEnabled = isEnabled;
     this.#readStorageHealth();
-    this.localResources.pollReplication(isEnabled);
+    this.localResources.setEnabled(isEnabled);
     this.guestConfigs.setEnabled(isEnabled);
   }
 
@@ -316,6 +319,8 @@ export class ClusterCollector {
   /** Updates only the guests instead of rebuilding all records, because a request may be waiting. */
   #applyLocalResources(): void {
     try {
+      const { progress } = this.localResources;
+      if (!deepEqual(this.#records.clusters[0]?.configProgress, progress)) this.#scheduleRebuild();
       const { guests } = this.#records;
       this.#records = {
         ...this.#records,
@@ -471,6 +476,7 @@ export class ClusterCollector {
     try {
       this.#lateSections.delete(name);
       this.#applyResults(reads);
+      this.localResources.update(this.#records);
     } catch (error) {
       this.#recordInternalError(error);
     }

@@ -19,6 +19,8 @@ import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import { toClusterTasks } from '../history/taskEvents.ts';
 import { diffRecords } from '../model/diff.ts';
 import { duplicateCheckKey, findDuplicates, fingerprintCluster } from '../model/duplicates.ts';
+import { PlacementArchive } from '../placement/placementArchive.ts';
+import type { PlacementRepository } from '../placement/placementRepository.ts';
 import { AdaptivePollInterval, type AdaptivePollIntervalOptions } from './adaptivePollInterval.ts';
 import { CachedReader } from './cachedReader.ts';
 import { readClusterAddresses } from './clusterAddresses.ts';
@@ -36,6 +38,8 @@ export interface FleetCollectorOptions {
   readonly logger: Logger;
   readonly random: () => number;
   readonly pollIntervalMs: number;
+  /** Keeps the inputs of predictions across restarts. Omit it if there is no store. */
+  readonly placementRepository?: PlacementRepository | undefined;
   /** If omitted, the defaults apply. */
   readonly thresholds?: FleetThresholds;
   /** Returns the CPU time used by this process. If omitted, the poll interval never adapts to the load. */
@@ -166,6 +170,11 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       guestThrottle,
     );
     if (thresholds !== undefined) collector.setThresholds(thresholdsOf(thresholds, reader.key));
+    const { placementRepository: repository } = options;
+    if (repository !== undefined)
+      collector.localResources.useArchive(
+        new PlacementArchive({ repository, cluster: reader.key, clock, logger }),
+      );
     const loop = new ClusterLoop({
       intervalMs: () => pollInterval.intervalMs,
       delayMs,
@@ -298,6 +307,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       await Promise.all(
         selected.map(async (member) => {
           const hasRequestInFlight = member.collector.reader.isBusy;
+          member.collector.localResources.capabilities.invalidate();
           // The user may have just changed privileges, which affect what this round reads.
           await waitWithTimeout(member.collector.metadata.readNow(), clock, metadataTimeoutMs);
           await member.loop.runNow();

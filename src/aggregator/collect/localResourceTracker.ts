@@ -1,8 +1,9 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
-import type { FleetRecords } from '../../contract/model/fleet.ts';
+import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
+import { mappingKindOf } from '../../contract/model/nodeCapabilities.ts';
 import { nodesAtRisk } from '../../contract/model/storageRisk.ts';
 import { defaultThresholds } from '../../contract/model/thresholds.ts';
 import { type ConfiguredLocalResources, parseLocalResources } from '../../pve/localResources.ts';
@@ -10,28 +11,68 @@ import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
 import type { GuestConfigView } from '../guestConfigs/guestConfigView.ts';
 import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
 import type { KnownLocalResources } from '../model/localResourceRecords.ts';
+import { CapabilityTracker } from '../placement/capabilityTracker.ts';
+import type { PlacementArchive } from '../placement/placementArchive.ts';
 import { ReplicationPoller } from './replicationPoller.ts';
 
 const refreshAfterMs = 30 * 60_000;
 
 /**
- * Tracks the local resources of guests, from their configurations and replication jobs. It covers HA guests, and other guests
- * while a storage alarm may affect them.
+ * A prediction that a user requests reads older data again, because Proxmox starts no task for most changes. It does
+ * so for the configurations only if they are few.
+ */
+const requestMaxAgeMs = 30_000;
+const maxGuestsToReread = 64;
+
+export interface LocalResourceEvents {
+  /** The local resources of guests have changed. */
+  readonly guestsChanged: () => void;
+  /** Data for the node or cluster records has changed as well. */
+  readonly recordsChanged: () => void;
+}
+
+/**
+ * Tracks the inputs of the placement check: the requirements of guests, their replicas, and the capabilities of nodes.
+ * It covers HA guests, and other guests while a storage alarm may affect them.
  */
 export class LocalResourceTracker implements Disposable {
   readonly replication: ReplicationPoller;
+  readonly capabilities: CapabilityTracker;
   readonly #configs: GuestConfigView<ConfiguredLocalResources>;
   readonly #clock: Clock;
-  #guests: readonly Guest[] = [];
+  readonly #events: LocalResourceEvents;
+  #records: FleetRecords = emptyRecords();
+  #haGuests: readonly Guest[] = [];
   #onlineNodes: ReadonlySet<string> = new Set();
+  #isReadable = false;
+  #isEnabled = false;
+  /** `null` without a store, and until the stored values have been loaded. */
+  #archive: PlacementArchive | null = null;
+  #archiveLoaded: Promise<void> = Promise.resolve();
+  #isRestored = false;
+  #hasUnsavedValues = false;
 
-  /** @param changed called after new data has arrived. */
-  constructor(cache: GuestConfigCache, changed: () => void) {
+  constructor(cache: GuestConfigCache, events: LocalResourceEvents) {
     this.#clock = cache.clock;
+    this.#events = events;
+    this.capabilities = new CapabilityTracker(cache.get, cache.clock, () => {
+      this.#hasUnsavedValues = true;
+      this.#save();
+      events.recordsChanged();
+    });
     this.#configs = cache.backgroundView({
       refreshAfterMs,
-      changed,
-      derive: (config, { kind }) => parseLocalResources(kind, config),
+      changed: () => {
+        this.#save();
+        this.#readCapabilities();
+        events.guestsChanged();
+      },
+      derive: (config, { kind }) => {
+        const resources = parseLocalResources(kind, config);
+        if (resources !== null) this.#requireMappings(resources);
+        this.#hasUnsavedValues = true;
+        return resources;
+      },
     });
     this.replication = new ReplicationPoller({
       get: cache.get,
@@ -42,27 +83,52 @@ export class LocalResourceTracker implements Disposable {
   }
 
   get known(): KnownLocalResources {
-    return { entries: this.#configs.entries, ...this.replication.known };
+    return {
+      entries: this.#configs.entries,
+      progress: this.progress,
+      capabilities: this.capabilities.known,
+      ...this.replication.known,
+    };
   }
 
-  /** Starts or stops polling replication jobs. Configurations are refreshed while the cache is enabled. */
-  pollReplication(isEnabled: boolean): void {
+  /** How many HA guests have been read, or `undefined` if none is waiting for its first read. */
+  get progress(): KnownLocalResources['progress'] {
+    const [waiting, total] = [this.#configs.urgentCount, this.#haGuests.length];
+    return waiting === 0 || !this.#isEnabled ? undefined : { loaded: total - waiting, total };
+  }
+
+  /** Starts from the values in an archive, and keeps it up to date. */
+  useArchive(archive: PlacementArchive): void {
+    this.#archiveLoaded = archive.load().then(() => {
+      this.#archive = archive;
+      this.update(this.#records);
+    });
+  }
+
+  /** Starts or stops polling replication jobs and nodes. Configurations are refreshed while the cache is enabled. */
+  setEnabled(isEnabled: boolean): void {
+    this.#isEnabled = isEnabled;
     this.replication.setEnabled(isEnabled);
+    this.#readCapabilities();
   }
 
   /** Selects the guests to track from the cluster's latest records. */
-  update({ clusters, nodes, guests, storages }: FleetRecords): void {
+  update(records: FleetRecords): void {
+    const { clusters, nodes, guests, storages } = records;
     const online = new Set(nodes.filter((node) => node.online === true).map(({ name }) => name));
     const isReadable = clusters[0]?.freshness.error === null && online.size > 0;
-    this.#guests = guests;
+    this.#records = records;
     this.#onlineNodes = online;
+    this.#isReadable = isReadable;
     this.replication.update(isReadable);
     const thresholds = clusters[0]?.thresholds ?? defaultThresholds;
     const atRisk = new Set(storages.flatMap((storage) => nodesAtRisk(storage, thresholds)));
-    this.#configs.setGuests(
-      guests.filter((guest) => isTracked(guest, atRisk)),
-      { online, isReadable },
-    );
+    const tracked = guests.filter((guest) => isTracked(guest, atRisk));
+    this.#haGuests = tracked.filter(({ haManaged }) => haManaged === 'managed');
+    this.#restore();
+    this.#configs.setGuests(tracked, { online, isReadable }, this.#unreadHaGuests());
+    this.#readCapabilities();
+    this.#save();
   }
 
   /** Schedules these guests to be read again, because their configurations may have changed. */
@@ -71,24 +137,75 @@ export class LocalResourceTracker implements Disposable {
   }
 
   /**
-   * Reads those of the guests that are missing or stale. Resolves when all were attempted or the timeout expires. Responses that
-   * arrive later are still cached.
+   * Reads what a prediction about these guests needs, if it is missing or stale. Resolves when all was attempted or the
+   * timeout expires. Responses that arrive later are still cached.
    */
   async ensure(vmids: Iterable<number>, timeoutMs: number): Promise<void> {
-    await waitWithTimeout(
-      Promise.all([this.#configs.ensure(vmids, timeoutMs), this.replication.ensure()]),
-      this.#clock,
-      timeoutMs,
-    );
+    const guests = [...vmids];
+    const isOld = (vmid: number): boolean =>
+      this.#clock.now() - (this.#configs.entries.get(vmid)?.readAtMs ?? Number.POSITIVE_INFINITY) >
+      requestMaxAgeMs;
+    if (guests.length <= maxGuestsToReread) this.#configs.invalidate(guests.filter(isOld));
+    const readNodes = async (): Promise<void> =>
+      this.#needsCapabilities ? this.capabilities.readDue(this.#records, requestMaxAgeMs) : undefined;
+    // The configurations determine which mappings are needed.
+    const reads = [
+      this.#configs.ensure(guests, timeoutMs).then(readNodes),
+      readNodes(),
+      this.replication.ensure(),
+    ];
+    await waitWithTimeout(Promise.all([...reads, this.#archiveLoaded]), this.#clock, timeoutMs);
   }
 
   dispose(): void {
     this.replication.dispose();
+    this.capabilities.dispose();
+    this.#archive = null;
+  }
+
+  get #needsCapabilities(): boolean {
+    return this.#isReadable && this.#haGuests.length > 0;
+  }
+
+  #readCapabilities(): void {
+    if (this.#isEnabled && this.#needsCapabilities) void this.capabilities.readDue(this.#records);
+  }
+
+  #requireMappings({ hostDevices }: ConfiguredLocalResources): void {
+    for (const { key, mapping } of hostDevices)
+      if (mapping !== null) this.capabilities.requireMappings(mappingKindOf(key));
+  }
+
+  /** Running guests come first, because the failure tolerance depends on them. */
+  #unreadHaGuests(): number[] {
+    return this.#haGuests
+      .filter(({ vmid, node }) => !this.#configs.entries.has(vmid) && this.#onlineNodes.has(node ?? ''))
+      .sort((a, b) => Number(a.status === 'stopped') - Number(b.status === 'stopped'))
+      .map(({ vmid }) => vmid);
+  }
+
+  #restore(): void {
+    if (this.#isRestored || this.#archive === null || this.#haGuests.length === 0) return;
+    this.#isRestored = true;
+    const { guests, nodes } = this.#archive.take(
+      this.#haGuests,
+      this.#records.nodes.map(({ name }) => name),
+    );
+    this.#configs.restore(guests);
+    for (const { value } of guests.values()) this.#requireMappings(value);
+    for (const [node, capabilities] of nodes) this.capabilities.restore(node, capabilities);
+    if (guests.size > 0) this.#events.recordsChanged();
+  }
+
+  #save(): void {
+    if (!this.#isRestored || !this.#hasUnsavedValues) return;
+    this.#hasUnsavedValues = false;
+    void this.#archive?.save(this.#haGuests, this.#configs.entries, this.capabilities.known.byNode);
   }
 
   #nodesOf(vmids: ReadonlySet<number>): Map<number, string> {
     return new Map(
-      this.#guests.flatMap(({ vmid, node }) =>
+      this.#records.guests.flatMap(({ vmid, node }) =>
         vmids.has(vmid) && node !== null && this.#onlineNodes.has(node) ? [[vmid, node]] : [],
       ),
     );

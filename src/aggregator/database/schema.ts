@@ -388,6 +388,7 @@ export interface StoreSchema {
   deletion_history: DeletionHistoryTable;
   timeline_lanes: TimelineLanesTable;
   timeline_events: TimelineEventsTable;
+  placement_inputs: { cluster: string; subject: string; read_at_ms: number; value_json: string };
   plugin_endpoints: PluginEndpointsTable;
   /** One row that the health check overwrites with random data to test whether the store accepts writes. */
   write_probe: { id: number; filler: string };

@@ -53,6 +53,9 @@ export interface ClusterAvailability {
 /** The maximum number of concurrent reads per view. */
 const inFlightLimit = 4;
 
+/** The maximum for urgent reads, which leaves one of Proxmox's three API workers free for other requests. */
+const burstLimit = 2;
+
 /** The backoff after failures of one guest, and of a node or the cluster. */
 const guestBackoff = { baseMs: 30_000, maxMs: 30 * 60_000 };
 const nodeBackoff = { baseMs: 15_000, maxMs: 5 * 60_000 };
@@ -100,10 +103,29 @@ export class GuestConfigView<T> implements Disposable {
     this.#pump();
   }
 
-  /** Replaces the list of guests that this view covers. */
-  setGuests(guests: readonly GuestLocation[], availability: ClusterAvailability): void {
+  /** The number of urgent guests that are waiting for their first read. */
+  get urgentCount(): number {
+    return this.#queue.urgentCount;
+  }
+
+  /** Sets values from before a restart. They are used until their guests, which stay due, have been read. */
+  restore(values: ReadonlyMap<number, CachedGuestValue<T>>): void {
+    for (const [vmid, value] of values) if (!this.#entries.has(vmid)) this.#entries.set(vmid, value);
+  }
+
+  /**
+   * Replaces the list of guests that this view covers.
+   *
+   * @param urgent the VMIDs whose first read comes first, in this order, and is not throttled in a small fleet.
+   */
+  setGuests(
+    guests: readonly GuestLocation[],
+    availability: ClusterAvailability,
+    urgent: readonly number[] = [],
+  ): void {
     const removed = this.#queue.setGuests(guests, availability);
     for (const vmid of removed) this.#entries.delete(vmid);
+    this.#queue.prioritize(urgent);
     this.#pump();
   }
 
@@ -139,6 +161,7 @@ export class GuestConfigView<T> implements Disposable {
   dispose(): void {
     this.#disposed = true;
     this.throttle.setActive(this, false);
+    this.throttle.setUrgent(this, false);
     this.#timer?.dispose();
     this.#notifyTimer?.dispose();
     this.#releaseRequestWaiters();
@@ -179,6 +202,7 @@ export class GuestConfigView<T> implements Disposable {
       }
       void this.#read(next);
     }
+    this.#startUrgentReads(nowMs);
     if (!this.#hasRequests) this.#releaseRequestWaiters();
     if (this.#idleWaiters.size > 0 && !this.#isReading) this.#releaseIdleWaiters();
     const dueMs = this.#isEnabled ? this.#queue.nextDueMs(nowMs) : null;
@@ -186,6 +210,16 @@ export class GuestConfigView<T> implements Disposable {
     if (dueMs === null || this.#inFlight >= inFlightLimit) return;
     const atMs = Math.max(dueMs, this.#nextStartMs(intervalMs, nowMs));
     this.#timer = this.#options.clock.setTimeout(() => this.#pump(), Math.max(1, atMs - nowMs));
+  }
+
+  #startUrgentReads(nowMs: number): void {
+    this.throttle.setUrgent(this, this.#isEnabled && this.#queue.urgentCount > 0);
+    while (this.#isEnabled && this.throttle.allowsBurst && this.#inFlight < burstLimit) {
+      const next = this.#queue.takeUrgent(nowMs);
+      if (next === null) return;
+      this.#lastStartMs = nowMs;
+      void this.#read(next);
+    }
   }
 
   /** Returns when the next background read may start, on the monotonic clock. */

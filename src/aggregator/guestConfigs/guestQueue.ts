@@ -49,6 +49,8 @@ export class GuestQueue {
   #nextScanMs = Number.POSITIVE_INFINITY;
   /** Entries that requests are waiting for, in request order. */
   readonly #requested = new Set<Entry>();
+  /** Entries that are read before other due ones, until their first attempt. */
+  #urgent = new Set<Entry>();
   /** Backoffs by node name. The empty string is the key for the whole cluster. */
   readonly #backoffs = new Map<string, Backoff>();
   #online: ReadonlySet<string> = new Set();
@@ -119,6 +121,24 @@ export class GuestQueue {
       this.#requested.add(entry);
   }
 
+  /** Replaces the guests that are read first, in this order. Those that were already attempted are left out. */
+  prioritize(vmids: readonly number[]): void {
+    const entries = vmids.flatMap((vmid) => this.#entries.get(vmid) ?? []);
+    this.#urgent = new Set(entries.filter(({ hasValue, failures }) => !hasValue && failures === 0));
+  }
+
+  /** The number of prioritized guests that have not been attempted yet. */
+  get urgentCount(): number {
+    return this.#urgent.size;
+  }
+
+  /** Returns the next prioritized guest that can be read now. */
+  takeUrgent(nowMs: number): QueuedGuest | null {
+    for (const entry of this.#urgent)
+      if (!entry.isInFlight && this.#canReach(entry, nowMs)) return this.#markInFlight(entry);
+    return null;
+  }
+
   /** Whether any requested guest has not been attempted yet. */
   get hasRequests(): boolean {
     return this.#requested.size > 0;
@@ -136,6 +156,8 @@ export class GuestQueue {
       if (!entry.isInFlight) this.#requested.delete(entry);
     }
     if (mode === 'requested' || !includeDue) return null;
+    const urgent = this.takeUrgent(nowMs);
+    if (urgent !== null) return urgent;
     this.#collectDue(nowMs);
     for (const entry of this.#due) if (canStart(entry)) return this.#markInFlight(entry);
     return null;
@@ -162,6 +184,7 @@ export class GuestQueue {
     if (entry?.guest !== guest) return false;
     entry.isInFlight = false;
     this.#requested.delete(entry);
+    this.#urgent.delete(entry);
     entry.hasValue = true;
     entry.failures = 0;
     // Add jitter, so that guests that were read together do not stay in lockstep.
@@ -190,6 +213,7 @@ export class GuestQueue {
     if (entry?.guest !== guest) return;
     entry.isInFlight = false;
     this.#requested.delete(entry);
+    this.#urgent.delete(entry);
     entry.failures += 1;
     this.#setDue(entry, nowMs + backoffMs(entry.failures, 'guest'));
   }
@@ -222,6 +246,7 @@ export class GuestQueue {
     const entry = this.#entries.get(vmid);
     if (entry !== undefined) {
       this.#requested.delete(entry);
+      this.#urgent.delete(entry);
       this.#due.delete(entry);
     }
     this.#entries.delete(vmid);

@@ -9,9 +9,13 @@ const fleetIntervalMs = 10;
 /** Above this share of a CPU core, reads slow down proportionally so that polling rounds take priority. */
 const slowdownLoad = 0.15;
 
+/** With more clusters than this waiting for their first reads, those reads are throttled too. */
+const maxBurstingClusters = 10;
+
 /** Divides the rate of guest configuration reads among clusters. */
 export class GuestReadThrottle {
   readonly #activeReaders = new Set<object>();
+  readonly #urgentReaders = new Set<object>();
   readonly #load: () => number;
   readonly #clusterIntervalMs: number;
 
@@ -28,6 +32,17 @@ export class GuestReadThrottle {
   get intervalMs(): number {
     const slowdown = Math.max(1, this.#load() / slowdownLoad);
     return Math.max(this.#clusterIntervalMs, fleetIntervalMs * this.#activeReaders.size * slowdown);
+  }
+
+  /** Whether urgent reads may follow each other without an interval. */
+  get allowsBurst(): boolean {
+    return this.#urgentReaders.size <= maxBurstingClusters;
+  }
+
+  /** Records whether a cluster has urgent reads. */
+  setUrgent(cluster: object, isUrgent: boolean): void {
+    if (isUrgent) this.#urgentReaders.add(cluster);
+    else this.#urgentReaders.delete(cluster);
   }
 
   /** Records whether a cluster currently has guests to read. */

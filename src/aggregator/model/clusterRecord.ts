@@ -56,6 +56,7 @@ export function buildCluster(
     failedReplications: context.localResources.failed == null ? null : [...context.localResources.failed],
     lateReplications: context.localResources.late == null ? null : [...context.localResources.late],
     replicationError: context.localResources.error ?? null,
+    ...(context.localResources.progress && { configProgress: context.localResources.progress }),
     certificateEndMs: context.metadata.certificates?.endMs ?? null,
     certificateNode: context.metadata.certificates?.endNode ?? null,
     thresholds: previous?.thresholds ?? defaultThresholds,

@@ -1,10 +1,16 @@
 import { deepEqual } from '../../base/deepEqual.ts';
+import type { Cluster } from '../../contract/model/cluster.ts';
 import type { FailedReplication } from '../../contract/model/failedReplication.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import type { GuestLocalResources, NodeStorage } from '../../contract/model/guestLocalResources.ts';
+import type {
+  GuestLocalResources,
+  GuestStorage,
+  NodeStorage,
+} from '../../contract/model/guestLocalResources.ts';
 import type { LateReplication, Replica } from '../../contract/model/replication.ts';
 import type { PveStorageRow } from '../../pve/clusterResources.ts';
 import type { ConfiguredLocalResources } from '../../pve/localResources.ts';
+import type { KnownCapabilities } from '../placement/capabilityTracker.ts';
 
 /** Builds the records of the storages, devices and host paths that bind guests to their nodes. */
 
@@ -18,6 +24,9 @@ export interface CachedLocalResources {
 export interface KnownLocalResources {
   /** By VMID. Guests that have not been read are absent. */
   readonly entries: ReadonlyMap<number, CachedLocalResources>;
+  /** Absent once every HA guest has been attempted. */
+  readonly progress?: Cluster['configProgress'];
+  readonly capabilities?: KnownCapabilities;
   /** The replication jobs by VMID. `null` until they have been read. */
   readonly replicas: ReadonlyMap<number, readonly Replica[]> | null;
   /** The failing replication jobs. `null` if their states are unknown. */
@@ -111,22 +120,25 @@ function buildLocalResources(
   known: KnownLocalResources,
   shared: ReadonlyMap<string, boolean | null>,
 ): GuestLocalResources {
-  const { storages, hostDevices, hostPaths, isLinkedClone, hasSnapshot } = entry.value;
   const replicas = known.replicas === null ? null : [...(known.replicas.get(vmid) ?? [])];
   return {
     readAtMs: entry.readAtMs,
-    storages: storages.map(({ name, use, markedShared }) => ({
-      name,
-      shared: markedShared ? true : (shared.get(name) ?? null),
-      use,
-    })),
-    hostDevices: [...hostDevices],
-    hostPaths: [...hostPaths],
-    isLinkedClone,
-    hasSnapshot,
+    ...entry.value,
+    storages: withSharedFlags(entry.value.storages, (name) => shared.get(name) ?? null),
     replicatedTo: replicas?.flatMap(({ target, isEnabled }) => (isEnabled ? [target] : [])).sort() ?? null,
     replicas,
   };
+}
+
+/** Adds to a guest's storages whether they are shared. The size of its disks matters only where they are not. */
+export function withSharedFlags(
+  storages: ConfiguredLocalResources['storages'],
+  isShared: (name: string) => boolean | null,
+): GuestStorage[] {
+  return storages.map(({ markedShared, sizeBytes, ...storage }) => {
+    const shared = markedShared ? true : isShared(storage.name);
+    return { ...storage, shared, ...(shared === false && sizeBytes !== undefined ? { sizeBytes } : {}) };
+  });
 }
 
 /** The inputs from which the local resources of a cluster's guests were built. */

@@ -4,6 +4,7 @@ import type { NodeStorage } from '../../contract/model/guestLocalResources.ts';
 import type { ClusterNode, Lrm } from '../../contract/model/node.ts';
 import type { PveNodeRow } from '../../pve/clusterResources.ts';
 import { lrmState, parseHaStatusText } from '../../pve/haStatus.ts';
+import { type KnownCapabilities, unknownCapabilities } from '../placement/capabilityTracker.ts';
 import type { BuildContext } from './buildContext.ts';
 import type { ClusterParts } from './clusterParts.ts';
 import { storagesByNode } from './localResourceRecords.ts';
@@ -18,6 +19,7 @@ export function buildNodes(
   const before = new Map(previous.nodes.map((node) => [node.name, node]));
   const rowsByNode = new Map(parts.nodeRows?.map((row) => [row.node, row]));
   const storages = storagesByNode(parts.storages);
+  const { capabilities } = context.localResources;
   const votes = new Map(
     (isConfigCurrent(parts) ? (parts.configNodes ?? []) : []).map((row) => [
       row.name,
@@ -63,7 +65,8 @@ export function buildNodes(
       lostSinceMs: member.online === false ? (known?.lostSinceMs ?? context.nowMs) : null,
       lastOnlineMs: member.online === false ? lastOnlineMs(known, previous) : null,
       shutdownSinceMs: context.shutdownSinceMs?.(name) ?? null,
-      storages: storages === null ? null : withKnownAvailability(storages.get(name) ?? [], row),
+      storages: storages === null ? null : withKnownAvailability(storages.get(name) ?? [], row, capabilities),
+      ...(capabilities && { capabilities: capabilities.byNode.get(name) ?? unknownCapabilities }),
       diskHealth: disks?.health ?? null,
     };
   });
@@ -73,9 +76,17 @@ export function buildNodes(
  * The daemon that reports node metrics also checks storages. While it is not reporting, a hanging storage may be the
  * cause, so their availability is unknown.
  */
-function withKnownAvailability(storages: NodeStorage[], row: PveNodeRow | undefined): NodeStorage[] {
-  if (row?.status !== 'unknown') return storages;
-  return storages.map((storage) => ({ ...storage, available: null }));
+function withKnownAvailability(
+  storages: NodeStorage[],
+  row: PveNodeRow | undefined,
+  known: KnownCapabilities | undefined,
+): NodeStorage[] {
+  if (row?.status === 'unknown') return storages.map((storage) => ({ ...storage, available: null }));
+  return storages.map((storage) =>
+    storage.available === null && known?.inactiveStorages.has(`${row?.node}/${storage.name}`)
+      ? { ...storage, available: false }
+      : storage,
+  );
 }
 
 /** Returns the time of the last poll that saw the node online. `null` if it was never seen online. */

@@ -11,6 +11,7 @@ import type { PlanReply } from '../../contract/intent/plan.ts';
 import type { ApplyRequest, IntentRun } from '../../contract/intent/run.ts';
 import { operateRoutes } from '../../contract/operate/operateRoutes.ts';
 import { pluginRoutes } from '../../contract/plugin/pluginRoutes.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { toWireDeletion } from '../changes/approvals/deletionView.ts';
 import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
 import type { IntentActor } from '../changes/intentActor.ts';
@@ -48,6 +49,8 @@ interface NetBoxDeletions {
 export interface IntentRoutesOptions {
   readonly intent: IntentService;
   readonly streams: RunEventStreams;
+  /** Returns the current records of a cluster, or `null` if it has none. */
+  readonly readSnapshot: (clusterKey: string) => Promise<ClusterSnapshot | null>;
   /** Verifies the request's key again. Returns `null` if it is no longer valid. */
   readonly reverifyIdentity: (request: FastifyRequest) => Promise<KeyIdentity | null>;
   /** Handles the changes that the NetBox plugin sends. Omit it if there is no plugin support. */
@@ -183,9 +186,10 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   registrar.route(
     operateRoutes.drainPlan,
-    translateErrors(async ({ params }, request) =>
-      intent.operate.drainPlan(clusterOf(params, request), params.node),
-    ),
+    translateErrors(async ({ params }, request) => {
+      const cluster = clusterOf(params, request);
+      return intent.operate.drainPlan(cluster, params.node, await options.readSnapshot(cluster.key));
+    }),
   );
 
   registrar.route(

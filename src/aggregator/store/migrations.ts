@@ -22,6 +22,7 @@ import { alarmTables } from './migrations/017Alarms.ts';
 import { silenceTables } from './migrations/018Silences.ts';
 import { notificationTables } from './migrations/019Notifications.ts';
 import { keyClusters } from './migrations/020KeyClusters.ts';
+import { placementInputTable } from './migrations/021PlacementInputs.ts';
 import { StoreError } from './storeError.ts';
 import { storeMessages } from './storeMessages.ts';
 
@@ -48,6 +49,7 @@ function migrationsOf(dialect: Dialect): Record<string, Migration> {
     '018Silences': { up: silenceTables },
     '019Notifications': { up: notificationTables },
     '020KeyClusters': { up: keyClusters },
+    '021PlacementInputs': { up: placementInputTable },
   };
 }
 

@@ -11,8 +11,13 @@ import { deletionRepository } from './deletionRepository.ts';
 import { describePostgresUrl } from './describePostgresUrl.ts';
 import { historyRepository } from './historyRepository.ts';
 import { migrate } from './migrations.ts';
+
 import { outboxRepository } from './outboxRepository.ts';
+
+import { placementRepository } from './placementRepository.ts';
+
 import { planRepository } from './planRepository.ts';
+
 import { pluginRepository } from './pluginRepository.ts';
 import { runRepository } from './runRepository.ts';
 import { settingsRepository } from './settingsRepository.ts';
@@ -57,6 +62,7 @@ export async function openDatabase(
     deletions: deletionRepository(db, (text) => scrubText(text, secrets)),
     history: historyRepository(db, clock),
     alarms: alarmRepository(db),
+    placement: placementRepository(db),
     plugin: pluginRepository({ db, clock, audit }),
     acknowledgements: acknowledgementRepository(db),
     silences: silenceRepository(db),

@@ -8,6 +8,7 @@ import type { StoreSchema } from '../database/schema.ts';
 import type { HistoryStore } from '../history/historyStore.ts';
 import type { KeyRepository } from '../identity/keyRepository.ts';
 import type { OutboxStore } from '../notifications/outboxStore.ts';
+import type { PlacementRepository } from '../placement/placementRepository.ts';
 import type { AcknowledgementRepository } from './acknowledgementRepository.ts';
 import type { IntentStore } from './intentStore.ts';
 import type { PluginRepository } from './pluginRecord.ts';
@@ -39,6 +40,7 @@ export interface Store extends IntentStore {
   readonly audit: AuditJournal;
   readonly history: HistoryStore;
   readonly alarms: AlarmStore;
+  readonly placement: PlacementRepository;
   readonly plugin: PluginRepository;
   readonly outbox: OutboxStore;
   readonly acknowledgements: AcknowledgementRepository;

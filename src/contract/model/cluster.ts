@@ -215,6 +215,8 @@ export const clusterSchema = z.object({
   certificateEndMs: lenientNumber,
   /** The node with that certificate. Servers without this field report the responding node's certificate. */
   certificateNode: lenientText,
+  /** How many configurations of HA guests have been read. Present only while some are waiting for their first read. */
+  configProgress: z.object({ loaded: z.number(), total: z.number() }).optional().catch(undefined),
   /** The alarm thresholds from the server's configuration. */
   thresholds: thresholdsSchema.catch(defaultThresholds).default(defaultThresholds),
   ...suppressionsSchema.shape,

@@ -4,6 +4,9 @@ import { replicaSchema } from './replication.ts';
 
 /** The storages, devices and paths that bind a guest to a node. */
 
+const optionalFlag = z.boolean().optional().catch(undefined);
+const optionalNames = z.array(z.string()).optional().catch(undefined);
+
 /** A storage that a guest's configuration refers to. */
 export const guestStorageSchema = z.object({
   name: z.string(),
@@ -18,6 +21,14 @@ export const guestStorageSchema = z.object({
    * same name.
    */
   use: openEnum(['disk', 'cloudInit', 'file']),
+  /** The total size of the guest's disks on it. Absent if the storage is shared or no size is configured. */
+  sizeBytes: z.number().optional().catch(undefined),
+  /** Whether a disk on it is excluded from replication (`replicate=0`). */
+  skipsReplication: optionalFlag,
+  /** Whether an ISO image from it is in a drive. */
+  hasImage: optionalFlag,
+  /** Whether a disk on it is based on a template's disk. Present only for a linked clone. */
+  isLinkedClone: optionalFlag,
 });
 export type GuestStorage = z.infer<typeof guestStorageSchema>;
 
@@ -53,6 +64,16 @@ export const guestLocalResourcesSchema = z.object({
   isLinkedClone: lenientFlag,
   /** Whether the guest has a snapshot, which some kinds of migration cannot transfer. */
   hasSnapshot: lenientFlag,
+  /** The bridges and SDN vnets of its network devices. */
+  bridges: optionalNames,
+  /** Sockets times cores of a VM. */
+  vcpus: z.number().optional().catch(undefined),
+  /** The CPU type of a VM, such as `host`. */
+  cpuType: z.string().optional().catch(undefined),
+  /** The storages that hold only unused volumes of the guest. A migration takes them along. */
+  unusedStorages: optionalNames,
+  /** Configuration keys that prevent a live migration but not a start elsewhere, such as `ivshmem`. */
+  unmigratableKeys: optionalNames,
 });
 export type GuestLocalResources = z.infer<typeof guestLocalResourcesSchema>;
 

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientText, openEnum } from '../lenient.ts';
 import { diskHealthSchema } from './diskHealth.ts';
 import { nodeStorageSchema } from './guestLocalResources.ts';
+import { nodeCapabilitiesSchema } from './nodeCapabilities.ts';
 
 /** The node record. */
 
@@ -74,5 +75,7 @@ export const clusterNodeSchema = z.object({
   storages: z.array(nodeStorageSchema).nullable().catch(null).default(null),
   /** The node's ZFS pools and physical disks, as last read. `null` if they are not being read. */
   diskHealth: diskHealthSchema.nullable().catch(null).default(null),
+  /** What the node offers to guests. Absent if the server does not report it. */
+  capabilities: nodeCapabilitiesSchema.optional().catch(undefined),
 });
 export type ClusterNode = z.infer<typeof clusterNodeSchema>;

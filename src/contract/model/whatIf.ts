@@ -25,10 +25,12 @@ export const resourceOutcomeSchema = z.object({
   to: lenientText,
   /** The reason for the outcome, as a sentence. */
   why: lenientText,
+  /** For a guest that starts from a replica, the age of that replica in seconds. Data written since then is lost. */
+  dataLossS: z.number().optional().catch(undefined),
 });
 export type ResourceOutcome = z.infer<typeof resourceOutcomeSchema>;
 
-/** A remaining node with its predicted load. Incoming guests count with their full memory and their current CPU usage. */
+/** A remaining node with its predicted load. The ZFS cache that gives way does not count. An incoming VM counts with its full memory, and a container with its usage. */
 export const targetNodeSchema = z.object({
   node: z.string(),
   /** The number of HA resources that move to it and run there. */

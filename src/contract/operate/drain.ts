@@ -8,12 +8,14 @@ export const drainStepSchema = z.object({
   kind: openEnum(['qemu', 'lxc']),
   /**
    * `maintenance`: HA will move the guest once the node is in maintenance mode, and would move it back if it were
-   * migrated earlier. `undecided`: its possible targets could not be read, so the user must decide. `migrating`:
+   * migrated earlier. `undecided`: its possible targets could not be read, or a migration has a risk, so the user must decide. `migrating`:
    * another migration is already moving it.
    */
   verb: openEnum(['migrate', 'shutdown', 'maintenance', 'undecided', 'migrating']),
   /** Target node. */
   target: lenientText,
+  /** For an undecided guest, the best node if the user accepts the risk in `reason`. */
+  possible_target: z.string().optional().catch(undefined),
   /** Why the guest cannot simply be migrated, or what could not be checked on the target. */
   reason: lenientText,
 });

@@ -14,6 +14,7 @@ export function clusterSnapshotOf(model: FleetModel, clusterId: string): Cluster
     rules: store.recordsOf(key, 'rules'),
     resources: store.recordsOf(key, 'resources'),
     guests: store.recordsOf(key, 'guests'),
+    storages: store.recordsOf(key, 'storages'),
   };
 }
 

@@ -2,6 +2,7 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import type { FleetRecord } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
+import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import { isManagerStatusCurrent } from '../../ha/prediction/drainProgress.ts';
 import type { FleetModel, ModelChange } from '../fleet/fleetModel.ts';
 import { RecordChangeDetector } from '../fleet/recordChangeDetector.ts';
@@ -14,9 +15,9 @@ export function guestPlacementFields(guest: Guest): unknown[] {
 }
 
 function nodeFields(node: ClusterNode): unknown[] {
-  const { name, online, haState, lrm, votes, maxCpu, maxMemoryBytes, storages } = node;
+  const { name, online, haState, lrm, votes, maxCpu, maxMemoryBytes, storages, capabilities } = node;
   const storageFields = storages?.map((storage) => [storage.name, storage.shared, storage.available]);
-  return [name, online, haState, lrm?.state, votes, maxCpu, maxMemoryBytes, storageFields];
+  return [name, online, haState, lrm?.state, votes, maxCpu, maxMemoryBytes, storageFields, capabilities];
 }
 
 function clusterFields(cluster: Cluster): unknown[] {
@@ -30,6 +31,7 @@ function clusterFields(cluster: Cluster): unknown[] {
     Object.values(sections).map(({ state, droppedRows }) => [state, droppedRows]),
     freshness.consecutiveFailures > 0,
     isManagerStatusCurrent(cluster),
+    cluster.configProgress,
   ];
 }
 
@@ -38,8 +40,8 @@ function fieldsOf(record: FleetRecord): unknown {
   if ('haManaged' in record) return guestPlacementFields(record);
   if ('online' in record) return nodeFields(record);
   if ('quorum' in record) return clusterFields(record);
-  // A node's record lists its storages, and their usage has no effect.
-  return 'usedRatio' in record ? null : { ...record, rawStatus: null, stateSinceMs: null };
+  // A node's record lists its storages, and their usage has no effect on a recovery.
+  return 'usedRatio' in record ? record.poolHealth : { ...record, rawStatus: null, stateSinceMs: null };
 }
 
 function isSimilar(before: number | null, now: number | null): boolean {
@@ -53,7 +55,8 @@ function isSimilar(before: number | null, now: number | null): boolean {
 const memoryChangeThreshold = 0.05;
 
 function memoryRatioOf(node: ClusterNode | undefined): number | null {
-  const { memoryBytes = null, maxMemoryBytes = null } = node ?? {};
+  const [memoryBytes, maxMemoryBytes] =
+    node === undefined ? [null, null] : [usedMemoryBytes(node), node.maxMemoryBytes];
   return memoryBytes === null || maxMemoryBytes === null || maxMemoryBytes <= 0
     ? null
     : memoryBytes / maxMemoryBytes;

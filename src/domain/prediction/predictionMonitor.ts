@@ -167,7 +167,11 @@ export class PredictionMonitor implements Disposable {
     const step = (): void => {
       const node = nodes[predictions.length];
       if (node === undefined) {
-        const state = evaluateFailureTolerance(predictions, unreportedInputs(snapshot));
+        const state = evaluateFailureTolerance(
+          predictions,
+          unreportedInputs(snapshot),
+          snapshot.cluster.configProgress,
+        );
         const backoffMs = state.tone === 'ok' ? 0 : backoffFactor * (this.#clock.monotonicMs() - startedMs);
         this.#delays.set(clusterId, Math.max(debounceMs, backoffMs));
         this.#finish(clusterId, () => this.#model.setFailureTolerance(clusterId, state));

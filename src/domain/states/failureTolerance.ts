@@ -1,4 +1,5 @@
 import { plainText } from '../../base/text.ts';
+import type { Cluster } from '../../contract/model/cluster.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
@@ -64,10 +65,12 @@ interface FailureImpact {
  * Evaluates whether a cluster tolerates the failure of any one node, from one prediction per node.
  *
  * @param gaps one sentence for each part of the cluster that could not be loaded. Any gap rules out a positive result.
+ * @param progress how many guest configurations the server has read, while it is still reading them.
  */
 export function evaluateFailureTolerance(
   predictions: readonly WhatIf[],
   gaps: readonly string[],
+  progress?: Cluster['configProgress'],
 ): FailureTolerance {
   if (predictions.length === 0) return unknownTolerance(messages.noNodeOnline());
   const impacts = predictions.flatMap((prediction): FailureImpact[] => {
@@ -106,6 +109,7 @@ export function evaluateFailureTolerance(
     ({ quorum, resources }) =>
       quorum.holds === null || resources.some(({ fate: outcome }) => outcome === 'unknown'),
   );
+  if (unreported !== undefined && progress !== undefined) return loadingState(progress);
   if (unreported !== undefined || gaps.length > 0) {
     const reason =
       gaps[0] ?? describeUncertainStarts(predictions) ?? unreported?.unknowns[0] ?? messages.missingInput();
@@ -192,6 +196,14 @@ function describeUncertainStarts(predictions: readonly WhatIf[]): string | null 
   const [first] = uncertain;
   if (first === undefined) return null;
   return messages.uncertainStarts({ count: uncertain.length, sid: first.sid, reason: first.why ?? '' });
+}
+
+function loadingState({ loaded, total }: NonNullable<Cluster['configProgress']>): FailureTolerance {
+  const percent = Math.floor((100 * loaded) / Math.max(1, total));
+  return withBadge(
+    notReportedState(messages.loadingExplanation({ loaded, total })),
+    messages.loadingBadge({ percent }),
+  );
 }
 
 function unknownTolerance(reason: string): FailureTolerance {

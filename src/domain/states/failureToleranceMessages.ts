@@ -33,9 +33,12 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
   lowMemoryBadge: 'Low memory if {node} fails',
   lowMemoryOfSeveralBadge: 'Low memory if {node} or {others} other {others:node fails|nodes fail}',
   lowMemoryExplanation:
-    'Every HA resource has an eligible node, but memory will run out if all recovered guests use their maximum.',
+    'Every HA resource has an eligible node, but memory will run out if all recovered VMs use their maximum.',
   lowMemoryDetail: '{target} will run low on memory if {node} fails.',
   unknownBadge: 'Failover unknown',
+  loadingBadge: 'Failover unknown ({percent}% loaded)',
+  loadingExplanation:
+    'The configurations of {loaded} of {total} HA guests have been loaded. The result will follow.',
   noNodeOnline: 'No node is reported as online, so a node failure cannot be predicted.',
   unknownExplanation: 'The effect of a node failure cannot be predicted. {reason}',
   missingInput: 'Required data is missing.',

@@ -1,31 +1,44 @@
-import { formatBytes } from '../../base/format.ts';
+import { zfsPoolCondition } from '../../contract/model/diskHealth.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import type { NodeStorage } from '../../contract/model/guestLocalResources.ts';
+import type { GuestLocalResources } from '../../contract/model/guestLocalResources.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
+import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
+import type { ClusterStorage } from '../../contract/model/storage.ts';
 import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 import { guestsBySid } from '../prediction/guestIds.ts';
-import { checkMigration } from './checkMigration.ts';
-import { checkStart } from './checkStart.ts';
-import { localResourceMessages } from './localResourceMessages.ts';
-import { type PlacementVerdict, type Reasons, toVerdict } from './placementVerdict.ts';
+import { expectedMemoryBytes } from './checkMemory.ts';
+import { checkPlacement, type PlacementVerdict, toVerdict } from './checkPlacement.ts';
+import { dataLossMs } from './checkReplicas.ts';
+import type {
+  GuestNeeds,
+  PlacementMode,
+  PlacementNode,
+  PlacementQuery,
+  PlacementStorage,
+} from './placementQuery.ts';
+import type { Reservations } from './reservations.ts';
+import { reserveTarget } from './reserveTarget.ts';
+
+type CheckedSnapshot = Pick<ClusterSnapshot, 'guests' | 'nodes' | 'storages'> &
+  Partial<Pick<ClusterSnapshot, 'cluster'>>;
 
 /**
- * Checks whether local disks and devices prevent guests from running on other nodes. The HA manager ignores them
- * during placement and finds out only when the start or migration fails.
+ * Runs the placement check on the records of a snapshot, for the nodes that HA selects. The HA manager ignores these
+ * requirements during placement and finds out only when the start or migration fails.
  */
 export class LocalResourceChecker {
   readonly #guests: ReadonlyMap<string, Guest>;
-  readonly #storages: ReadonlyMap<string, ReadonlyMap<string, NodeStorage> | null>;
-  readonly #memoryBytes: ReadonlyMap<string, number | null>;
+  readonly #nodes: readonly PlacementNode[];
+  readonly #nodeByName: ReadonlyMap<string | null, PlacementNode>;
+  /** When each node failed, or the time of the snapshot for a node that is still online. */
+  readonly #failedAtMs: ReadonlyMap<string | null, number | null>;
 
-  constructor({ guests, nodes }: Pick<ClusterSnapshot, 'guests' | 'nodes'>) {
+  constructor({ cluster, guests, nodes, storages = [] }: CheckedSnapshot) {
     this.#guests = guestsBySid(guests);
-    this.#storages = new Map(
-      nodes.map(({ name, storages }) => [
-        name,
-        storages === null ? null : new Map(storages.map((storage) => [storage.name, storage])),
-      ]),
-    );
-    this.#memoryBytes = new Map(nodes.map(({ name, maxMemoryBytes }) => [name, maxMemoryBytes]));
+    this.#nodes = nodes.map((node) => toPlacementNode(node, storages));
+    this.#nodeByName = new Map(this.#nodes.map((node) => [node.name, node]));
+    const nowMs = cluster?.freshness.lastSuccessMs ?? null;
+    this.#failedAtMs = new Map(nodes.map((node) => [node.name, node.lostSinceMs ?? nowMs]));
   }
 
   /** Returns the guest of an HA resource. */
@@ -38,45 +51,74 @@ export class LocalResourceChecker {
 
   /** Checks whether a guest could start on a node after its current node has failed. */
   start(sid: string, node: string): PlacementVerdict {
-    return toVerdict(this.#check(sid, node, checkStart));
+    return check(this.#query('recover', sid, node));
   }
 
-  /** Checks whether HA could migrate a running guest to a node: a VM live, a container with a restart. */
-  move(sid: string, node: string): PlacementVerdict {
-    return toVerdict(this.#check(sid, node, checkMigration));
-  }
-
-  #check(sid: string, node: string, check: typeof checkStart): Reasons {
-    const guest = this.#guests.get(sid);
-    const localResources = guest?.ties ?? null;
-    if (guest === undefined || localResources === null)
-      return { blockers: [], unknown: [localResourceMessages.configNotLoaded()], notes: [] };
-    if (guest.node === node) return { blockers: [], unknown: [], notes: [] };
-    const reasons = check({
-      kind: guest.kind,
-      isTemplate: guest.template,
-      from: guest.node,
-      to: node,
-      localResources,
-      storages: this.#storages.get(node) ?? null,
-    });
-    return { ...reasons, unknown: [...this.#checkMemory(guest, node), ...reasons.unknown] };
+  /** Returns the age of the replica that a guest would start from on a node, or `null` if it has no known age. */
+  dataLossMs(sid: string, node: string): number | null {
+    return dataLossMs(this.#query('recover', sid, node));
   }
 
   /**
-   * A VM allocates all of its memory at start. The result is only uncertain, because unreported swap space could
-   * cover the difference.
+   * Checks whether HA could migrate a running guest to a node: a VM live, a container with a restart.
+   *
+   * @param reserved what earlier migrations occupy. This one is added to it unless it is blocked.
    */
-  #checkMemory({ kind, maxMemoryBytes }: Guest, node: string): string[] {
-    const available = this.#memoryBytes.get(node) ?? null;
-    return kind === 'lxc' || maxMemoryBytes === null || available === null || maxMemoryBytes <= available
-      ? []
-      : [
-          localResourceMessages.exceedsNodeMemory({
-            memory: formatBytes(maxMemoryBytes),
-            node,
-            available: formatBytes(available),
-          }),
-        ];
+  move(sid: string, node: string, reserved?: Reservations): PlacementVerdict {
+    const query = this.#query('migrate', sid, node);
+    if (reserved === undefined) return check(query);
+    const verdict = check({ ...query, reserved });
+    if (verdict.can !== false) reserveTarget(reserved, query);
+    return verdict;
   }
+
+  #query(mode: PlacementMode, sid: string, node: string): PlacementQuery {
+    const guest = this.#guests.get(sid);
+    return {
+      mode,
+      guest: {
+        kind: guest?.kind ?? 'unknown',
+        isTemplate: guest?.template ?? false,
+        memoryBytes: guest === undefined ? null : expectedMemoryBytes(guest),
+        needs: guest?.ties == null ? null : needsOf(guest.ties),
+      },
+      source: this.#nodeByName.get(guest?.node ?? null) ?? null,
+      target: this.#nodeByName.get(node) ?? { name: node, storages: null },
+      nodes: this.#nodes,
+      failedAtMs: this.#failedAtMs.get(guest?.node ?? null) ?? null,
+    };
+  }
+}
+
+function check(query: PlacementQuery): PlacementVerdict {
+  const isInPlace = query.source === query.target && query.guest.needs !== null;
+  return toVerdict(isInPlace ? [] : checkPlacement(query));
+}
+
+/** An older server reports only the targets of replication jobs, so it is unknown whether their copies are complete. */
+function needsOf(ties: GuestLocalResources): GuestNeeds {
+  if (ties.replicas !== null || ties.replicatedTo === null) return ties;
+  const unreported = { jobId: '', isEnabled: true, isReported: false, lastSyncMs: null, failCount: null };
+  return { ...ties, replicas: ties.replicatedTo.map((target) => ({ ...unreported, target })) };
+}
+
+function toPlacementNode(node: ClusterNode, usage: readonly ClusterStorage[]): PlacementNode {
+  const { name, storages, capabilities, maxCpu, maxMemoryBytes } = node;
+  const usedBytes = usedMemoryBytes(node);
+  const local = new Map(usage.flatMap((storage) => (storage.node === name ? [[storage.name, storage]] : [])));
+  return {
+    name,
+    ...capabilities,
+    storages: storages?.map((storage) => ({ ...storage, ...stateOf(local.get(storage.name)) })) ?? null,
+    cpuCount: maxCpu,
+    maxMemoryBytes,
+    freeMemoryBytes: usedBytes === null || maxMemoryBytes === null ? null : maxMemoryBytes - usedBytes,
+  };
+}
+
+function stateOf(storage: ClusterStorage | undefined): Partial<PlacementStorage> {
+  if (storage === undefined) return {};
+  const { maxBytes, usedRatio, poolHealth } = storage;
+  if (zfsPoolCondition(poolHealth) === 'failed') return { available: false };
+  return { freeBytes: maxBytes === null || usedRatio === null ? null : maxBytes * (1 - usedRatio) };
 }

@@ -2,6 +2,7 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
+import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { type ServiceConfig, type ServiceRecord, type ServiceState, serviceStates } from '../haRecords.ts';
 import type { Section } from '../rules/sections.ts';
 
@@ -13,6 +14,8 @@ export interface ClusterSnapshot {
   readonly rules: readonly HaRule[];
   readonly resources: readonly HaResource[];
   readonly guests: readonly Guest[];
+  /** Without these, free space is not checked. */
+  readonly storages?: readonly ClusterStorage[];
 }
 
 /** Converts rules and groups to configuration file sections. Rules of an unknown type are omitted. */

@@ -14,16 +14,18 @@ type ReadinessFacts = Omit<MaintenanceReadiness, 'answer' | 'reasons'>;
  * results in `ready`.
  *
  * @param isComplete whether all data that affects the decision was reported.
+ * @param risks one sentence for each migration that can harm its guest.
  */
 export function evaluateReadiness(
   facts: ReadinessFacts,
   { cluster, guests, resources: haResources }: ClusterSnapshot,
   isComplete: boolean,
+  risks: readonly string[],
 ): Pick<MaintenanceReadiness, 'answer' | 'reasons'> {
   const { node, quorum, resources, staying, targets, drain } = facts;
   const blockers: string[] = [];
   const uncertainties: string[] = [];
-  const warnings: string[] = [];
+  const warnings = [...risks];
   const withOutcome = (outcome: ResourceOutcome['fate']): readonly ResourceOutcome[] =>
     resources.filter((resource) => resource.fate === outcome);
 

@@ -7,6 +7,7 @@ import { compareCodeUnits } from '../haRecords.ts';
 import { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
 import { quorumMargin } from '../quorumMargin.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
+import { DrainMigrations } from './drainMigrations.ts';
 import { drainProgress } from './drainProgress.ts';
 import { evaluateReadiness } from './evaluateReadiness.ts';
 import { sidOf } from './guestIds.ts';
@@ -14,7 +15,6 @@ import { isActive, isMigrating } from './maintenanceState.ts';
 import { guestCaveats, isPlacementConfigMissing, missingOrStaleInputs } from './missingInputs.ts';
 import { nodeChoiceCaveats } from './nodeChoiceCaveats.ts';
 import { predictionMessages } from './predictionMessages.ts';
-import { predictMigration } from './predictMigration.ts';
 import { startCaveats } from './predictStarts.ts';
 import { quorumAfter } from './quorumAfter.ts';
 import { readinessMessages } from './readinessMessages.ts';
@@ -37,11 +37,14 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
     ...guestCaveats(snapshot.guests.filter((guest) => guest.node === node)),
   ];
   const localResources = new LocalResourceChecker(snapshot);
-  const { outcomes, isStable, ignoredRules } = outcomesOf(snapshot, node, localResources);
+  const migrations = new DrainMigrations(localResources);
+  const { outcomes, isStable, ignoredRules } = outcomesOf(snapshot, node, migrations);
   if (!isStable) gaps.push(predictionMessages.endlessMoves());
   const quorum = quorumAfter(snapshot, new Set([node]));
   if (quorum.holds === null) gaps.push(missingDataMessages.votesIncomplete());
   const unknowns = [...gaps, ...nodeChoiceCaveats(snapshot), ...startCaveats(outcomes, localResources)];
+  if (migrations.risks.length > 0)
+    unknowns.push(readinessMessages.migrationsAtRisk({ count: migrations.risks.length }));
   const affected = outcomes.filter(({ fate: outcome }) => outcome !== 'stays');
   const facts = {
     cluster: snapshot.cluster.key,
@@ -57,7 +60,7 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
       ? []
       : violatedRules(snapshot, outcomes, ignoredRules),
   };
-  return { ...facts, ...evaluateReadiness(facts, snapshot, gaps.length === 0) };
+  return { ...facts, ...evaluateReadiness(facts, snapshot, gaps.length === 0, migrations.risks) };
 }
 
 function nodeCaveats({ nodes, cluster }: ClusterSnapshot, name: string): string[] {
@@ -72,7 +75,7 @@ function nodeCaveats({ nodes, cluster }: ClusterSnapshot, name: string): string[
 function outcomesOf(
   snapshot: ClusterSnapshot,
   node: string,
-  localResources: LocalResourceChecker,
+  migrations: DrainMigrations,
 ): {
   readonly outcomes: readonly ResourceOutcome[];
   readonly isStable: boolean;
@@ -118,7 +121,7 @@ function outcomesOf(
       const moving: ResourceOutcome = { ...base, fate: 'moves', to, why: reason };
       return isMigrating(resource)
         ? moving
-        : predictMigration(moving, to, localResources, isOnNode ? 'stuck' : 'stays');
+        : migrations.predict(moving, to, round, isOnNode ? 'stuck' : 'stays');
     }),
   };
 }

@@ -1,6 +1,6 @@
 import { joinSentences } from '../../base/text.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
-import type { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
+import type { PlacementVerdict } from '../localResources/checkPlacement.ts';
 import { predictionMessages } from './predictionMessages.ts';
 
 /**
@@ -12,11 +12,11 @@ import { predictionMessages } from './predictionMessages.ts';
 export function predictMigration(
   outcome: ResourceOutcome,
   to: string,
-  localResources: LocalResourceChecker,
+  { can, why, warnings, notes }: PlacementVerdict,
   blocked: 'stays' | 'stuck',
 ): ResourceOutcome {
-  const { can, why, notes } = localResources.move(outcome.sid, to);
-  if (can === true) return { ...outcome, to, why: appendNotes(outcome.why, notes) };
+  if (can === true)
+    return { ...outcome, to, why: appendNotes(outcome.why, [...warnings.map(({ text }) => text), ...notes]) };
   const reason = (can === null ? predictionMessages.moveUncertain : predictionMessages.moveBlocked)({
     node: to,
     reason: why,

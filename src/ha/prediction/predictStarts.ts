@@ -18,7 +18,7 @@ export function predictStarts(
   return outcomes.map((outcome) => {
     const { fate, to } = outcome;
     if (to === null) return outcome;
-    if (fate === 'moves') return predictMigration(outcome, to, localResources, 'stays');
+    if (fate === 'moves') return predictMigration(outcome, to, localResources.move(outcome.sid, to), 'stays');
     return fate === 'recovers' ? predictStart(outcome, to, round, localResources) : outcome;
   });
 }
@@ -36,7 +36,11 @@ function predictStart(
   let previousFailure = '';
   for (;;) {
     const { can, why, notes } = localResources.start(sid, to);
-    if (can === true) return { ...outcome, to, why: appendNotes(previousFailure, notes) };
+    if (can === true) {
+      const lossMs = localResources.dataLossMs(sid, to);
+      const loss = lossMs === null ? {} : { dataLossS: lossMs / 1000 };
+      return { ...outcome, to, why: appendNotes(previousFailure, notes), ...loss };
+    }
     const isUncertain = can === null;
     const reason = joinSentences(
       previousFailure,

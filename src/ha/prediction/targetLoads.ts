@@ -1,7 +1,9 @@
 import { compareNatural } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
+import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
+import { expectedMemoryBytes } from '../localResources/checkMemory.ts';
 import { failoverStepMessages } from './failoverStepMessages.ts';
 
 /** Predicts the load of the remaining nodes after resources have moved. */
@@ -35,7 +37,7 @@ export function predictTargetLoads(
     const { count, memoryBytes, cores } = arriving.get(to) ?? noArrivals;
     arriving.set(to, {
       count: count + 1,
-      memoryBytes: memoryBytes + (guest?.maxMemoryBytes ?? Number.NaN),
+      memoryBytes: memoryBytes + ((guest && expectedMemoryBytes(guest)) ?? Number.NaN),
       cores: cores + (guest?.cpuRatio ?? Number.NaN) * (guest?.maxCpu ?? Number.NaN),
     });
   }
@@ -44,7 +46,9 @@ export function predictTargetLoads(
   return nodes
     .filter(({ name, online }) => online === true && !offline.has(name))
     .sort((a, b) => compareNatural(a.name, b.name))
-    .map(({ name, memoryBytes, maxMemoryBytes, cpuRatio, maxCpu }) => {
+    .map((node) => {
+      const { name, maxMemoryBytes, cpuRatio, maxCpu } = node;
+      const memoryBytes = usedMemoryBytes(node);
       const { count, ...added } = arriving.get(name) ?? noArrivals;
       const target: TargetNode = {
         node: name,
@@ -66,7 +70,7 @@ function finiteOrNull(value: number): number | null {
   return Number.isFinite(value) ? value : null;
 }
 
-/** Returns whether a node runs out of memory if every incoming guest uses its full allocation. */
+/** Returns whether a node runs out of memory if every incoming VM uses its full allocation. */
 export function isShortOfMemory({ arriving, afterBytes, maxBytes }: TargetNode): boolean {
   return (
     arriving !== null && arriving > 0 && afterBytes !== null && maxBytes !== null && afterBytes > maxBytes

@@ -3,7 +3,7 @@ import { get, pathNode, type Route, type RouteContext, reply } from './route.ts'
 
 type Row = Record<string, unknown>;
 
-/** `/nodes/{node}/network`: one NIC, the bridges that the node's guests use, and the node's own VLANs. */
+/** `/nodes/{node}/network`: one NIC, the bridges that the cluster's guests use, and the node's own VLANs. */
 export const networkRoutes: readonly Route[] = [
   get('/nodes/{node}/network', null, (context) => {
     const requested = context.query.get('type');
@@ -37,7 +37,7 @@ const nic: Row = {
 function bridgesOf(context: RouteContext): Row[] {
   const node = pathNode(context);
   const names = new Set(['vmbr0']);
-  for (const guest of context.view.cluster.guestsByNode.get(node.name) ?? [])
+  for (const guest of context.view.cluster.guests.values())
     for (const [key, value] of guest.config)
       if (/^net\d+$/.test(key)) names.add(parseOptions(value, 'model').get('bridge') ?? 'vmbr0');
   for (const [bridge, nodes] of context.view.cluster.bridgeNodes) {

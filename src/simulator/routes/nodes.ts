@@ -135,7 +135,7 @@ function nodeStatus(view: ClusterView, node: SimNode): Record<string, unknown> {
           : { vendor: 'GenuineIntel', family: '6' }
         : {}),
       flags:
-        'fpu vme de pse tsc msr pae mce cx8 apic sep mtrr pge mca cmov pat clflush mmx fxsr sse sse2 ht svm',
+        'fpu vme de pse tsc msr pae mce cx8 apic sep mtrr pge mca cmov pat clflush mmx fxsr sse sse2 ht pni ssse3 fma cx16 sse4_1 sse4_2 movbe popcnt aes xsave avx f16c lahf_lm svm abm bmi1 avx2 bmi2',
     },
     memory: {
       total: node.memoryBytes,

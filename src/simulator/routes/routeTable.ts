@@ -8,6 +8,7 @@ import { guestRoutes } from './guests.ts';
 import { haConfigRoutes } from './haConfig.ts';
 import { haStatusRoutes } from './haStatus.ts';
 import { jobRoutes } from './jobs.ts';
+import { mappingRoutes } from './mappings.ts';
 import { migrationRoutes } from './migration.ts';
 import { networkRoutes } from './network.ts';
 import { nodeRoutes } from './nodes.ts';
@@ -26,6 +27,7 @@ const routes: readonly Route[] = [
   ...haConfigRoutes,
   ...nodeRoutes,
   ...certificateRoutes,
+  ...mappingRoutes,
   ...networkRoutes,
   ...serviceRoutes,
   ...jobRoutes,

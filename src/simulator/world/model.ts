@@ -274,12 +274,17 @@ export interface SimCluster {
   readonly tagColors: Readonly<Record<string, string>>;
   /** VLANs in which every node has an interface of its own. */
   readonly nodeVlans: readonly number[];
-  /** Bridges and SDN vnets that exist on the listed nodes only. Any other bridge exists wherever a guest uses it. */
+  /** Bridges and SDN vnets that exist on the listed nodes only. Any other bridge that a guest uses exists on all nodes. */
   readonly bridgeNodes: Map<string, readonly string[]>;
   /** PCI, USB and directory mappings by name. A mapping that is not listed exists on no node. */
   readonly deviceMappings: Map<
     string,
-    { readonly nodes: readonly string[]; readonly isLiveMigratable?: boolean }
+    {
+      /** Default: `pci`. */
+      readonly kind?: 'pci' | 'usb' | 'dir';
+      readonly nodes: readonly string[];
+      readonly isLiveMigratable?: boolean;
+    }
   >;
   readonly timings: Timings;
   readonly nodes: Map<string, SimNode>;

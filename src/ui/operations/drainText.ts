@@ -59,7 +59,7 @@ function withReasons(steps: readonly DrainStep[]): string[] {
   ];
 }
 
-/** Returns the steps for guests whose possible targets could not be determined. */
+/** Returns the steps for guests that the user must decide about. */
 export function undecidedSteps({ steps }: Pick<DrainPlan, 'steps'>): DrainStep[] {
   return steps.filter(({ verb }) => verb === 'undecided');
 }
@@ -67,13 +67,17 @@ export function undecidedSteps({ steps }: Pick<DrainPlan, 'steps'>): DrainStep[]
 /**
  * Converts a drain plan into the steps of a run.
  *
- * @param vmidsToShutDown the undecided guests that the user chose to shut down. The others keep running.
+ * @param vmidsToShutDown the undecided guests that the user chose to shut down.
+ * @param vmidsToMigrate those that the user chose to migrate despite the risk. The others keep running.
  */
 export function drainSteps(
   { steps }: Pick<DrainPlan, 'steps'>,
   vmidsToShutDown: readonly number[] = [],
+  vmidsToMigrate: readonly number[] = [],
 ): OperateStep[] {
-  return steps.flatMap(({ verb, vmid, name, target }): OperateStep[] => {
+  return steps.flatMap(({ verb, vmid, name, target, possible_target: possibleTarget }): OperateStep[] => {
+    if (verb === 'undecided' && possibleTarget !== undefined && vmidsToMigrate.includes(vmid))
+      return [{ verb: 'migrate', vmid, name, options: { target: possibleTarget } }];
     if (verb === 'migrate' && target !== null) return [{ verb, vmid, name, options: { target } }];
     return verb === 'shutdown' || (verb === 'undecided' && vmidsToShutDown.includes(vmid))
       ? [{ verb: 'shutdown', vmid, name }]

@@ -12,7 +12,7 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
     'HA will migrate {count} {count:guest|guests} once the node is in maintenance mode, which can only be enabled from the Proxmox shell.',
   willShutDown: '{count} {count:guest|guests} cannot be migrated and will be shut down:',
   undecided:
-    'No target could be determined for {count} {count:guest|guests}. You will choose what to do in the next step:',
+    'No safe target could be determined for {count} {count:guest|guests}. You will choose what to do in the next step:',
   stoppedRemain: '{count} stopped {count:guest|guests} will remain on the node.',
   noReason: 'No reason was reported.',
 

@@ -63,7 +63,7 @@ describe('the placement explanation', () => {
       });
     const checker = placed(buildLocalResources({ hostDevices: [{ key: 'hostpci0', mapping: null }] }));
     assert.equal(checker.movement, 'stays');
-    const reason = localResourceMessages.passthroughBlocksLive({ device: 'hostpci0' });
+    const reason = localResourceMessages.passthroughBlocksMigration({ device: 'hostpci0' });
     assert.deepEqual(checker.outlook, [predictionMessages.moveBlocked({ node: 'pve1', reason })]);
     const unread = placed(null);
     assert.equal(unread.movement, 'moves');

@@ -7,7 +7,7 @@ import type {
 } from '../../../src/contract/model/guestLocalResources.ts';
 import { LocalResourceChecker } from '../../../src/ha/localResources/localResourceChecker.ts';
 import { localResourceMessages } from '../../../src/ha/localResources/localResourceMessages.ts';
-import { buildLocalResources, buildNode } from '../../support/fleetBuilders.ts';
+import { buildLocalResources, buildNode, buildReplica } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { guest } from './snapshotBuilders.ts';
 
@@ -18,7 +18,12 @@ const has = (
   available: boolean | null = true,
   type: string | null = shared ? null : 'lvmthin',
 ): NodeStorage => ({ name, shared, available, type });
-const usual = [has('ceph'), has('local-lvm', false), has('local', false)];
+const usual = [
+  has('ceph'),
+  has('local-lvm', false),
+  has('local', false),
+  has('tank', false, true, 'zfspool'),
+];
 
 interface Case {
   readonly ties: Partial<GuestLocalResources> | null;
@@ -64,7 +69,7 @@ describe('starting a guest on another node', () => {
     'works without local resources': { ties: {}, can: true },
     'works from shared storage that the node has': { ties: { storages: [disk('ceph', true)] }, can: true },
     'works from a replica, with a note on its age': {
-      ties: { storages: [disk('local-lvm', false)], replicatedTo: ['pve2'] },
+      ties: { storages: [disk('tank', false)], replicas: [buildReplica('pve2')] },
       can: true,
       notes: messagePattern(localResourceMessages.startsFromReplica),
     },
@@ -80,15 +85,16 @@ describe('starting a guest on another node', () => {
       ),
     },
     'fails if it is replicated only to a different node': {
-      ties: { storages: [disk('local-lvm', false)], replicatedTo: ['pve3'] },
+      ties: { storages: [disk('tank', false)], replicas: [buildReplica('pve3')] },
       can: false,
       reasonPattern: messagePattern(localResourceMessages.diskOnlyOnSource, { node: 'pve1' }),
     },
     'fails if the node lacks the shared storage': {
-      ties: { storages: [disk('nfs', true)] },
+      ties: { storages: [disk('ceph', true)] },
+      storages: [],
       can: false,
       reasonPattern: messagePattern(localResourceMessages.diskStorageAbsent, {
-        storage: 'nfs',
+        storage: 'ceph',
         node: 'pve2',
       }),
     },
@@ -115,7 +121,7 @@ describe('starting a guest on another node', () => {
       reasonPattern: messagePattern(localResourceMessages.configNotLoaded),
     },
     'is uncertain if replication was not loaded': {
-      ties: { storages: [disk('local-lvm', false)], replicatedTo: null },
+      ties: { storages: [disk('tank', false)], replicatedTo: null, replicas: null },
       can: null,
       reasonPattern: messagePattern(localResourceMessages.replicationUnknown, { node: 'pve2' }),
     },
@@ -202,7 +208,7 @@ describe('migrating a running guest', () => {
       notes: messagePattern(localResourceMessages.copiesDisks, { storages: 'local-lvm', node: 'pve2' }),
     },
     'works with a replica, copying only the changes': {
-      ties: { storages: [disk('local-lvm', false)], replicatedTo: ['pve2'] },
+      ties: { storages: [disk('tank', false)], replicas: [buildReplica('pve2')] },
       can: true,
       notes: messagePattern(localResourceMessages.copiesChanges),
     },
@@ -222,15 +228,15 @@ describe('migrating a running guest', () => {
       can: true,
     },
     'fails with a snapshot on local disks that are not replicated to the target': {
-      ties: { storages: [disk('local-lvm', false)], hasSnapshot: true, replicatedTo: ['pve3'] },
+      ties: { storages: [disk('tank', false)], hasSnapshot: true, replicas: [buildReplica('pve3')] },
       can: false,
       reasonPattern: messagePattern(localResourceMessages.snapshotNotReplicated, {
-        storages: 'local-lvm',
+        storages: 'tank',
         node: 'pve2',
       }),
     },
     'works with a snapshot on local disks that are replicated to the target': {
-      ties: { storages: [disk('local-lvm', false)], hasSnapshot: true, replicatedTo: ['pve2'] },
+      ties: { storages: [disk('tank', false)], hasSnapshot: true, replicas: [buildReplica('pve2')] },
       can: true,
     },
     'fails for a container with a snapshot on LVM-thin': {
@@ -273,7 +279,7 @@ describe('migrating a running guest', () => {
     'fails with a passed-through device': {
       ties: { hostDevices: [device('usb0')] },
       can: false,
-      reasonPattern: messagePattern(localResourceMessages.passthroughBlocksLive, { device: 'usb0' }),
+      reasonPattern: messagePattern(localResourceMessages.passthroughBlocksMigration, { device: 'usb0' }),
     },
     'fails with a virtiofs share': {
       ties: { hostDevices: [device('virtiofs0', 'share')] },
@@ -281,10 +287,11 @@ describe('migrating a running guest', () => {
       reasonPattern: /virtiofs0/,
     },
     'fails if the target lacks the storage': {
-      ties: { storages: [disk('zfs2', false)] },
+      ties: { storages: [disk('tank', false)] },
+      storages: [],
       can: false,
       reasonPattern: messagePattern(localResourceMessages.diskStorageAbsent, {
-        storage: 'zfs2',
+        storage: 'tank',
         node: 'pve2',
       }),
     },
@@ -311,12 +318,12 @@ describe('migrating a running guest', () => {
     'is uncertain with a mapped device': {
       ties: { hostDevices: [device('hostpci0', 'gpu')] },
       can: null,
-      reasonPattern: messagePattern(localResourceMessages.mappingMustSupportLive, { mapping: 'gpu' }),
+      reasonPattern: messagePattern(localResourceMessages.mappingMayBeAbsent, { mapping: 'gpu' }),
     },
     'is uncertain with a file on local storage': {
       ties: { storages: [{ ...disk('local', false), use: 'file' }] },
       can: null,
-      reasonPattern: messagePattern(localResourceMessages.localFileMayBlock, { storage: 'local' }),
+      reasonPattern: messagePattern(localResourceMessages.fileMayBeAbsent, { storage: 'local' }),
     },
     'is uncertain if the storage may not be shared': {
       ties: { storages: [disk('ceph', null)] },

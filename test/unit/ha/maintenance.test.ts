@@ -111,7 +111,7 @@ describe('maintenance readiness', () => {
     assert.equal(blocked.answer, 'blocked');
     const reason = predictionMessages.moveBlocked({
       node: 'pve4',
-      reason: localResourceMessages.passthroughBlocksLive({ device: 'hostpci0' }),
+      reason: localResourceMessages.passthroughBlocksMigration({ device: 'hostpci0' }),
     });
     assert.equal(blocked.reasons[0], readinessMessages.resourceCannotMove({ sid: 'vm:103', reason }));
     assert.equal(blocked.resources[0]?.fate, 'stuck');

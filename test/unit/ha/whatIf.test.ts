@@ -16,6 +16,7 @@ import {
   buildLrm,
   buildMaster,
   buildNode,
+  buildReplica,
 } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { randomCluster } from './randomClusters.ts';
@@ -643,7 +644,7 @@ describe('a guest that HA places where it cannot start', () => {
   const nodesWithStorage = nodes.map((node) => ({
     ...node,
     storages: [
-      { name: 'local-lvm', shared: false, available: true, type: 'lvmthin' },
+      { name: 'local-lvm', shared: false, available: true, type: 'zfspool' },
       ...(node.name === 'pve2' ? [] : [{ name: 'nfs', shared: true, available: true, type: null }]),
     ],
   }));
@@ -679,9 +680,13 @@ describe('a guest that HA places where it cannot start', () => {
   });
 
   it('starts from a replica, with a note on the age of its data', () => {
-    const { fated: outcome } = reported(local({ replicatedTo: ['pve1', 'pve2'] }));
-    assert.deepEqual([outcome?.fate, outcome?.to], ['recovers', 'pve1']);
-    assert.equal(outcome?.why, localResourceMessages.startsFromReplica({ storage: 'local-lvm' }));
+    const lastSyncMs = (snapshotWith().cluster.freshness.lastSuccessMs ?? 0) - 3 * 3_600_000;
+    const { fated: outcome } = reported(local({ replicas: [buildReplica('pve1', { lastSyncMs })] }));
+    assert.deepEqual([outcome?.fate, outcome?.to, outcome?.dataLossS], ['recovers', 'pve1', 3 * 3_600]);
+    assert.equal(
+      outcome?.why,
+      localResourceMessages.startsFromReplicaOfAge({ storages: 'local-lvm', age: '3h' }),
+    );
   });
 
   it('is tried on other nodes up to its relocation limit', () => {
@@ -709,9 +714,9 @@ describe('a guest that HA places where it cannot start', () => {
     const { fated: outcome, isExact, unknowns } = reported(null);
     assert.deepEqual([outcome?.fate, outcome?.to, isExact], ['unknown', 'pve1', false]);
     assert.equal(unknowns.join(), predictionMessages.configsNotLoaded({ count: 1 }));
-    assert.equal(reported(local({ replicatedTo: null })).fated?.fate, 'unknown');
+    assert.equal(reported(local({ replicatedTo: null, replicas: null })).fated?.fate, 'unknown');
     assert.match(
-      reported(local({ replicatedTo: null })).unknowns.join(),
+      reported(local({ replicatedTo: null, replicas: null })).unknowns.join(),
       messagePattern(predictionMessages.startsUncertain, { count: 1 }),
     );
   });

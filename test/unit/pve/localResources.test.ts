@@ -22,12 +22,14 @@ describe("a guest's local resources", () => {
     });
     assert.deepEqual(resources, {
       storages: [
-        storage('ceph-vm', 'disk'),
-        storage('local', 'file'),
-        storage('local-lvm', 'disk'),
+        { ...storage('ceph-vm', 'disk'), sizeBytes: 32 * 2 ** 30 },
+        { ...storage('local', 'file'), hasImage: true },
+        { ...storage('local-lvm', 'disk'), sizeBytes: 4 * 2 ** 20 },
         storage('local-zfs', 'cloudInit'),
-        storage('nas', 'disk'),
+        { ...storage('nas', 'disk'), sizeBytes: 8 * 2 ** 30, hasImage: true },
       ],
+      unusedStorages: ['old-san'],
+      vcpus: 1,
       hostDevices: [],
       hostPaths: [],
       isLinkedClone: false,
@@ -67,8 +69,27 @@ describe("a guest's local resources", () => {
     assert.equal(resourcesOf('qemu', { parent: 'before-upgrade' })?.hasSnapshot, true);
   });
 
-  it('exclude empty drives', () => {
+  it('include bridges, the CPU, and disks that are excluded from replication', () => {
+    const resources = resourcesOf('qemu', {
+      ...{ sockets: 2, cores: '6', vcpus: 4, cpu: 'cputype=host,flags=+aes' },
+      ...{ net0: 'virtio=BC:24:11:00:00:01,bridge=vmbr0', net3: 'e1000,bridge=dmz,tag=7', net4: 'virtio' },
+      scsi0: 'tank:vm-1-disk-0,size=1G',
+      scsi1: 'tank:vm-1-disk-1,replicate=0,size=512M',
+    });
+    assert.deepEqual(
+      [resources?.bridges, resources?.vcpus, resources?.cpuType],
+      [['dmz', 'vmbr0'], 12, 'host'],
+    );
+    assert.deepEqual(resources?.storages, [
+      { ...storage('tank', 'disk'), sizeBytes: 1.5 * 2 ** 30, skipsReplication: true },
+    ]);
+    assert.equal(resourcesOf('lxc', { rootfs: 'tank:subvol-1-disk-0', cores: 64 })?.vcpus, undefined);
+  });
+
+  it('exclude empty drives, and record a physical drive as unmigratable', () => {
     assert.deepEqual(resourcesOf('qemu', { ide2: 'none,media=cdrom', ide3: 'cdrom,media=cdrom' }), {
+      unmigratableKeys: ['ide3'],
+      vcpus: 1,
       storages: [],
       hostDevices: [],
       hostPaths: [],
@@ -120,12 +141,16 @@ describe("a guest's local resources", () => {
       ],
     });
     assert.deepEqual(resources, {
-      storages: [storage('local-zfs', 'disk'), storage('nas', 'disk')],
+      storages: [
+        { ...storage('local-zfs', 'disk'), sizeBytes: 8 * 2 ** 30 },
+        { ...storage('nas', 'disk'), sizeBytes: 4 * 2 ** 30 },
+      ],
       hostDevices: [
         { key: 'dev0', mapping: null },
         { key: 'lxc.mount.entry /dev/dvb', mapping: null },
+        { key: 'lxc.mount.entry /srv/backup', mapping: null },
       ],
-      hostPaths: ['/srv/backup', '/tank/media'],
+      hostPaths: ['/tank/media'],
       isLinkedClone: false,
       hasSnapshot: false,
     });

@@ -1,9 +1,16 @@
 import * as z from 'zod';
+import { localResourceMessages } from '../../../ha/localResources/localResourceMessages.ts';
+import {
+  finding,
+  type PlacementFinding,
+  type PlacementQuery,
+} from '../../../ha/localResources/placementQuery.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { isNotImplemented } from '../../../pve/pveClient.ts';
 import { parsePveRows, pveFlag, pveText } from '../../../pve/values.ts';
 import { type ClusterApi, guestPath } from '../intentCluster.ts';
 import type { GuestSubject } from './guestSubject.ts';
+import { migrationCheckMessages } from './migrationCheckMessages.ts';
 
 /** Reads Proxmox's migration precondition check. */
 
@@ -34,7 +41,7 @@ const responseSchema = z.object({
 });
 
 /** Proxmox's reasons for rejecting one target node. */
-export type NodeRejection = z.infer<typeof nodeRejection>;
+type NodeRejection = z.infer<typeof nodeRejection>;
 
 /** The result of Proxmox's migration precondition check. */
 export interface MigrationCheck {
@@ -89,4 +96,39 @@ function toCheck(response: unknown): MigrationCheck {
     partnerVmids: reported['dependent-ha-resources'].map((sid) => Number(sid.split(':')[1])),
     rejections: { ...reported['not-allowed-nodes'], ...reported.not_allowed_nodes },
   };
+}
+
+/** Returns Proxmox's objections to one target. It also sees what the token cannot, such as hidden storages. */
+export function reportedBlockers(
+  check: MigrationCheck,
+  { mode, target }: PlacementQuery,
+): PlacementFinding[] {
+  const node = target.name;
+  const rejection = check.rejections[node];
+  const blocking = rejection?.['blocking-ha-resources'] ?? [];
+  const apart = blocking.filter(({ cause }) => cause !== 'node-affinity').map(({ sid }) => sid);
+  const blockerIf = (
+    names: readonly string[],
+    topic: PlacementFinding['topic'],
+    describe: (list: string) => string,
+  ) => (names.length === 0 ? [] : [finding('blocker', topic, describe(names.join(', ')))]);
+  return [
+    ...blockerIf(check.hostDevices, 'device', (device) =>
+      localResourceMessages.passthroughBlocksMigration({ device }),
+    ),
+    ...blockerIf(mode === 'migrate' ? check.mappedDevices : [], 'device', (devices) =>
+      migrationCheckMessages.mappedDevices({ devices }),
+    ),
+    ...blockerIf(check.localImages, 'localFile', (drives) => migrationCheckMessages.localDrive({ drives })),
+    ...blockerIf(rejection?.unavailable_storages ?? [], 'storage', (storage) =>
+      localResourceMessages.volumeStorageAbsent({ storage, node }),
+    ),
+    ...blockerIf(rejection?.['unavailable-resources'] ?? [], 'mapping', (devices) =>
+      migrationCheckMessages.targetLacksMappedDevice({ devices, node }),
+    ),
+    ...blockerIf(apart, 'haRule', (sids) => localResourceMessages.keptApart({ sids, node })),
+    ...(blocking.length > apart.length
+      ? [finding('blocker', 'haRule', migrationCheckMessages.targetViolatesNodeAffinity({ node }))]
+      : []),
+  ];
 }

@@ -7,6 +7,7 @@ import type { OperateStep, StepCheck } from '../../../contract/operate/operateRo
 import { isOperationName, operationOptionsSchema } from '../../../contract/operate/operationNames.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import { parseWithinLimits } from '../../../contract/sizeLimits.ts';
+import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { IntentStore } from '../../store/intentStore.ts';
@@ -223,9 +224,13 @@ export class OperateService {
    * Plans the drain of a node. Rejects with {@link ChangeRejectedError}: 404 for an unknown node, 409 when it is offline,
    * and 502 when the cluster cannot be read.
    */
-  async drainPlan(cluster: IntentCluster, node: string): Promise<DrainPlan> {
+  async drainPlan(
+    cluster: IntentCluster,
+    node: string,
+    snapshot: ClusterSnapshot | null,
+  ): Promise<DrainPlan> {
     try {
-      const plan = await planDrain(cluster.api, node, this.#options.clock);
+      const plan = await planDrain(cluster.api, node, this.#options.clock, snapshot);
       if (plan !== null) return plan;
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;

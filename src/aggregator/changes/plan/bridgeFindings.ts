@@ -1,12 +1,15 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { PlacementNode } from '../../../ha/localResources/placementQuery.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
+import type { NodeBridges } from '../../placement/nodeReads.ts';
 import { isNicKey } from '../guest/deviceRules.ts';
 import { desiredNics } from '../guest/guestParams.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
+import { planProblem, planQuery } from './planPlacement.ts';
 
 /** Checks that the bridges a guest uses exist on its node. */
 
@@ -24,15 +27,15 @@ export async function bridgeFindings(
     return bridge === undefined ? [] : [{ key, bridge }];
   });
   if (desired.length === 0) return [];
-  const bridges = await probe.bridges(node);
-  if (bridges === null)
+  const target = await readNetworks(node, probe);
+  if (target === null)
     return [warning('bridges_unknown', planFindingMessages.bridgesUnknown({ node }), 'nics')];
   return desired
-    .filter(({ bridge }) => !bridges.includes(bridge))
+    .filter(({ bridge }) => lacks(target, bridge))
     .map(({ key, bridge }) =>
       blocked(
         'bridge_unknown',
-        planFindingMessages.bridgeMissing({ key, node, bridge, available: bridges.join(', ') }),
+        planFindingMessages.bridgeMissing({ key, node, bridge, available: target.bridges.join(', ') }),
         'nics',
       ),
     );
@@ -57,10 +60,10 @@ export async function inheritedBridgeFindings(
         : undefined;
     return bridge === undefined ? [] : [{ key, bridge }];
   });
-  const bridges = inherited.length === 0 ? null : await probe.bridges(node);
-  if (bridges === null) return [];
+  const target = inherited.length === 0 ? null : await readNetworks(node, probe);
+  if (target === null) return [];
   return inherited
-    .filter(({ bridge }) => !bridges.includes(bridge))
+    .filter(({ bridge }) => lacks(target, bridge))
     .map(({ key, bridge }) =>
       warning(
         'template_bridge_unknown',
@@ -68,4 +71,19 @@ export async function inheritedBridgeFindings(
         'nics',
       ),
     );
+}
+
+/** Returns `null` if the bridges cannot be read, or if the token sees none. */
+async function readNetworks(
+  node: string,
+  probe: ClusterProbe,
+): Promise<(PlacementNode & NodeBridges) | null> {
+  const found = await probe.bridges(node);
+  return found === null || found.bridges.length === 0 ? null : { name: node, ...found };
+}
+
+function lacks(target: PlacementNode, bridge: string): boolean {
+  return (
+    planProblem(planQuery(target, { kind: 'unknown', needs: { bridges: [bridge] } }))?.level === 'blocker'
+  );
 }

@@ -1,8 +1,13 @@
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { freeMemoryAfter } from '../../../ha/localResources/checkMemory.ts';
+import { Reservations } from '../../../ha/localResources/reservations.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { liveNode } from '../probe/liveNodes.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
+import { formatGib, planProblem, planQuery } from './planPlacement.ts';
 
 /** Plan checks for the state, CPUs and memory of a node. */
 
@@ -34,14 +39,15 @@ export function nodeFindings(facts: ClusterFacts, node: string, isCreation: bool
  * @param config the configuration after the change
  */
 export function processorFindings(facts: ClusterFacts, node: string, config: PveParams): PlanFinding[] {
-  const cpus = facts.nodes.find(({ name }) => name === node)?.cpus ?? null;
+  const target = liveNode(facts, node);
   const desired = Number(config.sockets ?? 1) * Number(config.cores ?? 1);
-  return cpus === null || desired <= cpus
+  const problem = planProblem(planQuery(target, { kind: 'qemu', needs: { vcpus: desired } }));
+  return problem?.level !== 'blocker'
     ? []
     : [
         warning(
           'cores_exceed_node',
-          planFindingMessages.tooManyCpus({ node, vcpus: desired, cpus }),
+          planFindingMessages.tooManyCpus({ node, vcpus: desired, cpus: target.cpuCount ?? 0 }),
           'cores',
         ),
       ];
@@ -52,16 +58,17 @@ export function processorFindings(facts: ClusterFacts, node: string, config: Pve
  * because a plan does not start guests.
  */
 export class MemoryBudget {
-  readonly #plannedBytes = new Map<string, number>();
+  readonly #reserved = new Reservations();
 
-  add(facts: ClusterFacts, node: string, memoryMib: number): PlanFinding[] {
-    const planned = (this.#plannedBytes.get(node) ?? 0) + memoryMib * 1_048_576;
-    this.#plannedBytes.set(node, planned);
-    const found = facts.nodes.find(({ name }) => name === node);
-    if (found?.memoryBytes == null || found.memoryUsedBytes === null)
+  async add(probe: ClusterProbe, node: string, memoryMib: number): Promise<PlanFinding[]> {
+    const target = liveNode(await probe.facts(), node, await probe.zfsCacheBytes(node));
+    const memoryBytes = memoryMib * 1_048_576;
+    const query = planQuery(target, { kind: 'unknown', memoryBytes, needs: {} }, this.#reserved);
+    const [problem, freeBytes] = [planProblem(query), freeMemoryAfter(query)];
+    this.#reserved.addMemory(node, memoryBytes);
+    if (freeBytes === null)
       return [warning('memory_unknown', planFindingMessages.memoryUnknown({ node }), 'memory_mib')];
-    const freeBytes = found.memoryBytes - found.memoryUsedBytes - planned;
-    if (freeBytes < 0)
+    if (problem !== undefined)
       return [
         warning(
           'memory_short',
@@ -69,7 +76,7 @@ export class MemoryBudget {
           'memory_mib',
         ),
       ];
-    return freeBytes < found.memoryBytes * 0.1
+    return freeBytes < (target.maxMemoryBytes ?? 0) * 0.1
       ? [
           warning(
             'memory_tight',
@@ -79,8 +86,4 @@ export class MemoryBudget {
         ]
       : [];
   }
-}
-
-function formatGib(bytes: number): string {
-  return (bytes / 1024 ** 3).toFixed(1);
 }

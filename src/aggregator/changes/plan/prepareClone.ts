@@ -108,7 +108,7 @@ export async function prepareClone(
     );
   const inheritedMemoryMib = parseMemoryMib(config.values.memory ?? '');
   if ((payload.memory_mib ?? payload.memory) === undefined && Number.isFinite(inheritedMemoryMib))
-    findings.push(...budgets.memory.add(facts, payload.node, inheritedMemoryMib));
+    findings.push(...(await budgets.memory.add(probe, payload.node, inheritedMemoryMib)));
   const isOtherNode = template.node !== payload.node;
   const isShared = (storage: string, node: string): boolean =>
     facts.storages.some(

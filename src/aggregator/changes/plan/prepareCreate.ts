@@ -68,7 +68,7 @@ export async function prepareCreate(
     findings.push(...(await fileFindings(probe, facts, node, payload.iso, 'iso', 'iso')));
   findings.push(...(await bridgeFindings(diff, node, probe)), ...(await snippetFindings(diff, node, probe)));
   const memory = payload.memory_mib ?? payload.memory;
-  if (memory !== undefined) findings.push(...budgets.memory.add(facts, node, memory));
+  if (memory !== undefined) findings.push(...(await budgets.memory.add(probe, node, memory)));
 
   if (payload.template_vmid !== undefined) {
     const clone = await prepareClone(diff, payload.template_vmid, probe, facts, budgets);

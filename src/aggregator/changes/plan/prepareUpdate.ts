@@ -143,7 +143,7 @@ export async function prepareUpdate(
   const isStopped = status === 'stopped';
   // A running guest's memory is already counted in the node's usage.
   const memory = changes.find(({ key }) => key === 'memory')?.after ?? null;
-  if (isStopped && memory !== null) findings.push(...budgets.memory.add(facts, node, Number(memory)));
+  if (isStopped && memory !== null) findings.push(...(await budgets.memory.add(probe, node, Number(memory))));
   findings.push(
     ...driveFindings(resolved, { ...state.next, ...params }),
     ...(kind === 'qemu' && params.cores !== undefined

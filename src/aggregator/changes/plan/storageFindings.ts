@@ -1,22 +1,21 @@
 import { maxDiskGib } from '../../../contract/intent/guestPayload.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { isThin, storageOf } from '../../../ha/localResources/checkStorages.ts';
+import { Reservations } from '../../../ha/localResources/reservations.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { liveNode } from '../probe/liveNodes.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
+import { formatGib, planProblem, planQuery } from './planPlacement.ts';
 
 /** Plan checks for storage availability, free space and files. */
 
-/** Storage types with thin provisioning. */
-const thinTypes: ReadonlySet<string> = new Set([
-  ...['lvmthin', 'rbd', 'dir', 'nfs', 'cifs', 'btrfs', 'cephfs', 'glusterfs'],
-]);
-
 /** Tracks the space that a plan's new volumes need, to detect volumes that fit individually but not together. */
 export class StorageBudget {
-  readonly #plannedBytes = new Map<string, number>();
+  readonly #reserved = new Reservations();
 
   /** Checks that a node has the storage, with the content type and enough space, and reserves that space. */
   add(
@@ -27,69 +26,49 @@ export class StorageBudget {
     sizeGib: number | null,
     field: string,
   ): PlanFinding[] {
-    const found = facts.storages.find(
-      (candidate) => candidate.storage === storage && candidate.node === node,
-    );
+    const target = liveNode(facts, node);
+    const found = storageOf(target, storage);
+    const isTooLarge = sizeGib !== null && sizeGib > maxDiskGib;
+    const sizeBytes = isTooLarge ? 0 : (sizeGib ?? 0) * 1024 ** 3;
+    const volume = { name: storage, shared: found?.shared ?? null, use: 'disk', sizeBytes } as const;
+    const kind = content === 'images' ? 'qemu' : 'lxc';
+    const query = planQuery(target, { kind, needs: { storages: [volume] } }, this.#reserved);
+    const problem = planProblem(query);
     if (found === undefined)
       return [blocked('storage_unknown', planFindingMessages.storageUnknown({ node, storage }), field)];
-    if (!found.available)
+    if (found.available !== true)
       return [
         blocked('storage_unavailable', planFindingMessages.storageUnavailable({ storage, node }), field),
       ];
-    if (found.content.length > 0 && !found.content.includes(content))
+    if (problem?.topic === 'storageContent') {
+      const describe =
+        kind === 'qemu'
+          ? planFindingMessages.storageNotForVmDisks
+          : planFindingMessages.storageNotForContainers;
       return [
-        blocked(
-          'storage_content',
-          (content === 'images'
-            ? planFindingMessages.storageNotForVmDisks
-            : planFindingMessages.storageNotForContainers)({ storage, content: found.content.join(', ') }),
+        blocked('storage_content', describe({ storage, content: found.content?.join(', ') ?? '' }), field),
+      ];
+    }
+    if (isTooLarge)
+      return [blocked('disk_too_large', planFindingMessages.diskTooLarge({ size: sizeGib }), field)];
+    if (problem === undefined) {
+      // A new thin volume occupies no space yet.
+      if (!isThin(found, query)) this.#reserved.addSpace(node, found, sizeBytes);
+      return [];
+    }
+    if (problem.level === 'unknown')
+      return [warning('storage_room_unknown', planFindingMessages.freeSpaceUnknown({ storage }), field)];
+    const space = { storage, node, free: formatGib(found.freeBytes ?? 0) };
+    if (problem.level === 'warning')
+      return [
+        warning(
+          'storage_overcommitted',
+          planFindingMessages.overcommitted({ ...space, size: sizeGib ?? 0 }),
           field,
         ),
       ];
-    if (sizeGib === null) return [];
-    if (sizeGib > maxDiskGib)
-      return [blocked('disk_too_large', planFindingMessages.diskTooLarge({ size: sizeGib }), field)];
-    // A shared storage has one pool of space for all nodes.
-    const key = found.shared ? storage : `${node}/${storage}`;
-    if (found.freeBytes === null)
-      return [warning('storage_room_unknown', planFindingMessages.freeSpaceUnknown({ storage }), field)];
-    const sizeBytes = sizeGib * 1024 ** 3;
-    const isFull = found.freeBytes < 1024 ** 3;
-    // ZFS reserves space for VM disks unless it is configured as sparse, and never for container volumes.
-    const isThin =
-      thinTypes.has(found.type ?? '') || found.sparse || (found.type === 'zfspool' && content === 'rootdir');
-    if (isThin && !isFull)
-      return sizeBytes > found.freeBytes
-        ? [
-            warning(
-              'storage_overcommitted',
-              planFindingMessages.overcommitted({
-                size: sizeGib,
-                free: (found.freeBytes / 1024 ** 3).toFixed(1),
-                storage,
-                node,
-              }),
-              field,
-            ),
-          ]
-        : [];
-    const planned = (this.#plannedBytes.get(key) ?? 0) + sizeBytes;
-    // A volume that does not fit is not created, so it does not reduce the space for later ones.
-    if (planned <= found.freeBytes) this.#plannedBytes.set(key, planned);
-    return planned > found.freeBytes
-      ? [
-          blocked(
-            'storage_full',
-            planFindingMessages.storageFull({
-              storage,
-              node,
-              free: (found.freeBytes / 1024 ** 3).toFixed(1),
-              needed: (planned / 1024 ** 3).toFixed(1),
-            }),
-            field,
-          ),
-        ]
-      : [];
+    const needed = formatGib(this.#reserved.space(node, found) + sizeBytes);
+    return [blocked('storage_full', planFindingMessages.storageFull({ ...space, needed }), field)];
   }
 }
 

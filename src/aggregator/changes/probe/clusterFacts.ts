@@ -39,6 +39,7 @@ export interface GuestFacts {
   readonly lock: string | null;
   /** Configured memory. */
   readonly memoryBytes: number | null;
+  readonly memoryUsedBytes: number | null;
   /** Number of vCPUs. */
   readonly cpus: number | null;
 }
@@ -154,6 +155,7 @@ export function toClusterFacts(raw: RawFacts): ClusterFacts {
           template: row.template === true,
           lock: row.lock,
           memoryBytes: row.maxmem,
+          memoryUsedBytes: row.mem,
           cpus: row.maxcpu,
         },
       ]),

@@ -1,10 +1,20 @@
 import * as z from 'zod';
 import { compareNatural } from '../../../base/text.ts';
+import type { NodeCpu } from '../../../contract/model/nodeCapabilities.ts';
+import type { Replica } from '../../../contract/model/replication.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { readReplications } from '../../../pve/clusterRecords.ts';
+import { readZfsCache, zfsCachePath } from '../../../pve/nodeDisks.ts';
 import { type PvePermissions, parsePermissions } from '../../../pve/permissions.ts';
 import { isMigratedToRules, isNotImplemented } from '../../../pve/pveClient.ts';
 import { parsePveRows, pveNumber, pveText } from '../../../pve/values.ts';
+import {
+  type NodeBridges,
+  readBridges,
+  readCpu,
+  readReplicaStates,
+  readStorageActive,
+} from '../../placement/nodeReads.ts';
 import { type ClusterApi, guestPath } from '../intentCluster.ts';
 import { bridgeMtu } from './bridgeMtu.ts';
 import { type ClusterFacts, isZfsStorage, toClusterFacts } from './clusterFacts.ts';
@@ -31,7 +41,6 @@ export interface StorageFile {
 const contentRow = z.object({ volid: z.string().min(1), size: pveNumber });
 const packageRow = z.object({ Package: pveText, OldVersion: pveText });
 const versionResponse = z.object({ version: pveText });
-const bridgeRow = z.object({ iface: z.string().min(1) });
 const configSchema = z.record(z.string(), z.unknown());
 
 /**
@@ -150,18 +159,49 @@ export class ClusterProbe {
   }
 
   /** Returns the bridges that guests can use on a node; `null` when they cannot be read. */
-  bridges(node: string): Promise<readonly string[] | null> {
-    const path = `/nodes/${encodeURIComponent(node)}/network?type=any_bridge`;
-    return this.#memoize(path, async () => {
-      try {
-        const data = await this.#api.get(path);
-        const { rows } = parsePveRows(bridgeRow, Array.isArray(data) ? data : []);
-        return rows.length === 0 ? null : rows.map(({ iface }) => iface);
-      } catch (error) {
-        if (error instanceof HttpFailure) return null;
+  bridges(node: string): Promise<NodeBridges | null> {
+    return this.#memoize(`bridges ${node}`, () => readBridges((path) => this.#get(path), node));
+  }
+
+  /** Returns the CPU of a node; `null` when it cannot be read. */
+  cpu(node: string): Promise<NodeCpu | null> {
+    return this.#memoize(`cpu ${node}`, () => readCpu((path) => this.#get(path), node));
+  }
+
+  /** Returns whether a storage is active on a node; `null` when that cannot be read. */
+  isStorageActive(node: string, storage: string): Promise<boolean | null> {
+    return this.#memoize(`active ${node} ${storage}`, () =>
+      readStorageActive((path) => this.#get(path), node, storage),
+    );
+  }
+
+  /** Returns the size of a node's ZFS cache; `null` when it is not reported. */
+  zfsCacheBytes(node: string): Promise<number | null> {
+    const path = zfsCachePath(node);
+    return this.#memoize(path, async () => readZfsCache(await this.#getOptional(path))?.bytes ?? null);
+  }
+
+  /** Returns the replicas of a guest on a node; `null` when they cannot be read. */
+  async replicas(node: string, vmid: number): Promise<Replica[] | null> {
+    const states = await this.#memoize(`replicas ${node}`, () =>
+      readReplicaStates((path) => this.#get(path), node),
+    );
+    return states === null ? null : (states.get(vmid) ?? []);
+  }
+
+  /**
+   * Reads a guest's unparsed configuration. Rejects with `HttpFailure`, and a later call then tries again.
+   *
+   * @param isCurrent whether to leave out pending changes.
+   */
+  rawGuestConfig(node: string, kind: 'qemu' | 'lxc', vmid: number, isCurrent: boolean): Promise<unknown> {
+    const path = `${guestPath(node, kind, vmid)}/config${isCurrent ? '?current=1' : ''}`;
+    return this.#memoize(path, () =>
+      this.#get(path).catch((error: unknown) => {
+        this.#cache.delete(path);
         throw error;
-      }
-    });
+      }),
+    );
   }
 
   /** Returns the MTU of a bridge on a node; `null` when it is not reported. */

@@ -139,9 +139,17 @@ export async function drainNode(views: ChangeViews, argument: unknown): Promise<
   );
   if (choice === terminal) openMaintenanceTerminal(views.services.model, chosen.clusterId, node, true);
   if (choice !== drain) return;
-  const vmidsToShutDown = undecided.length === 0 ? [] : await pickGuestsToShutDown(node, undecided);
+  const movable = undecided.filter((step) => step.possible_target !== undefined);
+  const vmidsToMigrate = await pickGuests(node, movable, operationCommandMessages.selectGuestsToMigrate());
+  if (vmidsToMigrate === undefined) return;
+  const remaining = undecided.filter(({ vmid }) => !vmidsToMigrate.includes(vmid));
+  const vmidsToShutDown = await pickGuests(
+    node,
+    remaining,
+    operationCommandMessages.selectGuestsToShutDown(),
+  );
   if (vmidsToShutDown === undefined) return;
-  const steps = drainSteps(plan, vmidsToShutDown);
+  const steps = drainSteps(plan, vmidsToShutDown, vmidsToMigrate);
   if (steps.length === 0) return;
   const isConfirmed = await requestConfirmation({
     kind: 'typed',
@@ -204,11 +212,13 @@ async function offerRetry(
   }
 }
 
-/** Prompts for the guests to shut down among those without a known target. Returns `undefined` if the user cancels. */
-async function pickGuestsToShutDown(
+/** Prompts for some of the undecided guests, if there are any. Returns `undefined` if the user cancels. */
+async function pickGuests(
   node: string,
   undecided: readonly DrainStep[],
+  placeHolder: string,
 ): Promise<number[] | undefined> {
+  if (undecided.length === 0) return [];
   const chosen = await showMultiQuickPick(
     undecided.map((step) => ({
       label: changeLabel(step),
@@ -217,7 +227,7 @@ async function pickGuestsToShutDown(
     })),
     {
       title: operationCommandMessages.drainTitle({ node }),
-      placeHolder: operationCommandMessages.selectGuestsToShutDown(),
+      placeHolder,
     },
   );
   return chosen?.map(({ vmid }) => vmid);

@@ -34,6 +34,7 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   drainTitle: 'Drain {node}',
   drainButton: 'Drain…',
   draining: 'Draining',
+  selectGuestsToMigrate: 'Select the guests to migrate despite the risk',
   selectGuestsToShutDown:
     'These guests have no known target node. Select the ones to shut down. The others will keep running.',
   drainIncomplete: 'The drain of {node} is incomplete.',

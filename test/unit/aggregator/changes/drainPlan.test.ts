@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { planDrain } from '../../../../src/aggregator/changes/operations/drainPlan.ts';
-import { migrationCheckMessages } from '../../../../src/aggregator/changes/operations/migrationCheckMessages.ts';
+import { localResourceMessages } from '../../../../src/ha/localResources/localResourceMessages.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -23,15 +23,15 @@ describe('a drain plan', () => {
   it('reads the cluster once, and only the migration targets per guest', async () => {
     const cluster = three();
     cluster.set('/nodes/pve1/qemu/107/migrate', { local_disks: [], local_resources: ['usb0'] });
-    const plan = await planDrain(cluster.api, 'pve1', new FakeClock());
+    const plan = await planDrain(cluster.api, 'pve1', new FakeClock(), null);
     assert.deepEqual(operations(plan), [
-      [105, 'maintenance', null],
       [106, 'migrate', 'pve2'],
       [107, 'shutdown', null],
+      [105, 'undecided', null],
     ]);
     assert.match(
-      plan?.steps.at(-1)?.reason ?? '',
-      messagePattern(migrationCheckMessages.hostDevices, { devices: 'usb0' }),
+      plan?.steps[1]?.reason ?? '',
+      messagePattern(localResourceMessages.passthroughBlocksMigration, { device: 'usb0' }),
     );
     const requested = cluster.readPaths.filter((path) => !path.endsWith('/migrate'));
     assert.deepEqual(requested, [...new Set(requested)]);
@@ -41,9 +41,10 @@ describe('a drain plan', () => {
   it('avoids a node that lacks the bridge of a guest that HA would also migrate', async () => {
     const cluster = three();
     cluster.set('/nodes/pve1/qemu/106/migrate', { ...free, 'dependent-ha-resources': ['vm:107'] });
-    cluster.set('/nodes/pve1/qemu/107/config', { net0: 'virtio,bridge=vmbr1' });
+    cluster.set('/nodes/pve1/qemu/107/config', { digest: 'd', net0: 'virtio,bridge=vmbr1' });
     const target = async () =>
-      (await planDrain(cluster.api, 'pve1', new FakeClock()))?.steps.find(({ vmid }) => vmid === 106)?.target;
+      (await planDrain(cluster.api, 'pve1', new FakeClock(), null))?.steps.find(({ vmid }) => vmid === 106)
+        ?.target;
     assert.equal(await target(), 'pve2');
     cluster.set('/nodes/pve2/network?type=any_bridge', [{ iface: 'vmbr0' }]);
     assert.equal(await target(), null);
@@ -56,24 +57,13 @@ describe('a drain plan', () => {
       { type: 'cluster', name: 'lab', quorate: 1, nodes: 4 },
       ...nodes.map((name) => ({ type: 'node', name, online: Number(name !== 'pve3') })),
     ]);
-    const lacking = { unavailable_storages: ['fast'] };
-    cluster.set('/nodes/pve1/qemu/107/migrate', {
-      ...free,
-      not_allowed_nodes: { pve2: lacking, pve4: lacking },
-    });
-    const plan = await planDrain(cluster.api, 'pve1', new FakeClock());
+    cluster.set('/nodes/pve1/qemu/107/migrate', { ...free, local_resources: ['usb0'] });
+    const plan = await planDrain(cluster.api, 'pve1', new FakeClock(), null);
     assert.equal(
-      plan?.steps.at(-1)?.reason,
+      plan?.steps.find(({ vmid }) => vmid === 107)?.reason,
       [
-        migrationCheckMessages.targetsBlocked({
-          node: 'pve2',
-          blocker: migrationCheckMessages.targetLacksStorage({ names: 'fast' }),
-          others: 'pve4',
-        }),
-        migrationCheckMessages.targetBlocked({
-          node: 'pve3',
-          blocker: migrationCheckMessages.targetOffline(),
-        }),
+        localResourceMessages.passthroughBlocksMigration({ device: 'usb0' }),
+        localResourceMessages.nodeOffline({ node: 'pve3' }),
       ].join(' '),
     );
   });
@@ -84,7 +74,7 @@ describe('a drain plan', () => {
     const path = '/nodes/pve1/qemu/107/migrate';
     cluster.set(path, unresponsive);
     const requested = () => cluster.readPaths.filter((item) => item === path).length;
-    const once = planDrain(cluster.api, 'pve1', clock);
+    const once = planDrain(cluster.api, 'pve1', clock, null);
     await settle();
     assert.equal(requested(), 1);
     cluster.set(path, free);
@@ -93,16 +83,19 @@ describe('a drain plan', () => {
 
     cluster.set(path, unresponsive);
     const before = requested();
-    const never = planDrain(cluster.api, 'pve1', clock);
+    const never = planDrain(cluster.api, 'pve1', clock, null);
     await clock.advance(60_000);
     const plan = await never;
-    assert.deepEqual(operations(plan)?.at(-1), [107, 'undecided', null]);
-    assert.match(plan?.steps.at(-1)?.reason ?? '', /no answer/);
+    assert.deepEqual(
+      operations(plan)?.find(([vmid]) => vmid === 107),
+      [107, 'undecided', null],
+    );
+    assert.match(plan?.steps.find(({ vmid }) => vmid === 107)?.reason ?? '', /no answer/);
     assert.equal(requested() - before, 3);
   });
 
   it('is rejected for an offline node', async () => {
-    await assert.rejects(planDrain(new FakeCluster().api, 'pve3', new FakeClock()), {
+    await assert.rejects(planDrain(new FakeCluster().api, 'pve3', new FakeClock(), null), {
       reason: 'node_offline',
       status: 409,
     });

@@ -53,13 +53,16 @@ class Fixture {
       random: () => 0.5,
       throttle,
     });
-    this.tracker = new LocalResourceTracker(this.#cache, () => {
-      this.changes += 1;
+    this.tracker = new LocalResourceTracker(this.#cache, {
+      guestsChanged: () => {
+        this.changes += 1;
+      },
+      recordsChanged: () => undefined,
     });
   }
 
   enable(): void {
-    this.tracker.pollReplication(true);
+    this.tracker.setEnabled(true);
     this.#cache.setEnabled(true);
   }
 
@@ -70,6 +73,8 @@ class Fixture {
 
   async #get(path: string): Promise<unknown> {
     this.calls.push(path);
+    // The nodes' capabilities have their own limits and tests.
+    if (!/\/(?:config|replication)$/.test(path)) return null;
     this.running += 1;
     this.maxRunning = Math.max(this.maxRunning, this.running);
     try {
@@ -142,7 +147,38 @@ describe('local resource tracking', () => {
     assert.deepEqual(fixture.known, [104]);
   });
 
-  it('limits concurrency and request rate', async () => {
+  it('reads running HA guests first and without pauses, and reports its progress', async () => {
+    const answers: ((config: object) => void)[] = [];
+    fixture.answer = (path) =>
+      path.endsWith('/config') ? new Promise((resolve) => answers.push(resolve)) : [];
+    fixture.enable();
+    fixture.tracker.update(snapshot([buildGuest(100, { status: 'stopped' }), ...many]));
+    assert.deepEqual([fixture.configs.length, fixture.tracker.progress], [2, { loaded: 0, total: 21 }]);
+    answers.shift()?.({ digest: '' });
+    await settle();
+    assert.deepEqual([fixture.configs.length, fixture.tracker.progress], [3, { loaded: 1, total: 21 }]);
+    while (answers.length > 0) {
+      answers.shift()?.({ digest: '' });
+      await settle();
+    }
+    assert.deepEqual(
+      [fixture.configs.at(-1), fixture.tracker.progress],
+      ['/nodes/pve1/qemu/100/config', undefined],
+    );
+  });
+
+  it('reads a requested guest again once its configuration is 30s old', async () => {
+    fixture.tracker.update(snapshot(many));
+    await fixture.tracker.ensure([101], 1_500);
+    await fixture.readIn(31_000);
+    await fixture.tracker.ensure([101], 1_500);
+    assert.deepEqual(fixture.configs, ['/nodes/pve1/qemu/101/config']);
+  });
+
+  it('limits concurrency and request rate after the first read', async () => {
+    fixture.enable();
+    fixture.tracker.update(snapshot(many));
+    await fixture.readIn(minute);
     let release: () => void = () => undefined;
     const held = new Promise<void>((resolve) => {
       release = resolve;
@@ -151,8 +187,7 @@ describe('local resource tracking', () => {
       await held;
       return { digest: '' };
     };
-    fixture.enable();
-    fixture.tracker.update(snapshot(many));
+    fixture.tracker.invalidate(many.map(({ vmid }) => vmid));
     await fixture.clock.advance(minute);
     assert.equal(fixture.configs.length, 4);
     release();
@@ -434,7 +469,7 @@ describe('replication polling', () => {
     await fixture.clock.advance(1_500);
     await requested;
     assert.equal(fixture.tracker.known.replicas?.size, 12);
-    assert.equal(fixture.calls.filter((path) => path.startsWith('/nodes/')).length, 4);
+    assert.equal(fixture.calls.filter((path) => /^\/nodes\/.*\/replication$/.test(path)).length, 4);
     fixture.dispose();
   });
 

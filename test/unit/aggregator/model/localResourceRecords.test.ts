@@ -5,6 +5,7 @@ import {
   storagesByNode,
 } from '../../../../src/aggregator/model/localResourceRecords.ts';
 import type { Replica } from '../../../../src/contract/model/replication.ts';
+import type { ConfiguredLocalResources } from '../../../../src/pve/localResources.ts';
 import { buildReplica } from '../../../support/fleetBuilders.ts';
 
 const row = (node: string, storage: string, shared: boolean | null, status: string | null = 'available') => ({
@@ -58,7 +59,7 @@ describe('node storages', () => {
 });
 
 describe("a guest's local resources", () => {
-  const localResources = {
+  const localResources: ConfiguredLocalResources = {
     storages: [
       { name: 'lun', use: 'disk', markedShared: true },
       { name: 'local-lvm', use: 'disk', markedShared: false },
@@ -68,7 +69,7 @@ describe("a guest's local resources", () => {
     hostPaths: ['/srv'],
     isLinkedClone: true,
     hasSnapshot: false,
-  } as const;
+  };
   const readings = new Map([[101, { value: localResources, readAtMs: 5 }]]);
   const shared = new Map([
     ['lun', false],

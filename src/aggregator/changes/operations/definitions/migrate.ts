@@ -1,12 +1,16 @@
 import { formatBytes } from '../../../../base/format.ts';
 import { migrate as declared } from '../../../../contract/operate/guest/migrate.ts';
 import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
+import { freeMemoryAfter } from '../../../../ha/localResources/checkMemory.ts';
+import { summarize, toVerdict } from '../../../../ha/localResources/checkPlacement.ts';
 import { applicabilityBlocker, guestOperation, lockRecoveryHint } from '../guestOperation.ts';
 import { haProgress, isHaInTransition, readHaState } from '../haProgress.ts';
+import { readMigrationCheck } from '../migrationCheck.ts';
 import { migrationCheckMessages } from '../migrationCheckMessages.ts';
-import { assessMigration } from '../migrationTargets.ts';
+import { assessMigration, blockersOf, findingsOf, guestBlocker } from '../migrationTargets.ts';
 import { findMoveFailure, isLeftStopped, moveRecoveryHint } from '../moveResult.ts';
 import { operationStepMessages } from '../operationStepMessages.ts';
+import { isDoubt, rankTargets } from '../targetRanking.ts';
 
 /** The migrate operation, with its live checks and its list of target nodes. */
 export const migrate = guestOperation(declared, {
@@ -39,50 +43,56 @@ export const migrate = guestOperation(declared, {
       return { code: 'ha_busy', message: migrationCheckMessages.haAlreadyMoving({ vmid }) };
     const inapplicable = applicabilityBlocker(declared, guest);
     if (inapplicable !== null) return inapplicable;
-    const { blocker, targets } = await assessMigration(api, guest, { target });
+    const assessment = await assessMigration(api, guest, { target });
+    const blocker = guestBlocker(vmid, assessment);
     if (blocker !== null) return blocker;
-    const candidate = targets.find(({ node }) => node === target);
-    if (candidate?.blocker === null) return null;
-    return {
-      code: 'target_not_allowed',
-      message:
-        candidate === undefined
-          ? operationStepMessages.noSuchNode({ node: target })
-          : migrationCheckMessages.targetBlocked({ node: target, blocker: candidate.blocker }),
-    };
+    const [candidate] = assessment.targets;
+    if (candidate === undefined)
+      return { code: 'target_not_allowed', message: operationStepMessages.noSuchNode({ node: target }) };
+    const { can, why: reason } = toVerdict(findingsOf(candidate));
+    return can === false
+      ? {
+          code: 'target_not_allowed',
+          message: migrationCheckMessages.targetBlocked({ vmid, node: target, reason }),
+        }
+      : null;
   },
 
-  extraParams: async (guest, { target }, { api }) =>
-    guest.kind === 'qemu' &&
-    guest.status !== 'stopped' &&
-    (await assessMigration(api, guest, { target })).hasLocalDisks
-      ? { 'with-local-disks': 1 }
-      : {},
+  async extraParams(guest, _options, { api }) {
+    if (guest.kind !== 'qemu' || guest.status === 'stopped') return {};
+    const check = await readMigrationCheck(api, guest);
+    return 'hasLocalDisks' in check && check.hasLocalDisks ? { 'with-local-disks': 1 } : {};
+  },
 
   choices: {
     async target(guest, { api }) {
-      const { blocker, targets, hasLocalDisks } = await assessMigration(api, guest);
-      const details = [
-        ...(guest.kind === 'qemu' && guest.status !== 'stopped'
-          ? [migrationCheckMessages.liveMigration()]
-          : []),
-        ...(hasLocalDisks ? [migrationCheckMessages.copiesDisks()] : []),
-      ];
+      const assessment = await assessMigration(api, guest);
+      const isLive = guest.kind === 'qemu' && guest.status !== 'stopped';
+      const targets = assessment.targets.map((target) => ({
+        node: target.query.target.name,
+        findings: findingsOf(target),
+        freeMemoryBytes: freeMemoryAfter(target.query),
+      }));
       return {
-        obstacle: blocker?.message ?? null,
-        // Sort by free memory, with blocked nodes last.
-        choices: [...targets]
-          .sort(
-            (a, b) =>
-              Number(a.blocker !== null) - Number(b.blocker !== null) ||
-              (b.memoryFreeAfterBytes ?? -1) - (a.memoryFreeAfterBytes ?? -1),
-          )
-          .map(({ node, blocker: targetBlocker, memoryFreeAfterBytes: free, warning }) => ({
+        obstacle: guestBlocker(guest.vmid, assessment)?.message ?? null,
+        choices: rankTargets(targets).map(({ node, findings, freeMemoryBytes }) => {
+          const doubts = findings.filter(isDoubt);
+          const hasReplica = findings.some(({ level, topic }) => level === 'note' && topic === 'replica');
+          const copy = hasReplica
+            ? migrationCheckMessages.copiesChanges()
+            : migrationCheckMessages.copiesDisks();
+          return {
             value: node,
-            detail: [formatFreeMemory(free), ...details, ...(warning === null ? [] : [warning])].join(' · '),
-            is_doubtful: (free !== null && free < 0) || warning !== null,
-            obstacle: targetBlocker,
-          })),
+            detail: [
+              formatFreeMemory(freeMemoryBytes),
+              ...(isLive ? [migrationCheckMessages.liveMigration()] : []),
+              ...(assessment.hasLocalDisks ? [copy] : []),
+              ...doubts.flatMap(({ topic, text }) => (topic === 'memory' ? [] : [text])),
+            ].join(' · '),
+            is_doubtful: doubts.length > 0,
+            obstacle: summarize(blockersOf(findings)) || null,
+          };
+        }),
       };
     },
   },

@@ -1,0 +1,136 @@
+import { mappingId } from '../../../contract/model/nodeCapabilities.ts';
+import type { Replica } from '../../../contract/model/replication.ts';
+import { expectedMemoryBytes } from '../../../ha/localResources/checkMemory.ts';
+import { isLocalDisk } from '../../../ha/localResources/checkReplicas.ts';
+import type { GuestNeeds, PlacementNode, PlacementQuery } from '../../../ha/localResources/placementQuery.ts';
+import { parseLocalResources } from '../../../pve/localResources.ts';
+import { withSharedFlags } from '../../model/localResourceRecords.ts';
+import type { ClusterFacts, NodeFacts } from '../probe/clusterFacts.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { liveNode } from '../probe/liveNodes.ts';
+import type { GuestSubject } from './guestSubject.ts';
+import type { MigrationCheck } from './migrationCheck.ts';
+
+/** Reads the inputs of the placement check for a migration from the live cluster. */
+
+export type MigratingGuest = Pick<GuestSubject, 'node' | 'kind' | 'vmid' | 'status'>;
+
+/** Reads the configuration that a guest will run with on its target. Rejects with `HttpFailure`. */
+export function readMigratingConfig(
+  probe: ClusterProbe,
+  { node, kind, vmid, status }: MigratingGuest,
+): Promise<unknown> {
+  // Pending changes take effect on the target, except in a live migration.
+  return probe.rawGuestConfig(node, kind, vmid, kind === 'qemu' && status !== 'stopped');
+}
+
+/**
+ * Returns one placement query for each target node. Rejects with `HttpFailure`.
+ *
+ * @param check Proxmox's own check, which knows the guest's mappings without further privileges. `null` skips them.
+ */
+export async function readMigrationQueries(
+  probe: ClusterProbe,
+  guest: MigratingGuest,
+  targets: readonly string[],
+  check: MigrationCheck | null,
+): Promise<PlacementQuery[]> {
+  const facts = await probe.facts();
+  const needs = await readNeeds(probe, guest, facts, check);
+  const nodes = await Promise.all(
+    facts.nodes.map((node) =>
+      node.online !== false && (node.name === guest.node || targets.includes(node.name))
+        ? readNode(probe, facts, node, needs, node.name !== guest.node)
+        : withState(liveNode(facts, node.name), node),
+    ),
+  ).then((found) => found.map((node) => withMappings(node, guest, needs, check)));
+  const { memoryBytes = null, memoryUsedBytes = null, template = false } = facts.guests.get(guest.vmid) ?? {};
+  const isStopped = guest.status === 'stopped';
+  const shared = {
+    mode: isStopped ? 'migrateStopped' : 'migrate',
+    guest: {
+      kind: guest.kind,
+      isTemplate: template,
+      needs,
+      memoryBytes: isStopped
+        ? 0
+        : expectedMemoryBytes({ ...guest, memoryBytes: memoryUsedBytes, maxMemoryBytes: memoryBytes }),
+    },
+    source: nodes.find(({ name }) => name === guest.node) ?? null,
+    nodes,
+  } as const;
+  return nodes.filter(({ name }) => targets.includes(name)).map((target) => ({ ...shared, target }));
+}
+
+async function readNeeds(
+  probe: ClusterProbe,
+  guest: MigratingGuest,
+  facts: ClusterFacts,
+  check: MigrationCheck | null,
+): Promise<GuestNeeds | null> {
+  const configured = parseLocalResources(guest.kind, await readMigratingConfig(probe, guest));
+  if (configured === null) return null;
+  const storages = withSharedFlags(
+    configured.storages,
+    (name) => facts.storages.find(({ storage }) => storage === name)?.shared ?? null,
+  );
+  const replicas: Replica[] | null = storages.some(isLocalDisk)
+    ? await probe.replicas(guest.node, guest.vmid)
+    : [];
+  const hostDevices = configured.hostDevices.filter(({ mapping }) => check !== null || mapping === null);
+  return { ...configured, storages, hostDevices, replicas };
+}
+
+/** Sends only the requests that the guest's requirements call for. */
+async function readNode(
+  probe: ClusterProbe,
+  facts: ClusterFacts,
+  node: NodeFacts,
+  needs: GuestNeeds | null,
+  isTarget: boolean,
+): Promise<PlacementNode> {
+  const { name } = node;
+  const silent = facts.storages.filter(
+    (row) =>
+      isTarget &&
+      row.node === name &&
+      !row.available &&
+      needs?.storages?.some((used) => used.name === row.storage),
+  );
+  const [bridges, cpu, cacheBytes, inactive] = await Promise.all([
+    needs?.bridges === undefined ? null : probe.bridges(name),
+    needs?.cpuType === undefined ? null : probe.cpu(name),
+    isTarget ? probe.zfsCacheBytes(name) : null,
+    Promise.all(
+      silent.map(async ({ storage }) =>
+        (await probe.isStorageActive(name, storage)) === false ? storage : null,
+      ),
+    ),
+  ]);
+  const live = liveNode(facts, name, cacheBytes);
+  const storages = live.storages?.map((one) =>
+    inactive.includes(one.name) ? { ...one, available: false } : one,
+  );
+  return withState({ ...live, storages: storages ?? null, bridges: null, ...bridges, cpu }, node);
+}
+
+function withState(node: PlacementNode, { online, maintenance }: NodeFacts): PlacementNode {
+  return { ...node, isOnline: online, isInMaintenance: maintenance };
+}
+
+function withMappings(
+  node: PlacementNode,
+  guest: MigratingGuest,
+  needs: GuestNeeds | null,
+  check: MigrationCheck | null,
+): PlacementNode {
+  if (check === null) return node;
+  const unavailable =
+    node.name === guest.node ? [] : (check.rejections[node.name]?.['unavailable-resources'] ?? []);
+  const mappings = (needs?.hostDevices ?? []).flatMap(({ key, mapping }) =>
+    mapping === null || unavailable.includes(key)
+      ? []
+      : [{ id: mappingId(key, mapping), isLiveMigratable: !check.mappedDevices.includes(key) }],
+  );
+  return { ...node, mappings };
+}

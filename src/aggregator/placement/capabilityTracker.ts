@@ -1,0 +1,208 @@
+import type { Clock } from '../../base/clock.ts';
+import { deepEqual } from '../../base/deepEqual.ts';
+import { forEachBounded } from '../../base/forEachBounded.ts';
+import type { FleetRecords } from '../../contract/model/fleet.ts';
+import type { MappingKind, NodeCapabilities } from '../../contract/model/nodeCapabilities.ts';
+import { mayHoldDisks } from '../../contract/model/storageRisk.ts';
+import { type Get, readBridges, readCpu, readMappings, readStorageActive } from './nodeReads.ts';
+
+const intervalMs = 5 * 60_000;
+/** A CPU changes only while its node is offline, and a node that returns is read again. */
+const cpuIntervalMs = 60 * 60_000;
+/** The delay after the first failure. It doubles up to the interval. */
+const retryMs = 15_000;
+const maxConcurrency = 4;
+
+/** What is known about the nodes of a cluster. */
+export interface KnownCapabilities {
+  /** By node name. A node that was never read is absent. */
+  readonly byNode: ReadonlyMap<string, NodeCapabilities>;
+  /** The storages that a node reports as inactive, as `<node>/<storage>`. */
+  readonly inactiveStorages: ReadonlySet<string>;
+}
+
+/** The capabilities of a node that has not been read. */
+export const unknownCapabilities: NodeCapabilities = {
+  bridges: null,
+  inactiveBridges: [],
+  cpu: null,
+  mappings: null,
+};
+
+interface Read {
+  readonly key: string;
+  readonly intervalMs: number;
+  /** Resolves to whether the response was usable. */
+  readonly run: () => Promise<boolean>;
+}
+
+interface Attempt {
+  atMs: number;
+  failures: number;
+  inFlight: Promise<void> | null;
+}
+
+/** Caches the bridges, CPUs and mappings of a cluster's nodes. A failed read keeps the previous value. */
+export class CapabilityTracker {
+  readonly #get: Get;
+  readonly #clock: Clock;
+  readonly #changed: () => void;
+  readonly #byNode = new Map<string, NodeCapabilities>();
+  readonly #inactiveStorages = new Set<string>();
+  readonly #attempts = new Map<string, Attempt>();
+  readonly #mappingKinds = new Set<MappingKind>();
+  #isDisposed = false;
+
+  constructor(get: Get, clock: Clock, changed: () => void) {
+    this.#get = get;
+    this.#clock = clock;
+    this.#changed = changed;
+  }
+
+  get known(): KnownCapabilities {
+    return { byNode: this.#byNode, inactiveStorages: this.#inactiveStorages };
+  }
+
+  /** Includes a kind of mapping in later reads, because a guest uses it. */
+  requireMappings(kind: MappingKind): void {
+    this.#mappingKinds.add(kind);
+  }
+
+  /** Fills in what has not been read yet with the values from before a restart. */
+  restore(node: string, stored: NodeCapabilities): void {
+    const { bridges, inactiveBridges, cpu, mappings } = this.#byNode.get(node) ?? unknownCapabilities;
+    this.#update(node, {
+      ...stored,
+      ...(bridges === null ? {} : { bridges, inactiveBridges }),
+      cpu: cpu ?? stored.cpu,
+      mappings: mappings ?? stored.mappings,
+    });
+  }
+
+  /** Makes everything due. */
+  invalidate(): void {
+    for (const attempt of this.#attempts.values()) attempt.atMs = Number.NEGATIVE_INFINITY;
+  }
+
+  /**
+   * Reads what is due, or older than `maxAgeMs`, and waits for reads in progress. Never rejects.
+   *
+   * @param maxAgeMs given if a user is waiting.
+   */
+  async readDue(records: FleetRecords, maxAgeMs?: number): Promise<void> {
+    const reads = [
+      ...this.#nodeReads(records),
+      ...this.#mappingReads(records),
+      ...this.#storageReads(records),
+    ];
+    const keys = new Set(reads.map(({ key }) => key));
+    for (const key of this.#attempts.keys()) if (!keys.has(key)) this.#attempts.delete(key);
+    // Routine refreshes share the connection that the polling rounds keep open.
+    const isRoutine = maxAgeMs === undefined && reads.every(({ key }) => this.#attempts.has(key));
+    await forEachBounded(reads, isRoutine ? 1 : maxConcurrency, (read) => this.#readIfDue(read, maxAgeMs));
+  }
+
+  dispose(): void {
+    this.#isDisposed = true;
+  }
+
+  async #readIfDue(read: Read, maxAgeMs = read.intervalMs): Promise<void> {
+    const attempt = this.#attempts.get(read.key) ?? {
+      atMs: Number.NEGATIVE_INFINITY,
+      failures: 0,
+      inFlight: null,
+    };
+    this.#attempts.set(read.key, attempt);
+    const backoffMs = attempt.failures === 0 ? read.intervalMs : retryMs * 2 ** (attempt.failures - 1);
+    const isDue = this.#clock.monotonicMs() - attempt.atMs >= Math.min(maxAgeMs, backoffMs);
+    if (isDue && !this.#isDisposed)
+      attempt.inFlight ??= read
+        .run()
+        .catch(() => false)
+        .then((isRead) => {
+          attempt.atMs = this.#clock.monotonicMs();
+          attempt.failures = isRead ? 0 : attempt.failures + 1;
+          attempt.inFlight = null;
+        });
+    await attempt.inFlight;
+  }
+
+  #nodeReads({ nodes }: FleetRecords): Read[] {
+    return nodes
+      .filter(({ online }) => online === true)
+      .flatMap(({ name }): Read[] => [
+        {
+          key: `bridges ${name}`,
+          intervalMs,
+          run: async () => this.#update(name, await readBridges(this.#get, name)),
+        },
+        {
+          key: `cpu ${name}`,
+          intervalMs: cpuIntervalMs,
+          run: async () => {
+            const cpu = await readCpu(this.#get, name);
+            return this.#update(name, cpu && { cpu });
+          },
+        },
+      ]);
+  }
+
+  #mappingReads({ nodes }: FleetRecords): Read[] {
+    return [...this.#mappingKinds].map((kind) => ({
+      key: `mappings ${kind}`,
+      intervalMs,
+      run: async () => {
+        const byNode = await readMappings(this.#get, kind);
+        if (byNode === null) return false;
+        for (const { name } of nodes) {
+          const others =
+            this.#byNode.get(name)?.mappings?.filter(({ id }) => !id.startsWith(`${kind}/`)) ?? [];
+          const mappings = [...others, ...(byNode.get(name) ?? [])].sort((a, b) => (a.id < b.id ? -1 : 1));
+          this.#update(name, { mappings });
+        }
+        return true;
+      },
+    }));
+  }
+
+  /** Only the storages for disks that an online node reports no state for are read. */
+  #storageReads({ nodes, storages }: FleetRecords): Read[] {
+    const reporting = new Set(
+      nodes.flatMap(({ name, online, status }) => (online && status === 'online' ? [name] : [])),
+    );
+    const reads = storages.filter(mayHoldDisks).flatMap(({ name, silentNodes }) =>
+      silentNodes
+        .filter((node) => reporting.has(node))
+        .map((node): Read => {
+          const key = `${node}/${name}`;
+          const run = async (): Promise<boolean> => {
+            const isActive = await readStorageActive(this.#get, node, name);
+            this.#setInactive(key, isActive === false);
+            return isActive !== null;
+          };
+          return { key, intervalMs, run };
+        }),
+    );
+    for (const key of this.#inactiveStorages)
+      if (!reads.some((read) => read.key === key)) this.#inactiveStorages.delete(key);
+    return reads;
+  }
+
+  #setInactive(key: string, isInactive: boolean): void {
+    if (this.#inactiveStorages.has(key) === isInactive) return;
+    if (isInactive) this.#inactiveStorages.add(key);
+    else this.#inactiveStorages.delete(key);
+    this.#changed();
+  }
+
+  /** Returns whether there was a value to apply. */
+  #update(node: string, change: Partial<NodeCapabilities> | null): boolean {
+    if (change === null) return false;
+    const before = this.#byNode.get(node) ?? unknownCapabilities;
+    const after = { ...before, ...change };
+    if (deepEqual(before, after)) return true;
+    this.#byNode.set(node, after);
+    this.#changed();
+    return true;
+  }
+}

@@ -1,0 +1,15 @@
+/** The last known requirements of a guest, or capabilities of a node. */
+export interface PlacementRow {
+  /** `guest/<vmid>` or `node/<name>`. */
+  readonly subject: string;
+  readonly readAtMs: number;
+  /** A JSON value. It is `null` if the stored text is not valid JSON. */
+  readonly value: unknown;
+}
+
+/** Stores the inputs of the placement check, so that predictions are available right after a restart. */
+export interface PlacementRepository {
+  /** Deletes the rows of all clusters that were read before a time, and returns the remaining rows of one. */
+  load(cluster: string, sinceMs: number): Promise<PlacementRow[]>;
+  save(cluster: string, rows: readonly PlacementRow[], removedSubjects: readonly string[]): Promise<void>;
+}

@@ -1,0 +1,74 @@
+import * as z from 'zod';
+import { lenientText } from '../lenient.ts';
+
+/** The networks, devices and CPU that a node offers to guests. */
+
+const baseFeatures = ['cx16', 'lahf_lm', 'popcnt', 'pni', 'sse4_1', 'sse4_2', 'ssse3'];
+const level3Features = [
+  ...baseFeatures,
+  'aes',
+  'avx',
+  'avx2',
+  'bmi1',
+  'bmi2',
+  'f16c',
+  'fma',
+  'abm',
+  'movbe',
+  'xsave',
+];
+const level4Features = [...level3Features, 'avx512f', 'avx512bw', 'avx512cd', 'avx512dq', 'avx512vl'];
+
+/** The CPU flags that Proxmox's generic CPU types require of a node. */
+export const cpuTypeFeatures: ReadonlyMap<string, readonly string[]> = new Map([
+  ['x86-64-v2', baseFeatures],
+  ['x86-64-v2-AES', [...baseFeatures, 'aes']],
+  ['x86-64-v3', level3Features],
+  ['x86-64-v4', level4Features],
+]);
+
+/** The CPU flags that are kept of the hundreds that a node reports. */
+export const comparedCpuFeatures: readonly string[] = level4Features;
+
+/** The CPU of a node. */
+export const nodeCpuSchema = z.object({
+  /** `Intel`, `AMD`, or the raw name of another vendor. */
+  vendor: lenientText,
+  /** The flags that the generic CPU types depend on, separated by spaces. `null` if not reported. */
+  features: lenientText,
+});
+export type NodeCpu = z.infer<typeof nodeCpuSchema>;
+
+/** A cluster-wide resource mapping that has a device or directory on a node. */
+export const nodeMappingSchema = z.object({
+  /** `pci/<name>`, `usb/<name>` or `dir/<name>`. */
+  id: z.string(),
+  isLiveMigratable: z.boolean().catch(false),
+});
+export type NodeMapping = z.infer<typeof nodeMappingSchema>;
+
+/** The last known capabilities of a node. Each is `null` until it has been read, which happens only if a guest needs it. */
+export const nodeCapabilitiesSchema = z.object({
+  /** The active bridges and SDN vnets that the token can see. */
+  bridges: z.array(z.string()).nullable().catch(null),
+  /** The bridges that are configured but not active, for example because the change has not been applied. */
+  inactiveBridges: z.array(z.string()).catch([]),
+  cpu: nodeCpuSchema.nullable().catch(null),
+  /** The mappings that the token can see. */
+  mappings: z.array(nodeMappingSchema).nullable().catch(null),
+});
+export type NodeCapabilities = z.infer<typeof nodeCapabilitiesSchema>;
+
+/** The kinds of resource mappings. */
+export type MappingKind = 'pci' | 'usb' | 'dir';
+
+/** Returns the kind of mapping that a configuration key such as `hostpci0` refers to. */
+export function mappingKindOf(key: string): MappingKind {
+  if (key.startsWith('hostpci')) return 'pci';
+  return key.startsWith('usb') ? 'usb' : 'dir';
+}
+
+/** Returns the ID of the mapping that a device uses. */
+export function mappingId(key: string, mapping: string): string {
+  return `${mappingKindOf(key)}/${mapping}`;
+}

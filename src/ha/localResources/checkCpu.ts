@@ -1,0 +1,72 @@
+import { cpuTypeFeatures, type NodeCpu } from '../../contract/model/nodeCapabilities.ts';
+import { localResourceMessages as messages } from './localResourceMessages.ts';
+import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
+
+/** CPU types that pass the features of the node's CPU on to the VM. */
+const hostTypes: ReadonlySet<string> = new Set(['host', 'max']);
+
+/** CPU types that emulate the model of one vendor. */
+const vendorType =
+  /^(?:Broadwell|Cascadelake|ClearwaterForest|Conroe|Cooperlake|GraniteRapids|Haswell|Icelake|IvyBridge|KnightsMill|Nehalem|Penryn|SandyBridge|SapphireRapids|SierraForest|Skylake|Westmere|EPYC|Opteron)/;
+
+/** Checks the vCPU count and the CPU type of a VM. For a container, `cores` is only a limit. */
+export function checkCpu(query: PlacementQuery): PlacementFinding[] {
+  const { guest, target } = query;
+  const { vcpus, cpuType } = guest.needs ?? {};
+  const findings = cpuType == null || target.cpu === undefined ? [] : checkCpuType(cpuType, query);
+  if (vcpus == null || target.cpuCount === undefined) return findings;
+  if (target.cpuCount === null)
+    return vcpus === 1
+      ? findings
+      : [finding('unknown', 'vcpus', messages.cpuCountMissing({ node: target.name })), ...findings];
+  const params = { vcpus, cpus: target.cpuCount, node: target.name };
+  return vcpus > target.cpuCount
+    ? [finding('blocker', 'vcpus', messages.tooManyVcpus(params)), ...findings]
+    : findings;
+}
+
+function checkCpuType(type: string, { mode, source, target }: PlacementQuery): PlacementFinding[] {
+  const params = { type, node: target.name };
+  const [from, to] = [source?.cpu ?? null, target.cpu ?? null];
+  const required = cpuTypeFeatures.get(type);
+  if (required !== undefined) return checkRequiredFeatures(required, from, to, params);
+  // A VM of a host type adapts to the CPU at each start, so only a live migration is at risk.
+  if (hostTypes.has(type) ? mode !== 'migrate' : !vendorType.test(type)) return [];
+  if (from?.vendor == null || to?.vendor == null)
+    return [finding('unknown', 'cpu', messages.cpuMissing(params))];
+  const vendors = { ...params, source: from.vendor, target: to.vendor };
+  if (!hostTypes.has(type))
+    return from.vendor === to.vendor
+      ? []
+      : [finding('unknown', 'cpu', messages.cpuTypeOfOtherVendor(vendors))];
+  if (from.vendor !== to.vendor) return [finding('warning', 'cpu', messages.otherCpuVendor(vendors))];
+  const lost = lackedBy(to, from.features?.split(' ') ?? []);
+  return lost.length === 0
+    ? []
+    : [finding('warning', 'cpu', messages.olderCpu({ ...params, features: lost.join(', ') }))];
+}
+
+function checkRequiredFeatures(
+  required: readonly string[],
+  from: NodeCpu | null,
+  to: NodeCpu | null,
+  params: { readonly type: string; readonly node: string },
+): PlacementFinding[] {
+  // Every server of the last 15 years supports the second level, which is the default for new VMs.
+  if (to?.features == null)
+    return params.type.startsWith('x86-64-v2')
+      ? []
+      : [finding('unknown', 'cpu', messages.cpuMissing(params))];
+  // The guest runs on its own node, so a feature that this node does not report either cannot be required.
+  const unreported = from === null ? [] : lackedBy(from, required);
+  const lacking = lackedBy(to, required).filter((feature) => !unreported.includes(feature));
+  if (lacking.length === 0) return [];
+  const text = messages.cpuLacksFeatures({ ...params, features: lacking.join(', ') });
+  return [finding(from?.features == null ? 'unknown' : 'blocker', 'cpu', text)];
+}
+
+function lackedBy({ features }: NodeCpu, required: readonly string[]): string[] {
+  if (features === null) return [];
+  const present = ` ${features} `;
+  return required.filter((feature) => feature !== '' && !present.includes(` ${feature} `));
+}

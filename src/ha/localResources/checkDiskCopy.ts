@@ -1,0 +1,69 @@
+import type { GuestStorage } from '../../contract/model/guestLocalResources.ts';
+import { isLocalDisk, isReplicatedTo, replicaOnTarget } from './checkReplicas.ts';
+import { storageOf } from './checkStorages.ts';
+import { localResourceMessages as messages } from './localResourceMessages.ts';
+import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
+
+/** Storage types whose disks Proxmox can migrate, and the subset that can also migrate snapshots of raw volumes. */
+const migratableTypes: ReadonlySet<string> = new Set(['dir', 'btrfs', 'zfspool', 'lvm', 'lvmthin']);
+const snapshotMigratableTypes: ReadonlySet<string> = new Set(['btrfs', 'zfspool']);
+
+/**
+ * Checks whether a migration can copy the guest's local disks. Not every storage type supports it. A linked clone
+ * needs its base image, and a template is needed by its clones.
+ */
+export function checkDiskCopy(query: PlacementQuery): PlacementFinding[] {
+  const { mode, guest, target } = query;
+  if (mode === 'create' || mode === 'recover') return [];
+  const local = (guest.needs?.storages ?? []).filter(isLocalDisk);
+  if (local.length === 0) return [];
+  const params = { storages: local.map(({ name }) => name).join(', '), node: target.name };
+  const findings = local.flatMap((storage) => checkStorageType(storage, query) ?? []);
+  if (local.some(({ isLinkedClone }) => isLinkedClone ?? guest.needs?.isLinkedClone === true))
+    findings.push(finding('blocker', 'diskCopy', messages.linkedClone(params)));
+  if (guest.isTemplate === true)
+    findings.push(finding('unknown', 'diskCopy', messages.templateMayHaveClones(params)));
+  const note = local.every((storage) => isReplicatedTo(storage, query))
+    ? finding('note', 'replica', messages.copiesChanges(params))
+    : finding(
+        'note',
+        'diskCopy',
+        (guest.kind === 'lxc' ? messages.copiesWhileStopped : messages.copiesDisks)(params),
+      );
+  return [...findings, note];
+}
+
+function checkStorageType(storage: GuestStorage, query: PlacementQuery): PlacementFinding | null {
+  const { mode, guest, target } = query;
+  const { name } = storage;
+  const type = storageOf(target, name)?.type;
+  // The storage check reports a storage that the target lacks.
+  if (type === undefined) return null;
+  if (type === null) return finding('unknown', 'diskCopy', messages.storageTypeMissing({ storage: name }));
+  if (!migratableTypes.has(type))
+    return finding('blocker', 'diskCopy', messages.storageCannotMigrate({ storage: name, type }));
+  if (guest.needs?.hasSnapshot !== true) return null;
+  const isVm = guest.kind !== 'lxc';
+  // If the guest also has shared disks, the snapshot may be older than its local ones.
+  const level = guest.needs.storages?.some(({ shared, use }) => shared !== false && use === 'disk')
+    ? 'unknown'
+    : 'blocker';
+  // A running VM can take its snapshots along only through a replication job.
+  if (isVm && mode === 'migrate') {
+    const params = { storages: name, node: target.name };
+    const isReplicable = snapshotMigratableTypes.has(type) && storage.skipsReplication !== true;
+    if (isReplicable && guest.needs.replicas == null)
+      return finding(
+        'unknown',
+        'diskCopy',
+        messages.replicationUnknown({ storage: name, node: target.name }),
+      );
+    return isReplicable && replicaOnTarget(query) !== undefined
+      ? null
+      : finding(level, 'diskCopy', messages.snapshotNotReplicated(params));
+  }
+  // A VM's snapshots in a directory are inside its qcow2 files.
+  return snapshotMigratableTypes.has(type) || (isVm && type === 'dir')
+    ? null
+    : finding(level, 'diskCopy', messages.snapshotCannotMigrate({ storage: name, type }));
+}

@@ -1,0 +1,24 @@
+import { localResourceMessages as messages } from './localResourceMessages.ts';
+import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
+
+/** Checks that HA would accept a target that the user chooses, and would leave the guest there. */
+export function checkHaRules({ ha, source, target, nodes }: PlacementQuery): PlacementFinding[] {
+  if (ha == null) return [];
+  const { label: rule, priorities, hasFailback, apart } = ha;
+  const node = target.name;
+  const sids = [...apart].flatMap(([sid, partnerNode]) => (partnerNode === node ? [sid] : []));
+  if (sids.length > 0)
+    return [finding('blocker', 'haRule', messages.keptApart({ node, sids: sids.join(', ') }))];
+  if (priorities === null) return [];
+  const priority = priorities.get(node);
+  if (priority === undefined) return [finding('blocker', 'haRule', messages.nodeNotAllowed({ node, rule }))];
+  if (!hasFailback || source === null) return [];
+  // A guest returns to its own node, unless that node is in maintenance.
+  const better = (source.isInMaintenance === true ? nodes : [source]).find(
+    ({ name, isOnline, isInMaintenance }) =>
+      isOnline !== false && isInMaintenance !== true && (priorities.get(name) ?? priority) > priority,
+  );
+  return better === undefined
+    ? []
+    : [finding('blocker', 'haFailback', messages.lowerPriority({ node, preferred: better.name, rule }))];
+}

@@ -1,0 +1,47 @@
+import { formatBytes } from '../../base/format.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import { localResourceMessages as messages } from './localResourceMessages.ts';
+import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
+
+/**
+ * Returns the memory that a guest will occupy on another node, or `null` if it was not reported. A VM can claim all
+ * of its memory. A container's memory is only a limit, so its current usage counts where it is known.
+ */
+export function expectedMemoryBytes({
+  kind,
+  status,
+  memoryBytes,
+  maxMemoryBytes,
+}: Pick<Guest, 'kind' | 'status' | 'memoryBytes' | 'maxMemoryBytes'>): number | null {
+  return kind === 'lxc' && status === 'running' ? (memoryBytes ?? maxMemoryBytes) : maxMemoryBytes;
+}
+
+/** Returns the target's free memory once it runs the guest. It is negative if the guest does not fit. */
+export function freeMemoryAfter({ guest, target, reserved }: PlacementQuery): number | null {
+  if (target.freeMemoryBytes == null || guest.memoryBytes === null) return null;
+  return target.freeMemoryBytes - (reserved?.memory(target.name) ?? 0) - (guest.memoryBytes ?? 0);
+}
+
+/**
+ * Checks that the guest fits into the target's memory. The result is never a blocker, because ballooning, page sharing
+ * and swap space can cover the difference.
+ */
+export function checkMemory(query: PlacementQuery): PlacementFinding[] {
+  const { mode, guest, target } = query;
+  const { name: node, maxMemoryBytes } = target;
+  if (guest.memoryBytes === undefined || mode === 'migrateStopped') return [];
+  const freeBytes = freeMemoryAfter(query);
+  if (guest.memoryBytes === null) return [];
+  if (
+    mode !== 'create' &&
+    guest.kind !== 'lxc' &&
+    maxMemoryBytes != null &&
+    guest.memoryBytes > maxMemoryBytes
+  ) {
+    const sizes = { memory: formatBytes(guest.memoryBytes), available: formatBytes(maxMemoryBytes) };
+    return [finding('unknown', 'memory', messages.exceedsNodeMemory({ ...sizes, node }))];
+  }
+  return freeBytes === null || freeBytes >= 0
+    ? []
+    : [finding('warning', 'memory', messages.memoryShort({ node, size: formatBytes(-freeBytes) }))];
+}

@@ -1,0 +1,75 @@
+import { joinSentences } from '../../base/text.ts';
+import { checkCpu } from './checkCpu.ts';
+import { checkDevices } from './checkDevices.ts';
+import { checkDiskCopy } from './checkDiskCopy.ts';
+import { checkHaRules } from './checkHaRules.ts';
+import { checkMemory } from './checkMemory.ts';
+import { checkNetworks } from './checkNetworks.ts';
+import { checkReplicas } from './checkReplicas.ts';
+import { checkStorages } from './checkStorages.ts';
+import { localResourceMessages as messages } from './localResourceMessages.ts';
+import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
+
+const checks: readonly ((query: PlacementQuery) => PlacementFinding[])[] = [
+  checkReplicas,
+  checkStorages,
+  checkDevices,
+  checkDiskCopy,
+  checkNetworks,
+  checkCpu,
+  checkHaRules,
+  checkMemory,
+];
+
+/**
+ * Checks whether a guest can run on, or move to, a node. What If, maintenance readiness, migrations, drains and plans
+ * all ask this function, and differ only in where their data comes from. No findings means yes.
+ */
+export function checkPlacement(query: PlacementQuery): PlacementFinding[] {
+  const { guest, target } = query;
+  if (target.isOnline === false)
+    return [finding('blocker', 'nodeState', messages.nodeOffline({ node: target.name }))];
+  const findings: PlacementFinding[] = [];
+  if (target.isInMaintenance === true)
+    findings.push(finding('blocker', 'nodeState', messages.nodeInMaintenance({ node: target.name })));
+  if (guest.needs === null) findings.push(finding('unknown', 'config', messages.configNotLoaded()));
+  for (const check of checks) findings.push(...check(query));
+  return findings;
+}
+
+/** Whether a guest can start on or migrate to a node. `can` is `null` if that is unknown. */
+export interface PlacementVerdict {
+  readonly can: boolean | null;
+  /** The blockers or the missing information, as sentences. Empty if `can` is true. */
+  readonly why: string;
+  /** Risks that do not stop Proxmox from trying. */
+  readonly warnings: readonly PlacementFinding[];
+  readonly notes: readonly string[];
+}
+
+/** Reduces findings to a verdict. Blockers take precedence over missing information. */
+export function toVerdict(findings: readonly PlacementFinding[]): PlacementVerdict {
+  const at = (level: PlacementFinding['level']): PlacementFinding[] =>
+    findings.filter((candidate) => candidate.level === level);
+  const blockers = at('blocker');
+  if (blockers.length > 0) return { can: false, why: summarize(blockers), warnings: [], notes: [] };
+  const unknown = at('unknown');
+  return {
+    can: unknown.length === 0 ? true : null,
+    why: summarize(unknown),
+    warnings: at('warning'),
+    notes: at('note').map(({ text }) => text),
+  };
+}
+
+/** Further findings are only counted. */
+const maxListedFindings = 2;
+
+/** Joins the first findings into one text. */
+export function summarize(findings: readonly PlacementFinding[]): string {
+  const more = findings.length - maxListedFindings;
+  return joinSentences(
+    ...findings.slice(0, maxListedFindings).map(({ text }) => text),
+    more > 0 ? messages.moreReasons({ count: more }) : null,
+  );
+}

@@ -1,0 +1,72 @@
+import { formatDuration } from '../../base/format.ts';
+import type { GuestStorage } from '../../contract/model/guestLocalResources.ts';
+import { localResourceMessages as messages } from './localResourceMessages.ts';
+import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
+
+/** The storage types that Proxmox can replicate. */
+const replicableTypes: ReadonlySet<string> = new Set(['zfspool', 'btrfs']);
+
+/**
+ * Checks that a guest whose node has failed finds a completed copy of every local disk on the target, and states how
+ * much data it loses.
+ */
+export function checkReplicas(query: PlacementQuery): PlacementFinding[] {
+  if (query.mode !== 'recover') return [];
+  const local = (query.guest.needs?.storages ?? []).filter(isLocalDisk);
+  if (local.length === 0) return [];
+  const problems = local.flatMap((storage) => checkCopy(storage, query) ?? []);
+  if (problems.length > 0) return problems;
+  const storages = local.map(({ name }) => name).join(', ');
+  const lossMs = dataLossMs(query);
+  const text =
+    lossMs === null
+      ? messages.startsFromReplica({ storages })
+      : messages.startsFromReplicaOfAge({ storages, age: formatDuration(Math.max(60_000, lossMs)) });
+  return [finding('note', 'replica', text)];
+}
+
+/**
+ * Returns the time between the last replication to the target and the failure, rounded to minutes. `null` if the guest
+ * has no local disks, or if a time is unknown.
+ */
+export function dataLossMs(query: PlacementQuery): number | null {
+  const { guest, failedAtMs } = query;
+  const lastSyncMs = replicaOnTarget(query)?.lastSyncMs;
+  if (lastSyncMs == null || failedAtMs == null || guest.needs?.storages?.some(isLocalDisk) !== true)
+    return null;
+  return Math.max(0, Math.round((failedAtMs - lastSyncMs) / 60_000) * 60_000);
+}
+
+/** Returns whether a guest has data on a storage that is not shared. */
+export function isLocalDisk({ shared, use }: GuestStorage): boolean {
+  return shared === false && (use === 'disk' || use === 'unknown');
+}
+
+/** Returns whether the target has a completed copy of all of the guest's disks on a storage. */
+export function isReplicatedTo(storage: GuestStorage, query: PlacementQuery): boolean {
+  return checkCopy(storage, query) === null;
+}
+
+/** Returns the guest's replication job to the target. Proxmox allows only one. */
+export function replicaOnTarget({ guest, target }: PlacementQuery) {
+  return guest.needs?.replicas?.find((replica) => replica.target === target.name);
+}
+
+/** Returns why the target may lack a copy of the guest's disks on a storage, or `null` if it has one. */
+function checkCopy({ name, skipsReplication }: GuestStorage, query: PlacementQuery): PlacementFinding | null {
+  const { guest, source, target } = query;
+  const onTarget = { storage: name, node: target.name };
+  const onSource = { storage: name, node: source?.name ?? messages.unknownSourceNode() };
+  const type = target.storages?.find((storage) => storage.name === name)?.type ?? null;
+  if (type !== null && !replicableTypes.has(type))
+    return finding('blocker', 'replica', messages.diskOnlyOnSource(onSource));
+  const replica = replicaOnTarget(query);
+  if (guest.needs?.replicas != null && replica === undefined)
+    return finding('blocker', 'replica', messages.diskOnlyOnSource(onSource));
+  if (skipsReplication === true) return finding('blocker', 'replica', messages.diskNotReplicated(onSource));
+  if (replica?.isReported !== true)
+    return finding('unknown', 'replica', messages.replicationUnknown(onTarget));
+  return replica.lastSyncMs === null
+    ? finding('blocker', 'replica', messages.replicaIncomplete(onTarget))
+    : null;
+}

@@ -1,0 +1,124 @@
+import { formatBytes } from '../../base/format.ts';
+import type { GuestStorage } from '../../contract/model/guestLocalResources.ts';
+import { isLocalDisk, isReplicatedTo } from './checkReplicas.ts';
+import { localResourceMessages as messages } from './localResourceMessages.ts';
+import {
+  finding,
+  isVisible,
+  type PlacementFinding,
+  type PlacementNode,
+  type PlacementQuery,
+  type PlacementStorage,
+} from './placementQuery.ts';
+
+/** Checks that the target has the guest's storages, that it can reach them, and that they have enough space. */
+export function checkStorages(query: PlacementQuery): PlacementFinding[] {
+  const { mode, guest } = query;
+  const findings = (guest.needs?.storages ?? []).flatMap((storage) => checkStorage(storage, query));
+  if (mode === 'migrate' || mode === 'migrateStopped')
+    for (const name of guest.needs?.unusedStorages ?? [])
+      if (storageOf(query.target, name) === undefined)
+        findings.push(missing({ name, use: 'unknown' }, query));
+  return findings;
+}
+
+/** Returns a node's storage, or `undefined` if the node does not list it. */
+export function storageOf({ storages }: PlacementNode, name: string): PlacementStorage | undefined {
+  return storages?.find((storage) => storage.name === name);
+}
+
+/** Returns the space that a guest's volumes will newly occupy on a storage of the target. */
+export function addedBytes(storage: GuestStorage, query: PlacementQuery): number {
+  const isAllocated =
+    query.mode === 'create' ||
+    (query.mode !== 'recover' && isLocalDisk(storage) && !isReplicatedTo(storage, query));
+  return isAllocated ? (storage.sizeBytes ?? 0) : 0;
+}
+
+function checkStorage(storage: GuestStorage, query: PlacementQuery): PlacementFinding[] {
+  const { mode, guest, target } = query;
+  const params = { storage: storage.name, node: target.name };
+  const found = storageOf(target, storage.name);
+  if (found === undefined) return [missing(storage, query)];
+  if (found.available === false)
+    return [finding('blocker', 'storageState', messages.storageUnavailable(params))];
+  const content = guest.kind === 'lxc' ? 'rootdir' : 'images';
+  if (
+    mode === 'create' &&
+    storage.use !== 'file' &&
+    found.content?.length &&
+    !found.content.includes(content)
+  )
+    return [finding('blocker', 'storageContent', messages.storageHoldsNoDisks(params))];
+  const findings = checkSpace(addedBytes(storage, query), found, query);
+  if (found.available === null)
+    findings.push(finding('unknown', 'storageState', messages.storageStateMissing(params)));
+  if (mode === 'create') return findings;
+  if (storage.shared === null)
+    findings.push(finding('unknown', 'storage', messages.sharedFlagMissing(params)));
+  else if (!storage.shared && storage.hasImage === true && mode !== 'recover')
+    findings.push(finding('blocker', 'localFile', messages.localImage(params)));
+  else if (!storage.shared && (storage.use === 'file' || storage.hasImage === true))
+    findings.push(finding('unknown', 'localFile', messages.fileMayBeAbsent(params)));
+  return findings;
+}
+
+const storageAbsent: Readonly<Record<GuestStorage['use'], typeof messages.diskStorageAbsent>> = {
+  disk: messages.diskStorageAbsent,
+  cloudInit: messages.cloudInitStorageAbsent,
+  file: messages.fileStorageAbsent,
+  unknown: messages.volumeStorageAbsent,
+};
+
+function missing({ name, use }: Pick<GuestStorage, 'name' | 'use'>, query: PlacementQuery): PlacementFinding {
+  const params = { storage: name, node: query.target.name };
+  if (query.target.storages == null) return finding('unknown', 'storage', messages.storagesMissing(params));
+  return isVisible(query, (node) => storageOf(node, name) !== undefined)
+    ? finding('blocker', 'storage', storageAbsent[use](params))
+    : finding('unknown', 'storage', messages.storageHidden(params));
+}
+
+/** Storage types with thin provisioning. */
+const thinTypes: ReadonlySet<string | null> = new Set([
+  ...['lvmthin', 'rbd', 'dir', 'nfs', 'cifs', 'btrfs', 'cephfs', 'glusterfs'],
+]);
+
+/** A thin storage with less free space than this counts as full. */
+const minFreeBytes = 1024 ** 3;
+
+/** Returns whether a volume can be created even if it is larger than the free space. */
+export function isThin({ type, isSparse, freeBytes }: PlacementStorage, { guest }: PlacementQuery): boolean {
+  if ((freeBytes ?? 0) < minFreeBytes) return false;
+  // ZFS reserves space for VM disks unless it is configured as sparse, and never for container volumes.
+  return thinTypes.has(type) || isSparse === true || (type === 'zfspool' && guest.kind === 'lxc');
+}
+
+function checkSpace(sizeBytes: number, storage: PlacementStorage, query: PlacementQuery): PlacementFinding[] {
+  const { mode, target, reserved } = query;
+  const { name, freeBytes } = storage;
+  if (sizeBytes === 0 || freeBytes === undefined) return [];
+  if (freeBytes === null)
+    return [
+      finding('unknown', 'storageSpace', messages.freeSpaceMissing({ storage: name, node: target.name })),
+    ];
+  const leftBytes = Math.max(0, freeBytes - (reserved?.space(target.name, storage) ?? 0));
+  if (sizeBytes <= leftBytes) return [];
+  const params = {
+    storage: name,
+    node: target.name,
+    size: formatBytes(sizeBytes),
+    free: formatBytes(leftBytes),
+  };
+  if (mode === 'create')
+    return [
+      finding(
+        isThin(storage, query) ? 'warning' : 'blocker',
+        'storageSpace',
+        messages.tooLittleSpace(params),
+      ),
+    ];
+  // A copy may need less than the size of the disks, except on thick LVM.
+  return storage.type === 'lvm' && sizeBytes > freeBytes
+    ? [finding('blocker', 'storageSpace', messages.tooLittleSpace(params))]
+    : [finding('unknown', 'storageSpace', messages.copyMayFillStorage(params))];
+}

@@ -1,0 +1,131 @@
+import type { Guest } from '../../contract/model/guest.ts';
+import type { GuestLocalResources, NodeStorage } from '../../contract/model/guestLocalResources.ts';
+import type { NodeCapabilities } from '../../contract/model/nodeCapabilities.ts';
+import type { Reservations } from './reservations.ts';
+
+/** The input and the findings of the placement check. */
+
+/**
+ * How a guest gets to the node:
+ * - `create`: a plan creates it there, or changes it in place
+ * - `recover`: HA starts it there after its own node has failed, so nothing can be copied
+ * - `migrate`: it is migrated while running, which restarts a container
+ * - `migrateStopped`: it is migrated while stopped
+ */
+export type PlacementMode = 'create' | 'recover' | 'migrate' | 'migrateStopped';
+
+/** The requirements of a guest. An omitted requirement is not checked. */
+export type GuestNeeds = Partial<Omit<GuestLocalResources, 'readAtMs' | 'replicatedTo'>>;
+
+/** The guest to place. */
+export interface PlacedGuest {
+  readonly kind: Guest['kind'];
+  readonly isTemplate?: boolean;
+  /** The memory that it will occupy, or `null` if that was not reported. */
+  readonly memoryBytes?: number | null;
+  /** `null` if its configuration has not been loaded. */
+  readonly needs: GuestNeeds | null;
+}
+
+/** A storage of a node. An omitted property is not checked. */
+export interface PlacementStorage extends NodeStorage {
+  readonly freeBytes?: number | null;
+  /** Whether ZFS thin provisioning is enabled. */
+  readonly isSparse?: boolean;
+  readonly content?: readonly string[];
+}
+
+/** A node. A property that is `null` was not reported, and one that is omitted is not checked. */
+export interface PlacementNode extends Partial<NodeCapabilities> {
+  readonly name: string;
+  readonly isOnline?: boolean | null;
+  readonly isInMaintenance?: boolean | null;
+  readonly storages?: readonly PlacementStorage[] | null;
+  /** The number of logical CPUs. */
+  readonly cpuCount?: number | null;
+  readonly maxMemoryBytes?: number | null;
+  /** Includes the part of the ZFS cache that gives way to guests. */
+  readonly freeMemoryBytes?: number | null;
+}
+
+/** The HA rules of a guest, for a target that the user chooses. HA's own choice already follows them. */
+export interface HaConstraints {
+  /** The label of the group or rule that sets the priorities. */
+  readonly label: string;
+  /** The allowed nodes with their priorities, or `null` if every node is allowed. */
+  readonly priorities: ReadonlyMap<string, number> | null;
+  /** Whether HA moves the guest back to a node with a higher priority. */
+  readonly hasFailback: boolean;
+  /** The resources that the guest is kept apart from, with their nodes. */
+  readonly apart: ReadonlyMap<string, string>;
+}
+
+/** The question whether a guest can run on, or move to, a node. */
+export interface PlacementQuery {
+  readonly mode: PlacementMode;
+  readonly guest: PlacedGuest;
+  /** The guest's current node, or `null` if it has none or it was not reported. */
+  readonly source: PlacementNode | null;
+  readonly target: PlacementNode;
+  /** The cluster's nodes. A storage, bridge or mapping that none of them lists may be hidden from the token. */
+  readonly nodes: readonly PlacementNode[];
+  readonly ha?: HaConstraints | null;
+  /** The memory and space that earlier steps of the same plan will occupy. */
+  readonly reserved?: Reservations;
+  /** The time at which the source node stops, for the age of a replica. */
+  readonly failedAtMs?: number | null;
+}
+
+/** The requirement that a finding is about. */
+export type PlacementTopic =
+  | 'config'
+  | 'nodeState'
+  | 'storage'
+  | 'storageState'
+  | 'storageContent'
+  | 'storageSpace'
+  | 'diskCopy'
+  | 'replica'
+  | 'localFile'
+  | 'hostPath'
+  | 'device'
+  | 'mapping'
+  | 'bridge'
+  | 'vcpus'
+  | 'cpu'
+  | 'memory'
+  | 'haRule'
+  | 'haFailback'
+  | 'haPartner';
+
+/** One result of the placement check. */
+export interface PlacementFinding {
+  readonly topic: PlacementTopic;
+  /**
+   * `blocker`: Proxmox will refuse or fail. `unknown`: an input is missing. `warning`: Proxmox will try, but the guest
+   * or its neighbors may be harmed. `note`: a side effect.
+   */
+  readonly level: 'blocker' | 'unknown' | 'warning' | 'note';
+  /** A complete sentence. */
+  readonly text: string;
+}
+
+/** Creates a finding. */
+export function finding(
+  level: PlacementFinding['level'],
+  topic: PlacementTopic,
+  text: string,
+): PlacementFinding {
+  return { topic, level, text };
+}
+
+/**
+ * Returns whether the token can see an object, so that its absence from a node's list is conclusive. Proxmox filters
+ * these lists by privileges that are the same on all nodes. A plan cannot use what the token cannot see.
+ */
+export function isVisible(
+  { mode, nodes }: PlacementQuery,
+  isListed: (node: PlacementNode) => boolean,
+): boolean {
+  return mode === 'create' || nodes.some(isListed);
+}
