@@ -159,7 +159,7 @@ describe('the real receivers', () => {
     await channel.send(messageOf(worse));
     const [before] = await alertmanager.read();
     await clock.advance(60_000);
-    await channel.prepareRepeat?.([worse.incident])?.();
+    await channel.prepareRepeat?.([worse.incident], false)?.();
     assert.deepEqual(await active(), [['prod', 'critical']]);
     const [after] = await alertmanager.read();
     assert.equal(Date.parse(after?.endsAt ?? '') - Date.parse(before?.endsAt ?? ''), 60_000);
@@ -167,7 +167,7 @@ describe('the real receivers', () => {
     assert.deepEqual(await active(), []);
     // The repeated end of the first incident must not resolve the second.
     await channel.send(messageOf(eventOf(hostile)));
-    await channel.prepareRepeat?.([worse.incident])?.();
+    await channel.prepareRepeat?.([worse.incident], false)?.();
     assert.deepEqual(await active(), [['prod', 'critical']]);
   });
 
@@ -213,6 +213,16 @@ describe('the real receivers', () => {
       open({ ...mail, smtp: { host: '127.0.0.1', port: mailpit.smtpPort, ...login } }),
     );
     assert.equal(error.kind, 'rejected');
+  });
+
+  it('Mailpit rejecting one recipient is reported, although the other gets the mail', async function () {
+    const mailpit = required(this, await startMailpit('--smtp-allowed-recipients', '^ops@'));
+    const error = await failureOf(open({ ...mail, smtp: { host: '127.0.0.1', port: mailpit.smtpPort } }));
+    assert.equal(
+      error.message,
+      deliveryMessages.smtpRecipientsRejected({ recipients: 'oncall@example.net' }),
+    );
+    assert.equal((await mailpit.read()).length, 1);
   });
 
   for (const [security, option] of [

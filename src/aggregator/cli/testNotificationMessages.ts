@@ -11,5 +11,5 @@ export const testNotificationMessages = defineMessages('testNotification', {
   noChannels: '{file} has no notification channels. Add one under notifications.channels.',
   unknownChannel: '{file} has no channel named {name}. Use one of {known}.',
   sent: '{name} ({type}): The test message was sent.',
-  failed: '{name} ({type}): The test message was not sent. {reason}',
+  failed: '{name} ({type}): The test failed. {reason}',
 });

@@ -25,5 +25,6 @@ export const deliveryMessages = defineMessages('delivery', {
   smtpLoginFailed: 'The mail server rejected the login. Check the user name and the password.',
   smtpTlsFailed: 'The TLS connection to the mail server failed: {reason}. Check security, port and caFile.',
   smtpRejected: 'The mail server rejected the message: {response}',
+  smtpRecipientsRejected: 'The mail server rejected these recipients: {recipients}',
   unexpected: 'The message could not be sent because of an unexpected error ({code}).',
 });

@@ -24,8 +24,11 @@ const firstRetryMs = 2_000;
 /** The longest pause between attempts. A rejection usually lasts until the configuration is fixed. */
 const maxRetryMs = { temporary: 15_000, rejected: 60_000, invalid: 15_000 } as const;
 const maxRetryAfterMs = 15 * 60_000;
-/** After this many consecutive failures, the channel raises an alarm. An invalid message is then dropped. */
+/** A channel raises an alarm after this many consecutive failures, or if they delay a message by this long. */
 const maxSilentFailures = 3;
+const maxSilentDelayMs = 10_000;
+/** After this many attempts, an invalid message is dropped if it blocks another one. */
+const maxInvalidAttempts = 3;
 /** How long stopping waits for the confirmation of a message, which prevents a repeat after the restart. */
 const maxStopWaitMs = 1_000;
 
@@ -73,6 +76,7 @@ export class OutboxSender {
     const nowMs = clock.monotonicMs();
     if (nowMs < this.#retryAtMs) return this.#retryAtMs - nowMs;
     if (ledger.outbox.length === 0) return this.#repeat(ledger);
+    this.#dropBlockingMessage(ledger);
     if (assignedMessage(ledger.outbox) === null) {
       const batch = this.#batcher.next(ledger.outbox, nowMs);
       if ('waitMs' in batch) return batch.waitMs;
@@ -84,20 +88,28 @@ export class OutboxSender {
     const { id, status, events } = message.notification;
     const error = await this.#attempt(ledger, () => channel.send(message.notification));
     this.#invalidCount = error?.kind === 'invalid' ? this.#invalidCount + 1 : 0;
-    const data = { channel: name, id, status, alarms: events.length };
-    if (error === null) logger.info('sent a notification', data);
-    else if (this.#invalidCount >= maxSilentFailures)
-      logger.error('dropped a notification that the receiver does not accept', data);
-    else return 0;
-    this.#invalidCount = 0;
+    if (error !== null) return 0;
+    logger.info('sent a notification', { channel: name, id, status, alarms: events.length });
     ledger.remove(message.entries);
     await lease.save();
     return 0;
   }
 
+  #dropBlockingMessage(ledger: ChannelLedger): void {
+    const message = this.#invalidCount < maxInvalidAttempts ? null : assignedMessage(ledger.outbox);
+    if (message === null || message.entries.length === ledger.outbox.length) return;
+    const { logger, name: channel } = this.#options;
+    logger.error('dropped a notification that the receiver does not accept', {
+      channel,
+      id: message.notification.id,
+    });
+    this.#invalidCount = 0;
+    ledger.remove(message.entries);
+  }
+
   async #repeat(ledger: ChannelLedger): Promise<number> {
     const { channel, clock } = this.#options;
-    const repeat = channel.prepareRepeat?.([...ledger.incidents.values()]) ?? null;
+    const repeat = channel.prepareRepeat?.([...ledger.incidents.values()], ledger.failure !== null) ?? null;
     const nowMs = clock.monotonicMs();
     if (repeat === null) return repeatIntervalMs;
     if (nowMs < this.#repeatAtMs) return this.#repeatAtMs - nowMs;
@@ -108,8 +120,11 @@ export class OutboxSender {
   /** Sends, and records the result in the channel's health and retry time. */
   async #attempt(ledger: ChannelLedger, send: () => Promise<void>): Promise<DeliveryError | null> {
     const { clock, logger, name, random } = this.#options;
+    const startedAtMs = clock.now();
     const error = await send().then(() => null, toDeliveryError);
-    if (error === null) {
+    if (error === null || error.kind === 'partial') {
+      if (error !== null)
+        logger.warn('a notification did not reach everyone', { channel: name, cause: error.message });
       this.#failures = null;
       this.#lastSuccessMs = clock.now();
       ledger.failure = null;
@@ -117,14 +132,14 @@ export class OutboxSender {
     }
     if (this.#poller.isDisposed) return error;
     const count = (this.#failures?.count ?? 0) + 1;
-    const sinceMs = ledger.failure?.sinceMs ?? this.#failures?.sinceMs ?? clock.now();
+    const sinceMs = ledger.failure?.sinceMs ?? this.#failures?.sinceMs ?? startedAtMs;
     this.#failures = { count, sinceMs };
     const delayMs = Math.max(
       backoffDelayMs(count, { baseMs: firstRetryMs, maxMs: maxRetryMs[error.kind], random }),
       Math.min(error.retryAfterMs, maxRetryAfterMs),
     );
     this.#retryAtMs = clock.monotonicMs() + delayMs;
-    if (count >= maxSilentFailures || delayMs > maxRetryMs.temporary)
+    if (count >= maxSilentFailures || clock.now() + delayMs - sinceMs >= maxSilentDelayMs)
       ledger.failure = { sinceMs, reason: error.message };
     logger[count <= maxSilentFailures ? 'warn' : 'debug']('cannot send a notification', {
       channel: name,

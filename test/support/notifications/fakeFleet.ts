@@ -104,7 +104,7 @@ export class FakeFleet {
         const channel = channelOf(name);
         return {
           send: whileAlive((notification) => channel.send(notification)),
-          prepareRepeat: (incidents) => channel.prepareRepeat?.(incidents) ?? null,
+          prepareRepeat: (...args) => channel.prepareRepeat?.(...args) ?? null,
           dispose: () => channel.dispose(),
         };
       },

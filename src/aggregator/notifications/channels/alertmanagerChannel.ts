@@ -59,10 +59,10 @@ export function createAlertmanagerChannel(receiver: HttpReceiver, clock: Clock):
   };
   return {
     send: ({ events }) => post(events.flatMap(alertsOf)),
-    prepareRepeat(incidents) {
+    prepareRepeat(incidents, isFailing) {
       for (const [identity, { atMs }] of ended)
         if (clock.monotonicMs() - atMs > briefLifetimeMs) ended.delete(identity);
-      if (incidents.length + ended.size === 0) return null;
+      if (incidents.length + ended.size === 0 && !isFailing) return null;
       return () => post([...incidents.map(activeAlert), ...[...ended.values()].map(({ alert }) => alert)]);
     },
     dispose: () => receiver.dispose(),

@@ -9,15 +9,18 @@ export const sendDeadlineMs = 10_000;
 export interface Channel extends Disposable {
   /** Resolves when the receiver has confirmed the message. Rejects with a {@link DeliveryError}. */
   send(notification: Notification): Promise<void>;
-  /** For a receiver that forgets incidents: returns the call that sends them again, or `null` if there are none. */
-  prepareRepeat?(incidents: readonly Incident[]): (() => Promise<void>) | null;
+  /**
+   * For a receiver that forgets incidents: returns the call that sends them again. It returns `null` if there is
+   * nothing to send, unless the channel is failing and needs a call to prove its recovery.
+   */
+  prepareRepeat?(incidents: readonly Incident[], isFailing: boolean): (() => Promise<void>) | null;
 }
 
 /**
  * `temporary`: the receiver is down or busy. `rejected`: it accepts no messages with these settings. `invalid`: it
- * does not accept this message.
+ * does not accept this message. `partial`: only some recipients got it, so a retry would be a repeat for them.
  */
-export type DeliveryErrorKind = 'temporary' | 'rejected' | 'invalid';
+export type DeliveryErrorKind = 'temporary' | 'rejected' | 'invalid' | 'partial';
 
 /** A failed attempt. The message is shown to users, so it contains no part of the receiver's URL. */
 export class DeliveryError extends Error {

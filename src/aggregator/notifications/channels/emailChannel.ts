@@ -54,7 +54,7 @@ async function sendMail(notification: Notification, target: MailTarget, socket: 
   });
   const { title, body } = notificationText(notification);
   const { id, events } = notification;
-  await transport.sendMail({
+  const { rejected } = await transport.sendMail({
     from: target.from,
     to: [...target.to],
     // Mail clients would decode a name that looks like an RFC 2047 word.
@@ -65,6 +65,8 @@ async function sendMail(notification: Notification, target: MailTarget, socket: 
     references: `<${events[0].incident.id}.incident@proxbox-aggregator>`,
     headers: { 'Auto-Submitted': 'auto-generated' },
   });
+  if (rejected.length > 0)
+    throw new DeliveryError('partial', messages.smtpRecipientsRejected({ recipients: rejected.join(', ') }));
 }
 
 function toMailError(error: unknown): DeliveryError {

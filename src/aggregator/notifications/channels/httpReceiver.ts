@@ -16,6 +16,8 @@ export interface ReceiverRequest {
   readonly body?: string;
 }
 
+const maxDeadlineMs = 60_000;
+
 /** Statuses that reject the content of one message. */
 const invalidMessageStatuses = [400, 413, 422];
 
@@ -25,6 +27,7 @@ export class HttpReceiver implements Disposable {
   readonly #url: URL;
   readonly #clock: Clock;
   #connection: HttpConnection | null = null;
+  #deadlineMs = sendDeadlineMs;
 
   constructor(target: HttpTarget, clock: Clock) {
     this.#target = target;
@@ -43,6 +46,7 @@ export class HttpReceiver implements Disposable {
       maxBodyBytes: 1_048_576,
     });
     this.#connection = connection;
+    const startedMs = this.#clock.monotonicMs();
     try {
       const reply = await connection.request({
         ...request,
@@ -52,11 +56,15 @@ export class HttpReceiver implements Disposable {
           ...this.#authorization(),
           ...headers,
         },
-        deadlineMs: sendDeadlineMs,
+        deadlineMs: this.#deadlineMs,
       });
+      this.#deadlineMs = Math.min(maxDeadlineMs, sendDeadlineMs + this.#clock.monotonicMs() - startedMs);
       if (reply.status < 200 || reply.status > 299) throw statusError(reply, this.#clock.now());
     } catch (error) {
-      throw error instanceof HttpFailure ? new DeliveryError('temporary', describeFailure(error)) : error;
+      if (!(error instanceof HttpFailure)) throw error;
+      // A receiver that is always slower than the deadline would get the same message forever.
+      if (error.code === 'timeout') this.#deadlineMs = Math.min(2 * this.#deadlineMs, maxDeadlineMs);
+      throw new DeliveryError('temporary', describeFailure(error));
     } finally {
       connection.dispose();
     }

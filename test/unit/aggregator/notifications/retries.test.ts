@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { DeliveryError } from '../../../../src/aggregator/notifications/channels/channel.ts';
+import { type Channel, DeliveryError } from '../../../../src/aggregator/notifications/channels/channel.ts';
 import { Heartbeat } from '../../../../src/aggregator/notifications/heartbeat.ts';
 import { transientOutboxStore } from '../../../../src/aggregator/notifications/outboxStore.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
@@ -91,11 +91,10 @@ describe('a failing receiver', () => {
     failing.response = new DeliveryError('invalid', 'HTTP 400');
     fleet.set(nodeAlarm('pve3'));
     await clock.advance(60_000);
-    assert.equal(failing.attempts.length, 3);
     assert.equal(aggregator.ownAlarms().length, 1);
     failing.response = 'confirm';
     fleet.set(nodeAlarm('pve3'), nodeAlarm('pve4'));
-    await clock.advance(0);
+    await clock.advance(15_000);
     assert.deepEqual(failing.lines, ['started nodeLost pve4']);
   });
 
@@ -108,6 +107,22 @@ describe('a failing receiver', () => {
     await aggregator.service.update({ channels, heartbeat: null });
     await clock.advance(0);
     assert.deepEqual([failing.lines, working.lines], [['started nodeLost pve3'], ['started nodeLost pve3']]);
+  });
+
+  it('gets the open incidents again if it forgets them, and raises an alarm if that fails', async () => {
+    const repeats: string[][] = [];
+    let isDown = false;
+    const prepareRepeat: Channel['prepareRepeat'] = (incidents) => async () => {
+      if (isDown) throw down;
+      repeats.push(incidents.map(({ alarm }) => alarm.subject));
+    };
+    Object.assign(failing, { prepareRepeat });
+    fleet.set(nodeAlarm('pve3'));
+    await clock.advance(90_000);
+    assert.deepEqual(repeats, [['pve3'], ['pve3'], ['pve3']]);
+    isDown = true;
+    await clock.advance(40_000);
+    assert.equal(aggregator.ownAlarms().length, 1);
   });
 
   it('ends its alarm, and the continuous polling, when the channels are removed', async () => {
