@@ -12,9 +12,11 @@ import type { AlarmEngine } from './alarms/alarmEngine.ts';
 import type { AlarmRecorder } from './alarms/alarmRecorder.ts';
 import { AuditUnavailableError } from './audit/auditUnavailableError.ts';
 import type { IntentService } from './changes/intentService.ts';
+import type { BackupTracker } from './collect/backups/backupTracker.ts';
 import type { FleetCollector } from './collector.ts';
 import type { ConsoleService } from './consoleProxy/consoleService.ts';
 import { FleetAddressIndex } from './details/fleetAddressIndex.ts';
+import { FleetBackupReader } from './details/fleetBackups.ts';
 import type { HistoryRecorder } from './history/historyRecorder.ts';
 import type { ApiKeyVerifier, KeyIdentity } from './identity/apiKeys.ts';
 import type { BootstrapSecret } from './identity/bootstrapSecret.ts';
@@ -48,8 +50,8 @@ import { registerOffMarkRoutes, registerSilenceRoutes } from './serve/silenceRou
 import { FleetViews } from './serve/stream/fleetViews.ts';
 import { RunEventStreams } from './serve/stream/runEventStreams.ts';
 import type { StreamLimits } from './serve/stream/streamHub.ts';
-import type { SuppressionPublisher } from './silences/suppressionPublisher.ts';
 import { toClusterSnapshot } from './serve/toClusterSnapshot.ts';
+import type { SuppressionPublisher } from './silences/suppressionPublisher.ts';
 import type { Store } from './store/store.ts';
 import { isStoreFailure } from './store/storeFailure.ts';
 import { StoreHealth } from './store/storeHealth.ts';
@@ -72,6 +74,8 @@ declare module 'fastify' {
 
 export interface AggregatorOptions {
   readonly collector: FleetCollector;
+  /** Returns the tracker of a cluster's backup jobs. If omitted, no coverage is served. */
+  readonly backupTracker?: (clusterKey: string) => BackupTracker | null;
   /** The timeline recorder. The caller disposes of it. */
   readonly history: HistoryRecorder;
   /** The alarm engine. The caller disposes of it. Without it, there are no alarm routes. */
@@ -229,9 +233,11 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     registerMetricsRoutes(registrar, { alarms, collector, notifications, storeHealth, clock });
   }
   const addressIndex = new FleetAddressIndex(collector);
+  const backups = new FleetBackupReader(collector, options.backupTracker ?? (() => null), clock);
   registerDetailRoutes(registrar, {
     collector,
     addressIndex,
+    backups,
     clock,
     maxAgeMs: options.maxAgeMs ?? 5_000,
     waitMs: options.fleetTimeoutMs ?? 2_000,
@@ -287,6 +293,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     revocations.dispose();
     views.dispose();
     addressIndex.dispose();
+    backups.dispose();
     runStreams?.dispose();
     // The server waits for all open connections, but Node does not track upgraded WebSocket connections.
     await writeServices?.consoles.dispose();

@@ -237,6 +237,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     notifications,
     clock,
     collector,
+    backupTracker: (key) => collector.backups(key),
     netbox: syncsNetBox ? async () => registeredSync?.current() ?? configuredSync : null,
     plugin,
     history,

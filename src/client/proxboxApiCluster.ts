@@ -81,6 +81,7 @@ export function toCluster(
     missingRights: null,
     missingPrivileges: [],
     failedBackups: null,
+    backups: null,
     unaskedStops: [],
     unexplainedStops: [],
     taskListError: null,

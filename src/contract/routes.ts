@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { Permission } from './intent/permissions.ts';
 import { lenientRows, openEnum } from './lenient.ts';
+import { fleetBackupsSchema } from './model/backupCoverage.ts';
 import { clusterAddressesSchema } from './model/clusterAddresses.ts';
 import { failedTasksQuerySchema, failedTasksSchema } from './model/failedTasks.ts';
 import { fleetSnapshotSchema } from './model/fleet.ts';
@@ -425,6 +426,16 @@ export const routes = {
     params: noParams,
     query: guestSearchQuerySchema,
     reply: guestSearchSchema,
+  }),
+  fleetBackups: route({
+    method: 'GET',
+    path: '/fleet/backups',
+    keyless: false,
+    scope: 'filtered',
+    summary: "Lists each guest's backup jobs, last backups, excluded disks and snapshots",
+    params: noParams,
+    query: z.strictObject({ cluster: z.string().min(1).max(63).optional(), vmid: vmid.optional() }),
+    reply: fleetBackupsSchema,
   }),
   failedTasks: route({
     method: 'GET',

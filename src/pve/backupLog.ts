@@ -1,15 +1,18 @@
 import { redactText } from '../base/redact.ts';
 import { plainText } from '../base/text.ts';
-import { type BackupSelection, parseVzdumpSelection } from './backupSelection.ts';
-import { pveTaskLogLine } from './tasks.ts';
-import { parsePveRows } from './values.ts';
+import { type BackupCommand, parseVzdumpCommand } from './backupSelection.ts';
+import { isRow } from './values.ts';
 
-/** The selection and the results of a backup job. */
+/** The command and the results of a backup task. */
 export interface BackupLog {
   /** `null` if the job ended before it started any backup. */
-  readonly selection: BackupSelection | null;
-  /** The processed guests by VMID, each with its error, or `null` if the backup succeeded. */
-  readonly guests: ReadonlyMap<number, string | null>;
+  readonly command: BackupCommand | null;
+  /** The VMIDs that were backed up. */
+  readonly saved: readonly number[];
+  /** The errors by VMID. */
+  readonly failed: ReadonlyMap<number, string>;
+  /** The first few distinct warnings. */
+  readonly warnings: readonly string[];
 }
 
 const jobStartPrefix = 'INFO: starting new backup job: vzdump ';
@@ -17,6 +20,7 @@ const jobStartPrefix = 'INFO: starting new backup job: vzdump ';
 /** Each guest produces about a hundred lines. */
 const linesPerCall = 5_000;
 const maxLines = 200_000;
+const maxWarnings = 3;
 
 /**
  * Reads the log of a `vzdump` task, which is the only record of a job's guests. The log calls containers "VM" too.
@@ -27,20 +31,29 @@ export async function readBackupLog(
   { node, upid }: { readonly node: string; readonly upid: string },
 ): Promise<BackupLog | null> {
   const path = `/nodes/${encodeURIComponent(node)}/tasks/${encodeURIComponent(upid)}/log`;
-  const guests = new Map<number, string | null>();
-  let selection: BackupSelection | null = null;
+  const saved: number[] = [];
+  const failed = new Map<number, string>();
+  const warnings = new Set<string>();
+  let command: BackupCommand | null = null;
   for (let start = 0; start < maxLines; start += linesPerCall) {
     const rows = await get(`${path}?start=${start}&limit=${linesPerCall}`);
     if (!Array.isArray(rows)) return null;
-    for (const { t } of parsePveRows(pveTaskLogLine, rows).rows) {
-      if (t?.startsWith(jobStartPrefix) === true)
-        selection ??= parseVzdumpSelection(t.slice(jobStartPrefix.length));
-      const saved = /^INFO: Finished Backup of VM (\d+)/.exec(t ?? '');
-      if (saved !== null) guests.set(Number(saved[1]), null);
-      const failed = /^ERROR: Backup of VM (\d+) failed - (.*)/.exec(t ?? '');
-      if (failed !== null) guests.set(Number(failed[1]), plainText(redactText(failed[2] ?? ''), 200));
+    for (const row of rows) {
+      // Most lines report progress, so they are not worth a schema.
+      const line: string = isRow(row) && typeof row.t === 'string' ? row.t : '';
+      if (line.startsWith(jobStartPrefix)) command ??= parseVzdumpCommand(line.slice(jobStartPrefix.length));
+      const [, savedVmid] = /^INFO: Finished Backup of VM (\d+)/.exec(line) ?? [];
+      if (savedVmid !== undefined) saved.push(Number(savedVmid));
+      const [, failedVmid, error = ''] = /^ERROR: Backup of VM (\d+) failed - (.*)/.exec(line) ?? [];
+      if (failedVmid !== undefined) failed.set(Number(failedVmid), toDisplayText(error));
+      const [, warning] = /^(?:INFO: )?WARN: (.+)/.exec(line) ?? [];
+      if (warning !== undefined && warnings.size < maxWarnings) warnings.add(toDisplayText(warning));
     }
-    if (rows.length < linesPerCall) return { selection, guests };
+    if (rows.length < linesPerCall) return { command, saved, failed, warnings: [...warnings] };
   }
   return null;
+}
+
+function toDisplayText(text: string): string {
+  return plainText(redactText(text), 200);
 }

@@ -1,6 +1,6 @@
 import type { BackupJobRecord } from './clusterRecords.ts';
 
-/** The guests that a backup job selects on its node. */
+/** The guests that a backup job selects on its node. Equal selections are deeply equal. */
 export interface BackupSelection {
   readonly vmids: readonly number[];
   readonly all: boolean;
@@ -9,29 +9,45 @@ export interface BackupSelection {
   readonly pool: string | null;
 }
 
-/** Returns the selection of a scheduled job. */
-export function selectionOfJob({ vmid, all, exclude, pool }: BackupJobRecord): BackupSelection {
-  return {
-    vmids: parseVmids(vmid),
-    all: all === true || exclude !== null,
-    exclude: parseVmids(exclude),
-    pool,
-  };
+/** The arguments of `vzdump` that identify a job. */
+export interface BackupCommand {
+  /** `null` if the arguments select nothing. */
+  readonly selection: BackupSelection | null;
+  /** `null` for the node's default. */
+  readonly storage: string | null;
+  /** Only some versions of Proxmox log the job's ID. */
+  readonly jobId: string | null;
 }
 
-/**
- * Parses the selection from the `vzdump` arguments at the start of a job's log. Returns `null` if they select
- * nothing.
- */
-export function parseVzdumpSelection(text: string): BackupSelection | null {
-  const words = text.split(' ');
-  const values = (option: string): string[] => words.filter((_, index) => words[index - 1] === option);
+/** Returns the selection of a scheduled job. A pool takes precedence over VMIDs, and VMIDs over `all`. */
+export function selectionOfJob({
+  vmid,
+  all,
+  exclude,
+  pool,
+}: Pick<BackupJobRecord, 'vmid' | 'all' | 'exclude' | 'pool'>): BackupSelection {
+  const vmids = pool ? [] : parseVmids(vmid);
+  const selectsAll = !pool && vmids.length === 0 && (all === true || Boolean(exclude));
+  return { vmids, all: selectsAll, exclude: selectsAll ? parseVmids(exclude) : [], pool: pool || null };
+}
+
+/** Parses the shell-quoted `vzdump` arguments at the start of a task's log. */
+export function parseVzdumpCommand(text: string): BackupCommand {
+  const words: string[] = text.match(/(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+/g) ?? [];
+  const option = (name: string): string | null =>
+    words
+      .filter((_, index) => words[index - 1] === `--${name}`)
+      .join()
+      .replaceAll("'", '') || null;
   const firstOption = words.findIndex((word) => word.startsWith('--'));
-  const vmids = parseVmids((firstOption === -1 ? words : words.slice(0, firstOption)).join());
-  const exclude = parseVmids(values('--exclude').join());
-  const all = values('--all').includes('1') || exclude.length > 0;
-  const [pool = null] = values('--pool');
-  return vmids.length > 0 || all || pool !== null ? { vmids, all, exclude, pool } : null;
+  const selection = selectionOfJob({
+    vmid: (firstOption === -1 ? words : words.slice(0, firstOption)).join(),
+    all: option('all') === '1',
+    exclude: option('exclude'),
+    pool: option('pool'),
+  });
+  const isEmpty = selection.vmids.length === 0 && !selection.all && selection.pool === null;
+  return { selection: isEmpty ? null : selection, storage: option('storage'), jobId: option('job-id') };
 }
 
 /** Returns whether a job includes this guest of its node. */
@@ -44,5 +60,5 @@ export function isSelected(
 }
 
 function parseVmids(text: string | null): number[] {
-  return (text?.match(/\d+/g) ?? []).map(Number);
+  return [...new Set(text?.match(/\d+/g))].map(Number).sort((a, b) => a - b);
 }

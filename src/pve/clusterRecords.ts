@@ -153,3 +153,14 @@ export const readThinPoolLocations = reader(thinPoolLocationSchema);
 export const readThinPools = reader(thinPoolSchema);
 export const readStorageUsage = reader(storageUsageSchema);
 export const readBackupJobs = reader(backupJobSchema);
+
+const nodeTimeSchema = z.object({
+  /** Epoch seconds. */
+  time: pveNumber,
+  timezone: z.string().min(1),
+});
+
+/** Parses `/nodes/{node}/time`. Returns `null` if it names no time zone. */
+export function readNodeTime(data: unknown): z.infer<typeof nodeTimeSchema> | null {
+  return nodeTimeSchema.safeParse(data).data ?? null;
+}

@@ -15,6 +15,16 @@ export function parsePermissions(data: unknown): PvePermissions | null {
   );
 }
 
+/** Returns whether a privilege applies to a path. The nearest listed path decides, because its roles replace inherited ones. */
+export function hasPrivilege(permissions: PvePermissions, path: string, privilege: string): boolean {
+  for (let current = path; ; current = current.slice(0, current.lastIndexOf('/')) || '/') {
+    const privileges = permissions.get(current);
+    if (privileges !== undefined)
+      return current === path ? privileges.has(privilege) : privileges.get(privilege) === true;
+    if (current === '/') return false;
+  }
+}
+
 function isSet(flag: unknown): boolean {
   return flag === 1 || flag === '1' || flag === true;
 }

@@ -43,6 +43,7 @@ describe('guest, storage and task details', function () {
       lastSync: 1_700_000_000,
       failCount: 3,
       error: 'gone',
+      fault: 'gone',
     });
     const facts = await ask('/fleet/clusters/lab/guests/101/facts', guestFactsSchema);
     assert.match(facts.nics[0]?.addresses?.[0] ?? '', /^10\.\d+\.\d+\.\d+\/24$/);

@@ -139,6 +139,7 @@ export function buildCluster(key = 'prod', overrides: ClusterOverrides = {}): Cl
     missingRights: [],
     missingPrivileges: [],
     failedBackups: [],
+    backups: null,
     unaskedStops: [],
     unexplainedStops: [],
     taskListError: null,

@@ -173,7 +173,9 @@ export class ClusterCollector {
     this.metadata = new ClusterMetadata({
       get,
       clock,
-      guests: () => this.#records.guests,
+      records: () => this.#records,
+      changed: () => this.#scheduleRebuild(),
+      internalError: (error) => events.internalError(error),
       localNode: () => this.#records.nodes.find(({ local }) => local === true)?.name ?? null,
     });
     this.#records = emptyRecords();
@@ -276,11 +278,19 @@ export class ClusterCollector {
     this.#missedStarts.restore(state.missedStarts);
   }
 
+  /** Reads replication, disks and backups again with the next round, because the user may have just repaired them. */
+  invalidateStorageHealth(): void {
+    this.disks.invalidate();
+    this.metadata.backups.invalidate();
+    this.localResources.replication.refresh();
+  }
+
   dispose(): void {
     this.#isDisposed = true;
     this.#rebuild?.dispose();
     this.guestConfigs.dispose();
     this.localResources.dispose();
+    this.metadata.backups.dispose();
     this.reader.endpoints.dispose();
   }
 
@@ -289,7 +299,9 @@ export class ClusterCollector {
   }
 
   #readStorageHealth(): void {
-    if (this.#areBackgroundReadsEnabled && this.#isReadable) void this.disks.readDue(this.#records);
+    if (!this.#areBackgroundReadsEnabled || !this.#isReadable) return;
+    void this.disks.readDue(this.#records);
+    void this.metadata.backups.readAll();
   }
 
   /** Publishes the results of background reads without waiting for the next round. */
@@ -306,6 +318,8 @@ export class ClusterCollector {
     this.#rebuild = null;
     try {
       this.#records = this.#build();
+      // A pool problem adds the guests of its node to the tracked ones.
+      this.localResources.update(this.#records);
     } catch (error) {
       this.#recordInternalError(error);
     }

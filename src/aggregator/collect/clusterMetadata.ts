@@ -1,4 +1,3 @@
-import type { Clock } from '../../base/clock.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import {
   fingerprintsByNode,
@@ -6,11 +5,11 @@ import {
   onlineNodes,
   parseNodeCertificates,
 } from '../../pve/nodeCertificates.ts';
-import { parsePermissions } from '../../pve/permissions.ts';
+import { type PvePermissions, parsePermissions } from '../../pve/permissions.ts';
 import type { ClusterTask } from '../history/historyStore.ts';
 import type { KnownMetadata } from '../model/buildContext.ts';
 import { missingOperationPrivileges, missingReadPrivileges } from '../model/missingPrivileges.ts';
-import { BackupFailureTracker, type BackupFailureTrackerOptions } from './backupFailureTracker.ts';
+import { BackupTracker, type BackupTrackerOptions } from './backups/backupTracker.ts';
 import { SlowPoller } from './slowPoller.ts';
 import { UnexpectedStopDetector } from './unexpectedStopDetector.ts';
 
@@ -26,31 +25,35 @@ const expiringIntervalMs = 60_000;
 const expiringWithinMs = 14 * 24 * 3_600_000;
 
 interface Privileges {
+  readonly permissions: PvePermissions;
   readonly missingReadPrivileges: NonNullable<KnownMetadata['missingReadPrivileges']>;
   readonly missingPrivileges: readonly string[];
 }
 
-export interface ClusterMetadataOptions extends BackupFailureTrackerOptions {
-  readonly clock: Clock;
+export interface ClusterMetadataOptions extends Omit<BackupTrackerOptions, 'permissions'> {
   /** Returns the responding node, or `null` if it is not known yet. */
   readonly localNode: () => string | null;
 }
 
 /**
- * Tracks slowly changing cluster data: the credential's privileges, node certificates, failed backups and unexpected
+ * Tracks slowly changing cluster data: the credential's privileges, node certificates, backups and unexpected
  * stops. It is read in the background, and the next round adds it to the records.
  */
 export class ClusterMetadata {
   readonly stops = new UnexpectedStopDetector();
-  readonly #backups: BackupFailureTracker;
+  readonly backups: BackupTracker;
   readonly #privileges: SlowPoller<Privileges>;
   readonly #certificates: SlowPoller<NonNullable<KnownMetadata['certificates']>>;
 
   #taskListError: FleetError | null = null;
   readonly #localNode: ClusterMetadataOptions['localNode'];
 
-  constructor({ get, clock, localNode, guests }: ClusterMetadataOptions) {
-    this.#backups = new BackupFailureTracker({ get, guests });
+  constructor({ localNode, ...options }: ClusterMetadataOptions) {
+    const { get, clock } = options;
+    this.backups = new BackupTracker({
+      ...options,
+      permissions: () => this.#privileges.value?.permissions ?? null,
+    });
     this.#localNode = localNode;
     this.#privileges = new SlowPoller<Privileges>({
       clock,
@@ -60,6 +63,7 @@ export class ClusterMetadata {
         return permissions === null
           ? null
           : {
+              permissions,
               missingReadPrivileges: missingReadPrivileges(permissions),
               missingPrivileges: missingOperationPrivileges(permissions),
             };
@@ -100,7 +104,8 @@ export class ClusterMetadata {
       missingReadPrivileges: this.#privileges.value?.missingReadPrivileges ?? null,
       missingPrivileges: this.#privileges.value?.missingPrivileges ?? [],
       certificates: this.#certificates.value,
-      failedBackups: this.#backups.failed,
+      failedBackups: this.backups.known.failed,
+      backups: this.backups.known.status,
       unexpectedStops: this.stops.list,
       unexplainedStops: this.stops.pending,
       taskListError: this.#taskListError,
@@ -113,7 +118,7 @@ export class ClusterMetadata {
    */
   recordTasks(tasks: readonly ClusterTask[], nowMs: number): void {
     if (this.#privileges.value?.missingReadPrivileges.some(({ part }) => part === 'tasks') === true) return;
-    void this.#backups.update(tasks);
+    void this.backups.recordTasks(tasks);
     this.stops.evaluate(tasks, nowMs);
   }
 

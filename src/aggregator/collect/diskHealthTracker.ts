@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import { deepEqual } from '../../base/deepEqual.ts';
 import { type DiskHealth, wornOutPercent } from '../../contract/model/diskHealth.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
@@ -68,7 +69,13 @@ export class DiskHealthTracker {
     });
     this.#zfsPools = new KeyedPoller({
       ...common,
-      read: (node) => get(disksPath(node, 'zfs')).then(readZfsPools, noPoolsWithoutZfs),
+      read: async (node) => {
+        const pools = await get(disksPath(node, 'zfs')).then(readZfsPools, noPoolsWithoutZfs);
+        const before = this.#zfsPools.value(node);
+        // A pool usually changes its state because a disk has failed or was replaced.
+        if (pools !== null && before !== null && !deepEqual(pools, before)) this.#disks.invalidate(node);
+        return pools;
+      },
       intervalMs: (pools) => (pools.length === 0 ? 30 : 2) * minuteMs,
     });
     this.#zfsCache = new KeyedPoller({

@@ -22,6 +22,7 @@ import { duplicateCheckKey, findDuplicates, fingerprintCluster } from '../model/
 import { PlacementArchive } from '../placement/placementArchive.ts';
 import type { PlacementRepository } from '../placement/placementRepository.ts';
 import { AdaptivePollInterval, type AdaptivePollIntervalOptions } from './adaptivePollInterval.ts';
+import type { BackupTracker } from './backups/backupTracker.ts';
 import { CachedReader } from './cachedReader.ts';
 import { readClusterAddresses } from './clusterAddresses.ts';
 import { ClusterCollector, type SavedGuestState } from './clusterCollector.ts';
@@ -81,6 +82,8 @@ interface Member {
 
 /** A collector whose clusters can be added and removed at runtime. */
 export interface MutableFleetCollector extends FleetCollector {
+  /** Returns the tracker of a cluster's backup jobs, or `null` for an unknown key. */
+  backups(clusterKey: string): BackupTracker | null;
   /** Starts collecting another cluster. Its key must not be in use. By default, it is listed last. */
   add(reader: PveClusterReader, position?: number): void;
   /** Removes a cluster and closes its connections. */
@@ -310,6 +313,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
           member.collector.localResources.capabilities.invalidate();
           // The user may have just changed privileges, which affect what this round reads.
           await waitWithTimeout(member.collector.metadata.readNow(), clock, metadataTimeoutMs);
+          member.collector.invalidateStorageHealth();
           await member.loop.runNow();
           if (!hasRequestInFlight) return;
           // The round shared a request that was sent before the refresh. If anything failed, try once more.
@@ -368,6 +372,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       return member === undefined ? null : readGuestDetail(member.collector, vmid, timeframe, clock);
     },
     apiClient: (clusterKey) => memberOf(clusterKey)?.apiClient ?? null,
+    backups: (clusterKey) => memberOf(clusterKey)?.collector.metadata.backups ?? null,
     guestConfigCache: (clusterKey) => memberOf(clusterKey)?.collector.guestConfigs ?? null,
     async addresses(clusterKey) {
       const member = memberOf(clusterKey);

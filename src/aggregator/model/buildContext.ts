@@ -1,3 +1,4 @@
+import type { BackupStatus } from '../../contract/model/backupStatus.ts';
 import type { ClusterEndpoint, QuorumView } from '../../contract/model/cluster.ts';
 import type { DiskHealth } from '../../contract/model/diskHealth.ts';
 import type { FailedBackup } from '../../contract/model/failedBackup.ts';
@@ -21,6 +22,7 @@ export interface KnownMetadata {
     readonly endNode: string | null;
   } | null;
   readonly failedBackups: readonly FailedBackup[] | null;
+  readonly backups: BackupStatus | null;
   readonly unexpectedStops: readonly UnexpectedStop[];
   readonly unexplainedStops: readonly number[];
   readonly taskListError: FleetError | null;
@@ -32,6 +34,7 @@ export const emptyMetadata: KnownMetadata = {
   missingPrivileges: [],
   certificates: null,
   failedBackups: null,
+  backups: null,
   unexpectedStops: [],
   unexplainedStops: [],
   taskListError: null,

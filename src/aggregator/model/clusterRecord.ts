@@ -48,6 +48,7 @@ export function buildCluster(
     missingRights:
       context.metadata.missingReadPrivileges === null ? null : [...context.metadata.missingReadPrivileges],
     failedBackups: context.metadata.failedBackups === null ? null : [...context.metadata.failedBackups],
+    backups: context.metadata.backups,
     unaskedStops: [...context.metadata.unexpectedStops],
     missingPrivileges: [...context.metadata.missingPrivileges],
     unexplainedStops: [...context.metadata.unexplainedStops],

@@ -6,6 +6,7 @@ import type { ClusterApiClient } from '../clusterApiClient.ts';
 import type { FleetCollector } from '../collector.ts';
 import { readFailedTasks } from '../details/failedTasks.ts';
 import type { FleetAddressIndex } from '../details/fleetAddressIndex.ts';
+import type { FleetBackupReader } from '../details/fleetBackups.ts';
 import { readGuestBackups } from '../details/guestBackups.ts';
 import { readGuestFacts } from '../details/guestFacts.ts';
 import { readGuestSnapshot } from '../details/snapshotConfig.ts';
@@ -19,6 +20,7 @@ import type { RouteRegistrar } from './routeRegistrar.ts';
 export interface DetailRoutesOptions {
   readonly collector: FleetCollector;
   readonly addressIndex: FleetAddressIndex;
+  readonly backups: FleetBackupReader;
   readonly clock: Clock;
   /** The maximum age of the fleet data, and how long to wait for newer data. */
   readonly maxAgeMs: number;
@@ -27,7 +29,7 @@ export interface DetailRoutesOptions {
 
 /** Registers the routes for guest, storage and task details, which are read on demand. */
 export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailRoutesOptions): void {
-  const { collector, addressIndex, clock, maxAgeMs, waitMs } = options;
+  const { collector, addressIndex, backups, clock, maxAgeMs, waitMs } = options;
 
   const freshCluster = async (
     key: string,
@@ -54,8 +56,17 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
 
   registrar.route(routes.guestBackups, async ({ params }) => {
     const { client, records } = await freshCluster(params.cluster);
-    return readGuestBackups(client, records, params.vmid, clock);
+    const [listed, { guests }] = await Promise.all([
+      readGuestBackups(client, records, params.vmid, clock),
+      backups.read([params.cluster], { vmid: params.vmid, listsContent: false }),
+    ]);
+    // The storages of the coverage are omitted, because `backups` lists them for this guest.
+    return { ...listed, coverage: guests[0] === undefined ? null : { ...guests[0], storages: [] } };
   });
+
+  registrar.route(routes.fleetBackups, async ({ query }, request) =>
+    backups.read(await freshKeys(request, query.cluster), { vmid: query.vmid }),
+  );
 
   registrar.route(routes.guestSnapshot, async ({ params }) => {
     const { client, records } = await freshCluster(params.cluster);

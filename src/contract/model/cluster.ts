@@ -8,6 +8,7 @@ import {
   withOutputSchema,
 } from '../lenient.ts';
 import { suppressionsSchema } from './acknowledgement.ts';
+import { backupStatusSchema } from './backupStatus.ts';
 import { failedBackupSchema } from './failedBackup.ts';
 import { failedReplicationSchema } from './failedReplication.ts';
 import { fleetErrorSchema } from './fleetError.ts';
@@ -197,6 +198,8 @@ export const clusterSchema = z.object({
   missingPrivileges: z.array(z.string()).catch([]).default([]),
   /** Backups that failed or had warnings. `null` until the task list has been loaded. */
   failedBackups: z.array(failedBackupSchema).nullable().catch(null).default(null),
+  /** The backup jobs and the guests that they do not protect. `null` until they have been loaded. */
+  backups: backupStatusSchema.nullable().catch(null).default(null),
   /** Unexpected stops: guests that stopped without a task that requested it. */
   unaskedStops: lenientRows(unexpectedStopSchema),
   /** VMIDs of guests that have stopped, for which the task list has not yet shown whether that was requested. */

@@ -12,7 +12,11 @@ export const failedBackupSchema = z.object({
   status: lenientText,
   /** False when it ended with warnings. */
   hasFailed: z.boolean().catch(true),
-  /** For a job: the guests whose backup failed and has not succeeded since, with Proxmox's error. `null` if unknown. */
+  /** The target storage. `null` if the log does not name it. */
+  storage: z.string().nullable().catch(null).optional(),
+  /** The first few warnings in the task's log. */
+  warnings: z.array(z.string()).catch([]).optional(),
+  /** The guests whose backup failed and has not succeeded since, with Proxmox's error. `null` if unknown. */
   guests: z
     .array(z.object({ vmid: z.number(), reason: z.string() }))
     .nullable()

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { guestCoverageSchema } from './backupCoverage.ts';
 import { fleetErrorSchema } from './fleetError.ts';
 
 /** A guest's addresses, guest agent state, replication jobs and backups. */
@@ -77,5 +78,7 @@ export const guestBackupsSchema = z.object({
   backups: lenientRows(guestBackupSchema).nullable().catch(null),
   /** False if some may be missing, because a storage did not respond or the credential cannot see all backups. */
   hasAllBackups: lenientFlag,
+  /** The guest's backup jobs and excluded disks. Omitted by older servers. */
+  coverage: guestCoverageSchema.nullable().catch(null).optional(),
 });
 export type GuestBackups = z.infer<typeof guestBackupsSchema>;

@@ -1,3 +1,4 @@
+import { zfsPoolCondition } from './diskHealth.ts';
 import type { ClusterStorage } from './storage.ts';
 import { type Thresholds, usageLevel } from './thresholds.ts';
 
@@ -13,11 +14,30 @@ export function mayHoldDisks({ content }: ClusterStorage): boolean {
   return content.length === 0 || content.includes('images') || content.includes('rootdir');
 }
 
+/** Returns whether every disk on a storage has all of its space from the start, as on thick LVM, so writes never run out of it. */
+export function isPreallocated({ type }: ClusterStorage): boolean {
+  return type === 'lvm';
+}
+
+/** Returns whether the ZFS pool of a storage is unhealthy, or the metadata of its thin pool is nearly full. */
+export function hasPoolProblem(
+  { poolHealth, metadataRatio }: ClusterStorage,
+  thresholds: Thresholds,
+): boolean {
+  const condition = zfsPoolCondition(poolHealth);
+  return (
+    condition === 'degraded' ||
+    condition === 'failed' ||
+    usageLevel(metadataRatio, thresholds.storage) !== null
+  );
+}
+
 /**
- * Returns the nodes whose guests are at risk: all of the storage's nodes if it is nearly full, otherwise those where
- * it is unavailable.
+ * Returns the nodes whose guests are at risk: all of the storage's nodes if it may fill up or its pool has a
+ * problem, otherwise those where it is unavailable.
  */
 export function nodesAtRisk(storage: ClusterStorage, thresholds: Thresholds): readonly string[] {
   if (!mayHoldDisks(storage)) return [];
-  return isNearlyFull(storage, thresholds) ? storage.nodes : storage.silentNodes;
+  const mayFillUp = isNearlyFull(storage, thresholds) && !isPreallocated(storage);
+  return mayFillUp || hasPoolProblem(storage, thresholds) ? storage.nodes : storage.silentNodes;
 }

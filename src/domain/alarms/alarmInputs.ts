@@ -1,4 +1,5 @@
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
+import type { DiskHealth } from '../../contract/model/diskHealth.ts';
 import { mayBeTransient } from '../model/guestTransitions.ts';
 import { type AlarmKind, alarmKind, isAlarmKind } from './alarmKinds.ts';
 import type { AlarmSource } from './alarmSource.ts';
@@ -22,7 +23,7 @@ interface AlarmInputs {
   /** Whether the rule also reports on offline nodes, and on the guests and storages of such nodes. */
   readonly coversOfflineNodes?: boolean;
   /** Returns whether the rule's other inputs are known. */
-  readonly isKnown?: (context: InputContext) => boolean;
+  readonly isKnown?: (context: InputContext, recordId: string | null) => boolean;
 }
 
 const haSections = ['status', 'haStatus', 'haResources'] as const;
@@ -35,6 +36,26 @@ const areAllNodesOnline = ({ source, clusterId }: InputContext): boolean =>
 const isResponding = ({ cluster: { freshness, quorum } }: InputContext): boolean =>
   freshness.error === null || quorum.state === 'notQuorate';
 const areBackupsKnown = ({ cluster }: InputContext): boolean => cluster.failedBackups !== null;
+
+const backupJobInputs: AlarmInputs = {
+  sections: ['status', 'resources'],
+  isKnown: (context) => context.cluster.backups?.isComplete === true && areAllNodesOnline(context),
+};
+const lateReplicationInputs: AlarmInputs = {
+  sections: ['status'],
+  isKnown: (context) => context.cluster.lateReplications !== null && areAllNodesOnline(context),
+};
+
+/** Returns the inputs of a rule that reads a part of its node's disk health. */
+function diskInputs(isRead: (health: DiskHealth) => boolean): AlarmInputs {
+  return {
+    sections: ['status'],
+    isKnown: ({ source }, recordId) => {
+      const node = source.node(recordId ?? '');
+      return node === undefined || (node.diskHealth !== null && isRead(node.diskHealth));
+    },
+  };
+}
 
 /** The kinds whose inputs differ from {@link defaultInputs}. */
 const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
@@ -56,7 +77,21 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
     sections: ['status', 'configNodes'],
     isKnown: (context) => context.cluster.quorum.margin !== null && areAllNodesOnline(context),
   },
-  backupFailed: { sections: [], coversOfflineNodes: true, isKnown: areBackupsKnown },
+  backupFailed: { sections: [], isKnown: areBackupsKnown },
+  backupHanging: { sections: [], isKnown: areBackupsKnown },
+  backupMissed: backupJobInputs,
+  backupTooOld: backupJobInputs,
+  noBackupJob: { sections: ['resources'], isKnown: ({ cluster }) => cluster.backups?.uncoveredCount != null },
+  replicationHanging: lateReplicationInputs,
+  replicationStale: lateReplicationInputs,
+  replicationIncomplete: lateReplicationInputs,
+  zfsPoolUnhealthy: diskInputs(({ zfsPools }) => zfsPools !== null),
+  diskFailing: diskInputs(({ disks }) => disks !== null),
+  diskWornOut: diskInputs(({ disks }) => disks !== null),
+  thinMetadataFull: {
+    sections: ['status', 'resources'],
+    isKnown: ({ source }, recordId) => source.storage(recordId ?? '')?.metadataRatio !== null,
+  },
   backupWarned: { sections: [], coversOfflineNodes: true, isKnown: areBackupsKnown },
   replicationFailed: {
     sections: ['status'],
@@ -112,7 +147,7 @@ export function hasRuleInputs(
   if (recordId !== null && !isReported(context, recordId)) return false;
   const isAboutGuests = isAlarmKind(kind) && alarmKind(kind).scope === 'guests';
   if (isAboutGuests && !vmids.every((vmid) => isGuestReported(context, vmid))) return false;
-  return isKnown?.(context) ?? true;
+  return isKnown?.(context, recordId) ?? true;
 }
 
 /** Returns the name of a node, or of the node that a record is on. */

@@ -59,6 +59,11 @@ export interface AlarmKindDefinition {
   readonly channelSettleMs?: number;
 }
 
+const storageProblem = {
+  isUrgentWarning: true,
+  notification: { kind: 'capacity', settleMs: 5_000 },
+} as const;
+const copyProblem = { isUrgentWarning: true, notification: { kind: 'backup', settleMs: 5_000 } } as const;
 const guestDown = { usesFirstSeenTime: true, hasGuestsDown: true, scope: 'guests' } as const;
 
 /**
@@ -98,6 +103,10 @@ const definitions = {
   plannedOutage: { isInformational: true, escalates: true, hasGuestsDown: true },
   // A node keeps leaving and rejoining its cluster.
   nodeFlapping: { isUrgentWarning: true, notification: { kind: 'node', settleMs: 0 } },
+  // A ZFS pool is degraded or not working.
+  zfsPoolUnhealthy: { ...storageProblem, escalates: true },
+  // The metadata of an LVM thin pool is nearly full.
+  thinMetadataFull: { ...storageProblem, escalates: true },
   storageFull: {
     escalates: true,
     isUrgentWarning: true,
@@ -119,6 +128,21 @@ const definitions = {
   tasksUnavailable: { channelSettleMs: 0 },
   backupFailed: { isUrgentWarning: true, notification: { kind: 'backup', settleMs: 5_000 } },
   replicationFailed: { isUrgentWarning: true, notification: { kind: 'backup', settleMs: 5_000 } },
+  backupHanging: copyProblem,
+  // A scheduled run of a backup job did not start.
+  backupMissed: copyProblem,
+  // The last backup of a guest exceeds the `backupAgeHours` threshold.
+  backupTooOld: copyProblem,
+  replicationHanging: copyProblem,
+  replicationStale: copyProblem,
+  // A replication job has no copy yet. That is normal for a new job until its first sync completes.
+  replicationIncomplete: {
+    notification: { kind: 'backup', settleMs: 30 * 60_000 },
+    channelSettleMs: 30 * 60_000,
+  },
+  // A disk failed its SMART check.
+  diskFailing: { ...storageProblem, isRisk: true },
+  diskWornOut: { isRisk: true, notification: storageProblem.notification },
   // HA is disarmed or on standby.
   haOff: { isRisk: true, isUrgentWarning: true, notification: { kind: 'disarmed', settleMs: 2_000 } },
   // The HA master is not responding.
@@ -145,6 +169,8 @@ const definitions = {
   // Proxmox ignores an HA rule because it is infeasible.
   ruleIgnored: { isRisk: true, isInformational: true },
   backupWarned: { isRisk: true, isPersistent: true, isInformational: true },
+  // Guests are in no enabled backup job.
+  noBackupJob: { isRisk: true, isPersistent: true, isInformational: true },
   guestPaused: { isRisk: true, isPersistent: true, isInformational: true, scope: 'guests' },
   finding: { isRisk: true, isPersistent: true, isInformational: true },
   // The cluster cannot tolerate a node failure.

@@ -7,6 +7,7 @@ export const capacityAlarmMessages = defineMessages('capacityAlarm', {
   storageUnavailable: 'unavailable',
   storageUnavailableOn: 'unavailable on {nodes}',
   backupsAtRisk: 'backups at risk',
+  newDisksAtRisk: 'new disks may not fit',
   writesAtRisk: 'writes at risk',
   guestsMayFreeze: '{count} {count:guest|guests} may freeze',
   maxGuestsMayFreeze: 'up to {count} {count:guest|guests} may freeze',

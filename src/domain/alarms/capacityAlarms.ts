@@ -1,11 +1,11 @@
 import { compareNatural } from '../../base/text.ts';
 import { hasUnknownZfsCache, usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
-import { isNearlyFull, nodesAtRisk } from '../../contract/model/storageRisk.ts';
+import { isPreallocated, nodesAtRisk } from '../../contract/model/storageRisk.ts';
 import { usageLevel } from '../../contract/model/thresholds.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { inactiveStatusOf } from '../states/guestStates.ts';
 import { isNodeOffline } from '../states/nodeStates.ts';
+import { poolState } from '../states/poolStates.ts';
 import type { StateLabel } from '../states/states.ts';
 import { nameText, storageLabel } from '../text/labels.ts';
 import { drainButton, operationButton } from '../text/operationButtons.ts';
@@ -14,8 +14,7 @@ import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { capacityAlarmMessages as messages } from './capacityAlarmMessages.ts';
 import { expectedGuests } from './expectedGuests.ts';
-import { byVmid, namesOf } from './guestNames.ts';
-import { diskStorages } from './guestStorages.ts';
+import { describeStorageUsers, runningGuestsOn } from './storageUsers.ts';
 
 /** Returns alarms for storages that are almost full or unreachable. Guests stop when they cannot write. */
 export function storageAlarms({ source, entry }: AlarmContext): Alarm[] {
@@ -25,8 +24,13 @@ export function storageAlarms({ source, entry }: AlarmContext): Alarm[] {
     const storage = source.storage(id);
     const state = source.health(id)?.state;
     if (storage === undefined || state === undefined) return [];
-    const { guests, unknownCount } = guestsOn({ source, entry }, storage);
-    const isFull = isNearlyFull(storage, entry.record.thresholds);
+    const { thresholds } = entry.record;
+    // A problem of the storage's pool has its own alarm.
+    if (state.code === poolState(storage, thresholds)?.code) return [];
+    const { guests, unknownCount } = runningGuestsOn({ source, entry }, nodesAtRisk(storage, thresholds), [
+      storage.name,
+    ]);
+    const isFull = state.params.percent !== undefined;
     return [
       clusterAlarm(entry, {
         kind: isFull ? 'storageFull' : 'storageAway',
@@ -66,6 +70,7 @@ function storageImpact(
   knownCount: number,
   unknownCount: number,
 ): StateLabel {
+  if (isFull && isPreallocated(storage)) return messages.newDisksAtRisk;
   const count = knownCount + unknownCount;
   if (count === 0) return storage.content.includes('backup') ? messages.backupsAtRisk : messages.writesAtRisk;
   const isExact = unknownCount === 0;
@@ -73,36 +78,6 @@ function storageImpact(
   if (isImminent)
     return (isExact ? messages.guestsAboutToStop : messages.maxGuestsAboutToStop).message({ count });
   return (isExact ? alarmMessages.guestsAtRisk : messages.maxGuestsAtRisk).message({ count });
-}
-
-function describeStorageUsers(count: number, unknownCount: number): string[] {
-  const possible = count === 0 ? messages.possibleGuests : messages.morePossibleGuests;
-  return [
-    ...(count === 0 ? [] : [messages.guestsWithDisks({ count })]),
-    ...(unknownCount === 0 ? [] : [possible({ count: unknownCount })]),
-  ];
-}
-
-/**
- * Returns the running guests with disks on a storage on its affected nodes, and the number of guests whose disks are
- * not known yet.
- */
-function guestsOn(
-  { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
-  storage: ClusterStorage,
-): { readonly guests: readonly AlarmGuest[]; readonly unknownCount: number } {
-  const guests: AlarmGuest[] = [];
-  let unknownCount = 0;
-  for (const node of nodesAtRisk(storage, entry.record.thresholds).filter(
-    (name) => !source.isOffline(entry.id, name),
-  ))
-    for (const id of source.index(entry.id).guestsOn(node)) {
-      const guest = source.guest(id);
-      if (guest === undefined || guest.template || inactiveStatusOf(guest) !== null) continue;
-      if (guest.ties === null) unknownCount += 1;
-      else if (diskStorages(guest).includes(storage.name)) guests.push({ id, ...namesOf(guest) });
-    }
-  return { guests: guests.sort(byVmid), unknownCount };
 }
 
 /** High load must last this long to raise an alarm. */

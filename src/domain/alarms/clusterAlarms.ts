@@ -4,17 +4,20 @@ import { type Alarm, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
+import { backupJobAlarms } from './backupJobAlarms.ts';
 import { loadAlarms, storageAlarms } from './capacityAlarms.ts';
 import { connectivityAlarms } from './connectivityAlarms.ts';
+import { diskAlarms } from './diskAlarms.ts';
 import { failedNodes } from './failedNodes.ts';
 import { guestAlarms } from './guestAlarms.ts';
 import { missingDataAlarms } from './missingDataAlarms.ts';
 import { flappingAlarms, nodeAlarms } from './nodeAlarms.ts';
 import { plannedOutageAlarms } from './plannedOutageAlarms.ts';
 import { quorumAlarms, voteAlarms } from './quorumAlarms.ts';
+import { replicationAlarms } from './replicationAlarms.ts';
 import { riskAlarms } from './riskAlarms.ts';
 import { stackAlarms, unhealthyNodeAlarms } from './stackAlarms.ts';
-import { backupAlarms, certificateAlarms, replicationAlarms } from './upkeepAlarms.ts';
+import { backupAlarms, certificateAlarms } from './upkeepAlarms.ts';
 
 /** The rules that apply only while the cluster's data is current. */
 const currentDataRules = [
@@ -25,7 +28,9 @@ const currentDataRules = [
   storageAlarms,
   loadAlarms,
   missingDataAlarms,
+  diskAlarms,
   backupAlarms,
+  backupJobAlarms,
   replicationAlarms,
   certificateAlarms,
   stackAlarms,

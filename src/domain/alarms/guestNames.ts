@@ -2,6 +2,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import { guestLabel, nameText, resourceLabel } from '../text/labels.ts';
 import type { AlarmGuest } from './alarm.ts';
+import type { AlarmContext } from './alarmContext.ts';
 import type { AlarmSource } from './alarmSource.ts';
 
 /** The names by which an alarm refers to a guest. */
@@ -50,4 +51,16 @@ export function byVmid(a: { readonly id: string }, b: { readonly id: string }): 
 /** Returns the VMID in the id of a guest or HA resource. */
 export function vmidOf(id: string): number {
   return Number(id.slice(Math.max(id.lastIndexOf('/'), id.lastIndexOf(':')) + 1));
+}
+
+/** Returns the listed guests with these VMIDs, in the same order. */
+export function guestsWithVmids(
+  { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
+  vmids: readonly number[],
+): AlarmGuest[] {
+  return vmids.flatMap((vmid) => {
+    const id = source.guestId(entry.id, vmid);
+    const guest = source.guest(id);
+    return guest === undefined ? [] : [{ id, ...namesOf(guest) }];
+  });
 }

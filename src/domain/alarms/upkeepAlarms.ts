@@ -3,12 +3,11 @@ import { formatTime } from '../../base/formatTime.ts';
 import type { Message } from '../../base/messageCatalog.ts';
 import { plainText } from '../../base/text.ts';
 import type { FailedBackup } from '../../contract/model/failedBackup.ts';
-import type { FailedReplication } from '../../contract/model/failedReplication.ts';
 import { nameText } from '../text/labels.ts';
-import { operationButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
+import { backupButton } from './backupJobAlarms.ts';
 import { namesOf } from './guestNames.ts';
 import { upkeepAlarmMessages as messages } from './upkeepAlarmMessages.ts';
 
@@ -43,21 +42,16 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
       condition: hasFailed ? messages.failed : messages.completedWithWarnings,
       impact: backupImpact(backup, guests.length),
       explanation: `${ended} ${describeMissingBackups(backup, guests.length)}`,
-      nextStep: messages.backupNextStep(),
+      nextStep: hasFailed ? messages.backupNextStep() : messages.backupWarnedNextStep(),
       guests: hasFailed ? guests : [],
       namesGuestInHeadline: vmid !== null,
       namesAllGuests: vmid !== null,
       actions: [
         { label: alarmMessages.openTaskLog(), action: { kind: 'taskLog', id: entry.id, upid } },
         { label: alarmMessages.openTimeline(), action: { kind: 'timeline', id: entry.id } },
-        ...((vmid === null && backup.guests === null) || guest === undefined
+        ...(!hasFailed || (vmid === null && backup.guests === null) || guest === undefined
           ? []
-          : [
-              operationButton(
-                'backup',
-                guests.slice(0, 100).map(({ id }) => id),
-              ),
-            ]),
+          : [backupButton(guests)]),
       ],
     });
   });
@@ -78,50 +72,20 @@ function backupImpact({ vmid, guests, mayBeFewer }: FailedBackup, count: number)
 }
 
 function describeMissingBackups(
-  { vmid, hasFailed, guests, mayBeFewer }: FailedBackup,
+  { vmid, hasFailed, guests, mayBeFewer, storage, warnings = [] }: FailedBackup,
   count: number,
 ): string {
-  if (!hasFailed) return messages.backupIncomplete();
+  if (!hasFailed)
+    return [
+      messages.backupCompleted(),
+      ...warnings.map((text) => messages.backupWarning({ warning: plainText(text, 200) })),
+    ].join(' ');
   if (vmid === null && guests === null) return messages.anyGuestNotBackedUp();
   if (count === 0) return messages.unlistedGuest();
-  return mayBeFewer ? messages.guestsMayLackBackup({ count }) : messages.guestsLackBackup({ count });
-}
-
-/**
- * Returns one alarm per target node of failing replication jobs. Offline targets are skipped, because they have their
- * own alarm.
- */
-export function replicationAlarms({ source, entry, nowMs }: AlarmContext): Alarm[] {
-  const byTarget = new Map<string, FailedReplication[]>();
-  for (const job of entry.record.failedReplications ?? [])
-    if (!source.isOffline(entry.id, job.target))
-      byTarget.set(job.target, [...(byTarget.get(job.target) ?? []), job]);
-  return [...byTarget].map(([target, jobs]) => {
-    const guests = jobs.flatMap(({ vmid }) => guestsOf({ source, entry }, { vmid, node: target }));
-    const oldest = jobs.reduce(
-      (earliest, { lastSyncMs }) => Math.min(earliest, lastSyncMs ?? 0),
-      Number.POSITIVE_INFINITY,
-    );
-    const ageMs = nowMs - source.toLocalTime(entry.connection.id, oldest);
-    const error = jobs[0]?.error ?? null;
-    return clusterAlarm(entry, {
-      kind: 'replicationFailed',
-      id: `replicationFailed ${entry.id} ${target}`,
-      tone: 'warn',
-      icon: 'sync-ignored',
-      recordId: source.nodeId(entry.id, target),
-      subject: messages.replication({ node: nameText(target) }),
-      condition: messages.failed,
-      impact: messages.notReplicated.message({ count: jobs.length }),
-      explanation: [
-        oldest === 0 ? messages.neverReplicated() : messages.oldestReplica({ age: formatAge(ageMs) }),
-        messages.replicationRisk(),
-        ...(error === null ? [] : [messages.replicationError({ error: nameText(error) })]),
-      ].join(' '),
-      nextStep: messages.replicationNextStep(),
-      guests,
-    });
-  });
+  if (mayBeFewer) return messages.guestsMayLackBackup({ count });
+  return storage == null
+    ? messages.guestsLackBackup({ count })
+    : messages.guestsLackBackupOn({ count, storage: nameText(storage) });
 }
 
 /** Returns the guest of a job, or all guests on its node if the job covers several. */

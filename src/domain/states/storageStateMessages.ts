@@ -12,6 +12,18 @@ export const storageStateMessages = defineMessages('storageState', {
   fullBackupsExplanation: 'The storage is full. Backups and uploads to it will fail.',
   almostFullBackupsExplanation: 'When the storage is full, backups and uploads to it will fail.',
   fullNextStep: 'Extend the storage, or remove old snapshots, backups and unused disks.',
+  allocatedExplanation: 'Existing disks already have their space. New disks and snapshots may not fit.',
+  allocatedNextStep: 'Extend the volume group, or remove unused disks and snapshots.',
+  poolDegraded: 'Pool degraded',
+  poolDegradedExplanation:
+    'A disk of the ZFS pool has failed or is missing. The pool works, but another disk failure may destroy it.',
+  poolFailed: 'Pool not working',
+  poolFailedExplanation: 'The ZFS pool cannot be read or written.',
+  poolNextStep: 'Run "zpool status -x" on the node, and replace or reconnect the failed disks.',
+  metadataFull: 'Metadata {percent} full',
+  metadataFullExplanation:
+    'A thin pool with full metadata rejects writes even if it has free space, and it can become corrupted.',
+  metadataFullNextStep: 'Extend the metadata with "lvextend --poolmetadatasize" on the node.',
   unavailable: 'Unavailable',
   unavailableOn: 'Unavailable on {nodes}',
   unavailableExplanation:

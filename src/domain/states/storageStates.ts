@@ -1,11 +1,12 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
-import { mayHoldDisks } from '../../contract/model/storageRisk.ts';
+import { isPreallocated, mayHoldDisks } from '../../contract/model/storageRisk.ts';
 import { type Thresholds, usageLevel } from '../../contract/model/thresholds.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { intentionallyOffMessages } from './intentionallyOffMessages.ts';
 import { intentionallyOffState } from './intentionallyOffStates.ts';
+import { poolState } from './poolStates.ts';
 import { notReportedState, stateView } from './states.ts';
 import { storageStateMessages as messages } from './storageStateMessages.ts';
 
@@ -22,7 +23,7 @@ export interface StorageContext {
   readonly areNodesOff?: boolean;
 }
 
-/** Returns the state of a storage: its usage, and whether its nodes can reach it. */
+/** Returns the state of a storage: its usage, whether its nodes can reach it, and the health of its pool. */
 export function storageState(
   storage: ClusterStorage,
   { offlineNodes, startingNodes, thresholds, mayBeOff = false, areNodesOff = false }: StorageContext,
@@ -32,7 +33,7 @@ export function storageState(
   if (nodes.length > 0 && nodes.every((node) => offlineNodes.has(node)))
     return notReportedState(messages.nodesOffline({ count: nodes.length }));
   const level = usageLevel(usedRatio, thresholds.storage);
-  if (usedRatio !== null && level !== null)
+  if (usedRatio !== null && level !== null && !isPreallocated(storage))
     return stateView(
       messages.full.message({ percent: formatPercent(usedRatio) }),
       level === 'critical' ? 'fail' : 'warn',
@@ -53,6 +54,16 @@ export function storageState(
       'debug-disconnect',
       unavailableExplanation(storage),
       messages.unavailableNextStep(),
+    );
+  const pool = poolState(storage, thresholds);
+  if (pool !== null) return pool;
+  if (usedRatio !== null && level !== null)
+    return stateView(
+      messages.full.message({ percent: formatPercent(usedRatio) }),
+      'warn',
+      'database',
+      messages.allocatedExplanation(),
+      messages.allocatedNextStep(),
     );
   if (unreported.length > 0)
     return notReportedState(messages.nodesStarting({ nodes: names, count: unreported.length }));

@@ -1,7 +1,6 @@
 import type { SimReplicationJob } from '../world/model.ts';
+import { nextSync } from '../world/replication.ts';
 import { get, pathNode, type Route, type RouteContext, reply } from './route.ts';
-
-const dayMs = 24 * 3_600_000;
 
 /** Routes for scheduled backup and replication jobs. */
 export const jobRoutes: readonly Route[] = [
@@ -20,8 +19,8 @@ export const jobRoutes: readonly Route[] = [
           ...jobRow(job),
           source: node,
           last_sync: job.lastSync,
-          last_try: Math.floor(view.nowMs / 1000),
-          next_sync: Math.floor(view.nowMs / 1000) + 900,
+          last_try: job.lastTry ?? job.lastSync,
+          next_sync: nextSync(view.cluster, job),
           fail_count: job.failCount,
           duration: 2.5,
           ...(job.error === undefined ? {} : { error: job.error }),
@@ -29,21 +28,21 @@ export const jobRoutes: readonly Route[] = [
     );
   }),
   get('/cluster/backup', ['/', 'Sys.Audit'], ({ view }) => {
-    const storage = view.cluster.storages.find(({ content }) => content.split(',').includes('backup'));
-    if (storage === undefined) return reply([]);
+    const job = view.cluster.backupJob;
+    if (job === null) return reply([]);
     return reply([
       {
-        id: 'backup-3f1c2a90-7d41',
+        id: job.id,
         type: 'vzdump',
         enabled: 1,
-        schedule: '21:00',
+        schedule: new Date(job.nextRunMs).toISOString().slice(11, 16),
         all: 1,
-        storage: storage.storage,
+        storage: job.storage,
         mode: 'snapshot',
         compress: 'zstd',
         'prune-backups': { 'keep-last': '7' },
         'notes-template': '{{guestname}}',
-        'next-run': ((Math.floor(view.nowMs / dayMs) + 1) * dayMs - 3 * 3_600_000) / 1000,
+        'next-run': job.nextRunMs / 1000,
       },
     ]);
   }),

@@ -36,6 +36,7 @@ const byTemplate: Readonly<Record<string, Rules>> = {
       'include_sdn',
     ),
   },
+  '/nodes/{node}/disks/list': { 'include-partitions': flag, skipsmart: flag },
   '/nodes/{node}/replication': { guest: integer(100) },
   '/nodes/{node}/rrddata': rrdRules,
   '/nodes/{node}/storage': { content: text(), enabled: flag, format: flag, storage: text(), target: text() },

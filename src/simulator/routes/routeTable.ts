@@ -2,6 +2,7 @@ import { accessRoutes } from './access.ts';
 import { certificateRoutes } from './certificates.ts';
 import { clusterResourceRoutes } from './clusterResources.ts';
 import { clusterStatusRoutes } from './clusterStatus.ts';
+import { diskRoutes } from './disks.ts';
 import { firewallRoutes } from './firewall.ts';
 import { guestAgentRoutes } from './guestAgent.ts';
 import { guestRoutes } from './guests.ts';
@@ -31,6 +32,7 @@ const routes: readonly Route[] = [
   ...networkRoutes,
   ...serviceRoutes,
   ...jobRoutes,
+  ...diskRoutes,
   ...poolRoutes,
   ...firewallRoutes,
   ...guestAgentRoutes,

@@ -37,6 +37,9 @@ export const scenarioIds = [
   'rolling-reboot',
   'rule-conflict',
   'group-migration',
+  'backup-failure',
+  'replication-failure',
+  'disk-failure',
 ] as const;
 export type ScenarioId = (typeof scenarioIds)[number];
 

@@ -43,6 +43,24 @@ export const scenarioMessages = defineMessages('scenario', {
   reconnected: 'The network has been restored.',
   settled: 'All nodes are online, and no HA actions are pending.',
 
+  backupFailureTitle: 'Backup Failure',
+  backupFailureDescription:
+    'The backup job fails for two guests. A second run backs them up after four minutes.',
+  backupFailed: 'The backup of {count} {count:guest|guests} on {node} has failed.',
+  backupRepeated: 'The backup job has run again on {node} without errors.',
+
+  replicationFailureTitle: 'Replication Failure',
+  replicationFailureDescription:
+    'Replication fails for 12 minutes because its target is full. The alarm appears within five minutes, or after a refresh.',
+  replicationFailing: 'The replication jobs are failing.',
+  replicationRepaired: 'The replication jobs have synced again.',
+
+  diskFailureTitle: 'Disk Failure',
+  diskFailureDescription:
+    'A disk of a ZFS mirror fails, and is replaced after 12 minutes. The alarms appear within two minutes, or after a refresh.',
+  diskFailed: 'A disk of {node} has failed, and its ZFS pool is degraded.',
+  diskReplaced: 'The disk of {node} has been replaced.',
+
   alreadyRunning: "The scenario '{id}' is still running. Stop it first.",
   unknownScenario: "There is no scenario '{id}'.",
   noSuitableCluster: "No simulated cluster is suitable for the scenario '{id}'.",

@@ -4,6 +4,7 @@ import { nodeFailure } from './nodeFailure.ts';
 import { rollingReboot } from './rollingReboot.ts';
 import { ruleConflict } from './ruleConflict.ts';
 import type { Scenario } from './scenario.ts';
+import { backupFailure, diskFailure, replicationFailure } from './storageFailures.ts';
 
 /** All scenarios, in the order in which they are offered. */
 export const scenarios: readonly Scenario[] = [
@@ -12,4 +13,7 @@ export const scenarios: readonly Scenario[] = [
   rollingReboot,
   ruleConflict,
   groupMigration,
+  backupFailure,
+  replicationFailure,
+  diskFailure,
 ];

@@ -1,4 +1,5 @@
 import type { JobResult } from '../../ha/haRecords.ts';
+import { addPastRun, createBackupJob } from './backupJobs.ts';
 import { buildGuest, type GuestSpec } from './guestSpec.ts';
 import { newUid } from './ha/uid.ts';
 import { refreshNode } from './load.ts';
@@ -49,6 +50,7 @@ export interface ClusterSpec {
   readonly guests: readonly GuestSpec[];
   readonly pools?: Readonly<Record<string, string>>;
   readonly storages: readonly StorageSpec[];
+  readonly replications?: readonly { readonly guest: number; readonly target: string }[];
   readonly groups?: readonly HaGroup[];
   readonly rules?: readonly HaRule[];
 }
@@ -79,7 +81,13 @@ export function buildCluster(spec: ClusterSpec, random: Random, nowMs: number, s
     storages,
     volumes: new VolumeStore(storages),
     pools: new Map(Object.entries(spec.pools ?? {})),
-    replications: [],
+    replications: (spec.replications ?? []).map((job) => ({
+      ...job,
+      lastSync: Math.floor(nowMs / 1000),
+      failCount: 0,
+    })),
+    // The job last ran nine hours ago, on the minute.
+    backupJob: createBackupJob(storages, Math.floor(nowMs / 60_000) * 60_000 - 9 * hourMs),
     tasks: new TaskStore(random.fork('tasks')),
     store: {
       managerStatus: null,
@@ -137,6 +145,7 @@ function buildNode(
     cpu: 0,
     usedMemoryBytes: 0,
     usedRootBytes: 0,
+    diskFaults: {},
     nextStatsAtMs: nowMs + ((index * 1300) % 10_000) / speed,
     certificate: '',
     fingerprint: '',
@@ -188,7 +197,7 @@ function addPastTasks(cluster: SimCluster, random: Random, nowMs: number): void 
       .slice(0, 6);
     const pastTasks: [type: string, id: string, ageHours: number, seconds: number][] = [
       ['aptupdate', '', 20, 7],
-      ['vzdump', '', 9, 1640],
+      ['vzdump', '', 9, 0],
       ...guests.map((guest, index): [string, string, number, number] => [
         guest.type === 'qemu' ? 'qmstart' : 'vzstart',
         String(guest.vmid),
@@ -198,12 +207,14 @@ function addPastTasks(cluster: SimCluster, random: Random, nowMs: number): void 
     ];
     for (const [type, id, ageHours, seconds] of pastTasks) {
       const startMs = nowMs - ageHours * hourMs - random.between(0, 1800) * 1000;
-      const task = cluster.tasks.start(node.name, type, id, startMs);
-      cluster.tasks.finish(
-        task,
-        startMs + seconds * 1000,
-        type === 'vzdump' && random.next() < 0.3 ? 'WARNINGS: 1' : 'OK',
-      );
+      if (type !== 'vzdump')
+        cluster.tasks.finish(cluster.tasks.start(node.name, type, id, startMs), startMs + seconds * 1000);
+      else
+        addPastRun(
+          cluster,
+          node.name,
+          random.next() < 0.3 ? { warning: 'EFI disk without the 2023 certificates' } : {},
+        );
     }
   }
 }

@@ -1,6 +1,7 @@
 import type { ServiceState } from '../../ha/haRecords.ts';
 import type { ShutdownKind } from '../../ha/lrm.ts';
 import type { TaskFaults } from '../faults/taskFault.ts';
+import { stepBackupJob } from './backupJobs.ts';
 import { type WorldBehavior, WorldCommandError } from './behavior.ts';
 import { broadcastOf } from './broadcast.ts';
 import { GuestJobs, startGuest, stopGuest } from './guestJobs.ts';
@@ -19,6 +20,7 @@ import {
 } from './model.ts';
 import { isMainPartitionQuorate } from './quorum.ts';
 import type { Random } from './random.ts';
+import { stepReplication } from './replication.ts';
 import { SpontaneousMoves } from './spontaneousMoves.ts';
 
 export interface LiveBehaviorOptions {
@@ -77,6 +79,8 @@ class LiveBehavior implements WorldBehavior {
     }
     this.#jobs.step(nowMs);
     this.#ha.step(nowMs);
+    stepReplication(this.#cluster, nowMs);
+    stepBackupJob(this.#cluster, nowMs);
     const move = this.#moves?.next(nowMs, (vmid) => this.#jobs.isBusy(vmid)) ?? null;
     if (move !== null) this.migrateGuest(move.vmid, move.target, nowMs);
     this.#cluster.revision += 1;

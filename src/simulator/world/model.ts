@@ -111,6 +111,7 @@ export interface SimNode {
   cpu: number;
   usedMemoryBytes: number;
   usedRootBytes: number;
+  diskFaults: DiskFaults;
   /** When the node refreshes its statistics next. */
   nextStatsAtMs: number;
   /** Its certificate in PEM format; empty for a node without a listener. */
@@ -250,10 +251,27 @@ export function timingsFor(speed: number): Timings {
 /** A replication job and its status. Times are epoch seconds. */
 export interface SimReplicationJob {
   readonly guest: number;
-  readonly target: string;
+  target: string;
+  /** The node that last ran the job. */
+  source?: string;
+  /** Zero before the first sync. */
   lastSync: number;
+  lastTry?: number;
   failCount: number;
+  /** Why the last attempt failed. */
   error?: string;
+  /** While this is set, every attempt fails with this error. */
+  fault?: string;
+  /** Whether the scheduler skips the job. */
+  isStalled?: boolean;
+}
+
+/** A cluster's daily backup job, which includes all guests. */
+export interface SimBackupJob {
+  readonly id: string;
+  readonly storage: string;
+  /** When it is due next, in epoch milliseconds. The time of day is its schedule. */
+  nextRunMs: number;
 }
 
 /** The complete state of one simulated cluster. */
@@ -294,6 +312,8 @@ export interface SimCluster {
   readonly pools: ReadonlyMap<string, string>;
   /** Initially empty. The jobs copy nothing; tests set their status. */
   readonly replications: SimReplicationJob[];
+  /** `null` if no storage accepts backups. */
+  backupJob: SimBackupJob | null;
   /** Index over the live store's guest locations; {@link moveGuest} keeps both. */
   readonly guestsByNode: Map<string, Set<SimGuest>>;
   readonly tasks: TaskStore;
@@ -342,4 +362,15 @@ export function moveGuest(cluster: SimCluster, guest: SimGuest, node: string): v
     cluster.guestsByNode.set(node, guests);
   }
   guests.add(guest);
+}
+
+/** What is wrong with a node's disks. */
+export interface DiskFaults {
+  /** The state of its ZFS pools, such as `DEGRADED`. */
+  readonly poolHealth?: string;
+  /** The SMART result and the remaining endurance of its second disk. */
+  readonly smartHealth?: string;
+  readonly lifeLeftPercent?: number;
+  /** The metadata usage of its thin pools, from 0 to 1. */
+  readonly metadataRatio?: number;
 }

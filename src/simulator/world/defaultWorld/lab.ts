@@ -16,6 +16,7 @@ export function labSpec(): ClusterSpec {
     ],
     storages: [local, localZfs, nfs],
     pools: { staging: 'Staging systems', tools: '' },
+    replications: [{ guest: 111, target: 'pve2' }],
     groups: [
       {
         group: 'prefer-pve1',

@@ -1,0 +1,211 @@
+import type { GuestCoverage } from '../../../contract/model/backupCoverage.ts';
+import {
+  type BackupJob,
+  type BackupJobState,
+  type BackupStatus,
+  backupJobStates,
+  type HangingBackup,
+} from '../../../contract/model/backupStatus.ts';
+import { isSelected } from '../../../pve/backupSelection.ts';
+import { hasSucceeded } from './backupHistory.ts';
+import type { BackupIndex } from './backupIndex.ts';
+import { backupMessages } from './backupMessages.ts';
+import { type GuestJobState, JobEvaluator, type JobStateInputs } from './guestJobState.ts';
+import { type BackupCandidate, type ScheduledJob, selectsGuest } from './scheduledJob.ts';
+
+const hourMs = 3_600_000;
+
+/** A task hangs once it has run for this long, and for several times as long as any successful task of its node. */
+const hangingAfterMs = 12 * hourMs;
+const hangingFactor = 2;
+
+/** The limit on a node without a successful task, because first backups are the slowest. */
+const firstHangingAfterMs = 24 * hourMs;
+
+/** The cluster record lists at most this many guests that are in no job, because it is sent with every update. */
+const maxUncoveredVmids = 100;
+
+export interface CoverageInputs extends Omit<JobStateInputs, 'hangingNodes'> {
+  /** The online nodes. */
+  readonly nodes: readonly string[];
+  readonly maxAgeHours: number | null;
+  /** Why the jobs are unknown or not current. */
+  readonly jobsProblem: string | null;
+  readonly isPoolVisible: (pool: string) => boolean;
+}
+
+/** A guest's coverage according to the jobs and the task history. */
+export interface JobCoverage extends Pick<GuestCoverage, 'state' | 'reason' | 'lastSuccessMs'> {
+  readonly jobs: readonly GuestJobState[];
+}
+
+/** Evaluates the backup jobs of a cluster for each guest. */
+export class BackupCoverage {
+  readonly #inputs: CoverageInputs;
+  readonly #hanging: readonly HangingBackup[];
+  readonly #evaluators: ReadonlyMap<ScheduledJob, JobEvaluator>;
+  /** Why a guest that no job is known to select may be in one. */
+  readonly #selectionProblem: string | null;
+
+  constructor(inputs: CoverageInputs) {
+    this.#inputs = inputs;
+    const { index, nodes, jobsProblem, isPoolVisible } = inputs;
+    this.#hanging = nodes.flatMap((node) => hangingBackups(index, node, inputs.nodeState(node).knownUntilMs));
+    const hangingNodes = new Set(this.#hanging.map(({ node }) => node));
+    this.#evaluators = new Map(
+      index.sources.jobs?.map((job) => [job, new JobEvaluator({ ...inputs, hangingNodes }, job)]),
+    );
+    const [pool] = index.enabledJobs.flatMap(({ selection }) =>
+      selection.pool === null || isPoolVisible(selection.pool) ? [] : [selection.pool],
+    );
+    const poolProblem = pool === undefined ? null : backupMessages.poolHidden({ pool });
+    this.#selectionProblem = index.sources.jobs === null ? jobsProblem : poolProblem;
+  }
+
+  get index(): BackupIndex {
+    return this.#inputs.index;
+  }
+
+  guest(guest: BackupCandidate): JobCoverage {
+    const { index, jobsProblem } = this.#inputs;
+    const jobs = [...this.#evaluators].flatMap(([job, evaluator]) =>
+      selectsGuest(job, guest) ? [evaluator.stateFor(guest)] : [],
+    );
+    const lastSuccessMs = index.lastSavedMs(guest.vmid, null);
+    const known = { jobs, lastSuccessMs };
+    const state = worstState(jobs);
+    if (state === null || state === 'disabled')
+      return {
+        ...known,
+        state: this.#selectionProblem === null ? 'noJob' : 'unknown',
+        reason: this.#selectionProblem,
+      };
+    const reason = jobs.find((job) => job.state === state)?.reason ?? null;
+    if (state === 'failed' || state === 'hanging' || state === 'missed') return { ...known, state, reason };
+    if (this.#isTooOld(guest, lastSuccessMs)) return { ...known, state: 'tooOld', reason: null };
+    return jobsProblem === null
+      ? { ...known, state, reason }
+      : { ...known, state: 'unknown', reason: jobsProblem };
+  }
+
+  /** Summarizes the cluster for its record. */
+  status(): BackupStatus {
+    const { index, nodes, nodeState, jobsProblem } = this.#inputs;
+    const guests = index.sources.guests.map((guest) => ({ guest, coverage: this.guest(guest) }));
+    const jobs = [...this.#evaluators].map(([job, { lastRunMs }]) =>
+      summarizeJob(
+        job,
+        lastRunMs,
+        guests.flatMap(({ guest, coverage }) =>
+          coverage.jobs.flatMap((state) => (state.id === job.id ? [{ ...state, vmid: guest.vmid }] : [])),
+        ),
+        job.selection.pool !== null && !this.#inputs.isPoolVisible(job.selection.pool)
+          ? this.#selectionProblem
+          : null,
+      ),
+    );
+    const uncovered = guests.filter(
+      ({ guest, coverage }) => coverage.state === 'noJob' && guest.template !== true,
+    );
+    const problems = [
+      jobsProblem,
+      this.#selectionProblem,
+      ...nodes.map((node) => nodeState(node).problem),
+      ...jobs.map(({ reason }) => reason),
+    ];
+    return {
+      jobs: index.sources.jobs === null ? null : jobs,
+      hanging: [...this.#hanging],
+      tooOldVmids: guests
+        .filter(
+          ({ guest, coverage }) =>
+            coverage.jobs.some(({ state }) => state !== 'disabled') &&
+            this.#isTooOld(guest, coverage.lastSuccessMs),
+        )
+        .map(({ guest }) => guest.vmid),
+      uncoveredCount: this.#selectionProblem === null ? uncovered.length : null,
+      uncoveredVmids: uncovered
+        .map(({ guest }) => guest.vmid)
+        .sort((a, b) => a - b)
+        .slice(0, maxUncoveredVmids),
+      isComplete: index.sources.jobs !== null && nodes.every((node) => nodeState(node).knownUntilMs !== null),
+      unknown: [...new Set(problems.flatMap((problem) => problem ?? []))],
+    };
+  }
+
+  /** A task whose log has not been read may be a newer backup. */
+  #isTooOld({ node }: BackupCandidate, lastSuccessMs: number | null): boolean {
+    const { maxAgeHours, nodeState } = this.#inputs;
+    if (maxAgeHours === null || lastSuccessMs === null || node === null) return false;
+    const oldestAllowedMs = (nodeState(node).knownUntilMs ?? 0) - maxAgeHours * hourMs;
+    return (
+      lastSuccessMs < oldestAllowedMs &&
+      !this.index.sources.history
+        .runsOn(node)
+        .some(({ log, startMs }) => log === null && startMs >= oldestAllowedMs)
+    );
+  }
+}
+
+function worstState(states: readonly { readonly state: BackupJobState }[]): BackupJobState | null {
+  return backupJobStates.find((candidate) => states.some(({ state }) => state === candidate)) ?? null;
+}
+
+/** @param selectionProblem why the job's guests are not known. */
+function summarizeJob(
+  { id, comment, schedule, storage, isEnabled }: ScheduledJob,
+  lastRunMs: number | null,
+  guests: readonly (GuestJobState & { readonly vmid: number })[],
+  selectionProblem: string | null,
+): BackupJob {
+  const missed = guests.filter(({ missedAtMs }) => missedAtMs !== null);
+  // A guest that was added after the last run does not change the state of the job.
+  const judged = guests.filter(({ state }) => state !== 'notRun');
+  const idleState =
+    selectionProblem !== null ? 'unknown' : guests.length > 0 && lastRunMs !== null ? 'ok' : 'notRun';
+  return {
+    id,
+    comment,
+    schedule,
+    storage,
+    state: isEnabled ? (worstState(judged) ?? idleState) : 'disabled',
+    reason: guests.find(({ state }) => state === 'unknown')?.reason ?? selectionProblem,
+    guestCount: guests.length,
+    lastRunMs,
+    missedVmids: missed.map(({ vmid }) => vmid).sort((a, b) => a - b),
+    missedAtMs: missed.reduce<number | null>(
+      (first, { missedAtMs }) => (first === null || (missedAtMs ?? first) < first ? missedAtMs : first),
+      null,
+    ),
+  };
+}
+
+/** Returns a node's oldest running task if it hangs. Newer ones are waiting for its lock. */
+function hangingBackups(index: BackupIndex, node: string, knownUntilMs: number | null): HangingBackup[] {
+  const { history, guests, nowMs } = index.sources;
+  const runs = history.runsOn(node);
+  const run = runs.findLast(({ endMs }) => endMs === null);
+  if (run === undefined) return [];
+  const durations = runs.filter(hasSucceeded).map(({ startMs, endMs }) => (endMs ?? startMs) - startMs);
+  const limitMs =
+    durations.length === 0
+      ? firstHangingAfterMs
+      : Math.max(hangingAfterMs, hangingFactor * Math.max(...durations));
+  if ((knownUntilMs ?? nowMs) - run.startMs <= limitMs) return [];
+  const selection = run.log?.command?.selection ?? null;
+  const affected = guests.filter(
+    (guest) =>
+      guest.node === node &&
+      (guest.vmid === run.vmid ||
+        (selection !== null && isSelected(selection, guest)) ||
+        index.isScheduled(guest.vmid, null)),
+  );
+  return [
+    {
+      upid: run.upid,
+      node,
+      startMs: run.startMs,
+      vmids: affected.map(({ vmid }) => vmid).sort((a, b) => a - b),
+    },
+  ];
+}

@@ -1,0 +1,127 @@
+import type { FailedBackup } from '../../../contract/model/failedBackup.ts';
+import { isSelected } from '../../../pve/backupSelection.ts';
+import { type BackupRun, hasSucceeded } from './backupHistory.ts';
+import type { BackupIndex } from './backupIndex.ts';
+import { mayBeSameStorage, storageOfRun } from './scheduledJob.ts';
+
+/** How many of a node's latest tasks with errors or warnings are considered. */
+const maxProblemsPerNode = 20;
+
+/** How long the result of a task is reported if no job will repeat it. */
+const unscheduledExpiryMs = 7 * 24 * 3_600_000;
+
+type FailedGuests = NonNullable<FailedBackup['guests']>;
+
+/** Returns a node's latest finished tasks that failed or had warnings, newest first. */
+export function problemRuns(runs: readonly BackupRun[]): BackupRun[] {
+  return runs.filter(({ endMs, status }) => endMs !== null && status !== 'OK').slice(0, maxProblemsPerNode);
+}
+
+/**
+ * Returns the backups that failed or had warnings and have not been repeated, oldest first. A guest's failure lasts
+ * until it is backed up to the same storage, so a job that works does not hide one that fails.
+ */
+export function unresolvedFailures(index: BackupIndex): FailedBackup[] {
+  const { history } = index.sources;
+  const problems = history.nodes.flatMap((node) => problemRuns(history.runsOn(node)));
+  /** The storages for which a newer failure of each guest is reported. */
+  const reported = new Map<number, (string | null)[]>();
+  const failures: FailedBackup[] = [];
+  for (const run of problems.sort((a, b) => b.startMs - a.startMs)) {
+    const { upid, node, vmid, status, log } = run;
+    const storage = storageOfRun(run);
+    const hasFailed = !hasSucceeded(run);
+    const warnings = [...(log?.warnings ?? [])];
+    const failure = {
+      upid,
+      node,
+      vmid,
+      endMs: run.endMs ?? run.startMs,
+      status,
+      hasFailed,
+      storage,
+      warnings,
+    };
+    const failed = hasFailed ? failedGuests(index, run) : null;
+    if (failed === null) {
+      if (!isSuperseded(index, run)) failures.push({ ...failure, guests: null, mayBeFewer: false });
+      continue;
+    }
+    const guests = failed.filter(
+      (guest) =>
+        reported.get(guest.vmid)?.some((other) => mayBeSameStorage(other, storage)) !== true &&
+        !isResolved(index, run, guest.vmid),
+    );
+    for (const guest of guests) reported.set(guest.vmid, [...(reported.get(guest.vmid) ?? []), storage]);
+    const mayBeFewer = vmid === null && !log?.command && guests.some((guest) => !log?.failed.has(guest.vmid));
+    if (guests.length > 0) failures.push({ ...failure, guests, mayBeFewer });
+  }
+  return failures.reverse();
+}
+
+/** Returns the guests that a failed task did not back up, or `null` if none can be identified. */
+function failedGuests(index: BackupIndex, run: BackupRun): FailedGuests | null {
+  const { node, vmid, status, log } = run;
+  const logged = [...(log?.failed ?? [])].map(([failedVmid, reason]) => ({ vmid: failedVmid, reason }));
+  if (logged.length > 0 && (status === 'job errors' || vmid !== null)) return logged;
+  if (vmid !== null) return [{ vmid, reason: status }];
+  // Any other status means that the task was aborted, so its log lacks the remaining guests. A task that cannot reach
+  // its storage ends before it logs its selection.
+  const selection = log?.command?.selection ?? null;
+  const selections = selection === null ? index.jobsOf(run).map((job) => job.selection) : [selection];
+  const unreached = index.sources.guests.filter(
+    (guest) =>
+      guest.node === node &&
+      log?.failed.has(guest.vmid) !== true &&
+      selections.some((candidate) => isSelected(candidate, guest)),
+  );
+  // A task can also fail after it has backed up every guest, for example in a hook script.
+  const isSavedByRun = (saved: number): boolean =>
+    index.savedBackups(saved).some((backup) => backup.run === run);
+  const guests = [
+    ...logged,
+    ...unreached
+      .filter((guest) => !isSavedByRun(guest.vmid))
+      .map((guest) => ({ vmid: guest.vmid, reason: status })),
+  ];
+  return selections.length === 0 || guests.length === 0 ? null : guests;
+}
+
+function isResolved(index: BackupIndex, run: BackupRun, vmid: number): boolean {
+  const storage = storageOfRun(run);
+  const isScheduled = index.isScheduled(vmid, storage);
+  if ((index.lastSavedMs(vmid, isScheduled ? storage : null) ?? -1) >= run.startMs) return true;
+  if (!isScheduled && isExpired(index, run)) return true;
+  const isDeleted = index.sources.hasAllGuests && index.guest(vmid) === undefined;
+  // A job keeps failing while it names a deleted guest.
+  if (isDeleted) return !isScheduled || laterRuns(index, run).some((later) => later.vmid === null);
+  // The guest was removed from the job, and the job has worked since.
+  return (
+    !isScheduled && laterRuns(index, run).some((later) => hasSucceeded(later) && isRepetition(run, later))
+  );
+}
+
+/** Returns whether a task that names no failed guest has been repeated, or is too old to report. */
+function isSuperseded(index: BackupIndex, run: BackupRun): boolean {
+  const isScheduled = index.jobsOf(run).some(({ isEnabled }) => isEnabled);
+  if (!isScheduled && index.sources.jobs !== null && isExpired(index, run)) return true;
+  if (run.vmid !== null && (index.lastSavedMs(run.vmid, storageOfRun(run)) ?? -1) > run.startMs) return true;
+  return laterRuns(index, run).some((later) => isRepetition(run, later));
+}
+
+function isRepetition(run: BackupRun, later: BackupRun): boolean {
+  const command = run.log?.command ?? null;
+  if (command !== null && later.log?.command === command) return true;
+  return later.vmid === run.vmid && mayBeSameStorage(storageOfRun(run), storageOfRun(later));
+}
+
+function isExpired({ sources }: BackupIndex, { startMs }: BackupRun): boolean {
+  return sources.nowMs - startMs > unscheduledExpiryMs;
+}
+
+/** Returns the finished tasks on the same node that started later. */
+function laterRuns({ sources }: BackupIndex, run: BackupRun): BackupRun[] {
+  return sources.history
+    .runsOn(run.node)
+    .filter(({ startMs, endMs }) => endMs !== null && startMs > run.startMs);
+}

@@ -1,0 +1,102 @@
+import { type BackupHistory, type BackupRun, hasSucceeded } from './backupHistory.ts';
+import {
+  type BackupCandidate,
+  jobsOfRun,
+  mayBeSameStorage,
+  type ScheduledJob,
+  selectsGuest,
+} from './scheduledJob.ts';
+
+/** The data that the backup rules read. */
+export interface BackupSources {
+  readonly history: BackupHistory;
+  /** `null` if the jobs have not been read. */
+  readonly jobs: readonly ScheduledJob[] | null;
+  readonly guests: readonly BackupCandidate[];
+  /** Whether a guest that is not listed has been deleted. */
+  readonly hasAllGuests: boolean;
+  readonly timeZoneOf: (node: string) => string | null;
+  readonly nowMs: number;
+}
+
+/** A successful backup of one guest. */
+export interface SavedBackup {
+  readonly run: BackupRun;
+  /** `null` if the log does not name it or has not been read. */
+  readonly storage: string | null;
+}
+
+/** Joins tasks, jobs and guests for one evaluation. Lookups are computed on first use. */
+export class BackupIndex {
+  readonly sources: BackupSources;
+  readonly enabledJobs: readonly ScheduledJob[];
+  readonly #guests: ReadonlyMap<number, BackupCandidate>;
+  readonly #saved = new Map<number, SavedBackup[]>();
+  readonly #jobsOfRun = new Map<BackupRun, readonly ScheduledJob[]>();
+
+  constructor(sources: BackupSources) {
+    this.sources = sources;
+    this.enabledJobs = (sources.jobs ?? []).filter(({ isEnabled }) => isEnabled);
+    this.#guests = new Map(sources.guests.map((guest) => [guest.vmid, guest]));
+    const add = (vmid: number, backup: SavedBackup): void => {
+      this.#saved.set(vmid, [...(this.#saved.get(vmid) ?? []), backup]);
+    };
+    for (const { command, saved } of sources.history.series)
+      for (const [vmid, run] of saved) add(vmid, { run, storage: command.storage });
+    // A task for a single guest names it even without its log.
+    for (const run of this.runs)
+      if (run.vmid !== null && run.log === null && hasSucceeded(run)) add(run.vmid, { run, storage: null });
+  }
+
+  /** The tasks of all nodes. Those of one node are ordered newest first. */
+  get runs(): BackupRun[] {
+    const { history } = this.sources;
+    return history.nodes.flatMap((node) => history.runsOn(node));
+  }
+
+  guest(vmid: number): BackupCandidate | undefined {
+    return this.#guests.get(vmid);
+  }
+
+  /** Returns the latest successful backups of a guest, one for each command. */
+  savedBackups(vmid: number): readonly SavedBackup[] {
+    return this.#saved.get(vmid) ?? [];
+  }
+
+  /** Returns when the last successful backup of a guest to a storage started. With `null`, any storage counts. */
+  lastSavedMs(vmid: number, storage: string | null): number | null {
+    return latest(
+      this.savedBackups(vmid).map((backup) =>
+        mayBeSameStorage(backup.storage, storage) ? backup.run.startMs : null,
+      ),
+    );
+  }
+
+  jobsOf(run: BackupRun): readonly ScheduledJob[] {
+    const { jobs, timeZoneOf } = this.sources;
+    const found = this.#jobsOfRun.get(run) ?? jobsOfRun(run, jobs ?? [], timeZoneOf(run.node));
+    this.#jobsOfRun.set(run, found);
+    return found;
+  }
+
+  /** Returns whether an enabled job writes this guest to this storage. That is assumed while the jobs are unknown. */
+  isScheduled(vmid: number, storage: string | null): boolean {
+    const guest = this.guest(vmid);
+    return (
+      this.sources.jobs === null ||
+      this.enabledJobs.some(
+        (job) =>
+          mayBeSameStorage(job.storage, storage) &&
+          (guest === undefined ? job.selection.vmids.includes(vmid) : selectsGuest(job, guest)),
+      )
+    );
+  }
+}
+
+/** Returns the latest of these times, or `null` if there is none. */
+export function latest(times: readonly (number | null | undefined)[]): number | null {
+  return times.reduce<number | null>(
+    (max, time) => (time == null || (max !== null && max >= time) ? max : time),
+    null,
+  );
+}

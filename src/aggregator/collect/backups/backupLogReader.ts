@@ -1,0 +1,106 @@
+import type { Clock } from '../../../base/clock.ts';
+import { forEachBounded } from '../../../base/forEachBounded.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { readBackupLog } from '../../../pve/backupLog.ts';
+import { problemRuns, unresolvedFailures } from './backupFailures.ts';
+import { type BackupRun, hasSucceeded } from './backupHistory.ts';
+import type { BackupIndex } from './backupIndex.ts';
+import { selectsGuest, startedOnSchedule } from './scheduledJob.ts';
+
+/** How many of a node's latest logs are searched for a job's last successful run. */
+const maxSearchedLogs = 50;
+
+/** The delays before a log is requested again. After the last one, it is retried hourly if it is a node's newest. */
+const retryDelaysMs = [30_000, 120_000];
+const newestRetryMs = 3_600_000;
+
+/** How long an unresponsive node is skipped. */
+const nodePauseMs = 60_000;
+const maxConcurrency = 3;
+
+/** Reads the logs that decide the state of the backup jobs. Logs are long, so it reads as few as possible, once each. */
+export class BackupLogReader {
+  readonly #get: (path: string) => Promise<unknown>;
+  readonly #clock: Clock;
+  readonly #failures = new WeakMap<BackupRun, { readonly count: number; readonly atMs: number }>();
+  readonly #pausedUntilMs = new Map<string, number>();
+
+  constructor(get: (path: string) => Promise<unknown>, clock: Clock) {
+    this.#get = get;
+    this.#clock = clock;
+  }
+
+  /**
+   * Reads logs until no further one is needed or available. Never rejects.
+   *
+   * @param currentIndex returns an index of the latest data.
+   * @param nodes the nodes that can be reached.
+   */
+  async readNeeded(currentIndex: () => BackupIndex | null, nodes: readonly string[]): Promise<void> {
+    for (let index = currentIndex(); index !== null; index = currentIndex()) {
+      const { history } = index.sources;
+      const runs = this.#nextRuns(index, nodes);
+      if (runs.length === 0) return;
+      await forEachBounded(runs, maxConcurrency, async (run) => {
+        const log = await readBackupLog(this.#get, run).catch((error: unknown) => {
+          if (isNodeFailure(error))
+            this.#pausedUntilMs.set(run.node, this.#clock.monotonicMs() + nodePauseMs);
+          return null;
+        });
+        const count = (this.#failures.get(run)?.count ?? 0) + 1;
+        if (log === null) this.#failures.set(run, { count, atMs: this.#clock.monotonicMs() });
+        else history.setLog(run, log);
+      });
+    }
+  }
+
+  /** Returns the next task of each node whose log is needed. */
+  #nextRuns(index: BackupIndex, nodes: readonly string[]): BackupRun[] {
+    const nowMs = this.#clock.monotonicMs();
+    const failedSinceMs = Math.min(...unresolvedFailures(index).map(({ endMs }) => endMs));
+    return nodes.flatMap((node) => {
+      if (nowMs < (this.#pausedUntilMs.get(node) ?? nowMs)) return [];
+      const runs = index.sources.history.runsOn(node);
+      const isAvailable = (run: BackupRun): boolean => {
+        const failure = this.#failures.get(run);
+        if (run.log !== null || failure === undefined) return run.log === null;
+        const delayMs =
+          retryDelaysMs[failure.count - 1] ?? (run === runs[0] ? newestRetryMs : Number.POSITIVE_INFINITY);
+        return nowMs - failure.atMs >= delayMs;
+      };
+      for (const run of neededRuns(index, node, failedSinceMs)) if (isAvailable(run)) return [run];
+      return [];
+    });
+  }
+}
+
+/** Returns the tasks of a node whose logs matter, most informative first. */
+function* neededRuns(index: BackupIndex, node: string, failedSinceMs: number): Generator<BackupRun> {
+  const { history, guests, timeZoneOf } = index.sources;
+  const runs = history.runsOn(node);
+  const jobs = index.enabledJobs.map((job) => ({
+    job,
+    hasGuests: guests.some((guest) => guest.node === node && selectsGuest(job, guest)),
+    success: runs.find((run) => hasSucceeded(run) && index.jobsOf(run).includes(job)),
+  }));
+  const sinceMs = Math.min(
+    failedSinceMs,
+    ...jobs.flatMap(({ hasGuests, success }) => (hasGuests ? [success?.startMs ?? 0] : [])),
+  );
+  const searched = runs.slice(0, maxSearchedLogs);
+  yield* runs.filter(({ endMs }) => endMs === null);
+  yield* problemRuns(runs);
+  yield* searched.filter(({ startMs, endMs }) => (endMs ?? startMs) >= sinceMs);
+  // Frequent jobs push the last run of a rare one out of the searched logs. A node without guests of a job may have
+  // backed them up before they were migrated.
+  for (const { job, hasGuests } of jobs.filter(({ success }) => success === undefined)) {
+    const isOnSchedule = (run: BackupRun): boolean => startedOnSchedule(job, run, timeZoneOf(node));
+    if (hasGuests) yield* runs.slice(maxSearchedLogs).filter(isOnSchedule).slice(0, 3);
+    else yield* searched.filter(isOnSchedule).slice(0, 3);
+  }
+}
+
+/** Proxmox responds with an HTTP error if only this log is missing. */
+function isNodeFailure(error: unknown): boolean {
+  return error instanceof HttpFailure && error.code !== 'httpError' && error.code !== 'notOffered';
+}

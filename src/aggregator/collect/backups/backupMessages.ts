@@ -1,0 +1,26 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Why a part of the backup coverage is unknown. */
+export const backupMessages = defineMessages('backupCoverage', {
+  notRead: 'The backup jobs have not been read yet.',
+  clusterUnreadable: 'The cluster could not be read: {reason}',
+  jobsUnreadable: 'The backup jobs could not be read: {reason}',
+  tasksUnreadable: 'The backup tasks of {node} could not be read: {reason}',
+  tasksNotRead: 'The backup tasks of {node} have not been read yet.',
+  tasksHidden: 'The backup tasks of {node} are not visible. Grant Sys.Audit on /nodes/{node}.',
+  nodeOffline: '{node} is offline, so its backup tasks cannot be read.',
+  logUnreadable: 'The log of a recent backup task on {node} could not be read.',
+  timeZoneUnknown: 'The time zone of {node} could not be read: {reason}',
+  scheduleUnknown: 'The schedule "{schedule}" of backup job {job} could not be interpreted.',
+  poolHidden: 'The members of pool {pool} are not visible. Grant Pool.Audit on /pool/{pool}.',
+  guestsHidden: 'Some guests are not visible. Grant VM.Audit on /vms.',
+  contentHidden:
+    'Backups on {storage} are not visible. Listing them requires Datastore.AllocateSpace on the storage and VM.Backup on the guest.',
+  contentUnreadable: 'The backups on {storage} could not be listed: {reason}',
+  contentNotRead: 'The backups on {storage} have not been listed yet.',
+  storageUnavailable: 'Storage {storage} is unavailable or not visible.',
+  privilegesUnknown:
+    'No backups are listed on {storage}, but the privileges to see them could not be checked.',
+  configNotRead: "The guest's configuration has not been read yet.",
+  snapshotsUnreadable: 'The snapshots could not be read: {reason}',
+});

@@ -1,0 +1,324 @@
+import type { Clock } from '../../../base/clock.ts';
+import { deepEqual } from '../../../base/deepEqual.ts';
+import type { Disposable } from '../../../base/lifecycle.ts';
+import type { BackupStatus } from '../../../contract/model/backupStatus.ts';
+import type { FailedBackup } from '../../../contract/model/failedBackup.ts';
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import { isTimeZone } from '../../../pve/calendarEvent.ts';
+import { readBackupJobs, readNodeTime } from '../../../pve/clusterRecords.ts';
+import { hasPrivilege, type PvePermissions } from '../../../pve/permissions.ts';
+import type { ClusterTask } from '../../history/historyStore.ts';
+import { toClusterTasks } from '../../history/taskEvents.ts';
+import { KeyedPoller } from '../keyedPoller.ts';
+import { BackupCoverage } from './backupCoverage.ts';
+import { unresolvedFailures } from './backupFailures.ts';
+import { BackupHistory, maxRunsPerNode } from './backupHistory.ts';
+import { BackupIndex } from './backupIndex.ts';
+import { BackupLogReader } from './backupLogReader.ts';
+import { backupMessages } from './backupMessages.ts';
+import type { NodeTaskState } from './guestJobState.ts';
+import { type JobObservation, observeJobs } from './jobChanges.ts';
+import { type ScheduledJob, toScheduledJob } from './scheduledJob.ts';
+
+const minuteMs = 60_000;
+
+/** The key of the job list, which is the same on every node. */
+const clusterKey = 'cluster';
+
+/** How often logs that could not be read are considered again. */
+const logRetryCheckMs = 30_000;
+
+export interface BackupTrackerOptions {
+  /** Sends a GET request and returns `data`. A failure does not trigger endpoint failover. */
+  readonly get: (path: string) => Promise<unknown>;
+  readonly clock: Clock;
+  /** Returns the cluster's latest records. */
+  readonly records: () => FleetRecords;
+  /** Returns the credential's privileges, or `null` if they are not known. */
+  readonly permissions: () => PvePermissions | null;
+  readonly changed: () => void;
+  readonly internalError: (error: unknown) => void;
+}
+
+/** The part of the cluster record that describes backups. Both fields are `null` until they have been read. */
+export interface KnownBackups {
+  readonly failed: readonly FailedBackup[] | null;
+  readonly status: BackupStatus | null;
+}
+
+/**
+ * Tracks a cluster's backup jobs and their results. `/cluster/tasks` reports new results quickly but keeps only 25
+ * tasks per node, so the nodes' own histories are read as well. They also restore all results after a restart.
+ */
+export class BackupTracker implements Disposable {
+  readonly #options: BackupTrackerOptions;
+  readonly #history = new BackupHistory();
+  readonly #logs: BackupLogReader;
+  readonly #jobs: KeyedPoller<readonly ScheduledJob[]>;
+  /** When each node's history was read. */
+  readonly #taskLists: KeyedPoller<{ readonly readAtMs: number }>;
+  readonly #nodeClocks: KeyedPoller<{ readonly timeZone: string; readonly aheadMs: number }>;
+  #observations: readonly JobObservation[] | null = null;
+  #known: KnownBackups = { failed: null, status: null };
+  #hasClusterTasks = false;
+  /** Whether the jobs and the nodes' histories are being read. */
+  #isReadingAll = false;
+  #isOutdated = true;
+  #evaluated: { readonly records: FleetRecords; readonly version: number; readonly atMs: number } | null =
+    null;
+  #inFlight: Promise<void> | null = null;
+  #isDisposed = false;
+
+  constructor(options: BackupTrackerOptions) {
+    this.#options = options;
+    const { get, clock } = options;
+    const common = {
+      clock,
+      changed: (): void => {
+        this.#isOutdated = true;
+      },
+    };
+    this.#logs = new BackupLogReader(get, clock);
+    this.#jobs = new KeyedPoller({ ...common, read: () => this.#readJobs(), intervalMs: () => 2 * minuteMs });
+    this.#taskLists = new KeyedPoller({
+      ...common,
+      read: (node) => this.#readTasks(node),
+      intervalMs: () => (this.#jobs.value(clusterKey)?.length === 0 ? 30 : 5) * minuteMs,
+    });
+    this.#nodeClocks = new KeyedPoller({
+      ...common,
+      read: async (node) => {
+        const time = readNodeTime(await get(`/nodes/${encodeURIComponent(node)}/time`));
+        if (time === null || !isTimeZone(time.timezone)) return null;
+        return { timeZone: time.timezone, aheadMs: time.time === null ? 0 : time.time * 1000 - clock.now() };
+      },
+      intervalMs: () => 60 * minuteMs,
+    });
+  }
+
+  get known(): KnownBackups {
+    return this.#known;
+  }
+
+  /** The credential's privileges, or `null` if they are not known. */
+  get permissions(): PvePermissions | null {
+    return this.#options.permissions();
+  }
+
+  /** What has been observed about the age of the jobs. `null` until they have been read. */
+  get observations(): readonly JobObservation[] | null {
+    return this.#observations;
+  }
+
+  /** Continues with the observations from before a restart. */
+  restore(observations: readonly JobObservation[]): void {
+    const jobs = this.#jobs.value(clusterKey);
+    this.#observations =
+      jobs === null ? observations : observeJobs(observations, jobs, this.#options.clock.now());
+    this.#isOutdated = true;
+  }
+
+  /** Returns the coverage of the current guests, without any I/O. */
+  coverage(): BackupCoverage {
+    const index = this.#index();
+    return this.#coverage(index, unresolvedFailures(index));
+  }
+
+  /** Processes `/cluster/tasks`, and resolves when the logs that it requires have been requested. Never rejects. */
+  recordTasks(tasks: readonly ClusterTask[]): Promise<void> {
+    this.#isOutdated ||= !this.#hasClusterTasks;
+    this.#hasClusterTasks = true;
+    this.#history.add(tasks);
+    return this.#update();
+  }
+
+  /** From now on, also reads the jobs and the nodes' histories. Reads what is due and evaluates it. Never rejects. */
+  async readAll(): Promise<void> {
+    if (!this.#isReadingAll) {
+      this.#isReadingAll = true;
+      this.#isOutdated = true;
+      await this.#inFlight;
+    }
+    return this.#update();
+  }
+
+  /** Makes the jobs and the nodes' histories due. */
+  invalidate(): void {
+    this.#jobs.invalidate();
+    this.#taskLists.invalidate();
+  }
+
+  dispose(): void {
+    this.#isDisposed = true;
+  }
+
+  get #onlineNodes(): string[] {
+    return this.#options.records().nodes.flatMap(({ name, online }) => (online === true ? [name] : []));
+  }
+
+  #update(): Promise<void> {
+    this.#inFlight ??= this.#readAndEvaluate()
+      .catch(this.#options.internalError)
+      .finally(() => {
+        this.#inFlight = null;
+      });
+    return this.#inFlight;
+  }
+
+  /** Publishes only after all reads, because one log alone could restore a failure that the next one clears. */
+  async #readAndEvaluate(): Promise<void> {
+    const { records, clock, changed } = this.#options;
+    if (this.#isDisposed || records().clusters[0]?.sections.resources.readAtMs == null) return;
+    const isReadingAll = this.#isReadingAll;
+    const nodes = this.#onlineNodes;
+    await Promise.all([
+      isReadingAll ? this.#taskLists.readDue(nodes.filter((node) => this.#canSeeTasks(node))) : null,
+      isReadingAll || this.#history.version > 0 ? this.#readSchedules(nodes) : null,
+    ]);
+    if (isReadingAll !== this.#isReadingAll || !this.#needsEvaluation()) return;
+    this.#isOutdated = false;
+    await this.#logs.readNeeded(() => (this.#isDisposed ? null : this.#index()), nodes);
+    if (this.#isDisposed) return;
+    this.#evaluated = { records: records(), version: this.#history.version, atMs: clock.monotonicMs() };
+    const index = this.#index();
+    const failures = unresolvedFailures(index);
+    const hasTasks = this.#hasClusterTasks || nodes.some((node) => this.#taskLists.value(node) !== null);
+    const known = {
+      failed: hasTasks ? failures : null,
+      status: isReadingAll ? this.#coverage(index, failures).status() : null,
+    };
+    if (deepEqual(known, this.#known)) return;
+    this.#known = known;
+    changed();
+  }
+
+  async #readSchedules(nodes: readonly string[]): Promise<void> {
+    await this.#jobs.readDue([clusterKey]);
+    if (this.#jobs.value(clusterKey)?.some(({ isEnabled }) => isEnabled))
+      await this.#nodeClocks.readDue(nodes);
+  }
+
+  #needsEvaluation(): boolean {
+    const last = this.#evaluated;
+    if (last === null || this.#isOutdated || last.version !== this.#history.version) return true;
+    const hasUnreadLog = this.#history.nodes.some((node) => this.#history.runsOn(node)[0]?.log === null);
+    if (hasUnreadLog && this.#options.clock.monotonicMs() - last.atMs >= logRetryCheckMs) return true;
+    const records = this.#options.records();
+    this.#evaluated = { ...last, records };
+    return !haveSameInputs(last.records, records);
+  }
+
+  async #readJobs(): Promise<readonly ScheduledJob[] | null> {
+    const jobs = readBackupJobs(await this.#options.get('/cluster/backup'))?.map(toScheduledJob) ?? null;
+    if (jobs !== null) this.#observations = observeJobs(this.#observations, jobs, this.#options.clock.now());
+    return jobs;
+  }
+
+  async #readTasks(node: string): Promise<{ readonly readAtMs: number } | null> {
+    const { get, clock } = this.#options;
+    const runs = this.#history.runsOn(node);
+    const running = runs.filter(({ endMs }) => endMs === null);
+    const previousMs = this.#taskLists.value(node)?.readAtMs;
+    // The margin of a day allows for a node whose clock is wrong.
+    const sinceMs = Math.min(
+      (previousMs ?? 0) - 24 * 60 * minuteMs,
+      ...running.map(({ startMs }) => startMs),
+    );
+    const since = sinceMs > 0 ? `&since=${Math.floor(sinceMs / 1000)}` : '';
+    const readAtMs = clock.now();
+    const rows = await get(
+      `/nodes/${encodeURIComponent(node)}/tasks?typefilter=vzdump&source=all&limit=${maxRunsPerNode}${since}`,
+    );
+    if (!Array.isArray(rows)) return null;
+    const tasks = toClusterTasks(rows).map((task) => ({ ...task, node }));
+    this.#history.add(tasks);
+    this.#history.removeUnlisted(running, tasks);
+    return { readAtMs };
+  }
+
+  /** Without the privilege, Proxmox silently lists only the caller's own tasks. */
+  #canSeeTasks(node: string): boolean {
+    return this.#mayHave(`/nodes/${node}`, 'Sys.Audit');
+  }
+
+  /** Returns `false` only if the credential is known to lack a privilege. */
+  #mayHave(path: string, privilege: string): boolean {
+    const { permissions } = this;
+    return permissions === null || hasPrivilege(permissions, path, privilege);
+  }
+
+  #index(): BackupIndex {
+    const { guests, clusters } = this.#options.records();
+    return new BackupIndex({
+      history: this.#history,
+      jobs: this.#jobs.value(clusterKey),
+      guests,
+      hasAllGuests: clusters[0]?.missingRights?.some(({ part }) => part === 'guests') !== true,
+      timeZoneOf: (node) => this.#nodeClocks.value(node)?.timeZone ?? null,
+      nowMs: this.#options.clock.now(),
+    });
+  }
+
+  #coverage(index: BackupIndex, failures: readonly FailedBackup[]): BackupCoverage {
+    const nodes = this.#onlineNodes;
+    const jobs = this.#jobs.reading(clusterKey);
+    const states = new Map<string, NodeTaskState>();
+    return new BackupCoverage({
+      index,
+      failures,
+      nodes,
+      observations: this.#observations ?? [],
+      maxAgeHours: this.#options.records().clusters[0]?.thresholds.backupAgeHours ?? null,
+      jobsProblem:
+        jobs === undefined
+          ? backupMessages.notRead()
+          : jobs.error && backupMessages.jobsUnreadable({ reason: jobs.error }),
+      isPoolVisible: (pool) => this.#mayHave(`/pool/${pool}`, 'Pool.Audit'),
+      nodeState: (node) => {
+        const state = states.get(node) ?? this.#nodeState(node, nodes.includes(node));
+        states.set(node, state);
+        return state;
+      },
+    });
+  }
+
+  #nodeState(node: string, isOnline: boolean): NodeTaskState {
+    const unknown = (problem: string): NodeTaskState => ({
+      knownUntilMs: null,
+      problem,
+      timeZoneProblem: null,
+    });
+    if (!isOnline) return unknown(backupMessages.nodeOffline({ node }));
+    if (!this.#canSeeTasks(node)) return unknown(backupMessages.tasksHidden({ node }));
+    const tasks = this.#taskLists.reading(node);
+    if (tasks === undefined) return unknown(backupMessages.tasksNotRead({ node }));
+    const clock = this.#nodeClocks.reading(node);
+    return {
+      knownUntilMs: tasks.value && tasks.value.readAtMs + (clock?.value?.aheadMs ?? 0),
+      problem: tasks.error && backupMessages.tasksUnreadable({ node, reason: tasks.error }),
+      timeZoneProblem: clock?.error
+        ? backupMessages.timeZoneUnknown({ node, reason: clock.error })
+        : backupMessages.notRead(),
+    };
+  }
+}
+
+/** Compares the fields of the records that the evaluation reads. */
+function haveSameInputs(before: FleetRecords, after: FleetRecords): boolean {
+  const settings = ({ clusters: [cluster], nodes }: FleetRecords): unknown => [
+    cluster?.thresholds.backupAgeHours,
+    cluster?.missingRights,
+    nodes.map(({ name, online }) => online === true && name),
+  ];
+  return (
+    deepEqual(settings(before), settings(after)) &&
+    before.guests.length === after.guests.length &&
+    before.guests.every((guest, position) => {
+      const other = after.guests[position];
+      return (
+        guest === other ||
+        (guest.vmid === other?.vmid && guest.node === other.node && guest.pool === other.pool)
+      );
+    })
+  );
+}

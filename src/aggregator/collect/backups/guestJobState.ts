@@ -1,0 +1,133 @@
+import type { GuestBackupJob } from '../../../contract/model/backupCoverage.ts';
+import type { FailedBackup } from '../../../contract/model/failedBackup.ts';
+import type { BackupRun } from './backupHistory.ts';
+import { type BackupIndex, latest } from './backupIndex.ts';
+import { backupMessages } from './backupMessages.ts';
+import type { JobObservation } from './jobChanges.ts';
+import {
+  type BackupCandidate,
+  firstRun,
+  mayBeSameStorage,
+  nextRun,
+  type ScheduledJob,
+} from './scheduledJob.ts';
+
+/** What is known about the backup tasks of one node. */
+export interface NodeTaskState {
+  /** The time on the node's clock up to which its tasks are known. `null` if they have never been read. */
+  readonly knownUntilMs: number | null;
+  /** Why its tasks are not current. */
+  readonly problem: string | null;
+  /** Why its time zone is not known. */
+  readonly timeZoneProblem: string | null;
+}
+
+export interface JobStateInputs {
+  readonly index: BackupIndex;
+  readonly failures: readonly FailedBackup[];
+  readonly hangingNodes: ReadonlySet<string>;
+  readonly observations: readonly JobObservation[];
+  readonly nodeState: (node: string) => NodeTaskState;
+}
+
+/** A job's state for one guest, and when its missed run was due. */
+export interface GuestJobState extends GuestBackupJob {
+  readonly missedAtMs: number | null;
+}
+
+type Verdict = Pick<GuestJobState, 'state'> & Partial<Pick<GuestJobState, 'reason' | 'missedAtMs'>>;
+
+/** Evaluates one job for its guests. */
+export class JobEvaluator {
+  /** When the job last started on any node. */
+  readonly lastRunMs: number | null;
+  readonly #inputs: JobStateInputs;
+  readonly #job: ScheduledJob;
+  readonly #lastRuns = new Map<string, BackupRun>();
+  /** The errors of the unresolved failures on the job's storage, by VMID. */
+  readonly #errors = new Map<number, string>();
+  /** The same for tasks whose guests are unknown, by node. */
+  readonly #nodeErrors = new Map<string, string>();
+  /** Most guests of a node share their last run, and schedules are slow to evaluate. */
+  readonly #verdicts = new Map<string, Verdict>();
+
+  constructor(inputs: JobStateInputs, job: ScheduledJob) {
+    this.#inputs = inputs;
+    this.#job = job;
+    const { index, failures } = inputs;
+    for (const node of index.sources.history.nodes) {
+      const run = index.sources.history
+        .runsOn(node)
+        .find((candidate) => index.jobsOf(candidate).includes(job));
+      if (run !== undefined) this.#lastRuns.set(node, run);
+    }
+    this.lastRunMs = latest([...this.#lastRuns.values()].map(({ startMs }) => startMs));
+    for (const { hasFailed, storage, guests, node, status } of failures) {
+      if (!hasFailed || !mayBeSameStorage(storage ?? null, job.storage)) continue;
+      if (guests === null) this.#nodeErrors.set(node, status ?? '');
+      for (const { vmid, reason } of guests ?? []) this.#errors.set(vmid, reason);
+    }
+  }
+
+  stateFor(guest: BackupCandidate): GuestJobState {
+    const { index } = this.#inputs;
+    const { id, schedule, storage } = this.#job;
+    const node = guest.node ?? '';
+    const saved = index.savedBackups(guest.vmid).filter(({ run }) => index.jobsOf(run).includes(this.#job));
+    const lastSuccessMs = latest(saved.map(({ run }) => run.startMs));
+    const lastRunMs = latest([this.#lastRuns.get(node)?.startMs, lastSuccessMs]);
+    const verdict = this.#verdict(guest.vmid, node, lastRunMs);
+    return { id, schedule, storage, lastRunMs, lastSuccessMs, reason: null, missedAtMs: null, ...verdict };
+  }
+
+  #verdict(vmid: number, node: string, lastRunMs: number | null): Verdict {
+    const { index, hangingNodes } = this.#inputs;
+    const job = this.#job;
+    if (!job.isEnabled) return { state: 'disabled' };
+    const savedMs = index.lastSavedMs(vmid, job.storage);
+    const error = this.#errors.get(vmid) ?? this.#nodeErrors.get(node);
+    // Unless it selects all guests, a job starts no task on a node that has none of them. If it has run elsewhere
+    // since, the guest was added or moved to this node later.
+    const isNewHere =
+      savedMs === null && error === undefined && !job.selection.all && lastRunMs !== this.lastRunMs;
+    const lastMs = latest([isNewHere ? this.lastRunMs : lastRunMs, savedMs]);
+    const key = `${node} ${lastMs}`;
+    const timing = this.#verdicts.get(key) ?? this.#timing(node, lastMs);
+    this.#verdicts.set(key, timing);
+    if (hangingNodes.has(node))
+      return error === undefined ? { state: 'hanging' } : { state: 'failed', reason: error };
+    if (error !== undefined) return { ...timing, state: 'failed', reason: error };
+    if (timing.state !== 'ok') return timing;
+    if (this.#lastRuns.get(node)?.endMs === null) return { state: 'running' };
+    return { state: savedMs === null ? 'notRun' : 'ok' };
+  }
+
+  /** Returns whether the job has started on a node as scheduled since `lastMs`. */
+  #timing(node: string, lastMs: number | null): Verdict {
+    const { index, observations, nodeState } = this.#inputs;
+    const { id, event, schedule } = this.#job;
+    const { knownUntilMs, problem, timeZoneProblem } = nodeState(node);
+    if (knownUntilMs === null) return { state: 'unknown', reason: problem };
+    if (event === null)
+      return {
+        state: 'unknown',
+        reason: backupMessages.scheduleUnknown({ job: id, schedule: schedule ?? '' }),
+      };
+    const timeZone = event.isUtc ? 'UTC' : index.sources.timeZoneOf(node);
+    if (timeZone === null) return { state: 'unknown', reason: timeZoneProblem };
+    const observed = observations.find((observation) => observation.id === id);
+    const observedMs = observed?.sinceMs ?? knownUntilMs;
+    const next =
+      lastMs === null || (observed?.isChange === true && observedMs > lastMs)
+        ? firstRun(event, timeZone, observedMs)
+        : nextRun(event, timeZone, lastMs);
+    const isMissed = next !== null && knownUntilMs > next.missedMs;
+    const hasUnreadRun = index.sources.history
+      .runsOn(node)
+      .some(({ log, startMs }) => log === null && startMs > (lastMs ?? 0));
+    if (hasUnreadRun && (isMissed || lastMs === null))
+      return { state: 'unknown', reason: backupMessages.logUnreadable({ node }) };
+    if (isMissed) return { state: 'missed', missedAtMs: next.dueMs };
+    return problem === null ? { state: 'ok' } : { state: 'unknown', reason: problem };
+  }
+}

@@ -1,0 +1,141 @@
+import { deepEqual } from '../../../base/deepEqual.ts';
+import { type BackupSelection, isSelected, selectionOfJob } from '../../../pve/backupSelection.ts';
+import {
+  type CalendarEvent,
+  nextOccurrence,
+  parseCalendarEvent,
+  previousOccurrence,
+} from '../../../pve/calendarEvent.ts';
+import type { BackupJobRecord } from '../../../pve/clusterRecords.ts';
+import type { BackupRun } from './backupHistory.ts';
+
+const minuteMs = 60_000;
+
+/** The scheduler checks its jobs once a minute and starts them one after another. */
+const maxStartDelayMs = 5 * minuteMs;
+
+/** A run counts as missed after half of the job's interval, within these limits. */
+const minGraceMs = 10 * minuteMs;
+const maxGraceMs = 60 * minuteMs;
+
+/** The guest fields by which backup jobs select guests. */
+export interface BackupCandidate {
+  readonly vmid: number;
+  readonly node: string | null;
+  readonly pool: string | null;
+  readonly template?: boolean;
+}
+
+/** A backup job with its parsed schedule. */
+export interface ScheduledJob
+  extends Pick<BackupJobRecord, 'id' | 'schedule' | 'storage' | 'node' | 'comment'> {
+  readonly isEnabled: boolean;
+  readonly selection: BackupSelection;
+  /** `null` if the schedule cannot be parsed. */
+  readonly event: CalendarEvent | null;
+}
+
+export function toScheduledJob(record: BackupJobRecord): ScheduledJob {
+  const { id, schedule, storage, node, comment, enabled } = record;
+  const event = parseCalendarEvent(schedule ?? '');
+  return {
+    id,
+    schedule,
+    storage,
+    node,
+    comment,
+    event,
+    isEnabled: enabled !== false,
+    selection: selectionOfJob(record),
+  };
+}
+
+/** Returns whether a job selects a guest on its current node. */
+export function selectsGuest(job: ScheduledJob, guest: BackupCandidate): boolean {
+  return (job.node === null || job.node === guest.node) && isSelected(job.selection, guest);
+}
+
+/** Returns whether two storages can be the same. `null` is the node's default, or a storage that is not known. */
+export function mayBeSameStorage(a: string | null, b: string | null): boolean {
+  return a === null || b === null || a === b;
+}
+
+/** Returns whether a task started when a job was due. */
+export function startedOnSchedule(
+  { event }: ScheduledJob,
+  { startMs }: BackupRun,
+  timeZone: string | null,
+): boolean {
+  const dueMs = event === null || timeZone === null ? null : previousOccurrence(event, timeZone, startMs);
+  return dueMs !== null && startMs - dueMs <= maxStartDelayMs;
+}
+
+/**
+ * Returns the jobs that a task is a run of, or none if its log has not been read. Proxmox omits the job's ID from the
+ * log, so the storage and the selection identify it. The start time identifies a job that was edited since, and a
+ * task that ended before it logged its command.
+ */
+export function jobsOfRun(
+  run: BackupRun,
+  jobs: readonly ScheduledJob[],
+  timeZone: string | null,
+): ScheduledJob[] {
+  if (run.log === null) return [];
+  const { command } = run.log;
+  const onNode = jobs.filter(({ node }) => node === null || node === run.node);
+  const isOnSchedule = (job: ScheduledJob): boolean => job.isEnabled && startedOnSchedule(job, run, timeZone);
+  if (command === null) {
+    const enabled = onNode.filter(({ isEnabled }) => isEnabled);
+    const storage = storageInError(run.status);
+    const candidates = enabled.filter((job) => mayBeSameStorage(job.storage, storage));
+    const scheduled = candidates.filter(isOnSchedule);
+    return scheduled.length > 0 || hasEndedWell(run) ? scheduled : candidates;
+  }
+  if (command.jobId !== null) return onNode.filter(({ id }) => id === command.jobId);
+  const toStorage = onNode.filter(({ storage }) => mayBeSameStorage(storage, command.storage));
+  const identical = toStorage.filter(({ selection }) => deepEqual(selection, command.selection));
+  const scheduled = (identical.length > 0 ? identical : toStorage).filter(isOnSchedule);
+  return scheduled.length > 0 ? scheduled : identical;
+}
+
+function hasEndedWell({ status }: BackupRun): boolean {
+  return status === 'OK' || status === '';
+}
+
+/** Returns the storage that a task wrote to, or `null` if it is not known. */
+export function storageOfRun({ log, status }: BackupRun): string | null {
+  return log?.command?.storage ?? storageInError(status);
+}
+
+function storageInError(status: string): string | null {
+  return /storage '([^']+)'/.exec(status)?.[1] ?? null;
+}
+
+/**
+ * Returns when the run after `lastMs` is due, and from when it counts as missed. A run that was started by a user
+ * between two scheduled ones counts for a whole interval. Returns `null` if the schedule never triggers again.
+ */
+export function nextRun(
+  event: CalendarEvent,
+  timeZone: string,
+  lastMs: number,
+): { readonly dueMs: number; readonly missedMs: number } | null {
+  const dueMs = nextOccurrence(event, timeZone, lastMs);
+  if (dueMs === null) return null;
+  const intervalMs = dueMs - (previousOccurrence(event, timeZone, lastMs) ?? lastMs);
+  return { dueMs, missedMs: lastMs + intervalMs + graceMs(intervalMs) };
+}
+
+/** Returns the same for a job that was created, enabled or rescheduled at `sinceMs`. */
+export function firstRun(
+  event: CalendarEvent,
+  timeZone: string,
+  sinceMs: number,
+): ReturnType<typeof nextRun> {
+  const dueMs = nextOccurrence(event, timeZone, sinceMs);
+  return dueMs === null ? null : { dueMs, missedMs: dueMs + graceMs(dueMs - sinceMs) };
+}
+
+function graceMs(intervalMs: number): number {
+  return Math.min(maxGraceMs, Math.max(minGraceMs, intervalMs / 2));
+}

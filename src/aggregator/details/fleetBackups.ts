@@ -1,0 +1,194 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Clock } from '../../base/clock.ts';
+import type { Disposable } from '../../base/lifecycle.ts';
+import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
+import type { FleetBackups, GuestBackupStorage, GuestCoverage } from '../../contract/model/backupCoverage.ts';
+import type { FleetRecords } from '../../contract/model/fleet.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import type { BackupCoverage } from '../collect/backups/backupCoverage.ts';
+import { latest } from '../collect/backups/backupIndex.ts';
+import { backupMessages } from '../collect/backups/backupMessages.ts';
+import type { BackupTracker } from '../collect/backups/backupTracker.ts';
+import type { FleetCollector } from '../collector.ts';
+import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
+import { BackupContent } from './backupContent.ts';
+import { GuestBackupDetails } from './guestBackupDetails.ts';
+
+/** How long a request waits for Proxmox. What arrives later is in the next response. */
+const timeoutMs = 4_000;
+
+/** A user is waiting, so up to 100 guests per second are read across all clusters. */
+const guestIntervalMs = 10;
+
+/** How long a cluster's lists are kept after the last request. */
+const retentionMs = 60 * 60_000;
+
+interface ClusterReaders {
+  readonly tracker: BackupTracker;
+  readonly content: BackupContent;
+  readonly details: GuestBackupDetails;
+  expiry: Disposable | null;
+}
+
+export interface CoverageQuery {
+  readonly vmid?: number | undefined;
+  /** Whether to list the backups on the storages. Default: true. */
+  readonly listsContent?: boolean;
+}
+
+type Collector = Pick<FleetCollector, 'records' | 'guestConfigCache' | 'apiClient'>;
+
+/** Combines the state of the backup jobs with what is read on demand: storage content, excluded disks and snapshots. */
+export class FleetBackupReader implements Disposable {
+  readonly #collector: Collector;
+  readonly #trackerOf: (clusterKey: string) => BackupTracker | null;
+  readonly #clock: Clock;
+  readonly #throttle = new GuestReadThrottle(() => 0, guestIntervalMs);
+  readonly #readers = new Map<string, ClusterReaders>();
+
+  constructor(collector: Collector, trackerOf: (clusterKey: string) => BackupTracker | null, clock: Clock) {
+    this.#trackerOf = trackerOf;
+    this.#collector = collector;
+    this.#clock = clock;
+  }
+
+  /** Returns the coverage of these clusters' guests. Never rejects. Yields to the event loop between clusters. */
+  async read(keys: readonly string[], query: CoverageQuery): Promise<FleetBackups> {
+    await waitWithTimeout(Promise.all(keys.map((key) => this.#load(key, query))), this.#clock, timeoutMs);
+    const result: FleetBackups = { serverTimeMs: this.#clock.now(), clusters: [], guests: [] };
+    for (const key of keys) {
+      const records = this.#collector.records(key);
+      const readers = this.#readers.get(key);
+      if (records === null || readers === undefined) continue;
+      const coverage = readers.tracker.coverage();
+      const { jobs, unknown } = coverage.status();
+      const problem = clusterProblem(records);
+      const hidden = coverage.index.sources.hasAllGuests ? [] : [backupMessages.guestsHidden()];
+      result.clusters.push({
+        cluster: key,
+        jobs: problem === null ? jobs : (jobs?.map((job) => withoutAllClear(job, problem)) ?? null),
+        unknown: [...(problem === null ? [] : [problem]), ...hidden, ...unknown],
+      });
+      const guests = records.guests.filter(({ vmid }) => query.vmid === undefined || vmid === query.vmid);
+      for (const guest of guests.sort((a, b) => a.vmid - b.vmid))
+        result.guests.push(this.#describe(guest, coverage, readers, problem));
+      if (keys.length > 1) await nextTurn();
+    }
+    return result;
+  }
+
+  dispose(): void {
+    for (const key of [...this.#readers.keys()]) this.#close(key);
+  }
+
+  async #load(key: string, { vmid, listsContent = true }: CoverageQuery): Promise<void> {
+    const readers = this.#open(key);
+    const records = this.#collector.records(key);
+    if (readers === null || records === null || clusterProblem(records) !== null) return;
+    if (vmid !== undefined && !records.guests.some((guest) => guest.vmid === vmid)) return;
+    await Promise.all([
+      readers.tracker.readAll(),
+      listsContent ? readers.content.read(records) : null,
+      readers.details.read(records, vmid, timeoutMs),
+    ]);
+  }
+
+  #open(key: string): ClusterReaders | null {
+    const tracker = this.#trackerOf(key);
+    const cache = this.#collector.guestConfigCache(key);
+    const client = this.#collector.apiClient(key);
+    // A cluster that was removed and added again may be a different cluster.
+    if (this.#readers.get(key)?.tracker !== tracker) this.#close(key);
+    if (tracker === null || cache === null || client === null) return null;
+    const readers = this.#readers.get(key) ?? {
+      tracker,
+      content: new BackupContent(client.get, this.#clock),
+      details: new GuestBackupDetails(cache, this.#throttle),
+      expiry: null,
+    };
+    this.#readers.set(key, readers);
+    readers.expiry?.dispose();
+    readers.expiry = this.#clock.setTimeout(() => this.#close(key), retentionMs);
+    return readers;
+  }
+
+  #close(key: string): void {
+    const readers = this.#readers.get(key);
+    readers?.expiry?.dispose();
+    readers?.details.dispose();
+    this.#readers.delete(key);
+  }
+
+  /** @param problem why the cluster's data is not current. */
+  #describe(
+    guest: Guest,
+    coverage: BackupCoverage,
+    readers: ClusterReaders,
+    problem: string | null,
+  ): GuestCoverage {
+    const { cluster, vmid, name, node } = guest;
+    const { jobs, ...overall } = coverage.guest(guest);
+    const storages = storagesOf(vmid, jobs, coverage, readers);
+    const details = readers.details.get(vmid);
+    const snapshots = details?.snapshots;
+    const nowMs = this.#clock.now();
+    return {
+      cluster,
+      vmid,
+      name,
+      node,
+      ...withoutAllClear(overall, problem),
+      lastSuccessMs: latest([overall.lastSuccessMs, ...storages.map(({ lastSuccessMs }) => lastSuccessMs)]),
+      jobs: jobs.map(({ missedAtMs: _, ...job }) => withoutAllClear(job, problem)),
+      storages,
+      excludedDisks: details === undefined ? null : [...details.excludedDisks],
+      snapshots:
+        typeof snapshots === 'object'
+          ? snapshots.map((snapshot) => ({
+              ...snapshot,
+              ageS:
+                snapshot.takenMs === null ? null : Math.max(0, Math.round((nowMs - snapshot.takenMs) / 1000)),
+            }))
+          : null,
+      detailsReason:
+        details === undefined
+          ? backupMessages.configNotRead()
+          : typeof snapshots === 'string'
+            ? backupMessages.snapshotsUnreadable({ reason: snapshots })
+            : null,
+    };
+  }
+}
+
+/** Returns the storages that a job or task wrote a guest to, and those that have or may have a backup of it. */
+function storagesOf(
+  vmid: number,
+  jobs: readonly { readonly storage: string | null }[],
+  { index }: BackupCoverage,
+  { content, tracker }: ClusterReaders,
+): GuestBackupStorage[] {
+  const saved = index.savedBackups(vmid);
+  const used = new Set([...jobs, ...saved].flatMap(({ storage }) => storage ?? []));
+  return [...new Set([...used, ...content.storages])].sort().flatMap((storage) => {
+    const listed = content.of(storage, vmid, tracker.permissions);
+    const times = saved.map((backup) => (backup.storage === storage ? backup.run.startMs : null));
+    return listed.count === 0 && !used.has(storage)
+      ? []
+      : [{ ...listed, lastSuccessMs: latest([listed.lastSuccessMs, ...times]) }];
+  });
+}
+
+function clusterProblem({ clusters: [cluster] }: FleetRecords): string | null {
+  const error = cluster?.freshness.error ?? cluster?.sections.resources.error ?? null;
+  if (error !== null) return backupMessages.clusterUnreadable({ reason: error.message });
+  return cluster?.sections.resources.readAtMs == null ? backupMessages.notRead() : null;
+}
+
+/** Keeps a known problem, but reports a good state as unknown while the data is not current. */
+function withoutAllClear<T extends { state: string; reason: string | null }>(
+  item: T,
+  problem: string | null,
+): T {
+  const isGood = ['ok', 'running', 'notRun'].includes(item.state);
+  return problem !== null && isGood ? { ...item, state: 'unknown', reason: problem } : item;
+}

@@ -1,0 +1,27 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Alarms about backup jobs that do not run. A condition in lowercase follows its subject. */
+export const backupAlarmMessages = defineMessages('backupAlarm', {
+  job: 'Backup job {job}',
+  missed: 'missed its schedule',
+  missedRun: 'The job has the schedule "{schedule}", but the run that was due at {time} did not start.',
+  lastRun: 'Its last run on any node started at {time}.',
+  noRun: 'No run of this job is on record.',
+  missedNextStep: 'Run "systemctl status pvescheduler" on the nodes of these guests, and run the job now.',
+
+  hanging: 'hanging',
+  hangingExplanation:
+    'The backup started at {time} and is still running. No other backup can run on this node until it ends.',
+  hangingNextStep: 'Check the task log. If the backup makes no progress, stop the task.',
+
+  backups: 'Backups',
+  tooOld: 'older than {hours}h',
+  tooOldExplanation:
+    'The last successful backup of {count} {count:guest|guests} is more than {hours} hours old.',
+  tooOldNextStep: 'Back up these guests now, and check the schedules of their jobs.',
+
+  uncovered: '{count} {count:guest is|guests are} in no backup job',
+  uncoveredExplanation:
+    'No enabled backup job includes {count:this guest|these guests}. This may be intentional.',
+  uncoveredNextStep: 'Add the guests that need backups to a job in Proxmox (Datacenter > Backup).',
+});

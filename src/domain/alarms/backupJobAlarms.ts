@@ -1,0 +1,119 @@
+import { formatTime } from '../../base/formatTime.ts';
+import { plainText } from '../../base/text.ts';
+import type { BackupJob, BackupStatus, HangingBackup } from '../../contract/model/backupStatus.ts';
+import type { ActionButton } from '../../contract/panels.ts';
+import { nameText } from '../text/labels.ts';
+import { operationButton } from '../text/operationButtons.ts';
+import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';
+import type { AlarmContext } from './alarmContext.ts';
+import { alarmMessages } from './alarmMessages.ts';
+import { backupAlarmMessages as messages } from './backupAlarmMessages.ts';
+import { guestsWithVmids } from './guestNames.ts';
+import { upkeepAlarmMessages } from './upkeepAlarmMessages.ts';
+
+/** Returns alarms for backups that hang, miss their schedule or are too old, and lists the guests in no job. */
+export function backupJobAlarms(input: AlarmContext): Alarm[] {
+  const { backups } = input.entry.record;
+  if (backups === null) return [];
+  return [
+    ...backups.hanging.map((task) => hangingAlarm(input, task)),
+    ...(backups.jobs ?? []).flatMap((job) => missedAlarms(input, job)),
+    ...tooOldAlarms(input, backups),
+    ...uncoveredAlarms(input, backups),
+  ];
+}
+
+function hangingAlarm(input: AlarmContext, { upid, node, startMs, vmids }: HangingBackup): Alarm {
+  const { source, entry } = input;
+  const guests = guestsWithVmids(input, vmids);
+  return clusterAlarm(entry, {
+    kind: 'backupHanging',
+    tone: 'warn',
+    icon: 'archive',
+    recordId: source.nodeId(entry.id, node),
+    subject: upkeepAlarmMessages.backupOnNode({ node: nameText(node) }),
+    condition: messages.hanging,
+    impact: guests.length === 0 ? null : upkeepAlarmMessages.maxNotBackedUp.message({ count: guests.length }),
+    explanation: messages.hangingExplanation({ time: timeText(input, startMs) }),
+    nextStep: messages.hangingNextStep(),
+    guests,
+    actions: [{ label: alarmMessages.openTaskLog(), action: { kind: 'taskLog', id: entry.id, upid } }],
+  });
+}
+
+function missedAlarms(
+  input: AlarmContext,
+  { id, schedule, lastRunMs, missedAtMs, missedVmids }: BackupJob,
+): Alarm[] {
+  const { entry } = input;
+  const guests = guestsWithVmids(input, missedVmids);
+  if (missedAtMs === null || guests.length === 0) return [];
+  return [
+    clusterAlarm(entry, {
+      kind: 'backupMissed',
+      id: `backupMissed ${entry.id} ${id}`,
+      tone: 'warn',
+      icon: 'archive',
+      subject: messages.job({ job: nameText(id) }),
+      condition: messages.missed,
+      impact: upkeepAlarmMessages.notBackedUp.message({ count: guests.length }),
+      explanation: [
+        messages.missedRun({ schedule: plainText(schedule ?? '', 60), time: timeText(input, missedAtMs) }),
+        lastRunMs === null ? messages.noRun() : messages.lastRun({ time: timeText(input, lastRunMs) }),
+      ].join(' '),
+      nextStep: messages.missedNextStep(),
+      guests,
+      actions: [backupButton(guests)],
+    }),
+  ];
+}
+
+function tooOldAlarms(input: AlarmContext, { tooOldVmids }: BackupStatus): Alarm[] {
+  const hours = input.entry.record.thresholds.backupAgeHours;
+  const guests = guestsWithVmids(input, tooOldVmids);
+  if (hours === null || guests.length === 0) return [];
+  return [
+    clusterAlarm(input.entry, {
+      kind: 'backupTooOld',
+      tone: 'warn',
+      icon: 'archive',
+      subject: messages.backups(),
+      condition: messages.tooOld.message({ hours }),
+      impact: alarmMessages.guestsAffected.message({ count: guests.length }),
+      explanation: messages.tooOldExplanation({ count: guests.length, hours }),
+      nextStep: messages.tooOldNextStep(),
+      guests,
+      actions: [backupButton(guests)],
+    }),
+  ];
+}
+
+function uncoveredAlarms(
+  input: AlarmContext,
+  { uncoveredCount: count, uncoveredVmids }: BackupStatus,
+): Alarm[] {
+  if (count === null || count === 0) return [];
+  return [
+    clusterAlarm(input.entry, {
+      kind: 'noBackupJob',
+      tone: 'warn',
+      icon: 'archive',
+      condition: messages.uncovered.message({ count }),
+      explanation: messages.uncoveredExplanation({ count }),
+      nextStep: messages.uncoveredNextStep(),
+      guests: guestsWithVmids(input, uncoveredVmids),
+    }),
+  ];
+}
+
+/** Returns the button that backs up the first 100 of these guests, which is enough for a picker. */
+export function backupButton(guests: readonly AlarmGuest[]): ActionButton {
+  return operationButton(
+    'backup',
+    guests.slice(0, 100).map(({ id }) => id),
+  );
+}
+
+function timeText({ source, entry }: AlarmContext, atMs: number): string {
+  return formatTime(source.toLocalTime(entry.connection.id, atMs));
+}

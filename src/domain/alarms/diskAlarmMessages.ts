@@ -1,0 +1,20 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Alarms about ZFS pools, thin pools and physical disks. A condition in lowercase follows its subject. */
+export const diskAlarmMessages = defineMessages('diskAlarm', {
+  pool: 'ZFS pool {pool} on {node}',
+  poolDegraded: 'degraded',
+  poolFailed: 'not working ({health})',
+  guestsBlocked: '{count} {count:guest|guests} cannot use {count:its|their} disks',
+  metadataFull: 'metadata {percent} full',
+
+  disk: 'Disk {disk} on {node}',
+  identity: 'Its model is {model}, and its serial number is {serial}.',
+  smartFailed: 'failed its SMART check',
+  smartFailedExplanation: 'The disk reports "{result}" and is likely to fail soon.',
+  smartFailedNextStep: 'Check that its data is redundant or backed up, and replace the disk.',
+  wornOut: 'worn out ({percent} life left)',
+  wornOutExplanation:
+    'The SSD has reached or is close to its rated write endurance, and may fail or become read-only.',
+  wornOutNextStep: 'Plan to replace the SSD.',
+});

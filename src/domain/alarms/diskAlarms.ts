@@ -1,0 +1,115 @@
+import { formatPercent } from '../../base/format.ts';
+import { compareNatural, plainText } from '../../base/text.ts';
+import { type FlaggedDisk, type ZfsPool, zfsPoolCondition } from '../../contract/model/diskHealth.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
+import { metadataState, zfsPoolState } from '../states/poolStates.ts';
+import { nameText, storageLabel } from '../text/labels.ts';
+import { type Alarm, type AlarmDetails, clusterAlarm, fieldsFromState } from './alarm.ts';
+import type { AlarmContext } from './alarmContext.ts';
+import { alarmMessages } from './alarmMessages.ts';
+import { capacityAlarmMessages } from './capacityAlarmMessages.ts';
+import { diskAlarmMessages as messages } from './diskAlarmMessages.ts';
+import { describeStorageUsers, runningGuestsOn } from './storageUsers.ts';
+
+/** Returns alarms for the ZFS pools, thin pools and physical disks of the online nodes. */
+export function diskAlarms(input: AlarmContext): Alarm[] {
+  const { source, entry } = input;
+  const nodeAlarms = [...source.index(entry.id).ids.node].sort(compareNatural).flatMap((id) => {
+    const node = source.node(id);
+    if (node?.diskHealth == null || source.isOffline(entry.id, node.name)) return [];
+    const { zfsPools, disks } = node.diskHealth;
+    return [
+      ...(zfsPools ?? []).flatMap((pool) => poolAlarms(input, id, node, pool)),
+      ...(disks?.flagged ?? []).map((disk) => diskAlarm(input, id, node, disk)),
+    ];
+  });
+  return [...nodeAlarms, ...metadataAlarms(input)];
+}
+
+function poolAlarms(
+  input: AlarmContext,
+  nodeId: string,
+  node: ClusterNode,
+  { name, health, storages }: ZfsPool,
+): Alarm[] {
+  const state = zfsPoolState(health);
+  if (state === null) return [];
+  const hasFailed = zfsPoolCondition(health) === 'failed';
+  const affected = affectedGuests(input, node.name, storages, state.explanation);
+  const count = affected.guests?.length ?? 0;
+  return [
+    clusterAlarm(input.entry, {
+      kind: 'zfsPoolUnhealthy',
+      id: `zfsPoolUnhealthy ${nodeId} ${name}${hasFailed ? ' critical' : ''}`,
+      ...fieldsFromState(state),
+      ...affected,
+      ...(hasFailed && count > 0 ? { impact: messages.guestsBlocked.message({ count }) } : {}),
+      recordId: nodeId,
+      subject: messages.pool({ pool: nameText(name), node: nameText(node.name) }),
+      condition: hasFailed ? messages.poolFailed.message({ health: health ?? '' }) : messages.poolDegraded,
+    }),
+  ];
+}
+
+function metadataAlarms(input: AlarmContext): Alarm[] {
+  const { source, entry } = input;
+  return [...source.index(entry.id).problems].sort(compareNatural).flatMap((id) => {
+    const storage = id.startsWith('storage:') ? source.storage(id) : undefined;
+    if (storage?.node == null || source.isOffline(entry.id, storage.node)) return [];
+    const state = metadataState(storage.metadataRatio, entry.record.thresholds);
+    if (state === null) return [];
+    return clusterAlarm(entry, {
+      kind: 'thinMetadataFull',
+      ...fieldsFromState(state),
+      ...affectedGuests(input, storage.node, [storage.name], state.explanation),
+      recordId: id,
+      subject: capacityAlarmMessages.storage({ storage: storageLabel(storage) }),
+      condition: messages.metadataFull.message({ percent: formatPercent(storage.metadataRatio ?? 0) }),
+      actions: [{ label: alarmMessages.openStorage(), action: { kind: 'open', id } }],
+    });
+  });
+}
+
+/** Returns the fields of an alarm that describe the running guests with disks on these storages of a node. */
+function affectedGuests(
+  input: AlarmContext,
+  node: string,
+  storages: readonly string[],
+  explanation: string,
+): Pick<AlarmDetails, 'guests' | 'impact' | 'explanation'> {
+  const { guests, unknownCount } = runningGuestsOn(input, storages.length === 0 ? [] : [node], storages);
+  const count = guests.length + unknownCount;
+  const impact = unknownCount === 0 ? alarmMessages.guestsAtRisk : capacityAlarmMessages.maxGuestsAtRisk;
+  return {
+    guests,
+    impact: count === 0 ? null : impact.message({ count }),
+    explanation: [explanation, ...describeStorageUsers(guests.length, unknownCount)].join(' '),
+  };
+}
+
+function diskAlarm({ entry }: AlarmContext, nodeId: string, node: ClusterNode, disk: FlaggedDisk): Alarm {
+  const { path, model, serial, smartFailure, lifeLeftPercent } = disk;
+  const kind = smartFailure === null ? 'diskWornOut' : 'diskFailing';
+  const identity =
+    model === null || serial === null
+      ? []
+      : [messages.identity({ model: nameText(model), serial: nameText(serial) })];
+  const explanation =
+    smartFailure === null
+      ? messages.wornOutExplanation()
+      : messages.smartFailedExplanation({ result: plainText(smartFailure, 120) });
+  return clusterAlarm(entry, {
+    kind,
+    id: `${kind} ${nodeId} ${path}`,
+    tone: 'warn',
+    icon: 'database',
+    recordId: nodeId,
+    subject: messages.disk({ disk: nameText(path), node: nameText(node.name) }),
+    condition:
+      smartFailure === null
+        ? messages.wornOut.message({ percent: formatPercent((lifeLeftPercent ?? 0) / 100) })
+        : messages.smartFailed,
+    explanation: [explanation, ...identity].join(' '),
+    nextStep: smartFailure === null ? messages.wornOutNextStep() : messages.smartFailedNextStep(),
+  });
+}

@@ -1,0 +1,111 @@
+import { formatAge } from '../../base/format.ts';
+import { formatTime } from '../../base/formatTime.ts';
+import type { LateReplication } from '../../contract/model/replication.ts';
+import type { StateLabel } from '../states/states.ts';
+import { nameText } from '../text/labels.ts';
+import { type Alarm, clusterAlarm } from './alarm.ts';
+import type { AlarmContext } from './alarmContext.ts';
+import type { AlarmKind } from './alarmKinds.ts';
+import { guestsWithVmids } from './guestNames.ts';
+import { upkeepAlarmMessages as messages } from './upkeepAlarmMessages.ts';
+
+type Job = Pick<LateReplication, 'vmid' | 'target' | 'lastSyncMs'>;
+
+/** How an alarm describes the jobs to one target that have the same problem. */
+interface Description {
+  readonly kind: AlarmKind;
+  readonly condition: StateLabel;
+  readonly cause: string | null;
+  readonly nextStep: string;
+}
+
+/**
+ * Returns one alarm per target node and problem of replication jobs. Targets that are offline or have just returned are
+ * skipped, because the outage has its own alarm.
+ */
+export function replicationAlarms(input: AlarmContext): Alarm[] {
+  const { source, entry } = input;
+  const late = (problem: LateReplication['problem']): LateReplication[] =>
+    (entry.record.lateReplications ?? []).filter((job) => job.problem === problem);
+  return [
+    ...alarmsByTarget(input, entry.record.failedReplications ?? [], ([job]) => ({
+      kind: 'replicationFailed',
+      condition: messages.failed,
+      cause: job?.error == null ? null : messages.replicationError({ error: nameText(job.error) }),
+      nextStep: messages.replicationNextStep(),
+    })),
+    ...alarmsByTarget(input, late('hanging'), ([job]) => ({
+      kind: 'replicationHanging',
+      condition: messages.replicationHanging,
+      cause:
+        job?.runningSinceMs == null
+          ? null
+          : messages.syncRunningSince({
+              time: formatTime(source.toLocalTime(entry.connection.id, job.runningSinceMs)),
+            }),
+      nextStep: messages.replicationHangingNextStep(),
+    })),
+    ...alarmsByTarget(input, late('stale'), () => ({
+      kind: 'replicationStale',
+      condition: messages.replicationStale,
+      cause: messages.syncOverdue(),
+      nextStep: messages.schedulerNextStep(),
+    })),
+    ...alarmsByTarget(input, late('neverCompleted'), (jobs) => {
+      const isRunning = jobs.some(({ runningSinceMs }) => runningSinceMs !== null);
+      return {
+        kind: 'replicationIncomplete',
+        condition: messages.replicationIncomplete,
+        cause: isRunning ? messages.firstSyncRunning() : null,
+        nextStep: isRunning ? messages.firstSyncNextStep() : messages.schedulerNextStep(),
+      };
+    }),
+  ];
+}
+
+function alarmsByTarget<T extends Job>(
+  input: AlarmContext,
+  allJobs: readonly T[],
+  describe: (jobs: readonly T[]) => Description,
+): Alarm[] {
+  const { source, entry } = input;
+  const targets = new Set(allJobs.map(({ target }) => target));
+  return [...targets]
+    .filter((target) => !source.isOffline(entry.id, target) && !isRecovering(input, target))
+    .map((target) => {
+      const jobs = allJobs.filter((job) => job.target === target);
+      const { kind, condition, cause, nextStep } = describe(jobs);
+      return clusterAlarm(entry, {
+        kind,
+        id: `${kind} ${entry.id} ${target}`,
+        tone: 'warn',
+        icon: 'sync-ignored',
+        recordId: source.nodeId(entry.id, target),
+        subject: messages.replication({ node: nameText(target) }),
+        condition,
+        impact: messages.notReplicated.message({ count: jobs.length }),
+        explanation: [...describeRisk(input, jobs), ...(cause === null ? [] : [cause])].join(' '),
+        nextStep,
+        guests: guestsWithVmids(
+          input,
+          jobs.map(({ vmid }) => vmid),
+        ),
+      });
+    });
+}
+
+/** Jobs fail while their target reboots, and Proxmox retries them only after several minutes. */
+function isRecovering({ source, entry }: AlarmContext, target: string): boolean {
+  const nodeId = source.nodeId(entry.id, target);
+  return source.nodeShutdown(nodeId) !== undefined || source.returnOf(nodeId) !== undefined;
+}
+
+function describeRisk({ source, entry, nowMs }: AlarmContext, jobs: readonly Job[]): string[] {
+  const oldestMs = jobs.reduce(
+    (oldest, { lastSyncMs }) => Math.min(oldest, lastSyncMs ?? 0),
+    Number.POSITIVE_INFINITY,
+  );
+  if (oldestMs === 0) return [messages.neverReplicated(), messages.noReplicaRisk()];
+  const age = formatAge(nowMs - source.toLocalTime(entry.connection.id, oldestMs));
+  return [messages.oldestReplica({ age }), messages.replicationRisk()];
+}

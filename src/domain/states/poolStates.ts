@@ -1,0 +1,49 @@
+import { formatPercent } from '../../base/format.ts';
+import { zfsPoolCondition } from '../../contract/model/diskHealth.ts';
+import type { ClusterStorage } from '../../contract/model/storage.ts';
+import { type Thresholds, usageLevel } from '../../contract/model/thresholds.ts';
+import type { StateView } from '../../contract/stateView.ts';
+import { stateView } from './states.ts';
+import { storageStateMessages as messages } from './storageStateMessages.ts';
+
+/** Returns the problem of the ZFS pool or thin pool that holds a storage, or `null` if none is known. */
+export function poolState(
+  { poolHealth, metadataRatio }: ClusterStorage,
+  thresholds: Thresholds,
+): StateView | null {
+  return zfsPoolState(poolHealth) ?? metadataState(metadataRatio, thresholds);
+}
+
+/** Returns the state of a ZFS pool that is degraded or not working, and otherwise `null`. */
+export function zfsPoolState(health: string | null): StateView | null {
+  const condition = zfsPoolCondition(health);
+  if (condition !== 'degraded' && condition !== 'failed') return null;
+  return condition === 'failed'
+    ? stateView(
+        messages.poolFailed,
+        'fail',
+        'database',
+        messages.poolFailedExplanation(),
+        messages.poolNextStep(),
+      )
+    : stateView(
+        messages.poolDegraded,
+        'warn',
+        'database',
+        messages.poolDegradedExplanation(),
+        messages.poolNextStep(),
+      );
+}
+
+/** Returns the state of a thin pool whose metadata is nearly full, and otherwise `null`. */
+export function metadataState(ratio: number | null, thresholds: Thresholds): StateView | null {
+  const level = usageLevel(ratio, thresholds.storage);
+  if (ratio === null || level === null) return null;
+  return stateView(
+    messages.metadataFull.message({ percent: formatPercent(ratio) }),
+    level === 'critical' ? 'fail' : 'warn',
+    'database',
+    messages.metadataFullExplanation(),
+    messages.metadataFullNextStep(),
+  );
+}

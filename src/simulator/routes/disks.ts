@@ -1,0 +1,67 @@
+import type { SimCluster } from '../world/model.ts';
+import { isOnNode, type SimStorage } from '../world/storage.ts';
+import { usedBytes } from './clusterResources.ts';
+import { get, pathNode, type Route, reply } from './route.ts';
+
+const metadataBytes = 1024 ** 3;
+
+/** Routes for a node's ZFS pools, thin pools and physical disks. Every node has two mirrored SSDs. */
+export const diskRoutes: readonly Route[] = [
+  get('/nodes/{node}/disks/zfs', ['/', 'Sys.Audit'], (context) => {
+    const { name: node, diskFaults } = pathNode(context);
+    const byPool = new Map(
+      storagesOf(context.view.cluster, node, 'zfspool').map((storage) => [
+        String(storage.configuration.pool ?? storage.storage).split('/')[0],
+        storage,
+      ]),
+    );
+    return reply(
+      [...byPool].map(([name, storage]) => {
+        const size = storage.totalBytes;
+        const alloc = usedBytes(storage, node);
+        return {
+          name,
+          health: diskFaults.poolHealth ?? 'ONLINE',
+          size,
+          alloc,
+          free: size - alloc,
+          frag: 9,
+          dedup: 1,
+        };
+      }),
+    );
+  }),
+  get('/nodes/{node}/disks/lvmthin', ['/', 'Sys.Audit'], (context) => {
+    const { name: node, diskFaults } = pathNode(context);
+    return reply(
+      storagesOf(context.view.cluster, node, 'lvmthin').map((storage) => ({
+        vg: storage.configuration.vgname ?? 'pve',
+        lv: storage.configuration.thinpool ?? 'data',
+        lv_size: storage.totalBytes,
+        used: usedBytes(storage, node),
+        metadata_size: metadataBytes,
+        metadata_used: Math.floor(metadataBytes * (diskFaults.metadataRatio ?? 0.03)),
+      })),
+    );
+  }),
+  get('/nodes/{node}/disks/list', ['/nodes/{node}', 'Sys.Audit'], (context) => {
+    const { nodeId, diskFaults } = pathNode(context);
+    return reply(
+      [0, 1].map((index) => ({
+        devpath: `/dev/nvme${index}n1`,
+        type: 'nvme',
+        model: 'Simulated NVMe SSD',
+        serial: `SIM${nodeId}0${index}`,
+        size: 1_920_383_410_176,
+        used: 'BIOS boot',
+        osdid: -1,
+        health: (index === 1 ? diskFaults.smartHealth : undefined) ?? 'PASSED',
+        wearout: (index === 1 ? diskFaults.lifeLeftPercent : undefined) ?? 97 - index,
+      })),
+    );
+  }),
+];
+
+function storagesOf({ storages }: SimCluster, node: string, type: string): SimStorage[] {
+  return storages.filter((storage) => storage.type === type && isOnNode(storage, node));
+}

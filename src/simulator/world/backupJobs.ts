@@ -1,0 +1,82 @@
+import { storeBackup } from './backups.ts';
+import type { SimBackupJob, SimCluster, SimGuest } from './model.ts';
+import { type Task, warn } from './tasks.ts';
+
+const dayMs = 24 * 3_600_000;
+
+/** How long a run of the job takes. */
+const runMs = 1_640_000;
+
+/** What goes wrong in a run. */
+export interface RunFaults {
+  /** The error by VMID. */
+  readonly errors?: ReadonlyMap<number, string>;
+  readonly warning?: string;
+}
+
+/** Creates a job that last ran at `lastRunMs`, to a backup server if there is one. `null` without a backup storage. */
+export function createBackupJob(storages: SimCluster['storages'], lastRunMs: number): SimBackupJob | null {
+  const candidates = storages.filter(({ content }) => content.split(',').includes('backup'));
+  const storage = candidates.find(({ type }) => type === 'pbs') ?? candidates[0];
+  if (storage === undefined) return null;
+  return { id: 'backup-3f1c2a90-7d41', storage: storage.storage, nextRunMs: lastRunMs + dayMs };
+}
+
+/** Runs the job on the running nodes if it is due. */
+export function stepBackupJob(cluster: SimCluster, nowMs: number): void {
+  const job = cluster.backupJob;
+  if (job === null || nowMs < job.nextRunMs) return;
+  job.nextRunMs += (Math.floor((nowMs - job.nextRunMs) / dayMs) + 1) * dayMs;
+  for (const { name, power } of cluster.nodes.values())
+    if (power === 'on') runBackupJob(cluster, name, { startMs: nowMs, endMs: nowMs });
+}
+
+/** Records a run that started at the job's previous due time. */
+export function addPastRun(cluster: SimCluster, node: string, faults: RunFaults): void {
+  if (cluster.backupJob === null) return;
+  const startMs = cluster.backupJob.nextRunMs - dayMs + 2_000;
+  runBackupJob(cluster, node, { startMs, endMs: startMs + runMs }, faults);
+}
+
+/** Records a finished run of the job on one node. Returns its task, or `null` if the cluster has no job. */
+export function runBackupJob(
+  cluster: SimCluster,
+  node: string,
+  { startMs, endMs }: { readonly startMs: number; readonly endMs: number },
+  { errors, warning }: RunFaults = {},
+): Task | null {
+  if (cluster.backupJob === null) return null;
+  const { storage } = cluster.backupJob;
+  const task = cluster.tasks.start(node, 'vzdump', '', startMs);
+  task.log.push(
+    `INFO: starting new backup job: vzdump --all 1 --storage ${storage} --mode snapshot --quiet 1`,
+  );
+  if (warning !== undefined) warn(task, warning);
+  const guests = [...(cluster.guestsByNode.get(node) ?? [])];
+  for (const guest of guests) {
+    const error = errors?.get(guest.vmid);
+    task.log.push(
+      `INFO: Starting Backup of VM ${guest.vmid} (${guest.type})`,
+      error === undefined
+        ? `INFO: Finished Backup of VM ${guest.vmid} (00:02:44)`
+        : `ERROR: Backup of VM ${guest.vmid} failed - ${error}`,
+    );
+    if (error === undefined) keepOnBackupServer(cluster, guest, node, storage, startMs);
+  }
+  const hasFailed = guests.some(({ vmid }) => errors?.has(vmid) === true);
+  cluster.tasks.finish(task, endMs, hasFailed ? 'job errors' : warning === undefined ? 'OK' : 'WARNINGS: 1');
+  return task;
+}
+
+/** Only a backup server keeps the job's backups, because the simulated local storages are too small for them. */
+function keepOnBackupServer(
+  cluster: SimCluster,
+  guest: SimGuest,
+  node: string,
+  storage: string,
+  startedMs: number,
+): void {
+  if (cluster.volumes.storage(storage)?.type !== 'pbs') return;
+  const sizeBytes = Math.floor(guest.memoryBytes / 4);
+  storeBackup(cluster, { guest, node, storage, startedMs, sizeBytes, notes: guest.name, isProtected: false });
+}

@@ -1,0 +1,41 @@
+import type { SimCluster, SimReplicationJob } from './model.ts';
+
+/** Every job has Proxmox's default schedule, which is every 15 minutes. */
+const intervalS = 900;
+
+/** Returns when a job is due. Zero while a failed job waits for its target to return, as in Proxmox. */
+export function nextSync(
+  { nodes }: SimCluster,
+  { lastSync, lastTry = lastSync, failCount, target }: SimReplicationJob,
+): number {
+  if (failCount === 0) return (Math.floor(lastTry / intervalS) + 1) * intervalS;
+  return nodes.get(target)?.member === true ? lastTry + 60 * (failCount <= 3 ? 5 * failCount : 30) : 0;
+}
+
+/** Runs the jobs that are due. A job reverses its direction when its guest arrives on the target. */
+export function stepReplication(cluster: SimCluster, nowMs: number): void {
+  const nowS = Math.floor(nowMs / 1000);
+  for (const job of cluster.replications) {
+    const node = cluster.store.guestNodes.get(job.guest);
+    if (node === undefined || cluster.nodes.get(node)?.power !== 'on') continue;
+    if (node === job.target && job.source !== undefined) job.target = job.source;
+    job.source = node;
+    job.lastTry ??= nowS;
+    const dueS = nextSync(cluster, job);
+    if (job.isStalled !== true && dueS !== 0 && nowS >= dueS) attemptSync(cluster, job, nowMs);
+  }
+}
+
+/** Runs one sync of a job now. */
+export function attemptSync({ nodes }: SimCluster, job: SimReplicationJob, nowMs: number): void {
+  const target = nodes.get(job.target);
+  const isReachable = target?.power === 'on' && !target.isolated;
+  const error =
+    job.fault ?? (isReachable ? undefined : `ssh: connect to host ${job.target} port 22: No route to host`);
+  job.lastTry = Math.floor(nowMs / 1000);
+  job.failCount = error === undefined ? 0 : job.failCount + 1;
+  if (error === undefined) {
+    job.lastSync = job.lastTry;
+    delete job.error;
+  } else job.error = error;
+}

@@ -1,0 +1,121 @@
+import assert from 'node:assert/strict';
+import { BackupCluster, begun, hourMs, locked, nightly, saved } from './backupCluster.ts';
+
+const toPbs = begun('--all 1 --storage pbs');
+const jobErrors = { status: 'job errors' };
+
+describe('failed backups', () => {
+  let cluster: BackupCluster;
+  beforeEach(() => {
+    cluster = new BackupCluster();
+    cluster.jobs = [nightly];
+  });
+
+  it('are unknown until a task list has been read', async () => {
+    assert.equal(cluster.tracker.known.failed, null);
+    for (const node of ['pve1', 'pve2']) cluster.responses.set(`/nodes/${node}/tasks`, new Error('timeout'));
+    assert.equal(await cluster.failures(), undefined);
+  });
+
+  it("are found in the node's history and in a log of several pages, which is read once", async () => {
+    cluster.addTask(10, [toPbs, saved(101), ...Array(6_000).fill('INFO: 1%'), locked(102)], jobErrors);
+    await cluster.read();
+    await cluster.read();
+    assert.deepEqual(cluster.tracker.known.failed?.[0]?.guests, [
+      { vmid: 102, reason: 'VM is locked (snapshot)' },
+    ]);
+    assert.equal(cluster.logRequests, 2);
+  });
+
+  it('last until the guest is backed up to the same storage, also after a restart', async () => {
+    cluster.addTask(10, [toPbs, locked(101), locked(102), saved(103)], jobErrors);
+    cluster.addRun(8, 'local');
+    cluster.addTask(7, [begun('101 --storage local'), saved(101)], { vmid: 101 });
+    assert.deepEqual(await cluster.failures(), [[101, 102]]);
+    cluster.addTask(1, [begun('101 --storage pbs'), saved(101)], { vmid: 101, node: 'pve2' });
+    assert.deepEqual(await cluster.failures(), [[102]]);
+    cluster.restart();
+    assert.deepEqual(await cluster.failures(), [[102]]);
+  });
+
+  it('are reported once per guest and storage', async () => {
+    cluster.jobs.push({ ...nightly, id: 'second', storage: 'nas' });
+    cluster.addTask(34, [toPbs, locked(101), locked(102)], jobErrors);
+    cluster.addTask(10, [toPbs, locked(101), saved(102)], jobErrors);
+    cluster.addTask(9, [begun('--all 1 --storage nas'), locked(101)], jobErrors);
+    await cluster.read();
+    assert.deepEqual(
+      cluster.tracker.known.failed?.map(({ storage, guests }) => [storage, guests?.length]),
+      [
+        ['pbs', 1],
+        ['nas', 1],
+      ],
+    );
+  });
+
+  it('end with any later backup, or after a week, if no job writes to that storage', async () => {
+    for (const vmid of [101, 102])
+      cluster.addTask(5, [begun(`${vmid} --storage usb`), locked(vmid)], { vmid, ...jobErrors });
+    cluster.addTask(4, [begun('101 --storage local'), saved(101)], { vmid: 101 });
+    assert.deepEqual(await cluster.failures(), [[102]]);
+    await cluster.clock.advance(7 * 24 * hourMs);
+    assert.deepEqual(await cluster.failures(), []);
+  });
+
+  it('include a deleted guest only while a job names it', async () => {
+    cluster.jobs = [{ ...nightly, all: 0, vmid: '101,999' }];
+    cluster.addTask(10, [begun('101 999 --storage pbs'), saved(101), locked(999)], jobErrors);
+    assert.deepEqual(await cluster.failures(), [[999]]);
+    cluster.jobs = [{ ...nightly, all: 0, vmid: '101' }];
+    assert.deepEqual(await cluster.failures(), []);
+  });
+
+  for (const [options, missed] of [
+    ['101 102 103 201 --storage pbs --quiet 1', [102, 103]],
+    ["--exclude '103,201' --all 1 --notes-template '{{guestname}} --pool web' --storage pbs", [102]],
+    ['--quiet 1 --pool web --storage pbs', [103]],
+  ] as const)
+    it(`include the guests that an aborted task did not reach: vzdump ${options}`, async () => {
+      cluster.addTask(10, [begun(options), saved(101)], { status: 'interrupted by signal' });
+      assert.deepEqual(await cluster.failures(), [missed]);
+      assert.equal(cluster.tracker.known.failed?.[0]?.mayBeFewer, false);
+      cluster.addRun(1);
+      assert.deepEqual(await cluster.failures(), []);
+    });
+
+  it('include the guests of the jobs for a storage that could not be activated', async () => {
+    cluster.jobs = [
+      { id: 'nightly', schedule: '02:00', storage: 'pbs', vmid: '101,102,201' },
+      { ...nightly, id: 'off', enabled: 0 },
+      { ...nightly, id: 'elsewhere', node: 'pve2' },
+      { id: 'hourly', schedule: 'hourly', storage: 'nas', vmid: '103' },
+    ];
+    cluster.addTask(10, [], { status: "could not activate storage 'pbs': timeout" });
+    assert.deepEqual(await cluster.failures(), [[101, 102]]);
+    assert.equal(cluster.tracker.known.failed?.[0]?.mayBeFewer, true);
+  });
+
+  it('name only the node if the log cannot be read, until the next job', async () => {
+    cluster.addTask(34, null, jobErrors);
+    assert.deepEqual(await cluster.failures(), ['pve1']);
+    cluster.addRun(10);
+    assert.deepEqual(await cluster.failures(), []);
+  });
+
+  it('carry the warnings of the log, until the job runs again', async () => {
+    cluster.addTask(34, [toPbs, 'WARN: old certificates', 'WARN: old certificates'], {
+      status: 'WARNINGS: 2',
+    });
+    await cluster.read();
+    const [{ hasFailed, warnings } = {}] = cluster.tracker.known.failed ?? [];
+    assert.deepEqual([hasFailed, warnings], [false, ['old certificates']]);
+    cluster.addRun(10);
+    assert.deepEqual(await cluster.failures(), []);
+  });
+
+  it('cost one log per job and node in a healthy cluster', async () => {
+    for (let day = 0; day < 30; day += 1) cluster.addRun(10 + 24 * day);
+    await cluster.read();
+    assert.equal(cluster.logRequests, 2);
+  });
+});
