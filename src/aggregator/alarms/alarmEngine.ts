@@ -35,6 +35,8 @@ const batchMs = 20;
 const pollAfterRequestMs = 60_000;
 /** How long a request waits for predictions and configuration checks. */
 const predictionTimeoutMs = 1_000;
+/** A large fleet always has some cluster whose predictions are outdated, and polling must not wait for those. */
+const backgroundBudget = { share: 0.02, burstMs: 2_000 };
 /** The limit of the finding about disarmed HA, which raises no alarm of its own. */
 const disarmedLimitMs = 30 * 60_000;
 
@@ -71,7 +73,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     this.onDidChange = this.#changed.event;
     this.onDidUpdate = this.#updated.event;
     this.#source = disposables.add(new CollectorSource(collector, clock));
-    this.model = disposables.add(new FleetModel(clock));
+    this.model = disposables.add(new FleetModel(clock, backgroundBudget));
     this.#predictions = disposables.add(new PredictionMonitor(this.model, clock));
     this.#findings = disposables.add(new FindingsMonitor(this.model, clock, () => disarmedLimitMs));
     this.model.alarms.setOngoing((id) => this.#storedStarts.has(withoutConnection(id, ownConnectionId)));
@@ -157,13 +159,15 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
       this.#entries().filter(({ record }) => (clusterKey ?? record.key) === record.key);
     this.#keepPolling();
     await collector.ensureFresh(maxAgeMs, waitMs, clusterKey);
-    await Promise.all(selected().map(({ record }) => this.#session?.loadBackgroundData(record)));
-    this.model.flushChanges();
-    const computed = selected().flatMap(({ id }) => [
-      this.#findings.ensure(id),
-      this.#predictions.ensure(id),
-    ]);
-    await waitWithTimeout(Promise.all(computed), clock, predictionTimeoutMs);
+    if (this.#session?.isStarting === true) {
+      await Promise.all(selected().map(({ record }) => this.#session?.loadBackgroundData(record)));
+      this.model.flushChanges();
+      const computed = selected().flatMap(({ id }) => [
+        this.#findings.ensure(id),
+        this.#predictions.ensure(id),
+      ]);
+      await waitWithTimeout(Promise.all(computed), clock, predictionTimeoutMs);
+    }
     this.#evaluate();
   }
 

@@ -26,12 +26,12 @@ export class PollingSession {
   /** Whether the first round of a cluster in this session has neither succeeded nor failed yet. */
   isFirstRoundPending({ freshness }: Cluster): boolean {
     const lastResultMs = freshness.error === null ? freshness.lastSuccessMs : freshness.lastAttemptMs;
-    return this.#isStarting && (lastResultMs === null || lastResultMs < this.startedMs);
+    return this.isStarting && (lastResultMs === null || lastResultMs < this.startedMs);
   }
 
   /** Loads the data that the collector otherwise reads in the background during its first rounds. It does so only once. */
   loadBackgroundData({ key, freshness }: Cluster): Promise<void> {
-    if (!this.#isStarting || freshness.error !== null || freshness.lastSuccessMs === null)
+    if (!this.isStarting || freshness.error !== null || freshness.lastSuccessMs === null)
       return Promise.resolve();
     const load =
       this.#backgroundLoads.get(key) ?? this.#collector.loadBackgroundData(key, backgroundTimeoutMs);
@@ -39,7 +39,8 @@ export class PollingSession {
     return load;
   }
 
-  get #isStarting(): boolean {
+  /** Whether polling has started so recently that requests should wait for results that are still missing. */
+  get isStarting(): boolean {
     return this.#clock.monotonicMs() - this.#startedMonotonicMs <= startupMs;
   }
 }

@@ -29,12 +29,21 @@ export function toFleetAlarm(alarm: Alarm, { record }: ClusterEntry, firstSeenMs
     summary: staticHeadline(alarm),
     explanation: alarm.explanation,
     nextStep: alarm.nextStep,
-    guests: alarm.guests
-      .map(({ id, name }) => ({ vmid: vmidOf(id), name }))
-      .filter(({ vmid }) => Number.isInteger(vmid)),
+    guests: toWireGuests(alarm.guests),
     sinceMs: Math.min(alarm.sinceMs ?? firstSeenMs, firstSeenMs),
     acknowledgement: acknowledged,
   };
+}
+
+/** Long lists keep their identity while they are unchanged, so they are converted and compared only once. */
+const wireGuests = new WeakMap<Alarm['guests'], FleetAlarm['guests']>();
+
+function toWireGuests(guests: Alarm['guests']): FleetAlarm['guests'] {
+  const converted =
+    wireGuests.get(guests) ??
+    guests.map(({ id, name }) => ({ vmid: vmidOf(id), name })).filter(({ vmid }) => Number.isInteger(vmid));
+  wireGuests.set(guests, converted);
+  return converted;
 }
 
 /** Returns the fields with which a client can display an alarm as if it had evaluated the rule itself. */

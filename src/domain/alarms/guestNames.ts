@@ -38,9 +38,10 @@ export function toAlarmGuests(source: Pick<AlarmSource, 'guest'>, ids: Iterable<
   return [...new Set(ids)]
     .flatMap((id) => {
       const guest = source.guest(id);
-      return guest === undefined ? [] : { id, ...namesOf(guest) };
+      return guest === undefined ? [] : { id, guest };
     })
-    .sort(byVmid);
+    .sort((a, b) => a.guest.vmid - b.guest.vmid)
+    .map(({ id, guest }) => ({ id, ...namesOf(guest) }));
 }
 
 /** Compares guests or HA resources by the VMID in their id, which is much faster than a natural sort. */

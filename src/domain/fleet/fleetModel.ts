@@ -10,7 +10,7 @@ import type { StateView } from '../../contract/stateView.ts';
 import type { Finding } from '../../ha/checks/finding.ts';
 import { AlarmRegistry } from '../alarms/alarmRegistry.ts';
 import { AffectedRecords } from '../model/affectedRecords.ts';
-import { BackgroundQueue } from '../model/backgroundQueue.ts';
+import { BackgroundQueue, type TimeBudget } from '../model/backgroundQueue.ts';
 import { BackgroundResults } from '../model/backgroundResults.ts';
 import { ChangeEvents } from '../model/changeEvents.ts';
 import { type ClusterContext, clusterContext, type LastKnownReason } from '../model/clusterContext.ts';
@@ -26,6 +26,7 @@ import { parseFleetId, toFleetId } from '../model/fleetIds.ts';
 import { FleetIndexer } from '../model/fleetIndexer.ts';
 import type { GuestTransition } from '../model/guestTransitions.ts';
 import type { Health, MemberKind } from '../model/health.ts';
+import { differsOnlyInLoad } from '../model/indexedFields.ts';
 import type { JoinedRecords } from '../model/joinedRecords.ts';
 import { staleRecordsOf } from '../model/missingSections.ts';
 import { type ModelChange, type MutableChange, newChange } from '../model/modelChange.ts';
@@ -72,12 +73,13 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
   /** Fires synchronously, for listeners that must not miss a transition. */
   readonly onDidChangeNow: Event<ModelChange>;
 
-  constructor(clock: Clock) {
+  /** @param backgroundBudget limits predictions and checks. Default: no limit. */
+  constructor(clock: Clock, backgroundBudget: TimeBudget | null = null) {
     super();
     this.#clock = clock;
     this.#events = new ChangeEvents(clock);
     this.#indexer = new FleetIndexer(this, this.#results, clock);
-    this.background = new BackgroundQueue(clock);
+    this.background = new BackgroundQueue(clock, backgroundBudget);
     this.alarms = new AlarmRegistry(this, clock);
     this.#events.immediate((change) => this.alarms.invalidate(change));
     this.alarms.acknowledgements.onDidChange(() => {
@@ -457,15 +459,17 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
   #apply(openConnection: OpenConnection, update: StoreChange, change: MutableChange): void {
     const connectionId = openConnection.entry.id;
     // Cache all records before indexing any, because a record can refer to others of the same update.
-    const cacheRecord = (recordId: string): string => {
+    const removed = [...update.removed].map((recordId) => toFleetId(connectionId, recordId));
+    for (const id of removed) this.byId.delete(id);
+    const changed: string[] = [];
+    for (const recordId of update.changed) {
       const id = toFleetId(connectionId, recordId);
       const record = openConnection.entry.connection.store.get(recordId);
-      if (record === undefined) this.byId.delete(id);
-      else this.byId.set(id, record);
-      return id;
-    };
-    const removed = [...update.removed].map(cacheRecord);
-    const changed = [...update.changed].map(cacheRecord);
+      if (record === undefined) continue;
+      if (differsOnlyInLoad(this.byId.get(id), record)) change.changed.add(id);
+      else changed.push(id);
+      this.byId.set(id, record);
+    }
     this.#indexer.update({ removed, changed }, change);
   }
 

@@ -1,6 +1,7 @@
 import { deepEqual } from '../../base/deepEqual.ts';
 import type { FleetRecord } from '../../contract/model/fleet.ts';
 import { memberKinds } from '../model/health.ts';
+import { differsOnlyInLoad } from '../model/indexedFields.ts';
 import type { FleetModel, ModelChange } from './fleetModel.ts';
 
 /** Extracts the relevant fields of a record as plain data. */
@@ -52,6 +53,7 @@ export class RecordChangeDetector {
     const before = seen.get(id);
     if (record === undefined || record === before) return false;
     seen.set(id, record);
+    if (differsOnlyInLoad(before, record)) return false;
     return before === undefined || !deepEqual(this.#fieldsOf(before), this.#fieldsOf(record));
   }
 }

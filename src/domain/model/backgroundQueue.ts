@@ -1,7 +1,18 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 
-type Task = () => void;
+interface Task {
+  readonly work: () => void;
+  readonly isUrgent: boolean;
+}
+
+/** Limits the time that tasks may use. Urgent tasks count toward it, but never wait for it. */
+export interface TimeBudget {
+  /** The long-term share of the time, from 0 to 1. */
+  readonly share: number;
+  /** How much time may be used at once after a quiet period, in milliseconds. */
+  readonly burstMs: number;
+}
 
 /**
  * Runs background tasks, one per turn of the event loop. Timers that are due together would otherwise run back to
@@ -9,12 +20,17 @@ type Task = () => void;
  */
 export class BackgroundQueue implements Disposable {
   readonly #clock: Clock;
+  readonly #budget: TimeBudget | null;
   /** Tasks that are due, in execution order. */
   #due: Task[] = [];
   #yieldTimer: Disposable | null = null;
+  #budgetTimer: Disposable | null = null;
+  /** The time on the monotonic clock by which the budget will have paid for all tasks so far. */
+  #paidMs = Number.NEGATIVE_INFINITY;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, budget: TimeBudget | null = null) {
     this.#clock = clock;
+    this.#budget = budget;
   }
 
   /**
@@ -22,8 +38,8 @@ export class BackgroundQueue implements Disposable {
    *
    * @param isUrgent whether it runs before the tasks that are already queued.
    */
-  schedule(delayMs: number, work: Task, isUrgent = false): Disposable {
-    const task: Task = () => work();
+  schedule(delayMs: number, work: () => void, isUrgent = false): Disposable {
+    const task: Task = { work, isUrgent };
     const timer = this.#clock.setTimeout(() => {
       if (isUrgent) this.#due.unshift(task);
       else this.#due.push(task);
@@ -39,16 +55,26 @@ export class BackgroundQueue implements Disposable {
 
   dispose(): void {
     this.#yieldTimer?.dispose();
+    this.#budgetTimer?.dispose();
     this.#due = [];
   }
 
   #runNext(): void {
-    if (this.#yieldTimer !== null) return;
-    const task = this.#due.shift();
-    if (task === undefined) return;
+    const [task] = this.#due;
+    if (this.#yieldTimer !== null || task === undefined) return;
+    this.#budgetTimer?.dispose();
+    const startedMs = this.#clock.monotonicMs();
+    const { share = 1, burstMs = Number.POSITIVE_INFINITY } = this.#budget ?? {};
+    const waitMs = this.#paidMs - startedMs - burstMs / share;
+    if (waitMs > 0 && !task.isUrgent) {
+      this.#budgetTimer = this.#clock.setTimeout(() => this.#runNext(), Math.ceil(waitMs));
+      return;
+    }
+    this.#due.shift();
     try {
-      task();
+      task.work();
     } finally {
+      this.#paidMs = Math.max(this.#paidMs, startedMs) + (this.#clock.monotonicMs() - startedMs) / share;
       // Yield, so that other immediate timers and pending I/O run before the next task.
       this.#yieldTimer = this.#clock.setTimeout(() => {
         this.#yieldTimer = null;

@@ -18,6 +18,9 @@ export interface IndexedFields {
   /** Guests only: whether HA manages it. */
   readonly haManaged: 'managed' | 'notManaged' | 'unknown' | null;
   readonly template: boolean;
+  /** Guests only. */
+  readonly name: string | null;
+  readonly status: string | null;
   /** Guests only: its status if it is not executing, which may contradict its HA resource. */
   readonly inactiveStatus: InactiveStatus | null;
 }
@@ -47,6 +50,8 @@ export class ClusterIndex {
   /** Records whose health can change with time alone. */
   readonly timeDependent = new Set<string>();
   readonly guestCounts = { managed: 0, notManaged: 0, unknown: 0, templates: 0 };
+  /** Increases whenever a record is added or removed, or its indexed fields change. */
+  revision = 0;
   readonly #fields = new Map<string, IndexedFields>();
   readonly #health = new Map<string, Health>();
   readonly #resourcesByNode = new Map<string, Set<string>>();
@@ -116,6 +121,7 @@ export class ClusterIndex {
     // In most updates, only the load has changed.
     if (deepEqual(this.#fields.get(id), fields)) return;
     this.#removeFromIndexes(id);
+    this.revision += 1;
     this.#fields.set(id, fields);
     this.ids[fields.kind].add(id);
     this.#count(fields, 1);
@@ -148,6 +154,7 @@ export class ClusterIndex {
     const health = this.#health.get(id);
     if (fields !== undefined && health !== undefined) this.tallies[fields.kind].remove(health);
     this.#removeFromIndexes(id);
+    this.revision += 1;
     this.#health.delete(id);
     this.problems.delete(id);
     this.timeDependent.delete(id);

@@ -1,3 +1,4 @@
+import { deepEqual } from '../../base/deepEqual.ts';
 import type { FleetRecord } from '../../contract/model/fleet.ts';
 import type { FleetListName } from '../../contract/model/fleetLists.ts';
 import type { Guest } from '../../contract/model/guest.ts';
@@ -34,6 +35,26 @@ export function indexedFieldsOf(kind: MemberKind, record: FleetRecord): IndexedF
     isBusy: kind === 'ha' ? isActive(record as HaResource) : false,
     haManaged: guest?.haManaged ?? null,
     template: guest?.template ?? false,
+    name: guest?.name ?? null,
+    status: guest?.status ?? null,
     inactiveStatus: inactiveStatusOf(guest),
   };
+}
+
+/** The fields of a guest that change with every poll, and affect neither its health nor any index. */
+const loadFields: ReadonlySet<string> = new Set<keyof Guest>(['cpuRatio', 'memoryBytes']);
+
+/** Whether two versions of a record are a guest whose load alone has changed, as in most updates. */
+export function differsOnlyInLoad(before: FleetRecord | undefined, after: FleetRecord): boolean {
+  if (before === undefined || before === after || !('haManaged' in after)) return false;
+  for (const name in after) {
+    const field = name as keyof Guest;
+    if (
+      after[field] !== (before as Guest)[field] &&
+      !loadFields.has(name) &&
+      !deepEqual(after[field], (before as Guest)[field])
+    )
+      return false;
+  }
+  return true;
 }

@@ -180,9 +180,10 @@ export class PredictionMonitor implements Disposable {
       // Preparing a large snapshot takes a task of its own.
       if (predict === null) predict = createFailurePredictor(snapshot);
       else predictions.push(predict([node]));
-      this.#enqueue(clusterId, 0, step);
+      this.#enqueue(clusterId, 0, step, true);
     };
-    this.#enqueue(clusterId, 0, step);
+    // The steps come before other clusters, so that only one cluster's simulation is in memory at a time.
+    this.#enqueue(clusterId, 0, step, true);
   }
 
   #finish(clusterId: string, publish: () => void): void {

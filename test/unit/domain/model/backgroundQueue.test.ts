@@ -32,6 +32,22 @@ describe('background queue', () => {
     assert.deepEqual(done, ['a', 'urgent', 'b']);
   });
 
+  it('delays tasks that exceed the time budget, except urgent ones', async () => {
+    const clock = new FakeClock();
+    const background = new BackgroundQueue(clock, { share: 0.1, burstMs: 150 });
+    const done: string[] = [];
+    const slowTask = (name: string) => (): void => {
+      clock.sleep(100);
+      done.push(name);
+    };
+    for (const name of ['a', 'b', 'c']) background.schedule(0, slowTask(name));
+    background.schedule(300, () => done.push('urgent'), true);
+    await clock.advance(400);
+    assert.deepEqual(done, ['a', 'b', 'urgent']);
+    await clock.advance(300);
+    assert.deepEqual(done, ['a', 'b', 'urgent', 'c']);
+  });
+
   it('continues after a task throws', async () => {
     const clock = new FakeClock();
     const background = new BackgroundQueue(clock);
