@@ -3,6 +3,7 @@
 import { statSync, writeFileSync } from 'node:fs';
 import { measureActivation } from './activationBench.ts';
 import { measureAggregator } from './aggregatorBench.ts';
+import { measureAlarmAccuracy } from './alarmAccuracyBench.ts';
 import { measureAlarms } from './alarmBench.ts';
 import { measureConnections } from './connectionBench.ts';
 import { measureConsole } from './consoleBench.ts';
@@ -37,6 +38,7 @@ const measures = {
   alarms: measureAlarms,
   notifications: measureNotifications,
   delivery: measureDelivery,
+  quiet: measureAlarmAccuracy,
   page: measurePage,
   activation: measureActivation,
   fleet: measureFleetSize,

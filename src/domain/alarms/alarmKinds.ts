@@ -101,6 +101,8 @@ const definitions = {
   guestOff: { ...guestDown, notification: { kind: 'resource', settleMs: 60_000 } },
   // A node is rebooting, shut down cleanly, or off for maintenance.
   plannedOutage: { isInformational: true, escalates: true, hasGuestsDown: true },
+  // A node is back, but some of its guests have not started yet.
+  guestsStarting: { isInformational: true, hasGuestsDown: true },
   // A node keeps leaving and rejoining its cluster.
   nodeFlapping: { isUrgentWarning: true, notification: { kind: 'node', settleMs: 0 } },
   // A ZFS pool is degraded or not working.

@@ -15,6 +15,7 @@ import { flappingAlarms, nodeAlarms } from './nodeAlarms.ts';
 import { plannedOutageAlarms } from './plannedOutageAlarms.ts';
 import { quorumAlarms, voteAlarms } from './quorumAlarms.ts';
 import { replicationAlarms } from './replicationAlarms.ts';
+import { returnedNodeAlarms } from './returnedNodeAlarms.ts';
 import { riskAlarms } from './riskAlarms.ts';
 import { stackAlarms, unhealthyNodeAlarms } from './stackAlarms.ts';
 import { backupAlarms, certificateAlarms } from './upkeepAlarms.ts';
@@ -23,6 +24,7 @@ import { backupAlarms, certificateAlarms } from './upkeepAlarms.ts';
 const currentDataRules = [
   nodeAlarms,
   plannedOutageAlarms,
+  returnedNodeAlarms,
   unhealthyNodeAlarms,
   guestAlarms,
   storageAlarms,

@@ -6,6 +6,7 @@ import type { ModelConnection } from '../model/connectedRecords.ts';
 import { plannedOutageMs } from '../model/nodeOutages.ts';
 import { failureState } from '../states/failureStates.ts';
 import { connectionStateView, isRejection } from '../states/freshnessStates.ts';
+import { isMaintenanceRequested } from '../states/nodeStates.ts';
 import { stateMessages } from '../states/stateMessages.ts';
 import { explainFleetError } from '../text/errorText.ts';
 import { nameText } from '../text/labels.ts';
@@ -126,7 +127,7 @@ function unknownGuests(input: AlarmContext): Pick<AlarmDetails, 'guests' | 'impa
 }
 
 /**
- * Returns the alarm for a cluster that is unreachable because the connected node is rebooting or has shut down cleanly;
+ * Returns the alarm for a cluster that is unreachable because the connected node is shutting down or in maintenance mode;
  * `null` if there is another cause or the time limit has passed.
  */
 function plannedUnreachableAlarm(input: AlarmContext, error: FleetError | null): Alarm | null {
@@ -138,7 +139,8 @@ function plannedUnreachableAlarm(input: AlarmContext, error: FleetError | null):
   const id = nodeIds.find((nodeId) => source.node(nodeId)?.local === true);
   const node = source.node(id ?? '');
   if (id === undefined || node === undefined) return null;
-  if (source.nodeShutdown(id) === undefined && node.shutdownSinceMs === null) return null;
+  const isShuttingDown = source.nodeShutdown(id) !== undefined || node.shutdownSinceMs !== null;
+  if (!isShuttingDown && !isMaintenanceRequested(node)) return null;
   // Another configured node that is not expected to be offline should have responded.
   if (entry.record.endpoints.some((endpoint) => endpoint.node !== null && endpoint.node !== node.name))
     return null;

@@ -70,8 +70,9 @@ function isExpectedToRun({ source, entry }: Pick<AlarmContext, 'source' | 'entry
   if (transition.sinceMs === null) return false;
   if (entry.record.unexplainedStops.includes(guest.vmid)) return true;
   const nodeId = source.nodeId(entry.id, guest.node ?? '');
-  return (
-    source.nodeShutdown(nodeId) !== undefined ||
-    (source.outageOf(nodeId)?.runningGuests ?? source.returnOf(nodeId)?.stoppedGuests)?.has(id) === true
-  );
+  if (source.nodeShutdown(nodeId) !== undefined) return true;
+  // While the guest list cannot be read, the guests of a node that has returned are not known to have started.
+  const { readAtMs } = entry.record.sections.resources;
+  const returned = source.returnOf(nodeId, source.toLocalTime(entry.connection.id, readAtMs ?? 0));
+  return (source.outageOf(nodeId)?.runningGuests ?? returned?.affectedGuests)?.has(id) === true;
 }

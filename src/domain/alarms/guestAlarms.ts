@@ -14,7 +14,7 @@ import { alarmMessages } from './alarmMessages.ts';
 import { guestAlarmMessages as messages } from './guestAlarmMessages.ts';
 import { byVmid, namesOf, resourceNames } from './guestNames.ts';
 import { describeGuestStorages } from './guestStorages.ts';
-import { guestsAwaitingStart } from './plannedOutageAlarms.ts';
+import { guestsAwaitingStart } from './returnedNodeAlarms.ts';
 
 /** A problem that guests can have. All guests with the same problem share one alarm. */
 interface GuestProblem {
@@ -110,10 +110,7 @@ export function guestAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
   const groups = new Map<GuestProblem, AffectedGuest[]>();
   const starting = new Set(
-    [...source.index(entry.id).ids.node].flatMap((id) => {
-      const returned = source.returnOf(id);
-      return returned === undefined ? [] : guestsAwaitingStart(input, returned);
-    }),
+    [...source.index(entry.id).ids.node].flatMap((id) => guestsAwaitingStart(input, id)),
   );
   for (const id of source.index(entry.id).problems) {
     const state = source.health(id)?.state;
@@ -131,7 +128,7 @@ export function guestAlarms(input: AlarmContext): Alarm[] {
  * Returns the problem of a guest or HA resource. Guests on a node that is offline or shutting down are covered by
  * that node's alarm.
  *
- * @param starting the guests that a planned outage stopped and that are expected to start.
+ * @param starting the guests that are expected to start on a node that has just returned.
  */
 function problemOf(
   { source, entry, nowMs }: AlarmContext,
@@ -151,7 +148,8 @@ function problemOf(
   }
   const guest = source.guest(id);
   const stopReason = guest === undefined ? null : unexpectedStopReason(guest, entry.record);
-  if (stopReason !== null) return stopReason === 'wentOff' ? stoppedUnexpectedly : notStarted;
+  if (stopReason === 'wentOff') return stoppedUnexpectedly;
+  if (stopReason === 'notStarted') return mayBeTransient(source.transitionOf(id), nowMs) ? null : notStarted;
   switch (guest?.status) {
     case 'io-error':
       return storageError;

@@ -32,7 +32,7 @@ export const nodeAlarmMessages = defineMessages('nodeAlarm', {
   plannedUnreachable: 'Unreachable (planned)',
   plannedUnreachableWithAge: 'Unreachable for {age} (planned)',
   plannedUnreachableExplanation:
-    '{node} is shutting down or rebooting, and no other configured address of the cluster responds.',
+    '{node} was shutting down or in maintenance mode, and no other configured address of the cluster responds.',
   plannedOffline: 'offline (planned)',
   plannedOfflineWithAge: 'offline for {age} (planned)',
   shuttingDownFreezeExplanation:

@@ -6,9 +6,9 @@ import {
   isOutagePlanned,
   type NodeOutage,
   type NodeShutdown,
+  readMarginMs,
 } from '../model/nodeOutages.ts';
-import { isStarting, type NodeReturn } from '../model/nodeReturn.ts';
-import { isRecoverable, shouldBeRunning } from '../states/haResourceStates.ts';
+import { shouldBeRunning } from '../states/haResourceStates.ts';
 import { intentionallyOffMessages } from '../states/intentionallyOffMessages.ts';
 import { isMaintenanceRequested, plannedOfflineState } from '../states/nodeStates.ts';
 import { nameText } from '../text/labels.ts';
@@ -25,19 +25,18 @@ import {
   offlineNodeGuests,
 } from './offlineNodeGuests.ts';
 import { describeRecovery } from './recoveryText.ts';
+import { guestsAwaitingStart } from './returnedNodeAlarms.ts';
 
 const maxNames = 3;
 /** A shutdown that keeps guests down for this long without taking the node offline is stuck. */
 const stuckShutdownMs = 10 * 60_000;
-/** How long after a boot Proxmox may list a guest's status from before the shutdown. */
-const staleStatusMs = 15_000;
 
-/** The fields of the alarm that depend on whether the node is shutting down, offline, or back. */
+/** The fields of the alarm that depend on whether the node is still shutting down or already offline. */
 type PhaseDetails = Omit<AlarmDetails, 'kind'> & Pick<Alarm, 'guests'>;
 
 /**
  * Returns one alarm for each node in a clean shutdown, a reboot or offline maintenance. It lasts from the first stopped
- * guest until the guests run again. If the node does not return in time, the alarm for an offline node replaces it.
+ * guest until the node is back. If the node does not return in time, the alarm for an offline node replaces it.
  */
 export function plannedOutageAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
@@ -57,14 +56,13 @@ export function plannedOutageAlarms(input: AlarmContext): Alarm[] {
 
 function phaseDetails(input: AlarmContext, id: string, node: ClusterNode): PhaseDetails | null {
   const { source, nowMs } = input;
-  const [outage, shutdown, returned] = [source.outageOf(id), source.nodeShutdown(id), source.returnOf(id)];
+  const [outage, shutdown] = [source.outageOf(id), source.nodeShutdown(id)];
   if (outage !== undefined && isHarmlessOutage(input, node.name)) return intentionallyOffDetails(input, node);
   if (outage !== undefined)
     return isOutagePlanned(outage, nowMs) && node.haState !== 'gone'
       ? offlineDetails(input, id, node, outage)
       : null;
-  if (shutdown !== undefined) return shuttingDownDetails(input, node, shutdown, returned);
-  return returned === undefined ? null : returnedDetails(input, returned);
+  return shutdown === undefined ? null : shuttingDownDetails(input, id, node, shutdown);
 }
 
 function namesText(guests: readonly AlarmGuest[]): string {
@@ -76,9 +74,9 @@ function namesText(guests: readonly AlarmGuest[]): string {
 
 function shuttingDownDetails(
   input: AlarmContext,
+  nodeId: string,
   node: ClusterNode,
   { mode, seenMs }: NodeShutdown,
-  returned: NodeReturn | undefined,
 ): PhaseDetails | null {
   const { source, entry, nowMs } = input;
   const managed = [...source.index(entry.id).resourcesOn(node.name)].flatMap((id) => {
@@ -89,8 +87,8 @@ function shuttingDownDetails(
   const startMs =
     node.shutdownSinceMs === null ? seenMs : source.toLocalTime(entry.connection.id, node.shutdownSinceMs);
   const unmanaged = [
-    ...guestsStoppedSince(source, entry.id, node.name, Math.min(startMs, seenMs)),
-    ...(returned === undefined ? [] : guestsAwaitingStart(input, returned)),
+    ...guestsStoppedSince(source, entry.id, node.name, Math.min(startMs, seenMs) - readMarginMs),
+    ...guestsAwaitingStart(input, nodeId),
   ].filter((id) => source.resourceIdOf(id) === undefined);
   const guests = toAlarmGuests(source, [...managed, ...unmanaged]);
   if (guests.length === 0) return null;
@@ -161,35 +159,4 @@ function intentionallyOffDetails(input: AlarmContext, node: ClusterNode): PhaseD
     namesAllGuests: guests.length <= maxNames,
     guests,
   };
-}
-
-function returnedDetails(input: AlarmContext, returned: NodeReturn): PhaseDetails | null {
-  const guests = toAlarmGuests(input.source, guestsAwaitingStart(input, returned));
-  if (guests.length === 0) return null;
-  return {
-    tone: 'warn',
-    icon: 'sync',
-    condition: messages.backOnline,
-    sinceMs: returned.atMs,
-    explanation: messages.backOnlineExplanation({ count: guests.length, names: namesText(guests) }),
-    nextStep: messages.backOnlineNextStep(),
-    namesAllGuests: guests.length <= maxNames,
-    guests,
-  };
-}
-
-/**
- * Returns the fleet ids of the guests that a planned outage stopped and that have not run since. HA guests count only
- * while the node is starting. After that, they have an alarm of their own.
- */
-export function guestsAwaitingStart({ source, nowMs }: AlarmContext, returned: NodeReturn): string[] {
-  return [...returned.stoppedGuests].filter((id) => {
-    const status = source.guest(id)?.status;
-    if (status !== 'stopped' && status !== 'unknown') return false;
-    // It has run and stopped again since the return.
-    if ((source.transitionOf(id)?.sinceMs ?? 0) > returned.atMs + staleStatusMs) return false;
-    const resource = source.resource(source.resourceIdOf(id) ?? '');
-    if (resource === undefined) return true;
-    return isStarting(returned, nowMs) && (shouldBeRunning(resource) || isRecoverable(resource));
-  });
 }

@@ -374,8 +374,8 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
   }
 
   /** Returns a node's recent return from a reboot or an outage. */
-  returnOf(nodeId: string): NodeReturn | undefined {
-    return this.#indexer.outages.returnOf(nodeId, this.#clock.now());
+  returnOf(nodeId: string, asOfMs = this.#clock.now()): NodeReturn | undefined {
+    return this.#indexer.outages.returnOf(nodeId, asOfMs);
   }
 
   /** Returns a node's recent unplanned departures from its cluster. */

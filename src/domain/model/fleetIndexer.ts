@@ -24,6 +24,9 @@ interface IndexedModel extends JoinedRecords {
   context(clusterId: string): ClusterContext | undefined;
 }
 
+/** After a longer gap between two guest lists, it is unknown when a guest's status changed. */
+const guestListGapMs = 60_000;
+
 const emptyIndex = new ClusterIndex();
 
 /** Keeps the index of each cluster and the health of its records up to date, reevaluating only what a change affects. */
@@ -42,6 +45,8 @@ export class FleetIndexer {
   readonly #signatures = new Map<string, string>();
   /** The VMIDs of each cluster's unexpectedly stopped guests, as of its last update. */
   readonly #stoppedGuests = new Map<string, readonly number[]>();
+  /** When each cluster's guest list was read, as of its last update, on the server's clock. */
+  readonly #guestListReadMs = new Map<string, number | null>();
 
   constructor(model: IndexedModel, results: BackgroundResults, clock: Clock) {
     this.#model = model;
@@ -92,7 +97,7 @@ export class FleetIndexer {
       change.changed.delete(id);
       change.removed.add(id);
     }
-    for (const map of [this.#indexes, this.#lastKnown, this.#signatures, this.#stoppedGuests]) {
+    for (const map of [this.#indexes, this.#lastKnown, this.#signatures, this.#stoppedGuests, this.#guestListReadMs]) {
       for (const clusterId of [...map.keys()]) {
         if (!clusterId.startsWith(prefix)) continue;
         map.delete(clusterId);
@@ -166,7 +171,7 @@ export class FleetIndexer {
       node,
       nowMs,
       clockOffsetMs: clockOffsetOf(model, id),
-      capture: (shutdownStartMs) => captureNodeState(model, clusterId, node.name, shutdownStartMs),
+      capture: (stoppedSinceMs) => captureNodeState(model, clusterId, node.name, stoppedSinceMs),
     });
     // Proxmox no longer reports the guests of a node that failed while the state was not being tracked.
     for (const vmid of restored?.outage === null && this.outages.has(id) ? restored.runningVmids : []) {
@@ -191,6 +196,14 @@ export class FleetIndexer {
     const members = (): ClusterNode[] =>
       [...this.index(clusterId).ids.node].flatMap((member) => this.#model.node(member) ?? []);
     this.departures.observe(id, isPlanned ? false : hasLeftCluster(node, cluster, members), nowMs);
+  }
+
+  /** Classifies the guest list that the current update replaces. */
+  #guestListAge(clusterId: string): 'stale' | 'current' {
+    const cluster = this.#model.cluster(clusterId);
+    const readAtMs = cluster?.sections.resources.readAtMs ?? 0;
+    const limitMs = Math.max(guestListGapMs, 2 * (cluster?.freshness.intervalMs ?? 0));
+    return readAtMs - (this.#guestListReadMs.get(clusterId) ?? readAtMs) > limitMs ? 'stale' : 'current';
   }
 
   /** Discards what was tracked and computed for a removed record. */
@@ -224,7 +237,7 @@ export class FleetIndexer {
     this.#clusterOf.set(id, clusterId);
     affected.clusters.add(clusterId);
     if (after.kind === 'guest')
-      this.transitions.observe(id, record as Guest, before === undefined, this.#clock.now());
+      this.transitions.observe(id, record as Guest, before === undefined ? 'none' : this.#guestListAge(clusterId), this.#clock.now());
     if (after.kind === 'guest' && after.node !== null && model.guest(id)?.status === 'running')
       this.outages.addRunningGuest(model.nodeId(clusterId, after.node), id);
     if (before === undefined && after.kind === 'node') affected.addNodeMembers(model, id, clusterId);
@@ -249,6 +262,7 @@ export class FleetIndexer {
       this.#lastKnown.delete(id);
       this.#signatures.delete(id);
       this.#stoppedGuests.delete(id);
+      this.#guestListReadMs.delete(id);
       this.#results.delete(id);
       return;
     }

@@ -8,13 +8,15 @@ export interface GuestTransition {
   readonly isLocked: boolean;
   /** When its lock was released while it had this status. */
   readonly unlockedMs: number | null;
+  /** Whether the status is known to be more than a passing one, or may be older than `sinceMs`. */
+  readonly isLasting: boolean;
 }
 
 /** Tracks since when guests are not running, which Proxmox does not report. */
 export class GuestTransitionTracker {
   readonly #transitions = new Map<string, GuestTransition>();
 
-  /** Returns `undefined` for a running guest. */
+  /** Returns `undefined` for a guest that was last seen running. */
   get(id: string): GuestTransition | undefined {
     return this.#transitions.get(id);
   }
@@ -22,20 +24,24 @@ export class GuestTransitionTracker {
   /**
    * Records the current state of a guest. While its status is unknown, the previous one is kept.
    *
-   * @param isNew whether the guest is seen for the first time.
+   * @param previous how old the previous knowledge about the guest is.
    */
-  observe(id: string, { status, lock }: Guest, isNew: boolean, nowMs: number): void {
+  observe(id: string, { status: reported, lock }: Guest, previous: 'none' | 'stale' | 'current', nowMs: number): void {
+    const status = reported ?? 'unknown';
     if (status === 'running') {
       this.#transitions.delete(id);
       return;
     }
-    if (status === null || status === 'unknown') return;
+    if (status === 'unknown' && previous !== 'none') return;
     const known = this.#transitions.get(id);
     const isLocked = lock !== null;
-    if (known?.status !== status)
-      this.#transitions.set(id, { status, sinceMs: isNew ? null : nowMs, isLocked, unlockedMs: null });
-    else if (known.isLocked !== isLocked)
-      this.#transitions.set(id, { ...known, isLocked, unlockedMs: isLocked ? null : nowMs });
+    if (known?.status !== status) {
+      const sinceMs = previous === 'none' ? null : nowMs;
+      this.#transitions.set(id, { status, sinceMs, isLocked, unlockedMs: null, isLasting: previous !== 'current' });
+    } else if (known.isLocked !== isLocked) {
+      const isLasting = !mayBeTransient(known, nowMs);
+      this.#transitions.set(id, { ...known, isLocked, unlockedMs: isLocked ? null : nowMs, isLasting });
+    }
   }
 
   delete(id: string): void {
@@ -50,7 +56,7 @@ const lockedGraceMs = 5 * 60_000;
 
 /** Whether a guest may be stopped or paused only in passing, as during a reboot, a migration, a clone or a rollback. */
 export function mayBeTransient(transition: GuestTransition | undefined, nowMs: number): boolean {
-  if (transition?.sinceMs == null) return false;
+  if (transition?.sinceMs == null || transition.isLasting) return false;
   const { sinceMs, isLocked, unlockedMs } = transition;
   const ageMs = nowMs - sinceMs;
   if (ageMs < 0 || ageMs >= lockedGraceMs) return false;

@@ -58,8 +58,8 @@ export interface NodeObservation {
   readonly nowMs: number;
   /** Add this to a server time to get the local time. */
   readonly clockOffsetMs: number;
-  /** Captures the node's guests. Those that have stopped since `shutdownStartMs` count as running. */
-  readonly capture: (shutdownStartMs: number | null) => CapturedNodeState;
+  /** Captures the node's guests. Those that have stopped since `stoppedSinceMs` count as running. */
+  readonly capture: (stoppedSinceMs: number) => CapturedNodeState;
 }
 
 /** How long a node may stay offline after a clean shutdown, or in maintenance mode with guests down. */
@@ -70,14 +70,18 @@ export const maintenanceOutageMs = 15 * 60_000;
 const returnMemoryMs = 10 * 60_000;
 /** A node stops its non-HA guests before its LRM announces the shutdown, and waits this long for each by default. */
 const guestShutdownMs = 3 * 60_000;
+/** The time that a stop may precede the first sign of the shutdown, because they are read separately. */
+export const readMarginMs = 15_000;
+/** The records of one polling round arrive within this time. */
+const sameUpdateMs = 2_000;
 
 /** Tracks the shutdown, outage and return of each node. */
 export class NodeOutageTracker {
   readonly #outages = new Map<string, TrackedOutage>();
   readonly #shutdowns = new Map<string, NodeShutdown>();
   readonly #returns = new Map<string, NodeReturn & { readonly lrmReportS: number | null }>();
-  /** The last reported uptime of each node, in seconds. */
-  readonly #uptimes = new Map<string, number>();
+  /** The last reported uptime of each online node in seconds, and the start of its shutdown at that time. */
+  readonly #lastSeen = new Map<string, { readonly uptimeS: number; readonly shutdownStartMs: number | null }>();
 
   get(id: string): NodeOutage | undefined {
     return this.#outages.get(id);
@@ -92,10 +96,10 @@ export class NodeOutageTracker {
     return this.#shutdowns.get(id);
   }
 
-  /** Returns the node's return during the last ten minutes. */
+  /** Returns the node's return, unless it was more than ten minutes before `nowMs`. */
   returnOf(id: string, nowMs: number): NodeReturn | undefined {
     const known = this.#returns.get(id);
-    return known !== undefined && Math.abs(nowMs - known.atMs) < returnMemoryMs ? known : undefined;
+    return known !== undefined && nowMs - known.atMs < returnMemoryMs ? known : undefined;
   }
 
   /** Records the current state of a node, and returns whether it has just gone offline or come back. */
@@ -150,20 +154,26 @@ export class NodeOutageTracker {
   }
 
   delete(id: string): void {
-    for (const map of [this.#outages, this.#shutdowns, this.#returns, this.#uptimes]) map.delete(id);
+    for (const map of [this.#outages, this.#shutdowns, this.#returns, this.#lastSeen]) map.delete(id);
   }
 
   #observeOnline(id: string, observation: NodeObservation): void {
     const { node, nowMs, capture } = observation;
     const outage = this.#outages.get(id);
     // A reboot is not seen as an outage if the node is the only configured address, or was faster than a poll.
-    const hasRebooted = node.uptimeS !== null && node.uptimeS < (this.#uptimes.get(id) ?? 0);
-    if (node.uptimeS !== null) this.#uptimes.set(id, node.uptimeS);
+    const before = this.#lastSeen.get(id);
+    const { uptimeS } = node;
+    const hasRebooted = uptimeS !== null && uptimeS < Math.min(before?.uptimeS ?? 0, returnMemoryMs / 1000);
+    if (uptimeS !== null)
+      this.#lastSeen.set(id, { uptimeS, shutdownStartMs: this.#shutdownStartMs(id, observation) });
     if (outage === undefined && (!hasRebooted || isStarting(this.returnOf(id, nowMs), nowMs))) return;
-    const startMs = outage === undefined ? this.#shutdownStartMs(id, observation) : null;
-    const wasPlanned = outage === undefined ? startMs !== null : isOutagePlanned(outage, nowMs);
-    const stoppedGuests = wasPlanned ? (outage ?? capture(startMs)).runningGuests : new Set<string>();
-    this.#returns.set(id, { atMs: nowMs, stoppedGuests, lrmReportS: node.lrm?.timestampS ?? null });
+    const { runningGuests } =
+      outage ?? capture(before?.shutdownStartMs ?? nowMs - sameUpdateMs);
+    this.#returns.set(id, {
+      atMs: nowMs,
+      affectedGuests: runningGuests,
+      lrmReportS: node.lrm?.timestampS ?? null,
+    });
     this.#outages.delete(id);
     this.#shutdowns.delete(id);
   }
@@ -171,11 +181,12 @@ export class NodeOutageTracker {
   #startOutage(id: string, observation: NodeObservation): void {
     const { node, nowMs, capture } = observation;
     const shutdownStartMs = this.#shutdownStartMs(id, observation);
-    const captured = capture(shutdownStartMs);
+    // After a gap in polling, the node and its guests are seen down together, and the signs of a shutdown have expired.
+    const captured = capture(shutdownStartMs ?? nowMs - sameUpdateMs);
     // Guests that an earlier reboot stopped and that were about to start are down too.
     const runningGuests = new Set([
       ...captured.runningGuests,
-      ...[...(this.returnOf(id, nowMs)?.stoppedGuests ?? [])].filter((guest) =>
+      ...[...(this.returnOf(id, nowMs)?.affectedGuests ?? [])].filter((guest) =>
         captured.stoppedGuests.has(guest),
       ),
     ]);
@@ -196,7 +207,8 @@ export class NodeOutageTracker {
   /** Returns the earliest time at which the node may have started to shut down; `null` without a sign of that. */
   #shutdownStartMs(id: string, { node, nowMs, clockOffsetMs }: NodeObservation): number | null {
     const seenMs = this.#shutdowns.get(id)?.seenMs ?? (announcedMode(node) === null ? null : nowMs);
-    if (node.shutdownSinceMs !== null) return Math.min(node.shutdownSinceMs + clockOffsetMs, seenMs ?? nowMs);
+    if (node.shutdownSinceMs !== null)
+      return Math.min(node.shutdownSinceMs + clockOffsetMs, seenMs ?? nowMs) - readMarginMs;
     return seenMs === null ? null : seenMs - guestShutdownMs;
   }
 
@@ -235,19 +247,16 @@ function offlineSinceMs({ node, nowMs, clockOffsetMs }: NodeObservation): number
   return Math.min(nowMs, sinceMs + clockOffsetMs);
 }
 
-/** The time that a stop may precede the first sign of the shutdown, because they are read separately. */
-const readMarginMs = 15_000;
-
-/** Returns the fleet ids of the guests on a node that have stopped since its shutdown started. */
+/** Returns the fleet ids of the guests on a node that have stopped since a given time. */
 export function guestsStoppedSince(
   model: JoinedRecords,
   clusterId: string,
   node: string,
-  shutdownStartMs: number,
+  stoppedSinceMs: number,
 ): string[] {
   return [...model.index(clusterId).guestsOn(node)].filter((id) => {
     const { status, sinceMs = null } = model.transitionOf(id) ?? {};
-    return status === 'stopped' && sinceMs !== null && sinceMs >= shutdownStartMs - readMarginMs;
+    return status === 'stopped' && sinceMs !== null && sinceMs >= stoppedSinceMs;
   });
 }
 
@@ -256,22 +265,26 @@ export function captureNodeState(
   model: JoinedRecords,
   clusterId: string,
   node: string,
-  shutdownStartMs: number | null,
+  stoppedSinceMs: number,
 ): CapturedNodeState {
   const index = model.index(clusterId);
+  // After a gap in polling, Proxmox may already report the guests as unknown.
   const guestsWithStatus = (status: string): string[] =>
-    [...index.guestsOn(node)].filter((id) => model.guest(id)?.status === status);
+    [...index.guestsOn(node)].filter((id) => (model.transitionOf(id)?.status ?? 'running') === status);
   const resources = [...index.resourcesOn(node)].flatMap((id) => model.resource(id) ?? []);
   // A clean shutdown stops guests before the node goes offline, but they are still down because of it.
   const managed = resources
     .filter(shouldBeRunning)
     .flatMap(({ vmid }) => (vmid === null ? [] : model.guestId(clusterId, vmid)));
-  const stoppedByShutdown =
-    shutdownStartMs === null ? [] : guestsStoppedSince(model, clusterId, node, shutdownStartMs);
+  const { unaskedStops = [], missedStarts = [], unexplainedStops = [] } = model.cluster(clusterId) ?? {};
+  const alreadyDown = [...unaskedStops.map(({ vmid }) => vmid), ...missedStarts, ...unexplainedStops]
+    .map((vmid) => model.guestId(clusterId, vmid))
+    .filter((id) => model.guest(id)?.node === node);
+  const unmanaged = [...guestsStoppedSince(model, clusterId, node, stoppedSinceMs), ...alreadyDown];
   const runningGuests = new Set([
     ...guestsWithStatus('running'),
     ...managed,
-    ...stoppedByShutdown.filter((id) => model.resourceIdOf(id) === undefined),
+    ...unmanaged.filter((id) => model.resourceIdOf(id) === undefined),
   ]);
   return {
     wasMaster: model.cluster(clusterId)?.master.node === node,

@@ -2,8 +2,8 @@
 export interface NodeReturn {
   /** Epoch milliseconds on the local clock. */
   readonly atMs: number;
-  /** The fleet ids of the guests that its planned outage stopped. Empty if the node had failed. */
-  readonly stoppedGuests: ReadonlySet<string>;
+  /** The fleet ids of the guests that were running before the outage. */
+  readonly affectedGuests: ReadonlySet<string>;
 }
 
 /** How long a node's services may take to report after it has booted or rejoined. */
@@ -11,5 +11,5 @@ export const startingMs = 2 * 60_000;
 
 /** Whether a node has returned so recently that its services may not have reported yet. */
 export function isStarting(returned: NodeReturn | undefined, nowMs: number): boolean {
-  return returned !== undefined && nowMs - returned.atMs < startingMs;
+  return returned !== undefined && Math.abs(nowMs - returned.atMs) < startingMs;
 }

@@ -5,6 +5,7 @@ import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { defaultThresholds } from '../../contract/model/thresholds.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { inactiveStatusOf, unexpectedStopReason } from '../states/guestStates.ts';
+import { isDownState } from '../states/haResourceStates.ts';
 import { isIntentionallyOffState } from '../states/intentionallyOffStates.ts';
 import { parseFleetId } from './fleetIds.ts';
 import {
@@ -89,6 +90,7 @@ export function recordHealth(
       isNodeOffline,
       nodeShutdown: model.shutdownOf(clusterId, resource.node),
       inactiveStatus: inactiveStatusOf(model.guestOf(id)),
+      wasDown: isDownState(model.index(clusterId).health(id)?.state),
       noNodeReason: outcome?.fate === 'stuck' ? outcome.why : null,
     });
   }

@@ -20,6 +20,8 @@ export interface ResourceContext {
   readonly inactiveStatus?: InactiveStatus | null;
   /** The predicted reason why no node can recover it while its node is offline; `null` or omitted if one can. */
   readonly noNodeReason?: string | null;
+  /** Whether its guest counted as down before. It then does until it runs, even while HA starts or moves it. */
+  readonly wasDown?: boolean;
 }
 
 /** Proxmox's own guest list is up to 10s old, so a guest that has just started may still be listed as stopped. */
@@ -52,8 +54,9 @@ export function haResourceState(resource: HaResource, context: ResourceContext):
     return noEligibleNodeState(sinceMs, context.noNodeReason);
   if (context.nodeShutdown != null && context.inactiveStatus === 'stopped' && shouldBeRunning(resource))
     return stoppedWithNodeState(context.nodeShutdown);
-  if (isStartedButStopped(resource, context)) return startedButStoppedState(sinceMs, context.nowMs);
-  if (isWaitingForHa(resource, context) && (sinceMs === null || context.nowMs - sinceMs > startLimitMs))
+  if (isStartedButStopped(resource, context))
+    return startedButStoppedState(context.wasDown === true ? null : sinceMs, context.nowMs);
+  if (isStartOverdue(resource, context, sinceMs))
     return stateView(
       haResourceStateMessages.notStartedByHa.message({ state: reported.label }),
       'warn',
@@ -87,6 +90,8 @@ const waitingStates: ReadonlySet<string | null> = new Set([
   'request_start_balance',
   'starting',
   'queued',
+  'migrate',
+  'relocate',
 ]);
 
 /** Whether a guest that should be running is stopped on an online node, and HA has not started it yet. */
@@ -97,6 +102,21 @@ function isWaitingForHa(resource: HaResource, { isNodeOffline, inactiveStatus }:
     waitingStates.has(resource.state) &&
     requestedStateOf(resource) === 'started'
   );
+}
+
+/** Whether a state says that a guest is stopped although HA should have started it. */
+export function isDownState(state: StateView | undefined): boolean {
+  const { notRunning, notStartedByHa } = haResourceStateMessages;
+  return state?.code === notRunning.code || state?.code === notStartedByHa.code;
+}
+
+/** Whether a guest that waits for HA counts as down. */
+function isStartOverdue(resource: HaResource, context: ResourceContext, sinceMs: number | null): boolean {
+  if (!isWaitingForHa(resource, context)) return false;
+  if (context.wasDown === true || resource.state === 'freeze') return true;
+  // A relocation can take long because it copies disks.
+  const isMoving = resource.state === 'migrate' || resource.state === 'relocate';
+  return !isMoving && (sinceMs === null || context.nowMs - sinceMs > startLimitMs);
 }
 
 /** Whether HA has started a resource and still wants it to run. A node's shutdown stops the guest without changing this. */

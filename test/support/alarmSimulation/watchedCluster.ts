@@ -7,6 +7,10 @@ import {
 } from '../../../src/aggregator/collect/fleetCollector.ts';
 import { type HistoryRecorder, recordHistory } from '../../../src/aggregator/history/historyRecorder.ts';
 import { createMemoryHistory } from '../../../src/aggregator/history/memoryHistory.ts';
+import { fleetPolling } from '../../../src/aggregator/notifications/fleetPolling.ts';
+import type { Notification } from '../../../src/aggregator/notifications/incident.ts';
+import { NotificationService } from '../../../src/aggregator/notifications/notificationService.ts';
+import { transientOutboxStore } from '../../../src/aggregator/notifications/outboxStore.ts';
 import { type Logger, nullLogger } from '../../../src/base/logger.ts';
 import type { FleetAlarm } from '../../../src/contract/model/fleetAlarm.ts';
 import type { PveParams } from '../../../src/pve/pveClient.ts';
@@ -36,6 +40,16 @@ export interface WatchedClusterOptions {
 }
 
 const clusterKey = 'sim';
+const pollIntervalMs = 5_000;
+
+const backupStorage = {
+  storage: 'backups',
+  type: 'nfs',
+  content: 'backup',
+  shared: true,
+  totalGib: 900_000,
+  configuration: {},
+} as const;
 
 /** A simulated cluster with the aggregator's collector, timeline and alarm engine, all on one fake clock. */
 export class WatchedCluster {
@@ -50,6 +64,9 @@ export class WatchedCluster {
   /** The errors that the aggregator has logged. */
   readonly errors: unknown[] = [];
   readonly logger: Logger = { ...nullLogger, error: (...entry) => this.errors.push(entry) };
+  /** The messages that a channel with the default settings has received, once {@link startNotifying} was called. */
+  readonly notifications: Notification[] = [];
+  #notifier: NotificationService | null = null;
   readonly #world: World;
   readonly #reader: PveClusterReader;
   /** An operator's own access to the cluster, which the aggregator does not see. */
@@ -66,7 +83,13 @@ export class WatchedCluster {
       ha,
       releases: [release],
     });
-    this.#world = new World({ specs, clock, seed, speed: 1, calm: true });
+    this.#world = new World({
+      specs: specs.map((spec) => ({ ...spec, storages: [...spec.storages, backupStorage] })),
+      clock,
+      seed,
+      speed: 1,
+      calm: true,
+    });
     const cluster = this.#world.cluster(clusterKey);
     this.nodes = [...cluster.world.nodes.keys()];
     const access = new AccessControl(cluster.world.standalone ? null : clusterKey);
@@ -98,7 +121,7 @@ export class WatchedCluster {
       clock,
       logger,
       random: this.random.fork('polling').next,
-      pollIntervalMs: 5_000,
+      pollIntervalMs,
     });
     this.collector = collector;
     const readTasks = async () => {
@@ -117,6 +140,29 @@ export class WatchedCluster {
     });
     this.engine = new AlarmEngine({ collector, clock, logger, maxAgeMs: 5_000, waitMs: 1_000 });
     collector.watch({ guestConfigs: true });
+  }
+
+  /** Adds a notification channel with the default settings. */
+  async startNotifying(): Promise<void> {
+    const { clock, logger } = this;
+    this.#notifier = new NotificationService({
+      alarms: this.engine,
+      polling: fleetPolling(this.collector, clock, () => pollIntervalMs),
+      store: transientOutboxStore,
+      listPendingRequests: async () => [],
+      clock,
+      logger,
+      random: this.random.fork('notifier').next,
+      openChannel: () => ({
+        send: async (notification) => void this.notifications.push(notification),
+        dispose: () => undefined,
+      }),
+    });
+    const target = { url: 'http://receiver.invalid', token: null, verifyTls: true, caFile: null };
+    await this.#notifier.update({
+      channels: [{ name: 'test', type: 'webhook', minSeverity: 'warning', clusters: null, target }],
+      heartbeat: null,
+    });
   }
 
   /** The true state of the cluster. */
@@ -158,6 +204,7 @@ export class WatchedCluster {
   }
 
   async dispose(): Promise<void> {
+    await this.#notifier?.dispose();
     this.engine.dispose();
     await this.history.dispose();
     this.collector.dispose();

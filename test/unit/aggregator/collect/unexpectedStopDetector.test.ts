@@ -58,6 +58,22 @@ describe('unexpected stops', () => {
     assert.deepEqual(foundWith(task('qmstop', 101, { startMs: 1, endMs: 2 })), [101]);
   });
 
+  it('include a guest that was seen running after its backup had ended', () => {
+    const backup = task('vzdump', 101, { startMs: stopMs - 400_000, endMs: stopMs - 360_000 });
+    assert.deepEqual(foundWith(backup), [101]);
+  });
+
+  it('exclude a guest that obeys a shutdown request after the task has timed out', () => {
+    const timedOut = task('qmshutdown', 101, { startMs: stopMs - 240_000, endMs: stopMs - 180_000, status: 'timeout' });
+    const stops = new UnexpectedStopDetector();
+    stops.observe([buildGuest(101)], stopMs - 300_000, stopMs - 300_000);
+    stops.evaluate([timedOut], stopMs - 170_000);
+    stops.observe([buildGuest(101)], stopMs - 5_000, stopMs - 5_000);
+    stops.observe([buildGuest(101, { status: 'stopped' })], stopMs, stopMs);
+    stops.evaluate([timedOut], stopMs + 20_000);
+    assert.deepEqual(stops.list, []);
+  });
+
   it('exclude guests of a node that was shut down, however long it was offline', () => {
     const minuteMs = 60_000;
     const stops = new UnexpectedStopDetector();

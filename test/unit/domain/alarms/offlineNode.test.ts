@@ -73,6 +73,8 @@ describe('offline node alarm', () => {
       ),
     );
     await fixture.change({}, { nodes: [buildNode('pve3')] });
+    assert.deepEqual(fixture.kinds(), ['guestsStarting']);
+    await fixture.change({}, { guests: [buildGuest(105, { node: 'pve3', haManaged: 'notManaged' })] });
     assert.deepEqual(fixture.headlines(), []);
     fixture.close();
   });

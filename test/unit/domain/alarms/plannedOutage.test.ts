@@ -89,7 +89,7 @@ describe('a clean node shutdown', () => {
         guests: guests('pve3', 'running'),
       },
     );
-    assert.deepEqual(fixture.shown(), [['plannedOutage', 'warn', ['105 guest-105']]]);
+    assert.deepEqual(fixture.shown(), [['guestsStarting', 'warn', ['105 guest-105']]]);
     await fixture.change({}, { guests: [buildGuest(105, { node: 'pve3', haManaged: 'notManaged' })] });
     assert.deepEqual(fixture.shown(), []);
     await fixture.goOffline('active');

@@ -1,0 +1,67 @@
+import { formatNameList } from '../../base/format.ts';
+import { isStarting } from '../model/nodeReturn.ts';
+import { unexpectedStopReason } from '../states/guestStates.ts';
+import { isRecoverable, shouldBeRunning } from '../states/haResourceStates.ts';
+import { nameText } from '../text/labels.ts';
+import { type Alarm, clusterAlarm } from './alarm.ts';
+import type { AlarmContext } from './alarmContext.ts';
+import { alarmMessages } from './alarmMessages.ts';
+import { toAlarmGuests } from './guestNames.ts';
+import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
+
+const maxNames = 3;
+/** How long after a boot Proxmox may list a guest's status from before the outage. */
+const staleStatusMs = 30_000;
+
+/**
+ * Returns an alarm for each node that is back while its guests are not. It covers the time until they run or get an
+ * alarm of their own.
+ */
+export function returnedNodeAlarms(input: AlarmContext): Alarm[] {
+  const { source, entry } = input;
+  return [...source.index(entry.id).ids.node].flatMap((id) => {
+    const [node, returned] = [source.node(id), source.returnOf(id)];
+    if (node === undefined || returned === undefined || source.nodeShutdown(id) !== undefined) return [];
+    const guests = toAlarmGuests(source, guestsAwaitingStart(input, id));
+    const count = guests.length;
+    if (count === 0) return [];
+    const names = formatNameList(
+      guests.map(({ name }) => name),
+      maxNames,
+    );
+    return clusterAlarm(entry, {
+      kind: 'guestsStarting',
+      tone: 'warn',
+      icon: 'sync',
+      recordId: id,
+      subject: nameText(node.name),
+      condition: messages.backOnline,
+      sinceMs: returned.atMs,
+      impact: alarmMessages.guestsDown.message({ count }),
+      explanation: messages.backOnlineExplanation({ count, names }),
+      nextStep: messages.backOnlineNextStep(),
+      namesAllGuests: count <= maxNames,
+      guests,
+    });
+  });
+}
+
+/**
+ * Returns the fleet ids of the guests that a node's outage stopped, that have not run since it returned, and that have
+ * no alarm of their own yet.
+ */
+export function guestsAwaitingStart({ source, entry, nowMs }: AlarmContext, nodeId: string): string[] {
+  const returned = source.returnOf(nodeId);
+  if (returned === undefined) return [];
+  return [...returned.affectedGuests].filter((id) => {
+    const guest = source.guest(id);
+    if (guest?.status !== 'stopped' && guest?.status !== 'unknown') return false;
+    // It has run and stopped again since the return.
+    if ((source.transitionOf(id)?.sinceMs ?? 0) > returned.atMs + staleStatusMs) return false;
+    const resourceId = source.resourceIdOf(id) ?? '';
+    const resource = source.resource(resourceId);
+    if (resource === undefined) return unexpectedStopReason(guest, entry.record) === null;
+    const isInProgress = isStarting(returned, nowMs) || source.health(resourceId)?.state.tone === 'busy';
+    return isInProgress && (shouldBeRunning(resource) || isRecoverable(resource));
+  });
+}

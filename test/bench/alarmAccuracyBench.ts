@@ -1,0 +1,44 @@
+import { runRandomFaults } from '../support/alarmSimulation/randomFaults.ts';
+import { runRoutineWork } from '../support/alarmSimulation/routineWork.ts';
+import type { WatchedClusterOptions } from '../support/alarmSimulation/watchedCluster.ts';
+import type { Figure } from './figure.ts';
+
+const healthyFleet: readonly WatchedClusterOptions[] = [
+  { seed: 1, nodes: 5, guests: 20, ha: 8, release: '9.2', addressing: 'everyNode' },
+  { seed: 2, nodes: 3, guests: 9, ha: 4, release: '8.4', addressing: 'loadBalancer' },
+  { seed: 3, nodes: 3, guests: 9, ha: 0, release: '9.2', addressing: 'firstNode' },
+];
+
+/**
+ * Counts false and missing alarms in simulated time. `PROXBOX_BENCH_HOURS` and `PROXBOX_BENCH_SEQUENCES` shorten the
+ * run. Each fault is printed.
+ */
+export async function measureAlarmAccuracy(): Promise<Figure[]> {
+  const hours = Number(process.env.PROXBOX_BENCH_HOURS ?? 24);
+  const sequences = Number(process.env.PROXBOX_BENCH_SEQUENCES ?? 100);
+  const totals = { activities: 0, notifications: 0, alarms: 0, violations: 0 };
+  for (const options of healthyFleet) {
+    const { activities, notifications, alarms } = await runRoutineWork(options, hours * 3_600_000);
+    for (const alarm of alarms) console.error(`seed ${options.seed}: ${alarm}`);
+    totals.activities += activities;
+    totals.notifications += notifications;
+    totals.alarms += alarms.length;
+  }
+  for (let seed = 1; seed <= sequences; seed += 1) {
+    const violation = await runRandomFaults(seed);
+    if (violation === null) continue;
+    console.error(violation);
+    totals.violations += 1;
+  }
+  const routine = `${healthyFleet.length} healthy clusters, ${hours} simulated hours, ${totals.activities} activities`;
+  return [
+    { name: `${routine}: notifications`, value: totals.notifications, unit: '', goal: 0 },
+    { name: `${routine}: alarms above info`, value: totals.alarms, unit: '' },
+    {
+      name: `${sequences} random fault sequences: with a false green`,
+      value: totals.violations,
+      unit: '',
+      goal: 0,
+    },
+  ];
+}

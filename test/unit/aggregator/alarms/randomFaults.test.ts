@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import { runRandomFaults } from '../../../support/alarmSimulation/randomFaults.ts';
+import { runRoutineWork } from '../../../support/alarmSimulation/routineWork.ts';
+
+// These tests use a fake clock, so the limit only has to cover their CPU time on a slow machine.
+const timeoutMs = 180_000;
+
+describe('a random sequence of faults', () => {
+  // Each of these seeds has found a false green. The benchmark runs many more.
+  for (const seed of [4, 16, 21, 38, 55, 87])
+    it(`leaves no guest down without an alarm, and no alarm after the repair (seed ${seed})`, async () => {
+      assert.equal(await runRandomFaults(seed), null);
+    }).timeout(timeoutMs);
+});
+
+describe('routine work on a healthy cluster', () => {
+  for (const options of [
+    { seed: 1, ha: 4, release: '9.2', addressing: 'everyNode' },
+    { seed: 2, ha: 0, release: '8.4', addressing: 'loadBalancer' },
+  ] as const)
+    it(`raises no warning and sends nothing with ${options.ha} HA guests`, async () => {
+      const { alarms, notifications } = await runRoutineWork(options);
+      assert.deepEqual({ alarms, notifications }, { alarms: [], notifications: 0 });
+    }).timeout(timeoutMs);
+});
