@@ -97,7 +97,13 @@ export class FleetIndexer {
       change.changed.delete(id);
       change.removed.add(id);
     }
-    for (const map of [this.#indexes, this.#lastKnown, this.#signatures, this.#stoppedGuests, this.#guestListReadMs]) {
+    for (const map of [
+      this.#indexes,
+      this.#lastKnown,
+      this.#signatures,
+      this.#stoppedGuests,
+      this.#guestListReadMs,
+    ]) {
       for (const clusterId of [...map.keys()]) {
         if (!clusterId.startsWith(prefix)) continue;
         map.delete(clusterId);
@@ -141,6 +147,7 @@ export class FleetIndexer {
     change.changed.add(clusterId);
     const context = this.#model.errors.attempt(clusterId, 'context', () => this.#model.context(clusterId));
     if (context === undefined) return;
+    this.#guestListReadMs.set(clusterId, context.cluster.sections.resources.readAtMs);
     const signature = contextSignature(context);
     if (this.#signatures.get(clusterId) === signature) return;
     const isFirstContext = !this.#signatures.has(clusterId);
@@ -237,7 +244,12 @@ export class FleetIndexer {
     this.#clusterOf.set(id, clusterId);
     affected.clusters.add(clusterId);
     if (after.kind === 'guest')
-      this.transitions.observe(id, record as Guest, before === undefined ? 'none' : this.#guestListAge(clusterId), this.#clock.now());
+      this.transitions.observe(
+        id,
+        record as Guest,
+        before === undefined ? 'none' : this.#guestListAge(clusterId),
+        this.#clock.now(),
+      );
     if (after.kind === 'guest' && after.node !== null && model.guest(id)?.status === 'running')
       this.outages.addRunningGuest(model.nodeId(clusterId, after.node), id);
     if (before === undefined && after.kind === 'node') affected.addNodeMembers(model, id, clusterId);

@@ -26,7 +26,12 @@ export class GuestTransitionTracker {
    *
    * @param previous how old the previous knowledge about the guest is.
    */
-  observe(id: string, { status: reported, lock }: Guest, previous: 'none' | 'stale' | 'current', nowMs: number): void {
+  observe(
+    id: string,
+    { status: reported, lock }: Guest,
+    previous: 'none' | 'stale' | 'current',
+    nowMs: number,
+  ): void {
     const status = reported ?? 'unknown';
     if (status === 'running') {
       this.#transitions.delete(id);
@@ -37,7 +42,13 @@ export class GuestTransitionTracker {
     const isLocked = lock !== null;
     if (known?.status !== status) {
       const sinceMs = previous === 'none' ? null : nowMs;
-      this.#transitions.set(id, { status, sinceMs, isLocked, unlockedMs: null, isLasting: previous !== 'current' });
+      this.#transitions.set(id, {
+        status,
+        sinceMs,
+        isLocked,
+        unlockedMs: null,
+        isLasting: previous !== 'current',
+      });
     } else if (known.isLocked !== isLocked) {
       const isLasting = !mayBeTransient(known, nowMs);
       this.#transitions.set(id, { ...known, isLocked, unlockedMs: isLocked ? null : nowMs, isLasting });

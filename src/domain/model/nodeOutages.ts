@@ -81,7 +81,10 @@ export class NodeOutageTracker {
   readonly #shutdowns = new Map<string, NodeShutdown>();
   readonly #returns = new Map<string, NodeReturn & { readonly lrmReportS: number | null }>();
   /** The last reported uptime of each online node in seconds, and the start of its shutdown at that time. */
-  readonly #lastSeen = new Map<string, { readonly uptimeS: number; readonly shutdownStartMs: number | null }>();
+  readonly #lastSeen = new Map<
+    string,
+    { readonly uptimeS: number; readonly shutdownStartMs: number | null }
+  >();
 
   get(id: string): NodeOutage | undefined {
     return this.#outages.get(id);
@@ -167,8 +170,7 @@ export class NodeOutageTracker {
     if (uptimeS !== null)
       this.#lastSeen.set(id, { uptimeS, shutdownStartMs: this.#shutdownStartMs(id, observation) });
     if (outage === undefined && (!hasRebooted || isStarting(this.returnOf(id, nowMs), nowMs))) return;
-    const { runningGuests } =
-      outage ?? capture(before?.shutdownStartMs ?? nowMs - sameUpdateMs);
+    const { runningGuests } = outage ?? capture(before?.shutdownStartMs ?? nowMs - sameUpdateMs);
     this.#returns.set(id, {
       atMs: nowMs,
       affectedGuests: runningGuests,

@@ -117,7 +117,9 @@ function greenSurfaces(cluster: WatchedCluster, tree: ReturnType<typeof createFl
     page: context === undefined || clusterState(model, context, clusterId).tone === 'ok',
     tree: tree.row(clusterId)?.tone === 'ok',
     statusBar: summarizeQuorum(model, clock.now()).text.startsWith('$(pass'),
-    search: searchFleet(model, 'is:problem', clock.now()).hits.length === 0,
+    search: ['is:problem', 'is:down'].every(
+      (query) => searchFleet(model, query, clock.now()).hits.length === 0,
+    ),
   };
   return Object.entries(isGreen).flatMap(([surface, green]) => (green ? surface : []));
 }

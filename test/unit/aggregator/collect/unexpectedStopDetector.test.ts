@@ -64,7 +64,11 @@ describe('unexpected stops', () => {
   });
 
   it('exclude a guest that obeys a shutdown request after the task has timed out', () => {
-    const timedOut = task('qmshutdown', 101, { startMs: stopMs - 240_000, endMs: stopMs - 180_000, status: 'timeout' });
+    const timedOut = task('qmshutdown', 101, {
+      startMs: stopMs - 240_000,
+      endMs: stopMs - 180_000,
+      status: 'timeout',
+    });
     const stops = new UnexpectedStopDetector();
     stops.observe([buildGuest(101)], stopMs - 300_000, stopMs - 300_000);
     stops.evaluate([timedOut], stopMs - 170_000);
