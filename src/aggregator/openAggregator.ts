@@ -260,7 +260,13 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     apply: {
       apiKeys: (next) => configuredKeys.replace(next.apiKeys),
       thresholds: (next) => collector.setThresholds(next.thresholds),
-      clusters: (next) => clusters.reconfigure(next.clusters, async () => writeServices?.intent.allSettled()),
+      clusters: (next) => {
+        const hasChanged = clusters.reconfigure(next.clusters, async () =>
+          writeServices?.intent.allSettled(),
+        );
+        suppressions.setConfiguredClusters(next.clusters);
+        return hasChanged;
+      },
       notifications: (next) => notifications.update(next.notifications),
       publicUrl: applyHostPolicy,
       allowedHosts: applyHostPolicy,

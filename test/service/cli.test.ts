@@ -13,7 +13,7 @@ import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts
 import { messagePattern } from '../support/messagePattern.ts';
 import { TunnelProxy } from '../support/tunnelProxy.ts';
 import { EventReader } from '../unit/aggregator/serve/eventReader.ts';
-import { configFor, request, serviceKey } from './harness.ts';
+import { configFor, request, serviceKey, until } from './harness.ts';
 
 // The bundle starts three times faster than the sources.
 const cli = fileURLToPath(new URL('../../dist/aggregator.js', import.meta.url));
@@ -117,6 +117,31 @@ apiKeys:
     assert.equal((await request(`${served}/proxmox/cluster/ha/status`)).status, 200);
     child.process.kill('SIGINT');
     assert.equal((await child.ended).code, 0);
+  });
+
+  it('reloads on SIGHUP, and keeps the old configuration if the new one is invalid', async () => {
+    const newKey = 'a-new-key-of-at-least-thirty-two-characters';
+    const config = { clusters: [], apiKeys: [{ keyEnv: 'TEAM_KEY' }], secretsFile: 'reload.env' };
+    configFile('reload.env', `TEAM_KEY=${serviceKey}\n`);
+    const child = start(['--config', configFile('reload.json', config), '--port', '0']);
+    const { url } = JSON.parse(await child.firstLine) as { url: string };
+    let log = '';
+    child.process.stderr.on('data', (chunk: string) => {
+      log += chunk;
+    });
+    const statuses = () =>
+      Promise.all([serviceKey, newKey].map(async (key) => (await request(`${url}/me`, { key })).status));
+
+    configFile('reload.env', `TEAM_KEY=${newKey}\n`);
+    configFile('reload.json', { ...config, pollInterval: 1_000 });
+    child.process.kill('SIGHUP');
+    await until(() => log.includes(configFileMessages.unknownKey({ path: 'pollInterval' })));
+    assert.deepEqual(await statuses(), [200, 401]);
+
+    configFile('reload.json', { ...config, pollIntervalMs: 1_000 });
+    child.process.kill('SIGHUP');
+    await until(() => log.includes('{"changed":["apiKeys"],"restartRequired":["pollIntervalMs"]}'));
+    assert.deepEqual(await statuses(), [401, 200]);
   });
 
   it('names the variable and the path when a secret is missing', async () => {

@@ -12,6 +12,8 @@ import { type Answer, startTwoClusters, type TwoClusterService } from './twoClus
 
 const limitedKey = 'limited-key-of-at-least-thirty-two-characters';
 
+const anyUuid = '00000000-0000-4000-8000-000000000000';
+
 /** The part of an OpenAPI operation from which requests are built. */
 interface Operation {
   readonly 'x-cluster-scope': RouteScope;
@@ -115,8 +117,9 @@ describe('a key that is limited to one cluster', function () {
     ...{ verb: 'migrate', option: 'target', steps: [{ verb: 'start', vmid: guest.vmid }], diffs: [] },
     ...{ group: 'any', snapshot: 'before', storage: 'local', format: 'json', since: 0, address: '10.' },
     ...{ alarm: 'any', guests: [], atMs: 0, reason: 'not needed', actor: 'eva', permissions: ['view'] },
-    console_id: '00000000-0000-4000-8000-000000000000',
-    id: path.startsWith('/auth/') ? target.keyId : target.requestId,
+    console_id: anyUuid,
+    type: 'node',
+    id: path.startsWith('/auth/') ? target.keyId : path.includes('/silences') ? anyUuid : target.requestId,
     ...target,
   });
 

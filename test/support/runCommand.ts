@@ -1,20 +1,14 @@
 import { mock } from 'node:test';
 import { runCommandLine } from '../../src/aggregator/cli/runCommandLine.ts';
 
-export interface CommandResult {
-  readonly code: number | null;
+export interface Output {
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** Runs a command of `proxbox-aggregator` in this process, with additional environment variables. */
-export async function runCommand(
-  args: readonly string[],
-  environment: Readonly<Record<string, string>> = {},
-): Promise<CommandResult> {
+/** Runs a function, and returns its result with what it wrote to standard output and standard error. */
+export async function captureOutput<T>(run: () => Promise<T>): Promise<Output & { readonly result: T }> {
   const output = { stdout: '', stderr: '' };
-  const original = process.env;
-  process.env = { ...original, ...environment };
   const writers = (['stdout', 'stderr'] as const).map((name) =>
     mock.method(process[name], 'write', (text: string) => {
       output[name] += text;
@@ -22,10 +16,24 @@ export async function runCommand(
     }),
   );
   try {
-    const code = await runCommandLine(args);
-    return { code, ...output };
+    const result = await run();
+    return { result, ...output };
   } finally {
     for (const writer of writers) writer.mock.restore();
+  }
+}
+
+/** Runs a command of `proxbox-aggregator` in this process, with additional environment variables. */
+export async function runCommand(
+  args: readonly string[],
+  environment: Readonly<Record<string, string>> = {},
+): Promise<Output & { readonly code: number | null }> {
+  const original = process.env;
+  process.env = { ...original, ...environment };
+  try {
+    const { result: code, ...output } = await captureOutput(() => runCommandLine(args));
+    return { code, ...output };
+  } finally {
     process.env = original;
   }
 }

@@ -7,6 +7,8 @@ export const cliMessages = defineMessages('cli', {
   valueMissing: '{option} requires a value. If the value starts with a dash, use {option}=VALUE.',
   configRequired: '--config FILE is required.',
   configUnreadable: 'Cannot read the configuration file {file} ({code}).',
+  secretUnreadable:
+    'Cannot read the file with the token or key ({code}). Pass the path of a file, not the secret.',
   invalidPort: '--port must be a number from 0 to 65535.',
   invalidLogLevel: '--log-level must be one of {levels}.',
   embeddedConflict: '--embedded cannot be combined with --config, --port or --host.',

@@ -1,7 +1,13 @@
 import { runBackupCommand } from './backupCommand.ts';
 import { backupMessages } from './backupMessages.ts';
+import { runCheckCommand } from './check/checkCommand.ts';
+import { checkMessages } from './check/checkMessages.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
+import { runInitCommand } from './init/initCommand.ts';
+import { initMessages } from './init/initMessages.ts';
 import { runKeysCommand } from './keysCommand.ts';
+import { runStatusCommand } from './status/statusCommand.ts';
+import { statusMessages } from './status/statusMessages.ts';
 import { runSyncCommand } from './syncCommand.ts';
 import { runTestNotificationCommand } from './testNotificationCommand.ts';
 import { testNotificationMessages } from './testNotificationMessages.ts';
@@ -17,6 +23,9 @@ export interface Subcommand {
 
 /** The commands of `proxbox-aggregator` by name, in the order of its help. */
 export const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subcommand>([
+  ['init', { summary: initMessages.summary, run: runInitCommand }],
+  ['check', { summary: checkMessages.summary, run: runCheckCommand }],
+  ['status', { summary: statusMessages.summary, run: runStatusCommand }],
   ['keys', { summary: cliHelpMessages.keysSummary, run: runKeysCommand }],
   ['writes', { summary: writesMessages.summary, run: runWritesCommand }],
   ['backup', { summary: backupMessages.summary, run: runBackupCommand }],

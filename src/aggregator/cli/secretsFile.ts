@@ -1,7 +1,10 @@
-import { ConfigError } from '../config.ts';
+import { readFileSync } from 'node:fs';
+import { ConfigError, decodeConfig } from '../config.ts';
 import { configFileMessages } from '../configFileMessages.ts';
+import { cliMessages } from './cliMessages.ts';
+import { CommandError, codeOf } from './commandLine.ts';
 
-/** The format of `secretsFile`: one `NAME=value` per line, as in systemd's `EnvironmentFile`. */
+/** Files with secrets. `secretsFile` has one `NAME=value` per line, like systemd's `EnvironmentFile`. */
 
 /**
  * Parses a secrets file. A value may be quoted, and `#` starts a comment only at the beginning of a line.
@@ -27,4 +30,13 @@ export function formatSecrets(secrets: Readonly<Record<string, string>>): string
   return Object.entries(secrets)
     .map(([name, value]) => `${name}='${value}'\n`)
     .join('');
+}
+
+/** Reads a file that contains one secret, or standard input for `-`. The error omits the path, which may be the secret. */
+export function readSecretFile(file: string): string {
+  try {
+    return decodeConfig(readFileSync(file === '-' ? 0 : file)).trim();
+  } catch (error) {
+    throw new CommandError(cliMessages.secretUnreadable({ code: codeOf(error) }));
+  }
 }

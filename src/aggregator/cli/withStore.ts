@@ -25,12 +25,16 @@ export function createCliLogger(secrets: readonly string[], minimum: LogLevel): 
  *
  * @throws CommandError if there is no store, and StoreError if it cannot be opened.
  */
-export async function withStore<T>(config: ResolvedConfig, use: (store: Store) => Promise<T>): Promise<T> {
+export async function withStore<T>(
+  config: ResolvedConfig,
+  use: (store: Store) => Promise<T>,
+  logLevel: LogLevel = 'warn',
+): Promise<T> {
   if (config.store === null) throw new CommandError(cliMessages.storeRequired());
   const secrets = secretsOf(config);
   const store = await openStore(config.store, {
     clock: systemClock,
-    logger: createCliLogger(secrets, 'warn'),
+    logger: createCliLogger(secrets, logLevel),
     secrets,
     forbidsSelfApproval: config.approvals.strict,
   });

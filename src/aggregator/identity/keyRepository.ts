@@ -256,6 +256,11 @@ export function isUsable(key: StoredKey, nowMs: number): boolean {
   return key.revokedAtMs === null && (key.expiresAtMs === null || key.expiresAtMs > nowMs);
 }
 
+/** Whether the store has a key that is neither revoked nor expired. */
+export async function hasUsableKey(db: Kysely<StoreSchema>, nowMs: number): Promise<boolean> {
+  return (await db.selectFrom('keys').selectAll().execute()).some((row) => isUsable(toStoredKey(row), nowMs));
+}
+
 /** Returns all rotations of a key, oldest first. */
 export function rotationsOf({
   earlierRotations,

@@ -88,7 +88,8 @@ export function settingsRepository(
   };
 }
 
-async function readSettings(db: Kysely<StoreSchema>) {
+/** Reads the settings as they are stored. */
+export async function readSettings(db: Kysely<StoreSchema>) {
   const rows = await db.selectFrom('settings').selectAll().execute();
   const { netbox_to_proxmox_typed_confirmation: phrase, ...stored } = storedSchema.parse(
     Object.fromEntries(rows.map(({ name, value_json }) => [name, parseStoredJson(value_json)])),

@@ -1,4 +1,4 @@
-import { chmodSync, closeSync, existsSync, mkdirSync, openSync } from 'node:fs';
+import { chmodSync, closeSync, openSync } from 'node:fs';
 import path from 'node:path';
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -16,6 +16,7 @@ import {
   type SqliteStatement,
 } from 'kysely';
 import type { StoreSchema } from '../database/schema.ts';
+import { makeFolder } from './makeFolder.ts';
 import { StoreError } from './storeError.ts';
 import { storeMessages } from './storeMessages.ts';
 
@@ -63,21 +64,6 @@ export async function openSqlite(file: string): Promise<Kysely<StoreSchema>> {
 /** Creates a Kysely instance for an open database. */
 export function createQueryBuilder(database: DatabaseSync): Kysely<StoreSchema> {
   return new Kysely<StoreSchema>({ dialect: new BuiltInSqliteDialect({ database: adapt(database) }) });
-}
-
-/**
- * Creates a folder and its parents. Node's recursive `mkdir` loops forever if the parent exists but the folder cannot
- * be created, as in /proc.
- */
-function makeFolder(folder: string): void {
-  if (existsSync(folder)) return;
-  makeFolder(path.dirname(folder));
-  try {
-    mkdirSync(folder, { mode: 0o700 });
-  } catch (error) {
-    // Another process may have created it in the meantime.
-    if (!existsSync(folder)) throw error;
-  }
 }
 
 /** Loads Node's SQLite module. @throws StoreError if this Node version lacks it. */

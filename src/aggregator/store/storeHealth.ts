@@ -45,21 +45,22 @@ export class StoreHealth {
 
   async #probe(): Promise<void> {
     try {
-      if (this.#state !== 'ok') await this.#write(largeProbeBytes);
-      await this.#write(smallProbeBytes);
+      if (this.#state !== 'ok') await writeProbe(this.#store.db, largeProbeBytes);
+      await writeProbe(this.#store.db);
       this.#state = 'ok';
     } catch (error) {
       this.recordFailure(error);
     }
   }
+}
 
-  async #write(bytes: number): Promise<void> {
-    // Random, because PostgreSQL compresses long values and SQLite skips writing equal ones.
-    const filler = randomBytes(bytes).toString('base64');
-    await this.#store.db
-      .insertInto('write_probe')
-      .values({ id: 1, filler })
-      .onConflict((conflict) => conflict.column('id').doUpdateSet({ filler }))
-      .execute();
-  }
+/** Overwrites the probe row. @throws if the store does not accept writes. */
+export async function writeProbe(db: Store['db'], bytes = smallProbeBytes): Promise<void> {
+  // Random, because PostgreSQL compresses long values and SQLite skips writing equal ones.
+  const filler = randomBytes(bytes).toString('base64');
+  await db
+    .insertInto('write_probe')
+    .values({ id: 1, filler })
+    .onConflict((conflict) => conflict.column('id').doUpdateSet({ filler }))
+    .execute();
 }

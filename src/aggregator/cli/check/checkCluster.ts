@@ -1,0 +1,66 @@
+import type { PvePermissions } from '../../../pve/permissions.ts';
+import type { ResolvedCluster, ResolvedEndpoint } from '../../config.ts';
+import { missingOperationPrivileges, missingReadPrivileges } from '../../model/missingPrivileges.ts';
+import { checkMessages } from './checkMessages.ts';
+import type { CheckResult } from './checkResult.ts';
+import { describeProbeError, type EndpointProbe, probeEndpoint } from './probeEndpoint.ts';
+
+type Verdict = Omit<CheckResult, 'subject'>;
+
+/**
+ * Tests each endpoint of a cluster and the privileges of its credential.
+ *
+ * @param isWritable whether writes are enabled, which makes the privileges for operations relevant.
+ */
+export async function checkCluster(
+  { name, endpoints }: ResolvedCluster,
+  callDeadlineMs: number,
+  isWritable: boolean,
+): Promise<CheckResult[]> {
+  const probes = await Promise.all(
+    endpoints.map(async (endpoint) => ({ endpoint, probe: await probeEndpoint(endpoint, callDeadlineMs) })),
+  );
+  const results = probes.flatMap(({ endpoint, probe }) =>
+    checkEndpoint(endpoint, probe, isWritable).map((verdict) => ({
+      ...verdict,
+      subject: `${name} ${endpoint.url}`,
+    })),
+  );
+  const names = new Set(probes.flatMap(({ probe }) => probe.clusterName ?? []));
+  if (names.size <= 1) return results;
+  const message = checkMessages.differentClusters({ clusters: [...names].join(', ') });
+  return [...results, { state: 'failed', subject: name, message }];
+}
+
+function checkEndpoint(endpoint: ResolvedEndpoint, probe: EndpointProbe, isWritable: boolean): Verdict[] {
+  const { error, version, clusterName, permissions } = probe;
+  const verdicts: Verdict[] = [
+    error === null
+      ? {
+          state: 'ok',
+          message: checkMessages.connected({ cluster: clusterName ?? '?', version: version ?? '?' }),
+        }
+      : { state: 'failed', message: describeProbeError(error) },
+  ];
+  if (/^http:/i.test(endpoint.url) || (!endpoint.verifyTls && endpoint.fingerprint === null))
+    verdicts.push({ state: 'warning', message: checkMessages.notVerified() });
+  if (permissions !== null) verdicts.push(checkPrivileges(permissions, isWritable));
+  else if (error === null) verdicts.push({ state: 'failed', message: checkMessages.privilegesUnknown() });
+  return verdicts;
+}
+
+/** Judges a credential's privileges. Proxmox omits what a credential may not read, so those gaps are failures. */
+export function checkPrivileges(permissions: PvePermissions, isWritable: boolean): Verdict {
+  const unreadable = new Set(
+    missingReadPrivileges(permissions).map(({ privilege, path }) =>
+      checkMessages.privilegeOn({ privilege, path }),
+    ),
+  );
+  if (unreadable.size > 0)
+    return { state: 'failed', message: checkMessages.cannotRead({ privileges: [...unreadable].join(', ') }) };
+  const privileges = missingOperationPrivileges(permissions).join(', ');
+  if (privileges === '') return { state: 'ok', message: checkMessages.allPrivileges() };
+  return isWritable
+    ? { state: 'warning', message: checkMessages.cannotOperate({ privileges }) }
+    : { state: 'ok', message: checkMessages.readPrivileges({ privileges }) };
+}

@@ -1,0 +1,84 @@
+import { accessSync, constants, existsSync } from 'node:fs';
+import path from 'node:path';
+import { systemClock } from '../../../base/clock.ts';
+import { nullLogger } from '../../../base/logger.ts';
+import type { ResolvedConfig } from '../../config.ts';
+import { hasUsableKey } from '../../identity/keyRepository.ts';
+import type { InspectedStore } from '../../store/inspectStore.ts';
+import { readSettings } from '../../store/settingsRepository.ts';
+import type { ResolvedStore, Store } from '../../store/store.ts';
+import { StoreError } from '../../store/storeError.ts';
+import { writeProbe } from '../../store/storeHealth.ts';
+import { storeMessages } from '../../store/storeMessages.ts';
+import { checkMessages } from './checkMessages.ts';
+import type { CheckResult } from './checkResult.ts';
+
+/** The state of the store, and what the other checks need from it. */
+export interface StoreCheck {
+  readonly result: CheckResult;
+  /** Whether the store has a usable key. `null` if it could not be read. */
+  readonly hasKey: boolean | null;
+  readonly writableClusters: readonly string[];
+}
+
+/** Checks that the store can be used, without creating or migrating it. */
+export async function checkStore({ store }: ResolvedConfig): Promise<StoreCheck> {
+  if (store === null) return toCheck('ok', checkMessages.noStore(), false);
+  const { inspectStore } = await import('../../store/inspectStore.ts');
+  try {
+    return await inspectStore(store, { clock: systemClock, logger: nullLogger }, (found) =>
+      judge(store, found),
+    );
+  } catch (error) {
+    if (error instanceof StoreError) return toCheck('failed', error.message, null);
+    const reason = error instanceof Error ? error.message : storeMessages.unknownError();
+    return toCheck('failed', checkMessages.storeUnusable({ reason }), null);
+  }
+}
+
+async function judge(store: ResolvedStore, found: InspectedStore): Promise<StoreCheck> {
+  const { location } = found;
+  switch (found.schema) {
+    case 'missing':
+      if (store.mustExist === true) return toCheck('failed', storeMessages.missing({ location }), null);
+      return store.kind === 'sqlite' && !canCreate(location)
+        ? toCheck('failed', checkMessages.storeNotCreatable({ location }), null)
+        : toCheck('warning', checkMessages.storeMissing({ location }), false);
+    case 'newer':
+      return toCheck('failed', storeMessages.newerVersion(), null);
+    case 'older':
+      return toCheck('warning', checkMessages.storeOlder({ location }), null);
+    case 'current':
+      return {
+        ...toCheck('ok', checkMessages.storeWritable({ location }), null),
+        ...(await examine(found.db)),
+      };
+  }
+}
+
+async function examine(db: Store['db']): Promise<Omit<StoreCheck, 'result'>> {
+  await writeProbe(db);
+  const { netbox_to_proxmox_enabled: isEnabled, endpoints } = await readSettings(db);
+  return {
+    hasKey: await hasUsableKey(db, systemClock.now()),
+    writableClusters: endpoints
+      .filter((row) => isEnabled && row.allow_writes === 1)
+      .map(({ cluster }) => cluster),
+  };
+}
+
+/** Whether the nearest existing ancestor of a file is a directory that this user can write to. */
+function canCreate(file: string): boolean {
+  const parent = path.dirname(file);
+  if (!existsSync(parent)) return canCreate(parent);
+  try {
+    accessSync(`${parent}${path.sep}`, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function toCheck(state: CheckResult['state'], message: string, hasKey: boolean | null): StoreCheck {
+  return { result: { state, subject: 'store', message }, hasKey, writableClusters: [] };
+}

@@ -1,0 +1,72 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Help, questions and output of the `init` command. */
+export const initMessages = defineMessages('cliInit', {
+  summary: 'set up the first cluster, the configuration and the first key',
+  description:
+    'Connects to a Proxmox VE cluster, and creates a configuration, a file with its secrets, a store and the first API key. In a terminal, it asks for missing values. Only the key is printed to standard output. Existing files are never replaced.',
+  configOption: 'configuration file to create (default: {file})',
+  urlOption: 'address of a node, such as pve1.example.net; repeat it for more nodes of the same cluster',
+  nameOption: 'name of the cluster in the aggregator (default: its name in Proxmox)',
+  tokenFileOption: 'file with the Proxmox API token, or - for standard input',
+  fingerprintOption: "SHA-256 fingerprint of the first node's certificate",
+  caFileOption: 'PEM file with the CAs to trust, instead of --fingerprint',
+  noDiscoverOption: "do not add the cluster's other nodes as endpoints",
+  storeOption: 'SQLite file to create (default: next to the configuration)',
+  actorOption: 'user of the first key, which has view,admin (default: your user name)',
+  channelOption: 'first notification channel: {types} or none',
+  mailFromOption: 'sender for --channel email',
+  mailToOption: 'recipient for --channel email (repeatable)',
+  noInputOption: 'never ask; fail if a value is missing',
+  variablesHeading: 'Environment variables, for secrets:',
+  tokenVariable: 'Proxmox API token, as user@realm!tokenid=secret',
+  channelVariable: 'URL of the channel; for email, smtp://user:password@host:port or smtps://…',
+  storeVariable: 'connection string of a PostgreSQL store, instead of SQLite',
+
+  askUrl: 'Address of a Proxmox node:',
+  askTokenId: 'API token ID (user@realm!tokenid):',
+  askTokenSecret: 'API token secret (hidden):',
+  certificate:
+    'This system does not trust the certificate of {subject}, which was issued by {issuer}.\nIts SHA-256 fingerprint is {fingerprint}\nCompare it with the one that Proxmox shows for the node under System > Certificates.',
+  askTrust: 'Is the fingerprint the same? [y/N]',
+  askChannel: 'Notification channel ({types}) [none]:',
+  askChannelUrl: 'URL of the channel (hidden):',
+  askSmtpUrl: 'Mail server, as smtp://user:password@host:port or smtps://… (hidden):',
+  askMailFrom: 'Sender address:',
+  askMailTo: 'Recipient address:',
+
+  connected: 'Connected to {cluster}, which runs Proxmox VE {version}.',
+  endpoints: 'The aggregator will use these endpoints: {urls}',
+  oneEndpoint:
+    'The cluster has only one endpoint, so the aggregator cannot read it while that node is down. Add the other nodes under endpoints in the configuration.',
+  created: 'Created {files}',
+  keyFollows: 'This is the API key of {actor}. Store it now, because it is not shown again:',
+  nextTest: 'Send a test notification: proxbox-aggregator test-notification --config {file}',
+  nextStart: 'Start the aggregator: proxbox-aggregator --config {file}',
+
+  exists:
+    '{file} already exists, so nothing was changed. Edit the existing configuration, or choose another path with --config or --store.',
+  canceled: 'The setup was canceled. No file was created.',
+  notTrusted: 'The certificate was not accepted, so the token was not sent and no file was created.',
+  fingerprintRequired:
+    'The certificate of {url} is not trusted. Its fingerprint is {fingerprint}. Compare it with the one under System > Certificates in Proxmox, and then pass it as --fingerprint, or use --ca-file.',
+  otherCluster:
+    '{url} belongs to a different cluster than the first --url. Set up one cluster, and add the others to the configuration.',
+  urlRequired: '--url is required without a terminal.',
+  tokenRequired: 'A Proxmox API token is required. Set {variable}, or use --token-file.',
+  channelRequired: '{variable} is set, so choose the type of the channel with --channel.',
+  channelUrlRequired: '--channel requires the URL of the channel in {variable}.',
+  mailboxesRequired: '--channel email requires --mail-from and --mail-to.',
+  twoTrustOptions: '--fingerprint cannot be combined with --ca-file.',
+  storeNotFile: '--store must be the path of a SQLite file. For PostgreSQL, omit it and set {variable}.',
+  invalidName: '--name must have at most 63 letters, digits, dots, hyphens and underscores.',
+  invalidFingerprint: '--fingerprint must be a SHA-256 fingerprint (32 hexadecimal pairs).',
+  invalidUrl: 'The address must be a host name or a URL such as https://pve1.example.net:8006.',
+  invalidToken: 'The token must have the format user@realm!tokenid=secret.',
+  invalidChannel: 'The channel must be one of {types} or none.',
+  invalidChannelUrl: 'The URL of the channel must start with https:// or http://, and contain no spaces.',
+  topicMissing: 'The ntfy URL must end with the topic, as in https://ntfy.example.net/alarms.',
+  invalidSmtpUrl:
+    'The mail server must have the format smtp://host:port or smtp://user:password@host:port. Percent-encode special characters in the password.',
+  invalidMailbox: 'A mail address must have the format ops@example.net.',
+});

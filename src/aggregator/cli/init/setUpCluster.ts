@@ -1,0 +1,187 @@
+import { lookup } from 'node:dns/promises';
+import { isIPv6 } from 'node:net';
+import path from 'node:path';
+import { systemClock } from '../../../base/clock.ts';
+import { plainText } from '../../../base/text.ts';
+import { type EndpointConfig, endpointConfigSchema } from '../../../contract/aggregatorConfig.ts';
+import { clusterNameSchema } from '../../../contract/clusterLimit.ts';
+import type { ClusterAddresses } from '../../../contract/model/clusterAddresses.ts';
+import type { Certificate } from '../../../contract/model/fleetError.ts';
+import { isPveTokenId, parsePveToken, pveTokenText } from '../../../contract/pveToken.ts';
+import { readClusterAddresses } from '../../collect/clusterAddresses.ts';
+import type { ResolvedEndpoint } from '../../config.ts';
+import { checkPrivileges } from '../check/checkCluster.ts';
+import {
+  describeProbeError,
+  type EndpointProbe,
+  probeEndpoint,
+  withEndpoint,
+} from '../check/probeEndpoint.ts';
+import { CommandError, UsageError, warn } from '../commandLine.ts';
+import { readSecretFile } from '../secretsFile.ts';
+import { type InitOptions, initVariables } from './initArguments.ts';
+import { initMessages } from './initMessages.ts';
+import { askUntilValid, inform, type Prompter } from './prompter.ts';
+
+/** Connects to the first cluster, establishes trust in its certificates and finds its other nodes. */
+
+/** A cluster whose endpoints have all been tested. */
+export interface NewCluster {
+  readonly name: string;
+  readonly token: string;
+  readonly endpoints: readonly Pick<EndpointConfig, 'url' | 'fingerprint' | 'caFile'>[];
+  /** The cluster's CA, if an endpoint relies on it. */
+  readonly ca: string | null;
+}
+
+interface Connection {
+  readonly endpoint: ResolvedEndpoint;
+  readonly probe: EndpointProbe;
+}
+
+const callDeadlineMs = 10_000;
+/** Nodes whose address is only on the cluster network do not respond at all. */
+const discoveryDeadlineMs = 4_000;
+
+/** Sets up the cluster from the options, and asks for what they lack. @throws CommandError */
+export async function setUpCluster(options: InitOptions, prompter: Prompter | null): Promise<NewCluster> {
+  const [url = await askForUrl(prompter), ...otherUrls] = new Set(options.url?.map(toOrigin));
+  const token = await readToken(options, prompter);
+  const given: ResolvedEndpoint = {
+    url,
+    credential: { kind: 'token', token },
+    verifyTls: true,
+    fingerprint: options.fingerprint ?? null,
+    caFile: options.caFile === undefined ? null : path.resolve(options.caFile),
+    clusterCa: null,
+  };
+  const { endpoint: trusted, probe } = await connect(given, prompter);
+  inform(
+    initMessages.connected({
+      cluster: plainText(probe.clusterName ?? url),
+      version: plainText(probe.version ?? '?'),
+    }),
+  );
+  const privileges = probe.permissions === null ? null : checkPrivileges(probe.permissions, false);
+  if (privileges?.state === 'failed') warn(privileges.message);
+
+  const addresses = await withEndpoint(trusted, callDeadlineMs, (api) =>
+    readClusterAddresses(api, systemClock),
+  );
+  const byClusterCa = {
+    ...given,
+    fingerprint: null,
+    caFile: null,
+    clusterCa: addresses.authority?.pem ?? null,
+  };
+  const belongsHere = async (endpoint: ResolvedEndpoint, deadlineMs: number): Promise<boolean> => {
+    const { error, clusterName } = await probeEndpoint(endpoint, deadlineMs);
+    return error === null && clusterName === probe.clusterName;
+  };
+  // A pin would stop working when Proxmox renews the node's certificate.
+  const canUseCa =
+    trusted.fingerprint !== null &&
+    byClusterCa.clusterCa !== null &&
+    (await belongsHere(byClusterCa, callDeadlineMs));
+  const endpoints = [canUseCa ? byClusterCa : trusted];
+  for (const otherUrl of otherUrls) {
+    const other = await connect(
+      { ...(given.caFile === null ? byClusterCa : given), url: otherUrl },
+      prompter,
+    );
+    if (other.probe.clusterName !== probe.clusterName)
+      throw new CommandError(initMessages.otherCluster({ url: otherUrl }));
+    endpoints.push(other.endpoint);
+  }
+  if (options.discover && otherUrls.length === 0 && byClusterCa.clusterCa !== null) {
+    const candidates = (await otherNodeUrls(url, addresses)).map((nodeUrl) => ({
+      ...byClusterCa,
+      url: nodeUrl,
+    }));
+    const verdicts = await Promise.all(
+      candidates.map((candidate) => belongsHere(candidate, discoveryDeadlineMs)),
+    );
+    endpoints.push(...candidates.filter((_candidate, index) => verdicts[index]));
+  }
+  if (endpoints.length > 1)
+    inform(initMessages.endpoints({ urls: endpoints.map((endpoint) => endpoint.url).join(', ') }));
+  else if (addresses.nodes.length > 1) warn(initMessages.oneEndpoint());
+  return {
+    name: options.name ?? clusterNameSchema.safeParse(probe.clusterName).data ?? 'proxmox',
+    token,
+    endpoints: endpoints.map(({ url: address, fingerprint, caFile }) => ({
+      url: address,
+      ...(fingerprint === null ? {} : { fingerprint }),
+      ...(caFile === null ? {} : { caFile }),
+    })),
+    ca: endpoints.find(({ clusterCa }) => clusterCa !== null)?.clusterCa ?? null,
+  };
+}
+
+/** Tests an endpoint. The token is sent only after the certificate is verified, or the user has accepted it. */
+async function connect(endpoint: ResolvedEndpoint, prompter: Prompter | null): Promise<Connection> {
+  const probe = await probeEndpoint(endpoint, callDeadlineMs);
+  const { error } = probe;
+  if (error === null) return { endpoint, probe };
+  const { url } = endpoint;
+  if (error.code !== 'tlsUntrusted' || error.certificate === null || endpoint.caFile !== null)
+    throw new CommandError(`${url}: ${describeProbeError(error)}`);
+  const fingerprint = error.certificate.fingerprint256;
+  if (prompter === null) throw new CommandError(initMessages.fingerprintRequired({ url, fingerprint }));
+  if (!(await confirmCertificate(error.certificate, prompter)))
+    throw new CommandError(initMessages.notTrusted());
+  return connect({ ...endpoint, fingerprint, clusterCa: null }, null);
+}
+
+async function confirmCertificate(certificate: Certificate, prompter: Prompter): Promise<boolean> {
+  const { subject, issuer, fingerprint256: fingerprint } = certificate;
+  inform(initMessages.certificate({ subject: plainText(subject), issuer: plainText(issuer), fingerprint }));
+  return /^y(es)?$/i.test(await prompter.ask(initMessages.askTrust()));
+}
+
+/**
+ * Returns the addresses of the other nodes, but only if the first node was reached under its own address. Behind a
+ * gateway or tunnel, the cluster's addresses would lead to unrelated hosts.
+ */
+async function otherNodeUrls(url: string, { nodes }: ClusterAddresses): Promise<string[]> {
+  const { hostname } = new URL(url);
+  const resolved = await lookup(hostname.replace(/^\[|\]$/g, ''), { all: true }).catch(() => []);
+  if (!nodes.some(({ answered, address }) => answered && resolved.some((own) => own.address === address)))
+    return [];
+  const port = /:\d+$/.exec(url)?.[0] ?? '';
+  return nodes.flatMap(({ answered, address, names: [host = address] }) =>
+    answered || host === null ? [] : [`https://${isIPv6(host) ? `[${host}]` : host}${port}`],
+  );
+}
+
+function askForUrl(prompter: Prompter | null): Promise<string> {
+  if (prompter === null) throw new UsageError(initMessages.urlRequired());
+  return askUntilValid(() => prompter.ask(initMessages.askUrl()), toOrigin);
+}
+
+/** Accepts a host name, or an address that was copied from the browser with its path and fragment. */
+function toOrigin(text: string): string {
+  const bare = isIPv6(text) ? `[${text}]` : text.trim();
+  const [, scheme = 'https://', authority = ''] = /^([a-z]+:\/\/)?([^/?#]*)/i.exec(bare) ?? [];
+  const url = `${scheme.toLowerCase()}${authority}${/:\d+$/.test(authority) ? '' : ':8006'}`;
+  if (!endpointConfigSchema.safeParse({ url, noCredential: true }).success)
+    throw new CommandError(initMessages.invalidUrl());
+  return url;
+}
+
+async function readToken({ tokenFile }: InitOptions, prompter: Prompter | null): Promise<string> {
+  const given =
+    tokenFile === undefined ? process.env[initVariables.token] || null : readSecretFile(tokenFile);
+  if (given !== null) return toToken(given);
+  if (prompter === null) throw new UsageError(initMessages.tokenRequired({ variable: initVariables.token }));
+  return askUntilValid(async () => {
+    const id = await prompter.ask(initMessages.askTokenId());
+    return isPveTokenId(id) ? `${id}=${await prompter.askSecret(initMessages.askTokenSecret())}` : id;
+  }, toToken);
+}
+
+function toToken(text: string): string {
+  const token = parsePveToken(text);
+  if (token === null) throw new CommandError(initMessages.invalidToken());
+  return pveTokenText(token);
+}

@@ -1,0 +1,113 @@
+import type { Cluster } from '../../../contract/model/cluster.ts';
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import type { AlarmSeverity, FleetAlarm } from '../../../contract/model/fleetAlarm.ts';
+import { statusMessages } from './statusMessages.ts';
+
+/** Summarizes the fleet and its alarms for a monitoring system. */
+
+/** The states of the Nagios plugin interface, with their exit codes. */
+export const exitCodeOfState = { ok: 0, warning: 1, critical: 2, unknown: 3 } as const;
+export type MonitoringState = keyof typeof exitCodeOfState;
+
+/** The records and alarms that a status is built from. */
+export interface FleetReading extends Pick<FleetRecords, 'clusters' | 'nodes' | 'guests'> {
+  readonly alarms: readonly FleetAlarm[];
+}
+
+export interface ClusterStatus {
+  readonly cluster: string;
+  readonly state: MonitoringState;
+  /** Why the cluster's data is missing or incomplete. The values below are then `unknown` or `null`. */
+  readonly error: string | null;
+  readonly quorum: Cluster['quorum']['state'];
+  readonly nodes: { readonly online: number; readonly total: number } | null;
+  /** Templates are not counted. */
+  readonly guests: { readonly running: number; readonly total: number } | null;
+}
+
+/** The output of `status --json`. */
+export interface FleetStatus {
+  readonly state: MonitoringState;
+  /** Why there is no status at all. */
+  readonly error: string | null;
+  /** The number of alarms, including acknowledged ones. `null` if there is no status. */
+  readonly counts: Readonly<Record<AlarmSeverity, number>> | null;
+  readonly clusters: readonly ClusterStatus[];
+  readonly alarms: readonly FleetAlarm[];
+}
+
+/** Returns the status of a fleet that could not be read. */
+export function unknownStatus(error: string): FleetStatus {
+  return { state: 'unknown', error, counts: null, clusters: [], alarms: [] };
+}
+
+/** Returns the status of the fleet, or of the named clusters. */
+export function toFleetStatus(reading: FleetReading, names: readonly string[]): FleetStatus {
+  const missing = names.find((name) => !reading.clusters.some(({ key }) => key === name));
+  if (missing !== undefined) return unknownStatus(statusMessages.unknownCluster({ cluster: missing }));
+  if (reading.clusters.length === 0) return unknownStatus(statusMessages.noClusters());
+  const isSelected = (key: string | null): boolean =>
+    names.length === 0 || names.some((name) => name === key);
+  const alarms = reading.alarms.filter(({ cluster }) => isSelected(cluster));
+  const clusters = reading.clusters
+    .filter(({ key }) => isSelected(key))
+    .map((cluster) => toClusterStatus(cluster, reading));
+  const count = (severity: AlarmSeverity): number =>
+    alarms.filter((alarm) => alarm.severity === severity).length;
+  return {
+    state: stateOf(
+      alarms,
+      clusters.some(({ error }) => error !== null),
+    ),
+    error: null,
+    counts: { critical: count('critical'), warning: count('warning'), info: count('info') },
+    clusters,
+    alarms,
+  };
+}
+
+/** Missing data outranks a warning, because it may hide a critical alarm. */
+function stateOf(alarms: readonly FleetAlarm[], isIncomplete: boolean): MonitoringState {
+  if (alarms.some(({ severity }) => severity === 'critical')) return 'critical';
+  if (isIncomplete) return 'unknown';
+  return alarms.some(({ severity }) => severity === 'warning') ? 'warning' : 'ok';
+}
+
+function toClusterStatus(cluster: Cluster, reading: FleetReading): ClusterStatus {
+  const inCluster = <Row extends { readonly cluster: string | null }>(rows: readonly Row[]): Row[] =>
+    rows.filter((row) => row.cluster === cluster.key);
+  const alarms = inCluster(reading.alarms);
+  const error = errorOf(cluster, alarms);
+  const head = { cluster: cluster.key, state: stateOf(alarms, error !== null), error };
+  if (error !== null) return { ...head, quorum: 'unknown', nodes: null, guests: null };
+  const nodes = inCluster(reading.nodes);
+  const guests = inCluster(reading.guests).filter(({ template }) => !template);
+  // Proxmox reports the last known state of a guest for a while after its node has failed.
+  const online = new Set(nodes.filter((node) => node.online === true).map(({ name }) => name));
+  const running = guests.filter(({ status, node }) => status === 'running' && online.has(node ?? ''));
+  return {
+    ...head,
+    quorum: cluster.quorum.state,
+    nodes: { online: online.size, total: nodes.length },
+    guests: { running: running.length, total: guests.length },
+  };
+}
+
+/** The alarms about unreadable data have a grace period, which a single reading cannot wait for. */
+function errorOf(
+  { freshness, sections, quorum, missingRights }: Cluster,
+  alarms: readonly FleetAlarm[],
+): string | null {
+  const failure = freshness.error ?? Object.values(sections).find(({ state }) => state === 'failed')?.error;
+  if (failure != null) return statusMessages.unreadable({ reason: failure.message.replace(/\.$/, '') });
+  if (freshness.lastSuccessMs === null || sections.resources.state === 'never' || alarms.some(isNotRead))
+    return statusMessages.notRead();
+  if (quorum.state === 'unknown') return statusMessages.quorumUnknown();
+  const hidden = missingRights?.find(({ part, extent }) => part === 'guests' && extent === 'all');
+  return hidden === undefined ? null : statusMessages.guestsHidden(hidden);
+}
+
+/** Whether an alarm only says that a cluster has not responded since polling started. */
+export function isNotRead({ kind }: FleetAlarm): boolean {
+  return kind === 'notRead';
+}

@@ -1,0 +1,57 @@
+import { delay, systemClock } from '../../../base/clock.ts';
+import { nullLogger } from '../../../base/logger.ts';
+import { alarmKinds } from '../../../domain/alarms/alarmKinds.ts';
+import type { ResolvedConfig } from '../../config.ts';
+import { type OpenedAggregator, openAggregator } from '../../openAggregator.ts';
+import type { FleetReading } from './fleetStatus.ts';
+import { withStoredMarks } from './storedMarks.ts';
+
+/** The pause between rounds, in which backups, replication and Ceph are read in the background. */
+const pauseMs = 500;
+/** Reading ends after this many rounds in which no further alarm rule got its data. */
+const quietRounds = 2;
+
+/**
+ * Reads the clusters of a configuration and evaluates their alarms in this process. It sends no notification and does
+ * not write to the store, so an aggregator can be running at the same time.
+ */
+export async function readDirectly(config: ResolvedConfig, timeoutMs: number): Promise<FleetReading> {
+  const aggregator = await openAggregator({
+    config: {
+      ...config,
+      clusters: await withStoredMarks(config),
+      ...{ store: null, netbox: null, pluginEncryptionKey: null },
+      notifications: { channels: [], heartbeat: null },
+    },
+    clock: systemClock,
+    logger: nullLogger,
+    random: Math.random,
+    allowedHosts: [],
+  });
+  try {
+    await readUntilQuiet(aggregator, systemClock.monotonicMs() + timeoutMs / 2);
+    const alarms = await aggregator.alarms.read();
+    return { ...aggregator.collector.snapshot(), alarms };
+  } finally {
+    await aggregator.dispose();
+  }
+}
+
+/** The first round has only the main lists. Stopping there would report a failed backup as OK. */
+async function readUntilQuiet({ collector, alarms }: OpenedAggregator, untilMs: number): Promise<void> {
+  let mostRules = -1;
+  let keys = collector.readers.map(({ key }) => key);
+  for (let quiet = 0; ; ) {
+    await alarms.ensureCurrent();
+    // A cluster that has failed is not waited for again.
+    keys = (await Promise.all(keys.map((key) => collector.refresh(key)))).flat();
+    await alarms.ensureCurrent();
+    const rules = keys.flatMap((cluster) =>
+      alarmKinds.filter((kind) => alarms.canConfirmEnd({ cluster, kind })),
+    ).length;
+    quiet = rules > mostRules ? 0 : quiet + 1;
+    mostRules = Math.max(mostRules, rules);
+    if (keys.length === 0 || quiet >= quietRounds || systemClock.monotonicMs() >= untilMs) return;
+    await delay(systemClock, pauseMs);
+  }
+}

@@ -1,0 +1,84 @@
+import { cliHelpMessages } from '../cliHelpMessages.ts';
+import { cliMessages } from '../cliMessages.ts';
+import { CommandError, collect, createCommand, parseOptions, print, UsageError } from '../commandLine.ts';
+import { loadConfig } from '../configFile.ts';
+import { describeError } from '../describeError.ts';
+import { readSecretFile } from '../secretsFile.ts';
+import {
+  exitCodeOfState,
+  type FleetReading,
+  type FleetStatus,
+  toFleetStatus,
+  unknownStatus,
+} from './fleetStatus.ts';
+import { readDirectly } from './readDirectly.ts';
+import { readFromServer } from './readFromServer.ts';
+import { statusLines } from './statusLines.ts';
+import { statusMessages } from './statusMessages.ts';
+
+/** The `status` command, which is also a Nagios plugin. */
+
+interface StatusOptions {
+  readonly url?: string;
+  readonly keyFile?: string;
+  readonly caFile?: string;
+  readonly config?: string;
+  readonly cluster?: readonly string[];
+  readonly timeout?: string;
+}
+
+const keyVariable = 'PROXBOX_API_KEY';
+const defaultTimeoutS = 30;
+
+/** Runs `aggregator status …`. Every failure, even a wrong argument, is reported as UNKNOWN on standard output. */
+export async function runStatusCommand(args: readonly string[]): Promise<number> {
+  let status: FleetStatus;
+  try {
+    const options = parseStatusOptions(args);
+    if (options === null) return exitCodeOfState.ok;
+    status = toFleetStatus(await readWithTimeout(options), options.cluster ?? []);
+  } catch (error) {
+    status = unknownStatus(describeError(error).lines.join(' '));
+  }
+  print(args.includes('--json') ? JSON.stringify(status) : statusLines(status).join('\n'));
+  return exitCodeOfState[status.state];
+}
+
+function parseStatusOptions(args: readonly string[]): StatusOptions | null {
+  const command = createCommand('proxbox-aggregator status', statusMessages.description())
+    .usage('(--url URL | --config FILE) [options]')
+    .option('--url <URL>', statusMessages.urlOption())
+    .option('--key-file <FILE>', statusMessages.keyFileOption({ variable: keyVariable }))
+    .option('--ca-file <FILE>', statusMessages.caFileOption())
+    .option('--config <FILE>', statusMessages.configOption())
+    .option('--cluster <NAME>', statusMessages.clusterOption(), collect)
+    .option('--timeout <SECONDS>', statusMessages.timeoutOption({ seconds: defaultTimeoutS }))
+    .option('--json', cliHelpMessages.json())
+    .addHelpText('after', `\n${statusMessages.exitCodes()}`);
+  return parseOptions<StatusOptions>(command, args);
+}
+
+async function readWithTimeout(options: StatusOptions): Promise<FleetReading> {
+  const { timeout = String(defaultTimeoutS) } = options;
+  const seconds = /^\d{1,6}$/.test(timeout) ? Number(timeout) : 0;
+  if (seconds < 1) throw new UsageError(cliMessages.invalidTimeout());
+  let timer: NodeJS.Timeout | undefined;
+  const expired = new Promise<never>((_resolve, reject) => {
+    timer = setTimeout(() => reject(new CommandError(statusMessages.timedOut({ seconds }))), seconds * 1000);
+  });
+  return Promise.race([read(options, seconds * 1000), expired]).finally(() => clearTimeout(timer));
+}
+
+async function read(options: StatusOptions, timeoutMs: number): Promise<FleetReading> {
+  const { url, config: file, keyFile, caFile = null, cluster: names = [] } = options;
+  if (url === undefined && file !== undefined) {
+    const config = loadConfig(file);
+    const clusters = config.clusters.filter(({ name }) => names.length === 0 || names.includes(name));
+    return readDirectly({ ...config, clusters }, timeoutMs);
+  }
+  if (url === undefined || file !== undefined) throw new UsageError(statusMessages.sourceRequired());
+  if (!/^https?:\/\//i.test(url) || !URL.canParse(url)) throw new UsageError(statusMessages.invalidUrl());
+  const key = keyFile === undefined ? (process.env[keyVariable]?.trim() ?? '') : readSecretFile(keyFile);
+  if (!/^[ -~]+$/.test(key)) throw new UsageError(statusMessages.keyRequired({ variable: keyVariable }));
+  return readFromServer({ url: new URL(url), key, caFile }, timeoutMs);
+}

@@ -1,0 +1,39 @@
+import { systemClock } from '../../../base/clock.ts';
+import { nullLogger } from '../../../base/logger.ts';
+import { hasExpired, type OffMark } from '../../../contract/model/acknowledgement.ts';
+import type { ResolvedCluster, ResolvedConfig } from '../../config.ts';
+import { silenceRepository } from '../../store/silenceRepository.ts';
+import { warn } from '../commandLine.ts';
+import { describeError } from '../describeError.ts';
+import { statusMessages } from './statusMessages.ts';
+
+/**
+ * Returns the clusters, with the nodes and storages that the store marks as intentionally off. Without the store, those
+ * raise alarms, which errs on the safe side.
+ */
+export async function withStoredMarks({
+  store,
+  clusters,
+}: ResolvedConfig): Promise<readonly ResolvedCluster[]> {
+  if (store === null) return clusters;
+  const { inspectStore } = await import('../../store/inspectStore.ts');
+  const marks = await inspectStore(store, { clock: systemClock, logger: nullLogger }, async (found) =>
+    found.schema === 'current' ? silenceRepository(found.db).listMarks() : null,
+  ).catch((error: unknown) => {
+    warn(statusMessages.marksUnreadable({ reason: describeError(error).lines.join(' ') }));
+    return null;
+  });
+  return clusters.map((cluster) => {
+    const { nodes = [], storages = [] } = cluster.intentionallyOff ?? {};
+    const current = marks?.get(cluster.name)?.filter((mark) => !hasExpired(mark, systemClock.now())) ?? [];
+    const namesOf = (type: OffMark['type']): string[] =>
+      current.filter((mark) => mark.type === type).map(({ name }) => name);
+    return {
+      ...cluster,
+      intentionallyOff: {
+        nodes: [...nodes, ...namesOf('node')],
+        storages: [...storages, ...namesOf('storage')],
+      },
+    };
+  });
+}

@@ -1,0 +1,198 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import type { CheckResult } from '../../src/aggregator/cli/check/checkResult.ts';
+import { loadConfig } from '../../src/aggregator/cli/configFile.ts';
+import { initVariables } from '../../src/aggregator/cli/init/initArguments.ts';
+import { initialize } from '../../src/aggregator/cli/init/initCommand.ts';
+import { initMessages } from '../../src/aggregator/cli/init/initMessages.ts';
+import { withStore } from '../../src/aggregator/cli/withStore.ts';
+import { matchesDigest } from '../../src/aggregator/identity/keyFormat.ts';
+import { type SimulatedCluster, type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
+import { captureOutput, runCommand } from '../support/runCommand.ts';
+
+describe('setting up an aggregator', function () {
+  this.timeout(120_000);
+  let simulator: Simulator;
+  let first: SimulatedCluster;
+  let second: SimulatedCluster;
+  let folder: string;
+  let file: string;
+  before(async () => {
+    simulator = await startSimulator({
+      ...{ clusters: ['north', 'south'], nodes: 3, guests: 4, ha: 1 },
+      ...{ calm: true, unauthorizedDelayMs: 0, ownAddresses: process.platform === 'linux' },
+    });
+    [first = assert.fail(), second = assert.fail()] = simulator.clusters;
+  });
+  after(() => simulator.close());
+  beforeEach(() => {
+    folder = mkdtempSync(path.join(tmpdir(), 'proxbox-setup-'));
+    file = path.join(folder, 'aggregator.yaml');
+  });
+  afterEach(() => rmSync(folder, { recursive: true }));
+
+  const check = async (...more: string[]) => {
+    const { code, stdout } = await runCommand(['check', '--config', file, '--json', ...more]);
+    const { checks } = JSON.parse(stdout) as { checks: CheckResult[] };
+    return {
+      code,
+      stdout,
+      failed: checks.filter(({ state }) => state === 'failed').map(({ subject }) => subject),
+    };
+  };
+
+  describe('init', () => {
+    const init = (more: readonly string[], environment: Record<string, string> = {}) =>
+      runCommand(['init', '--config', file, '--no-input', '--url', first.url, ...more], {
+        [initVariables.token]: first.token,
+        ...environment,
+      });
+    const trust = (): string[] => ['--fingerprint', first.fingerprint ?? ''];
+
+    /** Answers the questions in order. */
+    const answering = (answers: string[], hidden: string[] = []) => ({
+      ask: async () => answers.shift() ?? assert.fail('too many questions'),
+      askSecret: async () => hidden.shift() ?? assert.fail('too many questions'),
+    });
+
+    it('creates a working configuration without secrets, and prints only the key', async () => {
+      const hook = "https://chat.example.net/hooks/a#b'c";
+      const { code, stdout, stderr } = await init([...trust(), '--channel', 'webhook'], {
+        [initVariables.channelUrl]: hook,
+      });
+      assert.equal(code, 0, stderr);
+      for (const secret of [first.token.split('=')[1] ?? '', hook, stdout.trim()])
+        assert.ok(!`${readFileSync(file, 'utf8')}${stderr}`.includes(secret));
+      for (const name of readdirSync(folder))
+        assert.equal(statSync(path.join(folder, name)).mode & 0o077, 0, name);
+      const config = loadConfig(file);
+      assert.partialDeepStrictEqual(config.notifications.channels, [
+        { type: 'webhook', target: { url: hook } },
+      ]);
+      const [key] = await withStore(config, ({ keys }) => keys.list());
+      assert.ok(matchesDigest(stdout.trim(), key?.digest ?? ''));
+      const { name, endpoints = [] } = config.clusters[0] ?? {};
+      assert.deepEqual([name, endpoints.length], ['north', process.platform === 'linux' ? 3 : 1]);
+      assert.ok(endpoints.every(({ fingerprint, clusterCa }) => fingerprint === null && clusterCa !== null));
+      assert.partialDeepStrictEqual(await check(), { code: 0 });
+    });
+
+    it('asks for everything in a terminal, and asks again after an invalid answer', async () => {
+      const [id = '', secret = ''] = first.token.split('=');
+      const answers = [
+        'not a host',
+        `${first.url}/#v1:0:18`,
+        id,
+        'y',
+        'pager',
+        'email',
+        'me@example.net',
+        'ops@example.net',
+      ];
+      const prompter = answering(answers, [secret, 'smtp://me:p%23ss@mail.example.net:2525']);
+      await captureOutput(() => initialize({ config: file, discover: false, input: true }, prompter));
+      assert.partialDeepStrictEqual(loadConfig(file).notifications.channels, [
+        { target: { port: 2525, login: { username: 'me', password: 'p#ss' }, to: ['ops@example.net'] } },
+      ]);
+    });
+
+    it('does not send the token to a certificate that was not accepted', async () => {
+      const received = () => JSON.stringify(simulator.requests.get('north')?.counts);
+      const before = received();
+      const unconfirmed = await init([]);
+      assert.equal(unconfirmed.code, 2);
+      assert.ok(unconfirmed.stderr.includes(first.fingerprint ?? assert.fail()));
+      assert.equal((await init(['--fingerprint', second.fingerprint ?? ''])).code, 2);
+      await assert.rejects(
+        captureOutput(() =>
+          initialize({ config: file, discover: false, input: true }, answering([first.url, first.token, ''])),
+        ),
+        { message: initMessages.notTrusted() },
+      );
+      assert.equal(received(), before);
+      assert.deepEqual(readdirSync(folder), []);
+    });
+
+    it('changes nothing if one of its files exists', async () => {
+      for (const name of ['aggregator.yaml', 'aggregator.secrets.env', 'aggregator.db']) {
+        writeFileSync(path.join(folder, name), 'precious');
+        assert.equal((await init(trust())).code, 2);
+        assert.deepEqual(readdirSync(folder), [name]);
+        assert.equal(readFileSync(path.join(folder, name), 'utf8'), 'precious');
+        rmSync(path.join(folder, name));
+      }
+    });
+
+    it('leaves no file behind if the token or the store fails', async () => {
+      const noServer = `postgres://ops:pass-word@${encodeURIComponent(folder)}/none`;
+      const environments: Record<string, string>[] = [
+        { [initVariables.token]: 'root@pam!x=wrong-secret' },
+        { [initVariables.storeUrl]: noServer },
+      ];
+      for (const environment of environments) {
+        const { code, stdout, stderr } = await init(trust(), environment);
+        assert.deepEqual([code, stdout, readdirSync(folder)], [2, '', []]);
+        assert.doesNotMatch(stderr, /wrong-secret|pass-word/);
+      }
+    });
+  });
+
+  describe('check', () => {
+    const endpointOf = ({ url, fingerprint, token }: SimulatedCluster) => ({ url, fingerprint, token });
+    const write = (endpoints: readonly object[], more: object = {}): void =>
+      writeFileSync(file, JSON.stringify({ clusters: [{ name: 'main', endpoints }], ...more }));
+
+    it('tests every endpoint, although the first one works', async () => {
+      const { url, fingerprint } = first.endpoints.at(-1) ?? assert.fail();
+      write([endpointOf(first), { url, fingerprint, token: 'root@pam!old=expired-secret' }]);
+      const { code, failed, stdout } = await check();
+      assert.deepEqual([code, failed], [1, [`main ${url}`]]);
+      assert.doesNotMatch(stdout, /expired-secret/);
+      assert.equal((await check('--offline')).code, 0);
+    });
+
+    it('fails for endpoints of different clusters', async () => {
+      write([endpointOf(first), endpointOf(second)]);
+      assert.deepEqual((await check()).failed, ['main']);
+    });
+
+    it('names a missing privilege', async () => {
+      const reply = await fetch(`${simulator.admin.url}/clusters/north/tokens`, {
+        method: 'POST',
+        headers: { authorization: `Bearer ${simulator.admin.token}` },
+        body: JSON.stringify({
+          action: 'set',
+          id: `${first.token.split('=')[0]}-2`,
+          permissions: [{ path: '/', privileges: ['Sys.Audit'] }],
+        }),
+      });
+      write([{ ...endpointOf(first), token: ((await reply.json()) as { token: string }).token }]);
+      const { code, stdout } = await check();
+      assert.equal(code, 1);
+      assert.match(stdout, /VM\.Audit/);
+    });
+
+    it('never creates the store, and fails for one that cannot be used', async () => {
+      const sqlite = path.join(folder, 'store.db');
+      write([endpointOf(first)], { store: { sqlite } });
+      assert.deepEqual([(await check()).code, existsSync(sqlite)], [0, false]);
+      write([endpointOf(first)], { store: { sqlite, mustExist: true } });
+      assert.deepEqual((await check()).failed, ['store']);
+      writeFileSync(sqlite, 'this is not a database, but it is long enough to look like one');
+      write([endpointOf(first)], { store: { sqlite } });
+      assert.deepEqual((await check()).failed, ['store']);
+    });
+
+    it('exits with 2 for an invalid configuration or secrets file', async () => {
+      write([endpointOf(first)], { apiKeys: [{ key: 'k'.repeat(32), clusters: ['mian'] }] });
+      assert.partialDeepStrictEqual(await check(), { code: 2, failed: ['configuration'] });
+      writeFileSync(path.join(folder, 'secrets.env'), '# comment\na-secret-without-a-name\n');
+      write([endpointOf(first)], { secretsFile: 'secrets.env' });
+      const { code, stdout } = await check();
+      assert.equal(code, 2);
+      assert.doesNotMatch(stdout, /a-secret/);
+    });
+  });
+});
