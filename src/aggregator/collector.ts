@@ -96,9 +96,14 @@ export interface FleetCollector extends Disposable {
   ensureFresh(maxAgeMs: number, waitMs: number, clusterKey?: string): Promise<void>;
   /**
    * Reads the local resources of these guests if they are missing or stale, and waits for up to `waitMs`. Guests that
-   * cannot be read stay unknown.
+   * cannot be read stay unknown. Also reads Ceph, and the guests that may freeze without `lostNodes`.
    */
-  ensureLocalResources(clusterKey: string, vmids: Iterable<number>, waitMs: number): Promise<void>;
+  ensureLocalResources(
+    clusterKey: string,
+    vmids: Iterable<number>,
+    waitMs: number,
+    lostNodes?: readonly string[],
+  ): Promise<void>;
   /** Processes a cluster's task list. Guest configurations that these tasks changed are read again. */
   recordTasks(clusterKey: string, result: ListResult): void;
   /** Stores acknowledgements, silences and marks in a cluster's record. */

@@ -43,6 +43,7 @@ import { registerIntentRoutes } from './serve/intentRoutes.ts';
 import { registerMetaRoutes } from './serve/metaRoutes.ts';
 import { registerMetricsRoutes } from './serve/metricsRoutes.ts';
 import { type FindSyncService, registerNetBoxRoutes } from './serve/netboxRoutes.ts';
+import { readPredictionSnapshot } from './serve/readPredictionSnapshot.ts';
 import { notFound, permissionMissing, ReplyError, storeFailure } from './serve/replyError.ts';
 import { type AnyRoute, RouteRegistrar } from './serve/routeRegistrar.ts';
 import { registerSettingsRoutes } from './serve/settingsRoutes.ts';
@@ -50,7 +51,6 @@ import { registerOffMarkRoutes, registerSilenceRoutes } from './serve/silenceRou
 import { FleetViews } from './serve/stream/fleetViews.ts';
 import { RunEventStreams } from './serve/stream/runEventStreams.ts';
 import type { StreamLimits } from './serve/stream/streamHub.ts';
-import { toClusterSnapshot } from './serve/toClusterSnapshot.ts';
 import type { SuppressionPublisher } from './silences/suppressionPublisher.ts';
 import type { Store } from './store/store.ts';
 import { isStoreFailure } from './store/storeFailure.ts';
@@ -255,10 +255,12 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     registerIntentRoutes(registrar, {
       intent,
       streams: runStreams,
-      readSnapshot: async (key) => {
-        await collector.ensureFresh(options.maxAgeMs ?? 5_000, options.fleetTimeoutMs ?? 2_000, key);
-        return toClusterSnapshot(collector.records(key));
-      },
+      readSnapshot: (key, node) =>
+        readPredictionSnapshot(
+          { collector, maxAgeMs: options.maxAgeMs ?? 5_000, waitMs: options.fleetTimeoutMs ?? 2_000 },
+          key,
+          [node],
+        ),
       pluginChanges: plugin?.changes,
       pluginDeletions: plugin?.deletions,
       reverifyIdentity: async ({ headers }) => {

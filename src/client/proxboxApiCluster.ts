@@ -86,6 +86,7 @@ export function toCluster(
     unexplainedStops: [],
     taskListError: null,
     missedStarts: [],
+    ceph: null,
     failedReplications: null,
     lateReplications: null,
     replicationError: null,

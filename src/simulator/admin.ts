@@ -14,6 +14,7 @@ import {
   route,
   runCommand,
 } from './admin/adminRoute.ts';
+import { cephAdminRoutes } from './admin/cephRoutes.ts';
 import { scenarioRoutes } from './admin/scenarioRoutes.ts';
 import { writeFaultRoutes } from './admin/writeFaultRoutes.ts';
 import { faultSchema } from './faults/fault.ts';
@@ -151,6 +152,7 @@ const routes: readonly AdminRoute[] = [
     },
   ),
   ...writeFaultRoutes,
+  ...cephAdminRoutes,
   ...scenarioRoutes,
 ];
 

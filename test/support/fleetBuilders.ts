@@ -144,6 +144,7 @@ export function buildCluster(key = 'prod', overrides: ClusterOverrides = {}): Cl
     unexplainedStops: [],
     taskListError: null,
     missedStarts: [],
+    ceph: null,
     failedReplications: null,
     lateReplications: null,
     replicationError: null,

@@ -7,6 +7,7 @@ import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import { fleetError } from '../../contract/model/createFleetError.ts';
 import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
 import type { Thresholds } from '../../contract/model/thresholds.ts';
+import { cephIoOf } from '../../ha/ceph/cephIo.ts';
 import { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
 import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import { toClusterTasks } from '../history/taskEvents.ts';
@@ -21,6 +22,7 @@ import {
 } from '../model/clusterParts.ts';
 import { sharedStorages, withLocalResources } from '../model/localResourceRecords.ts';
 import { shiftBy, shiftRecords, shiftSections } from '../model/shiftTimestamps.ts';
+import { CephPoller } from './ceph/cephPoller.ts';
 import { ClockJumpDetector } from './clockJumpDetector.ts';
 import type { RoundOutcome } from './clusterLoop.ts';
 import { ClusterMetadata } from './clusterMetadata.ts';
@@ -102,6 +104,7 @@ export class ClusterCollector {
   readonly localResources: LocalResourceTracker;
   readonly metadata: ClusterMetadata;
   readonly disks: DiskHealthTracker;
+  readonly ceph: CephPoller;
   readonly freshness: FreshnessTracker;
   readonly #missedStarts: MissedStartDetector;
   readonly #loadBalancer: LoadBalancerDetector;
@@ -154,6 +157,15 @@ export class ClusterCollector {
       recordsChanged: () => this.#scheduleRebuild(),
     });
     this.disks = new DiskHealthTracker({ get, clock, changed: () => this.#scheduleRebuild() });
+    this.ceph = new CephPoller({
+      get,
+      clock,
+      changed: () => {
+        this.#updateCluster({ ceph: this.ceph.record });
+        this.localResources.update(this.#records);
+        events.changed();
+      },
+    });
     this.#missedStarts = new MissedStartDetector(this.guestConfigs);
     this.#loadBalancer = new LoadBalancerDetector(clock);
     this.#partitions = new PartitionFilter(clock, intervalMs);
@@ -231,10 +243,29 @@ export class ClusterCollector {
     this.guestConfigs.setEnabled(isEnabled);
   }
 
-  /** Reads the local resources of these guests if they are missing or stale, and adds them to the records. */
-  async ensureLocalResources(vmids: Iterable<number>, timeoutMs: number): Promise<void> {
+  /**
+   * Reads the local resources of these guests and the state of Ceph if they are missing or stale, and adds them to the
+   * records.
+   *
+   * @param lostNodes if Ceph cannot spare these nodes, all running guests are read, because they may freeze.
+   */
+  async ensureLocalResources(
+    vmids: Iterable<number>,
+    timeoutMs: number,
+    lostNodes: readonly string[] = [],
+  ): Promise<void> {
+    const readCeph = async (): Promise<void> => {
+      await this.ceph.pollForPrediction();
+      const { record } = this.ceph;
+      const offline = this.#records.nodes.filter(({ online }) => online === false).map(({ name }) => name);
+      if (record === null || !cephIoOf(record).isIndispensable([...lostNodes, ...offline])) return;
+      this.localResources.trackRunningGuests(this.#records);
+      const unread = this.#records.guests.filter(({ ties }) => ties === null).map(({ vmid }) => vmid);
+      await this.localResources.ensure(unread, timeoutMs);
+    };
     await Promise.all([
       this.localResources.ensure(vmids, timeoutMs),
+      waitWithTimeout(readCeph(), this.#clock, timeoutMs),
       this.#isReadable
         ? waitWithTimeout(this.disks.readZfsCache(this.#records), this.#clock, timeoutMs)
         : null,
@@ -255,6 +286,8 @@ export class ClusterCollector {
       await Promise.all([
         this.metadata.readDue(),
         this.localResources.ensure(vmids, timeoutMs),
+        // A problem in Ceph adds the guests that it may affect.
+        this.ceph.poll().then(() => this.localResources.ensure(vmids, timeoutMs)),
         this.#missedStarts.ensure(guests, timeoutMs),
         this.reader.read('tasks').then((result) => {
           if (result.state === 'read')
@@ -280,6 +313,7 @@ export class ClusterCollector {
 
   /** Reads replication, disks and backups again with the next round, because the user may have just repaired them. */
   invalidateStorageHealth(): void {
+    this.ceph.invalidate();
     this.disks.invalidate();
     this.metadata.backups.invalidate();
     this.localResources.replication.refresh();
@@ -288,6 +322,7 @@ export class ClusterCollector {
   dispose(): void {
     this.#isDisposed = true;
     this.#rebuild?.dispose();
+    this.ceph.dispose();
     this.guestConfigs.dispose();
     this.localResources.dispose();
     this.metadata.backups.dispose();
@@ -401,6 +436,7 @@ export class ClusterCollector {
     this.#settled = Promise.all([this.#settled, reads.all]).then(() => undefined);
     this.localResources.update(this.#records);
     this.#missedStarts.update(this.#records);
+    void this.ceph.poll();
     this.#readStorageHealth();
     return outcome;
   }
@@ -472,6 +508,8 @@ export class ClusterCollector {
     this.#loadBalancer.recordGuests(this.#parts.guests ?? []);
     const outcome = this.#evaluate(nowMs, reads.pending);
     this.#records = this.#build();
+    this.ceph.observe(this.#records, this.reader.endpoints.source);
+    if (this.#records.clusters[0]?.ceph !== this.ceph.record) this.#updateCluster({ ceph: this.ceph.record });
     return outcome;
   }
 
@@ -543,6 +581,7 @@ export class ClusterCollector {
         endpoints: endpoints.describe(),
         freshness: this.freshness.toRecord(this.#intervalMs()),
         duplicateOf: this.#duplicateOf,
+        ceph: this.ceph.record,
         localResources: this.localResources.known,
         disks: this.disks.known,
         metadata: { ...this.metadata.known, missedStarts: this.#missedStarts.list },

@@ -8,6 +8,7 @@ export const collectMessages = defineMessages('collect', {
   malformedResponse: 'the response from {path} has an unexpected format',
   malformedTaskList: 'the task list has an unexpected format',
   unexpectedFormat: 'the response has an unexpected format',
+  noNodeOnline: 'no node is online',
   nodeFailed: '{node}: {reason}',
   listOverdue: 'no response for more than {seconds}s',
   addressTimedOut: 'this address is not responding, but another address of the cluster is',

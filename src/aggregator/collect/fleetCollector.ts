@@ -315,6 +315,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
           await waitWithTimeout(member.collector.metadata.readNow(), clock, metadataTimeoutMs);
           member.collector.invalidateStorageHealth();
           await member.loop.runNow();
+          await waitWithTimeout(member.collector.ceph.poll(), clock, metadataTimeoutMs);
           if (!hasRequestInFlight) return;
           // The round shared a request that was sent before the refresh. If anything failed, try once more.
           await member.collector.settled();
@@ -339,10 +340,10 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       });
       if (rounds.length > 0) await waitForRounds(rounds, isFresh, clock);
     },
-    async ensureLocalResources(clusterKey, vmids, waitMs) {
+    async ensureLocalResources(clusterKey, vmids, waitMs, lostNodes) {
       const member = memberOf(clusterKey);
       if (member === undefined || disposed) return;
-      await member.collector.ensureLocalResources(vmids, waitMs);
+      await member.collector.ensureLocalResources(vmids, waitMs, lostNodes);
       publish(member);
     },
     saveGuestState: (clusterKey) => memberOf(clusterKey)?.collector.saveGuestState() ?? null,

@@ -6,6 +6,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import { mappingKindOf } from '../../contract/model/nodeCapabilities.ts';
 import { nodesAtRisk } from '../../contract/model/storageRisk.ts';
 import { defaultThresholds } from '../../contract/model/thresholds.ts';
+import { cephIoOf } from '../../ha/ceph/cephIo.ts';
 import { type ConfiguredLocalResources, parseLocalResources } from '../../pve/localResources.ts';
 import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
 import type { GuestConfigView } from '../guestConfigs/guestConfigView.ts';
@@ -51,6 +52,7 @@ export class LocalResourceTracker implements Disposable {
   #archiveLoaded: Promise<void> = Promise.resolve();
   #isRestored = false;
   #hasUnsavedValues = false;
+  #trackAllUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(cache: GuestConfigCache, events: LocalResourceEvents) {
     this.#clock = cache.clock;
@@ -123,12 +125,24 @@ export class LocalResourceTracker implements Disposable {
     this.replication.update(isReadable);
     const thresholds = clusters[0]?.thresholds ?? defaultThresholds;
     const atRisk = new Set(storages.flatMap((storage) => nodesAtRisk(storage, thresholds)));
+    const ceph = clusters[0]?.ceph ?? null;
+    if (
+      this.#clock.monotonicMs() < this.#trackAllUntilMs ||
+      (ceph && cephIoOf(ceph).putsGuestsAtRisk(online))
+    )
+      for (const node of online) atRisk.add(node);
     const tracked = guests.filter((guest) => isTracked(guest, atRisk));
     this.#haGuests = tracked.filter(({ haManaged }) => haManaged === 'managed');
     this.#restore();
     this.#configs.setGuests(tracked, { online, isReadable }, this.#unreadHaGuests());
     this.#readCapabilities();
     this.#save();
+  }
+
+  /** Tracks all running guests for a while, because a prediction has found that their storage would block. */
+  trackRunningGuests(records: FleetRecords): void {
+    this.#trackAllUntilMs = this.#clock.monotonicMs() + refreshAfterMs;
+    this.update(records);
   }
 
   /** Schedules these guests to be read again, because their configurations may have changed. */

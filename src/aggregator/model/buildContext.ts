@@ -1,4 +1,5 @@
 import type { BackupStatus } from '../../contract/model/backupStatus.ts';
+import type { Ceph } from '../../contract/model/ceph.ts';
 import type { ClusterEndpoint, QuorumView } from '../../contract/model/cluster.ts';
 import type { DiskHealth } from '../../contract/model/diskHealth.ts';
 import type { FailedBackup } from '../../contract/model/failedBackup.ts';
@@ -69,6 +70,7 @@ export interface BuildContext {
   readonly duplicateOf: string | null;
   readonly localResources: KnownLocalResources;
   readonly metadata: KnownMetadata;
+  readonly ceph?: Ceph | null;
   /** By node name. */
   readonly disks?: ReadonlyMap<string, KnownNodeDisks>;
 }

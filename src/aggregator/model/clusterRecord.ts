@@ -58,6 +58,7 @@ export function buildCluster(
     lateReplications: context.localResources.late == null ? null : [...context.localResources.late],
     replicationError: context.localResources.error ?? null,
     ...(context.localResources.progress && { configProgress: context.localResources.progress }),
+    ceph: context.ceph ?? null,
     certificateEndMs: context.metadata.certificates?.endMs ?? null,
     certificateNode: context.metadata.certificates?.endNode ?? null,
     thresholds: previous?.thresholds ?? defaultThresholds,

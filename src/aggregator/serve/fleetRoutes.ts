@@ -9,12 +9,12 @@ import type { FleetCollector } from '../collector.ts';
 import { ensureVisibleFresh, visibleClusters } from './access/limitedFleet.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { identityOf } from './identityRoutes.ts';
+import { readPredictionSnapshot } from './readPredictionSnapshot.ts';
 import { ReplyError, unknownCluster } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import { sendJsonChunks } from './sendJson.ts';
 import { serializeSnapshot } from './serializeSnapshot.ts';
 import type { FleetViews } from './stream/fleetViews.ts';
-import { toClusterSnapshot } from './toClusterSnapshot.ts';
 
 export interface FleetRoutesOptions {
   readonly collector: FleetCollector;
@@ -25,25 +25,17 @@ export interface FleetRoutesOptions {
   readonly waitMs: number;
 }
 
-/** How long a prediction waits for guest configurations. Late ones count as unknown. */
-const localResourcesTimeoutMs = 1_500;
-
 /** Registers the `/fleet` routes: the snapshot, its stream, predictions and guest details. */
 export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRoutesOptions): void {
   const { collector, views, maxAgeMs, waitMs } = options;
 
-  /** @param isAffected selects the guests whose local resources the prediction needs. */
-  const snapshotOf = async (key: string, isAffected: (guest: Guest) => boolean): Promise<ClusterSnapshot> => {
+  const snapshotOf = async (
+    key: string,
+    lostNodes: readonly string[],
+    isAffected?: (guest: Guest) => boolean,
+  ): Promise<ClusterSnapshot> => {
     requireCluster(collector, key);
-    await collector.ensureFresh(maxAgeMs, waitMs, key);
-    const affected = collector.records(key)?.guests.filter(isAffected) ?? [];
-    if (affected.length > 0)
-      await collector.ensureLocalResources(
-        key,
-        affected.map(({ vmid }) => vmid),
-        localResourcesTimeoutMs,
-      );
-    const snapshot = toClusterSnapshot(collector.records(key));
+    const snapshot = await readPredictionSnapshot(options, key, lostNodes, isAffected);
     if (snapshot === null)
       throw ReplyError.application(
         503,
@@ -86,18 +78,18 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
   });
 
   registrar.route(routes.whatIf, async ({ body }) =>
-    whatIf(
-      await snapshotOf(body.cluster, ({ node }) => body.nodes.some((lost) => lost === node)),
-      body.nodes,
-    ),
+    whatIf(await snapshotOf(body.cluster, body.nodes), body.nodes),
   );
 
   registrar.route(routes.maintenanceReadiness, async ({ body }) =>
-    maintenanceReadiness(await snapshotOf(body.cluster, ({ node }) => node === body.node), body.node),
+    maintenanceReadiness(await snapshotOf(body.cluster, [body.node]), body.node),
   );
 
   registrar.route(routes.explainPlacement, async ({ body }) =>
-    explainPlacement(await snapshotOf(body.cluster, ({ vmid }) => body.sid.endsWith(`:${vmid}`)), body.sid),
+    explainPlacement(
+      await snapshotOf(body.cluster, [], ({ vmid }) => body.sid.endsWith(`:${vmid}`)),
+      body.sid,
+    ),
   );
 
   registrar.route(routes.guestDetail, async ({ params, query }) => {

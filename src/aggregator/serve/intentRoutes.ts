@@ -50,7 +50,7 @@ export interface IntentRoutesOptions {
   readonly intent: IntentService;
   readonly streams: RunEventStreams;
   /** Returns the current records of a cluster, or `null` if it has none. */
-  readonly readSnapshot: (clusterKey: string) => Promise<ClusterSnapshot | null>;
+  readonly readSnapshot: (clusterKey: string, node: string) => Promise<ClusterSnapshot | null>;
   /** Verifies the request's key again. Returns `null` if it is no longer valid. */
   readonly reverifyIdentity: (request: FastifyRequest) => Promise<KeyIdentity | null>;
   /** Handles the changes that the NetBox plugin sends. Omit it if there is no plugin support. */
@@ -188,7 +188,11 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     operateRoutes.drainPlan,
     translateErrors(async ({ params }, request) => {
       const cluster = clusterOf(params, request);
-      return intent.operate.drainPlan(cluster, params.node, await options.readSnapshot(cluster.key));
+      return intent.operate.drainPlan(
+        cluster,
+        params.node,
+        await options.readSnapshot(cluster.key, params.node),
+      );
     }),
   );
 

@@ -9,6 +9,7 @@ import {
 } from '../lenient.ts';
 import { suppressionsSchema } from './acknowledgement.ts';
 import { backupStatusSchema } from './backupStatus.ts';
+import { cephSchema } from './ceph.ts';
 import { failedBackupSchema } from './failedBackup.ts';
 import { failedReplicationSchema } from './failedReplication.ts';
 import { fleetErrorSchema } from './fleetError.ts';
@@ -220,6 +221,8 @@ export const clusterSchema = z.object({
   certificateNode: lenientText,
   /** How many configurations of HA guests have been read. Present only while some are waiting for their first read. */
   configProgress: z.object({ loaded: z.number(), total: z.number() }).optional().catch(undefined),
+  /** `null` if the cluster does not use Ceph. */
+  ceph: cephSchema.nullable().catch(null).default(null),
   /** The alarm thresholds from the server's configuration. */
   thresholds: thresholdsSchema.catch(defaultThresholds).default(defaultThresholds),
   ...suppressionsSchema.shape,

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { cephPredictionSchema, frozenGuestSchema } from './ceph.ts';
 import { resourceOutcomeSchema, targetNodeSchema } from './whatIf.ts';
 
 /** The request and response of the maintenance readiness check. */
@@ -67,6 +68,10 @@ export const maintenanceReadinessSchema = z.object({
   resources: lenientRows(resourceOutcomeSchema),
   /** Running guests that stay and stop with the node. */
   staying: lenientRows(remainingGuestSchema),
+  /** The I/O on Ceph afterward. `null` if no running guest uses Ceph. */
+  ceph: cephPredictionSchema.nullable().catch(null).default(null),
+  /** Guests on the remaining nodes that hang, because their Ceph storage blocks. */
+  frozen: lenientRows(frozenGuestSchema),
   targets: lenientRows(targetNodeSchema),
   /** One sentence for each rule that will be violated. */
   brokenRules: lenientRows(z.string()),

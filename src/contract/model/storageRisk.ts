@@ -10,7 +10,7 @@ export function isNearlyFull({ usedRatio }: ClusterStorage, thresholds: Threshol
 }
 
 /** Returns whether a storage can hold guest disks. That is assumed if its content types were not reported. */
-export function mayHoldDisks({ content }: ClusterStorage): boolean {
+export function mayHoldDisks({ content }: Pick<ClusterStorage, 'content'>): boolean {
   return content.length === 0 || content.includes('images') || content.includes('rootdir');
 }
 

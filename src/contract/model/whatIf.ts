@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { cephPredictionSchema, frozenGuestSchema } from './ceph.ts';
 
 /** The request and response of the node failure prediction. */
 
@@ -72,6 +73,10 @@ export const whatIfSchema = z.object({
   unmanaged: lenientRows(
     z.object({ vmid: z.number(), name: lenientText, node: lenientText, kind: openEnum(['qemu', 'lxc']) }),
   ),
+  /** The I/O on Ceph afterward. `null` if no running guest uses Ceph. */
+  ceph: cephPredictionSchema.nullable().catch(null).default(null),
+  /** Guests on the remaining nodes that hang, because their Ceph storage blocks. */
+  frozen: lenientRows(frozenGuestSchema),
   targets: lenientRows(targetNodeSchema),
   /** One sentence for each rule that will be violated. */
   brokenRules: lenientRows(z.string()),

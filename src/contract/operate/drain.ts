@@ -28,5 +28,7 @@ export const drainPlanSchema = z.object({
   steps: lenientRows(drainStepSchema),
   /** Number of stopped guests, which stay on the node. */
   stopped: lenientNumber,
+  /** Why the node should not be powered off or rebooted afterward, as sentences. Migrations do not change this. */
+  warnings: lenientRows(z.string()),
 });
 export type DrainPlan = z.infer<typeof drainPlanSchema>;

@@ -57,6 +57,16 @@ function diskInputs(isRead: (health: DiskHealth) => boolean): AlarmInputs {
   };
 }
 
+/** Ceph's alarms end only once it reports current placement groups again, or no storage uses it any more. */
+const cephInputs: AlarmInputs = {
+  sections: ['status', 'resources'],
+  isKnown: ({ cluster: { ceph } }) => ceph === null || (ceph.state === 'read' && ceph.status?.pgs != null),
+};
+const cephStatusInputs: AlarmInputs = {
+  sections: ['status', 'resources'],
+  isKnown: ({ cluster: { ceph } }) => ceph?.state !== 'never' && ceph?.state !== 'pending',
+};
+
 /** The kinds whose inputs differ from {@link defaultInputs}. */
 const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
   quorumLost: { sections: ['status'] },
@@ -97,6 +107,12 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
     sections: ['status'],
     isKnown: (context) => context.cluster.failedReplications !== null && areAllNodesOnline(context),
   },
+  cephBlocked: cephInputs,
+  cephError: cephInputs,
+  cephDegraded: cephInputs,
+  cephWarning: cephInputs,
+  cephUnknown: cephStatusInputs,
+  cephNotice: cephStatusInputs,
   certificateEnds: { sections: [], isKnown: ({ cluster }) => cluster.certificateEndMs !== null },
   ruleBroken: { sections: placementSections },
   ruleIgnored: { sections: placementSections },

@@ -93,6 +93,8 @@ const definitions = {
   },
   // The list of guests and storages cannot be read, or lacks the status of some guests.
   statusUnavailable: { scope: 'cluster', notification: { kind: 'reading', settleMs: 0 } },
+  // I/O on Ceph hangs, so its guests are frozen.
+  cephBlocked: { usesFirstSeenTime: true, notification: { kind: 'capacity', settleMs: 2_000 } },
   resourceError: { ...guestDown, notification: { kind: 'resource', settleMs: 2_000 } },
   resourceStuck: { ...guestDown, notification: { kind: 'resource', settleMs: 0 } },
   // A guest is paused by a storage error or an internal error.
@@ -114,6 +116,13 @@ const definitions = {
     isUrgentWarning: true,
     notification: { kind: 'capacity', settleMs: 15_000 },
   },
+  // Ceph has raised a health check with the severity `HEALTH_ERR`.
+  cephError: { notification: { kind: 'capacity', settleMs: 15_000 } },
+  // OSDs or monitors are down, or recovery has not finished.
+  cephDegraded: { isRisk: true, isUrgentWarning: true, notification: { kind: 'capacity', settleMs: 30_000 } },
+  cephWarning: { isRisk: true, channelSettleMs: 60_000 },
+  // Ceph does not respond, or has no manager.
+  cephUnknown: { notification: { kind: 'reading', settleMs: 60_000 } },
   // A storage is unavailable.
   storageAway: { isUrgentWarning: true, notification: { kind: 'capacity', settleMs: 15_000 } },
   // A node is out of memory or CPU.
@@ -175,6 +184,8 @@ const definitions = {
   noBackupJob: { isRisk: true, isPersistent: true, isInformational: true },
   guestPaused: { isRisk: true, isPersistent: true, isInformational: true, scope: 'guests' },
   finding: { isRisk: true, isPersistent: true, isInformational: true },
+  // A harmless or expected condition of Ceph, or health that Proxmox does not show.
+  cephNotice: { isRisk: true, isPersistent: true, isInformational: true },
   // The cluster cannot tolerate a node failure.
   noSpare: { isRisk: true, isPersistent: true, isInformational: true },
   connection: { isRisk: true, isUrgentWarning: true, scope: 'cluster', channelSettleMs: 30_000 },

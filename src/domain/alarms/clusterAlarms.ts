@@ -6,6 +6,7 @@ import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { backupJobAlarms } from './backupJobAlarms.ts';
 import { loadAlarms, storageAlarms } from './capacityAlarms.ts';
+import { cephAlarms } from './cephAlarms.ts';
 import { connectivityAlarms } from './connectivityAlarms.ts';
 import { diskAlarms } from './diskAlarms.ts';
 import { failedNodes } from './failedNodes.ts';
@@ -28,6 +29,7 @@ const currentDataRules = [
   unhealthyNodeAlarms,
   guestAlarms,
   storageAlarms,
+  cephAlarms,
   loadAlarms,
   missingDataAlarms,
   diskAlarms,

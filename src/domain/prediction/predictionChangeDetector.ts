@@ -32,7 +32,15 @@ function clusterFields(cluster: Cluster): unknown[] {
     freshness.consecutiveFailures > 0,
     isManagerStatusCurrent(cluster),
     cluster.configProgress,
+    cephFields(cluster),
   ];
+}
+
+/** The messages of Ceph's checks contain counters that change with every poll during recovery. */
+function cephFields({ ceph }: Cluster): unknown {
+  if (ceph?.status == null) return ceph;
+  const checks = ceph.status.checks.map((check) => ({ ...check, message: null }));
+  return { ...ceph, status: { ...ceph.status, checks } };
 }
 
 /** Returns the fields of a record that predictions depend on. */

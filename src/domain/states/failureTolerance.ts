@@ -3,6 +3,7 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
+import { reasonsFor } from '../../ha/prediction/storageOutage.ts';
 import { isShortOfMemory } from '../../ha/prediction/targetLoads.ts';
 import { failureToleranceMessages as messages } from './failureToleranceMessages.ts';
 import { stateMessages } from './stateMessages.ts';
@@ -58,6 +59,8 @@ interface FailureImpact {
   readonly downCount: number | null;
   /** How many of those would fail to start or would not be recovered, as opposed to having no eligible node. */
   readonly failing: number;
+  /** Whether I/O on Ceph would block. `downCount` then includes the guests that would freeze. */
+  readonly blocksCeph?: boolean;
   readonly details: readonly string[];
 }
 
@@ -82,6 +85,11 @@ export function evaluateFailureTolerance(
     const down = prediction.resources.filter(
       ({ fate: outcome }) => outcome === 'fails' || outcome === 'down' || outcome === 'stuck',
     );
+    const { ceph, frozen } = prediction;
+    if (ceph?.io === 'blocks') {
+      const downCount = down.length + frozen.length;
+      return [{ node, downCount, failing, blocksCeph: true, details: reasonsFor(ceph, 'blocks') }];
+    }
     const details = down.slice(0, maxDetails).map(describeResource);
     return down.length === 0 ? [] : [{ node, downCount: down.length, failing, details }];
   });
@@ -106,13 +114,19 @@ export function evaluateFailureTolerance(
     return withBadge(state, impactBadge(worst, impacts.length - 1), worst.details);
   }
   const unreported = predictions.find(
-    ({ quorum, resources }) =>
-      quorum.holds === null || resources.some(({ fate: outcome }) => outcome === 'unknown'),
+    ({ quorum, resources, ceph }) =>
+      quorum.holds === null ||
+      (ceph !== null && ceph.io !== 'continues') ||
+      resources.some(({ fate: outcome }) => outcome === 'unknown'),
   );
   if (unreported !== undefined && progress !== undefined) return loadingState(progress);
   if (unreported !== undefined || gaps.length > 0) {
     const reason =
-      gaps[0] ?? describeUncertainStarts(predictions) ?? unreported?.unknowns[0] ?? messages.missingInput();
+      gaps[0] ??
+      reasonsFor(unreported?.ceph ?? null, 'unsafe', 'unknown')[0] ??
+      describeUncertainStarts(predictions) ??
+      unreported?.unknowns[0] ??
+      messages.missingInput();
     return unknownTolerance(messages.unknownExplanation({ reason: plainText(reason, 300) }));
   }
   const lowMemory = predictions.flatMap(({ lost, targets }) =>
@@ -168,7 +182,8 @@ function describeResource({ sid, name, why: reason }: ResourceOutcome): string {
   return plainText(`${sid}${name === null ? '' : ` ${name}`}${reason === null ? '' : `: ${reason}`}`, 200);
 }
 
-function describeImpact({ node, downCount, failing }: FailureImpact): string {
+function describeImpact({ node, downCount, failing, blocksCeph }: FailureImpact): string {
+  if (blocksCeph === true) return messages.blocksCeph({ node });
   if (downCount === null) return messages.losesQuorum({ node });
   const count = downCount - failing;
   if (count === 0) return messages.cannotStart({ node, count: failing });
@@ -178,7 +193,9 @@ function describeImpact({ node, downCount, failing }: FailureImpact): string {
 }
 
 /** Names the node whose failure has the worst impact, and counts the other nodes whose failure has any. */
-function impactBadge({ node, downCount: count }: FailureImpact, others: number): string {
+function impactBadge({ node, downCount: count, blocksCeph }: FailureImpact, others: number): string {
+  if (blocksCeph === true)
+    return others === 0 ? messages.cephBadge({ node }) : messages.cephOfSeveralBadge({ node, others });
   if (count === null)
     return others === 0
       ? messages.quorumLossBadge({ node })

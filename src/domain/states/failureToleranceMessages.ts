@@ -19,6 +19,9 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
   notToleratedExplanation: 'If one of these nodes fails, HA cannot keep all guests running.',
   runWhatIf: 'Run What If… on the node.',
   losesQuorum: '{node}: quorum will be lost',
+  blocksCeph: '{node}: Ceph I/O will block',
+  cephBadge: 'Ceph blocks if {node} fails',
+  cephOfSeveralBadge: 'Ceph blocks if {node} or {others} other {others:node fails|nodes fail}',
   noEligibleNode: '{node}: {count} {count:guest has|guests have} no eligible node',
   cannotStart: '{node}: {count} {count:guest|guests} cannot start on another node',
   noEligibleNodeOrCannotStart:

@@ -5,6 +5,7 @@ import { failoverStepMessages } from './failoverStepMessages.ts';
 import { sidOf } from './guestIds.ts';
 import { isMigrating } from './maintenanceState.ts';
 import { readinessMessages } from './readinessMessages.ts';
+import { powerOffConcerns } from './storageOutage.ts';
 import { isShortOfMemory, lowMemoryWarning } from './targetLoads.ts';
 
 type ReadinessFacts = Omit<MaintenanceReadiness, 'answer' | 'reasons'>;
@@ -41,6 +42,10 @@ export function evaluateReadiness(
               needed: quorum.neededVotes ?? '?',
             }),
     );
+  const storage = powerOffConcerns({ cluster }, node, facts);
+  blockers.push(...storage.blockers);
+  uncertainties.push(...storage.uncertainties);
+  warnings.push(...storage.warnings);
   for (const { sid, why: reason } of withOutcome('stuck'))
     blockers.push(readinessMessages.resourceCannotMove({ sid, reason: reason ?? '' }).trim());
   const waiting = withOutcome('waits');

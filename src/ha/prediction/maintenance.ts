@@ -20,6 +20,7 @@ import { quorumAfter } from './quorumAfter.ts';
 import { readinessMessages } from './readinessMessages.ts';
 import { explainNoEligibleNode, violatedRules } from './ruleViolations.ts';
 import { simulateDrain } from './settle.ts';
+import { createOutagePredictor } from './storageOutage.ts';
 import { predictTargetLoads } from './targetLoads.ts';
 
 /**
@@ -42,7 +43,13 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
   if (!isStable) gaps.push(predictionMessages.endlessMoves());
   const quorum = quorumAfter(snapshot, new Set([node]));
   if (quorum.holds === null) gaps.push(missingDataMessages.votesIncomplete());
-  const unknowns = [...gaps, ...nodeChoiceCaveats(snapshot), ...startCaveats(outcomes, localResources)];
+  const outage = createOutagePredictor(snapshot)([node]);
+  const unknowns = [
+    ...gaps,
+    ...outage.unknowns,
+    ...nodeChoiceCaveats(snapshot),
+    ...startCaveats(outcomes, localResources),
+  ];
   if (migrations.risks.length > 0)
     unknowns.push(readinessMessages.migrationsAtRisk({ count: migrations.risks.length }));
   const affected = outcomes.filter(({ fate: outcome }) => outcome !== 'stays');
@@ -55,6 +62,8 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
     quorum: { ...quorum, marginAfter: quorumMarginWithoutNode(snapshot, node, quorum) },
     resources: affected,
     staying: stayingGuests(snapshot, node, outcomes),
+    ceph: outage.ceph,
+    frozen: outage.frozen,
     targets: predictTargetLoads(snapshot.nodes, localResources.guestOf, new Set([node]), outcomes),
     brokenRules: affected.some(({ fate: outcome }) => outcome === 'waits' || outcome === 'unknown')
       ? []

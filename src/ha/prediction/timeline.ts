@@ -23,6 +23,8 @@ export interface TimelineInput {
   /** Names of the nodes that self-fence without quorum. */
   readonly resets: readonly string[];
   readonly isDisarmed: boolean;
+  /** What happens to storage as soon as the nodes fail, as sentences. */
+  readonly storageEvents: readonly string[];
   readonly outcomes: readonly ResourceOutcome[];
 }
 
@@ -37,6 +39,7 @@ export function timelineOf({
   isMasterLost,
   resets,
   isDisarmed,
+  storageEvents,
   outcomes,
 }: TimelineInput): WhatIf['timeline'] {
   const failing = lost.filter((name) => !alreadyOffline.includes(name));
@@ -47,6 +50,7 @@ export function timelineOf({
     ...(failing.length === 0
       ? []
       : [{ atS: 0, text: failoverStepMessages.timelineNodesFail(nodeParams(failing)) }]),
+    ...storageEvents.map((text) => ({ atS: 0, text })),
   ];
   if (quorum.holds === null) return [...start, { atS: 0, text: failoverStepMessages.quorumUnknown() }];
   if (quorum.holds === false)

@@ -14,6 +14,7 @@ import { isQuoratePartition, quorumAfter } from './quorumAfter.ts';
 import { type ReportedServices, reportedServices } from './reportedServices.ts';
 import { violatedRules } from './ruleViolations.ts';
 import { simulateRecovery } from './simulateRecovery.ts';
+import { applyOutage, createOutagePredictor, describeFrozen, reasonsFor } from './storageOutage.ts';
 import { predictTargetLoads } from './targetLoads.ts';
 import { fenceS, timelineOf } from './timeline.ts';
 import { unrecoverable } from './unrecoverable.ts';
@@ -58,6 +59,7 @@ export function createFailurePredictor(reported: ClusterSnapshot): (lost: readon
         guest.status === 'running' && (guest.haManaged === 'notManaged' || ignored.has(sidOf(guest))),
     ),
     unrecoverable: unrecoverable(snapshot),
+    predictOutage: createOutagePredictor(snapshot),
   };
   return (lost) => predict(prepared, lost);
 }
@@ -73,6 +75,7 @@ interface PreparedSnapshot {
   readonly unmanaged: readonly Guest[];
   /** The reason why HA will not recover a running resource, by ID. */
   readonly unrecoverable: ReadonlyMap<string, string>;
+  readonly predictOutage: ReturnType<typeof createOutagePredictor>;
 }
 
 function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): WhatIf {
@@ -94,6 +97,7 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
     unknowns.push(predictionMessages.nodesMaySelfFence({ nodes: [...loss.uncertain].join(', ') }));
   const placed = quorum.holds === true && !isDisarmed ? simulateRecovery(snapshot, services, offline) : null;
   const down = new Set([...offline, ...(loss?.resets ?? [])]);
+  const outage = prepared.predictOutage(down);
   const outcomes = (
     placed !== null
       ? predictStarts(
@@ -109,8 +113,10 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
         )
   )
     .map((outcome) => markDownWithNode(outcome, down, prepared))
-    .filter(({ fate: outcome }) => outcome !== 'stays');
-  unknowns.push(...(placed?.caveats ?? []), ...startCaveats(outcomes, localResources));
+    .filter(({ fate: outcome }) => outcome !== 'stays')
+    .map((outcome) => applyOutage(outcome, localResources.guestOf(outcome.sid), outage));
+  const affected = new Set([...outcomes, ...outage.frozen].map(({ sid }) => sid));
+  unknowns.push(...outage.unknowns, ...(placed?.caveats ?? []), ...startCaveats(outcomes, localResources));
   return {
     cluster: snapshot.cluster.key,
     lost,
@@ -119,7 +125,9 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
     quorum,
     resets: [...(loss?.resets ?? [])].map((node) => ({ node, atS: fenceS })),
     resources: outcomes,
-    staying: snapshot.resources.length - outcomes.length,
+    staying: snapshot.resources.filter(({ sid }) => !affected.has(sid)).length,
+    ceph: outage.ceph,
+    frozen: outage.frozen,
     unmanaged: unmanaged
       .filter(({ node }) => node !== null && down.has(node))
       .map(({ vmid, name, node, kind }) => ({ vmid, name, node, kind })),
@@ -134,6 +142,7 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
       isMasterLost: offline.has(snapshot.cluster.master.node ?? ''),
       resets: [...(loss?.resets ?? [])],
       isDisarmed,
+      storageEvents: [...reasonsFor(outage.ceph, 'blocks'), ...describeFrozen(outage.frozen)],
       outcomes,
     }),
   };

@@ -27,5 +27,5 @@ const daemonPaths = new Set([
 
 /** Whether pveproxy forwards a read to pvedaemon. */
 export function isDaemonPath(template: string): boolean {
-  return daemonPaths.has(template);
+  return daemonPaths.has(template) || template.includes('/ceph/');
 }

@@ -1,4 +1,5 @@
 import { accessRoutes } from './access.ts';
+import { cephRoutes } from './ceph.ts';
 import { certificateRoutes } from './certificates.ts';
 import { clusterResourceRoutes } from './clusterResources.ts';
 import { clusterStatusRoutes } from './clusterStatus.ts';
@@ -27,6 +28,7 @@ const routes: readonly Route[] = [
   ...haStatusRoutes,
   ...haConfigRoutes,
   ...nodeRoutes,
+  ...cephRoutes,
   ...certificateRoutes,
   ...mappingRoutes,
   ...networkRoutes,

@@ -40,6 +40,8 @@ export const scenarioIds = [
   'backup-failure',
   'replication-failure',
   'disk-failure',
+  'ceph-osd-failure',
+  'ceph-monitor-failure',
 ] as const;
 export type ScenarioId = (typeof scenarioIds)[number];
 

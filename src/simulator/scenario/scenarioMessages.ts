@@ -2,6 +2,20 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Titles, descriptions and progress reports of the demo scenarios. */
 export const scenarioMessages = defineMessages('scenario', {
+  cephOsdFailureTitle: 'Ceph OSD Failure',
+  cephOsdFailureDescription:
+    'Stops the OSDs of one node every two minutes until I/O blocks, while all nodes stay online. Then Ceph recovers.',
+  osdsStopped: 'The OSDs of {node} have stopped. Ceph is degraded, but still serves I/O.',
+  cephBlocked: 'The OSDs of {node} have stopped. Too few copies are left, so I/O blocks.',
+  cephRecovering: 'The OSDs are back, and Ceph is recovering their copies.',
+  cephHealthy: 'Ceph is healthy again.',
+
+  cephMonitorFailureTitle: 'Ceph Monitor Failure',
+  cephMonitorFailureDescription:
+    'Stops Ceph monitors until they lose their majority, while the cluster keeps quorum. Ceph then stops responding.',
+  monitorsStopped: 'The monitors on {nodes} have stopped. The others still have a majority.',
+  monitorQuorumLost: 'Another monitor has stopped. Ceph has lost quorum and does not respond.',
+
   groupMigrationTitle: 'Group Migration',
   groupMigrationDescription:
     'Adds an HA group, as left by an upgrade to Proxmox VE 9. The HA manager migrates it to a rule within a minute.',

@@ -1,3 +1,4 @@
+import { cephMonitorFailure, cephOsdFailure } from './cephFailures.ts';
 import { groupMigration } from './groupMigration.ts';
 import { networkPartition } from './networkPartition.ts';
 import { nodeFailure } from './nodeFailure.ts';
@@ -16,4 +17,6 @@ export const scenarios: readonly Scenario[] = [
   backupFailure,
   replicationFailure,
   diskFailure,
+  cephOsdFailure,
+  cephMonitorFailure,
 ];

@@ -1,5 +1,6 @@
 import type { JobResult } from '../../ha/haRecords.ts';
 import { addPastRun, createBackupJob } from './backupJobs.ts';
+import { buildCeph, type CephSpec } from './ceph.ts';
 import { buildGuest, type GuestSpec } from './guestSpec.ts';
 import { newUid } from './ha/uid.ts';
 import { refreshNode } from './load.ts';
@@ -51,6 +52,7 @@ export interface ClusterSpec {
   readonly pools?: Readonly<Record<string, string>>;
   readonly storages: readonly StorageSpec[];
   readonly replications?: readonly { readonly guest: number; readonly target: string }[];
+  readonly ceph?: CephSpec;
   readonly groups?: readonly HaGroup[];
   readonly rules?: readonly HaRule[];
 }
@@ -80,6 +82,7 @@ export function buildCluster(spec: ClusterSpec, random: Random, nowMs: number, s
     guestsByNode: new Map(spec.nodes.map((node) => [node.name, new Set()])),
     storages,
     volumes: new VolumeStore(storages),
+    ceph: buildCeph(spec.ceph ?? {}, storages, [...nodes.keys()]),
     pools: new Map(Object.entries(spec.pools ?? {})),
     replications: (spec.replications ?? []).map((job) => ({
       ...job,

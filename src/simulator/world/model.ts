@@ -1,4 +1,5 @@
 import type { LrmRecord, ManagerRecord } from '../../ha/haRecords.ts';
+import type { SimCeph } from './ceph.ts';
 import type { GuestType } from './guestType.ts';
 import type { Release } from './release.ts';
 import type { SimStorage } from './storage.ts';
@@ -309,6 +310,8 @@ export interface SimCluster {
   readonly guests: Map<number, SimGuest>;
   readonly storages: readonly SimStorage[];
   readonly volumes: VolumeStore;
+  /** Null if no storage uses a Ceph cluster on its own nodes. */
+  readonly ceph: SimCeph | null;
   readonly pools: ReadonlyMap<string, string>;
   /** Initially empty. The jobs copy nothing; tests set their status. */
   readonly replications: SimReplicationJob[];

@@ -14,6 +14,7 @@ import { guestLabel, nameText, storageLabel } from '../../domain/text/labels.ts'
 import { alarmBanners } from '../banners/alarmBanners.ts';
 import { fleetConnectionOf } from '../fleetConnectionOf.ts';
 import { proxmoxErrorContext } from '../guest/guestDetailParts.ts';
+import { cephStorageFacts } from '../haStatus/cephCard.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { pageButton, section, text, timeframeDropdown } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
@@ -143,6 +144,7 @@ class StoragePage extends BasePage implements PageController {
         value: storage?.node === null ? capacityMessages.sharedBy({ nodes }) : nodes,
       },
       ...(detail === null ? [] : thinPoolFacts(detail)),
+      ...cephStorageFacts(this.#services.model, this.#entry?.id ?? '', storage?.name ?? ''),
     ];
   }
 

@@ -20,6 +20,7 @@ import { severityCountsText } from '../text/alarmStatus.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { toneIcons } from '../text/rowFormatting.ts';
+import { cephCards } from './cephCard.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
 
 /** A summary card on the HA status page, with a state as its headline. */
@@ -55,6 +56,7 @@ export function cardGroup(
         : []),
       haStackCard(model, entry, context),
       managerCard(context),
+      ...cephCards(model, entry.id),
       clusterCard(model, entry, context),
     ],
   };

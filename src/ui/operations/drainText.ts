@@ -14,7 +14,7 @@ export { returnSteps } from './returnSteps.ts';
 const maxListed = 10;
 
 /** Describes a drain plan: which guests will be migrated, and which will be shut down and why. */
-export function drainLines({ steps, stopped }: Pick<DrainPlan, 'steps' | 'stopped'>): string[] {
+export function drainLines({ steps, stopped, warnings }: Omit<DrainPlan, 'node'>): string[] {
   const moved = steps.filter(({ verb }) => verb === 'migrate');
   const shutDown = steps.filter(({ verb }) => verb === 'shutdown');
   const haManagedCount = steps.filter(({ verb }) => verb === 'maintenance').length;
@@ -27,6 +27,7 @@ export function drainLines({ steps, stopped }: Pick<DrainPlan, 'steps' | 'stoppe
     .map(([node, count]) => nodeImpactMessages.countToNode({ count, node: plainText(node, 63) }))
     .join(', ');
   return [
+    ...warnings.map((warning) => plainText(warning, 400)),
     moved.length === 0
       ? nodeImpactMessages.nothingToMigrate()
       : nodeImpactMessages.willMigrate({ count: moved.length, targets }),

@@ -43,6 +43,7 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
   shutdownPolicy: "The datacenter's HA shutdown policy can change this.",
   noQuorumNow: 'The cluster currently has no quorum.',
   quorumUnknown: 'It is unknown whether the cluster will keep quorum without this node.',
+  cephContinues: 'Ceph will keep serving I/O.',
   keepsQuorum: 'The cluster will keep quorum.',
   losesQuorum:
     'The cluster will lose quorum ({votes} {votes:vote|votes} left, {needed} needed) and will not accept changes.',

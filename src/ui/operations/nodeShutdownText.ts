@@ -4,6 +4,7 @@ import { clusterSnapshotOf } from '../../domain/prediction/modelSnapshot.ts';
 import { requestedStateOf } from '../../domain/states/haResourceStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { quorumAfter } from '../../ha/prediction/quorumAfter.ts';
+import { createOutagePredictor, powerOffWarnings } from '../../ha/prediction/storageOutage.ts';
 import { quorumLoss } from '../../ha/prediction/withoutQuorum.ts';
 import { nodeImpactMessages } from './nodeImpactMessages.ts';
 
@@ -12,7 +13,7 @@ import { nodeImpactMessages } from './nodeImpactMessages.ts';
 /** How long a node waits for a guest without HA to shut down, unless the guest's `startup` option sets another timeout. */
 const shutdownTimeoutS = 180;
 
-/** Returns the sentences that describe what a reboot or shutdown of a node does to its guests and to quorum. */
+/** Returns the sentences that describe what a reboot or shutdown of a node does to its guests, to Ceph and to quorum. */
 export function nodeShutdownLines(
   model: FleetModel,
   clusterId: string,
@@ -30,9 +31,17 @@ export function nodeShutdownLines(
   }
   const { managed, notManaged, unknown } = counts;
   const fencing = model.cluster(clusterId)?.fencing.state;
+  const snapshot = clusterSnapshotOf(model, clusterId);
+  const ceph = snapshot === null ? null : createOutagePredictor(snapshot)([node]).ceph;
+  const cephWarnings = snapshot === null ? [] : powerOffWarnings(snapshot, node);
   const canFailOver =
-    quorum?.holds !== false && quorum !== null && fencing !== 'disarmed' && fencing !== 'disarming';
+    ceph?.io !== 'blocks' &&
+    quorum?.holds !== false &&
+    quorum !== null &&
+    fencing !== 'disarmed' &&
+    fencing !== 'disarming';
   return [
+    ...cephWarnings,
     managed + notManaged + unknown === 0
       ? nodeImpactMessages.noRunningGuests()
       : nodeImpactMessages.drainFirst(),
@@ -42,6 +51,9 @@ export function nodeShutdownLines(
       : [nodeImpactMessages.unmanagedPoweredOff({ count: notManaged, seconds: shutdownTimeoutS })]),
     ...(unknown === 0 ? [] : [nodeImpactMessages.unknownStopped({ count: unknown })]),
     ...(quorum === null ? [] : [quorum.text]),
+    ...(ceph !== null && cephWarnings.length === 0 && model.lastKnown(clusterId) === null
+      ? [nodeImpactMessages.cephContinues()]
+      : []),
   ];
 }
 

@@ -4,9 +4,11 @@ import type { WhatIf } from '../../contract/model/whatIf.ts';
 import { stateView } from '../../domain/states/states.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
+import { reasonsFor } from '../../ha/prediction/storageOutage.ts';
 import { isShortOfMemory, lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { frozenGuestRows } from './frozenGuestRows.ts';
 import { outcomeCounts } from './outcomeCounts.ts';
 import {
   cellsByNode,
@@ -40,11 +42,16 @@ export function failureReport(
   return {
     subtitle: subtitleText(failedNodes, plainText(name, 60)),
     verdict: verdictText(prediction),
-    reasons: prediction.targets
-      .filter(isShortOfMemory)
-      .map(({ node }) => lowMemoryWarning(plainText(node, 60))),
+    reasons: [
+      ...reasonsFor(prediction.ceph, 'blocks', 'unsafe').map((reason) => plainText(reason, 300)),
+      ...prediction.targets.filter(isShortOfMemory).map(({ node }) => lowMemoryWarning(plainText(node, 60))),
+    ],
     columns: nodes.map(({ name: node }) => nodeColumn(node, snapshot, prediction, cells.get(node))),
-    outcomes: sortBySeverity([...prediction.resources.map(outcomeRow), ...down]),
+    outcomes: sortBySeverity([
+      ...prediction.resources.map(outcomeRow),
+      ...down,
+      ...frozenGuestRows(prediction),
+    ]),
     timeline: prediction.timeline.map(({ atS, text }) =>
       atS === 0
         ? plainText(text, 200)
@@ -58,7 +65,7 @@ export function failureReport(
 }
 
 /** Summarizes a prediction: quorum first, then the outcomes of the guests, then how reliable it is. */
-function verdictText({ quorum, resources, unmanaged, isExact }: WhatIf): string {
+function verdictText({ quorum, resources, unmanaged, frozen, isExact }: WhatIf): string {
   const outcomes = outcomeCounts(resources, [
     ['recovers', predictionPageMessages.resourcesRecover],
     ['takenOver', predictionPageMessages.resourcesReassigned],
@@ -70,6 +77,7 @@ function verdictText({ quorum, resources, unmanaged, isExact }: WhatIf): string 
     ['unknown', predictionPageMessages.resourcesUnknown],
   ]);
   if (unmanaged.length > 0) outcomes.push(predictionPageMessages.unmanagedDown({ count: unmanaged.length }));
+  if (frozen.length > 0) outcomes.push(predictionPageMessages.guestsFreeze({ count: frozen.length }));
   return [
     quorumText(quorum),
     ...(outcomes.length === 0 ? [predictionPageMessages.noResourcesAffected()] : outcomes),

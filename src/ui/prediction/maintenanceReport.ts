@@ -6,6 +6,7 @@ import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { drainStatusText } from './drainStatus.ts';
+import { frozenGuestRows } from './frozenGuestRows.ts';
 import { outcomeCounts } from './outcomeCounts.ts';
 import {
   cellsByNode,
@@ -41,7 +42,11 @@ export function maintenanceReport(snapshot: ClusterSnapshot, name: string, node:
     verdict: maintenanceVerdict(prediction),
     reasons: prediction.reasons.map((reason) => plainText(reason, 300)),
     columns: names.map((member) => nodeColumn(member, snapshot, prediction, cells.get(member))),
-    outcomes: sortBySeverity([...prediction.resources.map(outcomeRow), ...staying]),
+    outcomes: sortBySeverity([
+      ...prediction.resources.map(outcomeRow),
+      ...staying,
+      ...frozenGuestRows(prediction),
+    ]),
     timeline: [],
     notes: [...prediction.unknowns, ...prediction.brokenRules].map((text) => plainText(text, 200)),
   };

@@ -2,6 +2,7 @@ import { type Clock, delay } from '../../../base/clock.ts';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
+import { powerOffWarnings } from '../../../ha/prediction/storageOutage.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { ClusterApi } from '../intentCluster.ts';
@@ -85,6 +86,7 @@ export async function planDrain(
     node,
     steps: steps.sort((a, b) => stepOrder.indexOf(a.verb) - stepOrder.indexOf(b.verb)),
     stopped: guestsOnNode.length - running.length,
+    warnings: snapshot === null ? [] : powerOffWarnings(snapshot, node),
   };
 }
 

@@ -15,6 +15,7 @@ const plan = drainPlanSchema.parse({
     { vmid: 204, name: 'later', kind: 'lxc', verb: 'a verb of a newer server' },
   ],
   stopped: 2,
+  warnings: [],
 });
 
 describe('draining a node', () => {

@@ -1,0 +1,180 @@
+import type { Clock } from '../../../base/clock.ts';
+import { deepEqual } from '../../../base/deepEqual.ts';
+import type { Disposable } from '../../../base/lifecycle.ts';
+import type { Ceph } from '../../../contract/model/ceph.ts';
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import {
+  buildCeph,
+  type CephInput,
+  type CephPart,
+  crushHostOf,
+  isCephStorage,
+  nodeNamed,
+} from '../../model/cephRecord.ts';
+import { CephReads } from './cephReads.ts';
+import { type CephGet, CephRequests } from './cephRequests.ts';
+
+/** How long a poll may take before its results so far are published. */
+const publishDelayMs = 1_000;
+
+/** A prediction uses a status of at most this age. */
+const predictionMaxAgeMs = 3_000;
+
+export interface CephPollerOptions {
+  readonly get: CephGet;
+  readonly clock: Clock;
+  readonly changed: () => void;
+}
+
+/**
+ * Reads the state of Ceph beside the polling rounds, which never wait for it. A cluster without a Ceph storage gets no
+ * requests, unless the credential may be hiding one.
+ */
+export class CephPoller implements Disposable {
+  readonly #clock: Clock;
+  readonly #changed: () => void;
+  readonly #requests: CephRequests;
+  readonly #reads: CephReads;
+  readonly #timers = new Set<Disposable>();
+  #record: Ceph | null = null;
+  #storages: CephInput['storages'] = [];
+  #nodes: CephInput['nodes'] = [];
+  #isWanted = false;
+  #isReadable = false;
+  #isLate = false;
+  #isDisposed = false;
+  /** Changes when a node joins or leaves, or another endpoint takes over. */
+  #membership = '';
+  #requestedAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor({ get, clock, changed }: CephPollerOptions) {
+    this.#clock = clock;
+    this.#changed = changed;
+    this.#requests = new CephRequests(get, clock);
+    this.#reads = new CephReads(this.#requests, clock);
+  }
+
+  /** `null` if the cluster does not use Ceph. The object stays the same until its content changes. */
+  get record(): Ceph | null {
+    return this.#record;
+  }
+
+  /**
+   * Takes the cluster's latest records, and updates {@link record} if its Ceph storages have changed.
+   *
+   * @param source identifies the endpoint that requests go to.
+   */
+  observe({ clusters: [cluster], nodes, storages }: FleetRecords, source: string): void {
+    const cephStorages = new Map(
+      storages.filter(isCephStorage).map(({ name, type, content }) => [name, { name, type, content }]),
+    );
+    const wasWanted = this.#isWanted;
+    this.#isWanted =
+      cephStorages.size > 0 || cluster?.missingRights?.some(({ part }) => part === 'storages') === true;
+    if (!this.#isWanted && !wasWanted) return;
+    const online = nodes
+      .filter((node) => node.online === true)
+      .sort((a, b) => Number(b.local === true) - Number(a.local === true))
+      .map(({ name }) => name);
+    this.#isReadable = online.length > 0 && cluster?.sections.status.state === 'read';
+    this.#nodes = nodes;
+    this.#requests.setNodes(online);
+    const membership = [source, ...[...online].sort()].join(' ');
+    if (membership !== this.#membership) {
+      this.#membership = membership;
+      this.#requests.reset();
+      this.#reads.invalidate('status', 'osds', 'pools');
+    }
+    const current = [...cephStorages.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+    if (wasWanted === this.#isWanted && deepEqual(current, this.#storages)) return;
+    this.#storages = current;
+    this.invalidate();
+    this.#rebuild();
+  }
+
+  /** Makes everything due, because the user may have just changed it. */
+  invalidate(): void {
+    this.#requests.reset();
+    this.#reads.invalidateAll();
+  }
+
+  /** Reads what is due. Resolves when the results are published. Never rejects. */
+  async poll(): Promise<void> {
+    if (!this.#isWanted || !this.#isReadable || this.#isDisposed) return;
+    const reads = this.#reads;
+    if (
+      !reads.isDue('status') &&
+      !reads.isDue('storages') &&
+      !this.#layout().some((part) => reads.isDue(part))
+    )
+      return;
+    const timer = this.#clock.setTimeout(() => {
+      this.#isLate = true;
+      this.#publish();
+    }, publishDelayMs);
+    this.#timers.add(timer);
+    await Promise.all([reads.readIfDue('storages'), reads.readIfDue('status')]);
+    // One at a time, because each occupies one of the few workers of the Proxmox API.
+    for (const part of this.#layout()) if (!this.#isDisposed) await reads.readIfDue(part);
+    if (this.#layout().includes('osdHosts') && !this.#isDisposed) await reads.readIfDue('osdHosts');
+    timer.dispose();
+    this.#timers.delete(timer);
+    this.#publish();
+  }
+
+  /** Like {@link poll}, but also renews a status that is too old to base a decision on. */
+  pollForPrediction(): Promise<void> {
+    const nowMs = this.#clock.monotonicMs();
+    const reads = this.#reads;
+    if (nowMs - this.#requestedAtMs > predictionMaxAgeMs && this.#record?.state === 'read') {
+      this.#requestedAtMs = nowMs;
+      if (!reads.isDue('status')) reads.invalidate('status');
+    }
+    return this.poll();
+  }
+
+  dispose(): void {
+    this.#isDisposed = true;
+    for (const timer of this.#timers) timer.dispose();
+  }
+
+  /** Returns the parts that are needed besides the status and the storages. */
+  #layout(): CephPart[] {
+    const { values, failures } = this.#reads;
+    // Proxmox lists the monitors even while they have no quorum, which may explain the failure.
+    if (failures.status !== undefined) return failures.status.kind === 'timeout' ? ['monitors'] : [];
+    if (values.status === undefined) return [];
+    const usesCephFs = this.#storages.some(({ type }) => type === 'cephfs');
+    const hasRenamedHost = values.osds?.some((osd) => nodeNamed(this.#nodes, crushHostOf(osd)) === null);
+    return [
+      ...(['pools', 'crush', 'monitors'] as const),
+      ...(usesCephFs ? (['filesystems', 'metadataServers'] as const) : []),
+      // The OSD list comes late, because it hangs without a manager.
+      'osds',
+      ...(hasRenamedHost === true ? (['osdHosts'] as const) : []),
+    ];
+  }
+
+  #publish(): void {
+    if (!this.#isDisposed && this.#rebuild()) this.#changed();
+  }
+
+  /** Returns whether the record has changed. */
+  #rebuild(): boolean {
+    const { values, failures, areOsdsOlder } = this.#reads;
+    const isUsed = this.#isWanted && (this.#storages.length > 0 || values.status !== undefined);
+    const record = isUsed
+      ? buildCeph({
+          values,
+          failures,
+          areOsdsOlder,
+          isLate: this.#isLate,
+          storages: this.#storages,
+          nodes: this.#nodes,
+        })
+      : null;
+    if (deepEqual(record, this.#record)) return false;
+    this.#record = record;
+    return true;
+  }
+}

@@ -1,0 +1,143 @@
+import type { Clock } from '../../../base/clock.ts';
+import {
+  parseCephDaemons,
+  parseCephFilesystems,
+  parseCephPools,
+  parseCephStorages,
+  parseOsdHosts,
+  parseOsdTree,
+} from '../../../pve/ceph/cephLayout.ts';
+import { type PveCephStatus, parseCephStatus } from '../../../pve/ceph/cephStatus.ts';
+import { parseCrushRules } from '../../../pve/ceph/crushRules.ts';
+import type { CephFailure, CephPart, CephResult, CephValues } from '../../model/cephRecord.ts';
+import type { CephRequests } from './cephRequests.ts';
+
+const minuteMs = 60_000;
+
+/** How each part is read, and how often. An idle cluster gets about seven requests a minute. */
+const parts: {
+  readonly [Part in CephPart]: {
+    readonly intervalMs: number;
+    readonly read: (requests: CephRequests) => Promise<CephResult<CephValues[Part]>>;
+  };
+} = {
+  status: { intervalMs: 15_000, read: (api) => api.readFromAnyNode('status', parseCephStatus, true) },
+  osds: { intervalMs: minuteMs, read: (api) => api.readFromAnyNode('osd', parseOsdTree) },
+  pools: { intervalMs: minuteMs, read: (api) => api.readFromAnyNode('pool', parseCephPools) },
+  storages: { intervalMs: 5 * minuteMs, read: (api) => api.read('/storage', parseCephStorages) },
+  monitors: { intervalMs: 5 * minuteMs, read: (api) => api.readFromAnyNode('mon', parseCephDaemons) },
+  crush: { intervalMs: 5 * minuteMs, read: (api) => api.readFromAnyNode('crush', parseCrushRules) },
+  filesystems: { intervalMs: 5 * minuteMs, read: (api) => api.readFromAnyNode('fs', parseCephFilesystems) },
+  metadataServers: { intervalMs: 5 * minuteMs, read: (api) => api.readFromAnyNode('mds', parseCephDaemons) },
+  osdHosts: { intervalMs: 10 * minuteMs, read: (api) => api.read('/cluster/ceph/metadata', parseOsdHosts) },
+};
+
+/** The delay after a failure. A lasting one is retried rarely. */
+const retryMs: Readonly<Record<CephFailure['kind'], number>> = {
+  connection: 5_000,
+  timeout: 15_000,
+  error: 30_000,
+  forbidden: 3 * minuteMs,
+  notOffered: 5 * minuteMs,
+  absent: 10 * minuteMs,
+};
+
+/** The parts that are read again as soon as the status changes. */
+const partsThatFollowStatus = ['osds', 'pools', 'metadataServers'] as const;
+
+/** Keeps the last result of each Ceph request, and knows when each is due. */
+export class CephReads {
+  readonly values: { -readonly [Part in CephPart]?: CephValues[Part] } = {};
+  readonly failures: Partial<Record<CephPart, CephFailure>> = {};
+  readonly #requests: CephRequests;
+  readonly #clock: Clock;
+  readonly #dueAtMs = new Map<CephPart, number>();
+  readonly #inFlight = new Map<CephPart, Promise<void>>();
+  /** The parts whose last request could not reach Proxmox. */
+  readonly #interrupted = new Set<CephPart>();
+  #statusSignature = '';
+  /** The signature of the status that was current when the OSD list was requested. */
+  #osdsSignature = '';
+
+  constructor(requests: CephRequests, clock: Clock) {
+    this.#requests = requests;
+    this.#clock = clock;
+  }
+
+  get areOsdsOlder(): boolean {
+    return this.#osdsSignature !== this.#statusSignature;
+  }
+
+  /** Makes parts due. Responses to earlier requests for them are discarded. */
+  invalidate(...names: readonly CephPart[]): void {
+    for (const name of names) {
+      this.#dueAtMs.delete(name);
+      this.#inFlight.delete(name);
+    }
+  }
+
+  invalidateAll(): void {
+    this.invalidate(...(Object.keys(parts) as CephPart[]));
+  }
+
+  /** Returns whether a part is being read or should be. */
+  isDue(name: CephPart): boolean {
+    return this.#clock.monotonicMs() >= (this.#dueAtMs.get(name) ?? Number.NEGATIVE_INFINITY);
+  }
+
+  /** Joins the request in flight, or sends one if the part is due. Never rejects. */
+  readIfDue<Part extends CephPart>(name: Part): Promise<void> {
+    const inFlight = this.#inFlight.get(name);
+    if (inFlight !== undefined || !this.isDue(name)) return inFlight ?? Promise.resolve();
+    const signature = this.#statusSignature;
+    const request: Promise<void> = parts[name].read(this.#requests).then((result) => {
+      if (this.#inFlight.get(name) !== request) return this.#inFlight.get(name);
+      this.#inFlight.delete(name);
+      if ('value' in result) this.#recordValue(name, result.value, signature);
+      else this.#recordFailure(name, result);
+      return undefined;
+    });
+    this.#inFlight.set(name, request);
+    return request;
+  }
+
+  #recordValue<Part extends CephPart>(name: Part, value: CephValues[Part], signature: string): void {
+    this.values[name] = value;
+    delete this.failures[name];
+    this.#interrupted.delete(name);
+    this.#dueAtMs.set(name, this.#clock.monotonicMs() + parts[name].intervalMs);
+    if (name === 'osds') this.#osdsSignature = signature;
+    const { status, pools, crush } = this.values;
+    if (name === 'status' && status !== undefined && signatureOf(status) !== this.#statusSignature) {
+      this.#statusSignature = signatureOf(status);
+      this.invalidate(...partsThatFollowStatus);
+    }
+    if (
+      name === 'pools' &&
+      pools?.some(({ ruleName }) => ruleName !== null && crush?.has(ruleName) === false)
+    )
+      this.invalidate('crush');
+  }
+
+  #recordFailure(name: CephPart, failure: CephFailure): void {
+    const { kind } = failure;
+    const hasValue = this.values[name] !== undefined;
+    // One lost connection says nothing about Ceph: the node may just have failed.
+    const isExcused = kind === 'connection' && hasValue && !this.#interrupted.has(name);
+    this.#interrupted.add(name);
+    if (!isExcused) this.failures[name] = failure;
+    const minimumMs = name === 'status' || isExcused ? 0 : minuteMs;
+    this.#dueAtMs.set(name, this.#clock.monotonicMs() + Math.max(minimumMs, retryMs[kind]));
+  }
+}
+
+function signatureOf({ osdCount, osdsUp, osdsIn, checks, pgs }: PveCephStatus): string {
+  const pgCount = pgs?.reduce((sum, { count }) => sum + count, 0);
+  return JSON.stringify([
+    osdCount,
+    osdsUp,
+    osdsIn,
+    pgCount,
+    checks.map(({ code, osdIds }) => [code, code === 'OSD_DOWN' ? osdIds : null]),
+  ]);
+}

@@ -1,0 +1,110 @@
+import type { Clock } from '../../../base/clock.ts';
+import { plainText } from '../../../base/text.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import type { CephFailure, CephResult } from '../../model/cephRecord.ts';
+import { collectMessages } from '../collectMessages.ts';
+
+/** Proxmox waits 5s for the monitors and then reports why it gave up, so the deadline must be longer. */
+const deadlineMs = 12_000;
+
+/** How long a node without Ceph is skipped. */
+const absentForMs = 10 * 60_000;
+
+/** The number of nodes that may fail before a request is given up. Nodes without Ceph do not count. */
+const maxFailures = 2;
+
+const absentPattern = /binary not installed|pveceph configuration not (initialized|enabled)/;
+const timeoutPattern = /time(d )?out/i;
+const connectionCodes: ReadonlySet<string> = new Set([
+  'connectionRefused',
+  'connectionReset',
+  'unreachable',
+  'nodeUnreachable',
+]);
+
+/** Sends a GET request to the preferred endpoint. A failure never causes an endpoint failover. */
+export type CephGet = (path: string, deadlineMs: number) => Promise<unknown>;
+
+/** Sends Ceph requests to a node that can answer them. Ceph may be installed on only some nodes. */
+export class CephRequests {
+  readonly #get: CephGet;
+  readonly #clock: Clock;
+  /** When each path prefix last reported that it has no Ceph, and its message. */
+  readonly #absent = new Map<string, { readonly atMs: number; readonly failure: CephFailure }>();
+  /** The prefixes whose last request failed, oldest first. They are tried last. */
+  readonly #failing = new Set<string>();
+  #nodePrefixes: readonly string[] = [];
+
+  constructor(get: CephGet, clock: Clock) {
+    this.#get = get;
+    this.#clock = clock;
+  }
+
+  /** Sets the online nodes, in the order in which they are tried. */
+  setNodes(names: readonly string[]): void {
+    this.#nodePrefixes = names.map((name) => `/nodes/${encodeURIComponent(name)}/ceph`);
+  }
+
+  /** Forgets which nodes had no Ceph. */
+  reset(): void {
+    this.#absent.clear();
+    this.#failing.clear();
+  }
+
+  /** Reads one path. Never rejects. */
+  async read<T>(path: string, parse: (data: unknown) => T | null): Promise<CephResult<T>> {
+    try {
+      const value = parse(await this.#get(path, deadlineMs));
+      return value === null ? { kind: 'error', error: collectMessages.unexpectedFormat() } : { value };
+    } catch (error) {
+      return classify(error);
+    }
+  }
+
+  /**
+   * Reads `/nodes/{node}/ceph/{name}` from the first node that answers. Never rejects.
+   *
+   * @param hasClusterPath whether to try `/cluster/ceph/{name}` first, which the connected node answers itself.
+   */
+  async readFromAnyNode<T>(
+    name: string,
+    parse: (data: unknown) => T | null,
+    hasClusterPath = false,
+  ): Promise<CephResult<T>> {
+    const all = [...(hasClusterPath ? ['/cluster/ceph'] : []), ...this.#nodePrefixes];
+    const prefixes = [
+      ...all.filter((prefix) => !this.#failing.has(prefix)),
+      ...[...this.#failing].filter((prefix) => all.includes(prefix)),
+    ];
+    const failures: CephFailure[] = [];
+    let absent: CephFailure = { kind: 'error', error: collectMessages.noNodeOnline() };
+    for (const prefix of prefixes) {
+      const known = this.#absent.get(prefix);
+      const isAbsent = known !== undefined && this.#clock.monotonicMs() - known.atMs < absentForMs;
+      const result = isAbsent ? known.failure : await this.read(`${prefix}/${name}`, parse);
+      this.#failing.delete(prefix);
+      if ('value' in result || result.kind === 'forbidden') return result;
+      if (result.kind === 'absent') {
+        if (!isAbsent) this.#absent.set(prefix, { atMs: this.#clock.monotonicMs(), failure: result });
+        absent = result;
+        continue;
+      }
+      this.#failing.add(prefix);
+      failures.push(result);
+      // Each timeout occupies a worker of the Proxmox API, so the next node is left for the next poll.
+      if (result.kind === 'timeout' || failures.length === maxFailures) break;
+    }
+    return failures.find(({ kind }) => kind !== 'notOffered') ?? failures[0] ?? absent;
+  }
+}
+
+function classify(thrown: unknown): CephFailure {
+  if (!(thrown instanceof HttpFailure)) return { kind: 'error', error: collectMessages.unexpectedError() };
+  const { code, httpStatus } = thrown;
+  const error = plainText(thrown.message, 300);
+  if (code === 'forbidden' || code === 'timeout') return { kind: code, error };
+  if (httpStatus === 501) return { kind: 'notOffered', error };
+  if (absentPattern.test(error)) return { kind: 'absent', error };
+  if (connectionCodes.has(code)) return { kind: 'connection', error };
+  return { kind: timeoutPattern.test(error) ? 'timeout' : 'error', error };
+}

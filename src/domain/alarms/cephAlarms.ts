@@ -1,0 +1,178 @@
+import { joinSentences } from '../../base/text.ts';
+import type { Ceph, CephStorage } from '../../contract/model/ceph.ts';
+import type { StateView } from '../../contract/stateView.ts';
+import { cephIoOf } from '../../ha/ceph/cephIo.ts';
+import { formatNames } from '../../ha/checks/formatNames.ts';
+import { isStarting } from '../model/nodeReturn.ts';
+import { categoryOf } from '../states/cephChecks.ts';
+import { cephStateMessages as messages } from '../states/cephStateMessages.ts';
+import {
+  blockedState,
+  checkState,
+  degradedState,
+  externalState,
+  ownStorages,
+  unknownState,
+} from '../states/cephStates.ts';
+import { inactiveStatusOf } from '../states/guestStates.ts';
+import {
+  type Alarm,
+  type AlarmDetails,
+  type AlarmGuest,
+  clusterAlarm,
+  fieldsFromState,
+  labelMessage,
+} from './alarm.ts';
+import type { AlarmContext } from './alarmContext.ts';
+import type { AlarmKind } from './alarmKinds.ts';
+import { alarmMessages } from './alarmMessages.ts';
+import { capacityAlarmMessages } from './capacityAlarmMessages.ts';
+import { toAlarmGuests } from './guestNames.ts';
+import { diskStorages } from './guestStorages.ts';
+
+/** Returns the alarms about a cluster's Ceph. While Ceph does not respond, its last known problems stay raised. */
+export function cephAlarms(input: AlarmContext): Alarm[] {
+  const { source, entry } = input;
+  const { ceph } = entry.record;
+  if (ceph === null) return [];
+  const blocked = blockedState(ceph, source.offlineNodes(entry.id));
+  return [
+    ...(blocked === null ? [] : [blockedAlarm(input, ceph, blocked.state, blocked.storages)]),
+    ...degradedAlarms(input, ceph),
+    ...checkAlarms(input, ceph, blocked !== null),
+    ...unknownAlarms(input, ceph),
+    ...ceph.storages
+      .filter(({ isExternal }) => isExternal === true)
+      .map((storage) => cephAlarm(input, 'cephNotice', externalState(storage), `external:${storage.name}`)),
+  ];
+}
+
+/** @param topic distinguishes several alarms of one kind. */
+function cephAlarm(
+  { entry }: AlarmContext,
+  kind: AlarmKind,
+  state: StateView,
+  topic: string | null,
+  details: Partial<AlarmDetails> = {},
+): Alarm {
+  return clusterAlarm(entry, {
+    ...fieldsFromState(state),
+    ...(topic === null ? {} : { id: `${kind} ${entry.id} ${topic}` }),
+    kind,
+    subject: messages.subject(),
+    condition: labelMessage(state),
+    ...details,
+  });
+}
+
+function blockedAlarm(
+  input: AlarmContext,
+  ceph: Ceph,
+  state: StateView,
+  storages: readonly CephStorage[],
+): Alarm {
+  const { guests, unknownCount } = guestsOn(input, storages);
+  const count = guests.length + unknownCount;
+  const format = unknownCount === 0 ? messages.guestsFrozen : messages.maxGuestsFrozen;
+  const causes = ceph.status?.checks.filter((check) => categoryOf(check) === 'blocking') ?? [];
+  return cephAlarm(input, 'cephBlocked', state, null, {
+    impact: count === 0 ? null : format.message({ count }),
+    explanation: joinSentences(state.explanation, ...causes.map((check) => messages.checkExplanation(check))),
+    guests,
+  });
+}
+
+function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
+  const { source, entry, nowMs } = input;
+  const degraded = degradedState(ceph);
+  if (degraded === null) return [];
+  const { state, hosts } = degraded;
+  const offline = source.offlineNodes(entry.id);
+  const nodes = [...source.index(entry.id).ids.node].flatMap((id) => source.node(id) ?? []);
+  const isPlanned = (id: string): boolean => {
+    const returned = source.returnOf(id);
+    return source.nodeShutdown(id) !== undefined || (returned !== undefined && isStarting(returned, nowMs));
+  };
+  const planned = nodes.filter(({ id }) => isPlanned(id)).map(({ name }) => name);
+  const indispensable = nodes
+    .map(({ name }) => name)
+    .filter((name) => !offline.includes(name) && cephIoOf(ceph).isIndispensable([name, ...offline]))
+    .sort();
+  const isExpected =
+    hosts.length === 0
+      ? offline.length === 0 && nodes.some(({ id }) => source.returnOf(id) !== undefined)
+      : hosts.every((host) => planned.includes(host ?? ''));
+  const isExplained =
+    hosts.length > 0 && hosts.every((host) => [...offline, ...planned].includes(host ?? ''));
+  const hasSpare =
+    indispensable.length === 0 && ceph.osds !== null && ceph.pools?.every(({ rule }) => rule !== null);
+  // The node has its own alarm, and Ceph could lose another one.
+  if ((isExplained || isExpected) && hasSpare === true) return [];
+  return [
+    cephAlarm(input, isExpected ? 'cephNotice' : 'cephDegraded', state, isExpected ? 'degraded' : null, {
+      ...atRisk(input, ownStorages(ceph)),
+      explanation: joinSentences(
+        state.explanation,
+        indispensable.length === 0
+          ? null
+          : messages.indispensable({ nodes: formatNames(indispensable, 'or') }),
+      ),
+      actions: [{ label: alarmMessages.whatIf(), action: { kind: 'whatIf', id: entry.id } }],
+    }),
+  ];
+}
+
+/** Returns one alarm for each health check that no other alarm covers. */
+function checkAlarms(input: AlarmContext, ceph: Ceph, isBlocked: boolean): Alarm[] {
+  return (ceph.status?.checks ?? []).flatMap((check) => {
+    const category = categoryOf(check);
+    if (category === 'redundancy' || category === 'manager' || (category === 'blocking' && isBlocked))
+      return [];
+    const state = checkState(check);
+    if (state.tone === 'calm') return cephAlarm(input, 'cephNotice', state, check.code);
+    const affected = ownStorages(ceph).filter(
+      ({ pools }) => check.pools.length === 0 || (pools?.some((pool) => check.pools.includes(pool)) ?? true),
+    );
+    const kind = state.tone === 'fail' ? 'cephError' : 'cephWarning';
+    return cephAlarm(input, kind, state, check.code, atRisk(input, affected));
+  });
+}
+
+function unknownAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
+  const storages = ownStorages(ceph);
+  const state = unknownState(ceph);
+  if (state === null || ceph.state === 'never' || (storages.length === 0 && ceph.status === null)) return [];
+  // These states are no sign of a fault in Ceph.
+  if (ceph.state === 'forbidden' || ceph.state === 'absent' || ceph.state === 'pending')
+    return [cephAlarm(input, 'cephNotice', state, 'unknown')];
+  const { guests } = guestsOn(input, storages);
+  return [cephAlarm(input, 'cephUnknown', state, null, { guests })];
+}
+
+function atRisk(
+  input: AlarmContext,
+  storages: readonly CephStorage[],
+): Pick<AlarmDetails, 'guests' | 'impact'> {
+  const { guests, unknownCount } = guestsOn(input, storages);
+  const count = guests.length + unknownCount;
+  const format = unknownCount === 0 ? alarmMessages.guestsAtRisk : capacityAlarmMessages.maxGuestsAtRisk;
+  return { guests, impact: count === 0 ? null : format.message({ count }) };
+}
+
+/** Returns the running guests with disks on these storages, and the number of those whose disks are not known yet. */
+function guestsOn(
+  { source, entry }: AlarmContext,
+  storages: readonly CephStorage[],
+): { readonly guests: readonly AlarmGuest[]; readonly unknownCount: number } {
+  const names = new Set(storages.filter(({ holdsDisks }) => holdsDisks).map(({ name }) => name));
+  const ids: string[] = [];
+  let unknownCount = 0;
+  for (const id of names.size === 0 ? [] : source.index(entry.id).ids.guest) {
+    const guest = source.guest(id);
+    if (guest === undefined || guest.template || inactiveStatusOf(guest) !== null) continue;
+    if (source.isOffline(entry.id, guest.node)) continue;
+    if (guest.ties === null) unknownCount += 1;
+    else if (diskStorages(guest).some((name) => names.has(name))) ids.push(id);
+  }
+  return { guests: toAlarmGuests(source, ids), unknownCount };
+}

@@ -1,0 +1,40 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** States and alarms of Ceph. A condition in lowercase follows the subject "Ceph". */
+export const cephStateMessages = defineMessages('cephState', {
+  subject: 'Ceph',
+
+  blocked: 'I/O blocked',
+  blockedStorages: 'I/O on {count:storage|storages} {storages} hangs until Ceph has recovered.',
+  guestsFrozen: '{count} {count:guest|guests} frozen',
+  maxGuestsFrozen: 'up to {count} {count:guest|guests} frozen',
+  blockedNextStep:
+    'Run "ceph health detail" on a node, and bring back the missing OSDs or monitors, or free space. Do not restart the guests, because they continue once I/O resumes.',
+
+  degraded: 'degraded',
+  recovering: 'recovering',
+  osdsDown: '{count} {count:OSD is|OSDs are} down on {nodes}.',
+  osdsDownSomewhere: '{count} {count:OSD is|OSDs are} down.',
+  monitorsDown: '{count} of {total} monitors {count:is|are} down: {monitors}.',
+  pgsDegraded: '{count} of {total} placement groups {count:has|have} missing or outdated copies.',
+  indispensable: 'Guests on Ceph may freeze if {nodes} stops now.',
+  degradedNextStep:
+    'Start the Ceph daemons that are down, and wait for recovery before you stop another node.',
+  recoveringNextStep: 'Wait for recovery to finish before you stop another node.',
+
+  check: '{code}: {message}',
+  checkExplanation: 'Ceph reports {code}: {message}.',
+  harmlessExplanation: 'This does not affect I/O.',
+  mutedExplanation: 'The check has been muted in Ceph.',
+  unknownCheckExplanation: 'This version does not know the check, so its effect on guests is unknown.',
+  checkNextStep: 'Run "ceph health detail" on a node.',
+  unhealthyExplanation: 'Ceph does not report HEALTH_OK, but lists no health check.',
+
+  unknown: 'health unknown',
+  unknownNextStep: 'Run "ceph status" on a node, and check its monitors and managers.',
+  notAvailable: 'health not available',
+  grantPrivilege: 'Grant Sys.Audit on / to the API token.',
+
+  healthy: 'Healthy',
+  healthyExplanation: 'All placement groups are active, and all monitors and OSDs are up.',
+});

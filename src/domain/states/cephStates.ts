@@ -1,0 +1,166 @@
+import { joinSentences } from '../../base/text.ts';
+import type { Ceph, CephCheck, CephStorage } from '../../contract/model/ceph.ts';
+import type { StateView } from '../../contract/stateView.ts';
+import { cephIoOf } from '../../ha/ceph/cephIo.ts';
+import { cephMessages } from '../../ha/ceph/cephMessages.ts';
+import { explainMissingStatus } from '../../ha/ceph/ioVerdict.ts';
+import { countPgs } from '../../ha/ceph/pgStates.ts';
+import { formatNames, sanitizeName } from '../../ha/checks/formatNames.ts';
+import { categoryOf } from './cephChecks.ts';
+import { cephStateMessages as messages } from './cephStateMessages.ts';
+import { stateView, worstState } from './states.ts';
+
+/** The states of a Ceph cluster. Each function returns `null` if its condition does not hold. */
+
+/** Stands for the storages that the credential cannot see. */
+const hiddenStorage: CephStorage = {
+  name: '',
+  type: 'rbd',
+  isExternal: false,
+  holdsDisks: true,
+  pools: null,
+};
+
+/** Returns the storages of the cluster's own Ceph. */
+export function ownStorages({ storages }: Ceph): CephStorage[] {
+  return storages.filter(({ isExternal }) => isExternal !== true);
+}
+
+/** Returns the state of a Ceph cluster whose I/O hangs, and the storages that are affected. */
+export function blockedState(
+  ceph: Ceph,
+  offline: readonly string[],
+  storages: readonly CephStorage[] = ceph.storages.length === 0 ? [hiddenStorage] : ceph.storages,
+): { readonly state: StateView; readonly storages: readonly CephStorage[] } | null {
+  const blocked = storages
+    .map((storage) => ({ storage, ...cephIoOf(ceph).now(storage, new Set(offline)) }))
+    .filter(({ io }) => io === 'blocks');
+  if (blocked.length === 0) return null;
+  const names = blocked.flatMap(({ storage }) => (storage === hiddenStorage ? [] : storage.name));
+  const explanation = joinSentences(
+    ...[...new Set(blocked.map(({ why }) => why))].slice(0, 3),
+    names.length === 0
+      ? null
+      : messages.blockedStorages({ count: names.length, storages: formatNames(names) }),
+  );
+  return {
+    state: stateView(messages.blocked, 'fail', 'database', explanation, messages.blockedNextStep()),
+    storages: blocked.map(({ storage }) => storage),
+  };
+}
+
+/**
+ * Returns the state of a Ceph cluster with missing daemons or copies, and the hosts of those daemons. A host is
+ * `null` if it is unknown.
+ */
+export function degradedState({
+  status,
+  monitors,
+  osds,
+}: Ceph): { readonly state: StateView; readonly hosts: readonly (string | null)[] } | null {
+  if (status === null) return null;
+  const downMonitors = monitors?.filter(({ isInQuorum }) => isInQuorum === false) ?? [];
+  const downGroups = osds?.filter(({ down }) => down > 0) ?? [];
+  const downCount =
+    osds === null
+      ? Math.max(0, (status.osdsIn ?? 0) - (status.osdsUp ?? Number.POSITIVE_INFINITY))
+      : downGroups.reduce((sum, { down }) => sum + down, 0);
+  const pgs = countPgs(status);
+  const nodes = [...new Set(downGroups.flatMap(({ node }) => node ?? []))];
+  const facts = [
+    downCount === 0
+      ? null
+      : nodes.length === 0
+        ? messages.osdsDownSomewhere({ count: downCount })
+        : messages.osdsDown({ count: downCount, nodes: formatNames(nodes) }),
+    downMonitors.length === 0
+      ? null
+      : messages.monitorsDown({
+          count: downMonitors.length,
+          total: monitors?.length ?? 0,
+          monitors: formatNames(downMonitors.map(({ name }) => name)),
+        }),
+    pgs === null || pgs.degraded === 0
+      ? null
+      : messages.pgsDegraded({ count: pgs.degraded, total: pgs.total }),
+  ].filter((fact) => fact !== null);
+  const checks = status.checks.filter((check) => categoryOf(check) === 'redundancy');
+  if (facts.length === 0 && checks.length === 0) return null;
+  const isUnlocated = facts.length === 0 || (downCount > 0 && osds === null);
+  const hosts = [...[...downMonitors, ...downGroups].map(({ node }) => node), ...(isUnlocated ? [null] : [])];
+  const isRecovering = hosts.length === 0 && (pgs?.recovering ?? 0) > 0;
+  return {
+    state: stateView(
+      isRecovering ? messages.recovering : messages.degraded,
+      'warn',
+      'database',
+      joinSentences(...(facts.length > 0 ? facts : checks.map((check) => messages.checkExplanation(check)))),
+      isRecovering ? messages.recoveringNextStep() : messages.degradedNextStep(),
+    ),
+    hosts,
+  };
+}
+
+/** Returns the state for one health check. A harmless or muted one is calm. */
+export function checkState(check: CephCheck): StateView {
+  const category = categoryOf(check);
+  const isCalm = check.isMuted || category === 'harmless';
+  const note = check.isMuted
+    ? messages.mutedExplanation()
+    : category === 'harmless'
+      ? messages.harmlessExplanation()
+      : category === 'unknown'
+        ? messages.unknownCheckExplanation()
+        : null;
+  const tone = check.severity === 'error' ? 'fail' : category === 'unknown' ? 'unknown' : 'warn';
+  const params = { code: check.code, message: check.message };
+  return stateView(
+    messages.check.message(params),
+    isCalm ? 'calm' : tone,
+    isCalm ? 'info' : 'database',
+    joinSentences(messages.checkExplanation(params), note),
+    messages.checkNextStep(),
+  );
+}
+
+/** Returns the state of a Ceph cluster whose health is not known, although it could be. */
+export function unknownState(ceph: Ceph): StateView | null {
+  const { status } = ceph;
+  const reason =
+    explainMissingStatus(ceph) ??
+    (status?.pgs === null
+      ? cephMessages.noManager()
+      : status?.health !== 'ok' && status?.checks.length === 0
+        ? messages.unhealthyExplanation()
+        : null);
+  if (reason === null) return null;
+  const nextStep = ceph.state === 'forbidden' ? messages.grantPrivilege() : messages.unknownNextStep();
+  return stateView(messages.unknown, 'unknown', 'question', reason, nextStep);
+}
+
+/** Returns the state of a storage on an external Ceph cluster. */
+export function externalState({ name }: CephStorage): StateView {
+  const explanation = cephMessages.external({ storage: sanitizeName(name) });
+  return stateView(messages.notAvailable, 'off', 'question', explanation);
+}
+
+/**
+ * Returns the most severe state of a Ceph cluster.
+ *
+ * @param storage limits blocked I/O to this storage.
+ */
+export function cephState(ceph: Ceph, offline: readonly string[], storage?: CephStorage): StateView {
+  const [first] = ceph.storages;
+  const external = storage ?? (ceph.status === null && ownStorages(ceph).length === 0 ? first : undefined);
+  if (external?.isExternal === true) return externalState(external);
+  const blocked = blockedState(ceph, offline, storage === undefined ? undefined : [storage]);
+  const [worst, ...others] = [
+    unknownState(ceph),
+    degradedState(ceph)?.state ?? null,
+    ...(ceph.status?.checks.map(checkState).filter(({ tone }) => tone !== 'calm') ?? []),
+  ].filter((state) => state !== null);
+  if (blocked !== null) return blocked.state;
+  return worst === undefined
+    ? stateView(messages.healthy, 'ok', 'pass', messages.healthyExplanation())
+    : others.reduce((a, b) => worstState(a, b), worst);
+}

@@ -1,0 +1,186 @@
+import type { Ceph, CephPool, CephStorage } from '../../contract/model/ceph.ts';
+import { sanitizeName } from '../checks/formatNames.ts';
+import { cephMessages } from './cephMessages.ts';
+import {
+  blocks,
+  continues,
+  explainMissingStatus,
+  type IoVerdict,
+  missing,
+  unknown,
+  worstVerdict,
+} from './ioVerdict.ts';
+import { countPgs } from './pgStates.ts';
+import { type IsLost, namesPool, PoolIo } from './poolIo.ts';
+
+/** The checks that Ceph raises while a CephFS has a rank without a metadata server. */
+const filesystemDownChecks: ReadonlySet<string> = new Set(['MDS_ALL_DOWN', 'FS_WITH_FAILED_MDS']);
+
+/** Stands for the pools of a storage while the list of pools is missing. */
+const anyPool: CephPool = {
+  name: '?',
+  type: 'unknown',
+  size: null,
+  minSize: null,
+  pgCount: null,
+  applications: [],
+  ruleName: null,
+  rule: null,
+};
+
+const models = new WeakMap<Ceph, CephIo>();
+
+/** Returns the I/O model of a Ceph record. It is built once per record. */
+export function cephIoOf(ceph: Ceph): CephIo {
+  const model = models.get(ceph) ?? new CephIo(ceph);
+  models.set(ceph, model);
+  return model;
+}
+
+/** Judges whether the storages of a Ceph cluster serve I/O, now and without a set of nodes. */
+export class CephIo {
+  readonly #ceph: Ceph;
+  readonly #pools: PoolIo | null;
+  readonly #indispensable = new Map<string, boolean>();
+
+  constructor(ceph: Ceph) {
+    this.#ceph = ceph;
+    this.#pools = ceph.status === null ? null : new PoolIo(ceph, ceph.status);
+  }
+
+  /**
+   * Returns whether a storage serves I/O now. While Ceph does not respond, a storage that blocked is assumed to still
+   * block.
+   */
+  now(storage: CephStorage, offline: ReadonlySet<string>): IoVerdict {
+    if (storage.isExternal === true) return unknown(externalCaveat(storage));
+    const gap = explainMissingStatus(this.#ceph);
+    const reported = this.#ofStorage(storage, (pools, pool) => pools.now(pool));
+    if (gap === null) return reported;
+    const { total, left, needed } = this.#countMonitors((node) => offline.has(node ?? ''));
+    if (this.#ceph.state === 'failed' && total > 0 && left < needed)
+      return blocks(cephMessages.monitorsHaveNoQuorum({ left, total, needed }));
+    return worstVerdict([unknown(gap), reported]);
+  }
+
+  /** Returns whether a storage serves I/O without these nodes. Pass the nodes that are already offline too. */
+  without(storage: CephStorage, lost: ReadonlySet<string>): IoVerdict {
+    if (storage.isExternal === true) return { io: 'continues', why: externalCaveat(storage) };
+    const best = this.#without(storage, (node) => node !== null && lost.has(node));
+    const { monitors, osds, metadataServers } = this.#ceph;
+    const hasUnknownHost = [monitors, osds, metadataServers].some((daemons) =>
+      daemons?.some(({ node }) => node === null),
+    );
+    if (best.io !== 'continues' || !hasUnknownHost) return best;
+    const worst = this.#without(storage, (node) => node === null || lost.has(node));
+    return worst.io === 'continues' ? best : unknown(cephMessages.hostsUnknown());
+  }
+
+  /** Returns whether guest disks would block or be unsafe without these nodes. */
+  isIndispensable(nodes: readonly string[]): boolean {
+    const key = JSON.stringify(nodes);
+    const lost = new Set(nodes);
+    const result =
+      this.#indispensable.get(key) ??
+      this.#ceph.storages.some(
+        (storage) => storage.holdsDisks && ['blocks', 'unsafe'].includes(this.without(storage, lost).io),
+      );
+    this.#indispensable.set(key, result);
+    return result;
+  }
+
+  /** Returns whether Ceph has a problem now, or cannot spare one of these nodes. */
+  putsGuestsAtRisk(nodes: Iterable<string>): boolean {
+    const { status, storages } = this.#ceph;
+    if (status === null || !storages.some(({ holdsDisks, isExternal }) => holdsDisks && isExternal !== true))
+      return false;
+    const isUnclean = status.pgs?.some(({ state }) => !state.startsWith('active+clean')) ?? true;
+    return status.health !== 'ok' || isUnclean || [...nodes].some((node) => this.isIndispensable([node]));
+  }
+
+  #without(storage: CephStorage, isLost: IsLost): IoVerdict {
+    const gap = explainMissingStatus(this.#ceph);
+    return worstVerdict([
+      ...(gap === null ? [] : [unknown(gap)]),
+      this.#monitorsWithout(isLost),
+      this.#ofStorage(storage, (pools, pool) => pools.without(pool, isLost)),
+      storage.type === 'cephfs' ? this.#metadataServersWithout(isLost) : continues,
+    ]);
+  }
+
+  /** Combines the verdicts of the pools that a storage needs. */
+  #ofStorage(storage: CephStorage, judge: (pools: PoolIo, pool: CephPool) => IoVerdict): IoVerdict {
+    const [ceph, pools] = [this.#ceph, this.#pools];
+    if (pools === null) return unknown(cephMessages.notLoaded());
+    if (storage.type === 'cephfs' && this.#isFilesystemDown(storage))
+      return blocks(cephMessages.filesystemDown());
+    if (ceph.pools === null) return this.#withoutPoolList(storage, pools);
+    if (storage.pools !== null)
+      return worstVerdict(
+        storage.pools.map((name) => {
+          const pool = ceph.pools?.find((candidate) => candidate.name === name);
+          return pool === undefined
+            ? unknown(cephMessages.poolMissing({ pool: sanitizeName(name) }))
+            : judge(pools, pool);
+        }),
+      );
+    // The storage uses some of these pools, so a verdict that all of them share is still certain.
+    const verdicts = ceph.pools
+      .filter(({ applications }) => applications.length === 0 || applications.includes(storage.type))
+      .map((pool) => judge(pools, pool));
+    const worst = worstVerdict(verdicts);
+    if (verdicts.length > 0 && verdicts.every(({ io }) => io === worst.io)) return worst;
+    const part = storage.isExternal === null ? 'storages' : 'filesystems';
+    return missing(ceph, part, cephMessages.storagesMissing({ storage: sanitizeName(storage.name) }));
+  }
+
+  /** The status alone can show that a storage blocks, but not that it is safe. */
+  #withoutPoolList(storage: CephStorage, pools: PoolIo): IoVerdict {
+    const { status } = this.#ceph;
+    const hasStates = status !== null && countPgs(status) !== null;
+    return worstVerdict([
+      missing(this.#ceph, 'pools', hasStates ? cephMessages.poolsMissing() : cephMessages.noManager()),
+      ...(storage.pools ?? [storage.name]).map((name) => pools.now({ ...anyPool, name })),
+    ]);
+  }
+
+  #isFilesystemDown({ pools }: CephStorage): boolean {
+    return (this.#ceph.status?.checks ?? []).some(
+      (check) =>
+        filesystemDownChecks.has(check.code) && (pools?.some((name) => namesPool(check, { name })) ?? true),
+    );
+  }
+
+  /** The monitors need a majority of their own. Corosync's votes and its quorum device do not count. */
+  #countMonitors(isLost: IsLost): { readonly total: number; readonly left: number; readonly needed: number } {
+    const monitors = this.#ceph.monitors ?? [];
+    return {
+      total: monitors.length,
+      left: monitors.filter(({ node, isInQuorum }) => isInQuorum !== false && !isLost(node)).length,
+      needed: Math.floor(monitors.length / 2) + 1,
+    };
+  }
+
+  #monitorsWithout(isLost: IsLost): IoVerdict {
+    const counts = this.#countMonitors(isLost);
+    if (counts.total > 0 && counts.left < counts.needed)
+      return blocks(cephMessages.monitorsLoseQuorum(counts));
+    return counts.total === 0 || this.#ceph.monitors?.some(({ isInQuorum }) => isInQuorum === null)
+      ? missing(this.#ceph, 'monitors', cephMessages.monitorsMissing())
+      : continues;
+  }
+
+  #metadataServersWithout(isLost: IsLost): IoVerdict {
+    const servers = this.#ceph.metadataServers;
+    if (servers === null)
+      return missing(this.#ceph, 'metadataServers', cephMessages.metadataServersMissing());
+    const ranks = servers.filter(({ isStandby }) => !isStandby).length;
+    return servers.filter(({ node }) => !isLost(node)).length < ranks
+      ? blocks(cephMessages.noStandbyMetadataServer())
+      : continues;
+  }
+}
+
+function externalCaveat({ name }: CephStorage): string {
+  return cephMessages.external({ storage: sanitizeName(name) });
+}

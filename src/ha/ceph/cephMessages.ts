@@ -1,0 +1,54 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Reasons why I/O on a Ceph storage blocks or cannot be predicted, and the effects on guests. */
+export const cephMessages = defineMessages('haCeph', {
+  monitorsLoseQuorum:
+    'The Ceph monitors will lose quorum ({left} of {total} left, {needed} needed), so all Ceph I/O will block.',
+  monitorsHaveNoQuorum:
+    'Ceph is not responding, and only {left} of its {total} monitors {left:is on a node that is|are on nodes that are} online ({needed} needed).',
+  tooFewCopies:
+    'Ceph pool {pool} will have {left} of {size} copies of some data and needs {needed}, so its I/O will block.',
+  tooFewShards:
+    'Ceph pool {pool} will have {left} of {size} shards of some data and needs {needed}, so its I/O will block.',
+  tooFewCopiesNow: 'Ceph pool {pool} has too few running OSDs for its min_size of {needed}.',
+  backfillUnfinished:
+    'Ceph has not yet replaced the missing copies of pool {pool}, so its I/O will block for some data.',
+  recoveryUnfinished:
+    'Ceph is still recovering pool {pool}. Stopping more OSDs is not safe until recovery has finished.',
+  inactivePgs:
+    '{count} Ceph placement {count:group is|groups are} inactive, which blocks I/O on pool {pool}.',
+  poolFull: 'Ceph pool {pool} is full, which blocks all writes.',
+  paused: 'The Ceph flag "pause" is set, which blocks all I/O.',
+  noDownFlag: 'The Ceph flag "nodown" is set, so I/O on pool {pool} will wait for the stopped OSDs.',
+  filesystemDown: 'CephFS has no active metadata server.',
+  noStandbyMetadataServer: 'CephFS will have no standby metadata server to take over.',
+
+  external: 'Storage {storage} is on an external Ceph cluster, whose health is not available.',
+  notLoaded: 'The Ceph status has not been loaded yet.',
+  absent: 'Ceph is not set up on any online node, so its health is unknown. Proxmox reported: {error}',
+  forbidden: 'The Ceph status is not visible, because the credential lacks Sys.Audit on /.',
+  failed: 'The Ceph status could not be loaded: {error}',
+  noManager: 'Ceph reports no current placement group states, which requires an active manager.',
+  pgsInTransition: 'Some Ceph placement groups are peering or have not reported their state.',
+  storagesMissing: 'The pools of storage {storage} are unknown.',
+  poolsMissing: 'The Ceph pools have not been loaded.',
+  poolMissing: 'Ceph does not list pool {pool}.',
+  sizeMissing: 'The size or min_size of Ceph pool {pool} was not reported.',
+  osdsMissing: 'The Ceph OSDs have not been loaded.',
+  monitorsMissing: 'The Ceph monitors have not been loaded.',
+  metadataServersMissing: 'The CephFS metadata servers have not been loaded.',
+  crushMissing: 'The CRUSH map has not been loaded.',
+  ruleNotUnderstood: 'The CRUSH rule "{rule}" of Ceph pool {pool} could not be interpreted.',
+  hostsUnknown: 'It is unknown on which nodes some Ceph daemons run.',
+  stretched: 'Ceph runs in stretch mode, in which it may lower the min_size of pool {pool} by itself.',
+  requestFailed: 'The request failed: {error}',
+
+  storageBlocks: 'It cannot start, because I/O on storage {storage} will block. {reason}',
+  storageUncertain: 'It is unknown whether storage {storage} will accept I/O. {reason}',
+  guestsFreeze: '{count} running {count:guest|guests} on other nodes will freeze: {guests}.',
+  guestsMayFreeze:
+    'The disks of {count} running {count:guest|guests} have not been loaded, so {count:it|they} may freeze too.',
+  waitForCeph: 'Ceph cannot spare {node}. {reason}',
+  effectUnknown: 'It is unknown whether Ceph can spare {node}. {reason}',
+  hasErrors: 'Ceph reports errors, which should be fixed before its daemons on {node} are stopped.',
+});

@@ -1,0 +1,77 @@
+import type { CephOsdGroup, CrushSelection } from '../../contract/model/ceph.ts';
+
+/**
+ * Counts the copies that the unluckiest placement group of a pool keeps. Proxmox does not report where each group is
+ * stored, so every placement that the CRUSH rule allows is assumed to occur. A guest's disk is spread over all groups.
+ */
+
+/** The OSDs of one group that hold data, split into those that serve I/O and those that do not. */
+export interface OsdTally {
+  readonly group: Pick<CephOsdGroup, 'buckets' | 'deviceClass'>;
+  readonly alive: number;
+  readonly dead: number;
+}
+
+/** Returns whether a rule can place data on a group of OSDs. */
+export function isUsedByRule(rule: readonly CrushSelection[], group: OsdTally['group']): boolean {
+  return rule.some((selection) => isSelected(selection, group));
+}
+
+function isSelected({ root, deviceClass }: CrushSelection, group: OsdTally['group']): boolean {
+  return (
+    group.buckets.some(({ name }) => name === root) &&
+    (deviceClass === null || deviceClass === group.deviceClass)
+  );
+}
+
+/** Returns the fewest copies that a placement group keeps, or `null` if the rule does not fit the OSD tree. */
+export function survivingCopies(
+  rule: readonly CrushSelection[],
+  size: number,
+  osds: readonly OsdTally[],
+): number | null {
+  let [placed, surviving] = [0, 0];
+  for (const selection of rule) {
+    const selected = osds.filter(({ group }) => isSelected(selection, group));
+    const fits = selection.steps.every(
+      ({ type }) => type === 'osd' || selected.some(({ group }) => bucketOf(group, type) !== undefined),
+    );
+    if (selected.length === 0 || !fits) return null;
+    const usable = selected.filter(({ alive, dead }) => alive + dead > 0);
+    // CRUSH drops the results that exceed the pool's size.
+    const copies = worstPlacement(selection.steps, size, usable).slice(0, size - placed);
+    placed += copies.length;
+    surviving += copies.filter((isAlive) => isAlive).length;
+  }
+  return surviving;
+}
+
+/** Returns for each copy whether it is alive, in the order that is worst if the list is cut short. */
+function worstPlacement(
+  [step, ...deeper]: CrushSelection['steps'],
+  size: number,
+  osds: readonly OsdTally[],
+): boolean[] {
+  if (step === undefined) return [osds.every(({ dead }) => dead === 0)];
+  const count = Math.max(0, step.count > 0 ? step.count : size + step.count);
+  if (step.type === 'osd') {
+    const dead = osds.reduce((sum, tally) => sum + tally.dead, 0);
+    const total = osds.reduce((sum, tally) => sum + tally.alive, dead);
+    return Array.from({ length: Math.min(count, total, size) }, (_, index) => index >= dead);
+  }
+  const byBucket = new Map<string, OsdTally[]>();
+  for (const tally of osds) {
+    const name = bucketOf(tally.group, step.type);
+    if (name !== undefined) byBucket.set(name, [...(byBucket.get(name) ?? []), tally]);
+  }
+  const aliveCount = (copies: readonly boolean[]): number => copies.filter((isAlive) => isAlive).length;
+  return [...byBucket.values()]
+    .map((members) => worstPlacement(deeper, size, members))
+    .sort((a, b) => aliveCount(a) - aliveCount(b) || b.length - a.length)
+    .slice(0, count)
+    .flat();
+}
+
+function bucketOf({ buckets }: OsdTally['group'], type: string): string | undefined {
+  return buckets.find((bucket) => bucket.type === type)?.name;
+}

@@ -1,0 +1,148 @@
+import type { CephPrediction, CephStorage, FrozenGuest } from '../../contract/model/ceph.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
+import { cephIoOf } from '../ceph/cephIo.ts';
+import { cephMessages } from '../ceph/cephMessages.ts';
+import { type IoVerdict, worstVerdict } from '../ceph/ioVerdict.ts';
+import { formatNames, sanitizeName } from '../checks/formatNames.ts';
+import type { ClusterSnapshot } from './clusterSnapshot.ts';
+import { sidOf } from './guestIds.ts';
+
+/** Predicts what stopping nodes does to Ceph, and through it to guests. HA itself does not look at storage. */
+
+/** The effect of stopping a set of nodes on Ceph storages. */
+export interface StorageOutage {
+  /** `null` if no running guest uses Ceph. */
+  readonly ceph: CephPrediction | null;
+  readonly frozen: FrozenGuest[];
+  /** One sentence for each missing input. */
+  readonly unknowns: readonly string[];
+}
+
+const noOutage: StorageOutage = { ceph: null, frozen: [], unknowns: [] };
+
+type Snapshot = Pick<ClusterSnapshot, 'cluster' | 'nodes' | 'guests'>;
+
+/**
+ * Prepares a snapshot once, and returns a function that predicts the outage for any set of nodes. Nodes that are
+ * offline count as stopped, because Ceph takes about 20 seconds to notice them.
+ */
+export function createOutagePredictor({
+  cluster: { ceph },
+  nodes,
+  guests,
+}: Snapshot): (stopped: Iterable<string>) => StorageOutage {
+  if (ceph === null) return () => noOutage;
+  const offline = nodes.filter(({ online }) => online === false).map(({ name }) => name);
+  // An HA guest counts even while it is down, because HA may be about to start it.
+  const relevant = guests.filter((guest) => isRunning(guest) || guest.haManaged === 'managed');
+  const usedNames = new Set(relevant.flatMap(({ ties }) => ties?.storages.map(({ name }) => name) ?? []));
+  const unloaded = relevant.filter(({ ties }) => ties === null);
+  const used = ceph.storages.filter(
+    ({ name, holdsDisks }) => usedNames.has(name) || (holdsDisks && unloaded.length > 0),
+  );
+  if (used.length === 0) return () => noOutage;
+  return (stopped) => {
+    const lost = new Set([...offline, ...stopped]);
+    const verdicts = used.map((storage) => ({ storage, ...cephIoOf(ceph).without(storage, lost) }));
+    const blocked = verdicts.filter(({ io }) => io === 'blocks').map(({ storage }) => storage);
+    const remains = (guest: Guest): boolean => isRunning(guest) && !lost.has(guest.node ?? '');
+    const uncertain = blocked.some(({ holdsDisks }) => holdsDisks) ? unloaded.filter(remains).length : 0;
+    return {
+      ceph: {
+        io: worstVerdict(verdicts).io,
+        storages: verdicts.map(({ storage, io, why }) => ({ name: storage.name, io, why })),
+      },
+      frozen: blocked.length === 0 ? [] : frozenGuests(relevant.filter(remains), blocked),
+      unknowns: [
+        ...new Set(verdicts.flatMap(({ io, why }) => (io === 'blocks' ? [] : (why ?? [])))),
+        ...(uncertain === 0 ? [] : [cephMessages.guestsMayFreeze({ count: uncertain })]),
+      ],
+    };
+  };
+}
+
+function isRunning({ status, template }: Guest): boolean {
+  return !template && status !== 'stopped';
+}
+
+function frozenGuests(guests: readonly Guest[], blocked: readonly CephStorage[]): FrozenGuest[] {
+  const names = new Set(blocked.map(({ name }) => name));
+  return [...guests]
+    .sort((a, b) => a.vmid - b.vmid)
+    .flatMap((guest) => {
+      // ISO images and cloud-init drives are needed to start a guest, but not to keep it running.
+      const disk = guest.ties?.storages.find(
+        ({ name, use }) => names.has(name) && use !== 'file' && use !== 'cloudInit',
+      );
+      return disk === undefined
+        ? []
+        : { sid: sidOf(guest), name: guest.name, node: guest.node, storage: disk.name };
+    });
+}
+
+/** Corrects the outcome of a resource that HA would start on a storage that blocks or may block. */
+export function applyOutage(
+  outcome: ResourceOutcome,
+  guest: Guest | undefined,
+  { ceph }: StorageOutage,
+): ResourceOutcome {
+  const isStarted = outcome.fate === 'recovers' || (outcome.fate === 'unknown' && outcome.to !== null);
+  if (ceph === null || ceph.io === 'continues' || !isStarted) return outcome;
+  const own = ceph.storages.filter(({ name }) => guest?.ties?.storages.some((used) => used.name === name));
+  const { io } = worstVerdict(own);
+  const cause = own.find((storage) => storage.io === io);
+  if (cause === undefined || io === 'continues') return outcome;
+  const params = { storage: sanitizeName(cause.name), reason: cause.why ?? '' };
+  if (io === 'blocks') return { ...outcome, fate: 'fails', why: cephMessages.storageBlocks(params) };
+  return outcome.fate === 'unknown'
+    ? outcome
+    : { ...outcome, fate: 'unknown', why: cephMessages.storageUncertain(params) };
+}
+
+/** Returns the distinct reasons of the storages with one of these results. */
+export function reasonsFor(ceph: CephPrediction | null, ...results: IoVerdict['io'][]): string[] {
+  return [...new Set(ceph?.storages.flatMap(({ io, why }) => (results.includes(io) ? (why ?? []) : [])))];
+}
+
+/** Names the guests that will freeze. Returns no sentence if there are none. */
+export function describeFrozen(frozen: readonly FrozenGuest[]): string[] {
+  if (frozen.length === 0) return [];
+  const guests = formatNames(frozen.map(({ sid, name }) => (name === null ? sid : `${sid} (${name})`)));
+  return [cephMessages.guestsFreeze({ count: frozen.length, guests })];
+}
+
+/** What speaks against powering off a node, as sentences. */
+export interface PowerOffConcerns {
+  readonly blockers: readonly string[];
+  readonly uncertainties: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+/** Explains what powering off a node does to Ceph. Readiness, the drain plan and the reboot prompt all use it. */
+export function powerOffConcerns(
+  { cluster }: Pick<Snapshot, 'cluster'>,
+  name: string,
+  { ceph, frozen }: Pick<StorageOutage, 'ceph' | 'frozen'>,
+): PowerOffConcerns {
+  const node = sanitizeName(name);
+  const hasDaemons = [cluster.ceph?.monitors, cluster.ceph?.osds].some((daemons) =>
+    daemons?.some((daemon) => daemon.node === name),
+  );
+  return {
+    blockers: [
+      ...reasonsFor(ceph, 'blocks', 'unsafe').map((reason) => cephMessages.waitForCeph({ node, reason })),
+      ...describeFrozen(frozen),
+    ],
+    uncertainties: reasonsFor(ceph, 'unknown').map((reason) => cephMessages.effectUnknown({ node, reason })),
+    warnings:
+      hasDaemons && cluster.ceph?.status?.health === 'error' ? [cephMessages.hasErrors({ node })] : [],
+  };
+}
+
+/** Returns every concern and caveat about Ceph for powering off a node, most severe first. */
+export function powerOffWarnings(snapshot: Snapshot, node: string): string[] {
+  const outage = createOutagePredictor(snapshot)([node]);
+  const { blockers, uncertainties, warnings } = powerOffConcerns(snapshot, node, outage);
+  return [...blockers, ...uncertainties, ...warnings, ...reasonsFor(outage.ceph, 'continues')];
+}

@@ -1,0 +1,157 @@
+import type { SimCluster, SimNode } from './model.ts';
+import { createRandom, hashText } from './random.ts';
+import type { SimStorage } from './storage.ts';
+
+/**
+ * A hyper-converged Ceph cluster with one copy per host. It places every placement group on real OSDs and derives its
+ * state from them, so it shares no logic with the product's predictions.
+ */
+
+export interface SimOsd {
+  readonly id: number;
+  readonly node: string;
+  /** Whether its service has been stopped, regardless of its node. */
+  isStopped: boolean;
+  /** Whether its copies are outdated and being recovered. */
+  isRecovering: boolean;
+}
+
+export interface SimPool {
+  readonly id: number;
+  readonly name: string;
+  readonly application: string;
+  readonly pgCount: number;
+  size: number;
+  minSize: number;
+}
+
+/** A health check that is raised in addition to those that follow from the daemons. */
+export interface SimCephCheck {
+  readonly code: string;
+  readonly severity: 'HEALTH_WARN' | 'HEALTH_ERR';
+  readonly message: string;
+}
+
+export interface SimCeph {
+  /** The nodes that have Ceph installed. Each has OSDs. */
+  readonly nodes: readonly string[];
+  /** The nodes that run a monitor and a manager. */
+  readonly monitors: readonly string[];
+  readonly osds: readonly SimOsd[];
+  readonly pools: readonly SimPool[];
+  /** The nodes whose monitor has been stopped. */
+  stoppedMonitors: readonly string[];
+  areManagersStopped: boolean;
+  flags: readonly string[];
+  checks: readonly SimCephCheck[];
+}
+
+/** The layout of a cluster's Ceph. By default, it tolerates as many node failures as Corosync, up to two. */
+export interface CephSpec {
+  readonly nodes?: readonly string[];
+  readonly monitors?: readonly string[];
+  readonly size?: number;
+  readonly minSize?: number;
+}
+
+const osdsPerNode = 2;
+
+/** Builds the Ceph cluster behind the RBD storages that name no monitors. Returns `null` if there are none. */
+export function buildCeph(
+  spec: CephSpec,
+  storages: readonly SimStorage[],
+  clusterNodes: readonly string[],
+): SimCeph | null {
+  const poolNames = new Set(
+    storages
+      .filter(({ type, configuration }) => type === 'rbd' && configuration.monhost === undefined)
+      .map(({ configuration }) => String(configuration.pool ?? 'rbd')),
+  );
+  if (poolNames.size === 0) return null;
+  const nodes = spec.nodes ?? clusterNodes;
+  const size = spec.size ?? Math.min(nodes.length, nodes.length < 5 ? 3 : 4);
+  const minSize = spec.minSize ?? (size > 2 ? 2 : 1);
+  return {
+    nodes,
+    monitors: spec.monitors ?? nodes.slice(0, nodes.length < 5 ? 3 : 5),
+    osds: nodes.flatMap((node, index) =>
+      Array.from({ length: osdsPerNode }, (_, offset) => ({
+        id: index * osdsPerNode + offset,
+        node,
+        isStopped: false,
+        isRecovering: false,
+      })),
+    ),
+    pools: ['.mgr', ...poolNames].map((name, index) => ({
+      ...(index === 0 ? { application: 'mgr', pgCount: 1 } : { application: 'rbd', pgCount: 128 }),
+      id: index + 1,
+      name,
+      size,
+      minSize,
+    })),
+    stoppedMonitors: [],
+    areManagersStopped: false,
+    flags: [],
+    checks: [],
+  };
+}
+
+function isRunning(node: SimNode | undefined): boolean {
+  return node?.power === 'on' && !node.isolated;
+}
+
+export function isOsdUp({ nodes }: SimCluster, { node, isStopped }: SimOsd): boolean {
+  return !isStopped && isRunning(nodes.get(node));
+}
+
+/** Returns the monitors that form a quorum, or none if they have no majority. */
+export function monitorQuorum({ nodes }: SimCluster, { monitors, stoppedMonitors }: SimCeph): string[] {
+  const running = monitors.filter((name) => !stoppedMonitors.includes(name) && isRunning(nodes.get(name)));
+  return running.length > monitors.length / 2 ? running : [];
+}
+
+export interface SimPlacementGroup {
+  /** Such as `2.1f`. */
+  readonly id: string;
+  readonly state: string;
+  /** The OSDs that serve it. */
+  readonly acting: readonly number[];
+}
+
+const placements = new WeakMap<SimCeph, Map<string, readonly SimOsd[]>>();
+
+/** Returns one OSD for each host, in an order that is pseudo-random and stable, as in CRUSH. */
+function placementOf(ceph: SimCeph, pgId: string): readonly SimOsd[] {
+  const known = placements.get(ceph) ?? new Map<string, readonly SimOsd[]>();
+  placements.set(ceph, known);
+  const cached = known.get(pgId);
+  if (cached !== undefined) return cached;
+  const random = createRandom(hashText(pgId));
+  const drawn = ceph.osds.map((osd) => ({ osd, draw: random.next() })).sort((a, b) => a.draw - b.draw);
+  const placement = drawn
+    .map(({ osd }) => osd)
+    .filter((osd, index, all) => all.findIndex(({ node }) => node === osd.node) === index);
+  known.set(pgId, placement);
+  return placement;
+}
+
+/** Returns all placement groups. OSDs are never marked out, so lost copies are not replaced. */
+export function placementGroups(cluster: SimCluster, ceph: SimCeph): SimPlacementGroup[] {
+  return ceph.pools.flatMap(({ id: poolId, pgCount, size, minSize }) =>
+    Array.from({ length: pgCount }, (_, index) => {
+      const id = `${poolId}.${index.toString(16)}`;
+      const acting = placementOf(ceph, id)
+        .slice(0, size)
+        .filter((osd) => isOsdUp(cluster, osd));
+      return { id, state: pgState(acting, size, minSize), acting: acting.map((osd) => osd.id) };
+    }),
+  );
+}
+
+function pgState(acting: readonly SimOsd[], size: number, minSize: number): string {
+  if (acting.length === 0) return 'stale+undersized+degraded+peered';
+  if (acting.length < minSize) return 'undersized+degraded+peered';
+  const recovery = acting.some(({ isRecovering }) => isRecovering) ? '+recovery_wait' : '';
+  if (acting.length < size) return `active${recovery}+undersized+degraded`;
+  return recovery === '' ? 'active+clean' : `active${recovery}+degraded`;
+}

@@ -1,0 +1,17 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Labels and values of the facts about Ceph. */
+export const cephCardMessages = defineMessages('cephCard', {
+  ceph: 'Ceph',
+  monitors: 'Monitors',
+  monitorCounts: '{count} of {total} in quorum',
+  osds: 'OSDs',
+  osdCounts: '{up} of {total} up, {in} in',
+  pgs: 'Placement groups',
+  pgCounts: '{active} of {total} active, {degraded} degraded',
+  flags: 'Flags',
+  pool: 'Pool {name}',
+  replicatedPool: '{size} {size:copy|copies}, {minSize} needed (failure domain: {domain})',
+  erasurePool: '{size} erasure-coded shards, {minSize} needed (failure domain: {domain})',
+  unknownDomain: 'unknown',
+});
