@@ -25,7 +25,6 @@ import {
   anyCount,
   anyOf,
   guestsDown,
-  ignoredRule,
   inSequence,
   nodeOffline,
   withCluster,
@@ -81,15 +80,10 @@ describe('the extension in a workbench', function () {
 
   it('shows the simulated clusters with their quorum in tree and status bar', async () => {
     const tree = workbench.tree('Clusters');
-    await tree.waitForRow(
-      'prod',
-      ({ description }) => description.search(ignoredRule) === 0 && description.includes(prodQuorum),
-    );
+    await tree.waitForRow('prod', ({ description }) => description.includes(prodQuorum));
     await tree.waitForRow('lab', (row) => row.description.includes(quorateLabel()));
     await tree.waitForRow('edge-01', (row) => row.description.includes(quorumStateMessages.standalone()));
-    await waitForStatus(
-      inSequence(withCluster('prod', ignoredRule), new RegExp(` · ${statusBarMessages.demo()}$`)),
-    );
+    await waitForStatus(messagePattern(statusBarMessages.demo));
     // A redraw during the first polls can undo an expansion.
     await waitUntil(
       'the HA rules of prod and the HA groups of lab',

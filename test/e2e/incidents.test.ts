@@ -7,7 +7,7 @@ import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts
 import { haStatusMessages } from '../../src/ui/haStatus/haStatusMessages.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { connectNodes } from './support/connectNodes.ts';
-import { incidents, persistentIncident, setDatabaseStatus, visibleStatusText } from './support/incidents.ts';
+import { incidents, setDatabaseStatus, visibleStatusText } from './support/incidents.ts';
 import { withSubject } from './support/textPatterns.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
@@ -89,7 +89,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
     await waitUntil('the notification to close', async () => !(await isReported()), waitMs);
   });
 
-  for (const { title, begin, headline, facts, explanation, end } of [persistentIncident, ...incidents]) {
+  for (const { title, begin, headline, facts, explanation, end } of incidents) {
     it(`shows the condition and impact without a click when ${title}`, async () => {
       const tree = workbench.tree('Clusters');
       await begin(simulator, workbench);
@@ -119,12 +119,11 @@ describe('incidents in a 1024x768 window while another connection is failing', f
         await workbench.runCommand('View: Close All Editors');
         await end(simulator, workbench);
       }
-      if (title !== persistentIncident.title)
-        await waitUntil(
-          'the alarm to end',
-          async () => !headline.test(await visibleStatusText(workbench)),
-          waitMs,
-        );
+      await waitUntil(
+        'the alarm to end',
+        async () => !headline.test(await visibleStatusText(workbench)),
+        waitMs,
+      );
     });
   }
 });

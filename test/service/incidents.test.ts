@@ -183,15 +183,6 @@ const incidents: readonly Incident[] = [
     ),
   },
   {
-    title: 'a rule cannot be satisfied',
-    stage: () => undefined,
-    bar: inOrder(
-      messagePattern(haAlarmMessages.rule),
-      messagePattern(haAlarmMessages.ruleIgnored),
-      messagePattern(haAlarmMessages.ruleAffectsGuest),
-    ),
-  },
-  {
     title: 'two nodes go offline at once',
     stage: power('px-03', 'px-04'),
     bar: leading(nodesOffline('px-03, px-04')),

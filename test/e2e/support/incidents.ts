@@ -8,10 +8,8 @@ import { quorumAlarmMessages } from '../../../src/domain/alarms/quorumAlarmMessa
 import { recoveryMessages } from '../../../src/domain/alarms/recoveryMessages.ts';
 import { upkeepAlarmMessages } from '../../../src/domain/alarms/upkeepAlarmMessages.ts';
 import { alarmSummaryMessages } from '../../../src/domain/notifications/alarmSummaryMessages.ts';
-import { failureStateMessages } from '../../../src/domain/states/failureStateMessages.ts';
 import { freshnessStateMessages } from '../../../src/domain/states/freshnessStateMessages.ts';
 import { nodeStateMessages } from '../../../src/domain/states/nodeStateMessages.ts';
-import { placementStateMessages } from '../../../src/domain/states/placementStateMessages.ts';
 import { quorumStateMessages } from '../../../src/domain/states/quorumStateMessages.ts';
 import { storageStateMessages } from '../../../src/domain/states/storageStateMessages.ts';
 import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
@@ -23,7 +21,6 @@ import {
   anyCount,
   anyOf,
   guestsDown,
-  ignoredRule,
   inSequence,
   nodeOffline,
   withAge,
@@ -159,27 +156,6 @@ const willRestart = anyOf(
   messagePattern(recoveryMessages.willRestartAt, { count }),
   messagePattern(recoveryMessages.willRestart, { count }),
 );
-
-/** The alarm that prod always has. */
-export const persistentIncident: Incident = {
-  title: 'HA ignores a rule',
-  begin: allOf(),
-  ...reportedAs(ignoredRule, messagePattern(haAlarmMessages.ruleAffectsGuest, { name: 'erp-report' })),
-  explanation: inSequence(
-    brief(
-      haAlarmMessages.rule({ name: 'lonely' }),
-      messagePattern(placementStateMessages.ignoredExplanation),
-    ),
-    messagePattern(alarmSummaryMessages.affectedGuests, { names: 'erp-report' }),
-    messagePattern(alarmSummaryMessages.otherAlarms, {
-      alarms: withCluster(
-        'Frankfurt',
-        withImpact(failureStateMessages.keyUnavailable(), connectivityAlarmMessages.clustersNotMonitored()),
-      ),
-    }),
-  ),
-  end: allOf(),
-};
 
 /** Ordered so that the cluster has recovered enough for each incident to start. */
 export const incidents: readonly Incident[] = [

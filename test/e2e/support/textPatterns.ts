@@ -1,5 +1,4 @@
 import { alarmMessages } from '../../../src/domain/alarms/alarmMessages.ts';
-import { haAlarmMessages } from '../../../src/domain/alarms/haAlarmMessages.ts';
 import { nodeAlarmMessages } from '../../../src/domain/alarms/nodeAlarmMessages.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 
@@ -49,9 +48,3 @@ export function nodeOffline(node: string): RegExp {
 
 /** Matches the impact of an alarm with any number of guests down. */
 export const guestsDown = messagePattern(alarmMessages.guestsDown, { count: anyCount });
-
-/** Matches the start of the headline for the rule that HA ignores in the simulated cluster prod. */
-export const ignoredRule = withSubject(
-  haAlarmMessages.rule({ name: 'lonely' }),
-  haAlarmMessages.ruleIgnored(),
-);
