@@ -67,7 +67,6 @@ function isExpectedToRun({ source, entry }: Pick<AlarmContext, 'source' | 'entry
   const resource = source.resource(source.resourceIdOf(id) ?? '');
   if (resource !== undefined) return requestedStateOf(resource) === 'started';
   if (unexpectedStopReason({ ...guest, status: 'stopped' }, entry.record) !== null) return true;
-  if (transition.sinceMs === null) return false;
   if (entry.record.unexplainedStops.includes(guest.vmid)) return true;
   const nodeId = source.nodeId(entry.id, guest.node ?? '');
   if (source.nodeShutdown(nodeId) !== undefined) return true;

@@ -139,7 +139,7 @@ export class NodeOutageTracker {
           ? null
           : { ...outage, runningGuests: [...outage.runningGuests], stoppedGuests: [...outage.stoppedGuests] },
       shutdown: this.#shutdowns.get(id) ?? null,
-      returned: returned === undefined ? null : { ...returned, stoppedGuests: [...returned.stoppedGuests] },
+      returned: returned === undefined ? null : { ...returned, affectedGuests: [...returned.affectedGuests] },
     };
   }
 
@@ -153,7 +153,7 @@ export class NodeOutageTracker {
       });
     if (shutdown !== null) this.#shutdowns.set(id, shutdown);
     if (returned !== null)
-      this.#returns.set(id, { ...returned, stoppedGuests: new Set(returned.stoppedGuests) });
+      this.#returns.set(id, { ...returned, affectedGuests: new Set(returned.affectedGuests) });
   }
 
   delete(id: string): void {
