@@ -20,6 +20,7 @@ import { measureNotifications } from './notificationBench.ts';
 import { measureOperate } from './operateBench.ts';
 import { measurePage } from './pageBench.ts';
 import { measurePredictions } from './predictionBench.ts';
+import { measureRestart } from './restartBench.ts';
 import { measureSizes } from './sizeBench.ts';
 
 const measures = {
@@ -33,6 +34,7 @@ const measures = {
   netbox: measureNetBox,
   ha: measureHaEngine,
   foresight: measurePredictions,
+  restart: measureRestart,
   findings: measureFindings,
   console: measureConsole,
   alarms: measureAlarms,

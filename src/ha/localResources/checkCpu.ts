@@ -11,6 +11,14 @@ const vendorType =
 
 /** Checks the vCPU count and the CPU type of a VM. For a container, `cores` is only a limit. */
 export function checkCpu(query: PlacementQuery): PlacementFinding[] {
+  const findings = checkCountAndType(query);
+  // Proxmox migrates a stopped VM regardless, and its settings can be changed before it starts.
+  return query.mode === 'migrateStopped'
+    ? findings.map((found) => (found.level === 'blocker' ? { ...found, level: 'warning' } : found))
+    : findings;
+}
+
+function checkCountAndType(query: PlacementQuery): PlacementFinding[] {
   const { guest, target } = query;
   const { vcpus, cpuType } = guest.needs ?? {};
   const findings = cpuType == null || target.cpu === undefined ? [] : checkCpuType(cpuType, query);
