@@ -21,6 +21,11 @@ function twoDigits(value: number): string {
   return String(value).padStart(2, '0');
 }
 
+/** Formats the local date and time: "21 Nov 12:03". */
+export function formatDayAndTime(epochMs: number): string {
+  return `${formatDay(epochMs)} ${formatTime(epochMs)}`;
+}
+
 /** Returns the offset of the local time zone from UTC at a time, in minutes. East is positive. */
 export function utcOffsetMinutes(epochMs: number): number {
   return 0 - new Date(epochMs).getTimezoneOffset();

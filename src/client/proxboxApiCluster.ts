@@ -89,6 +89,7 @@ export function toCluster(
     ceph: null,
     failedReplications: null,
     lateReplications: null,
+    replicationTargets: [],
     replicationError: null,
     certificateEndMs: null,
     certificateNode: null,

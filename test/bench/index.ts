@@ -22,6 +22,7 @@ import { measurePage } from './pageBench.ts';
 import { measurePredictions } from './predictionBench.ts';
 import { measureRestart } from './restartBench.ts';
 import { measureSizes } from './sizeBench.ts';
+import { measureStorageRequestRate } from './storageRequestBench.ts';
 
 const measures = {
   sizes: measureSizes,
@@ -41,6 +42,7 @@ const measures = {
   notifications: measureNotifications,
   delivery: measureDelivery,
   quiet: measureAlarmAccuracy,
+  storage: measureStorageRequestRate,
   page: measurePage,
   activation: measureActivation,
   fleet: measureFleetSize,

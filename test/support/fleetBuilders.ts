@@ -147,6 +147,7 @@ export function buildCluster(key = 'prod', overrides: ClusterOverrides = {}): Cl
     ceph: null,
     failedReplications: null,
     lateReplications: null,
+    replicationTargets: [],
     replicationError: null,
     certificateEndMs: null,
     certificateNode: null,

@@ -43,6 +43,11 @@ const guestStateSchema: z.ZodType<SavedGuestState> = z.object({
     }),
   ),
   missedStarts: vmids,
+  lastSyncs: z.array(z.object({ vmid: z.number(), target: z.string(), lastSyncMs: z.number() })).catch([]),
+  backupJobs: z
+    .array(z.object({ id: z.string(), settings: z.string(), sinceMs: z.number(), isChange: z.boolean() }))
+    .nullable()
+    .catch(null),
 });
 
 const ruleStateSchema = z.object({
@@ -69,8 +74,8 @@ export interface RuleStatesOptions {
 }
 
 /**
- * Carries what the alarm rules have observed across a restart: which guests were running or stopped unexpectedly, and the
- * outages and departures of nodes. Proxmox reports none of this afterward.
+ * Carries what the alarm rules have observed across a restart: which guests were running or stopped unexpectedly, the outages and
+ * departures of nodes, the last syncs of replication jobs, and the age of backup jobs. Proxmox reports none of this afterward.
  */
 export class RuleStates implements Disposable {
   readonly #options: RuleStatesOptions;

@@ -22,6 +22,7 @@ import {
 } from '../model/clusterParts.ts';
 import { sharedStorages, withLocalResources } from '../model/localResourceRecords.ts';
 import { shiftBy, shiftRecords, shiftSections } from '../model/shiftTimestamps.ts';
+import type { JobObservation } from './backups/jobChanges.ts';
 import { CephPoller } from './ceph/cephPoller.ts';
 import { ClockJumpDetector } from './clockJumpDetector.ts';
 import type { RoundOutcome } from './clusterLoop.ts';
@@ -35,6 +36,7 @@ import { LoadBalancerDetector } from './loadBalancerDetector.ts';
 import { LocalResourceTracker } from './localResourceTracker.ts';
 import { MissedStartDetector } from './missedStartDetector.ts';
 import { PartitionFilter } from './partitionFilter.ts';
+import type { LastSync } from './replicationPoller.ts';
 import { reportedQuorum } from './reportedQuorum.ts';
 import { quorumSections, RoundReads } from './roundReads.ts';
 import { SerialQueue } from './serialQueue.ts';
@@ -90,6 +92,9 @@ const noEvents: CollectorEvents = { changed: () => undefined, internalError: () 
 /** What has been observed about a cluster's guests and cannot be read again, as plain data. */
 export interface SavedGuestState extends ReturnType<UnexpectedStopDetector['save']> {
   readonly missedStarts: readonly number[];
+  readonly lastSyncs: readonly LastSync[];
+  /** `null` if the backup jobs have never been read. */
+  readonly backupJobs: readonly JobObservation[] | null;
 }
 
 export interface RoundResult {
@@ -302,13 +307,20 @@ export class ClusterCollector {
 
   /** Returns the state of the guests for saving. */
   saveGuestState(): SavedGuestState {
-    return { ...this.metadata.stops.save(), missedStarts: this.#missedStarts.list };
+    return {
+      ...this.metadata.stops.save(),
+      missedStarts: this.#missedStarts.list,
+      lastSyncs: this.localResources.replication.lastSyncs,
+      backupJobs: this.metadata.backups.observations,
+    };
   }
 
   /** Restores a saved state. Call it before the first round. */
   restoreGuestState(state: SavedGuestState, savedAtMs: number): void {
     this.metadata.stops.restore(state, savedAtMs);
     this.#missedStarts.restore(state.missedStarts);
+    this.localResources.replication.restore(state.lastSyncs);
+    if (state.backupJobs !== null) this.metadata.backups.restore(state.backupJobs);
   }
 
   /** Reads replication, disks and backups again with the next round, because the user may have just repaired them. */

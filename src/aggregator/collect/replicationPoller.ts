@@ -4,10 +4,10 @@ import { forEachBounded } from '../../base/forEachBounded.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { Poller } from '../../base/poller.ts';
 import type { FailedReplication } from '../../contract/model/failedReplication.ts';
-import type { LateReplication, Replica } from '../../contract/model/replication.ts';
+import type { LateReplication, Replica, ReplicationTarget } from '../../contract/model/replication.ts';
 import { type ReplicationState, readReplicationStates, readReplications } from '../../pve/clusterRecords.ts';
 import { collectMessages } from './collectMessages.ts';
-import { isFailing, lateReplication, toSyncMs } from './replicationState.ts';
+import { isFailing, lateReplication, summarizeTargets, toSyncMs } from './replicationState.ts';
 import { toFleetError } from './toFleetError.ts';
 
 /** Replication jobs rarely change. */
@@ -41,6 +41,7 @@ export interface KnownReplication {
   readonly failed: readonly FailedReplication[] | null;
   /** The stale, hanging and never completed jobs. `null` if there are none but some jobs have no report yet. */
   readonly late: readonly LateReplication[] | null;
+  readonly targets: readonly ReplicationTarget[];
   /** Why the jobs, or the states on an online node, could not be read. */
   readonly error: string | null;
 }
@@ -64,10 +65,10 @@ export class ReplicationPoller implements Disposable {
   readonly #poller: Poller;
   #jobs: readonly Job[] | null = null;
   #reports = new Map<string, Report>();
-  #restored: ReadonlyMap<string, number> = new Map();
+  #restored: ReadonlyMap<string, LastSync> = new Map();
   /** The nodes of the replicated guests when the states were last requested. */
   #sources: ReadonlyMap<number, string> = new Map();
-  #known: KnownReplication = { replicas: null, failed: null, late: null, error: null };
+  #known: KnownReplication = { replicas: null, failed: null, late: null, targets: [], error: null };
   #isEnabled = false;
   #isReadable = false;
 
@@ -85,11 +86,18 @@ export class ReplicationPoller implements Disposable {
     return this.#known;
   }
 
+  /** The times to pass to {@link restore} after a restart. */
+  get lastSyncs(): readonly LastSync[] {
+    const { replicas } = this.#known;
+    if (replicas === null) return [...this.#restored.values()];
+    return [...replicas].flatMap(([vmid, jobs]) =>
+      jobs.flatMap(({ target, lastSyncMs }) => (lastSyncMs === null ? [] : [{ vmid, target, lastSyncMs }])),
+    );
+  }
+
   /** Sets the sync times from before a restart. They apply to jobs whose source node has not responded since. */
   restore(syncs: readonly LastSync[]): void {
-    this.#restored = new Map(
-      syncs.map(({ vmid, target, lastSyncMs }) => [copyKey(vmid, target), lastSyncMs]),
-    );
+    this.#restored = new Map(syncs.map((sync) => [copyKey(sync.vmid, sync.target), sync]));
     if (this.#jobs !== null) this.#publish(this.#known.error);
   }
 
@@ -181,7 +189,7 @@ export class ReplicationPoller implements Disposable {
       const key = copyKey(vmid, target);
       const report = this.#reports.get(key);
       const state = report?.state ?? null;
-      const restoredMs = report === undefined ? (this.#restored.get(key) ?? null) : null;
+      const restoredMs = report === undefined ? (this.#restored.get(key)?.lastSyncMs ?? null) : null;
       const lastSyncMs = toSyncMs(state?.last_sync ?? null) ?? restoredMs;
       const isEnabled = disable !== true;
       const isReported = state?.last_sync != null || restoredMs !== null;
@@ -206,6 +214,7 @@ export class ReplicationPoller implements Disposable {
     return {
       // A new map rebuilds the record of every guest.
       replicas: previous !== null && deepEqual([...previous], [...replicas]) ? previous : replicas,
+      targets: summarizeTargets([...replicas.values()].flat()),
       // Problems are reported at once. "No problems" is reported only when every job has a report.
       failed: failed.length > 0 || isComplete ? failed : null,
       late: late.length > 0 || isComplete ? late : null,

@@ -1,7 +1,13 @@
-import type { LateReplication } from '../../contract/model/replication.ts';
+import type { LateReplication, Replica, ReplicationTarget } from '../../contract/model/replication.ts';
+import { nextOccurrence, parseCalendarEvent } from '../../pve/calendarEvent.ts';
 import type { ReplicationState } from '../../pve/clusterRecords.ts';
 
 const hourMs = 3_600_000;
+
+const defaultSchedule = '*/15';
+
+/** The offsets of all time zones from UTC, in steps of 15 minutes. */
+const utcOffsetsMs = Array.from({ length: 105 }, (_, step) => (step / 4 - 12) * hourMs);
 
 /** A node runs its jobs one after another, so a sync may start this late without being stale. */
 const graceMs = hourMs / 2;
@@ -44,7 +50,33 @@ export function lateReplication(state: ReplicationState, nowMs: number): LateRep
   if (isFailing(state)) return null;
   if (lastSyncMs === null) return { ...job, problem: 'neverCompleted' };
   const dueMs = toSyncMs(next_sync);
-  return runningSinceMs === null && dueMs !== null && nowMs - dueMs > graceMs
-    ? { ...job, problem: 'stale' }
-    : null;
+  const isOverdue =
+    (dueMs !== null && nowMs - dueMs > graceMs) || hasSkippedSync(state.schedule, lastSyncMs, nowMs);
+  return runningSinceMs === null && isOverdue ? { ...job, problem: 'stale' } : null;
+}
+
+/**
+ * Returns whether a sync was due since the last one, whatever the node's time zone. `next_sync` misses this if the
+ * attempts since were killed, because they count neither as syncs nor as failures.
+ */
+function hasSkippedSync(schedule: string | null, lastSyncMs: number, nowMs: number): boolean {
+  const event = nowMs - lastSyncMs > graceMs ? parseCalendarEvent(schedule ?? defaultSchedule) : null;
+  if (event === null) return false;
+  return utcOffsetsMs.every((offsetMs) => {
+    const dueMs = nextOccurrence({ ...event, isUtc: true }, 'UTC', lastSyncMs + offsetMs);
+    return dueMs !== null && nowMs + offsetMs - dueMs > 2 * graceMs;
+  });
+}
+
+/** Returns the oldest sync of the enabled jobs to each node. */
+export function summarizeTargets(replicas: readonly Replica[]): ReplicationTarget[] {
+  const oldest = new Map<string, number | null>();
+  for (const { target, isReported, lastSyncMs } of replicas.filter(({ isEnabled }) => isEnabled)) {
+    const known = oldest.get(target);
+    oldest.set(
+      target,
+      known === null || !isReported ? null : Math.min(known ?? Number.POSITIVE_INFINITY, lastSyncMs ?? 0),
+    );
+  }
+  return [...oldest].map(([target, oldestSyncMs]) => ({ target, oldestSyncMs }));
 }

@@ -19,7 +19,7 @@ export async function readStorageBackups(
   nodes: FleetRecords['nodes'],
   read: <T>(path: string, parse: (data: unknown) => T | null) => Promise<T | null>,
   vmid: number | null = null,
-): Promise<Pick<ClusterExtras, 'backups' | 'hasAllBackups'>> {
+): Promise<Pick<ClusterExtras, 'backups' | 'hasAllBackups'> & { readonly isHidden: boolean }> {
   const permissions = await read('/access/permissions', parsePermissions);
   let hasAllBackups = permissions !== null && canSeeAllBackups(permissions);
   const locations = storages
@@ -52,7 +52,11 @@ export async function readStorageBackups(
         verification: verification?.state ?? null,
       });
   });
-  return { backups: [...backups.values()], hasAllBackups };
+  return {
+    backups: [...backups.values()],
+    hasAllBackups,
+    isHidden: permissions !== null && !canSeeAllBackups(permissions),
+  };
 }
 
 /** Proxmox silently omits backups that the token is not allowed to restore. */

@@ -38,5 +38,6 @@ export async function readGuestBackups(
     serverTimeMs: clock.now(),
     backups: guestBackups?.slice(0, backupLimit) ?? null,
     hasAllBackups: found?.hasAllBackups ?? false,
+    isHidden: found?.isHidden ?? false,
   };
 }

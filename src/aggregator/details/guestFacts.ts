@@ -7,6 +7,7 @@ import { type ReplicationState, readReplicationStates } from '../../pve/clusterR
 import { agentOsName, parseGuestHardware } from '../../pve/guestHardware.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { collectMessages } from '../collect/collectMessages.ts';
+import { lateReplication } from '../collect/replicationState.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
 import { detailReadMessages } from './detailReadMessages.ts';
 import { allInterfaces, readGuestRuntimeInfo, readHostName } from './guestRuntimeInfo.ts';
@@ -91,14 +92,16 @@ async function readReplication(
   try {
     const states = readReplicationStates(await get(path));
     if (states === null) return { replications: null, replicationError: malformedResponse };
-    const jobs = states.filter(({ guest }) => guest === vmid).map(toReplication);
+    const jobs = states
+      .filter(({ guest }) => guest === vmid)
+      .map((state) => toReplication(state, clock.now()));
     return { replications: jobs, replicationError: null };
   } catch (error) {
     return { replications: null, replicationError: toFleetError(error, clock.now(), null) };
   }
 }
 
-function toReplication(state: ReplicationState): GuestReplication {
+function toReplication(state: ReplicationState, nowMs: number): GuestReplication {
   const { id, target, schedule, disable, last_sync, next_sync, fail_count, error } = state;
   return {
     id,
@@ -109,6 +112,7 @@ function toReplication(state: ReplicationState): GuestReplication {
     lastSyncS: last_sync === 0 ? null : last_sync,
     nextSyncS: next_sync === 0 ? null : next_sync,
     failures: fail_count,
+    problem: lateReplication(state, nowMs)?.problem ?? null,
     error,
   };
 }

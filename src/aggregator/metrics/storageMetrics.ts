@@ -1,3 +1,4 @@
+import { backupMetrics } from './backupMetrics.ts';
 import { type ScrapedCluster, whileCurrent } from './clusterMetrics.ts';
 import type { Metric } from './metric.ts';
 
@@ -10,4 +11,5 @@ export const storageMetrics: readonly Metric<ScrapedCluster>[] = [
       list('storages').map(({ name, node, usedRatio }) => [{ storage: name, node: node ?? '' }, usedRatio]),
     ),
   },
+  ...backupMetrics,
 ];

@@ -56,6 +56,7 @@ export function buildCluster(
     missedStarts: [...context.metadata.missedStarts],
     failedReplications: context.localResources.failed == null ? null : [...context.localResources.failed],
     lateReplications: context.localResources.late == null ? null : [...context.localResources.late],
+    replicationTargets: [...(context.localResources.targets ?? [])],
     replicationError: context.localResources.error ?? null,
     ...(context.localResources.progress && { configProgress: context.localResources.progress }),
     ceph: context.ceph ?? null,

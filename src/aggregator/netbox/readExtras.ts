@@ -33,7 +33,7 @@ export async function readExtras(
     storages: storages?.map(toStorage) ?? null,
     ...(storages === null
       ? { backups: [], hasAllBackups: false }
-      : await readStorageBackups(storages, clusterNodes, read)),
+      : await readStorageBackups(storages, clusterNodes, read).then(({ isHidden: _, ...found }) => found)),
     tasks:
       tasks?.flatMap(({ upid, node, type, id, user, starttime, endtime, status }) =>
         endtime === null || !/^\d+$/.test(id ?? '')

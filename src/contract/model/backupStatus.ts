@@ -65,6 +65,8 @@ export const backupStatusSchema = z.object({
   hanging: lenientRows(hangingBackupSchema),
   /** The guests in an enabled job whose last backup is older than the `backupAgeHours` threshold. */
   tooOldVmids: vmids,
+  /** The oldest last successful backup of the guests that are in an enabled job and have one. */
+  oldestSuccessMs: lenientNumber,
   /** The number of guests in no enabled job, without templates. `null` if it is unknown. */
   uncoveredCount: lenientNumber,
   /** The first 100 of those guests. `GET /fleet/backups` lists all of them. */

@@ -14,7 +14,7 @@ import { failedBackupSchema } from './failedBackup.ts';
 import { failedReplicationSchema } from './failedReplication.ts';
 import { fleetErrorSchema } from './fleetError.ts';
 import { missingPrivilegeSchema } from './missingPrivilege.ts';
-import { lateReplicationSchema } from './replication.ts';
+import { lateReplicationSchema, replicationTargetSchema } from './replication.ts';
 import { type SectionName, sectionNames } from './sectionNames.ts';
 import { defaultThresholds, thresholdsSchema } from './thresholds.ts';
 import { unexpectedStopSchema } from './unexpectedStop.ts';
@@ -213,6 +213,8 @@ export const clusterSchema = z.object({
   failedReplications: z.array(failedReplicationSchema).nullable().catch(null).default(null),
   /** Stale, hanging and never completed replication jobs. `null` until their status has been loaded. */
   lateReplications: z.array(lateReplicationSchema).nullable().catch(null).default(null),
+  /** The age of the copies on each target node. */
+  replicationTargets: lenientRows(replicationTargetSchema),
   /** Why the replication jobs or their status could not be loaded. */
   replicationError: lenientText,
   /** The earliest expiry time of a node certificate, in epoch milliseconds. `null` if not reported. */

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { guestCoverageSchema } from './backupCoverage.ts';
 import { fleetErrorSchema } from './fleetError.ts';
+import { lateReplicationSchema } from './replication.ts';
 
 /** A guest's addresses, guest agent state, replication jobs and backups. */
 
@@ -41,6 +42,8 @@ export const guestReplicationSchema = z.object({
   failures: lenientNumber,
   /** The error of the latest failure. */
   error: lenientText,
+  /** Why the copy is not current although the job has not failed. Omitted by older servers. */
+  problem: lateReplicationSchema.shape.problem.nullable().optional(),
 });
 export type GuestReplication = z.infer<typeof guestReplicationSchema>;
 
@@ -78,6 +81,8 @@ export const guestBackupsSchema = z.object({
   backups: lenientRows(guestBackupSchema).nullable().catch(null),
   /** False if some may be missing, because a storage did not respond or the credential cannot see all backups. */
   hasAllBackups: lenientFlag,
+  /** True if the credential lacks the privileges to see all backups, so an empty list does not mean that there are none. */
+  isHidden: z.boolean().catch(false).optional(),
   /** The guest's backup jobs and excluded disks. Omitted by older servers. */
   coverage: guestCoverageSchema.nullable().catch(null).optional(),
 });

@@ -21,6 +21,14 @@ export const replicaSchema = z.object({
 });
 export type Replica = z.infer<typeof replicaSchema>;
 
+/** The enabled replication jobs to one node. */
+export const replicationTargetSchema = z.object({
+  target: z.string(),
+  /** The oldest last sync in epoch milliseconds. Zero if a job has never completed, and `null` if a state is unknown. */
+  oldestSyncMs: lenientNumber,
+});
+export type ReplicationTarget = z.infer<typeof replicationTargetSchema>;
+
 /** An enabled replication job that has not failed, but does not keep its copy current. */
 export const lateReplicationSchema = z.object({
   id: z.string(),

@@ -1,4 +1,4 @@
-import { formatTime } from '../../base/formatTime.ts';
+import { formatDayAndTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import type { BackupJob, BackupStatus, HangingBackup } from '../../contract/model/backupStatus.ts';
 import type { ActionButton } from '../../contract/panels.ts';
@@ -115,5 +115,5 @@ export function backupButton(guests: readonly AlarmGuest[]): ActionButton {
 }
 
 function timeText({ source, entry }: AlarmContext, atMs: number): string {
-  return formatTime(source.toLocalTime(entry.connection.id, atMs));
+  return formatDayAndTime(source.toLocalTime(entry.connection.id, atMs));
 }

@@ -1,5 +1,5 @@
 import { formatAge } from '../../base/format.ts';
-import { formatTime } from '../../base/formatTime.ts';
+import { formatDayAndTime } from '../../base/formatTime.ts';
 import type { LateReplication } from '../../contract/model/replication.ts';
 import type { StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
@@ -41,7 +41,7 @@ export function replicationAlarms(input: AlarmContext): Alarm[] {
         job?.runningSinceMs == null
           ? null
           : messages.syncRunningSince({
-              time: formatTime(source.toLocalTime(entry.connection.id, job.runningSinceMs)),
+              time: formatDayAndTime(source.toLocalTime(entry.connection.id, job.runningSinceMs)),
             }),
       nextStep: messages.replicationHangingNextStep(),
     })),

@@ -1,5 +1,5 @@
 import { formatAge } from '../../base/format.ts';
-import { formatTime } from '../../base/formatTime.ts';
+import { formatDayAndTime } from '../../base/formatTime.ts';
 import type { Message } from '../../base/messageCatalog.ts';
 import { plainText } from '../../base/text.ts';
 import type { FailedBackup } from '../../contract/model/failedBackup.ts';
@@ -29,7 +29,7 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
         ? messages.backupOnNode({ node: nameText(node) })
         : messages.backupOfGuest({ guest: guest?.label ?? vmid });
     const ended = messages.backupEnded({
-      time: formatTime(source.toLocalTime(entry.connection.id, endMs)),
+      time: formatDayAndTime(source.toLocalTime(entry.connection.id, endMs)),
       status: plainText(backup.guests?.[0]?.reason ?? status ?? '', 120),
     });
     return clusterAlarm(entry, {

@@ -7,8 +7,10 @@ import { clusterDropdown } from '../pages/clusterDropdown.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { backupJobTable } from './backupJobTable.ts';
 import { capacityMessages } from './capacityMessages.ts';
 import { clusterTable, storageTable } from './capacityTables.ts';
+import { diskTable } from './diskTable.ts';
 import { openStoragePage } from './storagePage.ts';
 
 /** Opens the Capacity page for one cluster or for {@link allClusters}, or the storage page for a storage id. */
@@ -22,6 +24,8 @@ class CapacityPage extends BasePage implements PageController {
   readonly #services: PageServices;
   readonly #clusters: DiffedTable;
   readonly #storages: DiffedTable;
+  readonly #backupJobs: DiffedTable;
+  readonly #disks: DiffedTable;
   #selected: string;
 
   constructor(selected: string, services: PageServices) {
@@ -32,6 +36,10 @@ class CapacityPage extends BasePage implements PageController {
     const entries = () => selectedClusters(model, this.#selected);
     this.#clusters = new DiffedTable(() => clusterTable(model, entries(), clock.now()));
     this.#storages = new DiffedTable(() => storageTable(model, entries(), this.#selected === allClusters));
+    this.#backupJobs = new DiffedTable(() =>
+      backupJobTable(model, entries(), this.#selected === allClusters),
+    );
+    this.#disks = new DiffedTable(() => diskTable(model, entries(), this.#selected === allClusters));
     this.disposables.add(model.onDidChange(() => this.changed.fire()));
   }
 
@@ -53,6 +61,8 @@ class CapacityPage extends BasePage implements PageController {
       blocks: [
         liveTable('clusters', this.#selected, this.#clusters),
         liveTable('storages', this.#selected, this.#storages),
+        liveTable('backupJobs', this.#selected, this.#backupJobs),
+        liveTable('disks', this.#selected, this.#disks),
       ],
     };
   }

@@ -4,11 +4,13 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { GuestBackups, GuestFacts, GuestReplication } from '../../contract/model/guestFacts.ts';
 import type { Fact } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { upkeepAlarmMessages } from '../../domain/alarms/upkeepAlarmMessages.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { backupJobFacts } from './backupJobFacts.ts';
 import { proxmoxErrorContext } from './guestDetailParts.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
 import { guestTaskMessages } from './guestTaskMessages.ts';
@@ -92,7 +94,7 @@ const agentStates: Readonly<Record<NonNullable<GuestFacts['agent']>, StateView>>
   unknown: notReportedState(guestPageMessages.agentUnknownExplanation()),
 };
 
-/** Returns a guest's last backup and the status of its replication jobs. */
+/** Returns a guest's last backup, its backup jobs, and the status of its replication jobs. */
 export function dataProtectionFacts(
   { facts, backups }: FactsResult,
   nowMs: number,
@@ -104,17 +106,27 @@ export function dataProtectionFacts(
     backups.value === null
       ? { label: guestPageMessages.lastBackup(), value: unavailableText(backups.error) }
       : backupFact(backups.value, formatAgo),
+    ...(backups.value?.coverage ? backupJobFacts(backups.value.coverage, formatAgo) : []),
     ...(facts.value === null
       ? [{ label: guestPageMessages.replication(), value: unavailableText(facts.error) }]
       : replicationFacts(facts.value, formatAgo)),
   ];
 }
 
-function backupFact({ backups, hasAllBackups }: GuestBackups, formatAgo: (seconds: number) => string): Fact {
+function backupFact(
+  { backups, hasAllBackups, isHidden }: GuestBackups,
+  formatAgo: (seconds: number) => string,
+): Fact {
   const label = guestPageMessages.lastBackup();
   const [newest] = backups ?? [];
   const hint = guestPageMessages.backupsIncomplete();
   if (newest === undefined) {
+    if (isHidden === true)
+      return {
+        label,
+        value: guestPageMessages.backupsNotVisible(),
+        hint: guestPageMessages.backupsNotVisibleExplanation(),
+      };
     if (backups === null || hasAllBackups !== true)
       return { label, value: commonMessages.notReported(), hint };
     return { label, value: noBackup.label, state: noBackup };
@@ -170,7 +182,7 @@ function replicationFacts(
 }
 
 function replicationState(job: GuestReplication, formatAgo: (seconds: number) => string): StateView {
-  const { isOff, lastSyncS, failures, error } = job;
+  const { isOff, lastSyncS, failures, error, problem } = job;
   const lastSync = lastSyncS === null ? guestPageMessages.never() : formatAgo(lastSyncS);
   if (isOff)
     return stateView(
@@ -190,11 +202,28 @@ function replicationState(job: GuestReplication, formatAgo: (seconds: number) =>
       guestPageMessages.replicationFailedNextStep(),
     );
   if (failures === null) return notReportedState(guestPageMessages.replicationNotReported());
-  const label =
-    lastSyncS === null
-      ? guestPageMessages.neverSynced
-      : guestPageMessages.lastSync.message({ age: lastSync });
-  return stateView(label, 'calm', 'pass', guestPageMessages.lastSyncExplanation());
+  if (problem === 'hanging')
+    return stateView(
+      guestPageMessages.replicationHanging.message({ lastSync }),
+      'warn',
+      'warning',
+      guestPageMessages.replicationHangingExplanation(),
+    );
+  if (lastSyncS === null)
+    return stateView(guestPageMessages.neverSynced, 'warn', 'warning', upkeepAlarmMessages.noReplicaRisk());
+  if (problem === 'stale')
+    return stateView(
+      guestPageMessages.replicationStale.message({ lastSync }),
+      'warn',
+      'warning',
+      upkeepAlarmMessages.syncOverdue(),
+    );
+  return stateView(
+    guestPageMessages.lastSync.message({ age: lastSync }),
+    'calm',
+    'pass',
+    guestPageMessages.lastSyncExplanation(),
+  );
 }
 
 function unavailableText(error: FleetError | null): string {

@@ -11,6 +11,7 @@ export interface InProcessEndpointOptions {
   readonly route: () => NodeApi | undefined;
   readonly token: string;
   readonly faults: FaultRegistry;
+  readonly onRequest?: (path: string) => void;
 }
 
 /** An address of a simulated cluster that is called without sockets, so that a fake clock controls all timing. */
@@ -46,6 +47,7 @@ export class InProcessEndpoint implements PveEndpoint {
   async #call(method: string, pathAndQuery: string, params: PveParams): Promise<unknown> {
     const { route, token, faults } = this.#options;
     const target = new URL(pathAndQuery, 'http://simulator.invalid');
+    this.#options.onRequest?.(target.pathname);
     const fault = faults.matching(0, target.pathname);
     const api = route();
     if (api === undefined || fault?.kind === 'down')

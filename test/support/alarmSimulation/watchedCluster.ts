@@ -18,6 +18,7 @@ import { AccessControl } from '../../../src/simulator/auth.ts';
 import { FaultRegistry } from '../../../src/simulator/faults/fault.ts';
 import { NodeApi } from '../../../src/simulator/nodeApi.ts';
 import type { WorldBehavior } from '../../../src/simulator/world/behavior.ts';
+import type { ClusterSpec } from '../../../src/simulator/world/clusterSpec.ts';
 import { generateClusterSpecs } from '../../../src/simulator/world/generatedClusters.ts';
 import type { SimCluster, SimGuest } from '../../../src/simulator/world/model.ts';
 import { createRandom, type Random } from '../../../src/simulator/world/random.ts';
@@ -37,6 +38,8 @@ export interface WatchedClusterOptions {
   readonly ha?: number;
   readonly release?: ReleaseName;
   readonly addressing?: Addressing;
+  /** Changes the generated cluster before it is built. */
+  readonly customize?: (spec: ClusterSpec) => ClusterSpec;
 }
 
 const clusterKey = 'sim';
@@ -61,6 +64,8 @@ export class WatchedCluster {
   readonly engine: AlarmEngine;
   /** The names of the nodes. */
   readonly nodes: readonly string[];
+  /** The paths of all requests so far. */
+  readonly requests: string[] = [];
   /** The errors that the aggregator has logged. */
   readonly errors: unknown[] = [];
   readonly logger: Logger = { ...nullLogger, error: (...entry) => this.errors.push(entry) };
@@ -84,7 +89,9 @@ export class WatchedCluster {
       releases: [release],
     });
     this.#world = new World({
-      specs: specs.map((spec) => ({ ...spec, storages: [...spec.storages, backupStorage] })),
+      specs: specs
+        .map((spec) => ({ ...spec, storages: [...spec.storages, backupStorage] }))
+        .map(options.customize ?? ((spec) => spec)),
       clock,
       seed,
       speed: 1,
@@ -104,6 +111,7 @@ export class WatchedCluster {
         route: () => routing.shuffle(backends).find(({ node }) => node.power === 'on'),
         token,
         faults,
+        onRequest: (path) => this.requests.push(path),
       });
     const backends = {
       everyNode: apis.map((api) => [api]),

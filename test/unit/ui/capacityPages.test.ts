@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict';
+import { backupStatusSchema } from '../../../src/contract/model/backupStatus.ts';
 import type { TableModel } from '../../../src/contract/panels.ts';
+import { backupStateMessages } from '../../../src/domain/states/backupStateMessages.ts';
 import { storageStateMessages } from '../../../src/domain/states/storageStateMessages.ts';
 import { storageLabel } from '../../../src/domain/text/labels.ts';
 import { dataGapMessages } from '../../../src/ha/checks/dataGapMessages.ts';
 import { capacityMessages } from '../../../src/ui/capacity/capacityMessages.ts';
 import { openCapacityPage } from '../../../src/ui/capacity/capacityPage.ts';
 import { growthText } from '../../../src/ui/capacity/storageGrowth.ts';
+import { storageHealthMessages } from '../../../src/ui/capacity/storageHealthMessages.ts';
 import type { PageController } from '../../../src/ui/pages/pageController.ts';
 import { pageText } from '../../../src/ui/pages/pageText.ts';
 import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
@@ -45,6 +48,39 @@ const tables = (page: PageController): Record<string, TableModel> =>
   );
 
 describe('the Capacity page', () => {
+  it('shows backup jobs and disks, and what is unknown about them', () => {
+    const job = {
+      id: 'nightly',
+      comment: null,
+      schedule: '02:00',
+      storage: 'pbs',
+      reason: null,
+      guestCount: 2,
+      lastRunMs: null,
+      missedVmids: [],
+      missedAtMs: null,
+    };
+    const backups = backupStatusSchema.parse({ jobs: [{ ...job, state: 'missed' }], uncoveredCount: 3 });
+    const pool = (health: string) => [{ name: 'rpool', health, storages: [] }];
+    const unread = [{ part: 'zfsPools', reason: 'timeout' } as const];
+    const nodes = [
+      buildNode('pve1', { diskHealth: { zfsPools: pool('DEGRADED'), disks: null, unread } }),
+      buildNode('pve2', { diskHealth: { zfsPools: pool('ONLINE'), disks: null, unread } }),
+    ];
+    const { backupJobs, disks } = tables(
+      open('', openModel({ c0: { clusters: [buildCluster('prod', { backups })], nodes } })),
+    );
+    assert.equal(backupJobs?.rows[0]?.cells.state?.text, backupStateMessages.missed());
+    assert.match(backupJobs?.notice ?? '', messagePattern(storageHealthMessages.uncovered, { count: 3 }));
+    assert.deepEqual(
+      disks?.rows.map(({ cells }) => [cells.pools?.tone, cells.pools?.hint]),
+      [
+        ['warn', undefined],
+        [undefined, storageHealthMessages.readFailed({ reason: 'timeout' })],
+      ],
+    );
+  });
+
   it('names the missing privilege for hidden storages and shows no partial sum', () => {
     const privilege = {
       part: 'storages',

@@ -104,6 +104,7 @@ export class BackupCoverage {
           : null,
       ),
     );
+    const covered = guests.filter(({ coverage }) => coverage.jobs.some(({ state }) => state !== 'disabled'));
     const uncovered = guests.filter(
       ({ guest, coverage }) => coverage.state === 'noJob' && guest.template !== true,
     );
@@ -116,13 +117,10 @@ export class BackupCoverage {
     return {
       jobs: index.sources.jobs === null ? null : jobs,
       hanging: [...this.#hanging],
-      tooOldVmids: guests
-        .filter(
-          ({ guest, coverage }) =>
-            coverage.jobs.some(({ state }) => state !== 'disabled') &&
-            this.#isTooOld(guest, coverage.lastSuccessMs),
-        )
+      tooOldVmids: covered
+        .filter(({ guest, coverage }) => this.#isTooOld(guest, coverage.lastSuccessMs))
         .map(({ guest }) => guest.vmid),
+      oldestSuccessMs: earliest(covered.map(({ coverage }) => coverage.lastSuccessMs)),
       uncoveredCount: this.#selectionProblem === null ? uncovered.length : null,
       uncoveredVmids: uncovered
         .map(({ guest }) => guest.vmid)
@@ -145,6 +143,10 @@ export class BackupCoverage {
         .some(({ log, startMs }) => log === null && startMs >= oldestAllowedMs)
     );
   }
+}
+
+function earliest(times: readonly (number | null)[]): number | null {
+  return times.reduce((min, time) => (time === null || (min !== null && min <= time) ? min : time), null);
 }
 
 function worstState(states: readonly { readonly state: BackupJobState }[]): BackupJobState | null {
@@ -173,10 +175,7 @@ function summarizeJob(
     guestCount: guests.length,
     lastRunMs,
     missedVmids: missed.map(({ vmid }) => vmid).sort((a, b) => a - b),
-    missedAtMs: missed.reduce<number | null>(
-      (first, { missedAtMs }) => (first === null || (missedAtMs ?? first) < first ? missedAtMs : first),
-      null,
-    ),
+    missedAtMs: earliest(missed.map(({ missedAtMs }) => missedAtMs)),
   };
 }
 

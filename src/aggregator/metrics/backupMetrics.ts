@@ -1,0 +1,125 @@
+import { zfsPoolCondition } from '../../contract/model/diskHealth.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
+import { type ScrapedCluster, whileCurrent } from './clusterMetrics.ts';
+import { countBy, type Metric, type Sample, single, toSeconds } from './metric.ts';
+
+/** Returns a metric's samples for each online node. */
+function perOnlineNode(samples: (node: ClusterNode) => readonly Sample[]): Metric<ScrapedCluster>['samples'] {
+  return whileCurrent(({ list }) =>
+    list('nodes')
+      .filter(({ online }) => online === true)
+      .flatMap((node) =>
+        samples(node).map(([labels, value]): Sample => [{ node: node.name, ...labels }, value]),
+      ),
+  );
+}
+
+/** Returns a part of a node's disk health, unless its last read failed. */
+function current<Part extends 'zfsPools' | 'disks'>({ diskHealth }: ClusterNode, name: Part) {
+  return diskHealth?.unread.some(({ part }) => part === name) === false ? diskHealth[name] : null;
+}
+
+/** The metrics of a cluster's disks, replication and backups. */
+export const backupMetrics: readonly Metric<ScrapedCluster>[] = [
+  {
+    name: 'proxbox_zfs_pool_healthy',
+    help: 'Whether the ZFS pool is online and not degraded.',
+    samples: perOnlineNode((node) =>
+      (current(node, 'zfsPools') ?? []).map(({ name, health }) => {
+        const condition = zfsPoolCondition(health);
+        return [{ pool: name }, condition === 'unknown' ? null : condition === 'online'];
+      }),
+    ),
+  },
+  {
+    name: 'proxbox_zfs_cache_bytes',
+    help: "Size of the node's ZFS cache, which Proxmox counts as used memory.",
+    samples: perOnlineNode(({ zfsCacheBytes }) => single(zfsCacheBytes)),
+  },
+  {
+    name: 'proxbox_thin_pool_metadata_used_ratio',
+    help: "Usage of the metadata of the storage's LVM thin pool, from 0 to 1.",
+    samples: whileCurrent(({ list }) =>
+      list('storages').map(({ name, node, metadataRatio }) => [
+        { storage: name, node: node ?? '' },
+        metadataRatio,
+      ]),
+    ),
+  },
+  {
+    name: 'proxbox_disks',
+    help: "Number of the node's physical disks by SMART result: passed, failed or unknown.",
+    samples: perOnlineNode((node) => {
+      const disks = current(node, 'disks');
+      if (disks === null) return [];
+      const failed = disks.flagged.filter(({ smartFailure }) => smartFailure !== null).length;
+      const counts = {
+        passed: disks.count - disks.unknownCount - failed,
+        failed,
+        unknown: disks.unknownCount,
+      };
+      return Object.entries(counts).map(([smart, count]) => [{ smart }, count]);
+    }),
+  },
+  {
+    name: 'proxbox_ssd_life_left_ratio',
+    help: "Lowest remaining write endurance of the node's SSDs, from 0 to 1.",
+    samples: perOnlineNode((node) => {
+      const percent = current(node, 'disks')?.minLifeLeftPercent ?? null;
+      return single(percent === null ? null : percent / 100);
+    }),
+  },
+  {
+    name: 'proxbox_replication_problems',
+    help: 'Number of replication jobs by problem: failed, stale, hanging or neverCompleted.',
+    samples: whileCurrent(
+      ({ cluster: { failedReplications: failed, lateReplications: late, replicationError } }) =>
+        failed === null && late === null
+          ? []
+          : countBy(
+              'problem',
+              [...(failed ?? []).map(() => 'failed'), ...(late ?? []).map(({ problem }) => problem)],
+              failed === null || late === null || replicationError !== null
+                ? []
+                : ['failed', 'stale', 'hanging', 'neverCompleted'],
+            ),
+    ),
+  },
+  {
+    name: 'proxbox_replication_oldest_sync_timestamp_seconds',
+    help: 'Oldest last sync of the enabled replication jobs to the target node. 0 if a job has never completed.',
+    samples: whileCurrent(({ cluster }) =>
+      cluster.replicationTargets.map(({ target, oldestSyncMs }) => [{ target }, toSeconds(oldestSyncMs)]),
+    ),
+  },
+  {
+    name: 'proxbox_backup_job_ok',
+    help: 'Whether the enabled backup job runs as scheduled without failures. 0 if it failed, hangs or was missed.',
+    samples: whileCurrent(({ cluster }) =>
+      (cluster.backups?.jobs ?? []).map(({ id, storage, state }) => [
+        { backup_job: id, storage: storage ?? '' },
+        ['unknown', 'notRun', 'disabled'].includes(state) ? null : state === 'ok' || state === 'running',
+      ]),
+    ),
+  },
+  {
+    name: 'proxbox_backup_job_last_run_timestamp_seconds',
+    help: 'When the backup job last started on any node.',
+    samples: whileCurrent(({ cluster }) =>
+      (cluster.backups?.jobs ?? []).map(({ id, storage, lastRunMs }) => [
+        { backup_job: id, storage: storage ?? '' },
+        toSeconds(lastRunMs),
+      ]),
+    ),
+  },
+  {
+    name: 'proxbox_backup_oldest_success_timestamp_seconds',
+    help: 'Oldest last successful backup of the guests that are in an enabled job and have one.',
+    samples: whileCurrent(({ cluster }) => single(toSeconds(cluster.backups?.oldestSuccessMs))),
+  },
+  {
+    name: 'proxbox_guests_without_backup_job',
+    help: 'Number of guests that are in no enabled backup job, without templates.',
+    samples: whileCurrent(({ cluster }) => single(cluster.backups?.uncoveredCount)),
+  },
+];

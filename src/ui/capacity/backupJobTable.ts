@@ -1,0 +1,86 @@
+import { formatDayAndTime } from '../../base/formatTime.ts';
+import { plainText } from '../../base/text.ts';
+import type { BackupJob } from '../../contract/model/backupStatus.ts';
+import type { TableModel, TableRow } from '../../contract/panels.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { backupJobState } from '../../domain/states/backupStates.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { countCell, stateCell } from '../table/tableCells.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { storageHealthMessages as messages } from './storageHealthMessages.ts';
+
+/** The notice names this many clusters at most. */
+const maxNotices = 5;
+
+/** Builds the table of backup jobs, worst first. Its notice states what is unknown, and how many guests are in no job. */
+export function backupJobTable(
+  model: FleetModel,
+  entries: readonly ClusterEntry[],
+  isAllClusters: boolean,
+): TableModel {
+  const notices = entries.flatMap((entry) => {
+    const { unknown = [messages.jobsNotReported()], uncoveredCount: count } = entry.record.backups ?? {};
+    const sentences = [...unknown.slice(0, 2), ...(count ? [messages.uncovered({ count })] : [])];
+    return sentences.length === 0
+      ? []
+      : messages.clusterNotice({
+          cluster: clusterDisplayName(model, entry),
+          notice: plainText(sentences.join(' '), 600),
+        });
+  });
+  return {
+    id: 'backupJobs',
+    title: messages.backupJobs(),
+    columns: [
+      { id: 'job', title: messages.job(), priority: 1 },
+      ...(isAllClusters ? [{ id: 'cluster', title: commonMessages.cluster(), priority: 1 } as const] : []),
+      { id: 'state', title: commonMessages.state(), priority: 1 },
+      { id: 'lastRun', title: messages.lastRun(), priority: 1 },
+      { id: 'guests', title: commonMessages.guests(), priority: 2, align: 'end' },
+      { id: 'storage', title: commonMessages.storage(), priority: 2 },
+      { id: 'schedule', title: messages.schedule(), priority: 3 },
+    ],
+    rows: entries.flatMap((entry) =>
+      (entry.record.backups?.jobs ?? []).map((job) => jobRow(model, entry, job)),
+    ),
+    empty: messages.noJobs(),
+    notice: notices.length === 0 ? null : notices.slice(0, maxNotices).join(' '),
+    sortedBy: 'state',
+    groupings: [],
+  };
+}
+
+function jobRow(model: FleetModel, entry: ClusterEntry, job: BackupJob): TableRow {
+  const cluster = clusterDisplayName(model, entry);
+  const state = backupJobState(
+    model.lastKnown(entry.id) === null
+      ? { state: job.state, reason: job.state === 'unknown' ? job.reason : null }
+      : { state: 'unknown', reason: messages.notCurrent() },
+  );
+  const name = nameText(job.comment || job.id);
+  const storage = job.storage === null ? messages.defaultStorage() : nameText(job.storage);
+  return {
+    id: `${entry.id} ${job.id}`,
+    tone: state.tone,
+    groups: {},
+    cells: {
+      job: { text: name, hint: nameText(job.id) },
+      cluster: { text: cluster },
+      state: stateCell(state),
+      lastRun:
+        job.lastRunMs === null
+          ? { text: commonMessages.none(), sort: 0 }
+          : {
+              text: formatDayAndTime(model.toLocalTime(entry.connection.id, job.lastRunMs)),
+              sort: job.lastRunMs,
+            },
+      guests: countCell(job.guestCount),
+      storage: { text: storage },
+      schedule: { text: plainText(job.schedule ?? '', 60) },
+    },
+    open: { kind: 'open', id: entry.id },
+    problem: state.tone === 'warn',
+    haystack: [name, storage, cluster].join(' ').toLowerCase(),
+  };
+}

@@ -1,0 +1,32 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** The tables of backup jobs and disks on the Capacity page. */
+export const storageHealthMessages = defineMessages('storageHealth', {
+  backupJobs: 'Backup jobs',
+  job: 'Job',
+  schedule: 'Schedule',
+  lastRun: 'Last run',
+  defaultStorage: 'Default',
+  noJobs: 'No backup jobs are listed.',
+  jobsNotReported: 'The backup jobs were not reported.',
+  uncovered: '{count} {count:guest is|guests are} in no backup job.',
+  clusterNotice: '{cluster}: {notice}',
+  notCurrent: 'The data of this cluster is not current.',
+
+  disks: 'Disks',
+  zfsPools: 'ZFS pools',
+  zfsCache: 'ZFS cache',
+  smart: 'SMART',
+  ssdLife: 'SSD life left',
+  noNodes: 'No disks were reported.',
+  pool: '{pool}: {health}',
+  nodeOffline: 'The node is offline.',
+  notRead: 'This has not been read yet.',
+  readFailed: 'This could not be read: {reason}',
+  cacheNotReported: 'Proxmox VE 8 and earlier do not report the size of the cache.',
+  smartPassed: '{count} passed',
+  smartFailed: '{disks} failed',
+  smartPartial: '{passed} passed, {unknown} unknown',
+  smartPartialExplanation: 'Disks behind a RAID controller, and disks with SMART disabled, report no result.',
+  lifeNotReported: 'No disk reports its wear.',
+});

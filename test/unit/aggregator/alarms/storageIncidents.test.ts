@@ -1,0 +1,167 @@
+import assert from 'node:assert/strict';
+import { runBackupJob } from '../../../../src/simulator/world/backupJobs.ts';
+import type { DiskFaults, SimReplicationJob } from '../../../../src/simulator/world/model.ts';
+import { measureStorageRequests, withLocalPools } from '../../../support/alarmSimulation/storageRequests.ts';
+import { WatchedCluster } from '../../../support/alarmSimulation/watchedCluster.ts';
+
+const minuteMs = 60_000;
+const dayS = 86_400;
+
+describe('storage incidents', function () {
+  this.timeout(120_000);
+  let cluster: WatchedCluster;
+  let node: string;
+  let job: SimReplicationJob;
+
+  /** Returns a cluster that has not been read yet. Its guests are on the ZFS storage. */
+  function createCluster(): WatchedCluster {
+    const created = new WatchedCluster({
+      ha: 0,
+      addressing: 'firstNode',
+      customize: (spec) =>
+        withLocalPools({ ...spec, guests: spec.guests.map((guest) => ({ ...guest, storage: 'tank' })) }),
+    });
+    node = created.nodes[1] ?? '';
+    const found = created.truth.replications[1];
+    assert.ok(found);
+    job = found;
+    return created;
+  }
+  beforeEach(() => {
+    cluster = createCluster();
+  });
+  afterEach(() => cluster.dispose());
+
+  const setFaults = (diskFaults: DiskFaults): void => {
+    Object.assign(cluster.truth.nodes.get(node) ?? {}, { diskFaults });
+  };
+  /** Returns the kind and severity of each alarm that needs attention, after some time. */
+  const alarmsAfter = async (durationMs: number): Promise<string[]> => {
+    await cluster.run(durationMs);
+    return cluster
+      .alarms()
+      .filter(({ severity }) => severity !== 'info')
+      .map(({ kind, severity }) => `${kind} ${severity}`);
+  };
+  const runningVmids = (): number[] =>
+    cluster.guestsOn(node).flatMap(({ vmid, status }) => (status === 'running' ? [vmid] : []));
+
+  it('report a degraded pool with its guests, then its failure and its repair', async () => {
+    assert.deepEqual(await alarmsAfter(10_000), []);
+    setFaults({ poolHealth: 'DEGRADED', smartHealth: 'FAILED!' });
+    assert.deepEqual(await alarmsAfter(3 * minuteMs), ['zfsPoolUnhealthy warning', 'diskFailing warning']);
+    assert.notDeepEqual(runningVmids(), []);
+    assert.deepEqual(
+      cluster.alarms('zfsPoolUnhealthy')[0]?.guests.map(({ vmid }) => vmid),
+      runningVmids(),
+    );
+    setFaults({ poolHealth: 'SUSPENDED' });
+    assert.deepEqual(await alarmsAfter(3 * minuteMs), ['zfsPoolUnhealthy critical']);
+    setFaults({});
+    assert.deepEqual(await alarmsAfter(3 * minuteMs), []);
+  });
+
+  for (const [faults, expected] of [
+    [{ metadataRatio: 0.91 }, ['thinMetadataFull warning']],
+    [{ metadataRatio: 1 }, ['thinMetadataFull critical']],
+    [{ lifeLeftPercent: -4 }, ['diskWornOut warning']],
+    [{ smartHealth: 'FAILURE PREDICTION THRESHOLD EXCEEDED [asc=5d, ascq=0]' }, ['diskFailing warning']],
+    [{ smartHealth: 'SMART Disabled', lifeLeftPercent: 11, poolHealth: 'NEW-STATE' }, []],
+  ] as const)
+    it(`judge ${JSON.stringify(faults)} right after the start`, async () => {
+      setFaults(faults);
+      assert.deepEqual(await alarmsAfter(5_000), expected);
+    });
+
+  it('keep the alarm of a pool that can no longer be read, and record the reason', async () => {
+    setFaults({ poolHealth: 'DEGRADED' });
+    await cluster.run(5_000);
+    cluster.faults.set({ kind: 'hang', path: `/nodes/${node}/disks/zfs` });
+    assert.deepEqual(await alarmsAfter(3 * minuteMs), ['zfsPoolUnhealthy warning']);
+    const record = cluster.collector.snapshot().nodes.find(({ name }) => name === node);
+    assert.deepEqual(
+      record?.diskHealth?.unread.map(({ part }) => part),
+      ['zfsPools'],
+    );
+  });
+
+  it('only warn that new disks may not fit on thick LVM', async () => {
+    const storage = cluster.truth.storages.find(({ storage: name }) => name === 'tank');
+    assert.ok(storage);
+    Object.assign(storage, { type: 'lvm' });
+    storage.usedBytes.set(node, storage.totalBytes);
+    assert.deepEqual(await alarmsAfter(20_000), ['storageFull warning']);
+    assert.deepEqual(cluster.alarms('storageFull')[0]?.guests, []);
+  });
+
+  it('report a replica that the scheduler no longer syncs', async () => {
+    const lastSync = job.lastSync - 9 * dayS;
+    Object.assign(job, { isStalled: true, lastSync, lastTry: lastSync });
+    assert.deepEqual(await alarmsAfter(5_000), ['replicationStale warning']);
+    assert.deepEqual(
+      cluster.alarms('replicationStale')[0]?.guests.map(({ vmid }) => vmid),
+      [job.guest],
+    );
+    job.isStalled = false;
+    assert.deepEqual(await alarmsAfter(6 * minuteMs), []);
+  });
+
+  it('report a replica that has never completed', async () => {
+    Object.assign(job, { isStalled: true, lastSync: 0 });
+    assert.deepEqual(await alarmsAfter(5_000), ['replicationIncomplete warning']);
+  });
+
+  it('keep the last sync of a replica when its source fails, also across a restart', async () => {
+    await cluster.run(5_000);
+    const saved = cluster.collector.saveGuestState('sim');
+    assert.ok(saved);
+    await cluster.dispose();
+    cluster = createCluster();
+    cluster.command((behavior, nowMs) => behavior.setNodePower(node, false, nowMs));
+    cluster.faults.set({ kind: 'hang', path: `/nodes/${node}/replication` });
+    cluster.collector.restoreGuestState('sim', saved, cluster.clock.now());
+    await cluster.run(minuteMs);
+    const target = cluster.collector
+      .snapshot()
+      .clusters[0]?.replicationTargets.find((row) => row.target === job.target);
+    assert.equal(target?.oldestSyncMs, job.lastSync * 1000);
+  });
+
+  it("report a failed backup that has left the cluster's task list", async () => {
+    const [vmid = 0] = runningVmids();
+    const nowMs = cluster.clock.now();
+    const { tasks } = cluster.truth;
+    runBackupJob(
+      cluster.truth,
+      node,
+      { startMs: nowMs - minuteMs, endMs: nowMs },
+      { errors: new Map([[vmid, 'timeout']]) },
+    );
+    for (let count = 0; count < 30; count += 1)
+      tasks.finish(tasks.start(node, 'aptupdate', '', nowMs), nowMs);
+    assert.deepEqual(await alarmsAfter(5_000), ['backupFailed warning']);
+    assert.deepEqual(
+      cluster.alarms('backupFailed')[0]?.guests.map((guest) => guest.vmid),
+      [vmid],
+    );
+  });
+
+  it('report a backup that hangs', async () => {
+    cluster.truth.tasks.start(node, 'vzdump', '', cluster.clock.now() - 2 * dayS * 1000);
+    assert.deepEqual(await alarmsAfter(5_000), ['backupHanging warning']);
+  });
+
+  it('list guests in no backup job as information', async () => {
+    cluster.truth.backupJob = null;
+    assert.deepEqual(await alarmsAfter(5_000), []);
+    assert.notDeepEqual(cluster.alarms('noBackupJob')[0]?.guests ?? [], []);
+  });
+});
+
+describe('storage health and placement', () => {
+  it('cost an idle five-node cluster at most 20 requests a minute', async () => {
+    const perMinute = await measureStorageRequests(15);
+    const total = [...perMinute.values()].reduce((sum, value) => sum + value, 0);
+    assert.ok(total > 0 && total <= 20, JSON.stringify([...perMinute]));
+  }).timeout(120_000);
+});
