@@ -11,6 +11,7 @@ import { measureDelivery } from './deliveryBench.ts';
 import { measureFailover } from './failoverBench.ts';
 import type { Figure } from './figure.ts';
 import { measureFindings } from './findingsBench.ts';
+import { measureFleetAlarms } from './fleetAlarmsBench.ts';
 import { measureFleetSize } from './fleetSizeBench.ts';
 import { measureHaEngine } from './haBench.ts';
 import { measureIntent } from './intentBench.ts';
@@ -46,6 +47,7 @@ const measures = {
   page: measurePage,
   activation: measureActivation,
   fleet: measureFleetSize,
+  'fleet-alarms': measureFleetAlarms,
 };
 const selected = process.argv.slice(2);
 const unknown = selected.filter((name) => !Object.hasOwn(measures, name));

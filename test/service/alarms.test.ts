@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict';
+import { isDeepStrictEqual } from 'node:util';
+import { systemClock } from '../../src/base/clock.ts';
+import { nullLogger } from '../../src/base/logger.ts';
+import { createFleetConnection } from '../../src/client/fleetConnection.ts';
+import { createHttpTransport } from '../../src/client/httpTransport.ts';
 import { alarmRoutes } from '../../src/contract/alarmRoutes.ts';
-import type { FleetAlarm } from '../../src/contract/model/fleetAlarm.ts';
-import { eventually, type Service, startService } from './harness.ts';
+import { type FleetAlarm, fleetAlarmSchema } from '../../src/contract/model/fleetAlarm.ts';
+import { severityOf } from '../../src/domain/alarms/alarm.ts';
+import { staticHeadline } from '../../src/domain/alarms/alarmText.ts';
+import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
+import { configFor, eventually, type Service, serviceKey, startService, until } from './harness.ts';
 
 async function readAlarms(service: Service, query = ''): Promise<FleetAlarm[]> {
   const { status, body } = await service.ask(`/fleet/alarms${query}`);
@@ -9,12 +17,35 @@ async function readAlarms(service: Service, query = ''): Promise<FleetAlarm[]> {
   return alarmRoutes.alarms.reply.parse(body).alarms;
 }
 
-describe('GET /fleet/alarms', function () {
+/** Connects the extension's model to the stream. It runs no predictions, so some alarms can come only from the server. */
+function openClient({ url }: Service, key: string) {
+  const common = { clock: systemClock, logger: nullLogger };
+  const tls = { verify: true, fingerprint: null, caFile: null };
+  const http = createHttpTransport({ ...common, baseUrl: url, apiKey: async () => key, tls });
+  const connection = createFleetConnection({
+    ...common,
+    client: async () => http,
+    random: Math.random,
+    pollIntervalMs: () => 5_000,
+  });
+  const model = new FleetModel(systemClock);
+  model.setConnections([{ id: 'office', name: 'office', kind: 'aggregator', tls: null, connection }]);
+  connection.watch();
+  return {
+    model,
+    store: connection.store,
+    close(): void {
+      for (const part of [model, connection, http]) part.dispose();
+    },
+  };
+}
+
+describe('the alarms of an aggregator', function () {
   this.timeout(120_000);
   let service: Service;
   afterEach(() => service.stop());
 
-  it('names an offline node and its guests, and filters by cluster and severity', async () => {
+  it('name an offline node and its guests, and can be filtered', async () => {
     service = await startService();
     service.simulator.world.command('lab', (behavior, nowMs) => behavior.setNodePower('pve3', false, nowMs));
     const isLost = ({ kind }: FleetAlarm): boolean => kind === 'nodeLost';
@@ -45,5 +76,44 @@ describe('GET /fleet/alarms', function () {
     const older = await service.ask(`/fleet/alarms/history?limit=1&before=${first.next}`);
     assert.notDeepEqual(alarmRoutes.alarmHistory.reply.parse(older.body).alarms, first.alarms);
     assert.equal((await service.ask('/fleet/alarms/history?before=x')).status, 422);
+  });
+
+  it('reach the extension unchanged, but only for the clusters of its key', async () => {
+    const labKey = 'a-key-that-is-limited-to-the-lab-cluster';
+    service = await startService({
+      config: (clusters) =>
+        configFor(clusters, { apiKeys: [{ key: serviceKey }, { key: labKey, clusters: ['lab'] }] }),
+    });
+    const [all, lab] = [openClient(service, serviceKey), openClient(service, labKey)];
+    try {
+      const own = {
+        id: 'diskFull self',
+        kind: 'diskFull',
+        cluster: null,
+        subject: 'aggregator',
+        summary: 'Disk full',
+      };
+      service.alarms.setOwnAlarms('test', [
+        fleetAlarmSchema.parse({ ...own, severity: 'warning', sinceMs: 1 }),
+      ]);
+      await until(() => all.model.alarms.all().some(({ kind }) => kind === 'noSpare'));
+      await eventually(
+        () => readAlarms(service),
+        (served) =>
+          isDeepStrictEqual(
+            served.map(({ severity, summary }) => `${severity} ${summary}`).sort(),
+            all.model.alarms
+              .all()
+              .map((alarm) => `${severityOf(alarm)} ${staticHeadline(alarm)}`)
+              .sort(),
+          ),
+      );
+      await until(() => lab.store.alarmsOf('lab') !== undefined);
+      assert.equal(all.store.alarmsOf(null)?.alarms.length, 1);
+      assert.equal(lab.store.alarmsOf(null), undefined);
+    } finally {
+      all.close();
+      lab.close();
+    }
   });
 });

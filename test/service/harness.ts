@@ -1,5 +1,6 @@
 import http from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { AlarmFeed } from '../../src/aggregator/alarms/alarmFeed.ts';
 import type { FleetCollector } from '../../src/aggregator/collector.ts';
 import { parseConfig, resolveConfig } from '../../src/aggregator/config.ts';
 import { openAggregator } from '../../src/aggregator/openAggregator.ts';
@@ -105,6 +106,7 @@ export interface ServiceOptions {
 export interface Service {
   readonly simulator: Simulator;
   readonly collector: FleetCollector;
+  readonly alarms: AlarmFeed;
   readonly url: string;
   /** Sends a request. `bypassCache` forces a request to Proxmox. */
   ask(path: string, options?: { method?: string; bypassCache?: boolean }): Promise<JsonReply>;
@@ -129,6 +131,7 @@ export async function startService(options: ServiceOptions = {}): Promise<Servic
   return {
     simulator,
     collector: aggregator.collector,
+    alarms: aggregator.alarms,
     url,
     ask: (path, askOptions) => request(`${url}${path}`, askOptions),
     async fault(cluster, fault) {

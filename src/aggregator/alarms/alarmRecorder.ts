@@ -150,12 +150,11 @@ export class AlarmRecorder {
     return writes;
   }
 
-  #writesForActive(active: FleetAlarm): Write[] {
-    const observedAtMs = this.#observedAtMs(active);
+  #writesForActive(alarm: FleetAlarm): Write[] {
+    const observedAtMs = this.#observedAtMs(alarm);
     if (observedAtMs === null) return [];
-    const alarm = { ...active, acknowledgement: null };
     const open = this.#open.get(alarm.id);
-    const start = (): Promise<void> => this.store.open(alarm, observedAtMs);
+    const start = (): Promise<void> => this.store.open({ ...alarm, acknowledgement: null }, observedAtMs);
     if (open === undefined) return [start];
     const absentSinceMs = this.#absentSince.get(open.row);
     // The alarm ended during a restart, and has started again before its occurrence counted as abandoned.
@@ -163,8 +162,9 @@ export class AlarmRecorder {
       return [() => this.store.end(open.row, absentSinceMs), start];
     this.#absentSince.delete(open.row);
     this.#raised.add(open.row);
-    const worst = { ...alarm, sinceMs: Math.min(alarm.sinceMs, open.alarm.sinceMs) };
-    return isWorse(alarm, open.alarm) ? [() => this.store.replace(open.row, worst)] : [];
+    if (!isWorse(alarm, open.alarm)) return [];
+    const sinceMs = Math.min(alarm.sinceMs, open.alarm.sinceMs);
+    return [() => this.store.replace(open.row, { ...alarm, sinceMs, acknowledgement: null })];
   }
 
   #writesForAbsent({ row, alarm, seenMs }: AlarmOccurrence): Write[] {

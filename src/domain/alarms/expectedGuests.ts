@@ -64,9 +64,16 @@ function isExpectedToRun({ source, entry }: Pick<AlarmContext, 'source' | 'entry
   const guest = source.guest(id);
   const transition = source.transitionOf(id);
   if (guest === undefined || transition === undefined) return false;
-  const resource = source.resource(source.resourceIdOf(id) ?? '');
+  const resource =
+    guest.haManaged === 'notManaged' ? undefined : source.resource(source.resourceIdOf(id) ?? '');
   if (resource !== undefined) return requestedStateOf(resource) === 'started';
-  if (unexpectedStopReason({ ...guest, status: 'stopped' }, entry.record) !== null) return true;
+  if (
+    unexpectedStopReason(
+      guest.status === 'stopped' ? guest : { ...guest, status: 'stopped' },
+      entry.record,
+    ) !== null
+  )
+    return true;
   if (entry.record.unexplainedStops.includes(guest.vmid)) return true;
   const nodeId = source.nodeId(entry.id, guest.node ?? '');
   if (source.nodeShutdown(nodeId) !== undefined) return true;

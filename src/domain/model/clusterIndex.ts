@@ -1,7 +1,7 @@
 import { deepEqual } from '../../base/deepEqual.ts';
 import type { InactiveStatus } from '../states/guestStates.ts';
 import { isProblemTone } from '../states/states.ts';
-import { type GuestGroupKind, guestGroupKinds } from './guestGroupKinds.ts';
+import type { GuestGroupKind } from './guestGroupKinds.ts';
 import { type Health, type MemberKind, Tally } from './health.ts';
 
 /** The indexed fields of one record. */
@@ -55,11 +55,10 @@ export class ClusterIndex {
   readonly #fields = new Map<string, IndexedFields>();
   readonly #health = new Map<string, Health>();
   readonly #resourcesByNode = new Map<string, Set<string>>();
-  readonly #guestGroups: Readonly<Record<GuestGroupKind, Map<string, Set<string>>>> = {
-    node: new Map(),
-    state: new Map(),
-    pool: new Map(),
-  };
+  /** The guests by group key. Each grouping is built when it is first needed. */
+  readonly #guestGroups = new Map<GuestGroupKind, Map<string, Set<string>>>();
+  /** One health object for all records in the same unremarkable state, by its explanation. */
+  readonly #sharedHealth = new Map<string, Health>();
   readonly #rulesBySid = new Map<string, Set<string>>();
 
   fields(id: string): IndexedFields | undefined {
@@ -95,11 +94,11 @@ export class ClusterIndex {
 
   /** Returns the distinct nodes, states or pools of the guests. An empty string means none or not reported. */
   guestGroups(kind: GuestGroupKind): IterableIterator<string> {
-    return this.#guestGroups[kind].keys();
+    return this.#groupsBy(kind).keys();
   }
 
   guestsIn(kind: GuestGroupKind, key: string): ReadonlySet<string> {
-    return this.#guestGroups[kind].get(key) ?? noIds;
+    return this.#groupsBy(kind).get(key) ?? noIds;
   }
 
   /** Returns the key of the group that a guest belongs to; `null` if the id is not a guest of this cluster. */
@@ -127,8 +126,8 @@ export class ClusterIndex {
     this.#count(fields, 1);
     if (fields.kind === 'ha') addTo(this.#resourcesByNode, fields.node ?? '', id);
     if (fields.kind === 'guest')
-      for (const kind of guestGroupKinds)
-        addTo(this.#guestGroups[kind], groupKey(kind, fields, this.#health.get(id)), id);
+      for (const [kind, groups] of this.#guestGroups)
+        addTo(groups, groupKey(kind, fields, this.#health.get(id)), id);
     for (const sid of fields.sids) addTo(this.#rulesBySid, sid, id);
   }
 
@@ -139,10 +138,11 @@ export class ClusterIndex {
     const before = this.#health.get(id);
     if (before !== undefined) this.tallies[fields.kind].remove(before);
     this.tallies[fields.kind].add(health);
-    this.#health.set(id, health);
-    if (fields.kind === 'guest' && before?.runState !== health.runState) {
-      removeFrom(this.#guestGroups.state, groupKey('state', fields, before), id);
-      addTo(this.#guestGroups.state, groupKey('state', fields, health), id);
+    this.#health.set(id, fields.kind === 'guest' || fields.kind === 'ha' ? this.#shared(health) : health);
+    const byState = this.#guestGroups.get('state');
+    if (byState !== undefined && fields.kind === 'guest' && before?.runState !== health.runState) {
+      removeFrom(byState, groupKey('state', fields, before), id);
+      addTo(byState, groupKey('state', fields, health), id);
     }
     toggle(this.problems, id, isProblemTone(health.state.tone));
     toggle(this.timeDependent, id, health.isTimeDependent);
@@ -160,6 +160,25 @@ export class ClusterIndex {
     this.timeDependent.delete(id);
   }
 
+  #groupsBy(kind: GuestGroupKind): Map<string, Set<string>> {
+    const known = this.#guestGroups.get(kind);
+    if (known !== undefined) return known;
+    const groups = new Map<string, Set<string>>();
+    for (const id of this.ids.guest) addTo(groups, this.guestGroupKey(kind, id) ?? '', id);
+    this.#guestGroups.set(kind, groups);
+    return groups;
+  }
+
+  #shared(health: Health): Health {
+    const { tone, icon, explanation, sinceMs } = health.state;
+    if (sinceMs !== null || (tone !== 'calm' && tone !== 'ok' && tone !== 'off')) return health;
+    const key = `${icon} ${explanation}`;
+    const known = this.#sharedHealth.get(key);
+    if (known !== undefined && deepEqual(known, health)) return known;
+    this.#sharedHealth.set(key, health);
+    return health;
+  }
+
   #removeFromIndexes(id: string): void {
     const fields = this.#fields.get(id);
     if (fields === undefined) return;
@@ -168,8 +187,8 @@ export class ClusterIndex {
     this.#count(fields, -1);
     if (fields.kind === 'ha') removeFrom(this.#resourcesByNode, fields.node ?? '', id);
     if (fields.kind === 'guest')
-      for (const kind of guestGroupKinds)
-        removeFrom(this.#guestGroups[kind], groupKey(kind, fields, this.#health.get(id)), id);
+      for (const [kind, groups] of this.#guestGroups)
+        removeFrom(groups, groupKey(kind, fields, this.#health.get(id)), id);
     for (const sid of fields.sids) removeFrom(this.#rulesBySid, sid, id);
   }
 

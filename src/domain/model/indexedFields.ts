@@ -21,6 +21,8 @@ export const listOfKind: Readonly<Record<string, FleetListName | undefined>> = {
   guest: 'guests',
 } satisfies Record<RecordKind, FleetListName>;
 
+const noSids: readonly string[] = [];
+
 /** Extracts the indexed fields of a record. */
 export function indexedFieldsOf(kind: MemberKind, record: FleetRecord): IndexedFields {
   const guest = kind === 'guest' ? (record as Guest) : null;
@@ -30,7 +32,7 @@ export function indexedFieldsOf(kind: MemberKind, record: FleetRecord): IndexedF
       kind === 'ha' || kind === 'storage'
         ? (record as HaResource | ClusterStorage).node
         : (guest?.node ?? null),
-    sids: kind === 'rule' ? (record as HaRule).resources : [],
+    sids: kind === 'rule' ? (record as HaRule).resources : noSids,
     pool: guest?.pool ?? null,
     isBusy: kind === 'ha' ? isActive(record as HaResource) : false,
     haManaged: guest?.haManaged ?? null,
@@ -41,20 +43,9 @@ export function indexedFieldsOf(kind: MemberKind, record: FleetRecord): IndexedF
   };
 }
 
-/** The fields of a guest that change with every poll, and affect neither its health nor any index. */
-const loadFields: ReadonlySet<string> = new Set<keyof Guest>(['cpuRatio', 'memoryBytes']);
-
 /** Whether two versions of a record are a guest whose load alone has changed, as in most updates. */
 export function differsOnlyInLoad(before: FleetRecord | undefined, after: FleetRecord): boolean {
   if (before === undefined || before === after || !('haManaged' in after)) return false;
-  for (const name in after) {
-    const field = name as keyof Guest;
-    if (
-      after[field] !== (before as Guest)[field] &&
-      !loadFields.has(name) &&
-      !deepEqual(after[field], (before as Guest)[field])
-    )
-      return false;
-  }
-  return true;
+  const earlier = before as Guest;
+  return deepEqual(earlier, { ...after, cpuRatio: earlier.cpuRatio, memoryBytes: earlier.memoryBytes });
 }

@@ -278,7 +278,8 @@ export class FleetStore {
       : reported;
     if (stored !== undefined && deepEqual(stored, record)) return false;
     map.set(record.id, record);
-    if ('cluster' in record) this.#idsFor(record.cluster)[name as MemberListName].add(record.id);
+    if (stored === undefined && 'cluster' in record)
+      this.#idsFor(record.cluster)[name as MemberListName].add(record.id);
     return true;
   }
 

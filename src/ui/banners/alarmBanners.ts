@@ -71,7 +71,13 @@ export function alarmAnnouncement(model: FleetModel, clusters: readonly ClusterE
 
 function visibleAlarms(model: FleetModel, clusters: readonly ClusterEntry[]): Alarm[] {
   const shown = new Set(clusters.map(({ id }) => id));
-  const alarms = model.alarms.all().filter(({ clusterId }) => clusterId !== null && shown.has(clusterId));
+  const servers = new Set(clusters.map(({ connection }) => connection.id));
+  // An alarm about a server, such as a failing notification channel, concerns all of its clusters.
+  const alarms = model.alarms
+    .all()
+    .filter(({ clusterId, connectionId }) =>
+      clusterId === null ? servers.has(connectionId) : shown.has(clusterId),
+    );
   // A partition alarm with known sides already covers the nodes in the other partition, whose guests are still
   // running.
   const partitionedClusterIds = new Set(

@@ -70,7 +70,7 @@ export function emptyConnectionBanners(model: FleetModel): Banner[] {
   return [
     ...model.alarms
       .all()
-      .filter(({ clusterId }) => clusterId === null)
+      .filter(({ connectionId }) => empty.some(({ id }) => id === connectionId))
       .map((alarm) => alarmBanner(model, alarm)),
     ...sortBanners(empty.flatMap(connectionBanners)),
   ];

@@ -141,6 +141,20 @@ describe('alarm engine', () => {
     );
   });
 
+  it("applies a guest's load late, but at once when a node goes offline", async () => {
+    const cpuRatio = (): number | null | undefined =>
+      aggregator.engine.model.guest('guest:self.east/101')?.cpuRatio;
+    changeResource(east, 'qemu/101', { cpu: 0.1 });
+    aggregator.collector.watch();
+    await clock.advance(6_000);
+    changeResource(east, 'qemu/101', { cpu: 0.9 });
+    await clock.advance(6_000);
+    assert.equal(cpuRatio(), 0.1);
+    setOnline(east, 'n3', false);
+    await clock.advance(6_000);
+    assert.equal(cpuRatio(), 0.9);
+  });
+
   it('drops the alarms of a removed cluster without confirming their end', async () => {
     setOnline(east, 'n3', false);
     await aggregator.read();

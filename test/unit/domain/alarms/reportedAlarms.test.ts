@@ -4,6 +4,8 @@ import { alarmUpdateSchema } from '../../../../src/contract/model/alarmUpdate.ts
 import { type Alarm, severityOf } from '../../../../src/domain/alarms/alarm.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { toAlarmDisplay, toFleetAlarm } from '../../../../src/domain/alarms/fleetAlarms.ts';
+import { allClusters } from '../../../../src/domain/fleet/clusterNames.ts';
+import { headerBanners } from '../../../../src/ui/banners/headerBanners.ts';
 import { buildError, buildOfflineNode, buildSnapshot } from '../../../support/fleetBuilders.ts';
 import { onlyConnection } from '../../ui/support.ts';
 import { fleet, openAlarmFixture } from './support.ts';
@@ -67,6 +69,11 @@ describe('alarms that a server reports', () => {
   it("include the server's own alarms until it reports their end", () => {
     report(null, [{ ...newerAlarm, id: 'channelFailing ops', cluster: null, severity: 'warning' }]);
     assert.partialDeepStrictEqual(fixture.model.alarms.all(), [{ clusterId: null, connectionId: 'c0' }]);
+    for (const page of [allClusters, fixture.clusterId])
+      assert.deepEqual(
+        headerBanners(fixture.model, page).map(({ tone }) => tone),
+        ['warn'],
+      );
     report(null, []);
     assert.deepEqual(fixture.model.alarms.all(), []);
   });
