@@ -12,6 +12,7 @@ import { settingProblemMessages } from '../../src/extension/settings/settingProb
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
 import { haStatusMessages } from '../../src/ui/haStatus/haStatusMessages.ts';
 import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
+import { silenceUiMessages } from '../../src/ui/silences/silenceUiMessages.ts';
 import { alarmStatusMessages } from '../../src/ui/text/alarmStatusMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { recordedStateMessages } from '../../src/ui/timeline/recordedStateMessages.ts';
@@ -225,10 +226,22 @@ describe('the extension in a workbench', function () {
     });
   }
 
-  it('shows in the status bar that the alarm about a rule is acknowledged', async () => {
-    await workbench.runCommand('Proxbox: Acknowledge');
-    await waitForStatus(messagePattern(alarmStatusMessages.acknowledgedCount, { count: 1 }));
+  it('acknowledges an alarm with a comment, keeps showing it, and lists the acknowledgment', async () => {
+    const comment = 'Rule is removed on Friday';
+    const acknowledged = messagePattern(alarmStatusMessages.acknowledgedCount, { count: 1 });
+    await workbench.runCommand('Proxbox: Acknowledge Alarm…');
+    await workbench.choose(ignoredRule);
+    await workbench.choose(messagePattern(silenceUiMessages.hours, { count: 4 }));
+    await workbench.fillInputBox(messagePattern(silenceUiMessages.commentPrompt), comment);
+    await waitForStatus(inSequence(withCluster('prod', ignoredRule), acknowledged));
+    await workbench
+      .tree('Clusters')
+      .waitForRow('prod', ({ description }) => description.search(ignoredRule) === 0 && acknowledged.test(description));
+    await waitForText(await workbench.webviewFrame(haStatusTab), new RegExp(comment));
+    await workbench.runCommand('Proxbox: Manage Acknowledgments and Silences…');
+    await workbench.quickInput().getByText(comment).waitFor();
     await workbench.screenshot('acknowledged');
+    await workbench.page.keyboard.press('Escape');
   });
 
   it('shows the failure and return of the connected node in the tree, the status bar and the HA status page', async () => {

@@ -6,7 +6,6 @@ import { createFleetConnection } from '../../src/client/fleetConnection.ts';
 import { createHttpTransport } from '../../src/client/httpTransport.ts';
 import { createIntentClient } from '../../src/client/intentClient.ts';
 import type { Alarm } from '../../src/domain/alarms/alarm.ts';
-import { toSharedAlarm } from '../../src/domain/alarms/sharedAcknowledgements.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { type IntentService, type Person, people, startIntentService } from './intentHarness.ts';
 
@@ -32,9 +31,6 @@ function openConsole({ urls: [baseUrl = ''] }: IntentService, person: Person) {
   const intent = createIntentClient(client);
   const model = new FleetModel(systemClock);
   model.setConnections([{ id: `of-${person}`, name: person, kind: 'aggregator', tls: null, connection }]);
-  model.alarms.acknowledgements.onDidEnd(({ cluster, alarm, atMs }) => {
-    void intent.endAcknowledgement(cluster, { alarm, atMs });
-  });
   const subscription = connection.watch();
   return {
     intent,
@@ -71,11 +67,13 @@ describe('an acknowledged alarm', function () {
         waitMs,
       );
       assert.equal(tom.lost()?.acknowledged, null);
-      const alarm = mira.lost();
-      assert.ok(alarm);
-      await mira.intent.acknowledge('lab', toSharedAlarm(alarm));
+      const alarm = 'nodeLost node:lab/pve3';
+      await mira.intent.acknowledge('lab', { alarm, comment: 'PSU ordered' });
+      const { body } = await service.request('tom', 'GET', '/fleet/alarms?cluster=lab');
+      assert.partialDeepStrictEqual(body, {
+        alarms: [{ id: alarm, severity: 'critical', acknowledgement: { by: 'mira', comment: 'PSU ordered' } }],
+      });
       await waitUntil('tom to see it', () => tom.lost()?.acknowledged?.by === 'mira', waitMs);
-      assert.equal(mira.lost()?.acknowledged?.by, 'mira');
       power(true);
       await waitUntil(
         'the alarm to end',
@@ -94,13 +92,15 @@ describe('an acknowledged alarm', function () {
     }
   });
 
-  it('keeps only existing guests, without duplicates', async () => {
+  it('keeps only existing guests, and must exist unless the request lists guests', async () => {
     const service = await startIntentService();
     try {
       await service.request('mira', 'POST', '/fleet/refresh');
       const sent = { alarm: 'nodeLost node:lab/pve3', guests: [104, 104, 777_777] };
       const { body } = await service.request('mira', 'POST', '/fleet/clusters/lab/acknowledgements', sent);
       assert.deepEqual(body.guests, [104]);
+      const unknown = await service.request('mira', 'POST', '/fleet/clusters/lab/acknowledgements', { alarm: sent.alarm });
+      assert.deepEqual([unknown.status, unknown.body.reason], [404, 'unknown_alarm']);
     } finally {
       await service.stop();
     }

@@ -23,12 +23,9 @@ describeOnEngines('an alarm acknowledgement', (stores) => {
     assert.ok(first);
     return first.ask(...call);
   };
-  /** Returns what the clients of both aggregators see after the reload interval. */
+  /** Returns what the clients of both aggregators see once those have read the store. */
   const seen = async () => {
-    await stores.clock.advance(6_000);
-    await Promise.all(servers.map(({ opened }) => opened.collector.refresh()));
-    await Promise.all(servers.map(({ opened }) => opened.writeServices?.store.acknowledgements.list(0)));
-    await stores.clock.advance(0);
+    for (const server of servers) await server.ask(viewerKey, 'GET', route);
     return servers.map(({ opened }) =>
       opened.collector.snapshot().clusters[0]?.acknowledgements.map(({ by, guests }) => [by, guests]),
     );

@@ -10,6 +10,8 @@ import {
   applyJournaled,
   readNote,
   readSuppressions,
+  recordsMaxAgeMs,
+  recordsTimeoutMs,
   type SuppressionRoutesOptions,
 } from './suppressionRequests.ts';
 
@@ -72,12 +74,15 @@ async function extentOf(
   cluster: string,
   { alarm: id, guests }: AcknowledgeRequest,
 ): Promise<Pick<SharedAcknowledgement, 'severity' | 'guests'>> {
-  const alarm = (await alarms.read(cluster)).find((candidate) => candidate.id === id);
+  const alarm = (guests === undefined ? await alarms.read(cluster) : alarms.all()).find(
+    (candidate) => candidate.id === id && candidate.cluster === cluster,
+  );
   if (alarm !== undefined && (guests === undefined || guests.length === 0))
     return { severity: alarm.severity, guests: alarm.guests.map(({ vmid }) => vmid) };
   if (guests === undefined)
     throw ReplyError.rejection(404, 'unknown_alarm', silenceMessages.unknownAlarm({ cluster }));
   // Unknown guests are dropped instead of rejected, because a guest may have been removed since the alarm was shown.
+  if (guests.length > 0) await collector.ensureFresh(recordsMaxAgeMs, recordsTimeoutMs, cluster);
   const records = collector.records(cluster);
   const known = new Set([...(records?.guests ?? []), ...(alarm?.guests ?? [])].map(({ vmid }) => vmid));
   // A cluster that was never read has no lists to check against.

@@ -16,12 +16,10 @@ import {
   applyJournaled,
   readNote,
   readSuppressions,
+  recordsMaxAgeMs,
+  recordsTimeoutMs,
   type SuppressionRoutesOptions,
 } from './suppressionRequests.ts';
-
-/** The maximum age of the lists that a name is checked against, and how long to wait for them. */
-const recordsMaxAgeMs = 60_000;
-const recordsTimeoutMs = 2_000;
 
 /** Registers the routes that list, create and remove silences. */
 export function registerSilenceRoutes(registrar: RouteRegistrar, options: SuppressionRoutesOptions): void {

@@ -15,10 +15,14 @@ import { silenceMessages } from './silenceMessages.ts';
 export interface SuppressionRoutesOptions {
   readonly store: Pick<Store, 'acknowledgements' | 'silences' | 'audit'>;
   readonly publisher: SuppressionPublisher;
-  readonly alarms: Pick<AlarmEngine, 'read'>;
+  readonly alarms: Pick<AlarmEngine, 'all' | 'read'>;
   readonly collector: FleetCollector;
   readonly clock: Clock;
 }
+
+/** The maximum age of the lists that a request is checked against, and how long to wait for them. */
+export const recordsMaxAgeMs = 60_000;
+export const recordsTimeoutMs = 2_000;
 
 /** Returns a cluster's entries, including those that other aggregators have just stored. */
 export async function readSuppressions(

@@ -12,7 +12,7 @@ import { keyOf, type SuppressionPublisher } from './suppressionPublisher.ts';
 export interface AcknowledgementCleanerOptions {
   readonly alarms: Pick<AlarmFeed, 'all' | 'canConfirmEnd' | 'onDidChange'>;
   readonly publisher: SuppressionPublisher;
-  readonly store: Pick<Store, 'acknowledgements' | 'audit'>;
+  readonly store: { readonly acknowledgements: Pick<Store['acknowledgements'], 'end'>; readonly audit: Pick<Store['audit'], 'begin' | 'complete'> };
   readonly clock: Clock;
   readonly logger: Logger;
 }

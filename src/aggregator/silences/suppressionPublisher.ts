@@ -21,7 +21,7 @@ interface ConfiguredCluster {
 
 export interface SuppressionPublisherOptions {
   /** Without a store, only the marks from the configuration are published. */
-  readonly store: Pick<Store, 'acknowledgements' | 'silences'> | null;
+  readonly store: { readonly acknowledgements: Pick<Store['acknowledgements'], 'list'>; readonly silences: Pick<Store['silences'], 'listSilences' | 'listMarks'> } | null;
   readonly clusters: readonly ConfiguredCluster[];
   readonly collector: Pick<FleetCollector, 'readers' | 'setSuppressions' | 'onDidChange'>;
   readonly clock: Clock;
