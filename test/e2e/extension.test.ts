@@ -226,25 +226,7 @@ describe('the extension in a workbench', function () {
     });
   }
 
-  it('acknowledges an alarm with a comment, keeps showing it, and lists the acknowledgment', async () => {
-    const comment = 'Rule is removed on Friday';
-    const acknowledged = messagePattern(alarmStatusMessages.acknowledgedCount, { count: 1 });
-    await workbench.runCommand('Proxbox: Acknowledge Alarm…');
-    await workbench.choose(ignoredRule);
-    await workbench.choose(messagePattern(silenceUiMessages.hours, { count: 4 }));
-    await workbench.fillInputBox(messagePattern(silenceUiMessages.commentPrompt), comment);
-    await waitForStatus(inSequence(withCluster('prod', ignoredRule), acknowledged));
-    await workbench
-      .tree('Clusters')
-      .waitForRow('prod', ({ description }) => description.search(ignoredRule) === 0 && acknowledged.test(description));
-    await waitForText(await workbench.webviewFrame(haStatusTab), new RegExp(comment));
-    await workbench.runCommand('Proxbox: Manage Acknowledgments and Silences…');
-    await workbench.quickInput().getByText(comment).waitFor();
-    await workbench.screenshot('acknowledged');
-    await workbench.page.keyboard.press('Escape');
-  });
-
-  it('shows the failure and return of the connected node in the tree, the status bar and the HA status page', async () => {
+  it('shows the failure of the connected node in the tree, the status bar and the HA status page', async () => {
     await workbench.setTheme('dark');
     await workbench.runCommand('Proxbox: Pull the Plug…');
     await workbench.choose(/px-01/, 'px-01');
@@ -255,6 +237,29 @@ describe('the extension in a workbench', function () {
     const frame = await workbench.webviewFrame(haStatusTab);
     await waitForText(frame, outage);
     await workbench.screenshot('plug-pulled');
+  });
+
+  it('keeps the outage red after it is acknowledged with a comment, and lists the acknowledgment', async () => {
+    const comment = 'Power supply is ordered';
+    const acknowledged = messagePattern(alarmStatusMessages.acknowledgedCount, { count: 1 });
+    const background = () =>
+      workbench.page.evaluate('document.querySelector(".statusbar-item[id*=\'proxbox.quorum\']").className');
+    const before = await background();
+    assert.match(String(before), /error-kind/);
+    await workbench.tree('Clusters').chooseInContextMenu('px-01', 'Acknowledge Alarm…');
+    await workbench.choose(messagePattern(silenceUiMessages.hours, { count: 4 }));
+    await workbench.fillInputBox(messagePattern(silenceUiMessages.commentPrompt), comment);
+    await waitForStatus(inSequence(withCluster('prod', nodeOffline('px-01')), acknowledged));
+    assert.equal(await background(), before);
+    await waitForText(await workbench.webviewFrame(haStatusTab), new RegExp(comment));
+    await workbench.runCommand('Proxbox: Manage Acknowledgments and Silences…');
+    await workbench.quickInput().locator('.monaco-list-row', { hasText: comment }).waitFor();
+    await workbench.screenshot('acknowledged');
+    await workbench.page.keyboard.press('Escape');
+  });
+
+  it('shows the return of the node', async () => {
+    const tree = workbench.tree('Clusters');
     await workbench.runCommand('Proxbox: Restore Power…');
     await workbench.choose(/px-01/, 'px-01');
     const notBack = anyOf(

@@ -71,7 +71,9 @@ describe('an acknowledged alarm', function () {
       await mira.intent.acknowledge('lab', { alarm, comment: 'PSU ordered' });
       const { body } = await service.request('tom', 'GET', '/fleet/alarms?cluster=lab');
       assert.partialDeepStrictEqual(body, {
-        alarms: [{ id: alarm, severity: 'critical', acknowledgement: { by: 'mira', comment: 'PSU ordered' } }],
+        alarms: [
+          { id: alarm, severity: 'critical', acknowledgement: { by: 'mira', comment: 'PSU ordered' } },
+        ],
       });
       await waitUntil('tom to see it', () => tom.lost()?.acknowledged?.by === 'mira', waitMs);
       power(true);
@@ -99,7 +101,9 @@ describe('an acknowledged alarm', function () {
       const sent = { alarm: 'nodeLost node:lab/pve3', guests: [104, 104, 777_777] };
       const { body } = await service.request('mira', 'POST', '/fleet/clusters/lab/acknowledgements', sent);
       assert.deepEqual(body.guests, [104]);
-      const unknown = await service.request('mira', 'POST', '/fleet/clusters/lab/acknowledgements', { alarm: sent.alarm });
+      const unknown = await service.request('mira', 'POST', '/fleet/clusters/lab/acknowledgements', {
+        alarm: sent.alarm,
+      });
       assert.deepEqual([unknown.status, unknown.body.reason], [404, 'unknown_alarm']);
     } finally {
       await service.stop();

@@ -20,24 +20,38 @@ describeOnEngines('silences and marks', (stores) => {
     first = await startWriteServer(store, stores.clock, { clusters: [lab] });
     second = await startWriteServer(store, stores.clock, { clusters: [lab] });
   });
+  /** On PostgreSQL, the aggregator uses the database's time. */
+  const inAnHour = (): number => Math.round(first.opened.writeServices?.store.clock.now() ?? 0) + hourMs;
   afterEach(async () => {
     for (const { opened } of [first, second]) await opened.dispose();
   });
 
   it('are shared between aggregators and journaled, until they are removed', async () => {
-    const expiresAtMs = Math.round(stores.clock.now()) + hourMs;
+    const expiresAtMs = inAnHour();
     const comment = 'Rack move 木\n$(zap)';
     const limited = (await first.ask(miraKey, 'POST', silences, { node: 'pve3', comment, expiresAtMs })).body;
     const open = (await first.ask(miraKey, 'POST', silences, { vmid: 101, kind: 'guestOff' })).body;
     const mark = (await first.ask(miraKey, 'POST', marks, { type: 'node', name: 'pve3' })).body;
     assert.partialDeepStrictEqual(limited, { by: 'mira', comment, expiresAtMs });
-    const listed = async (route: string) => new Set(Object.values((await second.ask(viewerKey, 'GET', route)).body).flat());
-    const configured = { type: 'storage', name: 'pbs', by: null, atMs: null, comment: null, expiresAtMs: null };
+    const listed = async (route: string) =>
+      new Set(Object.values((await second.ask(viewerKey, 'GET', route)).body).flat());
+    const configured = {
+      type: 'storage',
+      name: 'pbs',
+      by: null,
+      atMs: null,
+      comment: null,
+      expiresAtMs: null,
+    };
     assert.deepEqual(await listed(silences), new Set([limited, open]));
     assert.deepEqual(await listed(marks), new Set([configured, mark]));
 
-    const end = async (route: string, body: object) => (await second.ask(tomKey, 'POST', `${route}/end`, body)).body.ended;
-    assert.deepEqual([await end(silences, { id: open.id }), await end(silences, { id: open.id })], [true, false]);
+    const end = async (route: string, body: object) =>
+      (await second.ask(tomKey, 'POST', `${route}/end`, body)).body.ended;
+    assert.deepEqual(
+      [await end(silences, { id: open.id }), await end(silences, { id: open.id })],
+      [true, false],
+    );
     assert.equal(await end(marks, { type: 'node', name: 'pve3' }), true);
     assert.deepEqual(await listed(marks), new Set([configured]));
     assert.deepEqual(await listed(silences), new Set([limited]));
@@ -53,7 +67,7 @@ describeOnEngines('silences and marks', (stores) => {
   });
 
   it('reject requests that are not permitted or could have no effect', async () => {
-    const laterMs = Math.round(stores.clock.now()) + hourMs;
+    const laterMs = inAnHour();
     const requests: [key: string, route: string, body: object, status: number][] = [
       [viewerKey, silences, {}, 403],
       [viewerKey, marks, { type: 'node', name: 'pve3' }, 403],

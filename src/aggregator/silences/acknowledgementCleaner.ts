@@ -12,7 +12,10 @@ import { keyOf, type SuppressionPublisher } from './suppressionPublisher.ts';
 export interface AcknowledgementCleanerOptions {
   readonly alarms: Pick<AlarmFeed, 'all' | 'canConfirmEnd' | 'onDidChange'>;
   readonly publisher: SuppressionPublisher;
-  readonly store: { readonly acknowledgements: Pick<Store['acknowledgements'], 'end'>; readonly audit: Pick<Store['audit'], 'begin' | 'complete'> };
+  readonly store: {
+    readonly acknowledgements: Pick<Store['acknowledgements'], 'end'>;
+    readonly audit: Pick<Store['audit'], 'begin' | 'complete'>;
+  };
   readonly clock: Clock;
   readonly logger: Logger;
 }

@@ -21,7 +21,10 @@ interface ConfiguredCluster {
 
 export interface SuppressionPublisherOptions {
   /** Without a store, only the marks from the configuration are published. */
-  readonly store: { readonly acknowledgements: Pick<Store['acknowledgements'], 'list'>; readonly silences: Pick<Store['silences'], 'listSilences' | 'listMarks'> } | null;
+  readonly store: {
+    readonly acknowledgements: Pick<Store['acknowledgements'], 'list'>;
+    readonly silences: Pick<Store['silences'], 'listSilences' | 'listMarks'>;
+  } | null;
   readonly clusters: readonly ConfiguredCluster[];
   readonly collector: Pick<FleetCollector, 'readers' | 'setSuppressions' | 'onDidChange'>;
   readonly clock: Clock;

@@ -8,7 +8,11 @@ const minuteMs = 60_000;
 
 /** A store in memory, so that the fake clock controls all timing. */
 function createStore() {
-  const rows = { acknowledgements: [] as SharedAcknowledgement[], silences: [] as Silence[], isWritable: true };
+  const rows = {
+    acknowledgements: [] as SharedAcknowledgement[],
+    silences: [] as Silence[],
+    isWritable: true,
+  };
   const journal: unknown[] = [];
   const store = {
     acknowledgements: {
@@ -19,7 +23,10 @@ function createStore() {
         return index >= 0 && rows.acknowledgements.splice(index, 1).length > 0;
       },
     },
-    silences: { listSilences: async () => new Map([['sim', [...rows.silences]]]), listMarks: async () => new Map() },
+    silences: {
+      listSilences: async () => new Map([['sim', [...rows.silences]]]),
+      listMarks: async () => new Map(),
+    },
     audit: {
       begin: async ({ details }: { details?: unknown }) => String(journal.push(details)),
       complete: async () => undefined,
@@ -51,7 +58,8 @@ describe('acknowledgements, silences and marks on a watched cluster', () => {
     await sim.dispose();
   });
 
-  const setPower = (isOn: boolean): void => sim.command((world, nowMs) => world.setNodePower(node, isOn, nowMs));
+  const setPower = (isOn: boolean): void =>
+    sim.command((world, nowMs) => world.setNodePower(node, isOn, nowMs));
   const lost = () => sim.alarms('nodeLost')[0];
   const note = () => ({ by: 'mira', atMs: sim.clock.now(), comment: 'PSU ordered', expiresAtMs: null });
 
@@ -63,7 +71,10 @@ describe('acknowledgements, silences and marks on a watched cluster', () => {
     const vmids = guests.map(({ vmid }) => vmid);
     stored.rows.acknowledgements.push({ alarm: id, severity, guests: vmids, ...note(), ...change });
     await sim.run(10_000);
-    assert.partialDeepStrictEqual(lost(), { severity: 'critical', acknowledgement: { comment: 'PSU ordered' } });
+    assert.partialDeepStrictEqual(lost(), {
+      severity: 'critical',
+      acknowledgement: { comment: 'PSU ordered' },
+    });
   }
 
   it('ends an acknowledgement with its alarm, and journals that', async () => {
@@ -107,7 +118,13 @@ describe('acknowledgements, silences and marks on a watched cluster', () => {
   it('sends nothing during a silence, and reports the outage when the silence expires', async () => {
     const nowMs = sim.clock.now();
     const criteria = { node, vmid: null, storage: null, kind: null };
-    stored.rows.silences.push({ id: 's', ...criteria, ...note(), startsAtMs: nowMs, expiresAtMs: nowMs + 3 * minuteMs });
+    stored.rows.silences.push({
+      id: 's',
+      ...criteria,
+      ...note(),
+      startsAtMs: nowMs,
+      expiresAtMs: nowMs + 3 * minuteMs,
+    });
     await sim.run(10_000);
     setPower(false);
     await sim.run(2 * minuteMs);
@@ -123,17 +140,23 @@ describe('acknowledgements, silences and marks on a watched cluster', () => {
     assert.notEqual(running.length, 0);
     setPower(false);
     await sim.run(10 * minuteMs);
-    assert.deepEqual(lost()?.guests.map(({ vmid }) => vmid), running.map(({ vmid }) => vmid).sort((a, b) => a - b));
+    assert.deepEqual(
+      lost()?.guests.map(({ vmid }) => vmid),
+      running.map(({ vmid }) => vmid).sort((a, b) => a - b),
+    );
   });
 
   it('sends nothing for a marked node whose guests were stopped first, until the mark is removed', async () => {
     publisher.setConfiguredClusters([{ name: 'sim', intentionallyOff: { nodes: [node] } }]);
-    for (const { vmid, kind, status } of sim.guestsOn(node))
-      if (status === 'running') await sim.post('operator', `/nodes/${node}/${kind}/${vmid}/status/stop`);
+    for (const { vmid, type, status } of sim.guestsOn(node))
+      if (status === 'running') await sim.post('operator', `/nodes/${node}/${type}/${vmid}/status/stop`);
     await sim.run(5 * minuteMs);
     setPower(false);
     await sim.run(10 * minuteMs);
-    assert.deepEqual(sim.alarms().filter(({ severity }) => severity !== 'info'), []);
+    assert.deepEqual(
+      sim.alarms().filter(({ severity }) => severity !== 'info'),
+      [],
+    );
     assert.deepEqual(sim.notifications, []);
     publisher.setConfiguredClusters([]);
     await sim.run(30_000);

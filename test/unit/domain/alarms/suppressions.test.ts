@@ -3,7 +3,14 @@ import type { OffMark, Silence } from '../../../../src/contract/model/acknowledg
 import { isWithinAcknowledged } from '../../../../src/domain/alarms/acknowledgement.ts';
 import { isIntentionallyOffState } from '../../../../src/domain/states/intentionallyOffStates.ts';
 import { storageStateMessages } from '../../../../src/domain/states/storageStateMessages.ts';
-import { buildGuest, buildNode, buildOfflineNode, buildResource, buildStorage } from '../../../support/fleetBuilders.ts';
+import {
+  buildGuest,
+  buildLocalResources,
+  buildNode,
+  buildOfflineNode,
+  buildResource,
+  buildStorage,
+} from '../../../support/fleetBuilders.ts';
 import { openAlarmFixture } from './support.ts';
 
 type Fixture = Awaited<ReturnType<typeof openAlarmFixture>>;
@@ -17,7 +24,12 @@ describe('the extent of an acknowledgement', () => {
   });
 
   it('excludes a higher severity, another guest and another subject', () => {
-    const others = [critical, { ...warning, severity: 'critical' }, { ...warning, guests: [3] }, { ...warning, id: 'storageFull t' }] as const;
+    const others = [
+      critical,
+      { ...warning, severity: 'critical' },
+      { ...warning, guests: [3] },
+      { ...warning, id: 'storageFull t' },
+    ] as const;
     for (const other of others) assert.equal(isWithinAcknowledged<number>(warning, other), false);
   });
 });
@@ -31,23 +43,46 @@ describe('a silence', () => {
 
   /** Raises alarms about a node, a local storage of pve1 and two guests, and returns the kinds that are silenced. */
   async function silencedKinds(...changes: Partial<Silence>[]): Promise<string[]> {
-    const base = { node: null, vmid: null, storage: null, kind: null, by: 'tom', comment: null, expiresAtMs: null };
-    const silences = changes.map((change, index) => ({ id: `${index}`, atMs: 0, startsAtMs: 0, ...base, ...change }));
+    const base = {
+      node: null,
+      vmid: null,
+      storage: null,
+      kind: null,
+      by: 'tom',
+      comment: null,
+      expiresAtMs: null,
+    };
+    const silences = changes.map((change, index) => ({
+      id: `${index}`,
+      atMs: 0,
+      startsAtMs: 0,
+      ...base,
+      ...change,
+    }));
     await fixture.change(
       { silences },
       {
         nodes: [buildOfflineNode('pve3', fixture.clock.now())],
         storages: [buildStorage('local', { node: 'pve1', nodes: ['pve1'], usedRatio: 0.99 })],
-        resources: [buildResource(101, { node: 'pve1', state: 'error' }), buildResource(104, { node: 'pve2', state: 'error' })],
+        resources: [
+          buildResource(101, { node: 'pve1', state: 'error' }),
+          buildResource(104, { node: 'pve2', state: 'error' }),
+        ],
       },
     );
-    return fixture.alarms().flatMap(({ kind, acknowledged }) => (acknowledged === null || kind === 'noSpare' ? [] : kind));
+    return fixture
+      .alarms()
+      .flatMap(({ kind, acknowledged }) => (acknowledged === null || kind === 'noSpare' ? [] : kind));
   }
 
   const cases: [string, Partial<Silence>[], string[]][] = [
     ['without criteria covers the cluster', [{}], ['nodeLost', 'resourceError', 'storageFull']],
     ['of a node covers its outage', [{ node: 'pve3' }], ['nodeLost']],
-    ['of a node covers its local storage, but not an alarm that includes other nodes', [{ node: 'pve1' }], ['storageFull']],
+    [
+      'of a node covers its local storage, but not an alarm that includes other nodes',
+      [{ node: 'pve1' }],
+      ['storageFull'],
+    ],
     ['of a storage covers only that storage', [{ storage: 'local' }, { storage: 'nas' }], ['storageFull']],
     ['of guests does not cover the failure of their node', [{ vmid: 102 }, { vmid: 103 }, { vmid: 105 }], []],
     ['of one guest does not cover an alarm that includes another', [{ vmid: 101 }], []],
@@ -100,7 +135,9 @@ describe('a mark as intentionally off', () => {
   });
 
   it('names the guests whose state is unknown', async () => {
-    const guests = [buildGuest(300, { node: 'pve4', status: 'unknown', haManaged: 'notManaged', haState: null })];
+    const guests = [
+      buildGuest(300, { node: 'pve4', status: 'unknown', haManaged: 'notManaged', haState: null }),
+    ];
     await fixture.change(marked('node', 'pve4'), { ...spare(), guests });
     assert.deepEqual([fixture.kinds()[0], fixture.alarms()[0]?.guests.length], ['plannedOutage', 1]);
   });
@@ -118,7 +155,7 @@ describe('a mark as intentionally off', () => {
   });
 
   it('does not apply to a storage that is full, or that a running guest needs', async () => {
-    const ties = { ...(buildGuest(101).ties ?? assert.fail()), storages: [{ name: 'nas', use: 'disk' as const, key: 'scsi0' }] };
+    const ties = buildLocalResources({ storages: [{ name: 'nas', shared: true, use: 'disk' }] });
     const guests = [buildGuest(101, { node: 'pve1', ties })];
     await fixture.change(marked('storage', 'nas'), { storages: [unavailable(['images'])], guests });
     assert.equal(fixture.kinds()[0], 'storageAway');

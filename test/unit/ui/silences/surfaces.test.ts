@@ -10,7 +10,14 @@ import { suppressionRows } from '../../../../src/ui/silences/suppressionRows.ts'
 import { clusterRow } from '../../../../src/ui/tree/clusterRows.ts';
 import { treeBadge } from '../../../../src/ui/tree/treeHeadline.ts';
 import { treeMessages } from '../../../../src/ui/tree/treeMessages.ts';
-import { buildCluster, buildGuest, buildNode, buildOfflineNode, builtAtMs, type ClusterOverrides } from '../../../support/fleetBuilders.ts';
+import {
+  buildCluster,
+  buildGuest,
+  buildNode,
+  buildOfflineNode,
+  builtAtMs,
+  type ClusterOverrides,
+} from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
 
 /** Builds a cluster in which each of the offline nodes had the given number of guests. */
@@ -19,7 +26,9 @@ function withOutages(guestCounts: readonly number[], cluster: ClusterOverrides =
     clusters: [buildCluster('prod', cluster)],
     nodes: [buildNode('pve1'), ...guestCounts.map((_, index) => buildOfflineNode(`off${index}`, builtAtMs))],
     guests: guestCounts.flatMap((count, index) =>
-      Array.from({ length: count }, (_, offset) => buildGuest(100 * (index + 1) + offset, { node: `off${index}` })),
+      Array.from({ length: count }, (_, offset) =>
+        buildGuest(100 * (index + 1) + offset, { node: `off${index}` }),
+      ),
     ),
   };
 }
@@ -33,7 +42,9 @@ const withPausedGuest = (fleet: Partial<FleetRecords>) => ({
 function surfaces(model: FleetModel) {
   const { background, target } = summarizeQuorum(model, builtAtMs);
   return {
-    clusters: model.clusters().map(({ id }) => [id, clusterState(model, model.context(id) ?? assert.fail(), id).tone]),
+    clusters: model
+      .clusters()
+      .map(({ id }) => [id, clusterState(model, model.context(id) ?? assert.fail(), id).tone]),
     alarms: model.alarms.all().map(({ id }) => id),
     badge: treeBadge(model).count,
     statusBar: [background, target.argument],
@@ -42,11 +53,18 @@ function surfaces(model: FleetModel) {
 }
 
 describe('the surfaces that show alarms', () => {
-  const twoOutages = { a: withOutages([3]), b: withOutages([2, 2], { quorum: { margin: 0 } }), c: withOutages([]) };
+  const twoOutages = {
+    a: withOutages([3]),
+    b: withOutages([2, 2], { quorum: { margin: 0 } }),
+    c: withOutages([]),
+  };
 
   it('lead with the cluster that has the most guests down', () => {
     const { model } = openModel(twoOutages);
-    assert.deepEqual(model.clusters().map(({ connection }) => connection.id), ['b', 'a', 'c']);
+    assert.deepEqual(
+      model.clusters().map(({ connection }) => connection.id),
+      ['b', 'a', 'c'],
+    );
     const { target, text } = summarizeQuorum(model, builtAtMs);
     assert.equal(target.argument, 'cluster:b.prod');
     assert.ok(text.includes(statusBarMessages.quorumAtRisk()), text);
@@ -66,7 +84,10 @@ describe('the surfaces that show alarms', () => {
   it('are neither colored nor reordered by an informational alarm', () => {
     const { model } = openModel({ a: withOutages([]), b: withPausedGuest(withOutages([])) });
     assert.partialDeepStrictEqual(surfaces(model), {
-      clusters: [['cluster:a.prod', 'ok'], ['cluster:b.prod', 'ok']],
+      clusters: [
+        ['cluster:a.prod', 'ok'],
+        ['cluster:b.prod', 'ok'],
+      ],
       badge: 0,
       banners: [['well', 'ok']],
     });
@@ -83,7 +104,14 @@ describe('the surfaces that show alarms', () => {
 
 describe('the list of acknowledgements, silences and marks', () => {
   it('includes local acknowledgements until they are removed', () => {
-    const mark = { type: 'node', name: 'spare', by: null, atMs: null, comment: null, expiresAtMs: null } as const;
+    const mark = {
+      type: 'node',
+      name: 'spare',
+      by: null,
+      atMs: null,
+      comment: null,
+      expiresAtMs: null,
+    } as const;
     const { model } = openModel({ a: withOutages([1], { intentionallyOff: [mark] }) });
     const types = () => suppressionRows(model, null, builtAtMs).map(({ target }) => target.type);
     const [alarm = assert.fail()] = model.alarms.all();
