@@ -11,6 +11,9 @@ const aftermathMs = 15 * 60_000;
 /** How long HA may take to restart guests or to elect a master. A critical alarm that lasts longer is sent. */
 const failoverMs = 180_000;
 
+/** How much later than a partition the nodes that it has cut off may be reported as offline. */
+const detectionSkewMs = 20_000;
+
 const kinds = (...list: AlarmKind[]): ReadonlySet<string> => new Set(list);
 
 const clusterOutageKinds = kinds('quorumLost', 'splitView');
@@ -30,7 +33,14 @@ const sideEffectKinds = kinds(
   'ruleIgnored',
   'storageAway',
   'replicationFailed',
+  'replicationHanging',
+  'replicationStale',
+  'replicationIncomplete',
   'nodeExhausted',
+  'cephDegraded',
+  'cephWarning',
+  'cephUnknown',
+  'cephNotice',
 );
 
 /** Whether an alarm reports the loss of a node or of quorum. */
@@ -150,7 +160,7 @@ function isSameOutage(
     return alarm.kind !== cause && outage.wasAnnounced && firstSeenMs <= outage.lastOpenMs;
   const hasSameGuests = alarm.guests.every(({ vmid }) => outage.vmids.has(vmid));
   if (cause === 'splitView') {
-    const isSoonAfter = firstSeenMs <= Math.min(outage.lastOpenMs, outage.firstSeenMs + failoverMs);
+    const isSoonAfter = firstSeenMs <= Math.min(outage.lastOpenMs, outage.firstSeenMs + detectionSkewMs);
     return alarm.kind === 'nodeLost' && outage.wasAnnounced && isSoonAfter && hasSameGuests;
   }
   // A node that is booting has no quorum until it has joined.

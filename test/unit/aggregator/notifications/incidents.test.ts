@@ -128,6 +128,17 @@ describe('the messages about an incident', () => {
     ]);
   });
 
+  it('report a node that a partition cuts off later', async () => {
+    await start();
+    await show(60, clusterWideAlarm('splitView'));
+    await show(
+      1,
+      clusterWideAlarm('splitView', { guests: guests(101, 200) }),
+      nodeAlarm('pve2', { guests: guests(200) }),
+    );
+    assert.deepEqual(channel.lines, ['started splitView prod', 'started nodeLost pve2']);
+  });
+
   it('do not resolve an alarm whose data cannot be read, or that is absent for one poll', async () => {
     await start();
     await show(5, nodeAlarm('pve3'));
