@@ -246,7 +246,8 @@ describe('the extension in a workbench', function () {
       workbench.page.evaluate('document.querySelector(".statusbar-item[id*=\'proxbox.quorum\']").className');
     const before = await background();
     assert.match(String(before), /error-kind/);
-    await workbench.tree('Clusters').chooseInContextMenu('px-01', 'Acknowledge Alarm…');
+    await workbench.runCommand('Proxbox: Acknowledge Alarm…');
+    await workbench.choose(/prod: px-01/);
     await workbench.choose(messagePattern(silenceUiMessages.hours, { count: 4 }));
     await workbench.fillInputBox(messagePattern(silenceUiMessages.commentPrompt), comment);
     await waitForStatus(inSequence(withCluster('prod', nodeOffline('px-01')), acknowledged));

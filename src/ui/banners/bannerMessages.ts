@@ -4,7 +4,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const bannerMessages = defineMessages('banner', {
   allClear: 'No active alarms.',
   onlyInformation: 'No critical alarms or warnings.',
-  minorAlarms: '{counts}:',
+  minorAlarms: 'Other alarms ({counts}):',
   warningList: '{warnings}.',
   warningListWithMore: '{warnings}; and {count} more.',
 
