@@ -3,6 +3,7 @@ import type { ScenarioId } from '../../src/simulator/scenario/scenario.ts';
 import { scenarioMessages } from '../../src/simulator/scenario/scenarioMessages.ts';
 import { ScenarioRunner } from '../../src/simulator/scenario/scenarioRunner.ts';
 import { scenarios } from '../../src/simulator/scenario/scenarios.ts';
+import { placementGroups } from '../../src/simulator/world/ceph.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { WorldProbe } from './support/worldProbe.ts';
 
@@ -130,6 +131,29 @@ describe('scripted scenarios', () => {
     assert.equal(listed()?.nodes, 'px-01:2,px-02,px-03,px-04,px-05');
     await probe.secondsUntil(200, () => runner.state?.isOver === true);
     assert.equal(listed(), undefined);
+  });
+
+  it('Ceph OSD failure: placement groups are degraded, inactive, recovering and clean again', async () => {
+    const { ceph } = cluster();
+    assert.ok(ceph !== null);
+    runner.start('ceph-osd-failure');
+    for (const expected of [
+      'active+undersized+degraded',
+      'undersized+degraded+peered',
+      'active+recovery_wait+degraded',
+    ])
+      await probe.secondsUntil(300, () =>
+        placementGroups(cluster(), ceph).some(({ state }) => state === expected),
+      );
+    await probe.secondsUntil(300, () => runner.state?.isOver === true);
+    assert.ok(placementGroups(cluster(), ceph).every(({ state }) => state === 'active+clean'));
+  });
+
+  it('Ceph monitor failure: the status times out, but the monitors are still listed', async () => {
+    runner.start('ceph-monitor-failure');
+    await probe.seconds(150);
+    assert.throws(() => probe.rows('prod', 'px-01', '/cluster/ceph/status'), /got timeout/);
+    assert.equal(probe.rows('prod', 'px-01', '/nodes/px-01/ceph/mon').length, 5);
   });
 
   it('undoes its changes when stopped early', async () => {

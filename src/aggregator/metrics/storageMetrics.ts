@@ -1,4 +1,5 @@
 import { backupMetrics } from './backupMetrics.ts';
+import { cephMetrics } from './cephMetrics.ts';
 import { type ScrapedCluster, whileCurrent } from './clusterMetrics.ts';
 import type { Metric } from './metric.ts';
 
@@ -12,4 +13,5 @@ export const storageMetrics: readonly Metric<ScrapedCluster>[] = [
     ),
   },
   ...backupMetrics,
+  ...cephMetrics,
 ];

@@ -44,6 +44,7 @@ export interface CephInput {
   readonly failures: Partial<Record<CephPart, CephFailure>>;
   /** Whether the OSD list was read before the current status. */
   readonly areOsdsOlder: boolean;
+  readonly isStatusOutdated: boolean;
   /** Whether the first responses are late. */
   readonly isLate: boolean;
   readonly storages: readonly Pick<ClusterStorage, 'name' | 'type' | 'content'>[];
@@ -115,8 +116,14 @@ export function buildCeph(input: CephInput): Ceph {
   };
 }
 
-function stateOf({ values, failures: { status: failure }, isLate }: CephInput): Ceph['state'] {
-  if (failure === undefined) return values.status !== undefined ? 'read' : isLate ? 'pending' : 'never';
+function stateOf({
+  values,
+  failures: { status: failure },
+  isLate,
+  isStatusOutdated,
+}: CephInput): Ceph['state'] {
+  if (failure === undefined && values.status === undefined) return isLate ? 'pending' : 'never';
+  if (failure === undefined) return isStatusOutdated ? 'pending' : 'read';
   if (failure.kind === 'forbidden') return 'forbidden';
   // Ceph was there before, so the nodes that have it are offline.
   return failure.kind === 'absent' && values.status === undefined ? 'absent' : 'failed';
@@ -218,7 +225,7 @@ function buildOsdGroups(input: CephInput): CephOsdGroup[] | null {
  * list OSDs, but the status names the ones that are down even without it.
  */
 function currentOsds({ values: { status, osds }, areOsdsOlder }: CephInput): readonly PveOsd[] | null {
-  if (osds === undefined) return null;
+  if (osds === undefined || (osds.length === 0 && status?.osdCount !== 0)) return null;
   if (status === undefined || !areOsdsOlder) return osds;
   const down = new Set(status.checks.find(({ code }) => code === 'OSD_DOWN')?.osdIds);
   const updated = osds.map((osd) => (osd.isIn ? { ...osd, isUp: !down.has(osd.id) } : osd));

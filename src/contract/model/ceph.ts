@@ -116,7 +116,7 @@ export const cephSchema = z.object({
    * The result of the last request for the status:
    * - `read`: `status` is current
    * - `never`: the first request has just been sent
-   * - `pending`: the first response is late
+   * - `pending`: the response is late, and `status` is missing or old
    * - `absent`: Ceph is not set up on any online node
    * - `forbidden`: the credential lacks the privilege
    * - `failed`: it timed out or failed, and `status` is the last known one

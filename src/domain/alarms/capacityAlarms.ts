@@ -4,6 +4,7 @@ import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { isPreallocated, nodesAtRisk } from '../../contract/model/storageRisk.ts';
 import { usageLevel } from '../../contract/model/thresholds.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { blockedStorageState } from '../states/cephStates.ts';
 import { isNodeOffline } from '../states/nodeStates.ts';
 import { poolState } from '../states/poolStates.ts';
 import type { StateLabel } from '../states/states.ts';
@@ -26,7 +27,8 @@ export function storageAlarms({ source, entry }: AlarmContext): Alarm[] {
     if (storage === undefined || state === undefined) return [];
     const { thresholds } = entry.record;
     // A problem of the storage's pool has its own alarm.
-    if (state.code === poolState(storage, thresholds)?.code) return [];
+    if (state.code === poolState(storage, thresholds)?.code || state.code === blockedStorageState.code)
+      return [];
     const { guests, unknownCount } = runningGuestsOn({ source, entry }, nodesAtRisk(storage, thresholds), [
       storage.name,
     ]);

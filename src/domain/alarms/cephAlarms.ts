@@ -2,6 +2,7 @@ import { joinSentences } from '../../base/text.ts';
 import type { Ceph, CephStorage } from '../../contract/model/ceph.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { cephIoOf } from '../../ha/ceph/cephIo.ts';
+import { countPgs } from '../../ha/ceph/pgStates.ts';
 import { formatNames } from '../../ha/checks/formatNames.ts';
 import { isStarting } from '../model/nodeReturn.ts';
 import { categoryOf } from '../states/cephChecks.ts';
@@ -142,8 +143,10 @@ function unknownAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
   const storages = ownStorages(ceph);
   const state = unknownState(ceph);
   if (state === null || ceph.state === 'never' || (storages.length === 0 && ceph.status === null)) return [];
-  // These states are no sign of a fault in Ceph.
-  if (ceph.state === 'forbidden' || ceph.state === 'absent' || ceph.state === 'pending')
+  // Ceph raises a check of its own if placement groups stay in transition.
+  const isTransient =
+    ceph.state === 'read' && ceph.status !== null && Boolean(countPgs(ceph.status)?.inTransition);
+  if (isTransient || ceph.state === 'forbidden' || ceph.state === 'absent' || ceph.state === 'pending')
     return [cephAlarm(input, 'cephNotice', state, 'unknown')];
   const { guests } = guestsOn(input, storages);
   return [cephAlarm(input, 'cephUnknown', state, null, { guests })];

@@ -1,6 +1,7 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
 import { sectionNames } from '../../contract/model/sectionNames.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { blockedStorageNames } from '../states/cephStates.ts';
 import { type ConnectionStatus, dataAge, freshnessState, lastReadMs } from '../states/freshnessStates.ts';
 import { fencingState, masterState } from '../states/haStackStates.ts';
 import { isQuorumFailureCurrent, quorumAge } from '../states/quorumAge.ts';
@@ -96,6 +97,7 @@ export function contextSignature(context: ClusterContext): string {
     context.haUsed,
     JSON.stringify(context.cluster.missingRights),
     JSON.stringify(context.cluster.thresholds),
+    JSON.stringify(blockedStorageNames(context.cluster)),
     ...sectionNames.filter((name) => context.cluster.sections[name].state === 'failed'),
   ].join('\n');
 }

@@ -155,7 +155,7 @@ export class FleetIndexer {
     this.#lastKnown.set(clusterId, context.lastKnown);
     change.contexts.add(clusterId);
     if (isFirstContext) return;
-    // Groups depend on the cluster's placement model and storages on its thresholds. Both are part of the signature.
+    // Groups depend on the cluster's placement model and storages on its thresholds and Ceph. All are part of the signature.
     const index = this.index(clusterId);
     for (const id of [...index.ids.group, ...index.ids.storage]) {
       const health = recordHealth(this.#model, id, clusterId, this.#clock.now());

@@ -4,6 +4,7 @@ import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { defaultThresholds } from '../../contract/model/thresholds.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
+import { blockedStorageNames } from '../states/cephStates.ts';
 import { inactiveStatusOf, unexpectedStopReason } from '../states/guestStates.ts';
 import { isDownState } from '../states/haResourceStates.ts';
 import { isIntentionallyOffState } from '../states/intentionallyOffStates.ts';
@@ -112,6 +113,7 @@ export function recordHealth(
       ),
       startingNodes: nodesWhere((node) => node?.uptimeS == null || node.uptimeS < storageGraceS),
       thresholds: model.cluster(clusterId)?.thresholds ?? defaultThresholds,
+      isBlocked: blockedStorageNames(model.cluster(clusterId) ?? { ceph: null }).includes(storage.name),
       mayBeOff: mayStorageBeOff(model, clusterId, storage),
       areNodesOff:
         storage.nodes.length > 0 &&

@@ -6,6 +6,7 @@ export const cephStateMessages = defineMessages('cephState', {
 
   blocked: 'I/O blocked',
   blockedStorages: 'I/O on {count:storage|storages} {storages} hangs until Ceph has recovered.',
+  blockedStorageExplanation: 'Ceph does not serve I/O on this storage, so guests with disks on it hang.',
   guestsFrozen: '{count} {count:guest|guests} frozen',
   maxGuestsFrozen: 'up to {count} {count:guest|guests} frozen',
   blockedNextStep:

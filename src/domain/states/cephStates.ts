@@ -1,5 +1,6 @@
 import { joinSentences } from '../../base/text.ts';
-import type { Ceph, CephCheck, CephStorage } from '../../contract/model/ceph.ts';
+import type { Ceph, CephCheck, CephStatus, CephStorage } from '../../contract/model/ceph.ts';
+import type { Cluster } from '../../contract/model/cluster.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { cephIoOf } from '../../ha/ceph/cephIo.ts';
 import { cephMessages } from '../../ha/ceph/cephMessages.ts';
@@ -48,6 +49,20 @@ export function blockedState(
     storages: blocked.map(({ storage }) => storage),
   };
 }
+
+/** Returns the names of the storages whose I/O hangs. */
+export function blockedStorageNames({ ceph }: Pick<Cluster, 'ceph'>): string[] {
+  return ceph === null ? [] : (blockedState(ceph, [], ceph.storages)?.storages.map(({ name }) => name) ?? []);
+}
+
+/** The state of a storage whose I/O hangs. Proxmox still lists it as available. */
+export const blockedStorageState = stateView(
+  messages.blocked,
+  'fail',
+  'database',
+  messages.blockedStorageExplanation(),
+  messages.blockedNextStep(),
+);
 
 /**
  * Returns the state of a Ceph cluster with missing daemons or copies, and the hosts of those daemons. A host is
@@ -125,17 +140,18 @@ export function checkState(check: CephCheck): StateView {
 
 /** Returns the state of a Ceph cluster whose health is not known, although it could be. */
 export function unknownState(ceph: Ceph): StateView | null {
-  const { status } = ceph;
   const reason =
-    explainMissingStatus(ceph) ??
-    (status?.pgs === null
-      ? cephMessages.noManager()
-      : status?.health !== 'ok' && status?.checks.length === 0
-        ? messages.unhealthyExplanation()
-        : null);
+    explainMissingStatus(ceph) ?? (ceph.status === null ? null : explainUnknownHealth(ceph.status));
   if (reason === null) return null;
   const nextStep = ceph.state === 'forbidden' ? messages.grantPrivilege() : messages.unknownNextStep();
   return stateView(messages.unknown, 'unknown', 'question', reason, nextStep);
+}
+
+function explainUnknownHealth(status: CephStatus): string | null {
+  const pgs = countPgs(status);
+  if (pgs === null) return cephMessages.noManager();
+  if (status.health !== 'ok' && status.checks.length === 0) return messages.unhealthyExplanation();
+  return pgs.inTransition > 0 ? cephMessages.pgsInTransition() : null;
 }
 
 /** Returns the state of a storage on an external Ceph cluster. */

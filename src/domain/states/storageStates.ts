@@ -4,6 +4,7 @@ import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { isPreallocated, mayHoldDisks } from '../../contract/model/storageRisk.ts';
 import { type Thresholds, usageLevel } from '../../contract/model/thresholds.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { blockedStorageState } from './cephStates.ts';
 import { intentionallyOffMessages } from './intentionallyOffMessages.ts';
 import { intentionallyOffState } from './intentionallyOffStates.ts';
 import { poolState } from './poolStates.ts';
@@ -21,12 +22,21 @@ export interface StorageContext {
   readonly mayBeOff?: boolean;
   /** Whether all of its nodes are intentionally off. */
   readonly areNodesOff?: boolean;
+  /** Whether it is on a Ceph pool whose I/O hangs. */
+  readonly isBlocked?: boolean;
 }
 
 /** Returns the state of a storage: its usage, whether its nodes can reach it, and the health of its pool. */
 export function storageState(
   storage: ClusterStorage,
-  { offlineNodes, startingNodes, thresholds, mayBeOff = false, areNodesOff = false }: StorageContext,
+  {
+    offlineNodes,
+    startingNodes,
+    thresholds,
+    mayBeOff = false,
+    areNodesOff = false,
+    isBlocked = false,
+  }: StorageContext,
 ): StateView {
   const { nodes, silentNodes, usedRatio } = storage;
   if (areNodesOff) return intentionallyOffState(intentionallyOffMessages.storageNodesExplanation());
@@ -41,6 +51,7 @@ export function storageState(
       fullExplanation(storage, usedRatio >= 1),
       messages.fullNextStep(),
     );
+  if (isBlocked) return blockedStorageState;
   const unreported = silentNodes.filter((node) => !offlineNodes.has(node));
   if (mayBeOff && unreported.length > 0)
     return intentionallyOffState(intentionallyOffMessages.storageExplanation());

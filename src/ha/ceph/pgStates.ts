@@ -17,10 +17,12 @@ export interface PgCounts {
   readonly remapped: number;
 }
 
-/** A stale group shows the last state that its OSDs reported before they stopped. */
-const blockingState = /stale|down|incomplete|unfound/;
-/** An active group in `wait` or `laggy` pauses I/O until a read lease has expired or was renewed. */
-const pausedState = /(^|\+)(wait|laggy)(\+|$)/;
+const blockingState = /down|incomplete|unfound/;
+/**
+ * An active group is `stale` from the moment its primary OSD stops until the next one reports. In `wait` and `laggy`,
+ * it pauses I/O until a read lease has expired or was renewed.
+ */
+const pausedState = /(^|\+)(stale|wait|laggy)(\+|$)/;
 const transitionalState = /peering|activating|creating|unknown/;
 
 /** Ceph raises these checks once a transition has lasted too long. */

@@ -34,13 +34,14 @@ export class PoolIo {
     if (flags.some((flag) => flag.startsWith('pause'))) return blocks(cephMessages.paused());
     const full = this.#check('POOL_FULL') ?? this.#check('OSD_FULL');
     if (full !== undefined && namesPool(full, pool)) return blocks(cephMessages.poolFull({ pool: name }));
-    if (this.#pgs === null)
-      return pool.minSize !== null && (this.#copiesNow.get(pool) ?? osdsUp ?? pool.minSize) < pool.minSize
-        ? blocks(cephMessages.tooFewCopiesNow({ pool: name, needed: pool.minSize }))
-        : unknown(cephMessages.noManager());
-    if (this.#hasInactivePgs(pool, this.#pgs.inactive))
-      return blocks(cephMessages.inactivePgs({ pool: name, count: this.#pgs.inactive }));
-    return this.#pgs.inTransition > 0 ? unknown(cephMessages.pgsInTransition()) : continues;
+    const pgs = this.#pgs;
+    if (pgs !== null && this.#hasInactivePgs(pool, pgs.inactive))
+      return blocks(cephMessages.inactivePgs({ pool: name, count: pgs.inactive }));
+    if (pgs?.inTransition === 0) return continues;
+    // The placement groups prove nothing, but the OSDs may.
+    if (pool.minSize !== null && (this.#copiesNow.get(pool) ?? osdsUp ?? pool.minSize) < pool.minSize)
+      return blocks(cephMessages.tooFewCopiesNow({ pool: name, needed: pool.minSize }));
+    return unknown(pgs === null ? cephMessages.noManager() : cephMessages.pgsInTransition());
   }
 
   /** Returns whether a pool serves I/O once the OSDs on the lost nodes have stopped. */

@@ -161,13 +161,14 @@ export class CephPoller implements Disposable {
 
   /** Returns whether the record has changed. */
   #rebuild(): boolean {
-    const { values, failures, areOsdsOlder } = this.#reads;
+    const { values, failures, areOsdsOlder, isStatusOutdated } = this.#reads;
     const isUsed = this.#isWanted && (this.#storages.length > 0 || values.status !== undefined);
     const record = isUsed
       ? buildCeph({
           values,
           failures,
           areOsdsOlder,
+          isStatusOutdated,
           isLate: this.#isLate,
           storages: this.#storages,
           nodes: this.#nodes,

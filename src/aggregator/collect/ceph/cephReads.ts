@@ -13,6 +13,7 @@ import type { CephFailure, CephPart, CephResult, CephValues } from '../../model/
 import type { CephRequests } from './cephRequests.ts';
 
 const minuteMs = 60_000;
+const statusMaxAgeMs = 45_000;
 
 /** How each part is read, and how often. An idle cluster gets about seven requests a minute. */
 const parts: {
@@ -55,6 +56,7 @@ export class CephReads {
   readonly #inFlight = new Map<CephPart, Promise<void>>();
   /** The parts whose last request could not reach Proxmox. */
   readonly #interrupted = new Set<CephPart>();
+  #statusReadAtMs = Number.NEGATIVE_INFINITY;
   #statusSignature = '';
   /** The signature of the status that was current when the OSD list was requested. */
   #osdsSignature = '';
@@ -66,6 +68,11 @@ export class CephReads {
 
   get areOsdsOlder(): boolean {
     return this.#osdsSignature !== this.#statusSignature;
+  }
+
+  /** Whether the status is too old to count as current, because polling has paused or its request hangs. */
+  get isStatusOutdated(): boolean {
+    return this.#clock.monotonicMs() - this.#statusReadAtMs > statusMaxAgeMs;
   }
 
   /** Makes parts due. Responses to earlier requests for them are discarded. */
@@ -106,6 +113,7 @@ export class CephReads {
     delete this.failures[name];
     this.#interrupted.delete(name);
     this.#dueAtMs.set(name, this.#clock.monotonicMs() + parts[name].intervalMs);
+    if (name === 'status') this.#statusReadAtMs = this.#clock.monotonicMs();
     if (name === 'osds') this.#osdsSignature = signature;
     const { status, pools, crush } = this.values;
     if (name === 'status' && status !== undefined && signatureOf(status) !== this.#statusSignature) {

@@ -10,7 +10,7 @@ const deadlineMs = 12_000;
 /** How long a node without Ceph is skipped. */
 const absentForMs = 10 * 60_000;
 
-/** The number of nodes that may fail before a request is given up. Nodes without Ceph do not count. */
+/** The number of nodes that may fail before a request is given up. Nodes without Ceph or without the route do not count. */
 const maxFailures = 2;
 
 const absentPattern = /binary not installed|pveceph configuration not (initialized|enabled)/;
@@ -31,7 +31,7 @@ export class CephRequests {
   readonly #clock: Clock;
   /** When each path prefix last reported that it has no Ceph, and its message. */
   readonly #absent = new Map<string, { readonly atMs: number; readonly failure: CephFailure }>();
-  /** The prefixes whose last request failed, oldest first. They are tried last. */
+  /** The paths whose last request failed, oldest first. They are tried last. */
   readonly #failing = new Set<string>();
   #nodePrefixes: readonly string[] = [];
 
@@ -72,29 +72,33 @@ export class CephRequests {
     hasClusterPath = false,
   ): Promise<CephResult<T>> {
     const all = [...(hasClusterPath ? ['/cluster/ceph'] : []), ...this.#nodePrefixes];
-    const prefixes = [
-      ...all.filter((prefix) => !this.#failing.has(prefix)),
-      ...[...this.#failing].filter((prefix) => all.includes(prefix)),
-    ];
+    const failing = [...this.#failing];
+    const rank = (prefix: string): number => failing.indexOf(`${prefix}/${name}`);
+    const prefixes = all.sort((a, b) => rank(a) - rank(b));
     const failures: CephFailure[] = [];
+    let unsupported: CephFailure | undefined;
     let absent: CephFailure = { kind: 'error', error: collectMessages.noNodeOnline() };
     for (const prefix of prefixes) {
       const known = this.#absent.get(prefix);
       const isAbsent = known !== undefined && this.#clock.monotonicMs() - known.atMs < absentForMs;
       const result = isAbsent ? known.failure : await this.read(`${prefix}/${name}`, parse);
-      this.#failing.delete(prefix);
+      this.#failing.delete(`${prefix}/${name}`);
       if ('value' in result || result.kind === 'forbidden') return result;
       if (result.kind === 'absent') {
         if (!isAbsent) this.#absent.set(prefix, { atMs: this.#clock.monotonicMs(), failure: result });
         absent = result;
         continue;
       }
-      this.#failing.add(prefix);
+      this.#failing.add(`${prefix}/${name}`);
+      if (result.kind === 'notOffered') {
+        unsupported = result;
+        continue;
+      }
       failures.push(result);
       // Each timeout occupies a worker of the Proxmox API, so the next node is left for the next poll.
       if (result.kind === 'timeout' || failures.length === maxFailures) break;
     }
-    return failures.find(({ kind }) => kind !== 'notOffered') ?? failures[0] ?? absent;
+    return failures[0] ?? unsupported ?? absent;
   }
 }
 

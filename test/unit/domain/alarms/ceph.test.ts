@@ -1,0 +1,144 @@
+import assert from 'node:assert/strict';
+import type { Ceph } from '../../../../src/contract/model/ceph.ts';
+import { severityOf } from '../../../../src/domain/alarms/alarm.ts';
+import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
+import { cephMessages } from '../../../../src/ha/ceph/cephMessages.ts';
+import { cephCards, cephStorageFacts } from '../../../../src/ui/haStatus/cephCard.ts';
+import { nodeImpactMessages } from '../../../../src/ui/operations/nodeImpactMessages.ts';
+import { nodeShutdownLines } from '../../../../src/ui/operations/nodeShutdownText.ts';
+import { FakeCeph, type FakeLayout, httpError, readCeph } from '../../../support/fakeCeph.ts';
+import {
+  buildGuest,
+  buildLocalResources,
+  buildOfflineNode,
+  buildStorage,
+} from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { openAlarmFixture } from './support.ts';
+
+const twoPools: FakeLayout = {
+  pools: [{ name: 'vms' }, { name: 'bulk' }, { name: '.mgr', application: 'mgr' }],
+  storages: ['vms', 'bulk'].map((pool) => ({ storage: pool, type: 'rbd', pool })),
+};
+const timeout = httpError(500, 'got timeout');
+
+describe('Ceph alarms', () => {
+  let fixture: Awaited<ReturnType<typeof openAlarmFixture>>;
+  beforeEach(async () => {
+    fixture = await openAlarmFixture();
+  });
+  afterEach(() => fixture.close());
+
+  /** VM 101 is on the storage `vms`, and VM 104 on `bulk`. Returns each alarm as its severity, kind and VMIDs. */
+  async function alarmsFor(ceph: Ceph, offline: readonly string[] = []): Promise<string[]> {
+    const on = (name: string) => buildLocalResources({ storages: [{ name, shared: true, use: 'disk' }] });
+    await fixture.change(
+      { ceph },
+      {
+        guests: [
+          buildGuest(101, { node: 'pve1', ties: on('vms') }),
+          buildGuest(104, { node: 'pve2', ties: on('bulk') }),
+        ],
+        storages: ['vms', 'bulk'].map((name) => buildStorage(name, { node: null })),
+        nodes: offline.map((name) => buildOfflineNode(name, fixture.clock.now())),
+      },
+    );
+    return fixture
+      .alarms()
+      .filter(({ kind }) => /^(ceph|storage)/.test(kind))
+      .map((alarm) =>
+        [severityOf(alarm), alarm.kind, ...alarm.guests.map(({ id }) => id.split('/')[1])].join(' '),
+      );
+  }
+  const inactive = (pgId: string): FakeLayout => ({
+    pgs: { 'active+clean': 95, down: 1 },
+    checks: { PG_AVAILABILITY: { details: [`pg ${pgId} is down, acting [0]`] } },
+  });
+
+  const cases: [title: string, layout: FakeLayout, alarms: string[]][] = [
+    ['a healthy cluster', {}, []],
+    ['inactive groups without a check', { pgs: { incomplete: 9 } }, ['critical cephBlocked 101 104']],
+    ['an inactive group in one pool', inactive('2.1f'), ['critical cephBlocked 104']],
+    ["an inactive group in the manager's pool", inactive('3.0'), ['warning cephWarning']],
+    ['groups that are peering', { pgs: { peering: 3, 'stale+active+clean': 93 } }, ['info cephNotice']],
+    [
+      'a full pool',
+      {
+        checks: {
+          POOL_FULL: { details: ["pool 'vms' is full (no space)"] },
+          OSD_FULL: { severity: 'HEALTH_ERR' },
+        },
+      },
+      ['critical cephBlocked 101'],
+    ],
+    ['damaged data', { checks: { PG_DAMAGED: { severity: 'HEALTH_ERR' } } }, ['critical cephError 101 104']],
+    ['a stopped OSD', { down: [2] }, ['warning cephDegraded 101 104']],
+    ['a stopped monitor', { quorum: ['pve1', 'pve2'] }, ['warning cephDegraded 101 104']],
+    ['no manager', { hasManager: false }, ['warning cephUnknown 101 104']],
+    [
+      'no manager, no OSD list, and one OSD left',
+      { hasManager: false, down: [1, 2], responses: { '/osd': timeout } },
+      ['critical cephBlocked 101 104', 'warning cephDegraded 101 104', 'warning cephUnknown 101 104'],
+    ],
+    [
+      'noout on a host',
+      { checks: { OSD_FLAGS: { details: ['host pve3 has flags noout'] } } },
+      ['info cephNotice'],
+    ],
+    [
+      'norecover',
+      { checks: { OSDMAP_FLAGS: { message: 'noout,norecover flag(s) set' } } },
+      ['warning cephWarning 101 104'],
+    ],
+    ['a muted check', { checks: { OSD_NEARFULL: { muted: true } } }, ['info cephNotice']],
+    ['an unknown check', { checks: { FROM_A_NEWER_CEPH: {} } }, ['warning cephWarning 101 104']],
+    ['a missing privilege', { responses: { '/status': httpError(403, 'no') } }, ['info cephNotice']],
+    [
+      'only an external cluster',
+      {
+        storages: [{ storage: 'vms', type: 'rbd', monhost: '172.16.0.1' }],
+        responses: { '/status': httpError(500, 'binary not installed: /usr/bin/ceph-mon') },
+      },
+      ['info cephNotice'],
+    ],
+  ];
+  for (const [title, layout, alarms] of cases)
+    it(`${title}: ${alarms.join(', ') || 'none'}`, async () => {
+      assert.deepEqual((await alarmsFor(await readCeph({ ...twoPools, ...layout }))).sort(), alarms);
+    });
+
+  it('keep a block raised while Ceph does not respond', async () => {
+    const ceph = new FakeCeph({ ...twoPools, ...inactive('1.0') });
+    await ceph.run(5);
+    ceph.layout = { ...twoPools, responses: { '/status': timeout } };
+    await ceph.run(15);
+    assert.deepEqual((await alarmsFor(ceph.record)).sort(), [
+      'critical cephBlocked 101',
+      'warning cephUnknown 101 104',
+    ]);
+  });
+
+  it('explain a timeout by the monitors on offline nodes', async () => {
+    const ceph = await readCeph({ ...twoPools, monitors: ['pve3'], responses: { '/status': timeout } });
+    assert.ok((await alarmsFor(ceph, ['pve3'])).includes('critical cephBlocked 101 104'));
+  });
+
+  it('show a block on the storage, the pages and the reboot prompt until it ends', async () => {
+    const { model, clusterId } = fixture;
+    const shown = () => [
+      model.state('storage:c0.prod/vms')?.tone,
+      cephCards(model, clusterId)[0]?.state.code,
+      cephStorageFacts(model, clusterId, 'bulk')[0]?.state?.tone,
+    ];
+    await alarmsFor(await readCeph({ ...twoPools, ...inactive('1.0') }));
+    assert.deepEqual(shown(), ['fail', cephStateMessages.blocked.code, 'warn']);
+    const [warning = ''] = nodeShutdownLines(model, clusterId, 'pve2', 'reboot_node');
+    assert.match(warning, messagePattern(cephMessages.waitForCeph, { node: 'pve2' }));
+    await alarmsFor(await readCeph(twoPools));
+    assert.deepEqual(shown(), ['calm', cephStateMessages.healthy.code, 'ok']);
+    assert.equal(
+      nodeShutdownLines(model, clusterId, 'pve2', 'reboot_node').at(-1),
+      nodeImpactMessages.cephContinues(),
+    );
+  });
+});

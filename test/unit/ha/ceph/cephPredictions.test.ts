@@ -1,0 +1,201 @@
+import assert from 'node:assert/strict';
+import { evaluateFailureTolerance } from '../../../../src/domain/states/failureTolerance.ts';
+import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';
+import { cephIoOf } from '../../../../src/ha/ceph/cephIo.ts';
+import { cephMessages } from '../../../../src/ha/ceph/cephMessages.ts';
+import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
+import { maintenanceReadiness } from '../../../../src/ha/prediction/maintenance.ts';
+import { powerOffWarnings } from '../../../../src/ha/prediction/storageOutage.ts';
+import { whatIf } from '../../../../src/ha/prediction/whatIf.ts';
+import { type FakeLayout, httpError, readCeph } from '../../../support/fakeCeph.ts';
+import { buildCluster, buildLocalResources } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { guest, snapshotWith } from '../snapshotBuilders.ts';
+
+const fourNodes = ['pve1', 'pve2', 'pve3', 'pve4'];
+const threeOsds = ['r pve1 ssd', 'r pve2 ssd', 'r pve3 ssd'];
+const twoCopies: FakeLayout = { pools: [{ name: 'vms', size: 2 }] };
+const cephFs = {
+  storages: [{ storage: 'isos', type: 'cephfs' }],
+  pools: ['fs_meta', 'fs_data'].map((name) => ({ name, application: 'cephfs' })),
+};
+const filesystems = [{ name: 'fs', metadata_pool: 'fs_meta', data_pool: 'fs_data' }];
+const activeServer = { name: 'a', host: 'pve1', state: 'up:active' };
+const renamedHost = { osds: ['r pve1-fast ssd', ...threeOsds.slice(1)], pools: [{ name: 'vms', size: 2 }] };
+
+describe('I/O on Ceph without some nodes', () => {
+  const cases: [title: string, layout: FakeLayout, lost: string, io: string][] = [
+    ['a healthy pool', {}, 'pve1', 'continues'],
+    ['a monitor is already down', { quorum: ['pve1', 'pve2'] }, 'pve1', 'blocks'],
+    ['the node of that monitor', { quorum: ['pve1', 'pve2'] }, 'pve3', 'continues'],
+    ['a tiebreaker outside the cluster', { monitors: ['pve1', 'pve2', 'witness'] }, 'pve1', 'continues'],
+    ['a node without Ceph', { ...twoCopies, nodes: fourNodes, osds: threeOsds }, 'pve4', 'continues'],
+    [
+      'nodown is set',
+      { checks: { OSDMAP_FLAGS: { message: 'noout,nodown flag(s) set' } } },
+      'pve1',
+      'blocks',
+    ],
+    ['no manager', { hasManager: false }, 'pve1', 'unknown'],
+    ['no manager, and an OSD is down', { hasManager: false, down: [2] }, 'pve1', 'blocks'],
+    ['an empty OSD tree', { responses: { '/osd': { root: { children: [] } } } }, 'pve1', 'unknown'],
+    ['the pools cannot be read', { responses: { '/pool': httpError(500, 'boom') } }, 'pve1', 'unknown'],
+    ['the CRUSH map cannot be read', { responses: { '/crush': httpError(500, 'boom') } }, 'pve1', 'unknown'],
+    ['no CRUSH route, default rule', { responses: { '/crush': httpError(501, 'no') } }, 'pve1', 'continues'],
+    [
+      'no CRUSH route, other rule',
+      { pools: [{ name: 'vms', rule: 'own' }], responses: { '/crush': httpError(501, 'no') } },
+      'pve1',
+      'unknown',
+    ],
+    ...[
+      'take default; choosemsr 3 type host; emit',
+      'take default; chooseleaf firstn 0 type room; emit',
+      'take default; choose firstn 0 type host; emit',
+    ].map((own): [string, FakeLayout, string, string] => [
+      own,
+      { rules: { own }, pools: [{ name: 'vms', rule: 'own' }] },
+      'pve1',
+      'unknown',
+    ]),
+    [
+      'only the data pool is short of shards',
+      {
+        storages: [{ storage: 'ceph', type: 'rbd', pool: 'vms', 'data-pool': 'shards' }],
+        rules: { ec: 'take default; chooseleaf indep 0 type host; emit' },
+        pools: [{ name: 'vms' }, { name: 'shards', rule: 'ec', minSize: 3 }],
+      },
+      'pve1',
+      'blocks',
+    ],
+    [
+      'another pool is short',
+      { pools: [{ name: 'vms' }, { name: 'scratch', size: 2 }] },
+      'pve1',
+      'continues',
+    ],
+    [
+      'the pool of the storage is unknown, and the pools differ',
+      {
+        pools: [{ name: 'vms' }, { name: 'scratch', size: 2 }],
+        responses: { '/storage': httpError(500, 'boom') },
+      },
+      'pve1',
+      'unknown',
+    ],
+    ['a renamed CRUSH host', renamedHost, 'pve1', 'unknown'],
+    [
+      'a renamed CRUSH host with metadata',
+      { ...renamedHost, responses: { '/metadata': { osd: [{ id: 0, hostname: 'pve1.example.net' }] } } },
+      'pve1',
+      'blocks',
+    ],
+    [
+      'CephFS without a standby',
+      { ...cephFs, responses: { '/fs': filesystems, '/mds': [activeServer] } },
+      'pve1',
+      'blocks',
+    ],
+    [
+      'CephFS with a standby',
+      {
+        ...cephFs,
+        responses: {
+          '/fs': filesystems,
+          '/mds': [activeServer, { name: 'b', host: 'pve2', state: 'up:standby' }],
+        },
+      },
+      'pve1',
+      'continues',
+    ],
+    [
+      "monhost names the cluster's own monitors",
+      {
+        ...twoCopies,
+        storages: [{ storage: 'ceph', type: 'rbd', pool: 'vms', monhost: '10.9.0.1:6789;10.9.0.2' }],
+      },
+      'pve1',
+      'blocks',
+    ],
+  ];
+  for (const [title, layout, lost, io] of cases)
+    it(`${title}: ${io}`, async () => {
+      const ceph = await readCeph(layout);
+      const verdicts = ceph.storages.map((storage) => cephIoOf(ceph).without(storage, new Set([lost])));
+      assert.deepEqual(
+        verdicts.map((verdict) => [verdict.io, verdict.why !== null]),
+        [[io, io !== 'continues']],
+      );
+    });
+});
+
+describe('Ceph in predictions', () => {
+  /** VMs 101 and 102 are on Ceph, 103 is not, and 104 is on Ceph without HA. */
+  async function snapshotOf(layout: FakeLayout): Promise<ClusterSnapshot> {
+    const ties = buildLocalResources({ storages: [{ name: 'ceph', shared: true, use: 'disk' }] });
+    const storages = [{ name: 'ceph', shared: true, available: true, type: null }];
+    const base = snapshotWith();
+    return {
+      ...base,
+      cluster: buildCluster('prod', { ceph: await readCeph(layout) }),
+      nodes: base.nodes.map((node) => ({ ...node, storages })),
+      guests: [
+        guest(101, 'pve1', { ties }),
+        guest(102, 'pve2', { ties }),
+        guest(103, 'pve3'),
+        guest(104, 'pve3', { ties, haManaged: 'notManaged' }),
+      ],
+    };
+  }
+  const fateOf = (snapshot: ClusterSnapshot, node: string) => whatIf(snapshot, [node]).resources[0]?.fate;
+  const toleranceOf = (snapshot: ClusterSnapshot) =>
+    evaluateFailureTolerance(
+      snapshot.nodes.map(({ name }) => whatIf(snapshot, [name])),
+      [],
+    );
+
+  it('changes nothing while Ceph can spare the node', async () => {
+    const snapshot = await snapshotOf({ checks: { RECENT_CRASH: {} } });
+    assert.deepEqual([fateOf(snapshot, 'pve1'), whatIf(snapshot, ['pve1']).isExact], ['recovers', true]);
+    assert.equal(toleranceOf(snapshot).tone, 'ok');
+    assert.deepEqual(powerOffWarnings(snapshot, 'pve1'), []);
+  });
+
+  it('fails the guests on a pool that blocks, and lists those that freeze elsewhere', async () => {
+    const snapshot = await snapshotOf(twoCopies);
+    const { frozen, staying } = whatIf(snapshot, ['pve1']);
+    assert.deepEqual([fateOf(snapshot, 'pve1'), fateOf(snapshot, 'pve3')], ['fails', 'recovers']);
+    assert.deepEqual([frozen.map(({ sid }) => sid), staying], [['vm:102', 'vm:104'], 1]);
+    assert.match(toleranceOf(snapshot).badge, messagePattern(failureToleranceMessages.cephOfSeveralBadge));
+    const readiness = maintenanceReadiness(snapshot, 'pve1');
+    assert.equal(readiness.answer, 'blocked');
+    assert.deepEqual(readiness.reasons.slice(0, 2), powerOffWarnings(snapshot, 'pve1'));
+  });
+
+  it('blocks maintenance until recovery has finished', async () => {
+    const snapshot = await snapshotOf({ pgs: { 'active+recovery_wait+degraded': 32 } });
+    assert.deepEqual(
+      [fateOf(snapshot, 'pve1'), maintenanceReadiness(snapshot, 'pve1').answer],
+      ['unknown', 'blocked'],
+    );
+  });
+
+  it('is unknown for only the guests on Ceph if Ceph times out', async () => {
+    const snapshot = await snapshotOf({ responses: { '/status': httpError(500, 'got timeout') } });
+    assert.deepEqual([fateOf(snapshot, 'pve1'), fateOf(snapshot, 'pve3')], ['unknown', 'recovers']);
+    assert.deepEqual(whatIf(snapshot, ['pve3']).unknowns, [cephMessages.failed({ error: 'got timeout' })]);
+    assert.deepEqual(
+      [toleranceOf(snapshot).tone, maintenanceReadiness(snapshot, 'pve3').answer],
+      ['unknown', 'unknown'],
+    );
+  });
+
+  it('assumes that an external cluster keeps working, and says so', async () => {
+    const snapshot = await snapshotOf({
+      ...twoCopies,
+      storages: [{ storage: 'ceph', type: 'rbd', pool: 'vms', monhost: '172.16.0.1 172.16.0.2' }],
+    });
+    assert.equal(fateOf(snapshot, 'pve1'), 'recovers');
+    assert.deepEqual(whatIf(snapshot, ['pve1']).unknowns, [cephMessages.external({ storage: 'ceph' })]);
+  });
+});
