@@ -87,8 +87,11 @@ export interface FleetCollector extends Disposable {
    * background.
    */
   watch(options?: { readonly guestConfigs: boolean }): Disposable;
-  /** Reads one or all clusters now. Resolves with the keys of those that responded, once all have responded or failed. */
-  refresh(clusterKey?: string): Promise<string[]>;
+  /**
+   * Reads one or all clusters now. Resolves with the keys of those that responded, once all have responded or failed.
+   * @param includesStorageHealth also starts reading disks, replication and backups, which is expensive for the nodes.
+   */
+  refresh(clusterKey?: string, includesStorageHealth?: boolean): Promise<string[]>;
   /**
    * Reads clusters whose data is older than `maxAgeMs`, and waits for them for up to `waitMs`. It does not wait for
    * clusters that are known to be failing. With a key, only that cluster is checked.

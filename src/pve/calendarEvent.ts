@@ -118,8 +118,24 @@ export function isTimeZone(name: string): boolean {
   return formatFor(name) !== null;
 }
 
+/** The offsets at midnight UTC, by time zone and day. `Intl` is too slow to ask for every task. */
+const dailyOffsetsMs = new Map<string, number>();
+const maxCachedOffsets = 10_000;
+
 /** Returns how far a time zone is ahead of UTC at a point in time. */
 function utcOffsetMs(timeZone: string, atMs: number): number {
+  if (dailyOffsetsMs.size > maxCachedOffsets) dailyOffsetsMs.clear();
+  const offsetOn = (day: number): number => {
+    const key = `${timeZone} ${day}`;
+    const offsetMs = dailyOffsetsMs.get(key) ?? lookUpOffsetMs(timeZone, day * dayMs);
+    dailyOffsetsMs.set(key, offsetMs);
+    return offsetMs;
+  };
+  const day = Math.floor(atMs / dayMs);
+  return offsetOn(day) === offsetOn(day + 1) ? offsetOn(day) : lookUpOffsetMs(timeZone, atMs);
+}
+
+function lookUpOffsetMs(timeZone: string, atMs: number): number {
   const [, sign, hours = 0, minutes = 0] =
     /GMT([+-])(\d+):(\d+)/.exec(formatFor(timeZone)?.format(atMs) ?? '') ?? [];
   return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * minuteMs;

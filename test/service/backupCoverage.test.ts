@@ -19,7 +19,7 @@ describe('GET /fleet/backups', function () {
           state !== 'unknown' && snapshots !== null && storages.every(({ content }) => content !== 'unknown'),
       );
       if (isRead && reply.clusters.every(({ unknown }) => unknown.length === 0)) return reply;
-      await service.collector.refresh();
+      await service.collector.refresh(undefined, true);
     }
   }
 

@@ -303,7 +303,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
         for (const handle of handles) handle.dispose();
       });
     },
-    async refresh(clusterKey) {
+    async refresh(clusterKey, includesStorageHealth = false) {
       const selected = selectMembers(clusterKey);
       const hasResponded = ({ collector }: Member): boolean =>
         collector.records.clusters[0]?.freshness.error === null;
@@ -313,7 +313,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
           member.collector.localResources.capabilities.invalidate();
           // The user may have just changed privileges, which affect what this round reads.
           await waitWithTimeout(member.collector.metadata.readNow(), clock, metadataTimeoutMs);
-          member.collector.invalidateStorageHealth();
+          if (includesStorageHealth) member.collector.invalidateStorageHealth();
           await member.loop.runNow();
           await waitWithTimeout(member.collector.ceph.poll(), clock, metadataTimeoutMs);
           if (!hasRequestInFlight) return;

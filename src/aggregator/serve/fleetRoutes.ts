@@ -74,7 +74,7 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
     const identity = identityOf(request);
     const isWholeLimit = query.cluster === undefined && identity.clusters !== null;
     const keys = isWholeLimit ? visibleClusters(collector, identity) : [query.cluster];
-    return { refreshed: (await Promise.all(keys.map((key) => collector.refresh(key)))).flat() };
+    return { refreshed: (await Promise.all(keys.map((key) => collector.refresh(key, true)))).flat() };
   });
 
   registrar.route(routes.whatIf, async ({ body }) =>

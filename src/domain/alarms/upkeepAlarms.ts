@@ -20,7 +20,8 @@ const expiryWarningMs = 14 * 24 * 3_600_000;
  */
 export function backupAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
-  return (entry.record.failedBackups ?? []).map((backup) => {
+  const backups = entry.record.failedBackups ?? [];
+  return backups.map((backup) => {
     const { node, vmid, endMs, status, hasFailed, upid } = backup;
     const guests = guestsWithoutBackup(input, backup);
     const [guest] = guests;
@@ -34,7 +35,7 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
     });
     return clusterAlarm(entry, {
       kind: hasFailed ? 'backupFailed' : 'backupWarned',
-      id: `${hasFailed ? 'backupFailed' : 'backupWarned'} ${entry.id} ${upid}`,
+      id: `${hasFailed ? 'backupFailed' : 'backupWarned'} ${entry.id} ${alarmKey(backup, backups)}`,
       tone: 'warn',
       icon: 'archive',
       recordId: source.nodeId(entry.id, node),
@@ -55,6 +56,17 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
       ],
     });
   });
+}
+
+/**
+ * Returns the part of an alarm's id that identifies a backup. A job that fails again keeps its alarm, so that the
+ * earlier failure is not reported as resolved.
+ */
+function alarmKey(backup: FailedBackup, all: readonly FailedBackup[]): string {
+  const keyOf = ({ node, storage, vmid }: FailedBackup): string => `${node}/${storage ?? ''}/${vmid ?? ''}`;
+  const first = all.find((other) => other.hasFailed && keyOf(other) === keyOf(backup));
+  // Older servers report no storage, and store acknowledgements by UPID.
+  return first === backup && backup.storage !== undefined ? keyOf(backup) : backup.upid;
 }
 
 /** Returns the guests that were not backed up. A job that completed with warnings has backed up all of its guests. */

@@ -5,10 +5,7 @@ import { readBackupLog } from '../../../pve/backupLog.ts';
 import { problemRuns, unresolvedFailures } from './backupFailures.ts';
 import { type BackupRun, hasSucceeded } from './backupHistory.ts';
 import type { BackupIndex } from './backupIndex.ts';
-import { selectsGuest, startedOnSchedule } from './scheduledJob.ts';
-
-/** How many of a node's latest logs are searched for a job's last successful run. */
-const maxSearchedLogs = 50;
+import { maxSearchedRuns, possibleRuns, selectsGuest, startedOnSchedule } from './scheduledJob.ts';
 
 /** The delays before a log is requested again. After the last one, it is retried hourly if it is a node's newest. */
 const retryDelaysMs = [30_000, 120_000];
@@ -24,10 +21,16 @@ export class BackupLogReader {
   readonly #clock: Clock;
   readonly #failures = new WeakMap<BackupRun, { readonly count: number; readonly atMs: number }>();
   readonly #pausedUntilMs = new Map<string, number>();
+  #lastFailureMs = Number.NEGATIVE_INFINITY;
 
   constructor(get: (path: string) => Promise<unknown>, clock: Clock) {
     this.#get = get;
     this.#clock = clock;
+  }
+
+  /** Whether a log has failed so recently that it may be requested again soon. */
+  get isRetrying(): boolean {
+    return this.#clock.monotonicMs() - this.#lastFailureMs < 2 * Math.max(...retryDelaysMs);
   }
 
   /**
@@ -47,9 +50,12 @@ export class BackupLogReader {
             this.#pausedUntilMs.set(run.node, this.#clock.monotonicMs() + nodePauseMs);
           return null;
         });
-        const count = (this.#failures.get(run)?.count ?? 0) + 1;
-        if (log === null) this.#failures.set(run, { count, atMs: this.#clock.monotonicMs() });
-        else history.setLog(run, log);
+        if (log !== null) return history.setLog(run, log);
+        this.#lastFailureMs = this.#clock.monotonicMs();
+        this.#failures.set(run, {
+          count: (this.#failures.get(run)?.count ?? 0) + 1,
+          atMs: this.#lastFailureMs,
+        });
       });
     }
   }
@@ -87,16 +93,14 @@ function* neededRuns(index: BackupIndex, node: string, failedSinceMs: number): G
     failedSinceMs,
     ...jobs.flatMap(({ hasGuests, success }) => (hasGuests ? [success?.startMs ?? 0] : [])),
   );
-  const searched = runs.slice(0, maxSearchedLogs);
+  const searched = runs.slice(0, maxSearchedRuns);
   yield* runs.filter(({ endMs }) => endMs === null);
   yield* problemRuns(runs);
   yield* searched.filter(({ startMs, endMs }) => (endMs ?? startMs) >= sinceMs);
-  // Frequent jobs push the last run of a rare one out of the searched logs. A node without guests of a job may have
-  // backed them up before they were migrated.
   for (const { job, hasGuests } of jobs.filter(({ success }) => success === undefined)) {
-    const isOnSchedule = (run: BackupRun): boolean => startedOnSchedule(job, run, timeZoneOf(node));
-    if (hasGuests) yield* runs.slice(maxSearchedLogs).filter(isOnSchedule).slice(0, 3);
-    else yield* searched.filter(isOnSchedule).slice(0, 3);
+    if (hasGuests) yield* possibleRuns(job, runs, timeZoneOf(node));
+    // The node may have backed up the job's guests before they were migrated.
+    else yield* searched.filter((run) => startedOnSchedule(job, run, timeZoneOf(node))).slice(0, 3);
   }
 }
 

@@ -60,6 +60,7 @@ export class BackupTracker implements Disposable {
   readonly #nodeClocks: KeyedPoller<{ readonly timeZone: string; readonly aheadMs: number }>;
   #observations: readonly JobObservation[] | null = null;
   #known: KnownBackups = { failed: null, status: null };
+  #jobsJson = '';
   #hasClusterTasks = false;
   /** Whether the jobs and the nodes' histories are being read. */
   #isReadingAll = false;
@@ -79,7 +80,19 @@ export class BackupTracker implements Disposable {
       },
     };
     this.#logs = new BackupLogReader(get, clock);
-    this.#jobs = new KeyedPoller({ ...common, read: () => this.#readJobs(), intervalMs: () => 2 * minuteMs });
+    this.#jobs = new KeyedPoller({
+      clock,
+      read: () => this.#readJobs(),
+      intervalMs: () => 2 * minuteMs,
+      // The jobs are read often and rarely change, and an evaluation visits every guest.
+      changed: () => {
+        const json = JSON.stringify(this.#jobs.reading(clusterKey), (key, value) =>
+          key === 'event' ? null : value,
+        );
+        this.#isOutdated ||= json !== this.#jobsJson;
+        this.#jobsJson = json;
+      },
+    });
     this.#taskLists = new KeyedPoller({
       ...common,
       read: (node) => this.#readTasks(node),
@@ -201,8 +214,8 @@ export class BackupTracker implements Disposable {
   #needsEvaluation(): boolean {
     const last = this.#evaluated;
     if (last === null || this.#isOutdated || last.version !== this.#history.version) return true;
-    const hasUnreadLog = this.#history.nodes.some((node) => this.#history.runsOn(node)[0]?.log === null);
-    if (hasUnreadLog && this.#options.clock.monotonicMs() - last.atMs >= logRetryCheckMs) return true;
+    if (this.#logs.isRetrying && this.#options.clock.monotonicMs() - last.atMs >= logRetryCheckMs)
+      return true;
     const records = this.#options.records();
     this.#evaluated = { ...last, records };
     return !haveSameInputs(last.records, records);

@@ -9,6 +9,7 @@ import {
   firstRun,
   mayBeSameStorage,
   nextRun,
+  possibleRuns,
   type ScheduledJob,
 } from './scheduledJob.ts';
 
@@ -117,17 +118,22 @@ export class JobEvaluator {
     if (timeZone === null) return { state: 'unknown', reason: timeZoneProblem };
     const observed = observations.find((observation) => observation.id === id);
     const observedMs = observed?.sinceMs ?? knownUntilMs;
-    const next =
-      lastMs === null || (observed?.isChange === true && observedMs > lastMs)
-        ? firstRun(event, timeZone, observedMs)
-        : nextRun(event, timeZone, lastMs);
-    const isMissed = next !== null && knownUntilMs > next.missedMs;
-    const hasUnreadRun = index.sources.history
-      .runsOn(node)
-      .some(({ log, startMs }) => log === null && startMs > (lastMs ?? 0));
-    if (hasUnreadRun && (isMissed || lastMs === null))
-      return { state: 'unknown', reason: backupMessages.logUnreadable({ node }) };
-    if (isMissed) return { state: 'missed', missedAtMs: next.dueMs };
+    const missedAfter = (runMs: number | null): number | null => {
+      const next =
+        runMs === null || (observed?.isChange === true && observedMs > runMs)
+          ? firstRun(event, timeZone, observedMs)
+          : nextRun(event, timeZone, runMs);
+      return next !== null && knownUntilMs > next.missedMs ? next.dueMs : null;
+    };
+    if (lastMs === null || missedAfter(lastMs) !== null) {
+      // A task whose log could not be read may have been a run of this job.
+      const unread = possibleRuns(this.#job, index.sources.history.runsOn(node), timeZone).find(
+        ({ log, startMs }) => log === null && startMs > (lastMs ?? 0),
+      );
+      const missedAtMs = missedAfter(unread?.startMs ?? lastMs);
+      if (missedAtMs !== null) return { state: 'missed', missedAtMs };
+      if (unread !== undefined) return { state: 'unknown', reason: backupMessages.logUnreadable({ node }) };
+    }
     return problem === null ? { state: 'ok' } : { state: 'unknown', reason: problem };
   }
 }

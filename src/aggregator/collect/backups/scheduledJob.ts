@@ -18,6 +18,10 @@ const maxStartDelayMs = 5 * minuteMs;
 const minGraceMs = 10 * minuteMs;
 const maxGraceMs = 60 * minuteMs;
 
+/** How many of a node's latest tasks are searched for a job's last run, and how many older ones that started on schedule. */
+export const maxSearchedRuns = 50;
+const maxOlderRuns = 30;
+
 /** The guest fields by which backup jobs select guests. */
 export interface BackupCandidate {
   readonly vmid: number;
@@ -68,6 +72,16 @@ export function startedOnSchedule(
 ): boolean {
   const dueMs = event === null || timeZone === null ? null : previousOccurrence(event, timeZone, startMs);
   return dueMs !== null && startMs - dueMs <= maxStartDelayMs;
+}
+
+/** Returns the tasks of a node in which a job's last run is searched. Frequent jobs push that of a rare one far back. */
+export function possibleRuns(
+  job: ScheduledJob,
+  runs: readonly BackupRun[],
+  timeZone: string | null,
+): BackupRun[] {
+  const older = runs.slice(maxSearchedRuns).filter((run) => startedOnSchedule(job, run, timeZone));
+  return [...runs.slice(0, maxSearchedRuns), ...older.slice(0, maxOlderRuns)];
 }
 
 /**

@@ -146,6 +146,19 @@ describe('storage incidents', function () {
     );
   });
 
+  it('keep one alarm for a job that fails repeatedly', async () => {
+    const errors = new Map(runningVmids().map((vmid) => [vmid, 'timeout']));
+    const idsAfterFailure = async (): Promise<string[]> => {
+      const nowMs = cluster.clock.now();
+      runBackupJob(cluster.truth, node, { startMs: nowMs, endMs: nowMs }, { errors });
+      await cluster.run(minuteMs);
+      return cluster.alarms('backupFailed').map(({ id }) => id);
+    };
+    const first = await idsAfterFailure();
+    assert.equal(first.length, 1);
+    assert.deepEqual(await idsAfterFailure(), first);
+  });
+
   it('report a backup that hangs', async () => {
     cluster.truth.tasks.start(node, 'vzdump', '', cluster.clock.now() - 2 * dayS * 1000);
     assert.deepEqual(await alarmsAfter(5_000), ['backupHanging warning']);

@@ -71,6 +71,19 @@ describe('backup schedules', () => {
     assert.deepEqual(await cluster.states(), all('ok'));
   });
 
+  it('are missed although a frequent job has pushed the last run far back', async () => {
+    cluster.jobs = [{ id: 'hourly', schedule: 'hourly', storage: 'nas', vmid: '101' }, nightly];
+    cluster.addRun(8 * 24 + 10);
+    for (let hour = 0; hour < 220; hour += 1)
+      cluster.addTask(hour, [begun('101 --storage nas'), saved(101)], { vmid: 101 });
+    assert.deepEqual(await cluster.states(), all('missed'));
+  });
+
+  it('are missed if no task has started, even if the old logs are gone', async () => {
+    for (const node of ['pve1', 'pve2']) cluster.addTask(100, null, { node });
+    assert.deepEqual(await cluster.states(), all('missed'));
+  });
+
   it('do not count a guest as missed that was created or migrated after the last run', async () => {
     cluster.jobs = [{ ...nightly, all: 0, vmid: '101,202' }];
     cluster.addTask(250, [begun('101 202 --storage pbs')], { node: 'pve2' });
