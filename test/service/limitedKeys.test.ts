@@ -70,8 +70,7 @@ describe('a key that is limited to one cluster', function () {
       apiKeys: [{ key: limitedKey, actor: 'team', permissions: [...permissions], clusters: ['ours'] }],
       netbox: { url: netbox.url, token: netbox.token },
     });
-    const { guests = [], clusters = [] } = service.opened.collector.records('zebra') ?? {};
-    guest = guests.find(({ kind, haManaged }) => kind === 'qemu' && haManaged !== 'managed') ?? assert.fail();
+    guest = service.unmanagedVms('zebra')[0] ?? assert.fail();
     const { vmid, node, kind } = guest;
     const steps = [{ verb: 'snapshot', vmid, options: { name: 'before' } }];
     await asRoot('POST', '/operate', { cluster: 'zebra', run_uuid: 'run-7', steps });
@@ -88,18 +87,12 @@ describe('a key that is limited to one cluster', function () {
       () => asRoot('GET', '/netbox'),
       (state) => state.json().lastUpdate !== null,
     );
-    service.simulator.world.command('zebra', (behavior, nowMs) =>
-      behavior.setNodePower(
-        service.opened.collector.records('zebra')?.nodes.at(-1)?.name ?? '',
-        false,
-        nowMs,
-      ),
-    );
+    service.powerOffNode('zebra');
     await eventually(
       () => asRoot('GET', '/fleet/alarms?cluster=zebra'),
       ({ text }) => text.includes('nodeLost'),
     );
-    const endpointId = clusters[0]?.endpoints[0]?.endpointId;
+    const endpointId = service.opened.collector.records('zebra')?.clusters[0]?.endpoints[0]?.endpointId;
     hidden = {
       ...{ cluster: 'zebra', name: 'zebra', endpoint_id: endpointId, proxmox_endpoint_ids: endpointId },
       ...{ run_uuid: 'run-7', upid: run?.items[0]?.upid ?? assert.fail() },
@@ -193,6 +186,7 @@ describe('a key that is limited to one cluster', function () {
       ...[
         '/fleet',
         '/fleet/alarms',
+        '/fleet/alarms/history',
         '/fleet/events',
         '/fleet/events/export',
         '/metrics',
@@ -215,7 +209,7 @@ describe('a key that is limited to one cluster', function () {
   });
 
   it('can read and change its own cluster', async () => {
-    const { vmid } = service.opened.collector.records('ours')?.guests[0] ?? assert.fail();
+    const { vmid } = service.unmanagedVms('ours')[0] ?? assert.fail();
     const steps = [{ verb: 'snapshot', vmid, options: { name: 'mine' } }];
     assert.equal(
       (await asLimited('POST', '/operate', { cluster: 'ours', run_uuid: 'mine', steps })).status,

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import http from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { json } from 'node:stream/consumers';
 import type { Cluster } from '../../src/contract/model/cluster.ts';
+import type { FleetAlarm } from '../../src/contract/model/fleetAlarm.ts';
 import { EventReader } from '../unit/aggregator/serve/eventReader.ts';
-import { serviceKey } from './harness.ts';
+import { serviceKey, until } from './harness.ts';
 import { startTwoClusters, type TwoClusterService } from './twoClusterHarness.ts';
 
 const teamKey = { key: 'team-key-of-at-least-thirty-two-characters', actor: 'team' };
@@ -46,6 +51,31 @@ describe('reloading the configuration', function () {
     assert.equal(service.opened.collector.apiClient('zebra'), untouched);
   });
 
+  it('sends a current outage to a channel that was added', async () => {
+    const received: { status: string; alarms: FleetAlarm[] }[] = [];
+    const receiver = http.createServer(async (request, response) => {
+      received.push((await json(request)) as (typeof received)[number]);
+      response.end();
+    });
+    await once(receiver.listen(0, '127.0.0.1'), 'listening');
+    const url = `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/hook`;
+    const notifications = { channels: [{ name: 'chat', type: 'webhook' as const, url, clusters: ['ours'] }] };
+    const statusesOf = (kind: string): string[] =>
+      received
+        .filter(({ alarms }) => alarms.some((alarm) => alarm.kind === kind))
+        .map(({ status }) => status);
+    try {
+      service.powerOffNode('ours');
+      await service.reload({ notifications });
+      await until(() => statusesOf('nodeLost').length > 0);
+      assert.equal(statusesOf('nodeLost')[0], 'firing');
+    } finally {
+      await service.reload({});
+      receiver.closeAllConnections();
+      receiver.close();
+    }
+  });
+
   it('removes and adds clusters', async () => {
     const plan = async () =>
       (await service.ask(serviceKey, 'POST', '/intent/plan', { cluster: 'ours' })).status;
@@ -56,11 +86,8 @@ describe('reloading the configuration', function () {
   });
 
   it('lets a run finish on the connections that it started with', async () => {
-    const running =
-      service.opened.collector.records('ours')?.guests.filter(({ status }) => status === 'running') ?? [];
-    const steps = running
-      .slice(-2)
-      .map(({ vmid }) => ({ verb: 'snapshot', vmid, options: { name: 'before' } }));
+    const { vmid } = service.unmanagedVms('ours')[0] ?? assert.fail();
+    const steps = ['first', 'second'].map((name) => ({ verb: 'snapshot', vmid, options: { name } }));
     await service.ask(serviceKey, 'POST', '/operate', { cluster: 'ours', run_uuid: 'snapshots', steps });
     await service.reload({ clusters: withToken('ours', 'root@pam!new=wrong-secret') });
     await service.opened.waitForRuns();

@@ -142,7 +142,10 @@ describe('setting up an aggregator', function () {
   describe('check', () => {
     const endpointOf = ({ url, fingerprint, token }: SimulatedCluster) => ({ url, fingerprint, token });
     const write = (endpoints: readonly object[], more: object = {}): void =>
-      writeFileSync(file, JSON.stringify({ clusters: [{ name: 'main', endpoints }], ...more }));
+      writeFileSync(
+        file,
+        JSON.stringify({ clusters: [{ name: 'main', endpoints }], callDeadlineMs: 60_000, ...more }),
+      );
 
     it('tests every endpoint, although the first one works', async () => {
       const { url, fingerprint } = first.endpoints.at(-1) ?? assert.fail();

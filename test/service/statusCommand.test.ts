@@ -15,8 +15,7 @@ describe('the status command', function () {
   before(async () => {
     folder = mkdtempSync(path.join(tmpdir(), 'proxbox-status-'));
     service = await startTwoClusters();
-    node = service.opened.collector.records('zebra')?.nodes.at(-1)?.name ?? '';
-    service.simulator.world.command('zebra', (behavior, nowMs) => behavior.setNodePower(node, false, nowMs));
+    node = service.powerOffNode('zebra');
     await eventually(
       () => service.ask(serviceKey, 'GET', '/fleet/alarms'),
       ({ text }) => text.includes('nodeLost'),

@@ -10,6 +10,7 @@ import { nullLogger } from '../../src/base/logger.ts';
 import type { AggregatorConfigInput } from '../../src/contract/aggregatorConfig.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
+import type { Guest } from '../../src/contract/model/guest.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { configFor, serviceKey } from './harness.ts';
 
@@ -23,6 +24,10 @@ export interface TwoClusterService {
   ask(key: string, method: string, route: string, body?: unknown): Promise<Answer>;
   /** Reloads the startup configuration with these settings replaced. */
   reload(change: Partial<AggregatorConfigInput>): Promise<ReloadResult>;
+  /** Powers off a node that serves no endpoint, and returns its name. */
+  powerOffNode(cluster: string): string;
+  /** Returns the VMs of a cluster that HA does not manage, by VMID. */
+  unmanagedVms(cluster: string): Guest[];
   stop(): Promise<void>;
 }
 
@@ -80,6 +85,15 @@ export async function startTwoClusters(
       return { status: reply.status, text, json: () => JSON.parse(text) };
     },
     reload: (next) => opened.reload(resolve({ ...config, ...next })),
+    powerOffNode(cluster) {
+      const node = `${cluster}-n03`;
+      simulator.world.command(cluster, (behavior, nowMs) => behavior.setNodePower(node, false, nowMs));
+      return node;
+    },
+    unmanagedVms: (cluster) =>
+      (opened.collector.records(cluster)?.guests ?? [])
+        .filter(({ kind, haManaged, template }) => kind === 'qemu' && haManaged !== 'managed' && !template)
+        .sort((a, b) => a.vmid - b.vmid),
     async stop() {
       await opened.dispose();
       await simulator.close();

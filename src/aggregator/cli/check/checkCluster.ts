@@ -21,10 +21,17 @@ export async function checkCluster(
     endpoints.map(async (endpoint) => ({ endpoint, probe: await probeEndpoint(endpoint, callDeadlineMs) })),
   );
   const results = probes.flatMap(({ endpoint, probe }) =>
-    checkEndpoint(endpoint, probe, isWritable).map((verdict) => ({
-      ...verdict,
-      subject: `${name} ${endpoint.url}`,
-    })),
+    checkConnection(endpoint, probe).map((verdict) => ({ ...verdict, subject: `${name} ${endpoint.url}` })),
+  );
+  // Endpoints usually share a credential, so equal results are reported once for the cluster.
+  const privileges = probes.flatMap(({ endpoint, probe: { permissions } }) =>
+    permissions === null
+      ? []
+      : [{ ...checkPrivileges(permissions, isWritable), subject: `${name} ${endpoint.url}` }],
+  );
+  const areEqual = new Set(privileges.map(({ message }) => message)).size === 1;
+  results.push(
+    ...(areEqual ? privileges.slice(0, 1).map((result) => ({ ...result, subject: name })) : privileges),
   );
   const names = new Set(probes.flatMap(({ probe }) => probe.clusterName ?? []));
   if (names.size <= 1) return results;
@@ -32,7 +39,7 @@ export async function checkCluster(
   return [...results, { state: 'failed', subject: name, message }];
 }
 
-function checkEndpoint(endpoint: ResolvedEndpoint, probe: EndpointProbe, isWritable: boolean): Verdict[] {
+function checkConnection(endpoint: ResolvedEndpoint, probe: EndpointProbe): Verdict[] {
   const { error, version, clusterName, permissions } = probe;
   const verdicts: Verdict[] = [
     error === null
@@ -44,8 +51,8 @@ function checkEndpoint(endpoint: ResolvedEndpoint, probe: EndpointProbe, isWrita
   ];
   if (/^http:/i.test(endpoint.url) || (!endpoint.verifyTls && endpoint.fingerprint === null))
     verdicts.push({ state: 'warning', message: checkMessages.notVerified() });
-  if (permissions !== null) verdicts.push(checkPrivileges(permissions, isWritable));
-  else if (error === null) verdicts.push({ state: 'failed', message: checkMessages.privilegesUnknown() });
+  if (permissions === null && error === null)
+    verdicts.push({ state: 'failed', message: checkMessages.privilegesUnknown() });
   return verdicts;
 }
 

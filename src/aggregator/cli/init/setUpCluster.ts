@@ -40,8 +40,6 @@ interface Connection {
 }
 
 const callDeadlineMs = 10_000;
-/** Nodes whose address is only on the cluster network do not respond at all. */
-const discoveryDeadlineMs = 4_000;
 
 /** Sets up the cluster from the options, and asks for what they lack. @throws CommandError */
 export async function setUpCluster(options: InitOptions, prompter: Prompter | null): Promise<NewCluster> {
@@ -74,15 +72,13 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
     caFile: null,
     clusterCa: addresses.authority?.pem ?? null,
   };
-  const belongsHere = async (endpoint: ResolvedEndpoint, deadlineMs: number): Promise<boolean> => {
-    const { error, clusterName } = await probeEndpoint(endpoint, deadlineMs);
+  const belongsHere = async (endpoint: ResolvedEndpoint): Promise<boolean> => {
+    const { error, clusterName } = await probeEndpoint(endpoint, callDeadlineMs);
     return error === null && clusterName === probe.clusterName;
   };
   // A pin would stop working when Proxmox renews the node's certificate.
   const canUseCa =
-    trusted.fingerprint !== null &&
-    byClusterCa.clusterCa !== null &&
-    (await belongsHere(byClusterCa, callDeadlineMs));
+    trusted.fingerprint !== null && byClusterCa.clusterCa !== null && (await belongsHere(byClusterCa));
   const endpoints = [canUseCa ? byClusterCa : trusted];
   for (const otherUrl of otherUrls) {
     const other = await connect(
@@ -98,9 +94,7 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
       ...byClusterCa,
       url: nodeUrl,
     }));
-    const verdicts = await Promise.all(
-      candidates.map((candidate) => belongsHere(candidate, discoveryDeadlineMs)),
-    );
+    const verdicts = await Promise.all(candidates.map(belongsHere));
     endpoints.push(...candidates.filter((_candidate, index) => verdicts[index]));
   }
   if (endpoints.length > 1)
