@@ -112,7 +112,7 @@ export function loadAlarms({ source, entry }: AlarmContext): Alarm[] {
         subject: nameText(node.name),
         // The usage is omitted, because it would change the headline with every update.
         condition: isOutOfMemory ? messages.outOfMemory : messages.cpuOverloaded,
-        impact: alarmMessages.guestsAffected.message({ count: guests.length }),
+        impact: guests.length === 0 ? null : alarmMessages.guestsAffected.message({ count: guests.length }),
         guests,
         explanation: isOutOfMemory ? messages.outOfMemoryExplanation() : messages.cpuOverloadedExplanation(),
         nextStep: messages.migrateGuests(),

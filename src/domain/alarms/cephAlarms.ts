@@ -1,3 +1,5 @@
+import type { ClusterNode } from '../../contract/model/node.ts';
+import { isMaintenanceRequested } from '../states/nodeStates.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { Ceph, CephStorage } from '../../contract/model/ceph.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -94,14 +96,14 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
     const returned = source.returnOf(id);
     return source.nodeShutdown(id) !== undefined || (returned !== undefined && isStarting(returned, nowMs));
   };
-  const planned = nodes.filter(({ id }) => isPlanned(id)).map(({ name }) => name);
+  const planned = nodes.filter((node) => isPlanned(source.nodeId(entry.id, node.name)) || isAboutToLeave(node)).map(({ name }) => name);
   const indispensable = nodes
     .map(({ name }) => name)
     .filter((name) => !offline.includes(name) && cephIoOf(ceph).isIndispensable([name, ...offline]))
     .sort();
   const isExpected =
     hosts.length === 0
-      ? offline.length === 0 && nodes.some(({ id }) => source.returnOf(id) !== undefined)
+      ? offline.length === 0 && nodes.some(({ name }) => source.returnOf(source.nodeId(entry.id, name)) !== undefined)
       : hosts.every((host) => planned.includes(host ?? ''));
   const isExplained =
     hosts.length > 0 && hosts.every((host) => [...offline, ...planned].includes(host ?? ''));
@@ -121,6 +123,11 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
       actions: [{ label: alarmMessages.whatIf(), action: { kind: 'whatIf', id: entry.id } }],
     }),
   ];
+}
+
+/** A node stops its Ceph daemons while it is still a member of the cluster. */
+function isAboutToLeave(node: ClusterNode): boolean {
+  return node.online === true && (node.shutdownSinceMs !== null || isMaintenanceRequested(node));
 }
 
 /** Returns one alarm for each health check that no other alarm covers. */

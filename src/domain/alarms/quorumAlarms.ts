@@ -41,12 +41,15 @@ function splitAlarm(input: AlarmContext): Alarm {
   const isolated = expectedGuests(input, [...minority, ...missing]);
   // Without data from the quorate partition, the status of every guest is unknown.
   const guests = context.lastKnown === null ? isolated : expectedGuests(input);
+  // Without current data, this is the cluster's only alarm, so it must not wait.
+  const isJoining =
+    context.lastKnown === null && minority.length > 0 && minority.every((node) => isBooting(input, node));
   const common = {
     ...fieldsFromState(context.quorum),
     kind: 'splitView',
     condition: messages.partitioned,
     guests,
-    ...(minority.length > 0 && minority.every((node) => isBooting(input, node)) ? { delayMs: joinMs } : {}),
+    ...(isJoining ? { delayMs: joinMs } : {}),
   } as const;
   if (minority.length === 0 || majority.length === 0) return clusterAlarm(entry, common);
   return clusterAlarm(entry, {

@@ -11,7 +11,7 @@ import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 
 const maxNames = 3;
 /** How long after a boot Proxmox may list a guest's status from before the outage. */
-const staleStatusMs = 30_000;
+const staleStatusMs = 60_000;
 
 /**
  * Returns an alarm for each node that is back while its guests are not. It covers the time until they run or get an

@@ -12,6 +12,8 @@ import { WatchedCluster } from './watchedCluster.ts';
 
 /** How long a guest may be down or unobservable before that must be shown: a minute, plus polling and Proxmox's lag. */
 const graceMs = 90_000;
+/** A stop that is first seen after an API outage also waits for the task list, which shows whether it was requested. */
+const taskGraceMs = 25_000;
 
 type Fault = (cluster: WatchedCluster) => string;
 
@@ -44,8 +46,9 @@ const faults: readonly Fault[] = [
     cluster.command((world, now) => world.setNodeMaintenance(node, true, now)),
   ),
   onNode('migrate to', (cluster, node) => {
-    const { vmid } = cluster.random.pick([...cluster.truth.guests.values()]);
-    cluster.command((world, now) => world.migrateGuest(vmid, node, now));
+    const guest = cluster.random.pick([...cluster.truth.guests.values()]);
+    // Moving a stopped guest is a decision to leave it stopped.
+    if (isRunning(cluster, guest)) cluster.command((world, now) => world.migrateGuest(guest.vmid, node, now));
   }),
   (cluster) => {
     const guest = cluster.random.pick([...cluster.truth.guests.values()]);
@@ -160,7 +163,9 @@ export async function runRandomFaults(seed: number, steps = 8): Promise<string |
     for (const guest of cluster.truth.guests.values()) {
       const downMs = duration(`down ${guest.vmid}`, !isRunning(cluster, guest));
       const unobservableMs = duration(`unobservable ${guest.vmid}`, isUnobservable(cluster, guest));
-      if (Math.max(downMs, unobservableMs) <= graceMs) continue;
+      const isUnexplained = cluster.engine.model.cluster(cluster.clusterId)?.unexplainedStops.includes(guest.vmid) === true;
+      const unexplainedMs = duration(`unexplained ${guest.vmid}`, isUnexplained && cluster.alarms('unreachable').length === 0);
+      if (Math.max(downMs, unobservableMs) <= graceMs || (isUnexplained && unexplainedMs <= taskGraceMs)) continue;
       if (!cluster.alarms().some(({ guests }) => guests.some(({ vmid }) => vmid === guest.vmid)))
         fail(`no alarm names ${describeGuest(cluster, guest)}`);
       isAnyOverdue = true;
