@@ -1,7 +1,6 @@
-import type { ClusterNode } from '../../contract/model/node.ts';
-import { isMaintenanceRequested } from '../states/nodeStates.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { Ceph, CephStorage } from '../../contract/model/ceph.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { cephIoOf } from '../../ha/ceph/cephIo.ts';
 import { countPgs } from '../../ha/ceph/pgStates.ts';
@@ -18,6 +17,7 @@ import {
   unknownState,
 } from '../states/cephStates.ts';
 import { inactiveStatusOf } from '../states/guestStates.ts';
+import { isMaintenanceRequested } from '../states/nodeStates.ts';
 import {
   type Alarm,
   type AlarmDetails,
@@ -96,14 +96,17 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
     const returned = source.returnOf(id);
     return source.nodeShutdown(id) !== undefined || (returned !== undefined && isStarting(returned, nowMs));
   };
-  const planned = nodes.filter((node) => isPlanned(source.nodeId(entry.id, node.name)) || isAboutToLeave(node)).map(({ name }) => name);
+  const planned = nodes
+    .filter((node) => isPlanned(source.nodeId(entry.id, node.name)) || isAboutToLeave(node))
+    .map(({ name }) => name);
   const indispensable = nodes
     .map(({ name }) => name)
     .filter((name) => !offline.includes(name) && cephIoOf(ceph).isIndispensable([name, ...offline]))
     .sort();
   const isExpected =
     hosts.length === 0
-      ? offline.length === 0 && nodes.some(({ name }) => source.returnOf(source.nodeId(entry.id, name)) !== undefined)
+      ? offline.length === 0 &&
+        nodes.some(({ name }) => source.returnOf(source.nodeId(entry.id, name)) !== undefined)
       : hosts.every((host) => planned.includes(host ?? ''));
   const isExplained =
     hosts.length > 0 && hosts.every((host) => [...offline, ...planned].includes(host ?? ''));

@@ -163,9 +163,14 @@ export async function runRandomFaults(seed: number, steps = 8): Promise<string |
     for (const guest of cluster.truth.guests.values()) {
       const downMs = duration(`down ${guest.vmid}`, !isRunning(cluster, guest));
       const unobservableMs = duration(`unobservable ${guest.vmid}`, isUnobservable(cluster, guest));
-      const isUnexplained = cluster.engine.model.cluster(cluster.clusterId)?.unexplainedStops.includes(guest.vmid) === true;
-      const unexplainedMs = duration(`unexplained ${guest.vmid}`, isUnexplained && cluster.alarms('unreachable').length === 0);
-      if (Math.max(downMs, unobservableMs) <= graceMs || (isUnexplained && unexplainedMs <= taskGraceMs)) continue;
+      const isUnexplained =
+        cluster.engine.model.cluster(cluster.clusterId)?.unexplainedStops.includes(guest.vmid) === true;
+      const unexplainedMs = duration(
+        `unexplained ${guest.vmid}`,
+        isUnexplained && cluster.alarms('unreachable').length === 0,
+      );
+      if (Math.max(downMs, unobservableMs) <= graceMs || (isUnexplained && unexplainedMs <= taskGraceMs))
+        continue;
       if (!cluster.alarms().some(({ guests }) => guests.some(({ vmid }) => vmid === guest.vmid)))
         fail(`no alarm names ${describeGuest(cluster, guest)}`);
       isAnyOverdue = true;

@@ -14,6 +14,8 @@ const minute = 60_000;
 const node = 'sim-n03';
 const nodeGuests = [102, 105, 108];
 const allGuests = [100, 101, 102, 103, 104, 105, 106, 107, 108];
+/** The alarms for one offline node of three. Ceph has no spare host then. */
+const nodeLoss = ['cephDegraded', 'nodeLost'];
 
 describe('alarms in a simulated incident', () => {
   let cluster: WatchedCluster;
@@ -95,7 +97,7 @@ describe('alarms in a simulated incident', () => {
     await cluster.run(1.5 * minute);
     setPower(node, false);
     assert.deepEqual(await kindsDuring(14 * minute), []);
-    assert.deepEqual(await kindsDuring(2 * minute), ['nodeLost']);
+    assert.deepEqual(await kindsDuring(2 * minute), nodeLoss);
   });
 
   it('name the non-HA guests of a node that is switched off in maintenance mode', async () => {
@@ -197,9 +199,9 @@ describe('alarms in a simulated incident', () => {
     await runUntil(() => isOffline('sim-n01'));
     await cluster.clock.advance(6_000);
     assert.equal(cluster.notifications.length, 1);
-    assert.deepEqual(await kindsDuring(4 * minute), ['nodeLost']);
+    assert.deepEqual(await kindsDuring(4 * minute), nodeLoss);
     setPower('sim-n01', true);
-    assert.deepEqual(await kindsDuring(3 * minute), ['nodeLost']);
+    assert.deepEqual(await kindsDuring(3 * minute), nodeLoss);
     assert.deepEqual(
       cluster.notifications.map(({ status }) => status),
       ['firing', 'resolved'],
