@@ -63,7 +63,12 @@ describe('the local resources of guests', () => {
     assert.equal(configCalls(service), read);
     const ties = localResourcesOf(service);
     assert.deepEqual(ties.get(101)?.storages, [{ name: 'nas', shared: true, use: 'disk' }]);
-    assert.deepEqual(ties.get(104)?.storages[0], { name: 'local-zfs', shared: false, use: 'disk' });
+    assert.deepEqual(ties.get(104)?.storages[0], {
+      name: 'local-zfs',
+      shared: false,
+      use: 'disk',
+      sizeBytes: 32 * 2 ** 30,
+    });
     const [node] = service.collector.snapshot().nodes;
     assert.deepEqual(
       node?.storages?.map(({ name, shared }) => [name, shared]),

@@ -7,7 +7,7 @@ import { unreportedInputs } from '../../ha/prediction/missingInputs.ts';
 import { createFailurePredictor, whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { RecoveryPrediction } from '../model/recoveryPrediction.ts';
-import { evaluateFailureTolerance, nodesToSimulate } from '../states/failureTolerance.ts';
+import { evaluateFailureTolerance, loadingTolerance, nodesToSimulate } from '../states/failureTolerance.ts';
 import { drainsOf } from './drains.ts';
 import { clusterSnapshotOf } from './modelSnapshot.ts';
 import { PredictionChangeDetector } from './predictionChangeDetector.ts';
@@ -20,6 +20,23 @@ const debounceMs = 2_000;
  * without this backoff.
  */
 const backoffFactor = 5;
+
+/**
+ * In a fleet of at most this many clusters, the first simulations of a cluster wait for neither the backoff nor the time
+ * budget until one has a result, because its inputs arrive one after another.
+ */
+const smallFleetSize = 10;
+const startupSimulations = 4;
+
+/** A cluster with more HA resources than this is not simulated while it is loaded for the first time. */
+const largeClusterSize = 300;
+
+/** Returns whether a simulation would be expensive, and would soon have to be repeated with more data. */
+function isLoadingLargeCluster({ cluster, resources }: ClusterSnapshot): boolean {
+  const { resources: guests, haResources, haRules } = cluster.sections;
+  const isLoading = [guests, haResources, haRules].some(({ state }) => state === 'never');
+  return resources.length > largeClusterSize && (isLoading || cluster.configProgress !== undefined);
+}
 
 /** Predicts the outcomes of the HA resources on nodes that are already offline; `null` if there are none. */
 function predictRecovery(
@@ -52,6 +69,8 @@ export class PredictionMonitor implements Disposable {
   readonly #delayed = new Set<string>();
   /** Clusters that were evaluated at least once. */
   readonly #evaluated = new Set<string>();
+  /** How many startup simulations each cluster has left. A cluster that is absent has all of them. */
+  readonly #startupLeft = new Map<string, number>();
   readonly #finished = new Emitter<string>();
 
   /** Fires with the id of a cluster after each evaluation, regardless of the result. */
@@ -88,7 +107,7 @@ export class PredictionMonitor implements Disposable {
     if (!this.isPending(clusterId)) return Promise.resolve();
     if (this.#delayed.delete(clusterId) || !this.#steps.has(clusterId)) {
       this.#steps.get(clusterId)?.dispose();
-      this.#enqueue(clusterId, 0, () => this.#evaluate(clusterId));
+      this.#enqueue(clusterId, 0, () => this.#evaluate(clusterId), this.#isStarting(clusterId));
     }
     return new Promise((resolve) => {
       const subscription = this.onDidFinish((id) => {
@@ -116,8 +135,14 @@ export class PredictionMonitor implements Disposable {
     } else if (this.#steps.has(clusterId)) this.#outdated.add(clusterId);
     else {
       this.#delayed.add(clusterId);
-      this.#enqueue(clusterId, this.#delays.get(clusterId) ?? debounceMs, () => this.#evaluate(clusterId));
+      const isStarting = this.#isStarting(clusterId);
+      const delayMs = isStarting ? debounceMs : (this.#delays.get(clusterId) ?? debounceMs);
+      this.#enqueue(clusterId, delayMs, () => this.#evaluate(clusterId), isStarting);
     }
+  }
+
+  #isStarting(clusterId: string): boolean {
+    return this.#startupLeft.get(clusterId) !== 0 && this.#model.clusters().length <= smallFleetSize;
   }
 
   #enqueue(clusterId: string, delayMs: number, step: () => void, isUrgent = false): void {
@@ -151,8 +176,13 @@ export class PredictionMonitor implements Disposable {
       clusterId,
       predictRecovery(snapshot, this.#model.offlineNodes(clusterId)),
     );
-    if (snapshot.cluster.mode === 'cluster') this.#simulateFailures(clusterId, snapshot);
-    else this.#finish(clusterId, () => this.#model.setFailureTolerance(clusterId, null));
+    const { mode, configProgress = { loaded: 0, total: snapshot.resources.length } } = snapshot.cluster;
+    if (mode !== 'cluster') this.#finish(clusterId, () => this.#model.setFailureTolerance(clusterId, null));
+    else if (this.#startupLeft.get(clusterId) !== 0 && isLoadingLargeCluster(snapshot))
+      this.#finish(clusterId, () =>
+        this.#model.setFailureTolerance(clusterId, loadingTolerance(configProgress)),
+      );
+    else this.#simulateFailures(clusterId, snapshot);
   }
 
   /**
@@ -173,6 +203,8 @@ export class PredictionMonitor implements Disposable {
           snapshot.cluster.configProgress,
         );
         const backoffMs = state.tone === 'ok' ? 0 : backoffFactor * (this.#clock.monotonicMs() - startedMs);
+        const left = this.#startupLeft.get(clusterId) ?? startupSimulations;
+        this.#startupLeft.set(clusterId, state.tone === 'unknown' ? Math.max(0, left - 1) : 0);
         this.#delays.set(clusterId, Math.max(debounceMs, backoffMs));
         this.#finish(clusterId, () => this.#model.setFailureTolerance(clusterId, state));
         return;

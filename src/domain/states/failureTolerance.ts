@@ -119,7 +119,7 @@ export function evaluateFailureTolerance(
       (ceph !== null && ceph.io !== 'continues') ||
       resources.some(({ fate: outcome }) => outcome === 'unknown'),
   );
-  if (unreported !== undefined && progress !== undefined) return loadingState(progress);
+  if (unreported !== undefined && progress !== undefined) return loadingTolerance(progress);
   if (unreported !== undefined || gaps.length > 0) {
     const reason =
       gaps[0] ??
@@ -215,7 +215,11 @@ function describeUncertainStarts(predictions: readonly WhatIf[]): string | null 
   return messages.uncertainStarts({ count: uncertain.length, sid: first.sid, reason: first.why ?? '' });
 }
 
-function loadingState({ loaded, total }: NonNullable<Cluster['configProgress']>): FailureTolerance {
+/** Returns the result for a cluster whose guests are still being read. */
+export function loadingTolerance({
+  loaded,
+  total,
+}: NonNullable<Cluster['configProgress']>): FailureTolerance {
   const percent = Math.floor((100 * loaded) / Math.max(1, total));
   return withBadge(
     notReportedState(messages.loadingExplanation({ loaded, total })),

@@ -259,7 +259,31 @@ describe('predictions for a cluster that is slow to evaluate', () => {
 
   it('are refreshed promptly while they are conclusive, and less often otherwise', async () => {
     assert.ok((await runsInTwoMinutes(buildLocalResources())) >= 12);
-    assert.ok((await runsInTwoMinutes(null)) <= 5);
+    // The first four calculations do not wait.
+    assert.ok((await runsInTwoMinutes(null)) <= 8);
+  });
+
+  it('show the progress while a large cluster is first loaded, and then do not wait for the time budget', async () => {
+    const clock = new FakeClock(builtAtMs);
+    const model = new FleetModel(clock, { share: 0.001, burstMs: -1_000 });
+    const { cluster, nodes } = snapshotWith();
+    const vmids = Array.from({ length: 400 }, (_, index) => 1_000 + index);
+    const connection = new FakeConnection({
+      clusters: [{ ...cluster, configProgress: { loaded: 100, total: 400 } }],
+      nodes: nodes.map((node) => ({ ...node, maxMemoryBytes: 100_000 * gib })),
+      resources: vmids.map((vmid) => service(vmid, 'pve1')),
+      guests: vmids.map((vmid) => guest(vmid, 'pve1')),
+    });
+    model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
+    const watch = new PredictionMonitor(model, clock);
+    const badge = () => model.failureTolerance(model.clusters()[0]?.id ?? '')?.badge;
+    await clock.advance(2_000);
+    assert.equal(badge(), failureToleranceMessages.loadingBadge({ percent: 25 }));
+    connection.change({ clusters: [cluster] });
+    await clock.advance(3_000);
+    assert.equal(badge(), failureToleranceMessages.toleratedBadge());
+    watch.dispose();
+    model.dispose();
   });
 });
 
