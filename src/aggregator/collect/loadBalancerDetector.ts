@@ -34,16 +34,15 @@ export class LoadBalancerDetector {
     const before = this.#lastResponse;
     this.#lastResponse = response;
     if (haveSameNames(before, response)) return;
-    const guests = response.filter(({ name }) => name !== null);
-    if (guests.length === 0) return;
-    if (this.#guests.length > 0 && !haveSameGuests(this.#guests, guests)) {
+    if (response.every(({ name }) => name === null)) return;
+    if (!mayBeSameCluster(this.#guests, response)) {
       // A single change may be a reinstallation. A change back indicates a second cluster.
       this.#isAlternating =
-        this.#hasJustChanged && (this.#isAlternating || haveSameGuests(this.#previousGuests, guests));
+        this.#hasJustChanged && (this.#isAlternating || mayBeSameCluster(this.#previousGuests, response));
       this.#previousGuests = this.#guests;
       this.#changedMs = this.#clock.monotonicMs();
     }
-    this.#guests = guests;
+    this.#guests = response;
   }
 
   get #hasJustChanged(): boolean {
@@ -56,4 +55,11 @@ export class LoadBalancerDetector {
       ? fleetError('unexpectedShape', collectMessages.alternatingGuests())
       : null;
   }
+}
+
+/** Ignores guests that have no name in either list, because an isolated node knows only the names of its own guests. */
+function mayBeSameCluster(first: GuestNames, second: GuestNames): boolean {
+  const unnamed = new Set([...first, ...second].filter(({ name }) => name === null).map(({ vmid }) => vmid));
+  const named = (guests: GuestNames): GuestNames => guests.filter(({ vmid }) => !unnamed.has(vmid));
+  return haveSameGuests(named(first), named(second));
 }

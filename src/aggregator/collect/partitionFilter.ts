@@ -8,11 +8,16 @@ const minViewTtlMs = 30_000;
 const viewTtlRounds = 6;
 /** A small minority responds rarely. Its report lasts this many times longer while the majority reports it as offline. */
 const offlineTtlFactor = 4;
+/** How long a side with quorum has to respond after the first response without, at least. Otherwise there is no such side. */
+const minConfirmMs = 5_000;
+const confirmRounds = 1.5;
 
 interface SeenView {
   readonly view: QuorumView & { readonly node: string };
   /** On the monotonic clock. */
   readonly seenMs: number;
+  /** When the node first reported this state, on the monotonic clock. */
+  readonly sinceMs: number;
 }
 
 /**
@@ -26,6 +31,10 @@ export class PartitionFilter {
   readonly #views = new Map<string, SeenView>();
   /** The nodes that are offline according to the last status from a node with quorum. */
   #offline: ReadonlySet<string> = new Set();
+  /** The node that sent the last accepted status, if it had quorum. */
+  #quorateNode: string | null = null;
+  /** Whether the last resource list showed that node as offline. */
+  #isResourceListIsolated = false;
 
   constructor(clock: Clock, intervalMs: () => number) {
     this.#clock = clock;
@@ -39,42 +48,77 @@ export class PartitionFilter {
    */
   accepts(endpoint: string, response: RoundResults): boolean {
     const { node, quorate } = reportedQuorum(response);
-    if (node !== null && quorate !== null) {
-      const view = { endpoint, node, quorate, atMs: this.#clock.now(), error: null };
-      this.#views.set(`${endpoint} ${node}`, { view, seenMs: this.#clock.monotonicMs() });
-    }
     const { status, resources, managerStatus } = response;
+    // Views expire only when a status arrives. Otherwise the last accepted one would be shown as healthy meanwhile.
+    if (status !== undefined) this.#expireViews();
+    if (node !== null && quorate !== null) this.#recordView(endpoint, node, quorate);
+    if (status !== undefined && quorate === false) this.#discardUnconfirmedQuorum();
+    if (status !== undefined && quorate !== null && (quorate || this.conflictingViews.length === 0))
+      this.#quorateNode = quorate ? node : null;
     if (quorate === true && status?.state === 'read')
       this.#recordOffline(
         status.parsed.rows.flatMap(({ name, online }) => (online === false ? (name ?? []) : [])),
       );
     const views = this.conflictingViews.filter((view) => view.endpoint === endpoint);
+    if (resources?.state === 'read') {
+      // The resource list has no quorum flag, but its node rows show the membership of the node that responded.
+      const row = resources.parsed.nodes.rows.find(({ node: name }) => name === this.#quorateNode);
+      const wasIsolated = this.#isResourceListIsolated;
+      this.#isResourceListIsolated = row?.status === 'offline';
+      // Before a split is known, such a list is requested only once more.
+      return !this.#isResourceListIsolated || (wasIsolated && views.length === 0);
+    }
     if (views.length === 0) return true;
     if (managerStatus?.state === 'read') {
       // The isolated side keeps the manager status from before the split, in which all of its nodes are online.
       const states = managerStatus.parsed.rows[0]?.manager_status.node_status ?? {};
       return !views.some((view) => !view.quorate && states[view.node ?? ''] === 'online');
     }
-    if (resources?.state !== 'read') return quorate !== false;
-    // The resource list has no quorum flag, but its node rows show the membership of the node that responded.
-    const statusOf = (name: string | null): string | null | undefined =>
-      resources.parsed.nodes.rows.find((row) => row.node === name)?.status;
-    const newest = views.filter((view) => view.quorate).sort((a, b) => (b.atMs ?? 0) - (a.atMs ?? 0))[0];
-    return statusOf(newest?.node ?? null) !== 'offline';
+    return quorate !== false;
   }
 
   /** The views of nodes at one address that contradict each other. Empty while they agree. */
   get conflictingViews(): readonly QuorumView[] {
-    const ttlMs = Math.max(minViewTtlMs, viewTtlRounds * this.#intervalMs());
     const byEndpoint = new Map<string, QuorumView[]>();
-    for (const [key, { view, seenMs }] of this.#views) {
-      const factor = view.quorate === false && this.#offline.has(view.node) ? offlineTtlFactor : 1;
-      if (this.#clock.monotonicMs() - seenMs > factor * ttlMs) this.#views.delete(key);
-      else byEndpoint.set(view.endpoint, [...(byEndpoint.get(view.endpoint) ?? []), view]);
-    }
+    for (const { view } of this.#views.values())
+      byEndpoint.set(view.endpoint, [...(byEndpoint.get(view.endpoint) ?? []), view]);
     return [...byEndpoint.values()]
       .filter((views) => new Set(views.map(({ quorate }) => quorate)).size > 1)
       .flat();
+  }
+
+  #recordView(endpoint: string, node: string, quorate: boolean): void {
+    const key = `${endpoint} ${node}`;
+    const known = this.#views.get(key);
+    const seenMs = this.#clock.monotonicMs();
+    this.#views.set(key, {
+      view: { endpoint, node, quorate, atMs: this.#clock.now(), error: null },
+      seenMs,
+      sinceMs: known?.view.quorate === quorate ? known.sinceMs : seenMs,
+    });
+  }
+
+  #expireViews(): void {
+    const ttlMs = Math.max(minViewTtlMs, viewTtlRounds * this.#intervalMs());
+    for (const [key, { view, seenMs }] of this.#views) {
+      const factor = view.quorate === false && this.#offline.has(view.node) ? offlineTtlFactor : 1;
+      if (this.#clock.monotonicMs() - seenMs > factor * ttlMs) this.#views.delete(key);
+    }
+  }
+
+  /** Discards the views with quorum if all of them predate its loss, because the whole cluster has lost it then. */
+  #discardUnconfirmedQuorum(): void {
+    const seen = [...this.#views];
+    const without = seen.filter(([, { view }]) => view.quorate === false);
+    if (without.some(([, { view }]) => this.#offline.has(view.node))) return;
+    const lostMs = Math.min(...without.map(([, { sinceMs }]) => sinceMs));
+    const confirmMs = Math.max(minConfirmMs, confirmRounds * this.#intervalMs());
+    if (this.#clock.monotonicMs() - lostMs < confirmMs) return;
+    const quorate = seen.filter(([, { view }]) => view.quorate === true);
+    if (quorate.some(([, { seenMs }]) => seenMs >= lostMs)) return;
+    for (const [key] of quorate) this.#views.delete(key);
+    // These nodes have to rejoin before quorum returns.
+    this.#offline = new Set(without.map(([, { view }]) => view.node));
   }
 
   /** Discards the views that a change of membership has outdated. */

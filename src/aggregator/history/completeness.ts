@@ -56,9 +56,12 @@ function isClusterQuorate(cluster: Cluster): boolean | null {
   switch (cluster.quorum.state) {
     case 'quorate':
     case 'standalone':
-    // In a split cluster, the data comes from the quorate side.
-    case 'split':
       return true;
+    case 'split': {
+      // The data comes from the quorate side, unless only the other side has sent it so far.
+      const { views, answeringNode } = cluster.quorum;
+      return !views.some(({ node, quorate }) => node === answeringNode && quorate === false);
+    }
     case 'notQuorate':
       return false;
     default:

@@ -20,6 +20,8 @@ export function buildCluster(
   const statusDropped = parts.sections.status.droppedRows;
   const statusRow = statusRows.find((row) => row.type === 'cluster');
   const quorumRow = haRow(parts, 'quorum');
+  const flags = quorumFlags(parts);
+  const localNode = nodes.find((node) => node.local === true)?.name ?? null;
   const major = context.pveVersion === null ? null : Number.parseInt(context.pveVersion, 10);
   return {
     id: `cluster:${context.key}`,
@@ -33,8 +35,9 @@ export function buildCluster(
     sections: parts.sections,
     quorum: computeQuorum({
       mode: quorumMode(parts),
-      ...quorumFlags(parts),
-      answeringNode: quorumRow?.node ?? nodes.find((node) => node.local === true)?.name ?? null,
+      ...flags,
+      // Behind a load balancer, the two lists may come from different sides of a split. The side without quorum counts.
+      answeringNode: (flags.statusQuorate === false ? localNode : null) ?? quorumRow?.node ?? localNode,
       members: quorumMembers(parts),
       device: quorumDevice(parts),
       views: context.views,

@@ -25,6 +25,8 @@ const maxEndSettleMs = 6_000;
 const improvementSettleMs = 5 * 60_000;
 /** How long an acknowledgement must be gone before a reminder is sent. Replacing one briefly removes it. */
 const reminderSettleMs = 2_000;
+/** How long an unconfirmed partition waits, in addition to two polls. By then, the collector has recognized a loss of quorum. */
+const partitionSettleMs = 6_000;
 
 /** What an alarm is waiting for. Each of these must last for a while before it has an effect. */
 type Pending = 'started' | 'worsened' | 'reminder' | 'improved' | 'resolved';
@@ -121,6 +123,8 @@ export class IncidentTracker {
   #isDue(alarm: FleetAlarm, state: Pending, sinceMs: number, nowMs: number): boolean {
     if (state === 'reminder') return nowMs - sinceMs >= reminderSettleMs;
     if (this.#outages.explains(alarm, sinceMs, nowMs)) return false;
+    if (this.#outages.isUnconfirmed(alarm))
+      return nowMs - sinceMs >= partitionSettleMs + 2 * this.#view.pollIntervalMs();
     return hasSettled(
       alarm.kind,
       nowMs - sinceMs,

@@ -108,6 +108,14 @@ export class Outages {
     return this.#of(alarm).some((outage) => isConsequence(alarm, outage, firstSeenMs, nowMs));
   }
 
+  /** Whether an alarm reports a partition although no node is offline. It may be the start of a loss of quorum. */
+  isUnconfirmed(alarm: FleetAlarm): boolean {
+    return (
+      alarm.kind === 'splitView' &&
+      !this.#of(alarm).some((outage) => outage.alarm.kind === 'nodeLost' && outage.absentSinceMs === null)
+    );
+  }
+
   /** Whether an alarm may have disappeared only because an outage has replaced it. It is not resolved then. */
   replaces(alarm: FleetAlarm): boolean {
     return this.#of(alarm).some(({ alarm: outage, absentSinceMs }) => {

@@ -89,6 +89,44 @@ describe('a load balancer in front of a cluster', () => {
     assert.equal(renamed.cluster.cluster.freshness.error, null);
   });
 
+  it('reports a loss of quorum once no node has confirmed it, and no split when it returns', async () => {
+    const lost = new Array<Lists>(6).fill(seenBy('n3', 0));
+    const { states } = await alternate([seenBy('n1', 1), ...lost, seenBy('n2', 1)], 8);
+    assert.deepEqual(new Set(states.slice(1, 7)), new Set(['split', 'notQuorate']));
+    assert.deepEqual(states.slice(6), ['notQuorate', 'quorate']);
+  });
+
+  it('attributes the data to the side without quorum while the membership comes from there', async () => {
+    const mixed = { ...seenBy('n1', 1), '/cluster/status': seenBy('n3', 0)['/cluster/status'] };
+    const { cluster, states } = await alternate([mixed], 1);
+    assert.deepEqual([states, cluster.cluster.quorum.answeringNode], [['split'], 'n3']);
+  });
+
+  it('reads the guests again if an isolated node lists them before it has sent a status', async () => {
+    const mixed = seenBy('n1', 1);
+    for (const row of rowsOf(mixed['/cluster/resources']))
+      if (row.node === 'n1') row.status = row.type === 'node' ? 'offline' : 'unknown';
+    const { cluster } = await alternate([seenBy('n1', 1)], 1);
+    const statuses = () => cluster.records.guests.map(({ status }) => status);
+    const before = statuses();
+    const responses = [mixed['/cluster/resources'], cluster.lists['/cluster/resources']];
+    Object.defineProperty(cluster.lists, '/cluster/resources', { get: () => responses.shift() });
+    await cluster.round();
+    assert.deepEqual([statuses(), responses], [before, []]);
+  });
+
+  it('is not mistaken for two clusters when each isolated node names only its own guests', async () => {
+    const naming = (parity: number): Lists => {
+      const lists = healthyLists();
+      const guests = rowsOf(lists['/cluster/resources']).filter(({ type }) => type === 'qemu');
+      assert.ok(guests.length > 1);
+      for (const [index, row] of guests.entries()) if (index % 2 !== parity) row.name = undefined;
+      return lists;
+    };
+    const { states } = await alternate([naming(0), naming(1)], 6);
+    assert.deepEqual(new Set(states), new Set(['quorate']));
+  });
+
   it('is not assumed after a node restart or when guests are recreated', async () => {
     const named = (name: (vmid: unknown) => string | undefined): Lists => {
       const lists = healthyLists();

@@ -115,7 +115,7 @@ describe('the messages about an incident', () => {
     await start();
     const [split, lost] = [clusterWideAlarm('splitView'), nodeAlarm('pve3')];
     for (const first of [split, lost]) {
-      await show(5, first);
+      await show(18, first);
       await show(60, split, lost);
       await show(200, lost);
       await show(100);

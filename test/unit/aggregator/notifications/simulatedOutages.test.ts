@@ -4,13 +4,14 @@ import { WatchedCluster } from '../../../support/alarmSimulation/watchedCluster.
 import { notifyCluster } from '../../../support/notifications/notifyCluster.ts';
 
 describe('the notifications about a simulated power failure', () => {
-  for (const [title, positions, kind] of [
-    ['one node', [2], 'nodeLost'],
-    ['the node that the aggregator polls', [0], 'nodeLost'],
-    ['two of three nodes', [1, 2], 'quorumLost'],
+  for (const [title, positions, kind, addressing] of [
+    ['one node', [2], 'nodeLost', 'everyNode'],
+    ['the node that the aggregator polls', [0], 'nodeLost', 'everyNode'],
+    ['two of three nodes', [1, 2], 'quorumLost', 'everyNode'],
+    ['two of three nodes behind a load balancer', [1, 2], 'quorumLost', 'loadBalancer'],
   ] as const)
     it(`are one message for ${title}, and one on recovery`, async () => {
-      const cluster = new WatchedCluster({ guests: 12, ha: 6 });
+      const cluster = new WatchedCluster({ guests: 12, ha: 6, addressing });
       const channel = await notifyCluster(cluster);
       const nodes = cluster.nodes.filter((_, index) => (positions as readonly number[]).includes(index));
       await cluster.run(30_000);
