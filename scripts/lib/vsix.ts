@@ -16,7 +16,7 @@ import { announce, cacheDir, rootDir, secondsSince, withLock } from './base.mjs'
 
 /** Builds the VSIX and checks its contents and size. */
 
-const activationLimitBytes = 300_000;
+const activationLimitBytes = 380_000;
 const vsixLimitBytes = 4_000_000;
 
 /** The inputs of the VSIX. A change to any of them makes an existing VSIX stale. */

@@ -8,7 +8,7 @@ import type {
   SectionName,
 } from '../contract/model/cluster.ts';
 import { sectionNames } from '../contract/model/sectionNames.ts';
-import { defaultThresholds } from '../contract/model/thresholds.ts';
+import { defaultThresholds } from '../contract/model/usageLevel.ts';
 import type { HaStatusItem } from '../contract/wire/ha.ts';
 import { parseHaStatusText } from '../contract/wire/haStatusText.ts';
 import { badTimestampStates } from './proxboxApiNodes.ts';

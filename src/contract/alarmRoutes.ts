@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from './lenient.ts';
-import { alarmSeverities, fleetAlarmSchema } from './model/fleetAlarm.ts';
+import { alarmSeverities } from './model/alarmSeverity.ts';
+import { fleetAlarmSchema } from './model/fleetAlarm.ts';
 import { noParams, route, segment } from './routes.ts';
 
 const epochMs = z.coerce.number().int().min(0);

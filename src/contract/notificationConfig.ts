@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { configSchemaMessages } from './configSchemaMessages.ts';
-import { alarmSeverities } from './model/fleetAlarm.ts';
+import { alarmSeverities } from './model/alarmSeverity.ts';
 
 /** The `notifications` section of the aggregator's configuration file. */
 

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { fleetAlarmSchema } from '../../src/contract/model/fleetAlarm.ts';
 import { drainPlanSchema } from '../../src/contract/operate/drain.ts';
 import { cephMessages } from '../../src/ha/ceph/cephMessages.ts';
-import type { SimCeph } from '../../src/simulator/world/ceph.ts';
+import type { SimCeph } from '../../src/simulator/world/cephModel.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { eventually, type Service, serviceKey, startService } from './harness.ts';
 import { startIntentService } from './intentHarness.ts';

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import type { AlarmStore, OccurrenceFilter } from '../../src/aggregator/alarms/alarmStore.ts';
 import { createMemoryAlarmStore } from '../../src/aggregator/alarms/memoryAlarmStore.ts';
-import { alarmSeverities, type FleetAlarm, fleetAlarmSchema } from '../../src/contract/model/fleetAlarm.ts';
+import { alarmSeverities } from '../../src/contract/model/alarmSeverity.ts';
+import { type FleetAlarm, fleetAlarmSchema } from '../../src/contract/model/fleetAlarm.ts';
 import { changeResource, openEngine, setOnline } from '../unit/aggregator/alarms/engineHarness.ts';
 import { FakeProxmox, failure } from '../unit/aggregator/collect/harness.ts';
 import { describeOnEngines } from './support/engines.ts';

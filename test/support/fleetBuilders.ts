@@ -28,7 +28,7 @@ import type { HaGroup, HaResource, HaRule } from '../../src/contract/model/place
 import type { Replica } from '../../src/contract/model/replication.ts';
 import { sectionNames } from '../../src/contract/model/sectionNames.ts';
 import type { ClusterStorage } from '../../src/contract/model/storage.ts';
-import { defaultThresholds } from '../../src/contract/model/thresholds.ts';
+import { defaultThresholds } from '../../src/contract/model/usageLevel.ts';
 import { type Route, routePath } from '../../src/contract/routes.ts';
 import { fleetSchemaVersion } from '../../src/contract/version.ts';
 import type { ConnectionState, ServerCapabilities } from '../../src/domain/store/fleetSource.ts';

@@ -1,4 +1,5 @@
-import type { AlarmSeverity, FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import type { AlarmSeverity } from '../../contract/model/alarmSeverity.ts';
+import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 
 /** The interface through which alarms are stored, in the database or in memory. */
 

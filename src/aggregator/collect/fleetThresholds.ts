@@ -1,5 +1,6 @@
 import type { AggregatorConfig } from '../../contract/aggregatorConfig.ts';
-import { defaultThresholds, type Thresholds, type UsageLevels } from '../../contract/model/thresholds.ts';
+import type { Thresholds, UsageLevels } from '../../contract/model/thresholds.ts';
+import { defaultThresholds } from '../../contract/model/usageLevel.ts';
 import type { ThresholdsConfig, UsageLevelsConfig } from '../../contract/thresholdsConfig.ts';
 
 /** The alarm thresholds of all clusters, with inherited values filled in. */

@@ -5,7 +5,7 @@ import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import { mappingKindOf } from '../../contract/model/nodeCapabilities.ts';
 import { nodesAtRisk } from '../../contract/model/storageRisk.ts';
-import { defaultThresholds } from '../../contract/model/thresholds.ts';
+import { defaultThresholds } from '../../contract/model/usageLevel.ts';
 import { cephIoOf } from '../../ha/ceph/cephIo.ts';
 import { type ConfiguredLocalResources, parseLocalResources } from '../../pve/localResources.ts';
 import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';

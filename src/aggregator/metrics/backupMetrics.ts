@@ -1,5 +1,5 @@
-import { zfsPoolCondition } from '../../contract/model/diskHealth.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
+import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
 import { type ScrapedCluster, whileCurrent } from './clusterMetrics.ts';
 import { countBy, type Metric, type Sample, single, toSeconds } from './metric.ts';
 

@@ -1,6 +1,7 @@
+import { alarmSeverities } from '../../contract/model/alarmSeverity.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
-import { alarmSeverities, type FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { MemberListName } from '../../contract/model/fleetLists.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';

@@ -1,7 +1,7 @@
 import { lastArmedMs } from '../../contract/model/changeTime.ts';
 import type { Cluster, HaFencing, HaMaster } from '../../contract/model/cluster.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { defaultThresholds } from '../../contract/model/thresholds.ts';
+import { defaultThresholds } from '../../contract/model/usageLevel.ts';
 import { clusterMode, clusterNameFromStatus } from '../../pve/clusterStatus.ts';
 import { masterState, parseHaStatusText, schedulerOf } from '../../pve/haStatus.ts';
 import type { BuildContext } from './buildContext.ts';

@@ -1,5 +1,6 @@
 import * as z from 'zod';
-import { alarmSeverities, type FleetAlarm, fleetAlarmSchema } from '../../contract/model/fleetAlarm.ts';
+import { alarmSeverities } from '../../contract/model/alarmSeverity.ts';
+import { type FleetAlarm, fleetAlarmSchema } from '../../contract/model/fleetAlarm.ts';
 
 /** The records that a channel keeps in the store. */
 

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
-import { type FleetAlarm, isAtLeast } from '../../contract/model/fleetAlarm.ts';
+import { isAtLeast } from '../../contract/model/alarmSeverity.ts';
+import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { ChannelLedger } from './channelLedger.ts';
 import { type Incident, type IncidentEvent, incidentKey } from './incident.ts';
 import { hasSettled, worsensWithGuests } from './notificationRules.ts';

@@ -1,4 +1,4 @@
-import { alarmSeverities } from '../../contract/model/fleetAlarm.ts';
+import { alarmSeverities } from '../../contract/model/alarmSeverity.ts';
 import { alarmKinds } from '../../domain/alarms/alarmKinds.ts';
 import { type IncidentEvent, type Notification, type OutboxEntry, statusOf } from './incident.ts';
 import { isPartOfOutage } from './outages.ts';

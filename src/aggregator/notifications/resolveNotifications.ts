@@ -1,4 +1,4 @@
-import type { AlarmSeverity } from '../../contract/model/fleetAlarm.ts';
+import type { AlarmSeverity } from '../../contract/model/alarmSeverity.ts';
 import {
   type ChannelConfig,
   isHttpUrl,

@@ -1,5 +1,6 @@
 import { type AcknowledgeRequest, acknowledgementRoutes } from '../../contract/acknowledgementRoutes.ts';
-import { baseAlarmId, type SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
+import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
+import { baseAlarmId } from '../../contract/model/suppressionScope.ts';
 import { acknowledgementLimits, retentionMs, withinLimits } from '../silences/acknowledgementLimits.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { auditActorOf } from './identityRoutes.ts';

@@ -1,6 +1,6 @@
 import { alarmRoutes } from '../../contract/alarmRoutes.ts';
 import { canAccessCluster } from '../../contract/clusterLimit.ts';
-import { type AlarmSeverity, alarmSeverities, isAtLeast } from '../../contract/model/fleetAlarm.ts';
+import { type AlarmSeverity, alarmSeverities, isAtLeast } from '../../contract/model/alarmSeverity.ts';
 import type { AlarmEngine } from '../alarms/alarmEngine.ts';
 import type { AlarmRecorder } from '../alarms/alarmRecorder.ts';
 import type { FleetCollector } from '../collector.ts';

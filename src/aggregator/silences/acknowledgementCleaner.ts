@@ -1,8 +1,9 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
-import { baseAlarmId, hasExpired, type SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
+import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import { baseAlarmId, hasExpired } from '../../contract/model/suppressionScope.ts';
 import { isWithinAcknowledged } from '../../domain/alarms/acknowledgement.ts';
 import { alarmKind, alarmKinds } from '../../domain/alarms/alarmKinds.ts';
 import type { AlarmFeed } from '../alarms/alarmFeed.ts';

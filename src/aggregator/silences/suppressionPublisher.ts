@@ -2,13 +2,13 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { IntentionallyOffConfig } from '../../contract/aggregatorConfig.ts';
-import {
-  hasExpired,
-  type OffMark,
-  type SharedAcknowledgement,
-  type Silence,
-  type Suppressions,
+import type {
+  OffMark,
+  SharedAcknowledgement,
+  Silence,
+  Suppressions,
 } from '../../contract/model/acknowledgement.ts';
+import { hasExpired } from '../../contract/model/suppressionScope.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { Store } from '../store/store.ts';
 import { retentionMs, withinLimits } from './acknowledgementLimits.ts';

@@ -1,6 +1,6 @@
 import type { Kysely } from 'kysely';
 import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
-import { alarmSeverities } from '../../contract/model/fleetAlarm.ts';
+import { alarmSeverities } from '../../contract/model/alarmSeverity.ts';
 import type { StoreSchema } from '../database/schema.ts';
 
 /** Stores the latest acknowledgement of each alarm. */

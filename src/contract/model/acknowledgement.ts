@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
-import { alarmSeverities } from './fleetAlarm.ts';
+import { alarmSeverities } from './alarmSeverity.ts';
 
 /** What operators have declared about a cluster's alarms. The server shares it with all clients. */
 
@@ -65,16 +65,3 @@ export const suppressionsSchema = z.object({
   intentionallyOff: lenientRows(offMarkSchema),
 });
 export type Suppressions = z.infer<typeof suppressionsSchema>;
-
-/** Whether an acknowledgment, a silence or a mark has expired. */
-export function hasExpired({ expiresAtMs }: Pick<Silence, 'expiresAtMs'>, nowMs: number): boolean {
-  return expiresAtMs !== null && expiresAtMs <= nowMs;
-}
-
-/**
- * Returns the part of an alarm's ID that does not depend on its severity. Alarms that escalate get a suffix while they
- * are critical.
- */
-export function baseAlarmId(id: string): string {
-  return id.replace(/ critical$/, '');
-}

@@ -16,8 +16,9 @@ import { fleetErrorSchema } from './fleetError.ts';
 import { missingPrivilegeSchema } from './missingPrivilege.ts';
 import { lateReplicationSchema, replicationTargetSchema } from './replication.ts';
 import { type SectionName, sectionNames } from './sectionNames.ts';
-import { defaultThresholds, thresholdsSchema } from './thresholds.ts';
+import { thresholdsSchema } from './thresholds.ts';
 import { unexpectedStopSchema } from './unexpectedStop.ts';
+import { defaultThresholds } from './usageLevel.ts';
 
 /** The cluster record, with its quorum, HA status, endpoints and data freshness. */
 

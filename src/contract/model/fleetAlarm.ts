@@ -1,16 +1,8 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
+import { alarmSeverities } from './alarmSeverity.ts';
 
 /** An alarm as the aggregator reports it. */
-
-/** The severities of an alarm, most severe first. */
-export const alarmSeverities = ['critical', 'warning', 'info'] as const;
-export type AlarmSeverity = (typeof alarmSeverities)[number];
-
-/** Whether a severity is at least as severe as `minimum`. */
-export function isAtLeast(severity: AlarmSeverity, minimum: AlarmSeverity): boolean {
-  return alarmSeverities.indexOf(severity) <= alarmSeverities.indexOf(minimum);
-}
 
 /** The reason why an alarm sends no notifications. It never affects the alarm's severity. */
 export const alarmAcknowledgementSchema = z.object({

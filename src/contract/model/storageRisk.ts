@@ -1,6 +1,7 @@
-import { zfsPoolCondition } from './diskHealth.ts';
 import type { ClusterStorage } from './storage.ts';
-import { type Thresholds, usageLevel } from './thresholds.ts';
+import type { Thresholds } from './thresholds.ts';
+import { usageLevel } from './usageLevel.ts';
+import { zfsPoolCondition } from './zfsPoolCondition.ts';
 
 /** Determines whether a storage puts guests at risk. */
 

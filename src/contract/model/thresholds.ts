@@ -13,23 +13,3 @@ export const thresholdsSchema = z.object({
   backupAgeHours: z.number().nullable(),
 });
 export type Thresholds = z.infer<typeof thresholdsSchema>;
-
-/** The thresholds of a cluster for which none are configured, or whose server does not report any. */
-export const defaultThresholds: Thresholds = {
-  storage: { warning: 90, critical: 95 },
-  memory: { warning: 95, critical: 95 },
-  cpu: { warning: 95, critical: null },
-  backupAgeHours: null,
-};
-
-/** Returns the level that a usage from 0 to 1 has reached, or `null` if it is below both or was not reported. */
-export function usageLevel(
-  ratio: number | null,
-  { warning, critical }: UsageLevels,
-): 'warning' | 'critical' | null {
-  if (ratio === null) return null;
-  // Rounded, because 0.57 × 100 is slightly less than 57 in floating point.
-  const percent = Math.round(ratio * 1e6) / 1e4;
-  if (critical !== null && percent >= critical) return 'critical';
-  return percent >= warning ? 'warning' : null;
-}

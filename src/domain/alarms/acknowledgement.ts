@@ -1,5 +1,5 @@
-import { baseAlarmId } from '../../contract/model/acknowledgement.ts';
-import { type AlarmSeverity, isAtLeast } from '../../contract/model/fleetAlarm.ts';
+import { type AlarmSeverity, isAtLeast } from '../../contract/model/alarmSeverity.ts';
+import { baseAlarmId } from '../../contract/model/suppressionScope.ts';
 
 /** Records who acknowledged or silenced an alarm. It stops notifications, and affects no color, count or order. */
 export interface Acknowledgement {

@@ -1,6 +1,7 @@
 import { Emitter } from '../../base/event.ts';
-import { baseAlarmId, hasExpired, type SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
-import type { AlarmSeverity } from '../../contract/model/fleetAlarm.ts';
+import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
+import type { AlarmSeverity } from '../../contract/model/alarmSeverity.ts';
+import { baseAlarmId, hasExpired } from '../../contract/model/suppressionScope.ts';
 import { type Acknowledgement, isWithinAcknowledged } from './acknowledgement.ts';
 import { type Alarm, severityOf } from './alarm.ts';
 

@@ -1,5 +1,5 @@
 import type { Message, MessageParams } from '../../base/messageCatalog.ts';
-import type { AlarmSeverity } from '../../contract/model/fleetAlarm.ts';
+import type { AlarmSeverity } from '../../contract/model/alarmSeverity.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { TimedText } from '../../contract/timedText.ts';

@@ -1,4 +1,4 @@
-import { alarmSeverities } from '../../contract/model/fleetAlarm.ts';
+import { alarmSeverities } from '../../contract/model/alarmSeverity.ts';
 import { type Alarm, severityOf } from './alarm.ts';
 import { alarmKind, alarmKinds } from './alarmKinds.ts';
 import { needsAttention } from './alarmProminence.ts';

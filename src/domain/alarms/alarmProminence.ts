@@ -1,4 +1,4 @@
-import type { AlarmSeverity } from '../../contract/model/fleetAlarm.ts';
+import type { AlarmSeverity } from '../../contract/model/alarmSeverity.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { type Alarm, isPersistent, severityOf } from './alarm.ts';
 import { alarmKind } from './alarmKinds.ts';

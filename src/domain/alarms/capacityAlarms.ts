@@ -2,7 +2,7 @@ import { compareNatural } from '../../base/text.ts';
 import { hasUnknownZfsCache, usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { isPreallocated, nodesAtRisk } from '../../contract/model/storageRisk.ts';
-import { usageLevel } from '../../contract/model/thresholds.ts';
+import { usageLevel } from '../../contract/model/usageLevel.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { blockedStorageState } from '../states/cephStates.ts';
 import { isNodeOffline } from '../states/nodeStates.ts';

@@ -1,7 +1,8 @@
 import { formatPercent } from '../../base/format.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
-import { type FlaggedDisk, type ZfsPool, zfsPoolCondition } from '../../contract/model/diskHealth.ts';
+import type { FlaggedDisk, ZfsPool } from '../../contract/model/diskHealth.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
+import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
 import { metadataState, zfsPoolState } from '../states/poolStates.ts';
 import { nameText, storageLabel } from '../text/labels.ts';
 import { type Alarm, type AlarmDetails, clusterAlarm, fieldsFromState } from './alarm.ts';

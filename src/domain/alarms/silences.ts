@@ -1,4 +1,5 @@
-import { hasExpired, type Silence } from '../../contract/model/acknowledgement.ts';
+import type { Silence } from '../../contract/model/acknowledgement.ts';
+import { hasExpired } from '../../contract/model/suppressionScope.ts';
 import type { ClusterEntry, ConnectedRecords } from '../model/connectedRecords.ts';
 import { actorName } from '../text/actorName.ts';
 import type { Acknowledgement } from './acknowledgement.ts';

@@ -1,7 +1,8 @@
 import { formatPercent } from '../../base/format.ts';
-import { zfsPoolCondition } from '../../contract/model/diskHealth.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
-import { type Thresholds, usageLevel } from '../../contract/model/thresholds.ts';
+import type { Thresholds } from '../../contract/model/thresholds.ts';
+import { usageLevel } from '../../contract/model/usageLevel.ts';
+import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateView } from './states.ts';
 import { storageStateMessages as messages } from './storageStateMessages.ts';

@@ -1,20 +1,6 @@
 import { formatBytes } from '../../base/format.ts';
-import type { Guest } from '../../contract/model/guest.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
 import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
-
-/**
- * Returns the memory that a guest will occupy on another node, or `null` if it was not reported. A VM can claim all
- * of its memory. A container's memory is only a limit, so its current usage counts where it is known.
- */
-export function expectedMemoryBytes({
-  kind,
-  status,
-  memoryBytes,
-  maxMemoryBytes,
-}: Pick<Guest, 'kind' | 'status' | 'memoryBytes' | 'maxMemoryBytes'>): number | null {
-  return kind === 'lxc' && status === 'running' ? (memoryBytes ?? maxMemoryBytes) : maxMemoryBytes;
-}
 
 /** Returns the target's free memory once it runs the guest. It is negative if the guest does not fit. */
 export function freeMemoryAfter({ guest, target, reserved }: PlacementQuery): number | null {

@@ -1,14 +1,14 @@
-import { zfsPoolCondition } from '../../contract/model/diskHealth.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { GuestLocalResources } from '../../contract/model/guestLocalResources.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
+import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
 import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 import { guestsBySid } from '../prediction/guestIds.ts';
-import { expectedMemoryBytes } from './checkMemory.ts';
 import { checkPlacement, type PlacementVerdict, toVerdict } from './checkPlacement.ts';
 import { dataLossMs } from './checkReplicas.ts';
+import { expectedMemoryBytes } from './expectedMemory.ts';
 import type {
   GuestNeeds,
   PlacementMode,

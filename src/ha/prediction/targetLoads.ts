@@ -3,7 +3,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
-import { expectedMemoryBytes } from '../localResources/checkMemory.ts';
+import { expectedMemoryBytes } from '../localResources/expectedMemory.ts';
 import { failoverStepMessages } from './failoverStepMessages.ts';
 
 /** Predicts the load of the remaining nodes after resources have moved. */

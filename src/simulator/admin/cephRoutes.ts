@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { WorldCommandError } from '../world/behavior.ts';
-import type { SimCeph } from '../world/ceph.ts';
+import type { SimCeph } from '../world/cephModel.ts';
 import { type AdminRoute, post, runCommand } from './adminRoute.ts';
 
 const cephChangeSchema = z.strictObject({

@@ -1,5 +1,6 @@
 import { PveError } from '../pveError.ts';
-import { isOsdUp, monitorQuorum, type SimCeph } from '../world/ceph.ts';
+import { isOsdUp, monitorQuorum } from '../world/ceph.ts';
+import type { SimCeph } from '../world/cephModel.ts';
 import type { SimCluster } from '../world/model.ts';
 import { cephStatus, monitorAddress } from './cephStatus.ts';
 import { get, type Route, reply } from './route.ts';

@@ -1,10 +1,5 @@
-import {
-  isOsdUp,
-  monitorQuorum,
-  placementGroups,
-  type SimCeph,
-  type SimPlacementGroup,
-} from '../world/ceph.ts';
+import { isOsdUp, monitorQuorum, placementGroups, type SimPlacementGroup } from '../world/ceph.ts';
+import type { SimCeph } from '../world/cephModel.ts';
 import type { SimCluster } from '../world/model.ts';
 
 /** Builds Ceph's status in the form that Proxmox returns. */

@@ -1,4 +1,4 @@
-import type { SimOsd } from '../world/ceph.ts';
+import type { SimOsd } from '../world/cephModel.ts';
 import { type Scenario, seconds } from './scenario.ts';
 import { scenarioMessages } from './scenarioMessages.ts';
 

@@ -1,3 +1,4 @@
+import type { SimCeph, SimOsd } from './cephModel.ts';
 import type { SimCluster, SimNode } from './model.ts';
 import { createRandom, hashText } from './random.ts';
 import type { SimStorage } from './storage.ts';
@@ -6,45 +7,6 @@ import type { SimStorage } from './storage.ts';
  * A hyper-converged Ceph cluster with one copy per host. It places every placement group on real OSDs and derives its
  * state from them, so it shares no logic with the product's predictions.
  */
-
-export interface SimOsd {
-  readonly id: number;
-  readonly node: string;
-  /** Whether its service has been stopped, regardless of its node. */
-  isStopped: boolean;
-  /** Whether its copies are outdated and being recovered. */
-  isRecovering: boolean;
-}
-
-export interface SimPool {
-  readonly id: number;
-  readonly name: string;
-  readonly application: string;
-  readonly pgCount: number;
-  size: number;
-  minSize: number;
-}
-
-/** A health check that is raised in addition to those that follow from the daemons. */
-export interface SimCephCheck {
-  readonly code: string;
-  readonly severity: 'HEALTH_WARN' | 'HEALTH_ERR';
-  readonly message: string;
-}
-
-export interface SimCeph {
-  /** The nodes that have Ceph installed. Each has OSDs. */
-  readonly nodes: readonly string[];
-  /** The nodes that run a monitor and a manager. */
-  readonly monitors: readonly string[];
-  readonly osds: readonly SimOsd[];
-  readonly pools: readonly SimPool[];
-  /** The nodes whose monitor has been stopped. */
-  stoppedMonitors: readonly string[];
-  areManagersStopped: boolean;
-  flags: readonly string[];
-  checks: readonly SimCephCheck[];
-}
 
 /** The layout of a cluster's Ceph. By default, it tolerates as many node failures as Corosync, up to two. */
 export interface CephSpec {

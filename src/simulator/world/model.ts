@@ -1,5 +1,5 @@
 import type { LrmRecord, ManagerRecord } from '../../ha/haRecords.ts';
-import type { SimCeph } from './ceph.ts';
+import type { SimCeph } from './cephModel.ts';
 import type { GuestType } from './guestType.ts';
 import type { Release } from './release.ts';
 import type { SimStorage } from './storage.ts';

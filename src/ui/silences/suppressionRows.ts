@@ -1,10 +1,6 @@
 import { plainText } from '../../base/text.ts';
-import {
-  baseAlarmId,
-  type OffMark,
-  type SharedAcknowledgement,
-  type Silence,
-} from '../../contract/model/acknowledgement.ts';
+import type { OffMark, SharedAcknowledgement, Silence } from '../../contract/model/acknowledgement.ts';
+import { baseAlarmId } from '../../contract/model/suppressionScope.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { toSharedAlarm } from '../../domain/alarms/sharedAcknowledgements.ts';

@@ -1,5 +1,6 @@
 import { formatPercent } from '../../base/format.ts';
-import { type UsageLevels, usageLevel } from '../../contract/model/thresholds.ts';
+import type { UsageLevels } from '../../contract/model/thresholds.ts';
+import { usageLevel } from '../../contract/model/usageLevel.ts';
 import type { Cell } from '../../contract/panels.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';

@@ -1,6 +1,6 @@
 import { formatDay, formatTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
-import { alarmSeverities } from '../../contract/model/fleetAlarm.ts';
+import { alarmSeverities } from '../../contract/model/alarmSeverity.ts';
 import type { Acknowledgement } from '../../domain/alarms/acknowledgement.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { countBySeverity } from '../../domain/alarms/alarmProminence.ts';

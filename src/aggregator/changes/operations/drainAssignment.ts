@@ -1,5 +1,5 @@
 import { joinSentences } from '../../../base/text.ts';
-import { zfsPoolCondition } from '../../../contract/model/diskHealth.ts';
+import { zfsPoolCondition } from '../../../contract/model/zfsPoolCondition.ts';
 import type { DrainStep } from '../../../contract/operate/drain.ts';
 import { freeMemoryAfter } from '../../../ha/localResources/checkMemory.ts';
 import { checkPlacement, summarize } from '../../../ha/localResources/checkPlacement.ts';

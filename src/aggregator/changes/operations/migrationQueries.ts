@@ -1,7 +1,7 @@
 import { mappingId } from '../../../contract/model/nodeCapabilities.ts';
 import type { Replica } from '../../../contract/model/replication.ts';
-import { expectedMemoryBytes } from '../../../ha/localResources/checkMemory.ts';
 import { isLocalDisk } from '../../../ha/localResources/checkReplicas.ts';
+import { expectedMemoryBytes } from '../../../ha/localResources/expectedMemory.ts';
 import type { GuestNeeds, PlacementNode, PlacementQuery } from '../../../ha/localResources/placementQuery.ts';
 import { parseLocalResources } from '../../../pve/localResources.ts';
 import { withSharedFlags } from '../../model/localResourceRecords.ts';

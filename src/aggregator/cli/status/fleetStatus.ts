@@ -1,6 +1,7 @@
+import type { AlarmSeverity } from '../../../contract/model/alarmSeverity.ts';
 import type { Cluster } from '../../../contract/model/cluster.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
-import type { AlarmSeverity, FleetAlarm } from '../../../contract/model/fleetAlarm.ts';
+import type { FleetAlarm } from '../../../contract/model/fleetAlarm.ts';
 import { statusMessages } from './statusMessages.ts';
 
 /** Summarizes the fleet and its alarms for a monitoring system. */

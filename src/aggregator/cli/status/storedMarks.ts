@@ -1,6 +1,7 @@
 import { systemClock } from '../../../base/clock.ts';
 import { nullLogger } from '../../../base/logger.ts';
-import { hasExpired, type OffMark } from '../../../contract/model/acknowledgement.ts';
+import type { OffMark } from '../../../contract/model/acknowledgement.ts';
+import { hasExpired } from '../../../contract/model/suppressionScope.ts';
 import type { ResolvedCluster, ResolvedConfig } from '../../config.ts';
 import { silenceRepository } from '../../store/silenceRepository.ts';
 import { warn } from '../commandLine.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { defaultThresholds } from '../../../../src/contract/model/thresholds.ts';
+import { defaultThresholds } from '../../../../src/contract/model/usageLevel.ts';
 import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
 import { stopGuest } from '../../../../src/simulator/world/guestJobs.ts';

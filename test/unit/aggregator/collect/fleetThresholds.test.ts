@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { thresholdsOf } from '../../../../src/aggregator/collect/fleetThresholds.ts';
 import { ConfigError, parseConfig, resolveConfig } from '../../../../src/aggregator/config.ts';
-import { defaultThresholds, usageLevel } from '../../../../src/contract/model/thresholds.ts';
+import { defaultThresholds, usageLevel } from '../../../../src/contract/model/usageLevel.ts';
 
 const endpoints = [{ url: 'https://pve.example.net', noCredential: true }];
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { backupMessages } from '../../../../../src/aggregator/collect/backups/backupMessages.ts';
-import { defaultThresholds } from '../../../../../src/contract/model/thresholds.ts';
+import { defaultThresholds } from '../../../../../src/contract/model/usageLevel.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../../support/fleetBuilders.ts';
 import { BackupCluster, begun, hourMs, nightly, saved } from './backupCluster.ts';
 
