@@ -177,8 +177,8 @@ describe('the ability to destroy a guest', () => {
 
   it('is not available through writes, which only three modules send', () => {
     assert.deepEqual(
-      filesWith(/(?<!\braw)\.\s*write\s*\(|['"`]write['"`]/, (file) =>
-        /^aggregator\/(?!cli\.ts|serve\/stream\/)/.test(file),
+      filesWith(/(?<!\b(?:raw|process\.stdout|process\.stderr))\.\s*write\s*\(|['"`]write['"`]/, (file) =>
+        /^aggregator\/(?!serve\/stream\/)/.test(file),
       ),
       [
         'aggregator/changes/guest/sendChange.ts',
