@@ -17,11 +17,12 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
     'notification_outbox',
     'alarm_occurrences',
     'alarm_rule_states',
+    'placement_inputs',
   ])
     await db.schema.dropTable(table).execute();
   await db.schema.dropIndex('intent_run_items_by_upid').execute();
   const later = {
-    keys: ['earlier_rotations_json'],
+    keys: ['earlier_rotations_json', 'clusters_json'],
     intent_runs: ['is_paused', ...Object.keys(notContinued)],
     intent_run_items: ['outcome', 'options_json', 'sent_json'],
     deletion_requests: ['outcome', 'warning', 'action', 'target_json', 'was_running'],
