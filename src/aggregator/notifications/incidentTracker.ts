@@ -5,7 +5,7 @@ import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { ChannelLedger } from './channelLedger.ts';
 import { type Incident, type IncidentEvent, incidentKey } from './incident.ts';
 import { hasSettled, worsensWithGuests } from './notificationRules.ts';
-import { isOutage, isPartOfOutage, Outages } from './outages.ts';
+import { isGuestStillDown, isOutage, isPartOfOutage, Outages } from './outages.ts';
 import type { ChannelFilter } from './resolveNotifications.ts';
 
 /** The alarms that are sent, and what is known about the absent ones. */
@@ -87,7 +87,7 @@ export class IncidentTracker {
     }
     for (const incident of open) {
       const { key, alarm } = incident;
-      if (raised.has(key) || this.#outages.replaces(alarm)) continue;
+      if (raised.has(key) || this.#outages.replaces(alarm) || isGuestStillDown(alarm, alarms)) continue;
       const isConfirmed = this.#view.canConfirmEnd(alarm);
       if (!isConfirmed && before.get(key)?.state !== 'resolved') continue;
       if (this.#hasEnded(wait(key, 'resolved'), nowMs) && isConfirmed)

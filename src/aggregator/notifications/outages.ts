@@ -10,6 +10,8 @@ const recoveryMs = 60_000;
 const aftermathMs = 15 * 60_000;
 /** How long HA may take to restart guests or to elect a master. A critical alarm that lasts longer is sent. */
 const failoverMs = 180_000;
+/** How long an expected outage explains other alarms. A node that is intentionally off may never return. */
+const maxPlannedMs = 30 * 60_000;
 
 /** How much later than a partition the nodes that it has cut off may be reported as offline. */
 const detectionSkewMs = 20_000;
@@ -20,26 +22,29 @@ const clusterOutageKinds = kinds('quorumLost', 'splitView');
 const nodeOutageKinds = kinds('nodeLost', 'plannedOutage');
 /** Alarms about a node that precede or follow its outage. */
 const nodeKinds = kinds('nodeFailing', 'nodeSilent', 'nodeTrouble');
-/** Alarms that an outage causes elsewhere in its cluster. A kind that is not listed is always sent. */
-const sideEffectKinds = kinds(
-  'managerSilent',
+/** Alarms that an outage causes briefly. If they outlast the failover, they are problems of their own. */
+const passingEffectKinds = kinds(
   'partUnread',
   'statusUnavailable',
   'tasksUnavailable',
+  'storageAway',
+  'nodeExhausted',
+  'cephUnknown',
+);
+/** Alarms that an outage causes elsewhere in its cluster while it lasts. A kind that is in no list is always sent. */
+const sideEffectKinds = kinds(
+  'managerSilent',
   'marginGone',
   'noSpare',
   'finding',
   'ruleBroken',
   'ruleIgnored',
-  'storageAway',
   'replicationFailed',
   'replicationHanging',
   'replicationStale',
   'replicationIncomplete',
-  'nodeExhausted',
   'cephDegraded',
   'cephWarning',
-  'cephUnknown',
   'cephNotice',
 );
 
@@ -51,6 +56,18 @@ export function isOutage({ kind }: FleetAlarm): boolean {
 /** Whether an alarm's events share a message with those of an outage in the same cluster. */
 export function isPartOfOutage(alarm: FleetAlarm): boolean {
   return isOutage(alarm) || nodeKinds.has(alarm.kind) || alarm.kind === 'unreachable';
+}
+
+/** Whether a guest of an alarm that has disappeared is still down according to another alarm. */
+export function isGuestStillDown(alarm: FleetAlarm, raised: readonly FleetAlarm[]): boolean {
+  if (isOutage(alarm) || !hasGuestsDown(alarm)) return false;
+  const vmids = new Set(alarm.guests.map(({ vmid }) => vmid));
+  return raised.some(
+    (other) =>
+      other.cluster === alarm.cluster &&
+      hasGuestsDown(other) &&
+      other.guests.some(({ vmid }) => vmids.has(vmid)),
+  );
 }
 
 interface Outage {
@@ -147,11 +164,13 @@ function isConsequence(alarm: FleetAlarm, outage: Outage, firstSeenMs: number, n
     if (absentSinceMs === null && alarm.guests.every(({ vmid }) => namesGuest(cause, vmid))) return true;
     return isFailingOver && alarm.guests.every(({ vmid }) => outage.vmids.has(vmid));
   }
-  if (!nodeKinds.has(alarm.kind) && !sideEffectKinds.has(alarm.kind)) return false;
+  const isPassing = passingEffectKinds.has(alarm.kind);
+  if (!isPassing && !nodeKinds.has(alarm.kind) && !sideEffectKinds.has(alarm.kind)) return false;
   if (isAboutNode(alarm, cause)) return true;
   if (nodeKinds.has(alarm.kind) && nodeOutageKinds.has(cause.kind) && alarm.id.includes(' node:'))
     return false;
-  if (alarm.severity === 'critical' && !isFailingOver) return false;
+  if ((isPassing || alarm.severity === 'critical') && !isFailingOver) return false;
+  if (cause.severity === 'info' && nowMs - outage.firstSeenMs > maxPlannedMs) return false;
   return absentSinceMs !== null || alarm.sinceMs <= cause.sinceMs + aftermathMs;
 }
 

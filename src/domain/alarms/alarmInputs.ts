@@ -1,6 +1,7 @@
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import type { DiskHealth } from '../../contract/model/diskHealth.ts';
 import { mayBeTransient } from '../model/guestTransitions.ts';
+import { isProblemTone } from '../states/states.ts';
 import { type AlarmKind, alarmKind, isAlarmKind } from './alarmKinds.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { failedNodes, isNextFailureRelevant } from './failedNodes.ts';
@@ -98,6 +99,18 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
   zfsPoolUnhealthy: diskInputs(({ zfsPools }) => zfsPools !== null),
   diskFailing: diskInputs(({ disks }) => disks !== null),
   diskWornOut: diskInputs(({ disks }) => disks !== null),
+  // A storage shows only its worst state, which may hide the other one.
+  storageFull: {
+    ...defaultInputs,
+    isKnown: ({ source }, recordId) => source.storage(recordId ?? '')?.usedRatio !== null,
+  },
+  storageAway: {
+    ...defaultInputs,
+    isKnown: ({ source, clusterId }, recordId) =>
+      !isProblemTone(source.health(recordId ?? '')?.state.tone ?? 'calm') ||
+      source.storage(recordId ?? '')?.silentNodes.every((node) => source.isOffline(clusterId, node)) !==
+        false,
+  },
   thinMetadataFull: {
     sections: ['status', 'resources'],
     isKnown: ({ source }, recordId) => source.storage(recordId ?? '')?.metadataRatio !== null,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { FakeClock } from '../../../support/fakeClock.ts';
-import { FakeProxmox, failure, healthyLists, never } from '../collect/harness.ts';
+import { FakeProxmox, failure, healthyLists, never, rowsOf } from '../collect/harness.ts';
 import { changeResource, openEngine, setOnline } from './engineHarness.ts';
 
 describe('alarm engine', () => {
@@ -96,6 +96,41 @@ describe('alarm engine', () => {
     changeResource(east, 'qemu/101', { status: 'unknown' });
     await clock.advance(6_000);
     assert.equal(aggregator.engine.canConfirmEnd(halted), false);
+  });
+
+  it("does not end a storage's alarm because its other problem hides it", async () => {
+    for (const node of ['n1', 'n2', 'n3']) changeResource(east, `node/${node}`, { uptime: 86_400, cpu: 0.1 });
+    const local = {
+      id: 'storage/n3/local',
+      type: 'storage',
+      storage: 'local',
+      node: 'n3',
+      status: 'available',
+    };
+    const others = [...rowsOf(east.lists['/cluster/resources']), local];
+    const report = async (...usages: (number | null)[]): Promise<void> => {
+      const rows = usages.map((disk, index) => ({
+        id: `storage/n${index + 1}/nas`,
+        type: 'storage',
+        storage: 'nas',
+        node: `n${index + 1}`,
+        shared: 1,
+        ...(disk === null ? { status: 'unknown' } : { status: 'available', disk, maxdisk: 100 }),
+      }));
+      east.lists['/cluster/resources'] = [...others, ...rows];
+      await clock.advance(12_000);
+    };
+    aggregator.collector.watch();
+    await report(50, 50, null);
+    const away = aggregator.find('storageAway');
+    await report(92, 92, null);
+    const full = aggregator.find('storageFull');
+    assert.ok(away !== undefined && full !== undefined);
+    assert.equal(aggregator.engine.canConfirmEnd(away), false);
+    await report(null, null, null);
+    assert.equal(aggregator.engine.canConfirmEnd(full), false);
+    await report(50, 50, 50);
+    assert.ok([away, full].every((alarm) => aggregator.engine.canConfirmEnd(alarm)));
   });
 
   it('does not end an alarm that depends on a pending prediction, or that is newer than its data', async () => {

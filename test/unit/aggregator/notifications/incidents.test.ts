@@ -149,6 +149,34 @@ describe('the messages about an incident', () => {
     assert.deepEqual(channel.lines, ['started nodeLost pve3']);
   });
 
+  it('do not resolve a stopped guest while another alarm reports it as down', async () => {
+    await start();
+    await show(70, clusterWideAlarm('guestOff', { guests: guests(101) }));
+    await show(60, clusterWideAlarm('resourceError', { guests: guests(101) }));
+    assert.deepEqual(channel.lines, ['started guestOff prod', 'started resourceError prod']);
+    await show(10);
+    assert.deepEqual(channel.lines.slice(2).sort(), [
+      'resolved guestOff prod',
+      'resolved resourceError prod',
+    ]);
+  });
+
+  it('report a storage that stays unavailable during a node outage', async () => {
+    await start();
+    const away = nodeAlarm('nas', { kind: 'storageAway', severity: 'warning' });
+    await show(170, nodeAlarm('pve3'), away);
+    assert.deepEqual(channel.lines, ['started nodeLost pve3']);
+    await show(20, nodeAlarm('pve3'), away);
+    assert.deepEqual(channel.lines, ['started nodeLost pve3', 'started storageAway nas']);
+  });
+
+  it('report a lasting problem although a node is intentionally off', async () => {
+    await start();
+    const off = nodeAlarm('pve3', { kind: 'plannedOutage', severity: 'info' });
+    await show(31 * 60, off, clusterWideAlarm('cephDegraded', { severity: 'warning' }));
+    assert.deepEqual(channel.lines, ['started cephDegraded prod']);
+  });
+
   it('do not resolve a failing node when it goes offline', async () => {
     await start();
     await show(20, nodeAlarm('pve3', { kind: 'nodeFailing' }));
