@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { haSummarySchema } from '../../src/contract/wire/ha.ts';
 import type { Fault, FaultKind } from '../../src/simulator/faults/fault.ts';
-import { callDeadlineMs, eventually, type Service, startService } from './harness.ts';
+import { configFor, eventually, type Service, startService } from './harness.ts';
 
 type Row = Record<string, unknown>;
 type Summary = Record<'status' | 'groups' | 'resources' | 'rules' | 'errors', Row[]>;
@@ -9,6 +9,9 @@ type Summary = Record<'status' | 'groups' | 'resources' | 'rules' | 'errors', Ro
 /** The grace period for slow clusters, and extra time for a busy machine. */
 const graceMs = 1_000;
 const slackMs = 1_500;
+
+/** Short, so that the tests with a hanging Proxmox finish quickly. */
+const callDeadlineMs = 600;
 
 const sections = ['status', 'groups', 'resources', 'rules'] as const;
 
@@ -38,7 +41,7 @@ describe('a failing cluster', () => {
   }
 
   before(async () => {
-    service = await startService();
+    service = await startService({ config: (clusters) => configFor(clusters, { callDeadlineMs }) });
     // On a busy machine, opening all sockets at once may exceed the short timeout.
     baseline = (await eventually(summary, ({ body }) => body.errors.length === 0)).body;
   });

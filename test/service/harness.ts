@@ -20,8 +20,8 @@ import {
 
 export const serviceKey = 'a-key-of-at-least-thirty-two-characters';
 
-/** Short, so that tests with a hanging Proxmox finish quickly. */
-export const callDeadlineMs = 600;
+/** Long enough for a TLS handshake on a busy machine, because a call that times out is not retried for a while. */
+export const callDeadlineMs = 3_000;
 
 export interface JsonReply {
   readonly status: number;
@@ -116,7 +116,7 @@ export interface Service {
 }
 
 export async function startService(options: ServiceOptions = {}): Promise<Service> {
-  // A real node takes 3s to reject a credential, which exceeds the timeout here.
+  // A real node takes 3s to reject a credential, which would reach the timeout here.
   const simulator = await startSimulator({ calm: true, unauthorizedDelayMs: 0, ...options.simulator });
   const config = resolveConfig(parseConfig((options.config ?? configFor)(simulator.clusters)), {});
   const logger = options.logger ?? nullLogger;
