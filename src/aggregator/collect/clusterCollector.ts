@@ -123,6 +123,8 @@ export class ClusterCollector {
   /** Lists from earlier rounds that are still in flight. */
   readonly #lateSections = new Set<SectionName>();
   #settled: Promise<void> = Promise.resolve();
+  /** Resolves when every list of the first round has been applied. `null` before and after that round. */
+  #firstLists: Promise<void> | null = null;
   #parts: ClusterParts = emptyParts;
   #records: FleetRecords;
   #round = 0;
@@ -228,7 +230,10 @@ export class ClusterCollector {
    */
   async round(): Promise<RoundResult> {
     try {
-      return { outcome: await this.#readRound(), records: this.#records };
+      const isFirst = this.#round === 0;
+      const outcome = this.#readRound();
+      if (isFirst) this.#trackFirstLists(outcome);
+      return { outcome: await outcome, records: this.#records };
     } catch (error) {
       this.#recordInternalError(error);
       return { outcome: 'failed', records: this.#records };
@@ -259,6 +264,10 @@ export class ClusterCollector {
     timeoutMs: number,
     lostNodes: readonly string[] = [],
   ): Promise<void> {
+    const needed = new Set(vmids);
+    // The caller may have selected its guests before their list arrived.
+    if (await this.#waitForFirstLists(timeoutMs))
+      for (const { vmid, node } of this.#records.guests) if (lostNodes.includes(node ?? '')) needed.add(vmid);
     const readCeph = async (): Promise<void> => {
       await this.ceph.pollForPrediction();
       const { record } = this.ceph;
@@ -269,7 +278,7 @@ export class ClusterCollector {
       await this.localResources.ensure(unread, timeoutMs);
     };
     await Promise.all([
-      this.localResources.ensure(vmids, timeoutMs),
+      this.localResources.ensure(needed, timeoutMs),
       waitWithTimeout(readCeph(), this.#clock, timeoutMs),
       this.#isReadable
         ? waitWithTimeout(this.disks.readZfsCache(this.#records), this.#clock, timeoutMs)
@@ -285,6 +294,7 @@ export class ClusterCollector {
    * @param includesGuests whether to also read the guest configurations that alarms depend on, without throttling.
    */
   async loadBackgroundData(includesGuests: boolean, timeoutMs: number): Promise<void> {
+    if (await this.#waitForFirstLists(timeoutMs)) this.#readStorageHealth();
     const guests = includesGuests ? this.#records.guests : [];
     const vmids = guests.map(({ vmid }) => vmid);
     const load = async (): Promise<void> => {
@@ -343,6 +353,24 @@ export class ClusterCollector {
 
   get #isReadable(): boolean {
     return this.freshness.error === null && !this.#isDisposed;
+  }
+
+  #trackFirstLists(round: Promise<unknown>): void {
+    const done = (): void => {
+      this.#firstLists = null;
+    };
+    this.#firstLists = round.then(() => this.#settled).then(done, done);
+  }
+
+  /**
+   * Waits for the remaining lists of the first round, which take seconds over a slow link. Resolves to whether there
+   * were any.
+   */
+  async #waitForFirstLists(timeoutMs: number): Promise<boolean> {
+    const lists = this.#firstLists;
+    if (lists === null || !this.#isReadable || this.freshness.lastSuccessMs === null) return false;
+    await waitWithTimeout(lists, this.#clock, timeoutMs);
+    return true;
   }
 
   #readStorageHealth(): void {

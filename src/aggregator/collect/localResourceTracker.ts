@@ -166,7 +166,7 @@ export class LocalResourceTracker implements Disposable {
     const reads = [
       this.#configs.ensure(guests, timeoutMs).then(readNodes),
       readNodes(),
-      this.replication.ensure(),
+      this.replication.ensure(requestMaxAgeMs),
     ];
     await waitWithTimeout(Promise.all([...reads, this.#archiveLoaded]), this.#clock, timeoutMs);
   }

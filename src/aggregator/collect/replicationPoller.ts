@@ -13,6 +13,8 @@ import { toFleetError } from './toFleetError.ts';
 /** Replication jobs rarely change. */
 const intervalMs = 5 * 60_000;
 const retryMs = 60_000;
+/** The delay after a node first fails to report its states. It doubles up to the interval. */
+const statesRetryMs = 15_000;
 
 /** How many nodes are queried for job states concurrently. */
 const maxConcurrency = 4;
@@ -71,14 +73,20 @@ export class ReplicationPoller implements Disposable {
   #known: KnownReplication = { replicas: null, failed: null, late: null, targets: [], error: null };
   #isEnabled = false;
   #isReadable = false;
+  #requestedAtMs = Number.NEGATIVE_INFINITY;
+  /** The number of consecutive polls in which a node did not report its states. */
+  #statesFailures = 0;
 
   constructor(options: ReplicationPollerOptions) {
     this.#options = options;
     const { clock } = options;
     this.#poller = new Poller(clock, async () => {
-      const startedMs = clock.monotonicMs();
-      const isRead = await this.#read();
-      return isRead ? intervalMs - (clock.monotonicMs() - startedMs) : retryMs;
+      this.#requestedAtMs = clock.monotonicMs();
+      if (!(await this.#read())) return retryMs;
+      this.#statesFailures = this.#known.error === null ? 0 : this.#statesFailures + 1;
+      return this.#statesFailures === 0
+        ? intervalMs - (clock.monotonicMs() - this.#requestedAtMs)
+        : Math.min(intervalMs, statesRetryMs * 2 ** (this.#statesFailures - 1));
     });
   }
 
@@ -112,14 +120,17 @@ export class ReplicationPoller implements Disposable {
       this.#isReadable = isReadable;
       this.#startOrStop();
     }
-    if (!this.#poller.isStarted || this.#poller.inFlight !== null || !this.#jobs?.length) return;
-    if ([...this.#currentSources()].some(([vmid, node]) => this.#sources.get(vmid) !== node))
+    if (this.#poller.isStarted && this.#poller.inFlight === null && this.#hasNewSource())
       void this.#poller.pollNow();
   }
 
-  /** Reads the jobs and their states unless they are fresh. Never rejects. */
-  ensure(): Promise<void> {
-    return this.#isReadable ? this.#poller.pollIfDue() : (this.#poller.inFlight ?? Promise.resolve());
+  /** Reads the jobs and their states if they are older than `maxAgeMs`, or if a guest has moved. Never rejects. */
+  async ensure(maxAgeMs: number): Promise<void> {
+    const poller = this.#poller;
+    if (!this.#isReadable) return poller.inFlight ?? undefined;
+    const isOld = this.#options.clock.monotonicMs() - this.#requestedAtMs > maxAgeMs;
+    await (isOld && poller.inFlight === null ? poller.pollNow() : poller.pollIfDue());
+    if (this.#hasNewSource()) await (poller.inFlight ?? poller.pollNow());
   }
 
   /** Reads the jobs and their states now, if they are being polled. */
@@ -134,6 +145,12 @@ export class ReplicationPoller implements Disposable {
   #startOrStop(): void {
     if (this.#isEnabled && this.#isReadable) this.#poller.start();
     else this.#poller.stop();
+  }
+
+  /** Returns whether a replicated guest is on a node that has not been asked for its state. */
+  #hasNewSource(): boolean {
+    if (!this.#jobs?.length) return false;
+    return [...this.#currentSources()].some(([vmid, node]) => this.#sources.get(vmid) !== node);
   }
 
   #currentSources(): ReadonlyMap<number, string> {

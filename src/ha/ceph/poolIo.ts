@@ -3,7 +3,7 @@ import { sanitizeName } from '../checks/formatNames.ts';
 import { cephMessages } from './cephMessages.ts';
 import { blocks, continues, type IoVerdict, missing, unknown, worstVerdict } from './ioVerdict.ts';
 import { countPgs, type PgCounts } from './pgStates.ts';
-import { isUsedByRule, survivingCopies } from './survivingCopies.ts';
+import { isUsedByAnyRule, isUsedByRule, survivingCopies } from './survivingCopies.ts';
 
 /** Decides whether a daemon on a host has stopped. The host is `null` if it is unknown. */
 export type IsLost = (node: string | null) => boolean;
@@ -58,6 +58,9 @@ export class PoolIo {
     if (stopping.length === 0) return continues;
     if (size === null || minSize === null) return unknown(cephMessages.sizeMissing({ pool: name }));
     const left = this.#copies(pool, isLost);
+    const formatTooFew = pool.type === 'erasure' ? cephMessages.tooFewShards : cephMessages.tooFewCopies;
+    if (rule === null && size <= minSize && !this.#status.isStretched && isUsedByAnyRule(stopping, ceph.osds))
+      return blocks(formatTooFew({ pool: name, left: size - 1, size, needed: minSize }));
     if (rule === null || left === null)
       return ceph.gaps.some(({ part }) => part === 'crush')
         ? missing(ceph, 'crush', cephMessages.crushMissing())
@@ -66,8 +69,7 @@ export class PoolIo {
     if (this.#status.flags.includes('nodown')) return blocks(cephMessages.noDownFlag({ pool: name }));
     if (left >= minSize) return left === minSize ? this.#withoutSpareCopy(pool) : continues;
     if (this.#status.isStretched && left > 0) return unknown(cephMessages.stretched({ pool: name }));
-    const format = pool.type === 'erasure' ? cephMessages.tooFewShards : cephMessages.tooFewCopies;
-    return blocks(format({ pool: name, left, size, needed: minSize }));
+    return blocks(formatTooFew({ pool: name, left, size, needed: minSize }));
   }
 
   /** Judges a pool that needs every remaining copy. Unfinished recovery means that one of them is incomplete. */

@@ -17,6 +17,14 @@ export function isUsedByRule(rule: readonly CrushSelection[], group: OsdTally['g
   return rule.some((selection) => isSelected(selection, group));
 }
 
+/** Returns whether some OSDs hold data of a pool whatever its rule is, because no rule for several hosts can avoid them. */
+export function isUsedByAnyRule(some: readonly CephOsdGroup[], all: readonly CephOsdGroup[]): boolean {
+  const scopeOf = ({ buckets, deviceClass }: CephOsdGroup): string =>
+    JSON.stringify([deviceClass, buckets.filter(({ type }) => type !== 'host')]);
+  const scopes = new Set(some.filter(({ up }) => up > 0).map(scopeOf));
+  return all.every((group) => scopes.has(scopeOf(group)));
+}
+
 function isSelected({ root, deviceClass }: CrushSelection, group: OsdTally['group']): boolean {
   return (
     group.buckets.some(({ name }) => name === root) &&

@@ -1,13 +1,8 @@
 import { joinSentences } from '../../../base/text.ts';
-import { zfsPoolCondition } from '../../../contract/model/zfsPoolCondition.ts';
 import type { DrainStep } from '../../../contract/operate/drain.ts';
 import { freeMemoryAfter } from '../../../ha/localResources/checkMemory.ts';
 import { checkPlacement, summarize } from '../../../ha/localResources/checkPlacement.ts';
-import type {
-  PlacementFinding,
-  PlacementNode,
-  PlacementQuery,
-} from '../../../ha/localResources/placementQuery.ts';
+import type { PlacementFinding, PlacementQuery } from '../../../ha/localResources/placementQuery.ts';
 import { Reservations } from '../../../ha/localResources/reservations.ts';
 import { reserveTarget } from '../../../ha/localResources/reserveTarget.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
@@ -37,7 +32,7 @@ export class DrainAssignment {
   readonly #nodeBySid = new Map<string, string>();
   #simulation: ReturnType<typeof simulateDrain> | undefined;
 
-  /** @param snapshot the cluster's records, for the node that HA would select and for failed ZFS pools. */
+  /** @param snapshot the cluster's records, for the node that HA would select. */
   constructor(rules: LiveHaRules, node: string, snapshot: ClusterSnapshot | null) {
     this.#rules = rules;
     this.#node = node;
@@ -68,7 +63,6 @@ export class DrainAssignment {
   #check(sid: string, target: MigrationTarget): Candidate {
     const query: PlacementQuery = {
       ...target.query,
-      target: this.#withFailedPools(target.query.target),
       reserved: this.#reserved,
       ha: this.#rules.constraints(sid, this.#nodeBySid),
     };
@@ -80,16 +74,6 @@ export class DrainAssignment {
       freeMemoryBytes: freeMemoryAfter(query),
       hasPartner: this.#rules.together(sid).some((partner) => this.#nodeBySid.get(partner) === node),
     };
-  }
-
-  #withFailedPools(node: PlacementNode): PlacementNode {
-    const failed = (this.#snapshot?.storages ?? []).flatMap((storage) =>
-      storage.node === node.name && zfsPoolCondition(storage.poolHealth) === 'failed' ? [storage.name] : [],
-    );
-    const storages = node.storages?.map((one) =>
-      failed.includes(one.name) ? { ...one, available: false } : one,
-    );
-    return { ...node, storages: storages ?? null };
   }
 
   #migrate(sid: string, { node, query, findings }: Candidate): DrainDecision {

@@ -90,21 +90,18 @@ async function readNode(
   isTarget: boolean,
 ): Promise<PlacementNode> {
   const { name } = node;
-  const silent = facts.storages.filter(
-    (row) =>
-      isTarget &&
-      row.node === name &&
-      !row.available &&
-      needs?.storages?.some((used) => used.name === row.storage),
+  const needed = facts.storages.filter(
+    (row) => isTarget && row.node === name && needs?.storages?.some((used) => used.name === row.storage),
   );
   const [bridges, cpu, cacheBytes, inactive] = await Promise.all([
     needs?.bridges === undefined ? null : probe.bridges(name),
     needs?.cpuType === undefined ? null : probe.cpu(name),
     isTarget ? probe.zfsCacheBytes(name) : null,
     Promise.all(
-      silent.map(async ({ storage }) =>
-        (await probe.isStorageActive(name, storage)) === false ? storage : null,
-      ),
+      needed.map(async ({ storage, available, zfsPool }) => {
+        if (!available && (await probe.isStorageActive(name, storage)) === false) return storage;
+        return zfsPool !== null && (await probe.hasPoolFailed(name, zfsPool)) ? storage : null;
+      }),
     ),
   ]);
   const live = liveNode(facts, name, cacheBytes);

@@ -55,6 +55,8 @@ export interface StorageFacts {
   readonly type: string | null;
   /** Whether ZFS thin provisioning is enabled. */
   readonly sparse: boolean;
+  /** The local ZFS pool that holds it; `null` for other types, or when not reported. */
+  readonly zfsPool: string | null;
   readonly shared: boolean;
   /** Content types, such as `images` and `rootdir`; empty when not reported. */
   readonly content: readonly string[];
@@ -91,7 +93,7 @@ const storageRow = z.object({
   plugintype: pveText,
 });
 
-const storageConfigRow = z.object({ storage: z.string().min(1), sparse: pveFlag });
+const storageConfigRow = z.object({ storage: z.string().min(1), sparse: pveFlag, pool: pveText });
 
 /** Raw API responses; `undefined` for a list that could not be read. */
 export interface RawFacts {
@@ -123,10 +125,8 @@ export function toClusterFacts(raw: RawFacts): ClusterFacts {
   const groups = asArray(raw.haGroups);
   const rules = asArray(raw.haRules);
   const haResources = asArray(raw.haResources);
-  const sparse = new Set(
-    parsePveRows(storageConfigRow, asArray(raw.storages) ?? []).rows.flatMap((row) =>
-      row.sparse === true ? [row.storage] : [],
-    ),
+  const configs = new Map(
+    parsePveRows(storageConfigRow, asArray(raw.storages) ?? []).rows.map((row) => [row.storage, row]),
   );
   return {
     quorate: toMembership(raw.status).isQuorate,
@@ -165,7 +165,9 @@ export function toClusterFacts(raw: RawFacts): ClusterFacts {
       node: row.node,
       available: row.status === 'available',
       type: row.plugintype,
-      sparse: sparse.has(row.storage),
+      sparse: configs.get(row.storage)?.sparse === true,
+      // `pool` names a dataset, such as `rpool/data`.
+      zfsPool: row.plugintype === 'zfspool' ? (configs.get(row.storage)?.pool?.split('/')[0] ?? null) : null,
       freeBytes:
         row.maxdisk === null || row.maxdisk === 0 || row.disk === null ? null : row.maxdisk - row.disk,
       shared: row.shared === true,

@@ -2,9 +2,10 @@ import * as z from 'zod';
 import { compareNatural } from '../../../base/text.ts';
 import type { NodeCpu } from '../../../contract/model/nodeCapabilities.ts';
 import type { Replica } from '../../../contract/model/replication.ts';
+import { zfsPoolCondition } from '../../../contract/model/zfsPoolCondition.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { readReplications } from '../../../pve/clusterRecords.ts';
-import { readZfsCache, zfsCachePath } from '../../../pve/nodeDisks.ts';
+import { readZfsCache, readZfsPools, zfsCachePath } from '../../../pve/nodeDisks.ts';
 import { type PvePermissions, parsePermissions } from '../../../pve/permissions.ts';
 import { isMigratedToRules, isNotImplemented } from '../../../pve/pveClient.ts';
 import { parsePveRows, pveNumber, pveText } from '../../../pve/values.ts';
@@ -179,6 +180,13 @@ export class ClusterProbe {
   zfsCacheBytes(node: string): Promise<number | null> {
     const path = zfsCachePath(node);
     return this.#memoize(path, async () => readZfsCache(await this.#getOptional(path))?.bytes ?? null);
+  }
+
+  /** Returns whether a ZFS pool of a node is known to have stopped working. */
+  async hasPoolFailed(node: string, pool: string): Promise<boolean> {
+    const path = `/nodes/${encodeURIComponent(node)}/disks/zfs`;
+    const pools = readZfsPools(await this.#memoize(path, () => this.#getOptional(path)));
+    return zfsPoolCondition(pools?.find(({ name }) => name === pool)?.health ?? null) === 'failed';
   }
 
   /** Returns the replicas of a guest on a node; `null` when they cannot be read. */

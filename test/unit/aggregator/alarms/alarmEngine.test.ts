@@ -42,6 +42,15 @@ describe('alarm engine', () => {
     assert.ok(kindsOf(alarms, 'west').includes('backupFailed'));
   });
 
+  it('waits for the lists of a slow cluster before the first reply', async () => {
+    const resources = west.lists['/cluster/ha/resources'];
+    west.lists['/cluster/ha/resources'] = new Promise((resolve) =>
+      clock.setTimeout(() => resolve(resources), 2_500),
+    );
+    const kinds = kindsOf(await aggregator.read(), 'west');
+    assert.deepEqual([kinds.includes('partUnread'), kinds.includes('noSpare')], [false, true]);
+  });
+
   it('reports a cluster that has not responded in replies, but not to channels', async () => {
     west.lists['/cluster/status'] = never;
     west.lists['/cluster/ha/status/current'] = never;

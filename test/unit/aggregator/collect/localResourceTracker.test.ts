@@ -375,7 +375,9 @@ describe('replication polling', () => {
             { id: '103-0', guest: 103, target: 'pve2', remove_job: 'full' },
             { id: 'odd', guest: 'x', target: 'pve2' },
           ]
-        : { digest: '' };
+        : path.endsWith('/replication')
+          ? []
+          : { digest: '' };
     fixture.tracker.update(snapshot([buildGuest(101)]));
     assert.equal(fixture.tracker.known.replicas, null);
     fixture.enable();
@@ -454,6 +456,52 @@ describe('replication polling', () => {
     await fixture.clock.advance(6 * minute);
     assert.deepEqual(fixture.tracker.known.failed, []);
     fixture.dispose();
+  });
+
+  describe('of one job', () => {
+    const job = { id: '101-0', guest: 101, target: 'pve3' };
+    let fixture: Fixture;
+    let states: unknown;
+    const lastSyncMs = () => fixture.tracker.known.replicas?.get(101)?.[0]?.lastSyncMs;
+    async function predict(): Promise<void> {
+      await Promise.all([fixture.tracker.ensure([], 1_500), fixture.clock.advance(1_500)]);
+    }
+    beforeEach(() => {
+      fixture = new Fixture();
+      states = [{ ...job, last_sync: 7 }];
+      fixture.answer = (path) =>
+        path === '/cluster/replication' ? [job] : path.endsWith('/replication') ? states : { digest: '' };
+    });
+    afterEach(() => fixture.dispose());
+
+    it('retries soon after a node has failed to report', async () => {
+      states = failure('timeout', 'no answer');
+      fixture.tracker.update(snapshot([buildGuest(101)]));
+      fixture.enable();
+      await fixture.clock.advance(1_000);
+      states = [{ ...job, last_sync: 7 }];
+      await fixture.clock.advance(20_000);
+      assert.equal(lastSyncMs(), 7_000);
+    });
+
+    it('reads an old state again for a prediction', async () => {
+      fixture.tracker.update(snapshot([buildGuest(101)]));
+      await predict();
+      states = [{ ...job, last_sync: 9 }];
+      await predict();
+      assert.equal(lastSyncMs(), 7_000);
+      await fixture.clock.advance(minute);
+      await predict();
+      assert.equal(lastSyncMs(), 9_000);
+    });
+
+    it('reads the state for a prediction once its guest is listed', async () => {
+      fixture.tracker.update(snapshot([]));
+      await predict();
+      fixture.tracker.update(snapshot([buildGuest(101)]));
+      await predict();
+      assert.equal(lastSyncMs(), 7_000);
+    });
   });
 
   it('reports the jobs before their states, which it reads a few nodes at a time', async () => {

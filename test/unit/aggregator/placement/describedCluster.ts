@@ -20,6 +20,8 @@ export interface NodeDescription {
   readonly storages?: readonly string[];
   readonly unreachable?: readonly string[];
   readonly freeGib?: number;
+  /** The state of the ZFS pool that holds `tank`. */
+  readonly poolHealth?: string;
   /** The PCI mappings with a device on this node. `vgpu` supports live migration. */
   readonly mappings?: readonly string[];
 }
@@ -50,6 +52,7 @@ function nodeResponses(node: NodeDescription): Record<string, unknown> {
   const { name, bridges = ['vmbr0'], vendor = 'GenuineIntel', cacheGib = 0, unreachable = [] } = node;
   return {
     [`/nodes/${name}/network?type=any_bridge`]: bridges.map((iface) => ({ iface, active: 1 })),
+    [`/nodes/${name}/disks/zfs`]: [{ name: 'data', health: node.poolHealth ?? 'ONLINE' }],
     [`/nodes/${name}/status`]: { cpuinfo: { vendor, flags: 'fpu aes avx' } },
     [`/nodes/${name}/rrddata?timeframe=hour&cf=AVERAGE`]: [{ time: nowS, arcsize: cacheGib * gib }],
     ...Object.fromEntries(
@@ -133,6 +136,7 @@ export function describedProxmox({ nodes, guests, rules = [] }: ClusterDescripti
     ],
     '/cluster/ha/resources': managed.map((sid) => ({ sid, state: 'started', ...limits })),
     '/cluster/ha/rules': rules,
+    '/storage': [{ storage: 'tank', type: 'zfspool', pool: 'data/guests' }],
     '/cluster/replication': jobs,
     [`/nodes/${node}/replication`]: jobs,
     '/cluster/mapping/pci': ['gpu', 'vgpu'].map((id) => ({

@@ -35,6 +35,11 @@ async function outcomesOf(
 }
 
 describe('the placement check on a cluster', () => {
+  it('migrates to no node whose ZFS pool has stopped working', async () => {
+    const { step } = await outcomesOf({ config: onTank }, [{}, { poolHealth: 'SUSPENDED' }, { usedGib: 40 }]);
+    assert.deepEqual([step?.verb, step?.target], ['migrate', 'n3']);
+  });
+
   it('warns about a live migration to another CPU vendor, and drains to the same vendor', async () => {
     const amd = { vendor: 'AuthenticAMD' } as const;
     const { summary, readiness } = await outcomesOf({ config: { ...onNas, cpu: 'host' } }, [

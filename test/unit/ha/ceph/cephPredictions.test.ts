@@ -48,6 +48,21 @@ describe('I/O on Ceph without some nodes', () => {
       'pve1',
       'unknown',
     ],
+    ...(
+      [
+        ['one device class', threeOsds, 'blocks'],
+        ['a class that the node lacks', [...threeOsds, 'r pve2 hdd', 'r pve3 hdd'], 'unknown'],
+      ] as const
+    ).map(([title, osds, io]): [string, FakeLayout, string, string] => [
+      `an unknown rule, no spare copy, and ${title}`,
+      {
+        osds: [...osds],
+        pools: [{ name: 'vms', rule: 'own', size: 2 }],
+        responses: { '/crush': httpError(500, 'boom') },
+      },
+      'pve1',
+      io,
+    ]),
     ...[
       'take default; choosemsr 3 type host; emit',
       'take default; chooseleaf firstn 0 type room; emit',
