@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert';
 import { networkInterfaces } from 'node:os';
+import * as vscode from 'vscode';
 import type { TestAccess } from '../../src/extension/extension.ts';
 import { access, eventually, setConnections } from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
@@ -38,14 +39,22 @@ describe('Proxmox nodes on an address other than loopback', () => {
       ...endpoint,
       fingerprint: Array(32).fill('AB').join(':'),
     }));
-    const before = simulated.simulator.requests.get('lab')?.counts.total;
     await setConnections([{ ...simulated.setting, clusters: [{ ...first, endpoints }] }]);
     await eventually(
       'the mismatch to be reported',
       () => (cluster()?.freshness.error?.code === 'tlsFingerprintMismatch' ? true : undefined),
       () => cluster()?.freshness,
     );
-    assert.ok((simulated.simulator.requests.get('lab')?.counts.total ?? 0) - (before ?? 0) <= 12);
+    // Counted from here, because the previous aggregator kept polling until it was replaced.
+    const received = () => simulated.simulator.requests.get('lab')?.counts.total;
+    const [before, attemptMs] = [received(), cluster()?.freshness.lastAttemptMs];
+    await vscode.commands.executeCommand('proxbox.refresh');
+    await eventually(
+      'another attempt',
+      () => (cluster()?.freshness.lastAttemptMs === attemptMs ? undefined : true),
+      () => cluster()?.freshness,
+    );
+    assert.equal(received(), before);
     await eventually(
       'the status bar to show a problem',
       () => (/^\$\((pass|info)\)/.test(parts.quorumItem.visibleItem?.text ?? '') ? undefined : true),

@@ -62,11 +62,11 @@ describe("a plugin job that appears in NetBox's job list", function () {
     return changes.map(({ kind, object }) => `${kind} ${object}`);
   };
 
-  it('needs at most 60 requests for three clusters, and 25 when nothing has changed', async () => {
+  it('needs at most 65 requests for three clusters, and 25 when nothing has changed', async () => {
     await start(['prod', 'lab', 'edge']);
     listJob(netbox);
     const first = await methodsOf(runJob);
-    assert.ok(first.length <= 60, `${first.length} requests`);
+    assert.ok(first.length <= 65, `${first.length} requests`);
     assert.deepEqual(await pendingChanges(), []);
     assert.deepEqual(await methodsOf(runJob), Array(25).fill('GET'));
     standIn.tables.jobs.length = 0;

@@ -7,9 +7,13 @@ import { needsAttention } from './alarmProminence.ts';
 
 const kindRanks = new Map(alarmKinds.map((kind, index) => [kind, index]));
 
-/** Ranks an alarm by its severity and then its kind. A lower rank is more urgent. */
+/**
+ * Ranks an alarm by its severity and then its kind. A lower rank is more urgent. A failed connection can last until
+ * its settings are fixed, so it ranks as a warning and does not hide new problems elsewhere.
+ */
 function rankOf(alarm: Alarm): number {
-  return alarmSeverities.indexOf(severityOf(alarm)) * alarmKinds.length + (kindRanks.get(alarm.kind) ?? 0);
+  const severity = alarm.kind === 'connection' ? 'warning' : severityOf(alarm);
+  return alarmSeverities.indexOf(severity) * alarmKinds.length + (kindRanks.get(alarm.kind) ?? 0);
 }
 
 /** Counts the guests that are down in each cluster. A guest that several alarms name counts once. */
