@@ -62,7 +62,15 @@ describe('incidents in a 1024x768 window while another connection is failing', f
       const editor = await textOf(workbench.page.locator('.part, .notifications-toasts'));
       const window = `${editor}\n${await textOf(page.locator('#head, #blocks'))}`;
       for (const fact of facts) {
-        const counts = [...places, window].map((text) => text.match(new RegExp(fact, 'g'))?.length ?? 0);
+        // Alarms that remain from earlier incidents state their impact in the same words, with another number.
+        const stated = fact.exec(places[1] ?? '')?.[0] ?? '';
+        const isImpact = stated.startsWith(', ');
+        const counts = [...places, window].map(
+          (text) =>
+            [...text.matchAll(new RegExp(fact, 'g'))].filter(
+              ([found]) => !isImpact || !found.startsWith(', ') || found === stated,
+            ).length,
+        );
         assert.deepEqual(counts, [1, 1, 1, 3], `${fact} ${counts} times in:\n${window}`);
       }
       return true;

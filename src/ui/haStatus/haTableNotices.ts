@@ -93,7 +93,7 @@ export function tableNotice(
       if (section.droppedRows > 0)
         lines.push(haFieldMessages.droppedRows({ cluster: name, count: section.droppedRows }));
     }
-    return lines;
+    return [...new Set(lines)];
   });
   if (notices.length === 0) return null;
   return notices.length <= 3
