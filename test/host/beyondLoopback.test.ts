@@ -48,7 +48,7 @@ describe('Proxmox nodes on an address other than loopback', () => {
     // Counted from here, because the previous aggregator kept polling until it was replaced.
     const received = () => simulated.simulator.requests.get('lab')?.counts.total;
     const [before, attemptMs] = [received(), cluster()?.freshness.lastAttemptMs];
-    await vscode.commands.executeCommand('proxbox.refresh');
+    await vscode.commands.executeCommand('proxbox.view.refresh');
     await eventually(
       'another attempt',
       () => (cluster()?.freshness.lastAttemptMs === attemptMs ? undefined : true),

@@ -53,7 +53,11 @@ describe('notifications in a real extension host', () => {
           () => parts.services.model.clusters()[0]?.record.quorum.state,
         );
         power(true);
-        await eventually('the notification to close', () => ended[0]);
+        await eventually(
+          'the notification to close',
+          () => ended[0],
+          () => parts.services.model.alarms.all().map(({ id, condition }) => `${id}: ${condition}`),
+        );
       },
     );
     assert.equal(shownTitles.length, 1);
