@@ -42,7 +42,8 @@ describe('notifications in a real extension host', () => {
         const { title = '' } = options as vscode.ProgressOptions;
         if (!title.includes(quorumAlarmMessages.noQuorum())) return;
         shownTitles.push(title);
-        await (task as (progress: vscode.Progress<object>) => Thenable<void>)({ report: () => undefined });
+        const run = task as Parameters<typeof vscode.window.withProgress>[1];
+        await run({ report: () => undefined }, new vscode.CancellationTokenSource().token);
         ended.push(title);
       },
       async () => {
