@@ -2,7 +2,7 @@
 import { copyFileSync } from 'node:fs';
 import path from 'node:path';
 import { announce, rootDir, withLock } from './lib/base.mjs';
-import { buildVsix, sizeText } from './lib/vsix.ts';
+import { activationLimitBytes, buildVsix, sizeText, vsixLimitBytes } from './lib/vsix.ts';
 
 try {
   const built = await withLock('package', () => buildVsix({ strict: true }));
@@ -11,8 +11,12 @@ try {
   for (const { name, bytes } of built.entries) {
     process.stdout.write(`${sizeText(bytes).padStart(10)}  ${name}\n`);
   }
-  process.stdout.write(`${sizeText(built.activationBytes)} loaded at activation (limit 300 kB)\n`);
-  process.stdout.write(`${sizeText(built.bytes)} ${path.basename(target)} (limit 4 MB)\n`);
+  process.stdout.write(
+    `${sizeText(built.activationBytes)} loaded at activation (limit ${sizeText(activationLimitBytes)})\n`,
+  );
+  process.stdout.write(
+    `${sizeText(built.bytes)} ${path.basename(target)} (limit ${sizeText(vsixLimitBytes)})\n`,
+  );
 } catch (error) {
   announce(error instanceof Error ? error.message : String(error));
   process.exit(1);

@@ -16,8 +16,9 @@ import { announce, cacheDir, rootDir, secondsSince, withLock } from './base.mjs'
 
 /** Builds the VSIX and checks its contents and size. */
 
-const activationLimitBytes = 380_000;
-const vsixLimitBytes = 4_000_000;
+/** The size limits that packaging enforces. */
+export const activationLimitBytes = 380_000;
+export const vsixLimitBytes = 4_000_000;
 
 /** The inputs of the VSIX. A change to any of them makes an existing VSIX stale. */
 const sources = [

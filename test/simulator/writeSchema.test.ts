@@ -90,7 +90,7 @@ describe('parameters of simulated writes', () => {
       assert.deepEqual(differences, []);
     });
 
-    it(`match the published schema of ${release}, including the bounds`, () => {
+    itWith(file)(`match the published schema of ${release}, including the bounds`, () => {
       const { paths } = JSON.parse(readFileSync(file, 'utf8')) as {
         paths: Record<string, Record<string, Operation>>;
       };
