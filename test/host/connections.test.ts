@@ -123,7 +123,6 @@ describe('connections in a real extension host', () => {
   });
 
   it('report an unreadable secret instead of connecting without one', async () => {
-    const before = simulated.simulator.requests.get('lab')?.counts.total;
     await parts.secretStorage.store('proxbox.connection.conn', '{"kind":"from a later version"}');
     await waitForError('conn', 'secretUnavailable');
     const state = stateOf('conn');
@@ -131,7 +130,13 @@ describe('connections in a real extension host', () => {
     assert.match(state.error.message, messagePattern(extensionMessages.secretFormatUnknown));
     await waitForUnhealthyStatus();
     assert.deepEqual(await parts.services.secrets.read('conn').then(({ state: read }) => read), 'unreadable');
-    assert.ok((simulated.simulator.requests.get('lab')?.counts.total ?? 0) - (before ?? 0) <= 20);
+    // Only an aggregator sends requests to Proxmox.
+    const aggregators = (): number[] => childrenOf(process.pid, 'aggregator.js');
+    await eventually(
+      'no aggregator to run',
+      () => (aggregators().length === 0 ? true : undefined),
+      aggregators,
+    );
     const { tree } = parts.services;
     const descriptions = (): string[] => tree.children(null).map((id) => tree.row(id)?.description ?? '');
     await eventually(
