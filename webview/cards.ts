@@ -1,19 +1,21 @@
 import { html, nothing, type TemplateResult } from 'lit';
-import type { CardsBlock } from '../src/contract/page.ts';
+import type { CardsBlock, LineFact } from '../src/contract/page.ts';
 import type { Card, Fact } from '../src/contract/panels.ts';
 import { renderButtons } from './button.ts';
 import { heading } from './heading.ts';
 import { sendAction } from './host.ts';
+import { renderLine } from './line.ts';
 import { actionLink } from './links.ts';
 import { stateBadge } from './stateBadge.ts';
 
 /** Renders cards and their lists of labeled values. */
 
 /** Renders labels and values. A state gets its icon and age, and a value with an action becomes a link. */
-export function renderFacts(facts: readonly Fact[]): TemplateResult {
-  return html`<dl class="facts">${facts.map(
-    (fact) =>
-      html`<div title=${fact.hint ?? ''}><dt>${fact.label}</dt><dd class=${fact.isCode === true ? 'mono' : ''}>${renderValue(fact)}</dd></div>`,
+export function renderFacts(facts: readonly (Fact | LineFact)[]): TemplateResult {
+  return html`<dl class="facts">${facts.map((fact) =>
+    'line' in fact
+      ? html`<div><dt>${fact.label}</dt><dd>${renderLine(fact.line)}</dd></div>`
+      : html`<div title=${fact.hint ?? ''}><dt>${fact.label}</dt><dd class=${fact.isCode === true ? 'mono' : ''}>${renderValue(fact)}</dd></div>`,
   )}</dl>`;
 }
 

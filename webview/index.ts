@@ -2,17 +2,18 @@ import { html, render, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
 import type { HostToPageMessage, PageHead } from '../src/contract/page.ts';
 import { renderBanners } from './banners.ts';
-import { renderBlock, renderChoices } from './blocks.ts';
-import { renderButtons } from './button.ts';
+import { renderBlock } from './blocks.ts';
+import { focusFilterOnSlash } from './controls.ts';
 import { listen, send } from './host.ts';
-import { renderLine } from './line.ts';
 import { skipLink } from './links.ts';
+import { renderTabs, renderTitleBar } from './pageHead.ts';
 import { rowContext } from './rowContext.ts';
 import { setHostClock, startTicking } from './timers.ts';
 import { registerControls } from './toolkit.ts';
 import { webviewMessages } from './webviewMessages.ts';
 import './theme.css';
 import './page.css';
+import './frame.css';
 
 /** Entry point of the webview that renders every page except the VM screen. */
 
@@ -87,20 +88,14 @@ function showHead(head: PageHead): void {
 }
 
 function renderHead(head: PageHead): TemplateResult {
-  const { title, subtitle, state, choices = [], buttons, banners } = head;
-  return html`<header class="page-head">
-      <h1>${title}</h1>
-      <span class="subtitle">${subtitle}</span>
-      <span>${renderLine(state)}</span>
-      ${choices.map(renderChoices)}
-      <span class="spacer"></span>
-      ${renderButtons(buttons)}
-    </header>
-    ${renderBanners(banners, areBannersExpanded, () => {
+  return html`${renderTitleBar(head)}
+    ${renderBanners(head.banners, areBannersExpanded, () => {
       areBannersExpanded = !areBannersExpanded;
       draw('head', renderHead(head));
-    })}`;
+    })}
+    ${renderTabs(head)}`;
 }
 
+focusFilterOnSlash();
 startTicking((text) => announce('marks', text));
 listen(show);

@@ -3,8 +3,9 @@ import { formatDay, formatTime } from '../src/base/formatTime.ts';
 import type { Line, Span } from '../src/contract/page.ts';
 import { sendAction } from './host.ts';
 import { actionLink } from './links.ts';
-import { stateBadge } from './stateBadge.ts';
-import { countdown, deadlineTimer, stopwatch } from './timers.ts';
+import { meter, sparkline, squares } from './miniCharts.ts';
+import { stateBadge, toneIcon } from './stateBadge.ts';
+import { age, countdown, deadlineTimer, stopwatch } from './timers.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
 /** Renders a line of rich text: plain strings, emphasis, states, timers and links. */
@@ -19,6 +20,14 @@ function renderSpan(span: Span): TemplateResult | string {
   if ('code' in span) return html`<code>${span.code}</code>`;
   if ('state' in span) return stateBadge(span.state);
   if ('badge' in span) return html`<span class="badge badge-${span.tone}">${span.badge}</span>`;
+  if ('toned' in span)
+    return html`<span class="toned edge-${span.tone}" title=${span.hint ?? nothing}>${span.toned}</span>`;
+  if ('icon' in span)
+    return html`<span class="state" role="img" aria-label=${span.label} title=${span.label}>${toneIcon(span.icon, span.tone)}</span>`;
+  if ('meter' in span) return meter(span.meter, span.tone);
+  if ('sparkline' in span) return sparkline(span.sparkline);
+  if ('squares' in span) return squares(span.squares, span.label);
+  if ('ageSinceMs' in span) return age(span.ageSinceMs);
   if ('sinceMs' in span) return stopwatch(span.sinceMs);
   if ('marks' in span) return deadlineTimer(span.marks, span.about);
   if ('untilMs' in span) return countdown(span.untilMs);

@@ -13,6 +13,8 @@ export const webviewMessages = defineMessages('webview', {
   moreGuests: 'and {count} more',
   disabledButton: '{label} (unavailable): {reason}',
   linkTarget: 'of {target}',
+  breadcrumb: 'Breadcrumb',
+  detailsOf: 'Details of {subject}',
   before: 'Before',
   after: 'After',
 

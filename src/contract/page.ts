@@ -2,6 +2,7 @@ import * as z from 'zod';
 import type { CountdownMark } from './countdown.ts';
 import {
   type ActionButton,
+  type ActionMenu,
   type Banner,
   type Card,
   type Fact,
@@ -28,6 +29,18 @@ export type Span =
   | { readonly state: StateView }
   /** A badge in the color of its tone. */
   | { readonly badge: string; readonly tone: Tone }
+  /** Text in the color of a tone. The text itself must say what is wrong. */
+  | { readonly toned: string; readonly tone: Tone; readonly hint?: string }
+  /** A codicon in the color of a tone. `label` is its tooltip and its text for screen readers. */
+  | { readonly icon: string; readonly tone: Tone; readonly label: string }
+  /** A usage bar from 0 to 1. The line must also state the value. */
+  | { readonly meter: number; readonly tone?: Tone }
+  /** Recent values from 0 to 1, oldest first. `null` leaves a gap. */
+  | { readonly sparkline: readonly (number | null)[] }
+  /** One small mark per object. `label` summarizes them for screen readers. */
+  | { readonly squares: readonly Square[]; readonly label: string }
+  /** A live elapsed time in its largest unit, such as "14m". */
+  | { readonly ageSinceMs: number }
   /** A live elapsed time. */
   | { readonly sinceMs: number }
   /**
@@ -45,6 +58,12 @@ export type Span =
   | { readonly note: string }
   /** `about` describes the link's target for screen readers. */
   | { readonly link: string; readonly about?: string; readonly action: PageAction };
+
+export interface Square {
+  readonly tone: Tone;
+  readonly hint: string;
+  readonly action?: PageAction;
+}
 
 export type Line = string | readonly Span[];
 
@@ -66,22 +85,43 @@ export interface ButtonsBlock {
   readonly buttons: readonly ActionButton[];
 }
 
-/** A short, static table. Long tables use `table`. */
+/** A table of up to a few hundred rows. Longer tables use `table`. */
 export interface ListBlock {
   readonly kind: 'list';
   /** The table's accessible name. */
   readonly caption: string;
   readonly columns: readonly ListColumn[];
   readonly rows: readonly ListRow[];
+  /** Keeps every row on one line. */
+  readonly isDense?: boolean;
 }
 
 export interface ListColumn {
   readonly title: string;
   /** Repeats the title next to the value in narrow layouts, because the value is unclear without it. */
   readonly isTitleRequired?: boolean;
+  readonly align?: 'end';
+  /** 1 (default) is always shown, 2 from 640 px, and 3 from 900 px. */
+  readonly priority?: 1 | 2 | 3;
+  /** In a dense list, the column takes the remaining width. */
+  readonly isWide?: boolean;
+  /** Makes the heading a button. `order` is `null` unless the rows are sorted by this column. */
+  readonly sort?: { readonly order: 'ascending' | 'descending' | null; readonly action: PageAction };
 }
 
 export interface ListRow {
+  /** Keeps the focus with the row when rows are added or removed. */
+  readonly id?: string;
+  /** The record that its context menu applies to. */
+  readonly record?: string;
+  /** Operations to hide from that menu. See {@link TableRow.unfit}. */
+  readonly unfit?: string;
+  /** Makes the row expandable. `details` is `null` while it is collapsed, and `subject` names it for screen readers. */
+  readonly expander?: {
+    readonly subject: string;
+    readonly action: PageAction;
+    readonly details: readonly Block[] | null;
+  };
   readonly tone?: Tone;
   /** In column order. The first cell is the row header. */
   readonly cells: readonly Line[];
@@ -174,19 +214,53 @@ export interface DiagramCell {
 /** Labels with their values. */
 export interface FactsBlock {
   readonly kind: 'facts';
-  readonly facts: readonly Fact[];
+  readonly facts: readonly (Fact | LineFact)[];
 }
 
-/** A chart of up to two percentages over time. The page must also give the values as text, for screen readers. */
+/** A label with a value that has several links or styles. */
+export interface LineFact {
+  readonly label: string;
+  readonly line: Line;
+}
+
+/** A chart of up to two series over time. The page must also give the values as text, for screen readers. */
 export interface ChartBlock {
   readonly kind: 'chart';
+  /** Default: `percent`, on a scale from 0 to 100. */
+  readonly unit?: 'percent' | 'bytesPerSecond';
   /** Epoch seconds. */
   readonly timesS: readonly number[];
   readonly series: readonly {
     readonly label: string;
     /** One value per time. `null` leaves a gap. */
-    readonly percent: readonly (number | null)[];
+    readonly values: readonly (number | null)[];
   }[];
+}
+
+/** A strip of headline figures. */
+export interface TilesBlock {
+  readonly kind: 'tiles';
+  readonly tiles: readonly Tile[];
+}
+
+export interface Tile {
+  readonly label: string;
+  readonly value: Line;
+  readonly detail?: Line;
+  readonly chart?: ChartBlock;
+}
+
+/** Blocks in two columns, or in one if the page is narrow. */
+export interface ColumnsBlock {
+  readonly kind: 'columns';
+  readonly blocks: readonly Block[];
+}
+
+/** A text field that sends its text to the page's controller under `name` as the user types. The key `/` focuses it. */
+export interface FilterField {
+  readonly name: string;
+  readonly label: string;
+  readonly value: string;
 }
 
 /** A row of cards, each with a headline and facts. */
@@ -221,6 +295,8 @@ export type Block =
   | TableBlock
   | StripsBlock
   | CardsBlock
+  | TilesBlock
+  | ColumnsBlock
   | FactsBlock
   | ChartBlock
   | ChoicesBlock
@@ -233,13 +309,19 @@ export type PageBlock = Block & { readonly id: string };
 export interface PageHead {
   /** The title of the editor tab and of the document. */
   readonly tab: string;
+  /** Links to the objects that contain the page's subject, outermost first. */
+  readonly breadcrumb?: readonly Pick<ActionButton, 'label' | 'action'>[];
   readonly title: string;
   readonly subtitle: string;
   /** The status shown next to the title. */
   readonly state: Line;
   readonly choices?: readonly ChoicesBlock[];
+  readonly filter?: FilterField;
   readonly buttons: readonly ActionButton[];
+  /** Shown after the buttons. */
+  readonly menus?: readonly ActionMenu[];
   readonly banners: readonly Banner[];
+  readonly tabs?: Pick<ChoicesBlock, 'name' | 'options'>;
   /** The record that the page's context menu applies to. */
   readonly record?: string;
   /** Operations to hide from that menu. See {@link TableRow.unfit}. */

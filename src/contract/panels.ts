@@ -77,6 +77,14 @@ export interface ActionButton {
   readonly isExpanded?: boolean;
 }
 
+/** A button that opens a menu. */
+export interface ActionMenu {
+  readonly label: string;
+  readonly isPrimary?: boolean;
+  /** The entries, with a separator between the groups. */
+  readonly groups: readonly (readonly ActionButton[])[];
+}
+
 /** A banner with a statement, a reason, a next step and at most three buttons. */
 export interface Banner {
   readonly id: string;

@@ -8,7 +8,7 @@ import type { Tone } from '../contract/stateView.ts';
 const toneTokens: Readonly<Record<Tone, string | null>> = {
   fail: 'charts.red',
   unknown: 'descriptionForeground',
-  warn: 'list.warningForeground',
+  warn: 'proxbox.warning',
   held: 'charts.purple',
   busy: 'charts.blue',
   ok: 'charts.green',

@@ -252,7 +252,7 @@ function growthBlock(
       : {
           kind: 'chart',
           timesS: points.map(({ timeS }) => timeS),
-          series: [{ label: capacityMessages.used(), percent }],
+          series: [{ label: capacityMessages.used(), values: percent }],
         },
   );
 }

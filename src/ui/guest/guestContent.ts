@@ -126,8 +126,8 @@ function loadBlock({ timeframe, points, notice: noticeText }: GuestPageModel['lo
             kind: 'chart',
             timesS: points.map(({ timeS }) => timeS),
             series: [
-              { label: commonMessages.cpu(), percent: cpu },
-              { label: commonMessages.memory(), percent: memory },
+              { label: commonMessages.cpu(), values: cpu },
+              { label: commonMessages.memory(), values: memory },
             ],
           },
           loadTable(points, cpu, memory),

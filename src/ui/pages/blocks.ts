@@ -3,11 +3,16 @@ import type {
   Block,
   ButtonsBlock,
   ChoicesBlock,
+  ColumnsBlock,
   Line,
   LinesBlock,
   PageBlock,
+  PageHead,
   SectionBlock,
+  Span,
   TextBlock,
+  Tile,
+  TilesBlock,
 } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -78,6 +83,35 @@ export function section(
   ...blocks: readonly (Block | null)[]
 ): SectionBlock & PageBlock {
   return { kind: 'section', id, title, blocks: blocks.filter((block) => block !== null) };
+}
+
+/** Creates a strip of headline figures, skipping `null` entries. */
+export function tiles(id: string, ...list: readonly (Tile | null)[]): TilesBlock & PageBlock {
+  return { kind: 'tiles', id, tiles: list.filter((tile) => tile !== null) };
+}
+
+/** Arranges blocks in two columns, skipping `null` entries. */
+export function columns(id: string, ...blocks: readonly (Block | null)[]): ColumnsBlock & PageBlock {
+  return { kind: 'columns', id, blocks: blocks.filter((block) => block !== null) };
+}
+
+/** The name of the input that selects a tab. */
+export const tabInput = 'tab';
+
+/** Creates the tabs of a page from their labels by value, skipping `null` labels. */
+export function tabs(
+  selected: string,
+  labels: Readonly<Record<string, string | null>>,
+): NonNullable<PageHead['tabs']> {
+  const options = Object.entries(labels).flatMap(([value, label]) =>
+    label === null ? [] : [{ value, label, isSelected: value === selected }],
+  );
+  return { name: tabInput, options };
+}
+
+/** Creates a link to the page of a record. */
+export function linkTo(id: string, label: string): Span {
+  return { link: label, action: { kind: 'open', id } };
 }
 
 /** Creates a button that the page handles itself. It is disabled if a reason is given. */

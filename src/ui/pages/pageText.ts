@@ -1,5 +1,5 @@
 import { formatPercent } from '../../base/format.ts';
-import type { Block, Line, Span } from '../../contract/page.ts';
+import type { Block, Line, LineFact, Span } from '../../contract/page.ts';
 import type { Fact } from '../../contract/panels.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { ContentBlock, PageContent } from './pageController.ts';
@@ -34,6 +34,10 @@ function segmentText(segment: Span): string {
       .join(', ');
   if ('ratio' in segment) return formatPercent(segment.ratio);
   if ('link' in segment) return segment.link;
+  if ('toned' in segment) return segment.toned;
+  if ('icon' in segment || 'squares' in segment) return segment.label;
+  if ('meter' in segment || 'sparkline' in segment) return '';
+  if ('ageSinceMs' in segment) return commonMessages.since({ time: isoTime(segment.ageSinceMs) });
   if ('sinceMs' in segment) return commonMessages.since({ time: isoTime(segment.sinceMs) });
   return isoTime('atMs' in segment ? segment.atMs : segment.untilMs);
 }
@@ -42,8 +46,8 @@ function isoTime(timeMs: number): string {
   return new Date(timeMs).toISOString();
 }
 
-function factLines(facts: readonly Fact[]): string[] {
-  return facts.map(({ label, value }) => `${label} ${value}`);
+function factLines(facts: readonly (Fact | LineFact)[]): string[] {
+  return facts.map((fact) => `${fact.label} ${'line' in fact ? lineText(fact.line) : fact.value}`);
 }
 
 function blockLines(block: Block | ContentBlock): string[] {
@@ -64,6 +68,13 @@ function blockLines(block: Block | ContentBlock): string[] {
         ...(text === undefined ? [] : [`  ${text}`]),
         ...factLines(facts).map((line) => `  ${line}`),
       ]);
+    case 'tiles':
+      return block.tiles.map(
+        ({ label, value, detail }) =>
+          `- ${label}: ${lineText(value)}${detail === undefined ? '' : ` (${lineText(detail)})`}`,
+      );
+    case 'columns':
+      return block.blocks.flatMap(blockLines);
     case 'facts':
       return factLines(block.facts).map((line) => `- ${line}`);
     case 'strips':

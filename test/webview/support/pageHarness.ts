@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
@@ -123,22 +124,28 @@ async function bundleFiles(bundle: BundleName): Promise<readonly OutputFile[]> {
   return outputFiles;
 }
 
+function codiconFile(name: string): Buffer {
+  return readFileSync(path.join(root, 'node_modules', '@vscode', 'codicons', 'dist', name));
+}
+
 /** Opens a page with the real bundle and content security policy. */
 export async function openPage(width = 1280, bundle: BundleName = 'page'): Promise<PageHarness> {
   const outputFiles = await bundleFiles(bundle);
   const text = (suffix: string): string => outputFiles.find((file) => file.path.endsWith(suffix))?.text ?? '';
   const nonce = 'testnonce';
   const server = http.createServer((request, response) => {
-    const files: Record<string, readonly [string, string]> = {
+    const files: Record<string, readonly [string, string | Buffer]> = {
+      '/codicon.css': ['text/css', codiconFile('codicon.css')],
+      '/codicon.ttf': ['font/ttf', codiconFile('codicon.ttf')],
       '/page.js': ['text/javascript', text('.js')],
       '/page.css': ['text/css', text('.css')],
       '/host.js': ['text/javascript', hostScript],
       '/': [
         'text/html',
-        `<!DOCTYPE html><html lang="en"><head><title>Proxbox</title><meta property="csp-nonce" content="${nonce}"><link nonce="${nonce}" rel="stylesheet" href="/page.css"><style nonce="${nonce}" id="theme"></style></head><body><div id="app"></div><script nonce="${nonce}" src="/host.js"></script><script nonce="${nonce}" type="module" src="/page.js"></script></body></html>`,
+        `<!DOCTYPE html><html lang="en"><head><title>Proxbox</title><meta property="csp-nonce" content="${nonce}"><link nonce="${nonce}" rel="stylesheet" href="/codicon.css"><link nonce="${nonce}" rel="stylesheet" href="/page.css"><style nonce="${nonce}" id="theme"></style></head><body><div id="app"></div><script nonce="${nonce}" src="/host.js"></script><script nonce="${nonce}" type="module" src="/page.js"></script></body></html>`,
       ],
     };
-    const file = files[request.url ?? ''];
+    const file = files[request.url?.replace(/\?.*/, '') ?? ''];
     response.writeHead(file === undefined ? 404 : 200, {
       'content-type': `${file?.[0] ?? 'text/plain'}; charset=utf-8`,
       'content-security-policy': `default-src 'none'; style-src http://127.0.0.1:* 'nonce-${nonce}'; script-src 'nonce-${nonce}'; font-src http://127.0.0.1:*; img-src http://127.0.0.1:*${bundle === 'screen' ? ' data:' : ''}`,
@@ -173,7 +180,7 @@ export async function openPage(width = 1280, bundle: BundleName = 'page'): Promi
     },
     async setTheme(theme) {
       const colors = themes[theme];
-      const css = `:root{--vscode-editor-background:${colors.background};--vscode-foreground:${colors.foreground};--vscode-descriptionForeground:${colors.description};--vscode-widget-border:${colors.border};--vscode-focusBorder:${colors.focus};--vscode-charts-red:${colors.red};--vscode-charts-yellow:${colors.yellow};--vscode-list-warningForeground:${colors.yellow};--vscode-charts-blue:${colors.blue};--vscode-charts-green:${colors.green};--vscode-charts-purple:${colors.purple};--vscode-textLink-foreground:${colors.link};--vscode-input-background:${colors.background};--vscode-input-foreground:${colors.foreground};--vscode-editorWidget-background:${colors.background};--vscode-dropdown-background:${colors.background};--vscode-dropdown-foreground:${colors.foreground};--vscode-settings-dropdownBackground:${colors.background};--vscode-settings-dropdownForeground:${colors.foreground};--vscode-font-family:sans-serif;--vscode-font-size:13px;--vscode-button-secondaryBackground:${colors.secondButton};--vscode-button-background:${colors.button};--vscode-button-foreground:${colors.buttonText};--vscode-button-secondaryForeground:${colors.foreground}${colors.danger === null ? '' : `;--vscode-statusBarItem-errorBackground:${colors.danger};--vscode-statusBarItem-errorForeground:#ffffff`}}`;
+      const css = `:root{--vscode-editor-background:${colors.background};--vscode-foreground:${colors.foreground};--vscode-descriptionForeground:${colors.description};--vscode-widget-border:${colors.border};--vscode-focusBorder:${colors.focus};--vscode-charts-red:${colors.red};--vscode-charts-yellow:${colors.yellow};--vscode-proxbox-warning:${colors.yellow};--vscode-charts-blue:${colors.blue};--vscode-charts-green:${colors.green};--vscode-charts-purple:${colors.purple};--vscode-textLink-foreground:${colors.link};--vscode-input-background:${colors.background};--vscode-input-foreground:${colors.foreground};--vscode-editorWidget-background:${colors.background};--vscode-dropdown-background:${colors.background};--vscode-dropdown-foreground:${colors.foreground};--vscode-settings-dropdownBackground:${colors.background};--vscode-settings-dropdownForeground:${colors.foreground};--vscode-font-family:sans-serif;--vscode-font-weight:400;--vscode-font-size:13px;--vscode-button-secondaryBackground:${colors.secondButton};--vscode-button-background:${colors.button};--vscode-button-foreground:${colors.buttonText};--vscode-button-secondaryForeground:${colors.foreground}${colors.danger === null ? '' : `;--vscode-statusBarItem-errorBackground:${colors.danger};--vscode-statusBarItem-errorForeground:#ffffff`}}`;
       await page.evaluate(
         `document.getElementById('theme').textContent = ${JSON.stringify(css)}; document.body.className = 'theme-${theme}';`,
       );

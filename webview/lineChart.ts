@@ -1,12 +1,13 @@
-import { html, type TemplateResult } from 'lit';
+import { html, nothing, type TemplateResult } from 'lit';
 import uPlot from 'uplot';
+import { formatBytes } from '../src/base/format.ts';
 import { formatDay, formatTime } from '../src/base/formatTime.ts';
 import type { ChartBlock } from '../src/contract/page.ts';
 import 'uplot/dist/uPlot.min.css';
 
-/** The `<percent-chart>` element, a line chart of percentages over time. */
+/** The `<line-chart>` element, a chart of values over time. */
 
-const heightPx = 130;
+const heightPx = 110;
 
 /** Labels midnight with its date, so that a week does not show 00:00 seven times. */
 function formatAxisTime(timeS: number): string {
@@ -19,15 +20,28 @@ function formatAxisTime(timeS: number): string {
 /** Colors of the two series. The second is also dashed, so that they can be distinguished without color. */
 const colors = ['--vscode-charts-blue', '--vscode-charts-purple'];
 
-/** Renders the chart's legend. */
-export function percentChartLegend({ series }: ChartBlock): TemplateResult {
-  return html`<p class="legend" aria-hidden="true">${series.map(
+/** Renders a chart. It is hidden from screen readers. */
+export function renderChart(chart: ChartBlock, hasLegend: boolean): TemplateResult {
+  const keys = chart.series.map(
     ({ label }, index) => html`<span class="key"><span class="line line-${index}"></span>${label}</span>`,
-  )}</p>`;
+  );
+  return html`<line-chart aria-hidden="true" .block=${chart}></line-chart>${
+    hasLegend ? html`<p class="legend" aria-hidden="true">${keys}</p>` : nothing
+  }`;
 }
 
+/** The value axis of each unit. */
+const units = {
+  percent: { range: [0, 100], sizePx: 44, format: (value) => `${value}%` },
+  bytesPerSecond: {
+    range: (_plot, _min, max) => [0, 2 ** Math.ceil(Math.log2(Math.max(1_024, max ?? 0)))],
+    sizePx: 66,
+    format: (value) => `${formatBytes(value)}/s`,
+  },
+} satisfies Record<string, { range: uPlot.Scale.Range; sizePx: number; format: (value: number) => string }>;
+
 /** Plots the series with uPlot. Gaps in the data are not interpolated. */
-export class PercentChart extends HTMLElement {
+export class LineChart extends HTMLElement {
   #plot: uPlot | null = null;
   #view: ChartBlock | null = null;
 
@@ -46,7 +60,7 @@ export class PercentChart extends HTMLElement {
   #draw(recreate: boolean): void {
     if (this.#view === null) return;
     const { timesS, series } = this.#view;
-    const data: uPlot.AlignedData = [[...timesS], ...series.map(({ percent }) => [...percent])];
+    const data: uPlot.AlignedData = [[...timesS], ...series.map(({ values }) => [...values])];
     if (this.#plot !== null && !recreate) {
       this.#plot.setData(data);
       return;
@@ -56,26 +70,32 @@ export class PercentChart extends HTMLElement {
   }
 
   #width(): number {
-    return Math.max(200, this.clientWidth);
+    return Math.max(160, this.clientWidth);
   }
 
-  #options({ series }: ChartBlock): uPlot.Options {
+  #options({ series, unit = 'percent' }: ChartBlock): uPlot.Options {
+    const { range, sizePx, format } = units[unit];
     const style = getComputedStyle(document.body);
     const color = (name: string, fallback: string): string => style.getPropertyValue(name).trim() || fallback;
     const text = color('--vscode-descriptionForeground', 'gray');
     // Derive the grid color from the text, because high-contrast borders would overpower the lines.
     const grid = { stroke: `color-mix(in srgb, ${text} 25%, transparent)`, width: 1 };
-    const axis = { stroke: text, grid, ticks: grid };
+    const axis = { stroke: text, grid, ticks: { show: false }, font: `11px ${style.fontFamily}` };
     const points = { filter: isolatedPoints };
     return {
       width: this.#width(),
       height: heightPx,
       cursor: { show: false },
       legend: { show: false },
-      scales: { y: { range: [0, 100] } },
+      scales: { y: { range } },
       axes: [
-        { ...axis, values: (_plot, times) => times.map(formatAxisTime) },
-        { ...axis, size: 56, values: (_plot, values) => values.map((value) => `${value}%`) },
+        { ...axis, size: 22, space: 70, values: (_plot, times) => times.map(formatAxisTime) },
+        {
+          ...axis,
+          size: sizePx,
+          splits: (_plot, _axis, _min, max) => [0, max / 2, max],
+          values: (_plot, values) => values.map(format),
+        },
       ],
       series: [
         {},
@@ -83,6 +103,7 @@ export class PercentChart extends HTMLElement {
           label,
           stroke: color(colors[index] ?? '', text),
           width: 1.5,
+          fill: `color-mix(in srgb, ${color(colors[index] ?? '', text)} 12%, transparent)`,
           ...(index === 0 ? {} : { dash: [6, 3] }),
           spanGaps: false,
           points,

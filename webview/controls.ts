@@ -1,0 +1,51 @@
+import { html, type TemplateResult } from 'lit';
+import { live } from 'lit/directives/live.js';
+import { ref } from 'lit/directives/ref.js';
+import type { ChoicesBlock, FilterField } from '../src/contract/page.ts';
+import { sendAction } from './host.ts';
+
+/** The form controls whose values go to the page's controller. */
+
+/** Renders a dropdown, radio buttons or checkboxes. The user's selection is shown until the extension sends an update. */
+export function renderChoices({ name, legend, form, options }: ChoicesBlock): TemplateResult {
+  const choose = (value: string): void => sendAction({ kind: 'input', name, value });
+  if (form === 'list')
+    return html`<span class="choice-list"><label for=${`choice-${name}`}>${legend}</label>
+      <select id=${`choice-${name}`} name=${name} @change=${({ target }: Event) => {
+        if (target instanceof HTMLSelectElement) choose(target.value);
+      }}>${options.map(
+        ({ value, label, isSelected }) =>
+          html`<option value=${value} .selected=${live(isSelected)}>${label}</option>`,
+      )}</select></span>`;
+  return html`<fieldset class="choices"><legend>${legend}</legend>${options.map(
+    ({ value, label, isSelected }) =>
+      html`<label><input type=${form === 'one' ? 'radio' : 'checkbox'} name=${name} .checked=${live(isSelected)}
+        @change=${() => choose(value)}>${label}</label>`,
+  )}</fieldset>`;
+}
+
+/** The limit of an input's value in the message to the extension. */
+const maxFilterLength = 400;
+
+/** Renders a filter field. While it has the focus, updates do not change its text, because they lag behind the typing. */
+export function renderFilter({ name, label, value }: FilterField): TemplateResult {
+  const update = (field: Element | undefined): void => {
+    if (field instanceof HTMLInputElement && !field.matches(':focus')) field.value = value;
+  };
+  const sendText = ({ target }: Event): void => {
+    if (target instanceof HTMLInputElement) sendAction({ kind: 'input', name, value: target.value });
+  };
+  return html`<input type="search" class="filter" aria-label=${label} placeholder=${label} maxlength=${maxFilterLength}
+    spellcheck="false" ${ref(update)} @input=${sendText}>`;
+}
+
+/** Lets the key `/` focus the first filter field of the page. */
+export function focusFilterOnSlash(): void {
+  document.addEventListener('keydown', (event) => {
+    const isTyping = event.target instanceof Element && event.target.matches('input, select, textarea');
+    const field = document.querySelector<HTMLElement>('input[type="search"]');
+    if (event.key !== '/' || event.ctrlKey || event.metaKey || isTyping || field === null) return;
+    event.preventDefault();
+    field.focus();
+  });
+}

@@ -1,0 +1,69 @@
+import { html, nothing, type TemplateResult } from 'lit';
+import { repeat } from 'lit/directives/repeat.js';
+import type { Block, ListBlock, ListColumn, ListRow } from '../src/contract/page.ts';
+import { sendAction } from './host.ts';
+import { renderLine } from './line.ts';
+import { rowContext } from './rowContext.ts';
+import { webviewMessages } from './webviewMessages.ts';
+
+/** Renders a short table. The extension sorts and expands its rows. */
+export function renderList(list: ListBlock, renderBlock: (block: Block) => TemplateResult): TemplateResult {
+  const { caption, columns, rows, isDense } = list;
+  return html`<table class=${isDense === true ? 'stacks dense' : 'stacks'}>
+    <caption class="sr">${caption}</caption>
+    <thead><tr>${columns.map(renderHeader)}</tr></thead>
+    <tbody>${repeat(
+      rows,
+      ({ id }, index) => id ?? index,
+      (row) => html`${renderRow(row, columns)}${renderDetails(row, columns.length, renderBlock)}`,
+    )}</tbody>
+  </table>`;
+}
+
+function classOf({ align, priority = 1, isWide }: Partial<ListColumn> = {}): string {
+  return [align ?? '', priority === 1 ? '' : `p${priority}`, isWide === true ? 'wide' : ''].join(' ').trim();
+}
+
+function renderHeader(column: ListColumn): TemplateResult {
+  const { title, sort } = column;
+  // A column of buttons has no heading.
+  if (title === '') return html`<td class=${classOf(column)}></td>`;
+  if (sort === undefined) return html`<th scope="col" class=${classOf(column)}>${title}</th>`;
+  const arrow = sort.order === 'ascending' ? 'arrow-up' : 'arrow-down';
+  return html`<th scope="col" class=${classOf(column)} aria-sort=${sort.order ?? nothing}><button type="button" class="sort"
+    @click=${() => sendAction(sort.action)}>${title}${
+      sort.order === null ? nothing : html`<span class="codicon codicon-${arrow}" aria-hidden="true"></span>`
+    }</button></th>`;
+}
+
+function renderRow(
+  { tone, cells, record, unfit, expander }: ListRow,
+  columns: readonly ListColumn[],
+): TemplateResult {
+  const context = record === undefined ? nothing : rowContext(record, { unfit, hideDefaultItems: true });
+  return html`<tr class=${tone === undefined ? '' : `edge-${tone}`} data-vscode-context=${context}>${cells.map(
+    (cell, index) => {
+      const column = columns[index];
+      return index === 0
+        ? html`<th scope="row" class=${classOf(column)}>${renderExpander(expander)}${renderLine(cell)}</th>`
+        : html`<td class=${classOf(column)} data-title=${column?.isTitleRequired === true ? column.title : nothing}>${renderLine(cell)}</td>`;
+    },
+  )}</tr>`;
+}
+
+function renderExpander(expander: ListRow['expander']): TemplateResult | typeof nothing {
+  if (expander === undefined) return nothing;
+  const isExpanded = expander.details !== null;
+  return html`<button type="button" class="expander codicon codicon-chevron-${isExpanded ? 'down' : 'right'}"
+    aria-expanded=${isExpanded} aria-label=${webviewMessages.detailsOf({ subject: expander.subject })}
+    @click=${() => sendAction(expander.action)}></button>`;
+}
+
+function renderDetails(
+  { expander }: ListRow,
+  columnCount: number,
+  renderBlock: (block: Block) => TemplateResult,
+): TemplateResult | typeof nothing {
+  if (expander?.details == null) return nothing;
+  return html`<tr class="row-details"><td colspan=${columnCount}>${expander.details.map(renderBlock)}</td></tr>`;
+}

@@ -1,0 +1,66 @@
+import { html, nothing, type TemplateResult } from 'lit';
+import type { ActionButton, ActionMenu } from '../src/contract/panels.ts';
+import { sendAction } from './host.ts';
+import { moveFocus } from './moveFocus.ts';
+import { webviewMessages } from './webviewMessages.ts';
+
+/** Renders a button that opens a menu of actions. A disabled entry explains itself in its tooltip. */
+export function renderMenu({ label, isPrimary, groups }: ActionMenu): TemplateResult {
+  const entries = groups
+    .filter((group) => group.length > 0)
+    .map((group, index) => html`${index === 0 ? nothing : html`<hr>`}${group.map(renderEntry)}`);
+  return html`<span class="menu" @keydown=${handleKey} @focusout=${closeOnBlur}>
+    <button type="button" class=${isPrimary === true ? 'primary' : ''} aria-haspopup="menu" aria-expanded="false"
+      @click=${toggle}>${label}<span class="codicon codicon-chevron-down" aria-hidden="true"></span></button>
+    <div role="menu" aria-label=${label} hidden>${entries}</div>
+  </span>`;
+}
+
+function renderEntry({ label, off = null, isDanger, action }: ActionButton): TemplateResult {
+  const run = (event: Event): void => {
+    if (off !== null) return;
+    setOpen(event, false);
+    sendAction(action);
+  };
+  return html`<button type="button" role="menuitem" tabindex="-1" class=${isDanger === true ? 'danger' : ''}
+    aria-disabled=${off !== null} title=${off ?? nothing}
+    aria-label=${off === null ? nothing : webviewMessages.disabledButton({ label, reason: off })} @click=${run}>${label}</button>`;
+}
+
+function partsOf({ target }: Event): { button: HTMLElement; list: HTMLElement } | null {
+  const [button, list] = (target instanceof Element ? target.closest('.menu')?.children : undefined) ?? [];
+  return button instanceof HTMLElement && list instanceof HTMLElement ? { button, list } : null;
+}
+
+function setOpen(event: Event, isOpen: boolean, movesFocus = true): void {
+  const parts = partsOf(event);
+  if (parts === null) return;
+  const { button, list } = parts;
+  list.hidden = !isOpen;
+  button.setAttribute('aria-expanded', String(isOpen));
+  // The menu opens to the left, unless it would leave the page there.
+  list.classList.toggle('from-start', button.getBoundingClientRect().right < list.offsetWidth);
+  if (movesFocus) (isOpen ? list.querySelector('button') : button)?.focus();
+}
+
+function toggle(event: Event): void {
+  setOpen(event, partsOf(event)?.list.hidden === true);
+}
+
+function closeOnBlur(event: FocusEvent): void {
+  const { currentTarget, relatedTarget } = event;
+  const isInside =
+    currentTarget instanceof Node && relatedTarget instanceof Node && currentTarget.contains(relatedTarget);
+  if (!isInside) setOpen(event, false, false);
+}
+
+function handleKey(event: KeyboardEvent): void {
+  const list = partsOf(event)?.list;
+  if (list === undefined) return;
+  if (event.key === 'Escape') setOpen(event, false);
+  else if (!list.hidden) moveFocus(event, list.querySelectorAll('button'), 'ArrowUp', 'ArrowDown');
+  else if (event.key === 'ArrowDown') {
+    event.preventDefault();
+    setOpen(event, true);
+  }
+}

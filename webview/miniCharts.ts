@@ -1,0 +1,38 @@
+import { html, svg, type TemplateResult } from 'lit';
+import type { Square } from '../src/contract/page.ts';
+import type { Tone } from '../src/contract/stateView.ts';
+import { sendAction } from './host.ts';
+
+/** Small graphics that fit into a line of text. They use SVG, because the content security policy forbids inline styles. */
+
+const widthPx = 56;
+const sparklineHeightPx = 16;
+
+/** Renders a usage bar. The text next to it must state the value. */
+export function meter(ratio: number, tone: Tone = 'busy'): TemplateResult {
+  const filledPx = Math.round(Math.min(1, Math.max(0, ratio)) * widthPx);
+  return html`<svg class="mini meter tone-${tone}" width=${widthPx} height="6" aria-hidden="true">
+    <rect class="track" width=${widthPx} height="6" rx="3" /><rect width=${filledPx} height="6" rx="3" />
+  </svg>`;
+}
+
+/** Renders values from 0 to 1 as a line, with a gap for each `null`. */
+export function sparkline(values: readonly (number | null)[]): TemplateResult {
+  const stepPx = widthPx / Math.max(1, values.length - 1);
+  const path = values.map((value, index) => {
+    if (value === null) return '';
+    const y = (1 - Math.min(1, Math.max(0, value))) * (sparklineHeightPx - 2) + 1;
+    return `${values[index - 1] == null ? 'M' : 'L'}${(index * stepPx).toFixed(1)} ${y.toFixed(1)}h0`;
+  });
+  return html`<svg class="mini sparkline tone-busy" width=${widthPx} height=${sparklineHeightPx} aria-hidden="true">
+    ${svg`<rect class="track" width=${widthPx} height=${sparklineHeightPx} /><path d=${path.join('')} />`}
+  </svg>`;
+}
+
+/** Renders one square per object. Shape and fill repeat the tone, so that color is not needed to read them. */
+export function squares(list: readonly Square[], label: string): TemplateResult {
+  return html`<span class="squares" role="img" aria-label=${label}>${list.map(
+    ({ tone, hint, action }) =>
+      html`<span class="square tone-${tone}" title=${hint} @click=${() => action !== undefined && sendAction(action)}></span>`,
+  )}</span>`;
+}

@@ -1,0 +1,17 @@
+import { html, nothing, type TemplateResult } from 'lit';
+import type { TilesBlock } from '../src/contract/page.ts';
+import { renderLine } from './line.ts';
+import { renderChart } from './lineChart.ts';
+
+/** Renders a strip of headline figures. */
+export function renderTiles({ tiles }: TilesBlock): TemplateResult {
+  return html`<dl class="tiles">${tiles.map(
+    ({ label, value, detail, chart }) =>
+      html`<div class=${chart === undefined ? '' : 'with-chart'}>
+        <dt>${label}</dt>
+        <dd class="figure">${renderLine(value)}</dd>
+        ${detail === undefined ? nothing : html`<dd class="detail">${renderLine(detail)}</dd>`}
+        ${chart === undefined ? nothing : html`<dd>${renderChart(chart, chart.series.length > 1)}</dd>`}
+      </div>`,
+  )}</dl>`;
+}
