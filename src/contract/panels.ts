@@ -11,7 +11,8 @@ import type { TimedText } from './timedText.ts';
 
 /** The actions that a page can request. IDs are the extension's record IDs (`guest:<connection>.<cluster>/105`). */
 export const pageActionSchema = z.discriminatedUnion('kind', [
-  z.strictObject({ kind: z.literal('open'), id: z.string().max(400) }),
+  /** Opens the page of a record, on a tab if one is given. */
+  z.strictObject({ kind: z.literal('open'), id: z.string().max(400), tab: z.string().max(40).optional() }),
   z.strictObject({ kind: z.literal('reveal'), id: z.string().max(400) }),
   /** Opens the timeline of a cluster or guest, or of every cluster for `all`. */
   z.strictObject({ kind: z.literal('timeline'), id: z.string().max(400) }),

@@ -39,6 +39,7 @@ export type CommandId =
   | 'proxbox.view.groupByNone'
   | 'proxbox.view.groupByNoneTicked'
   | 'proxbox.view.openLog'
+  | 'proxbox.cluster.open'
   | 'proxbox.cluster.openHaStatus'
   | 'proxbox.cluster.copySummary'
   | 'proxbox.cluster.whatIf'

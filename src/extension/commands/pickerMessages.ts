@@ -2,6 +2,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Prompts of the pickers that commands show when they are run without a row. */
 export const pickerMessages = defineMessages('picker', {
+  selectClusterToOpen: 'Select a cluster to open',
   selectGuestToOpen: 'Select a guest to open',
   selectGuestToExplain: 'Select the guest whose placement you want to explain',
   selectGuestToRollBack: 'Select a guest to roll back',
