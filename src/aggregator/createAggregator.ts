@@ -51,6 +51,7 @@ import { registerOffMarkRoutes, registerSilenceRoutes } from './serve/silenceRou
 import { FleetViews } from './serve/stream/fleetViews.ts';
 import { RunEventStreams } from './serve/stream/runEventStreams.ts';
 import type { StreamLimits } from './serve/stream/streamHub.ts';
+import { createTaskActorLookup } from './serve/taskActors.ts';
 import type { SuppressionPublisher } from './silences/suppressionPublisher.ts';
 import type { Store } from './store/store.ts';
 import { isStoreFailure } from './store/storeFailure.ts';
@@ -221,7 +222,9 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   registerMetaRoutes(registrar, storeHealth);
   registerHaRoutes(registrar);
   registerClusterRoutes(registrar);
+  const addTaskActors = createTaskActorLookup(writeServices?.store.taskActors ?? null, clock);
   registerFleetRoutes(registrar, {
+    addTaskActors,
     collector,
     views,
     maxAgeMs: options.maxAgeMs ?? 5_000,
@@ -238,6 +241,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     collector,
     addressIndex,
     backups,
+    addTaskActors,
     clock,
     maxAgeMs: options.maxAgeMs ?? 5_000,
     waitMs: options.fleetTimeoutMs ?? 2_000,

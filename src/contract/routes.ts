@@ -3,7 +3,7 @@ import type { Permission } from './intent/permissions.ts';
 import { lenientRows, openEnum } from './lenient.ts';
 import { fleetBackupsSchema } from './model/backupCoverage.ts';
 import { clusterAddressesSchema } from './model/clusterAddresses.ts';
-import { failedTasksQuerySchema, failedTasksSchema } from './model/failedTasks.ts';
+import { failedTasksQuerySchema, failedTasksSchema, tasksQuerySchema } from './model/failedTasks.ts';
 import { fleetSnapshotSchema } from './model/fleet.ts';
 import {
   fleetEventsExportQuerySchema,
@@ -445,6 +445,16 @@ export const routes = {
     summary: "Lists the tasks in the nodes' history that failed or had warnings",
     params: noParams,
     query: failedTasksQuerySchema,
+    reply: failedTasksSchema,
+  }),
+  tasks: route({
+    method: 'GET',
+    path: '/fleet/tasks',
+    keyless: false,
+    scope: 'cluster',
+    summary: 'Lists the running and recent tasks of a cluster or node, and who started them',
+    params: noParams,
+    query: tasksQuerySchema,
     reply: failedTasksSchema,
   }),
   clusterAddresses: route({

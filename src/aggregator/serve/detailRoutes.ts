@@ -1,14 +1,15 @@
 import type { FastifyRequest } from 'fastify';
 import type { Clock } from '../../base/clock.ts';
+import type { FailedTasks } from '../../contract/model/failedTasks.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import { routes } from '../../contract/routes.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import type { FleetCollector } from '../collector.ts';
-import { readFailedTasks } from '../details/failedTasks.ts';
 import type { FleetAddressIndex } from '../details/fleetAddressIndex.ts';
 import type { FleetBackupReader } from '../details/fleetBackups.ts';
 import { readGuestBackups } from '../details/guestBackups.ts';
 import { readGuestFacts } from '../details/guestFacts.ts';
+import { readNodeTasks, type TaskFilter } from '../details/nodeTasks.ts';
 import { readGuestSnapshot } from '../details/snapshotConfig.ts';
 import { readStorageDetail } from '../details/storageDetail.ts';
 import { ensureVisibleFresh, visibleClusters } from './access/limitedFleet.ts';
@@ -16,11 +17,13 @@ import { apiErrorMessages } from './apiErrorMessages.ts';
 import { identityOf } from './identityRoutes.ts';
 import { ReplyError, unknownCluster } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
+import type { AddTaskActors } from './taskActors.ts';
 
 export interface DetailRoutesOptions {
   readonly collector: FleetCollector;
   readonly addressIndex: FleetAddressIndex;
   readonly backups: FleetBackupReader;
+  readonly addTaskActors: AddTaskActors;
   readonly clock: Clock;
   /** The maximum age of the fleet data, and how long to wait for newer data. */
   readonly maxAgeMs: number;
@@ -29,7 +32,7 @@ export interface DetailRoutesOptions {
 
 /** Registers the routes for guest, storage and task details, which are read on demand. */
 export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailRoutesOptions): void {
-  const { collector, addressIndex, backups, clock, maxAgeMs, waitMs } = options;
+  const { collector, addressIndex, backups, addTaskActors, clock, maxAgeMs, waitMs } = options;
 
   const freshCluster = async (
     key: string,
@@ -96,16 +99,19 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
     );
   });
 
-  registrar.route(routes.failedTasks, async ({ query }, request) => {
-    const { cluster, node, since } = query;
-    const keys = await freshKeys(request, cluster);
+  const readTasks = async (keys: readonly string[], filter: TaskFilter): Promise<FailedTasks> => {
     const results = await Promise.all(
       keys.flatMap((key) => {
         const client = collector.apiClient(key);
         const records = collector.records(key);
         return client === null || records === null
           ? []
-          : [readFailedTasks(client, records, { sinceS: since, node }, clock)];
+          : [
+              readNodeTasks(client, records, filter, clock).then(async (result) => ({
+                ...result,
+                tasks: await addTaskActors(key, result.tasks),
+              })),
+            ];
       }),
     );
     return {
@@ -114,7 +120,15 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
       unread: results.flatMap(({ unread }) => unread),
       cut: results.flatMap(({ cut }) => cut),
     };
-  });
+  };
+
+  registrar.route(routes.failedTasks, async ({ query: { cluster, node, since } }, request) =>
+    readTasks(await freshKeys(request, cluster), { failedSinceS: since, node }),
+  );
+
+  registrar.route(routes.tasks, async ({ query: { cluster, node } }, request) =>
+    readTasks(await freshKeys(request, cluster), { node }),
+  );
 
   registrar.route(routes.guestSearch, async ({ query }, request) => {
     const keys = await freshKeys(request, query.cluster);

@@ -15,10 +15,12 @@ import type { RouteRegistrar } from './routeRegistrar.ts';
 import { sendJsonChunks } from './sendJson.ts';
 import { serializeSnapshot } from './serializeSnapshot.ts';
 import type { FleetViews } from './stream/fleetViews.ts';
+import type { AddTaskActors } from './taskActors.ts';
 
 export interface FleetRoutesOptions {
   readonly collector: FleetCollector;
   readonly views: FleetViews;
+  readonly addTaskActors: AddTaskActors;
   /** The maximum data age for `GET /fleet`. */
   readonly maxAgeMs: number;
   /** How long `GET /fleet` waits for a cluster. A late cluster is reported with the age of its data. */
@@ -98,7 +100,7 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
     await collector.ensureFresh(maxAgeMs, waitMs, params.cluster);
     const detail = await collector.guestDetail(params.cluster, params.vmid, query.timeframe ?? 'hour');
     if (detail === null) throw unknownCluster();
-    return detail;
+    return { ...detail, tasks: await options.addTaskActors(params.cluster, detail.tasks) };
   });
 
   registrar.route(routes.clusterAddresses, async ({ params }) => {

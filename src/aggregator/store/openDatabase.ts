@@ -26,6 +26,7 @@ import type { ResolvedStore, Store, StoreOptions } from './store.ts';
 import { StoreClock } from './storeClock.ts';
 import { StoreError } from './storeError.ts';
 import { storeMessages } from './storeMessages.ts';
+import { taskActorRepository } from './taskActorRepository.ts';
 
 /** Connects to the database, migrates it and creates the repositories. {@link openStore} loads this module lazily. */
 export async function openDatabase(
@@ -66,6 +67,7 @@ export async function openDatabase(
     plugin: pluginRepository({ db, clock, audit }),
     acknowledgements: acknowledgementRepository(db),
     silences: silenceRepository(db),
+    taskActors: taskActorRepository(db),
     close: () => db.destroy(),
   };
 }

@@ -15,6 +15,7 @@ import type { PluginRepository } from './pluginRecord.ts';
 import type { SettingsRepository } from './settingsRepository.ts';
 import type { SilenceRepository } from './silenceRepository.ts';
 import type { StoreClock } from './storeClock.ts';
+import type { TaskActorRepository } from './taskActorRepository.ts';
 
 /** The interface of the aggregator's persistent store. */
 
@@ -45,6 +46,7 @@ export interface Store extends IntentStore {
   readonly outbox: OutboxStore;
   readonly acknowledgements: AcknowledgementRepository;
   readonly silences: SilenceRepository;
+  readonly taskActors: TaskActorRepository;
   close(): Promise<void>;
 }
 

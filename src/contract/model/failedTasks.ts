@@ -12,7 +12,10 @@ export const failedTasksQuerySchema = z.strictObject({
   since: z.coerce.number().int().min(0),
 });
 
-/** Proxmox tasks that failed or had warnings, newest first. */
+/** Query of `GET /fleet/tasks`. */
+export const tasksQuerySchema = failedTasksQuerySchema.omit({ since: true }).required({ cluster: true });
+
+/** Proxmox tasks, newest first. */
 export const failedTasksSchema = z.object({
   serverTimeMs: z.number(),
   tasks: lenientRows(

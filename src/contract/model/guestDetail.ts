@@ -16,6 +16,8 @@ export const guestTaskSchema = z.object({
   /** The Proxmox task type (`qmstart`, `hamigrate`, `vzdump`, …). */
   type: z.string(),
   user: lenientText,
+  /** The person who started the task through an aggregator. Absent for other tasks, and on older servers. */
+  actor: z.string().optional().catch(undefined),
   startS: lenientNumber,
   endS: lenientNumber,
   /** `OK`, `WARNINGS: n` or an error text; `null` while it runs. */

@@ -53,6 +53,15 @@ const taskNames: Readonly<Record<string, () => string>> = {
   harelocate: guestTaskMessages.haRelocate,
   vncproxy: guestTaskMessages.console,
   spiceproxy: guestTaskMessages.console,
+  vncshell: guestTaskMessages.shell,
+  aptupdate: guestTaskMessages.updatePackageList,
+  startall: guestTaskMessages.bulkStart,
+  stopall: guestTaskMessages.bulkShutdown,
+  migrateall: guestTaskMessages.bulkMigrate,
+  srvreload: guestTaskMessages.reloadService,
+  srvrestart: guestTaskMessages.restartService,
+  imgdel: guestTaskMessages.deleteVolume,
+  download: guestTaskMessages.download,
 };
 
 /** Returns the display name of a task type, such as "Migrate" for `qmigrate`. */

@@ -14,6 +14,7 @@ import { stateCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { formatTimestamp } from '../timeline/timeText.ts';
 import { failedTaskMessages } from './failedTaskMessages.ts';
+import { taskUserText } from './taskList.ts';
 
 /** The failed tasks that one server returned, or its error. */
 export interface ServerTasks {
@@ -78,7 +79,7 @@ function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs
   const taskLabel = `${taskName(task.type)}${subject}`;
   const cluster = clusterDisplayName(model, entry);
   const node = nameText(task.node ?? commonMessages.notReported());
-  const user = plainText(task.user ?? '', 80);
+  const user = taskUserText(task);
   return {
     id: `task:${entry.connection.id}.${task.upid}`,
     about: guest === undefined ? null : guestId,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { collectMessages } from '../../../src/aggregator/collect/collectMessages.ts';
 import { detailReadMessages } from '../../../src/aggregator/details/detailReadMessages.ts';
-import { readFailedTasks } from '../../../src/aggregator/details/failedTasks.ts';
 import { readGuestBackups } from '../../../src/aggregator/details/guestBackups.ts';
 import { readGuestFacts } from '../../../src/aggregator/details/guestFacts.ts';
+import { readNodeTasks } from '../../../src/aggregator/details/nodeTasks.ts';
 import { emptyRecords } from '../../../src/contract/model/fleet.ts';
 import type { Guest } from '../../../src/contract/model/guest.ts';
 import { guestBackupsSchema, guestFactsSchema } from '../../../src/contract/model/guestFacts.ts';
@@ -170,8 +170,8 @@ describe('failed tasks', () => {
     const records = { ...emptyRecords(), nodes: [buildNode('pve1'), buildNode('pve2')] };
     const get = async (path: string): Promise<unknown> =>
       path.startsWith('/nodes/pve1/') ? { data: [] } : [];
-    const query = { sinceS: 0, node: undefined };
-    const { tasks, unread } = await readFailedTasks({ key: 'prod', get }, records, query, new FakeClock());
+    const query = { failedSinceS: 0, node: undefined };
+    const { tasks, unread } = await readNodeTasks({ key: 'prod', get }, records, query, new FakeClock());
     assert.deepEqual(tasks, []);
     assert.deepEqual(
       unread.map(({ node, error }) => [node, error.code]),

@@ -19,16 +19,22 @@ const inFlightLimit = 4;
 /** Nodes that take longer are reported as timed out. */
 const timeoutMs = 8_000;
 
+export interface TaskFilter {
+  /** Lists only the tasks that failed or had warnings and started at this time or later, in epoch seconds. */
+  readonly failedSinceS?: number;
+  readonly node: string | undefined;
+}
+
 type NodeResult = { readonly tasks: readonly FailedTask[] } | { readonly error: FleetError };
 
 /**
- * Reads the failed tasks of a cluster. It queries each node, because nodes keep weeks of tasks, including those from
+ * Reads the newest tasks of a cluster. It queries each node, because nodes keep weeks of tasks, including those from
  * before the aggregator started. Never rejects. Nodes that do not respond are listed in `unread`.
  */
-export async function readFailedTasks(
+export async function readNodeTasks(
   { key, get }: ClusterApiClient,
   { clusters, nodes }: FleetRecords,
-  { sinceS, node: nodeFilter }: { readonly sinceS: number; readonly node: string | undefined },
+  { failedSinceS, node: nodeFilter }: TaskFilter,
   clock: Clock,
 ): Promise<Omit<FailedTasks, 'serverTimeMs'>> {
   const queried = nodes.filter(({ name }) => nodeFilter === undefined || name === nodeFilter);
@@ -45,11 +51,12 @@ export async function readFailedTasks(
           sinceMs: lostSinceMs,
         }),
       };
-    const query = `errors=1&since=${sinceS}&limit=${tasksPerNode}`;
+    const filter = failedSinceS === undefined ? 'source=all' : `errors=1&since=${failedSinceS}`;
+    const query = `${filter}&limit=${tasksPerNode}`;
     try {
       const rows = await get(`/nodes/${encodeURIComponent(name)}/tasks?${query}`);
       // A malformed response must not look like "no failed tasks".
-      return Array.isArray(rows) ? { tasks: toFailedTasks(key, rows) } : { error: malformedResponse };
+      return Array.isArray(rows) ? { tasks: toTasks(key, rows) } : { error: malformedResponse };
     } catch (error) {
       return { error: toFleetError(error, clock.now(), null) };
     }
@@ -79,7 +86,7 @@ export async function readFailedTasks(
 
 const malformedResponse = fleetError('unexpectedShape', collectMessages.malformedTaskList());
 
-function toFailedTasks(cluster: string, rows: Parameters<typeof toClusterTasks>[0]): FailedTask[] {
+function toTasks(cluster: string, rows: Parameters<typeof toClusterTasks>[0]): FailedTask[] {
   return toClusterTasks(rows).map(({ startMs, endMs, ...task }) => ({
     ...task,
     cluster,

@@ -1,0 +1,9 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Notices about data that a page loads on demand. */
+export const readNoticeMessages = defineMessages('readNotice', {
+  warning: 'Warning',
+  notOffered:
+    'This server does not provide this data. Update the aggregator, or connect to the cluster directly.',
+  staleData: 'The data shown is from {time}.',
+});

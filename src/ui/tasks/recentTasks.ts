@@ -1,0 +1,140 @@
+import type { Disposable } from '../../base/lifecycle.ts';
+import { plainText } from '../../base/text.ts';
+import type { FailedTasks } from '../../contract/model/failedTasks.ts';
+import type { Block, PageBlock, PageInput } from '../../contract/page.ts';
+import { routes } from '../../contract/routes.ts';
+import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
+import { fleetConnectionOf } from '../fleetConnectionOf.ts';
+import { dropdown, text } from '../pages/blocks.ts';
+import type { PageServices } from '../pages/pageController.ts';
+import { PagePoller } from '../pages/pagePoller.ts';
+import { requestErrorText, staleDataText, warningNotice } from '../pages/readNotice.ts';
+import { taskList } from './taskList.ts';
+import { taskListMessages as messages } from './taskListMessages.ts';
+
+const pollIntervalMs = 10_000;
+const maxRows = 200;
+const filterInput = 'taskFilter';
+
+interface Reading extends FailedTasks {
+  readonly readAtMs: number;
+}
+
+/** The Tasks tab of a cluster or node. It polls only while it is visible. */
+export class RecentTasks implements Disposable {
+  readonly #services: PageServices;
+  readonly #recordId: string;
+  readonly #onChange: () => void;
+  readonly #poller: PagePoller<Reading>;
+  #isFailedOnly = false;
+
+  /** @param recordId the ID of a cluster or node. */
+  constructor(services: PageServices, recordId: string, onChange: () => void) {
+    this.#services = services;
+    this.#recordId = recordId;
+    this.#onChange = onChange;
+    this.#poller = new PagePoller({
+      clock: services.clock,
+      intervalMs: () => pollIntervalMs,
+      onChange,
+      read: () => this.#read(),
+    });
+  }
+
+  blocks(nowMs: number): PageBlock[] {
+    const { value, error } = this.#poller;
+    const entry = this.#services.model.entryOf(this.#recordId);
+    const filter = dropdown(filterInput, messages.show(), this.#isFailedOnly ? 'failed' : 'all', [
+      { value: 'all', label: messages.all() },
+      { value: 'failed', label: messages.failed() },
+    ]);
+    const blocks: Block[] = [];
+    if (error !== null)
+      blocks.push(warningNotice(requestErrorText(error), staleDataText(value?.readAtMs ?? null)));
+    else if (value === null) blocks.push(text([{ quiet: messages.loading() }]));
+    if (value !== null && entry !== undefined) blocks.push(...this.#content(entry, value, nowMs));
+    return [
+      { id: filterInput, ...filter },
+      ...blocks.map((block, index) => ({
+        ...block,
+        id: block.kind === 'list' ? 'tasks' : `taskNote${index}`,
+      })),
+    ];
+  }
+
+  handles({ name }: PageInput): boolean {
+    return name === filterInput;
+  }
+
+  handle({ value }: PageInput): void {
+    this.#isFailedOnly = value === 'failed';
+    void this.#poller.readNow(true);
+    this.#onChange();
+  }
+
+  refresh(): void {
+    this.#poller.refreshIfVisible();
+  }
+
+  setVisible(isVisible: boolean): void {
+    this.#poller.setVisible(isVisible);
+  }
+
+  dispose(): void {
+    this.#poller.dispose();
+  }
+
+  get #isNode(): boolean {
+    return this.#recordId.startsWith('node:');
+  }
+
+  #content(entry: ClusterEntry, { tasks, unread, cut }: Reading, nowMs: number): Block[] {
+    // Without this privilege, Proxmox lists only the token's own tasks.
+    const hidden = explainHiddenData(entry.record, 'load');
+    const warnings = [
+      ...unread.map(({ node, error }) =>
+        warningNotice(
+          node === null ? null : messages.nodeFailed({ node: nameText(node) }),
+          plainText(error.message),
+        ),
+      ),
+      ...(hidden === null ? [] : [warningNotice(hidden)]),
+    ];
+    if (tasks.length === 0)
+      return warnings.length > 0
+        ? warnings
+        : [text([{ quiet: this.#isFailedOnly ? messages.noneFailed() : messages.empty() }])];
+    // Before the last task of a truncated node, the list would have gaps.
+    const completeSinceS = Math.max(
+      0,
+      ...cut.map(({ node }) => tasks.findLast((task) => task.node === node)?.startS ?? 0),
+    );
+    const shown = tasks.filter(
+      ({ startS, endS }, index) => endS === null || (index < maxRows && (startS ?? 0) >= completeSinceS),
+    );
+    const options = { nowMs, showsGuest: true, showsNode: !this.#isNode };
+    return [
+      ...warnings,
+      taskList(this.#services.model, entry, shown, options),
+      ...(cut.length > 0 || shown.length < tasks.length
+        ? [text([{ quiet: messages.truncated({ count: shown.length }) }])]
+        : []),
+    ];
+  }
+
+  async #read(): Promise<Reading> {
+    const { model, clock } = this.#services;
+    const entry = model.entryOf(this.#recordId);
+    const node = model.node(this.#recordId)?.name;
+    if (entry === undefined || (this.#isNode && node === undefined))
+      throw new Error(messages.clusterNotLoaded());
+    const connection = fleetConnectionOf(entry.connection);
+    const query = { cluster: entry.record.key, ...(node === undefined ? {} : { node }) };
+    const reply = this.#isFailedOnly
+      ? await connection.read(routes.failedTasks, {}, { ...query, since: '0' })
+      : await connection.read(routes.tasks, {}, query);
+    return { ...reply, readAtMs: clock.now() };
+  }
+}

@@ -1,0 +1,81 @@
+import { formatDuration } from '../../base/format.ts';
+import { plainText } from '../../base/text.ts';
+import type { GuestTask } from '../../contract/model/guestDetail.ts';
+import type { Line, ListBlock, ListColumn } from '../../contract/page.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { guestLabel, nameText } from '../../domain/text/labels.ts';
+import { taskName, taskState } from '../guest/guestTasks.ts';
+import { linkTo } from '../pages/blocks.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { formatTimestamp } from '../timeline/timeText.ts';
+import { taskListMessages as messages } from './taskListMessages.ts';
+
+type ListedTask = GuestTask & { readonly vmid?: number | null };
+
+export interface TaskListOptions {
+  readonly nowMs: number;
+  readonly showsNode?: boolean;
+  readonly showsGuest?: boolean;
+}
+
+/** Builds the list of a cluster's tasks, newest first. Each task links to its log. */
+export function taskList(
+  model: FleetModel,
+  entry: ClusterEntry,
+  tasks: readonly ListedTask[],
+  { nowMs, showsNode = false, showsGuest = false }: TaskListOptions,
+): ListBlock {
+  const offsetMs = model.clockOffsetMs(entry.connection.id);
+  const started = ({ startS }: ListedTask): string =>
+    startS === null ? commonMessages.notReported() : formatTimestamp(startS * 1000 + offsetMs, nowMs);
+  const logLink = (task: ListedTask): Line => [
+    {
+      link: taskName(task.type),
+      about: messages.openLog({ task: taskName(task.type), time: started(task) }),
+      action: { kind: 'taskLog', id: entry.id, upid: task.upid },
+    },
+  ];
+  const guestLink = ({ vmid }: ListedTask): Line => {
+    if (vmid == null) return '';
+    const id = model.guestId(entry.id, vmid);
+    const guest = model.guest(id);
+    return guest === undefined ? String(vmid) : [linkTo(id, guestLabel(guest))];
+  };
+  const nodeLink = ({ node }: ListedTask): Line =>
+    node === null ? '' : [linkTo(model.nodeId(entry.id, node), nameText(node))];
+  const allColumns: readonly (ListColumn & { isShown?: boolean; cell: (task: ListedTask) => Line })[] = [
+    { title: messages.started(), cell: started },
+    { title: messages.task(), cell: logLink },
+    { title: commonMessages.guest(), isShown: showsGuest, cell: guestLink },
+    { title: commonMessages.node(), isShown: showsNode, priority: 2, cell: nodeLink },
+    { title: messages.user(), cell: userCell },
+    { title: messages.duration(), priority: 3, align: 'end', cell: duration },
+    { title: messages.result(), isWide: true, cell: (task) => [{ state: taskState(task, offsetMs) }] },
+  ];
+  const columns = allColumns.filter(({ isShown }) => isShown !== false);
+  return {
+    kind: 'list',
+    caption: messages.tasks(),
+    isDense: true,
+    columns: columns.map(({ isShown: _isShown, cell: _cell, ...column }) => column),
+    rows: [...new Map(tasks.map((task) => [task.upid, task])).values()]
+      .sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0))
+      .map((task) => ({ id: task.upid, cells: columns.map(({ cell }) => cell(task)) })),
+  };
+}
+
+/** Returns who started a task: the person, if it was started through an aggregator, and the Proxmox user. */
+export function taskUserText({ actor, user }: Pick<GuestTask, 'actor' | 'user'>): string {
+  const account = user === null ? commonMessages.notReported() : nameText(user);
+  return actor == null ? account : messages.actorVia({ actor: nameText(actor), user: account });
+}
+
+function userCell({ actor, user }: ListedTask): Line {
+  if (actor == null) return taskUserText({ user });
+  const person = { strong: plainText(actor, 60) };
+  return user === null ? [person] : [person, ' ', { quiet: messages.via({ user: nameText(user) }) }];
+}
+
+function duration({ startS, endS }: ListedTask): string {
+  return startS === null || endS === null ? '' : formatDuration((endS - startS) * 1000);
+}

@@ -1,0 +1,24 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts of the task list on the guest, node and cluster pages. */
+export const taskListMessages = defineMessages('taskList', {
+  tasks: 'Tasks',
+  started: 'Started',
+  task: 'Task',
+  user: 'Started by',
+  duration: 'Duration',
+  result: 'Result',
+  openLog: 'Log of {task} at {time}',
+  actorVia: '{actor} (via {user})',
+  via: 'via {user}',
+
+  show: 'Show',
+  all: 'All tasks',
+  failed: 'Errors and warnings',
+  loading: 'Loading tasks…',
+  empty: 'No tasks were found.',
+  noneFailed: 'No task has failed or completed with warnings.',
+  truncated: 'Only the {count} most recent tasks are listed.',
+  nodeFailed: 'The tasks of {node} are missing.',
+  clusterNotLoaded: 'The cluster has not been loaded yet.',
+});
