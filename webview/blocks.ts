@@ -10,12 +10,15 @@ import { LineChart, renderChart } from './lineChart.ts';
 import { renderList } from './listTable.ts';
 import { rowContext } from './rowContext.ts';
 import { chartLegend, StripChart } from './stripChart.ts';
+import { GridElement } from './table/gridElement.ts';
 import { TableElement } from './table/tableElement.ts';
+import { renderToolbar } from './table/toolbar.ts';
 import { renderTiles } from './tiles.ts';
 
 /** Renders the blocks that make up a page's content. */
 
 customElements.define('live-table', TableElement);
+customElements.define('windowed-grid', GridElement);
 customElements.define('strip-chart', StripChart);
 customElements.define('line-chart', LineChart);
 
@@ -35,6 +38,10 @@ export function renderBlock(block: Block | TableChange, level = 2): TemplateResu
     case 'table':
     case 'tableChange':
       return html`<live-table .block=${block}></live-table>`;
+    case 'grid':
+      return html`<windowed-grid .block=${block}></windowed-grid>`;
+    case 'toolbar':
+      return renderToolbar(block);
     case 'strips':
       return html`${chartLegend()}<strip-chart .block=${block}></strip-chart>`;
     case 'cards':

@@ -14,6 +14,7 @@ import { webviewMessages } from './webviewMessages.ts';
 import './theme.css';
 import './page.css';
 import './frame.css';
+import './table/grid.css';
 
 /** Entry point of the webview that renders every page except the VM screen. */
 

@@ -40,4 +40,7 @@ export const webviewMessages = defineMessages('webview', {
   noProblems: 'No problems found.',
   noMatches: 'No rows match "{filter}". Press Escape to clear the filter.',
   removed: 'Removed',
+  selectAll: 'Select all rows',
+  selectRow: 'Select {row}',
+  gridKeys: 'Press Space to select a row, Shift with an arrow key to select several, and Enter to open one.',
 });

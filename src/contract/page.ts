@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { CountdownMark } from './countdown.ts';
+import type { GridBlock, ToolbarBlock } from './grid.ts';
 import {
   type ActionButton,
   type ActionMenu,
@@ -293,6 +294,8 @@ export type Block =
   | ButtonsBlock
   | ListBlock
   | TableBlock
+  | GridBlock
+  | ToolbarBlock
   | StripsBlock
   | CardsBlock
   | TilesBlock

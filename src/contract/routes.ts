@@ -10,6 +10,7 @@ import {
   fleetEventsQuerySchema,
   fleetEventsSchema,
 } from './model/fleetEvent.ts';
+import { guestAddressesSchema } from './model/guestAddresses.ts';
 import { guestDetailSchema } from './model/guestDetail.ts';
 import { guestBackupsSchema, guestFactsSchema } from './model/guestFacts.ts';
 import { guestSearchQuerySchema, guestSearchSchema } from './model/guestSearch.ts';
@@ -426,6 +427,16 @@ export const routes = {
     params: noParams,
     query: guestSearchQuerySchema,
     reply: guestSearchSchema,
+  }),
+  guestAddresses: route({
+    method: 'GET',
+    path: '/fleet/clusters/{cluster}/guest-addresses',
+    keyless: false,
+    scope: 'cluster',
+    summary: "Lists the IP and MAC addresses of a cluster's guests, indexing them on demand",
+    params: z.strictObject({ cluster: segment }),
+    query: noQuery,
+    reply: guestAddressesSchema,
   }),
   fleetBackups: route({
     method: 'GET',

@@ -13,6 +13,7 @@ import type { Figure } from './figure.ts';
 import { measureFindings } from './findingsBench.ts';
 import { measureFleetAlarms } from './fleetAlarmsBench.ts';
 import { measureFleetSize } from './fleetSizeBench.ts';
+import { measureGuestTable } from './guestTableBench.ts';
 import { measureHaEngine } from './haBench.ts';
 import { measureIntent } from './intentBench.ts';
 import { measureLimits } from './limitsBench.ts';
@@ -45,6 +46,7 @@ const measures = {
   quiet: measureAlarmAccuracy,
   storage: measureStorageRequestRate,
   page: measurePage,
+  guests: measureGuestTable,
   activation: measureActivation,
   fleet: measureFleetSize,
   'fleet-alarms': measureFleetAlarms,

@@ -314,6 +314,15 @@ describe('pages and searching in a real extension host', () => {
     await closePages();
   });
 
+  it('opens one Guests page for any argument', async () => {
+    await closePages();
+    for (const argument of [undefined, { preset: 'topCpu' }, 'cluster:pages.lab', { preset: 7 }, 42])
+      await vscode.commands.executeCommand('proxbox.showGuests', argument);
+    await waitForTab(commonMessages.guests());
+    assert.equal(openTabs().length, 1);
+    await closePages();
+  });
+
   it('exports the timeline in the format of the chosen file', async () => {
     for (const [ending, start] of [
       ['csv', /^time,notBefore,end,cluster,kind,subject/],

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type * as z from 'zod';
 import { failedTasksSchema } from '../../src/contract/model/failedTasks.ts';
 import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
+import { guestAddressesSchema } from '../../src/contract/model/guestAddresses.ts';
 import { guestBackupsSchema, guestFactsSchema } from '../../src/contract/model/guestFacts.ts';
 import { guestSearchSchema } from '../../src/contract/model/guestSearch.ts';
 import { guestSnapshotSchema } from '../../src/contract/model/guestSnapshot.ts';
@@ -120,6 +121,9 @@ describe('guest, storage and task details', function () {
       byMac.hits.map(({ vmid }) => vmid),
       [103],
     );
+    const listed = await ask('/fleet/clusters/lab/guest-addresses', guestAddressesSchema);
+    assert.ok(listed.guests.find(({ vmid }) => vmid === 103)?.addresses.includes(address));
+    assert.equal((await service.ask('/fleet/clusters/nowhere/guest-addresses')).status, 404);
     for (const bad of ['', 'db-01', '10', '%25.%25', '1'.repeat(46), "10.0'--"])
       assert.equal((await service.ask(`/fleet/guests?address=${bad}`)).status, 422, bad);
     assert.equal((await service.ask('/fleet/guests?address=10.0&cluster=nowhere')).status, 404);

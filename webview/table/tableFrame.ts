@@ -92,7 +92,7 @@ export function tableFrame(model: TableModel, frameState: FrameState, actions: F
 }
 
 /** The header row is a single tab stop. The arrow keys move between its columns. */
-function onHeaderKeyDown(event: KeyboardEvent): void {
+export function onHeaderKeyDown(event: KeyboardEvent): void {
   const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
   const { currentTarget, target } = event;
   if (step === undefined || !(currentTarget instanceof HTMLElement && target instanceof HTMLButtonElement))

@@ -1,3 +1,4 @@
+import { csvCell } from '../../base/csv.ts';
 import type { AuditRow } from '../database/schema.ts';
 
 type Pages = AsyncIterable<readonly AuditRow[]>;
@@ -46,13 +47,4 @@ export async function* exportCsv(pages: Pages): AsyncGenerator<string> {
 
 function toRecord({ at_ms, details_json, ...row }: AuditRow) {
   return { ...row, at: at_ms / 1000, details: JSON.parse(details_json) as unknown };
-}
-
-/** Formats a CSV cell. Text that a spreadsheet would run as a formula is prefixed with an apostrophe. */
-export function csvCell(value: unknown): string {
-  if (value === null || value === undefined) return '';
-  if (typeof value === 'number') return String(value);
-  const text = typeof value === 'string' ? value : JSON.stringify(value);
-  const safe = /^[=+\-@\t\r]/.test(text) ? `'${text}` : text;
-  return `"${safe.replaceAll('"', '""')}"`;
 }

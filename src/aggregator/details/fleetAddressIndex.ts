@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Disposable } from '../../base/lifecycle.ts';
+import type { GuestAddresses } from '../../contract/model/guestAddresses.ts';
 import type { GuestSearch } from '../../contract/model/guestSearch.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
@@ -10,6 +11,9 @@ import { GuestAddressIndex, normalizeAddress } from './guestAddressIndex.ts';
 const clusterIntervalMs = 10;
 
 const hitLimit = 200;
+
+/** How long a request for a cluster's addresses waits for Proxmox. What arrives later is in the next response. */
+const listTimeoutMs = 1_000;
 
 /** The address and disk indexes of all clusters. */
 export class FleetAddressIndex implements Disposable {
@@ -38,6 +42,18 @@ export class FleetAddressIndex implements Disposable {
     this.#indexes.set(cluster, { cache, index });
     index.touch(records);
     return index;
+  }
+
+  /** Returns the addresses of the guests that have been indexed so far. */
+  async list(cluster: string): Promise<GuestAddresses> {
+    const index = this.open(cluster);
+    await index?.waitUntilIdle(listTimeoutMs);
+    return {
+      guests: [...(index?.entries ?? [])].map(([vmid, { value }]) => ({
+        vmid,
+        addresses: [...value.addresses],
+      })),
+    };
   }
 
   /** Finds guests with an address that starts with this text. Yields to the event loop between clusters. */

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { csvCell } from '../../base/csv.ts';
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
-import { csvCell } from '../audit/auditExport.ts';
 import type { HistoryFilter, HistoryPosition, HistoryStore } from './historyStore.ts';
 
 const pageSize = 1_000;

@@ -130,6 +130,11 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
     readTasks(await freshKeys(request, cluster), { node }),
   );
 
+  registrar.route(routes.guestAddresses, async ({ params }) => {
+    await freshCluster(params.cluster);
+    return addressIndex.list(params.cluster);
+  });
+
   registrar.route(routes.guestSearch, async ({ query }, request) => {
     const keys = await freshKeys(request, query.cluster);
     return addressIndex.search(query.address, keys);

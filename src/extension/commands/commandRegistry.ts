@@ -54,6 +54,8 @@ export type CommandId =
   | 'proxbox.cluster.failedTasks'
   | 'proxbox.guest.open'
   | 'proxbox.guest.explainPlacement'
+  | 'proxbox.showGuests'
+  | 'proxbox.guests.export'
   | 'proxbox.row.openConsole'
   | 'proxbox.row.openInProxmox'
   | 'proxbox.row.openInNetBox'

@@ -120,6 +120,12 @@ export function registerCommands(services: Services, targets: CommandTargets): D
       (await pickGuest(services, 'is:guest', pickerMessages.selectGuestToOpen()));
     if (id !== undefined) await pages.open('proxbox.guest', id, { isPreview: openMode === 'preview' });
   });
+  register('proxbox.showGuests', async (argument) =>
+    (await import('./guests/showGuests.ts')).showGuests(services, pages, argument),
+  );
+  register('proxbox.guests.export', async (argument) =>
+    (await import('./guests/exportGuests.ts')).exportGuests(argument),
+  );
   register('proxbox.guest.explainPlacement', async (argument) => {
     const id =
       guestIdFor(services, argument) ??

@@ -55,6 +55,8 @@ export const pageKinds = {
   },
   'proxbox.timeline': async (): Promise<OpenPage> =>
     (await import('../../ui/timeline/timelinePage.ts')).openTimelinePage,
+  'proxbox.guests': async (): Promise<OpenPage> =>
+    (await import('../../ui/guestTable/guestsPage.ts')).openGuestsPage,
   'proxbox.capacity': async (): Promise<OpenPage> =>
     (await import('../../ui/capacity/capacityPage.ts')).openCapacityPage,
   'proxbox.tasks': async (): Promise<OpenPage> => (await import('../../ui/tasks/tasksPage.ts')).openTasksPage,

@@ -60,6 +60,8 @@ function blockLines(block: Block | ContentBlock): string[] {
     case 'choices':
     case 'chart':
     case 'table':
+    case 'grid':
+    case 'toolbar':
     case 'liveTable':
       return [];
     case 'cards':

@@ -91,7 +91,7 @@ export function searchFleet(
   const found: Match[] = [];
   for (const entry of model.clusters()) {
     const clusterCandidate = clusterToCandidate(model, entry, nowMs);
-    if (clusterCandidate !== undefined && matches(clusterCandidate, terms))
+    if (clusterCandidate !== undefined && matchesTerms(clusterCandidate, terms))
       found.push({
         id: entry.id,
         entry,
@@ -107,7 +107,7 @@ export function searchFleet(
           address: addresses.get(id),
           isDown: down.has(id),
         });
-        if (candidate !== undefined && matches(candidate, terms))
+        if (candidate !== undefined && matchesTerms(candidate, terms))
           found.push({
             id,
             entry,
@@ -257,7 +257,8 @@ function memberToCandidate(
   };
 }
 
-function clusterTerms(entry: ClusterEntry): readonly string[] {
+/** Returns the names of a cluster that `cluster:` matches, in lowercase. */
+export function clusterTerms(entry: ClusterEntry): readonly string[] {
   return [
     entry.record.name.toLowerCase(),
     entry.record.key.toLowerCase(),
@@ -265,11 +266,15 @@ function clusterTerms(entry: ClusterEntry): readonly string[] {
   ];
 }
 
-function matches(candidate: Candidate, terms: readonly SearchTerm[]): boolean {
+/** The properties that the terms of a query test. */
+export type Searchable = Omit<Candidate, 'kind' | 'names' | 'severity'>;
+
+/** Whether an object meets all conditions of a query. */
+export function matchesTerms(candidate: Searchable, terms: readonly SearchTerm[]): boolean {
   return terms.every((term) => matchesTerm(candidate, term) !== term.negated);
 }
 
-function matchesTerm(candidate: Candidate, { key, value }: SearchTerm): boolean {
+function matchesTerm(candidate: Searchable, { key, value }: SearchTerm): boolean {
   switch (key) {
     case null:
       return candidate.searchText.includes(value);

@@ -1,4 +1,5 @@
 import { systemClock } from '../../../base/clock.ts';
+import { KeyedQueue } from '../../../base/keyedQueue.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
@@ -19,12 +20,24 @@ import { showWarning } from '../../dialogs.ts';
 import { requestConfirmation } from '../../intent/typedConfirmation.ts';
 import { getProtection } from '../../settings/protectionSetting.ts';
 import { UserFacingError } from '../commandRegistry.ts';
-import { checkClusterAccess } from './clusterAccess.ts';
+import { type ClusterAccess, checkClusterAccess } from './clusterAccess.ts';
 import { haOptionPrompts } from './haOptionPrompts.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 import { createOptionsPrompt, type UntypedOptionsPrompt } from './optionPrompts.ts';
 import { preflightSteps } from './preflight.ts';
 import { type RunRequest, startAndTrackRun } from './trackRun.ts';
+
+/** From this many guests, an operation that normally runs at once asks for confirmation. */
+const largeBatchGuests = 10;
+
+/** What the runs of one command share. */
+interface Batch {
+  readonly guestCount: number;
+  /** The editor shows one prompt at a time, and a new one would dismiss that of another cluster. */
+  readonly prompts: KeyedQueue;
+  /** Canceling the prompt for one cluster also skips the clusters that follow. */
+  isCanceled: boolean;
+}
 
 /** Runs an operation on guests, with one run per cluster, after prompting for its options and confirmation. */
 export async function runGuestOperation(
@@ -63,11 +76,51 @@ export async function runGuestOperation(
               : []),
           ].join(' '),
     );
+  const batch: Batch = { guestCount: guestIds.length, prompts: new KeyedQueue(), isCanceled: false };
   await Promise.all(
     [...byCluster].map(([clusterId, guests]) =>
-      runOnCluster(views, operation, clusterId, sortForRun(operation, guests)),
+      runOnCluster(views, operation, clusterId, sortForRun(operation, guests), batch),
     ),
   );
+}
+
+/** Prompts for the options and the confirmation on one cluster. Resolves to `null` if the user cancels. */
+async function promptForSteps(
+  { services: { model } }: ChangeViews,
+  operation: GuestRowOperation,
+  { clusterId, access }: { readonly clusterId: string; readonly access: ClusterAccess },
+  guests: readonly Guest[],
+  { guestCount }: Batch,
+): Promise<RunRequest['steps'] | null> {
+  const entry = model.clusterEntry(clusterId);
+  const [first, ...others] = guests;
+  if (entry === undefined || first === undefined) return null;
+  const name = clusterDisplayName(model, entry);
+  const isHa = isHaOperation(operation);
+  const { active, connection } = access;
+  const { title, warning } = operationLabels[operation];
+  const subjects = guests.map(({ vmid, name }) => ({ verb: operation, vmid, name }));
+  const prompt: UntypedOptionsPrompt | undefined = isHa
+    ? haOptionPrompts(model, clusterId)[operation]
+    : createOptionsPrompt(operation);
+  if (prompt !== undefined) await preflightSteps(access, title, subjects);
+  const options =
+    prompt === undefined ? {} : await runPrompt(() => prompt(active, [first, ...others]), connection.name);
+  if (options === undefined) return null;
+  const isUnconfirmedBatch = warning === null && prompt === undefined && guestCount >= largeBatchGuests;
+  const effects = isHa
+    ? haImpact(model, clusterId, { verb: operation, guests, options }, systemClock.now())
+    : // Containers cannot be migrated live.
+      operation === 'migrate'
+      ? { downtime: migrationDowntime('migrate_with_ha', guests) }
+      : isUnconfirmedBatch
+        ? { downtime: operationCommandMessages.largeBatch({ count: guestCount }) }
+        : {};
+  const confirmation = operationConfirmation(operation, guests, name, getProtection(clusterId), effects);
+  const steps = subjects.map((subject) => ({ ...subject, options }));
+  if (confirmation === null) return steps;
+  await preflightSteps(access, title, steps);
+  return (await requestConfirmation(confirmation)) ? steps : null;
 }
 
 async function runOnCluster(
@@ -75,42 +128,24 @@ async function runOnCluster(
   operation: GuestRowOperation,
   clusterId: string,
   guests: readonly Guest[],
+  batch: Batch,
 ): Promise<void> {
-  const { model } = views.services;
-  const entry = model.clusterEntry(clusterId);
-  if (entry === undefined) return;
-  const name = clusterDisplayName(model, entry);
-  const isHa = isHaOperation(operation);
   const access = await checkClusterAccess(
     views,
     clusterId,
     operationLabels[operation].title,
-    isHa ? 'manage_ha' : 'operate_guests',
+    isHaOperation(operation) ? 'manage_ha' : 'operate_guests',
   );
-  const [only, ...others] = guests;
+  const [only] = guests;
   if (access === null || only === undefined) return;
-  const { active, connection, cluster } = access;
-  const { title } = operationLabels[operation];
-  const subjects = guests.map(({ vmid, name }) => ({ verb: operation, vmid, name }));
-  const prompt: UntypedOptionsPrompt | undefined = isHa
-    ? haOptionPrompts(model, clusterId)[operation]
-    : createOptionsPrompt(operation);
-  if (prompt !== undefined) await preflightSteps(access, title, subjects);
-  const options =
-    prompt === undefined ? {} : await runPrompt(() => prompt(active, [only, ...others]), connection.name);
-  if (options === undefined) return;
-  const effects = isHa
-    ? haImpact(model, clusterId, { verb: operation, guests, options }, systemClock.now())
-    : // Containers cannot be migrated live.
-      operation === 'migrate'
-      ? { downtime: migrationDowntime('migrate_with_ha', guests) }
-      : {};
-  const confirmation = operationConfirmation(operation, guests, name, getProtection(clusterId), effects);
-  const steps = subjects.map((subject) => ({ ...subject, options }));
-  if (confirmation !== null) {
-    await preflightSteps(access, title, steps);
-    if (!(await requestConfirmation(confirmation))) return;
-  }
+  const steps = await batch.prompts.run('', async () => {
+    if (batch.isCanceled) return null;
+    const answer = await promptForSteps(views, operation, { clusterId, access }, guests, batch);
+    batch.isCanceled = answer === null;
+    return answer;
+  });
+  if (steps === null) return;
+  const { connection, cluster } = access;
   const request: RunRequest = {
     connection,
     cluster,

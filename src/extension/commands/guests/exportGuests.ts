@@ -1,0 +1,15 @@
+import { GuestExport } from '../../../ui/guestTable/guestExport.ts';
+import { guestTableMessages } from '../../../ui/guestTable/guestTableMessages.ts';
+import { saveExport } from '../saveExport.ts';
+
+/** Saves the rows of the guest table that invoked the command. */
+export async function exportGuests(argument: unknown): Promise<void> {
+  if (!(argument instanceof GuestExport)) return;
+  await saveExport({
+    title: guestTableMessages.exportTitle(),
+    progressTitle: guestTableMessages.exporting(),
+    savedMessage: (file) => guestTableMessages.exported({ file }),
+    fileName: 'guests.csv',
+    read: (format) => argument.read(format),
+  });
+}

@@ -1,0 +1,116 @@
+import type { Clock } from '../../base/clock.ts';
+import type { Disposable } from '../../base/lifecycle.ts';
+import { toFleetError } from '../../client/clientError.ts';
+import type { FleetError } from '../../contract/model/fleetError.ts';
+import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
+
+export interface ClusterPollerOptions<T> {
+  readonly clock: Clock;
+  /** The limit per server. It leaves sockets free for the user's operations. */
+  readonly maxConcurrency: number;
+  readonly read: (cluster: ClusterEntry) => Promise<T>;
+  /** Returns the delay until a cluster is read again. `previous` is the result of the read before. */
+  readonly intervalMs: (value: T, previous: T | null, cluster: ClusterEntry) => number;
+  readonly onDidRead: (clusterId: string) => void;
+}
+
+/** The last result for a cluster, and the error of the last read if it failed. */
+export interface ClusterReading<T> {
+  readonly value: T | null;
+  readonly error: FleetError | null;
+}
+
+const retryMs = 15_000;
+const notOfferedRetryMs = 300_000;
+
+/** Polls data for the clusters that a page needs, one request per cluster. A failed read keeps the last result. */
+export class ClusterPoller<T> implements Disposable {
+  readonly #options: ClusterPollerOptions<T>;
+  readonly #readings = new Map<string, ClusterReading<T>>();
+  readonly #dueAtMs = new Map<string, number>();
+  /** The connection of each cluster that is being read. */
+  readonly #running = new Map<string, string>();
+  #wanted: readonly ClusterEntry[] = [];
+  #waiting: { readonly clusters: readonly ClusterEntry[]; readonly resolve: () => void }[] = [];
+  #timer: Disposable | null = null;
+  #isDisposed = false;
+
+  constructor(options: ClusterPollerOptions<T>) {
+    this.#options = options;
+  }
+
+  /** Returns `undefined` until the first read of the cluster has finished. */
+  get(clusterId: string): ClusterReading<T> | undefined {
+    return this.#readings.get(clusterId);
+  }
+
+  /** Sets the clusters to poll, most urgent first. */
+  setClusters(clusters: readonly ClusterEntry[]): void {
+    this.#wanted = clusters;
+    this.#run();
+  }
+
+  /** Reads the polled clusters again now, and the others when they are next needed. */
+  refresh(): void {
+    this.#dueAtMs.clear();
+    this.#run();
+  }
+
+  /** Resolves once each of these clusters has a current result or an error. */
+  load(clusters: readonly ClusterEntry[]): Promise<void> {
+    const nowMs = this.#options.clock.monotonicMs();
+    for (const { id } of clusters) if ((this.#dueAtMs.get(id) ?? 0) <= nowMs) this.#dueAtMs.delete(id);
+    return new Promise((resolve) => {
+      this.#waiting.push({ clusters, resolve });
+      this.#run();
+    });
+  }
+
+  /** Stops polling. A pending {@link load} still finishes. */
+  dispose(): void {
+    this.#isDisposed = true;
+    this.setClusters([]);
+  }
+
+  #run(): void {
+    const { clock, maxConcurrency } = this.#options;
+    const isUnread = ({ id }: ClusterEntry): boolean => !this.#dueAtMs.has(id);
+    for (const { clusters, resolve } of this.#waiting) if (!clusters.some(isUnread)) resolve();
+    this.#waiting = this.#waiting.filter(({ clusters }) => clusters.some(isUnread));
+    const dueAtMs = ({ id }: ClusterEntry): number => this.#dueAtMs.get(id) ?? Number.MIN_SAFE_INTEGER;
+    const queue = [
+      ...(this.#isDisposed ? [] : this.#wanted),
+      ...this.#waiting.flatMap(({ clusters }) => clusters.filter(isUnread)),
+    ].sort((a, b) => dueAtMs(a) - dueAtMs(b));
+    this.#timer?.dispose();
+    for (const cluster of queue) {
+      if (this.#running.has(cluster.id)) continue;
+      const waitMs = dueAtMs(cluster) - clock.monotonicMs();
+      if (waitMs > 0) {
+        this.#timer = clock.setTimeout(() => this.#run(), waitMs);
+        return;
+      }
+      const running = [...this.#running.values()].filter((id) => id === cluster.connection.id);
+      if (running.length < maxConcurrency) void this.#read(cluster);
+    }
+  }
+
+  async #read(cluster: ClusterEntry): Promise<void> {
+    const { clock, read, intervalMs, onDidRead } = this.#options;
+    const { id } = cluster;
+    const previous = this.#readings.get(id)?.value ?? null;
+    this.#running.set(id, cluster.connection.id);
+    const { delayMs, ...reading } = await read(cluster).then(
+      (value) => ({ value, error: null, delayMs: intervalMs(value, previous, cluster) }),
+      (cause: unknown) => {
+        const error = toFleetError(cause);
+        return { value: previous, error, delayMs: error.code === 'notOffered' ? notOfferedRetryMs : retryMs };
+      },
+    );
+    this.#running.delete(id);
+    this.#readings.set(id, reading);
+    this.#dueAtMs.set(id, clock.monotonicMs() + delayMs);
+    onDidRead(id);
+    this.#run();
+  }
+}

@@ -1,0 +1,38 @@
+import type { GuestAddresses } from '../../contract/model/guestAddresses.ts';
+
+/** The addresses of one guest. */
+export interface AddressList {
+  /** IPv4 before IPv6, and link-local addresses last. */
+  readonly ips: readonly string[];
+  /** All IP and MAC addresses, one per line. */
+  readonly searchText: string;
+  /** Orders the first IP address numerically. `null` if there is none. */
+  readonly sortKey: string | null;
+}
+
+const macAddress = /^(?:[0-9a-f]{2}:){5}[0-9a-f]{2}$/;
+
+/** Returns the address lists of a cluster's guests, by VMID. */
+export function toAddressLists({ guests }: GuestAddresses): ReadonlyMap<number, AddressList> {
+  return new Map(
+    guests.map(({ vmid, addresses }) => {
+      const ips = [...new Set(addresses)]
+        .filter((address) => !macAddress.test(address))
+        .sort((a, b) => rankOf(a) - rankOf(b));
+      const [first] = ips;
+      const searchText = addresses.join('\n').toLowerCase();
+      return [vmid, { ips, searchText, sortKey: first === undefined ? null : sortKeyOf(first) }];
+    }),
+  );
+}
+
+function rankOf(ip: string): number {
+  return (/^(?:fe80:|169\.254\.)/.test(ip) ? 2 : 0) + (ip.includes(':') ? 1 : 0);
+}
+
+function sortKeyOf(ip: string): string {
+  if (!ip.includes(':')) return `4${ip.replace(/\d+/g, (octet) => octet.padStart(3, '0'))}`;
+  const [head = [], tail = []] = ip.split('::').map((part) => part.split(':'));
+  const zeros = Array.from({ length: Math.max(0, 8 - head.length - tail.length) }, () => '');
+  return `6${[...head, ...zeros, ...tail].map((group) => group.padStart(4, '0')).join('')}`;
+}

@@ -1,0 +1,178 @@
+import { formatAge, formatBytes, formatPercent } from '../../base/format.ts';
+import { formatDay, formatTime } from '../../base/formatTime.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
+import type { GridCell } from '../../contract/grid.ts';
+import type { Span } from '../../contract/page.ts';
+import type { StateView } from '../../contract/stateView.ts';
+import { stateMessages } from '../../domain/states/stateMessages.ts';
+import { withLabel } from '../../domain/states/states.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { linkTo } from '../pages/blocks.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import type { GuestProtection } from './guestProtection.ts';
+import { type GuestRow, hasOldSnapshot } from './guestRow.ts';
+import { guestTableMessages as messages } from './guestTableMessages.ts';
+
+/** The cells of the guest table. */
+
+/** From this share of its cores, a guest's CPU usage is highlighted. */
+const highCpuRatio = 0.9;
+
+function quiet(text: string, hint: string | null): GridCell {
+  return { line: [{ quiet: text }], hint: plainText(hint ?? text, 500) };
+}
+
+const notApplicable = (hint: string): GridCell => quiet('–', hint);
+const unknown = (reason: string | null): GridCell => quiet(commonMessages.unknown(), reason);
+
+/** Returns the cell of a guest that the server has not reported details for. */
+function missing(response: unknown): GridCell {
+  return response === undefined ? quiet(messages.pending(), null) : unknown(messages.notRead());
+}
+
+function warning(text: string): Span[] {
+  return [
+    { icon: 'warning', tone: 'warn', label: commonMessages.toneWarning() },
+    ' ',
+    { toned: text, tone: 'warn' },
+  ];
+}
+
+/** "Last known: Running" does not fit, and would be cut off before the part that differs. */
+function shortLabelOf({ code, shortLabel }: StateView): string {
+  if (code === stateMessages.lastKnown.code) return messages.staleState();
+  return code === stateMessages.lastSeen.code ? commonMessages.unknown() : shortLabel;
+}
+
+function stateCell(state: StateView): GridCell {
+  // The tooltip is the only place where a long label is shown in full.
+  const explanation = `${state.label}\n${joinSentences(state.explanation, state.nextStep)}`;
+  return {
+    line: [{ state: { ...withLabel(state, shortLabelOf(state)), explanation, sinceMs: null } }],
+    hint: explanation,
+  };
+}
+
+/** Returns "VM 101 (web-1)". */
+export function guestTitle({ guest: { kind, vmid, name } }: GuestRow): string {
+  const id = `${kind === 'lxc' ? 'CT' : 'VM'} ${vmid}`;
+  return name === null || name === '' ? id : `${id} (${plainText(name)})`;
+}
+
+export function nameCell(row: GuestRow): GridCell {
+  const { vmid, name } = row.guest;
+  const line =
+    name === null || name === ''
+      ? [linkTo(row.id, String(vmid))]
+      : [{ quiet: `${vmid} ` }, linkTo(row.id, nameText(name))];
+  return { line, hint: guestTitle(row) };
+}
+
+export function statusCell({ state }: GuestRow): GridCell {
+  return stateCell(state.tone === 'calm' ? { ...state, tone: 'ok' } : state);
+}
+
+export function clusterCell({ owner }: GuestRow): GridCell {
+  return { line: [linkTo(owner.entry.id, owner.name)], hint: owner.name };
+}
+
+export function nodeCell({ owner, guest: { node } }: GuestRow): GridCell {
+  if (node === null) return unknown(null);
+  const id = `node:${owner.entry.id.slice('cluster:'.length)}/${node}`;
+  return { line: [linkTo(id, nameText(node))], hint: plainText(node) };
+}
+
+/** Returns a usage value, or `null` if the guest is stopped or the value is not current. */
+export function usageOf({ guest, isCurrent }: GuestRow, field: 'cpuRatio' | 'memoryBytes'): number | null {
+  return isCurrent && guest.status !== 'stopped' && !guest.template ? guest[field] : null;
+}
+
+function noUsage({ guest, isCurrent }: GuestRow): GridCell {
+  return guest.template || (isCurrent && guest.status === 'stopped')
+    ? notApplicable(messages.notRunning())
+    : unknown(messages.loadUnknown());
+}
+
+export function cpuCell(row: GuestRow): GridCell {
+  const ratio = usageOf(row, 'cpuRatio');
+  if (ratio === null) return noUsage(row);
+  const percent = formatPercent(ratio);
+  const count = row.guest.maxCpu;
+  return {
+    line: [percent, { meter: ratio, tone: ratio >= highCpuRatio ? 'warn' : 'busy' }],
+    hint: count === null ? percent : messages.cpuOfCores({ percent, count }),
+  };
+}
+
+export function memoryCell(row: GuestRow): GridCell {
+  const bytes = usageOf(row, 'memoryBytes');
+  if (bytes === null) return noUsage(row);
+  const used = formatBytes(bytes);
+  const total = row.guest.maxMemoryBytes;
+  return total === null || total <= 0
+    ? { line: used, hint: used }
+    : {
+        line: [used, { meter: bytes / total }],
+        hint: commonMessages.usedOfTotal({ used, total: formatBytes(total) }),
+      };
+}
+
+export function addressCell({ addresses, owner }: GuestRow): GridCell {
+  if (addresses === undefined) return missing(owner.addresses);
+  const [first, ...others] = addresses.ips.map(nameText);
+  if (first === undefined) return notApplicable(messages.noAddress());
+  const more = others.length === 0 ? [] : [' ', { quiet: messages.moreAddresses({ count: others.length }) }];
+  return { line: [first, ...more], hint: [first, ...others.slice(0, 20)].join('\n') };
+}
+
+export function tagsCell({ guest }: GuestRow): GridCell {
+  const tags = guest.tags.slice(0, 20).map(nameText);
+  return { line: tags.flatMap((tag): Span[] => [{ badge: tag, tone: 'calm' }, ' ']), hint: tags.join(', ') };
+}
+
+export function haCell({ guest, haState }: GuestRow): GridCell {
+  return guest.haManaged === 'notManaged' ? notApplicable(haState.label) : stateCell(haState);
+}
+
+/** Returns the text for the age of the last backup, which names the problem if there is one. */
+function backupAgeMessage({ isCorrupt, jobState }: GuestProtection, hasProblem: boolean): typeof commonMessages.ago {
+  if (isCorrupt) return messages.ageCorrupt;
+  if (jobState === 'failed') return messages.ageJobFailed;
+  if (jobState === 'hanging') return messages.ageJobHanging;
+  if (jobState === 'missed') return messages.ageJobMissed;
+  return jobState === 'noJob' && hasProblem ? messages.ageNoJob : commonMessages.ago;
+}
+
+export function backupCell({ guest, protection, owner }: GuestRow, nowMs: number): GridCell {
+  if (protection === undefined) return missing(owner.protections);
+  const { backup, lastBackupMs, backupReason, jobState } = protection;
+  const problem = guest.template && jobState === 'noJob' ? null : protection.warning;
+  const cell = (text: string, explanation: string | null, isWarning = problem !== null): GridCell => ({
+    line: isWarning ? warning(text) : backup === 'found' ? text : [{ quiet: text }],
+    hint: plainText(joinSentences(explanation, problem), 600),
+  });
+  if (backup === 'none') return cell(commonMessages.none(), messages.noBackupExplanation(), !guest.template);
+  if (lastBackupMs !== null)
+    return cell(
+      backupAgeMessage(protection, problem !== null)({ age: formatAge(Math.max(60_000, nowMs - lastBackupMs)) }),
+      messages.lastBackupAt({ time: `${formatDay(lastBackupMs)} ${formatTime(lastBackupMs)}` }),
+    );
+  if (jobState === 'noJob' && !guest.template) return cell(messages.noJob(), backupReason);
+  return cell(backup === 'notVisible' ? messages.notVisible() : commonMessages.unknown(), backupReason);
+}
+
+export function snapshotCell({ protection, owner }: GuestRow, nowMs: number): GridCell {
+  if (protection === undefined) return missing(owner.protections);
+  const { snapshotCount: count, oldestSnapshotName, oldestSnapshotMs, snapshotReason } = protection;
+  if (count === null) return unknown(snapshotReason);
+  if (count === 0) return notApplicable(messages.noSnapshots());
+  const name = nameText(oldestSnapshotName ?? '');
+  const age =
+    oldestSnapshotMs === null
+      ? commonMessages.unknown()
+      : formatAge(Math.max(60_000, nowMs - oldestSnapshotMs));
+  return {
+    line: [...(hasOldSnapshot(protection, nowMs) ? warning(age) : [age]), ' ', { quiet: name }],
+    hint: messages.snapshotHint({ name, count }),
+  };
+}

@@ -1,0 +1,107 @@
+import type { GridCell, GridColumn } from '../../contract/grid.ts';
+import { type StateView, toneRank } from '../../contract/stateView.ts';
+import type { SortKey } from '../table/sortedRows.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import * as cells from './guestCells.ts';
+import type { GuestRow } from './guestRow.ts';
+import { guestTableMessages as messages } from './guestTableMessages.ts';
+
+export interface GuestColumn extends Omit<GridColumn, 'order'> {
+  readonly cell: (row: GuestRow, nowMs: number) => GridCell;
+  readonly sortKey: (row: GuestRow) => SortKey;
+  /** Whether the first click sorts in descending order. */
+  readonly startsDescending?: true;
+  /** The details that sorting needs for all clusters. */
+  readonly needs?: 'protections' | 'addresses';
+}
+
+const stateKeys = new WeakMap<StateView, string>();
+
+/** Sorts the most severe states first, and stopped guests last. */
+function stateKey(state: StateView): string {
+  const key = stateKeys.get(state) ?? `${state.tone === 'off' ? 9 : 8 - toneRank[state.tone]}${state.label}`;
+  stateKeys.set(state, key);
+  return key;
+}
+
+/** The columns of the guest table, in display order. */
+export const guestColumns: readonly GuestColumn[] = [
+  {
+    id: 'name',
+    title: commonMessages.guest(),
+    widthEm: 11.4,
+    cell: cells.nameCell,
+    sortKey: (row) => row.nameKey,
+  },
+  {
+    id: 'status',
+    title: messages.status(),
+    widthEm: 8.4,
+    cell: cells.statusCell,
+    sortKey: (row) => stateKey(row.state),
+  },
+  {
+    id: 'cluster',
+    title: commonMessages.cluster(),
+    widthEm: 4.8,
+    cell: cells.clusterCell,
+    sortKey: (row) => row.owner.rank,
+  },
+  {
+    id: 'node',
+    title: commonMessages.node(),
+    widthEm: 5.4,
+    cell: cells.nodeCell,
+    sortKey: (row) => row.nodeKey,
+  },
+  {
+    id: 'cpu',
+    title: commonMessages.cpu(),
+    widthEm: 5.2,
+    align: 'end',
+    cell: cells.cpuCell,
+    sortKey: (row) => cells.usageOf(row, 'cpuRatio'),
+    startsDescending: true,
+  },
+  {
+    id: 'memory',
+    title: commonMessages.memory(),
+    widthEm: 6.8,
+    align: 'end',
+    cell: cells.memoryCell,
+    sortKey: (row) => cells.usageOf(row, 'memoryBytes'),
+    startsDescending: true,
+  },
+  {
+    id: 'address',
+    title: messages.address(),
+    widthEm: 8,
+    cell: cells.addressCell,
+    sortKey: (row) => row.addresses?.sortKey ?? null,
+    needs: 'addresses',
+  },
+  { id: 'tags', title: messages.tags(), widthEm: 5, cell: cells.tagsCell, sortKey: (row) => row.tagsKey },
+  {
+    id: 'ha',
+    title: messages.ha(),
+    widthEm: 6,
+    cell: cells.haCell,
+    sortKey: ({ guest, haState }) => (guest.haManaged === 'notManaged' ? null : stateKey(haState)),
+  },
+  {
+    id: 'backup',
+    title: messages.lastBackup(),
+    widthEm: 8.4,
+    cell: cells.backupCell,
+    sortKey: ({ protection }) => (protection?.backup === 'none' ? 0 : (protection?.lastBackupMs ?? null)),
+    needs: 'protections',
+  },
+  {
+    id: 'snapshot',
+    title: messages.oldestSnapshot(),
+    widthEm: 8.2,
+    cell: cells.snapshotCell,
+    sortKey: (row) => row.protection?.oldestSnapshotMs ?? null,
+    needs: 'protections',
+  },
+];

@@ -1,0 +1,87 @@
+import type { Disposable } from '../../base/lifecycle.ts';
+import { routes } from '../../contract/routes.ts';
+import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
+import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
+import { fleetConnectionOf } from '../fleetConnectionOf.ts';
+import type { PageServices } from '../pages/pageController.ts';
+import { ClusterPoller } from './clusterPoller.ts';
+import { type AddressList, toAddressLists } from './guestAddresses.ts';
+import { type GuestProtection, toProtections } from './guestProtection.ts';
+
+/** The polling interval while the server is still reading guests, and afterward. */
+const loadingIntervalMs = 3_000;
+const settledIntervalMs = 60_000;
+
+/** Both intervals are multiplied by the number of polled guests divided by this. */
+const guestsPerInterval = 10_000;
+
+/** Polls the backups, snapshots and addresses of guests, which are not part of the fleet records. */
+export class GuestDetails implements Disposable {
+  readonly protections: ClusterPoller<ReadonlyMap<number, GuestProtection>>;
+  readonly addresses: ClusterPoller<ReadonlyMap<number, AddressList>>;
+  readonly #guestCount: (cluster: ClusterEntry) => number;
+  #slowdown = 1;
+
+  constructor({ model, clock }: PageServices, onDidRead: (clusterId: string) => void) {
+    this.#guestCount = ({ id }) => model.index(id).ids.guest.size;
+    this.protections = new ClusterPoller({
+      clock,
+      onDidRead,
+      maxConcurrency: 2,
+      read: async ({ id, connection, record }) =>
+        toProtections(
+          await fleetConnectionOf(connection).read(routes.fleetBackups, {}, { cluster: record.key }),
+          explainHiddenData(model.cluster(id) ?? record, 'storages'),
+          model.clockOffsetMs(connection.id),
+        ),
+      intervalMs: (value, previous, cluster) =>
+        this.#intervalMs(cluster, countRead(value), previous === null ? null : countRead(previous)),
+    });
+    this.addresses = new ClusterPoller({
+      clock,
+      onDidRead,
+      maxConcurrency: 1,
+      read: async ({ connection, record }) =>
+        toAddressLists(
+          await fleetConnectionOf(connection).read(routes.guestAddresses, { cluster: record.key }),
+        ),
+      intervalMs: (value, previous, cluster) => this.#intervalMs(cluster, value.size, previous?.size ?? null),
+    });
+  }
+
+  /** Sets the clusters whose protections and whose addresses are polled, most urgent first. */
+  setClusters(forProtections: readonly ClusterEntry[], forAddresses: readonly ClusterEntry[]): void {
+    const polled = [...new Set([...forProtections, ...forAddresses])];
+    const guests = polled.reduce((sum, cluster) => sum + this.#guestCount(cluster), 0);
+    this.#slowdown = Math.max(1, guests / guestsPerInterval);
+    this.protections.setClusters(forProtections);
+    this.addresses.setClusters(forAddresses);
+  }
+
+  refresh(): void {
+    this.protections.refresh();
+    this.addresses.refresh();
+  }
+
+  /** Resolves once each of these clusters has current results or errors. */
+  async load(clusters: readonly ClusterEntry[]): Promise<void> {
+    await Promise.all([this.protections.load(clusters), this.addresses.load(clusters)]);
+  }
+
+  dispose(): void {
+    this.protections.dispose();
+    this.addresses.dispose();
+  }
+
+  /** Some guests cannot be read, such as those on an offline node, so polling slows down when there is no progress. */
+  #intervalMs(cluster: ClusterEntry, read: number, readBefore: number | null): number {
+    if (read > 0 && read >= this.#guestCount(cluster)) return settledIntervalMs * this.#slowdown;
+    return loadingIntervalMs * (read === readBefore ? 5 : 1) * this.#slowdown;
+  }
+}
+
+function countRead(protections: ReadonlyMap<number, GuestProtection>): number {
+  return [...protections.values()].filter(
+    ({ snapshotCount, backup }) => snapshotCount !== null && backup !== 'unknown',
+  ).length;
+}

@@ -1,0 +1,67 @@
+import { type Clock, delay } from '../../base/clock.ts';
+import { csvCell } from '../../base/csv.ts';
+import { usageOf } from './guestCells.ts';
+import type { GuestRow } from './guestRow.ts';
+
+/** The number of rows that are formatted before the event loop gets a turn. */
+const rowsPerTurn = 2_000;
+
+/** The exported fields. An unknown value is `null`, which is an empty cell in CSV. */
+const fields: Readonly<Record<string, (row: GuestRow) => string | number | null>> = {
+  cluster: ({ owner }) => owner.name,
+  vmid: ({ guest }) => guest.vmid,
+  name: ({ guest }) => guest.name,
+  type: ({ guest }) => guest.kind,
+  status: ({ state }) => state.label,
+  node: ({ guest }) => guest.node,
+  cpu_percent: (row) => {
+    const ratio = usageOf(row, 'cpuRatio');
+    return ratio === null ? null : Math.round(ratio * 100);
+  },
+  cores: ({ guest }) => guest.maxCpu,
+  memory_bytes: (row) => usageOf(row, 'memoryBytes'),
+  max_memory_bytes: ({ guest }) => guest.maxMemoryBytes,
+  addresses: ({ addresses }) => addresses?.ips.join(' ') ?? null,
+  tags: ({ guest }) => guest.tags.join(' '),
+  pool: ({ guest }) => guest.pool,
+  ha: ({ haState }) => haState.label,
+  backup: ({ protection }) => protection?.backup ?? 'unknown',
+  last_backup: ({ protection }) => isoTime(protection?.lastBackupMs),
+  backup_job: ({ protection }) => protection?.jobState ?? 'unknown',
+  snapshots: ({ protection }) => protection?.snapshotCount ?? null,
+  oldest_snapshot: ({ protection }) => protection?.oldestSnapshotName ?? null,
+  oldest_snapshot_time: ({ protection }) => isoTime(protection?.oldestSnapshotMs),
+};
+
+/** The rows of a guest table, as the argument of the export command. */
+export class GuestExport {
+  readonly #loadRows: () => Promise<readonly GuestRow[]>;
+  readonly #clock: Clock;
+
+  constructor(loadRows: () => Promise<readonly GuestRow[]>, clock: Clock) {
+    this.#loadRows = loadRows;
+    this.#clock = clock;
+  }
+
+  /** Returns the file's content. CSV starts with a byte order mark, without which Excel misreads non-ASCII text. */
+  async read(format: 'csv' | 'json'): Promise<string> {
+    const entries = Object.entries(fields);
+    const lines: string[] = [];
+    for (const row of await this.#loadRows()) {
+      lines.push(
+        format === 'csv'
+          ? entries.map(([, read]) => csvCell(read(row))).join(',')
+          : JSON.stringify(Object.fromEntries(entries.map(([name, read]) => [name, read(row)]))),
+      );
+      if (lines.length % rowsPerTurn === 0) await delay(this.#clock, 0);
+    }
+    return format === 'csv'
+      ? `\ufeff${[Object.keys(fields).join(',')].concat(lines).join('\r\n')}\r\n`
+      : `[\n${lines.join(',\n')}\n]\n`;
+  }
+}
+
+function isoTime(timeMs: number | null | undefined): string | null {
+  const date = new Date(timeMs ?? Number.NaN);
+  return Number.isNaN(date.getTime()) ? null : date.toISOString();
+}

@@ -1,0 +1,165 @@
+import { compareNatural } from '../../base/text.ts';
+import type { Tone } from '../../contract/stateView.ts';
+import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
+import { staleRecordsOf } from '../../domain/model/missingSections.ts';
+import { clusterTerms } from '../search/search.ts';
+import { pairedIds } from '../tree/guestPairs.ts';
+import type { GuestDetails } from './guestDetails.ts';
+import { type GuestRow, GuestRowFactory, type RowCluster } from './guestRow.ts';
+
+/** The guests that a table covers: those of all clusters, of one cluster, or of one of its nodes. */
+export interface GuestScope {
+  readonly clusterId?: string | undefined;
+  /** The name of a node of that cluster. */
+  readonly node?: string | undefined;
+}
+
+interface ClusterRows extends RowCluster {
+  readonly byId: Map<string, GuestRow>;
+  /** The rows by VMID; `null` after a row was added or removed. */
+  ordered: readonly GuestRow[] | null;
+  /** The guests whose rows are outdated. */
+  readonly dirty: Set<string>;
+  /** The properties of the cluster that affect all of its rows. */
+  signature: string;
+}
+
+/** Maintains the rows of the guests in a scope. It rebuilds only the rows that have changed, a limited number at a time. */
+export class GuestIndex {
+  readonly #model: FleetModel;
+  readonly #scope: GuestScope;
+  readonly #details: GuestDetails;
+  readonly #factory: GuestRowFactory;
+  #clusters = new Map<string, ClusterRows>();
+  #rows: readonly GuestRow[] | null = null;
+
+  constructor(model: FleetModel, scope: GuestScope, details: GuestDetails) {
+    this.#model = model;
+    this.#scope = scope;
+    this.#details = details;
+    this.#factory = new GuestRowFactory(model);
+  }
+
+  /** The clusters in the scope, by name. */
+  get clusters(): ClusterEntry[] {
+    return [...this.#clusters.values()].map(({ entry }) => entry);
+  }
+
+  /** All rows, by cluster and VMID. The list keeps its identity until a row is added or removed. */
+  get rows(): readonly GuestRow[] {
+    this.#rows ??= ([] as GuestRow[]).concat(
+      ...[...this.#clusters.values()].map((cluster) => {
+        cluster.ordered ??= [...cluster.byId.values()].sort((a, b) => a.guest.vmid - b.guest.vmid);
+        return cluster.ordered;
+      }),
+    );
+    return this.#rows;
+  }
+
+  /** Whether the row's guest still exists in the scope. */
+  has(row: GuestRow): boolean {
+    return this.#clusters.get(row.owner.entry.id)?.byId.get(row.id) === row;
+  }
+
+  /** Marks the rows that a change of the model affects as outdated. */
+  invalidate({ changed, removed, contexts }: ModelChange): void {
+    for (const clusterId of contexts) this.#invalidateCluster(this.#clusters.get(clusterId));
+    for (const ids of [changed, removed])
+      for (const id of ids) {
+        const guestId = id.startsWith('ha:') ? pairedIds(id)[0] : id;
+        if (guestId?.startsWith('guest:') !== true) continue;
+        const clusterId = `cluster:${guestId.slice('guest:'.length, guestId.lastIndexOf('/'))}`;
+        this.#clusters.get(clusterId)?.dirty.add(guestId);
+      }
+  }
+
+  /** Picks up changes of the clusters, their alarms and their details. Call it before {@link rebuild}. */
+  syncClusters(): void {
+    const model = this.#model;
+    const { clusterId } = this.#scope;
+    const entries = model
+      .clusters()
+      .filter(({ id }) => clusterId === undefined || id === clusterId)
+      .sort((a, b) => compareNatural(a.record.name, b.record.name) || (a.id < b.id ? -1 : 1));
+    const before = this.#clusters;
+    this.#clusters = new Map(entries.map((entry, rank) => [entry.id, this.#sync(entry, rank, before)]));
+    if ([...before.keys()].join('\n') !== [...this.#clusters.keys()].join('\n')) this.#rows = null;
+  }
+
+  /** Rebuilds up to `limit` outdated rows. Returns whether all rows are current. */
+  rebuild(limit: number, nowMs: number): boolean {
+    let remaining = limit;
+    for (const cluster of this.#clusters.values())
+      for (const id of cluster.dirty) {
+        if (remaining-- === 0) return false;
+        cluster.dirty.delete(id);
+        this.#rebuildRow(cluster, id, nowMs);
+      }
+    return true;
+  }
+
+  #sync(entry: ClusterEntry, rank: number, before: ReadonlyMap<string, ClusterRows>): ClusterRows {
+    const model = this.#model;
+    const { id, record } = entry;
+    const next = {
+      entry,
+      rank,
+      name: clusterDisplayName(model, entry),
+      terms: clusterTerms(entry),
+      down: downGuests(model, id),
+      protections: this.#details.protections.get(id)?.value,
+      addresses: this.#details.addresses.get(id)?.value,
+      signature: [
+        ...clusterTerms(entry),
+        model.lastKnown(id),
+        staleRecordsOf('guest', record),
+        staleRecordsOf('ha', record),
+      ].join('\n'),
+    };
+    const known = before.get(id);
+    const cluster = known ?? { ...next, byId: new Map(), ordered: null, dirty: new Set<string>() };
+    const isOutdated =
+      known?.signature !== next.signature ||
+      known.protections !== next.protections ||
+      known.addresses !== next.addresses;
+    for (const guestId of [...cluster.down.keys(), ...next.down.keys()])
+      if (cluster.down.get(guestId) !== next.down.get(guestId)) cluster.dirty.add(guestId);
+    Object.assign(cluster, next);
+    if (isOutdated) this.#invalidateCluster(cluster);
+    return cluster;
+  }
+
+  #invalidateCluster(cluster: ClusterRows | undefined): void {
+    if (cluster === undefined) return;
+    const index = this.#model.index(cluster.entry.id);
+    const { node } = this.#scope;
+    for (const id of node === undefined ? index.ids.guest : index.guestsOn(node)) cluster.dirty.add(id);
+  }
+
+  #rebuildRow(cluster: ClusterRows, id: string, nowMs: number): void {
+    const guest = this.#model.guest(id);
+    const known = cluster.byId.get(id);
+    const { node } = this.#scope;
+    const isInScope = guest !== undefined && (node === undefined || guest.node === node);
+    const row = isInScope ? this.#factory.create(id, guest, cluster, nowMs) : undefined;
+    if (known !== undefined && row !== undefined) Object.assign(known, row);
+    if ((known === undefined) === (row === undefined)) return;
+    if (row === undefined) cluster.byId.delete(id);
+    else cluster.byId.set(id, row);
+    cluster.ordered = null;
+    this.#rows = null;
+  }
+}
+
+/** Returns the guests that a cluster's alarms report as down. A planned outage is only a warning. */
+function downGuests(model: FleetModel, clusterId: string): Map<string, Tone> {
+  const down = new Map<string, Tone>();
+  for (const { kind, guests } of model.alarms.forCluster(clusterId)) {
+    const { hasGuestsDown, isInformational } = alarmKind(kind);
+    if (hasGuestsDown !== true) continue;
+    for (const { id } of guests) down.set(id, isInformational === true ? (down.get(id) ?? 'warn') : 'fail');
+  }
+  return down;
+}

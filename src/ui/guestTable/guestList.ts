@@ -1,0 +1,193 @@
+import { delay } from '../../base/clock.ts';
+import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
+import type { Line } from '../../contract/page.ts';
+import type { PageServices } from '../pages/pageController.ts';
+import { parseAddressQuery } from '../search/addressSearch.ts';
+import { matchesTerms } from '../search/search.ts';
+import { SortedRows } from '../table/sortedRows.ts';
+import { WindowedRows } from '../table/windowedRows.ts';
+import { guestColumns } from './guestColumns.ts';
+import { GuestDetails } from './guestDetails.ts';
+import { GuestIndex, type GuestScope } from './guestIndex.ts';
+import { countOf, filtersByProtection, undecidedNotices } from './guestNotices.ts';
+import type { GuestRow } from './guestRow.ts';
+import { type GuestView, guestViewSchema, sortOf, termsOf } from './guestView.ts';
+
+/** The number of rows that are rebuilt before the event loop gets a turn. */
+const rowsPerTurn = 3_000;
+
+/** Longer lists wait 1 ms for this many rows before they apply new data, which bounds their share of the CPU. */
+const rowsPerDelayMs = 50;
+
+/** Up to this many guests, the details of all are polled. Above it, only those that the view needs. */
+const maxEagerGuests = 5_000;
+
+/** The input that shows the guests for which a filter cannot be decided. */
+export const showUndecidedInput = 'guests.undecided';
+
+/** Keeps the guests of a scope filtered and sorted while they are visible. */
+export class GuestList implements Disposable {
+  readonly rows = new WindowedRows<GuestRow>();
+  readonly index: GuestIndex;
+  readonly details: GuestDetails;
+  readonly #services: PageServices;
+  readonly #onChange: () => void;
+  readonly #disposables = new DisposableStore();
+  readonly #sorter = new SortedRows<GuestRow>();
+  #view = guestViewSchema.parse({});
+  #sorted: readonly GuestRow[] = [];
+  #downCount = 0;
+  #undecided: readonly Line[] = [];
+  #phase: 'new' | 'loading' | 'loaded' = 'new';
+  #isOutdated = true;
+  #isVisible = false;
+  #timer: Disposable | null = null;
+
+  constructor(services: PageServices, scope: GuestScope, onChange: () => void) {
+    const { model } = services;
+    this.#services = services;
+    this.#onChange = onChange;
+    this.details = this.#disposables.add(new GuestDetails(services, () => this.#invalidate()));
+    this.index = new GuestIndex(model, scope, this.details);
+    this.#disposables.add(
+      model.onDidChange((change) => {
+        this.index.invalidate(change);
+        this.#invalidate();
+      }),
+    );
+  }
+
+  get view(): GuestView {
+    return this.#view;
+  }
+
+  /** Whether some guests have no row yet. */
+  get isLoading(): boolean {
+    return this.#phase !== 'loaded';
+  }
+
+  /** The number of guests in the scope, and how many of them are down. */
+  get counts(): { readonly total: number; readonly down: number } {
+    return { total: this.#sorted.length, down: this.#downCount };
+  }
+
+  /** Notices about the guests for which the filter cannot be decided. */
+  get undecided(): readonly Line[] {
+    return this.#undecided;
+  }
+
+  setView(view: GuestView): void {
+    const isSameOrder = JSON.stringify(sortOf(view)) === JSON.stringify(sortOf(this.#view));
+    this.#view = view;
+    if (!isSameOrder) this.#sort();
+    this.rows.reset(this.#filter());
+  }
+
+  setVisible(isVisible: boolean): void {
+    this.#isVisible = isVisible;
+    if (!isVisible) {
+      this.#timer?.dispose();
+      this.#timer = null;
+      this.#isOutdated = true;
+      this.rows.setHeld(false);
+    }
+    this.#poll();
+  }
+
+  /** Prepares the rows for display. If many are outdated, the rest follow in later turns of the event loop. */
+  prepare(): void {
+    if (this.#isOutdated && this.#timer === null) this.#update();
+    this.#poll();
+  }
+
+  /** Returns the matching rows after reading the details of their clusters. */
+  async loadAll(): Promise<readonly GuestRow[]> {
+    const { clock } = this.#services;
+    const dependsOnDetails = this.#needs('protections') || this.#needs('addresses');
+    await this.details.load(dependsOnDetails ? this.index.clusters : clustersOf(this.rows.all));
+    this.index.syncClusters();
+    while (!this.index.rebuild(rowsPerTurn, clock.now())) await delay(clock, 0);
+    this.#sort();
+    return this.#filter();
+  }
+
+  dispose(): void {
+    this.setVisible(false);
+    this.#disposables.dispose();
+  }
+
+  #invalidate(): void {
+    this.#isOutdated = true;
+    if (!this.#isVisible || this.#timer !== null) return;
+    if (this.#sorted.length <= rowsPerTurn) this.#onChange();
+    else this.#schedule(this.#sorted.length / rowsPerDelayMs, () => this.#update());
+  }
+
+  #schedule(delayMs: number, step: () => void): void {
+    this.#timer = this.#services.clock.setTimeout(() => {
+      this.#timer = null;
+      step();
+      if (this.#timer === null) this.#onChange();
+    }, delayMs);
+  }
+
+  #update(): void {
+    this.#isOutdated = false;
+    this.index.syncClusters();
+    this.#rebuild();
+  }
+
+  #rebuild(): void {
+    const isDone = this.index.rebuild(rowsPerTurn, this.#services.clock.now());
+    if (isDone || this.#phase === 'new') {
+      this.#sort();
+      this.#downCount = countOf(this.#sorted, ({ flags }) => flags.has('down'));
+      // The order of an incomplete list is not worth holding.
+      const wasLoaded = this.#phase === 'loaded';
+      this.rows.update(this.#filter(), (row) => this.index.has(row));
+      if (!wasLoaded) this.rows.applyOrder();
+      this.#phase = isDone ? 'loaded' : 'loading';
+    }
+    if (!isDone) this.#schedule(0, () => this.#rebuild());
+  }
+
+  #sort(): void {
+    const sort = sortOf(this.#view);
+    const column = guestColumns.find(({ id }) => id === sort?.column);
+    const { rows } = this.index;
+    this.#sorted =
+      column === undefined ? rows : this.#sorter.sort(rows, column.sortKey, sort?.isDescending === true);
+  }
+
+  #filter(): readonly GuestRow[] {
+    const terms = termsOf(this.#view);
+    this.#undecided = undecidedNotices(this.index.rows, this.#view, showUndecidedInput);
+    return terms.length === 0 ? this.#sorted : this.#sorted.filter((row) => matchesTerms(row, terms));
+  }
+
+  /** Whether the view's filter or order depends on these details. */
+  #needs(details: 'protections' | 'addresses'): boolean {
+    const view = this.#view;
+    const sortColumn = sortOf(view)?.column;
+    if (guestColumns.some(({ id, needs }) => id === sortColumn && needs === details)) return true;
+    return details === 'protections' ? filtersByProtection(view) : parseAddressQuery(view.query) !== null;
+  }
+
+  #poll(): void {
+    if (!this.#isVisible) {
+      this.details.setClusters([], []);
+      return;
+    }
+    const inView = clustersOf(this.rows.window.rows);
+    const all = [...new Set([...inView, ...this.index.clusters])];
+    const isSmall = !this.isLoading && this.#sorted.length <= maxEagerGuests;
+    this.details.setClusters(
+      isSmall || this.#needs('protections') ? all : inView,
+      isSmall || this.#needs('addresses') ? all : inView,
+    );
+  }
+}
+
+function clustersOf(rows: readonly GuestRow[]): GuestRow['owner']['entry'][] {
+  return [...new Set(rows.map(({ owner }) => owner.entry))];
+}

@@ -1,0 +1,117 @@
+import { formatAge } from '../../base/format.ts';
+import type { FleetError } from '../../contract/model/fleetError.ts';
+import type { Line } from '../../contract/page.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { describeMissingSections } from '../../domain/model/missingSections.ts';
+import { formatFleetError } from '../../domain/text/errorText.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { parseAddressQuery } from '../search/addressSearch.ts';
+import { matchesTerms, parseQuery } from '../search/search.ts';
+import type { GuestDetails } from './guestDetails.ts';
+import type { GuestRow } from './guestRow.ts';
+import { guestTableMessages as messages } from './guestTableMessages.ts';
+import { type GuestView, termsOf } from './guestView.ts';
+
+/** Explains why the guest table may be stale or incomplete. */
+
+/** Returns a notice for each cluster whose guest list is stale, partly hidden or not loaded. */
+export function clusterNotices(
+  model: FleetModel,
+  clusters: readonly ClusterEntry[],
+  nowMs: number,
+): string[] {
+  return clusters.flatMap((entry) => {
+    const stale = staleNotice(model, entry, nowMs);
+    return (stale === null ? describeMissingSections(entry.record, ['status', 'haStatus', 'resources']) : [stale]).map((notice) =>
+      messages.clusterNotice({ cluster: clusterDisplayName(model, entry), notice }),
+    );
+  });
+}
+
+function staleNotice(
+  model: FleetModel,
+  { id, record, connection }: ClusterEntry,
+  nowMs: number,
+): string | null {
+  const reason = model.lastKnown(id);
+  const { readAtMs } = record.sections.resources;
+  if (reason === null) return null;
+  if (reason === 'neverRead') return messages.notLoaded();
+  if (reason === 'noQuorum') return messages.noQuorum();
+  return reason === 'stale' && readAtMs !== null
+    ? messages.stale({ age: formatAge(nowMs - model.toLocalTime(connection.id, readAtMs)) })
+    : messages.notCurrent();
+}
+
+/** Returns a notice for each distinct reason why backups, snapshots or addresses could not be read. */
+export function detailNotices(details: GuestDetails, clusters: readonly ClusterEntry[]): string[] {
+  const notices = clusters.flatMap(({ id, connection }) => {
+    const describe = (
+      error: FleetError | null | undefined,
+      notOffered: typeof messages.backupsNotOffered,
+      failed: typeof messages.backupsFailed,
+    ): string[] => {
+      if (error == null) return [];
+      return error.code === 'notOffered'
+        ? [notOffered({ connection: nameText(connection.name) })]
+        : [failed({ error: formatFleetError(error, { connectionName: connection.name }) })];
+    };
+    return [
+      ...describe(details.protections.get(id)?.error, messages.backupsNotOffered, messages.backupsFailed),
+      ...describe(details.addresses.get(id)?.error, messages.addressesNotOffered, messages.addressesFailed),
+    ];
+  });
+  return [...new Set(notices)];
+}
+
+/** For each value of `is:` that depends on details, the value for guests whose details are unknown. */
+const unknownFlags = new Map([
+  ['no-backup', { flag: 'backup-unknown', message: messages.backupsUnknown }],
+  ['no-backup-job', { flag: 'backup-job-unknown', message: messages.jobsUnknown }],
+  ['old-snapshot', { flag: 'snapshots-unknown', message: messages.snapshotsUnknown }],
+]);
+
+/** Whether a view filters by backups or snapshots. */
+export function filtersByProtection(view: GuestView): boolean {
+  return termsOf(view).some(
+    ({ key, value }) =>
+      key === 'is' && [...unknownFlags].some(([known, { flag }]) => value === known || value === flag),
+  );
+}
+
+/**
+ * Counts the guests for which the view's filter cannot be decided.
+ *
+ * @param showInput the input that applies the query of a notice's link.
+ */
+export function undecidedNotices(rows: readonly GuestRow[], view: GuestView, showInput: string): Line[] {
+  const terms = termsOf(view);
+  const dependsOnDetails = ({ key, value }: (typeof terms)[number]): boolean =>
+    key === 'is' && unknownFlags.has(value);
+  const others = terms.filter((term) => !dependsOnDetails(term));
+  const notices = terms.filter(dependsOnDetails).flatMap(({ value }): Line[] => {
+    const unknown = unknownFlags.get(value);
+    if (unknown === undefined) return [];
+    const count = countOf(rows, (row) => row.flags.has(unknown.flag) && matchesTerms(row, others));
+    const kept = parseQuery(view.query).some(dependsOnDetails) ? '' : view.query;
+    const query = `is:${unknown.flag} ${kept}`.trim().slice(0, 400);
+    const link = {
+      link: messages.showUnknown(),
+      action: { kind: 'input', name: showInput, value: query },
+    } as const;
+    return count === 0 ? [] : [[unknown.message({ count: count.toLocaleString('en') }), ' ', link]];
+  });
+  const count =
+    parseAddressQuery(view.query) === null ? 0 : countOf(rows, (row) => row.addresses === undefined);
+  return count === 0
+    ? notices
+    : [...notices, messages.addressesUnknown({ count: count.toLocaleString('en') })];
+}
+
+/** Counts the rows that pass a test. */
+export function countOf(rows: readonly GuestRow[], test: (row: GuestRow) => boolean): number {
+  let count = 0;
+  for (const row of rows) if (test(row)) count += 1;
+  return count;
+}

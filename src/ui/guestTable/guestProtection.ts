@@ -1,0 +1,95 @@
+import { joinSentences, plainText } from '../../base/text.ts';
+import type { FleetBackups, GuestCoverage } from '../../contract/model/backupCoverage.ts';
+import { backupJobState } from '../../domain/states/backupStates.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { guestTableMessages as messages } from './guestTableMessages.ts';
+
+/** What the guest table keeps of a guest's backups and snapshots. Times are on the local clock. */
+export interface GuestProtection {
+  /** `none` only if every backup storage was listed and has no backup of the guest. */
+  readonly backup: 'found' | 'none' | 'notVisible' | 'unknown';
+  readonly lastBackupMs: number | null;
+  /** Why `backup` is `notVisible` or `unknown`. */
+  readonly backupReason: string | null;
+  readonly jobState: GuestCoverage['state'];
+  /** Whether the newest backup on a storage failed verification. */
+  readonly isCorrupt: boolean;
+  /** What is wrong with the guest's backups or jobs. */
+  readonly warning: string | null;
+  /** `null` if the snapshots are unknown. */
+  readonly snapshotCount: number | null;
+  readonly oldestSnapshotName: string | null;
+  readonly oldestSnapshotMs: number | null;
+  readonly snapshotReason: string | null;
+}
+
+/**
+ * Summarizes the response for one cluster, by VMID.
+ *
+ * @param storagesHidden why the token may not see every storage; `null` if it does.
+ * @param clockOffsetMs converts the server's times to the local clock.
+ */
+export function toProtections(
+  { clusters, guests }: FleetBackups,
+  storagesHidden: string | null,
+  clockOffsetMs: number,
+): ReadonlyMap<number, GuestProtection> {
+  // A server that has not listed the storages reports none for any guest, as it does for a cluster without backups.
+  const [problem = null] = guests.some(({ storages }) => storages.length > 0)
+    ? []
+    : (clusters[0]?.unknown ?? [messages.backupsUnknownExplanation()]);
+  const toLocal = (timeMs: number | null): number | null => (timeMs === null ? null : timeMs + clockOffsetMs);
+  return new Map(
+    guests.map((guest) => {
+      const { backup, backupReason } = backupOf(guest, storagesHidden, problem);
+      const oldest = guest.snapshots?.find(({ takenMs }) => takenMs !== null) ?? guest.snapshots?.[0];
+      const protection: GuestProtection = {
+        backup,
+        backupReason,
+        lastBackupMs: backup === 'found' ? toLocal(guest.lastSuccessMs) : null,
+        jobState: guest.state,
+        isCorrupt: guest.storages.some(({ verification }) => verification === 'failed'),
+        warning: warningOf(guest),
+        snapshotCount: guest.snapshots?.length ?? null,
+        oldestSnapshotName: oldest?.name ?? null,
+        oldestSnapshotMs: toLocal(oldest?.takenMs ?? null),
+        snapshotReason: guest.detailsReason,
+      };
+      return [guest.vmid, protection];
+    }),
+  );
+}
+
+function backupOf(
+  { storages, lastSuccessMs }: GuestCoverage,
+  storagesHidden: string | null,
+  problem: string | null,
+): Pick<GuestProtection, 'backup' | 'backupReason'> {
+  const unlisted = storages.find(({ content, count }) => content !== 'listed' || count === null);
+  const isEmpty = unlisted === undefined && storages.every(({ count }) => count === 0);
+  // The task history still has a backup that was deleted since.
+  const wasDeleted =
+    isEmpty && storagesHidden === null && storages.some((storage) => storage.lastSuccessMs === lastSuccessMs);
+  if (lastSuccessMs !== null && !wasDeleted) return { backup: 'found', backupReason: null };
+  if (storages.some(({ count }) => (count ?? 0) > 0)) return { backup: 'found', backupReason: null };
+  if (unlisted !== undefined)
+    return {
+      backup: unlisted.content === 'notVisible' ? 'notVisible' : 'unknown',
+      backupReason: unlisted.reason ?? messages.backupsUnknownExplanation(),
+    };
+  if (storagesHidden !== null) return { backup: 'notVisible', backupReason: storagesHidden };
+  return { backup: problem === null ? 'none' : 'unknown', backupReason: problem };
+}
+
+function warningOf({ state, reason, storages }: GuestCoverage): string | null {
+  const corrupt = storages.find(({ verification }) => verification === 'failed');
+  const warning = joinSentences(
+    state === 'failed' || state === 'hanging' || state === 'missed'
+      ? backupJobState({ state, reason: reason === null ? null : plainText(reason) }).explanation
+      : null,
+    state === 'tooOld' ? messages.backupTooOld() : null,
+    state === 'noJob' ? messages.noJobExplanation() : null,
+    corrupt === undefined ? null : messages.verificationFailed({ storage: nameText(corrupt.storage) }),
+  );
+  return warning === '' ? null : warning;
+}

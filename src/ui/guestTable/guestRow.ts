@@ -1,0 +1,164 @@
+import { joinSentences } from '../../base/text.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import type { StateView, Tone } from '../../contract/stateView.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { haManagedState } from '../../domain/states/guestStates.ts';
+import { isProblemTone, notReportedState, stateView } from '../../domain/states/states.ts';
+import { sidOf } from '../../ha/prediction/guestIds.ts';
+import type { Searchable } from '../search/search.ts';
+import { naturalKey } from '../table/sortedRows.ts';
+import type { AddressList } from './guestAddresses.ts';
+import type { GuestProtection } from './guestProtection.ts';
+import { guestTableMessages as messages } from './guestTableMessages.ts';
+
+/** A snapshot counts as old after this many days. */
+export const oldSnapshotDays = 30;
+
+/** What the rows of one cluster have in common. */
+export interface RowCluster {
+  entry: ClusterEntry;
+  name: string;
+  /** The position among the clusters, by name. */
+  rank: number;
+  /** The names that `cluster:` matches. */
+  terms: readonly string[];
+  /** The guests that should be running but are not, each with the tone of its outage. */
+  down: ReadonlyMap<string, Tone>;
+  /** `undefined` until the server has responded, and `null` if that failed. */
+  protections: ReadonlyMap<number, GuestProtection> | null | undefined;
+  addresses: ReadonlyMap<number, AddressList> | null | undefined;
+}
+
+/** A guest with everything that the table sorts and filters by. Rows are updated in place, so they can be selected. */
+export interface GuestRow extends Searchable {
+  readonly id: string;
+  readonly owner: RowCluster;
+  readonly guest: Guest;
+  readonly state: StateView;
+  /** The state of the HA resource, or else whether HA manages the guest. */
+  readonly haState: StateView;
+  /** Whether the guest's status and usage are current. */
+  readonly isCurrent: boolean;
+  readonly protection: GuestProtection | undefined;
+  readonly addresses: AddressList | undefined;
+  readonly nameKey: string | null;
+  readonly nodeKey: string | null;
+  readonly tagsKey: string | null;
+}
+
+/** Builds rows. It shares equal values between them, because a table can have 100,000. */
+export class GuestRowFactory {
+  readonly #model: FleetModel;
+  readonly #flags = new Map<string, ReadonlySet<string>>();
+  readonly #lists = new Map<string, readonly string[]>();
+  readonly #keys = new Map<string, string>();
+  readonly #haStates = new Map<string, StateView>();
+
+  constructor(model: FleetModel) {
+    this.#model = model;
+  }
+
+  create(id: string, guest: Guest, owner: RowCluster, nowMs: number): GuestRow {
+    const model = this.#model;
+    const { entry } = owner;
+    const reported = model.state(id) ?? notReportedState();
+    const base = model.health(id)?.state ?? reported;
+    const resourceId = guest.haManaged === 'notManaged' ? undefined : model.resourceIdOf(id);
+    const haState =
+      (resourceId === undefined ? undefined : model.state(resourceId)) ??
+      cached(this.#haStates, guest.haManaged, () => haManagedState(guest));
+    const downTone = owner.down.get(id);
+    const isNodeOffline = reported.tone === 'unknown' && model.isOffline(entry.id, guest.node);
+    const state = downTone === undefined ? reported : downState(reported, downTone, isNodeOffline);
+    const protection = owner.protections?.get(guest.vmid);
+    const addresses = owner.addresses?.get(guest.vmid);
+    // Proxmox reports templates as stopped, but they should not match `is:stopped`.
+    const status = guest.template ? '' : (guest.status ?? '');
+    const isProblem = isProblemTone(base.tone) || isProblemTone(haState.tone) || downTone !== undefined;
+    const flags = `${guestFlags(guest)}${downTone === undefined ? '' : ' down'}${isProblem ? ' problem' : ''}${protectionFlags(guest, protection, nowMs)}`;
+    const states = `${state.label}\n${base.label}\n${status}\n${resourceId === undefined ? '' : `${haState.label}\n${model.resource(resourceId)?.state ?? ''}`}`;
+    const tags = guest.tags.join('\n');
+    const { name, node, pool } = guest;
+    return {
+      id,
+      owner,
+      guest,
+      state,
+      haState,
+      isCurrent: reported.tone !== 'unknown',
+      protection,
+      addresses,
+      nameKey: name === null ? null : naturalKey(name),
+      nodeKey: node === null ? null : cached(this.#keys, node, naturalKey),
+      tagsKey: tags === '' ? null : cached(this.#keys, tags, naturalKey),
+      searchText: [entry.record.name, name, sidOf(guest), node, tags, pool, addresses?.searchText]
+        .join('\n')
+        .toLowerCase(),
+      states: cached(this.#lists, states, toLowerCaseList),
+      cluster: owner.terms,
+      node: node?.toLowerCase() ?? null,
+      tags: cached(this.#lists, tags, toLowerCaseList),
+      pool: pool?.toLowerCase() ?? null,
+      flags: cached(this.#flags, flags, (text) => new Set(text.split(' '))),
+    };
+  }
+}
+
+/** Whether the guest's oldest snapshot is older than {@link oldSnapshotDays}. */
+export function hasOldSnapshot({ oldestSnapshotMs }: GuestProtection, nowMs: number): boolean {
+  return oldestSnapshotMs !== null && nowMs - oldestSnapshotMs > oldSnapshotDays * 86_400_000;
+}
+
+/** A guest that is down is often reported as merely stopped, or as unknown. */
+function downState(reported: StateView, tone: Tone, isNodeOffline: boolean): StateView {
+  if (isProblemTone(reported.tone)) return reported;
+  const icon = tone === 'fail' ? 'error' : 'warning';
+  return isNodeOffline
+    ? stateView(messages.nodeOffline, tone, icon, reported.explanation)
+    : stateView(
+        messages.down,
+        tone,
+        icon,
+        joinSentences(messages.downExplanation(), reported.tone === 'unknown' ? reported.explanation : null),
+      );
+}
+
+/** Returns the values of `is:` that the search has for a guest, separated by spaces. */
+function guestFlags({ kind, template, status, haManaged }: Guest): string {
+  const type = kind === 'qemu' ? ' vm' : kind === 'lxc' ? ' ct' : '';
+  const run = !template && (status === 'running' || status === 'stopped') ? ` ${status}` : '';
+  return `guest${type}${run}${template ? ' template' : ' console'}${haManaged === 'managed' ? ' ha' : ''}`;
+}
+
+/** Templates are not expected to have backups. */
+function protectionFlags(
+  { template }: Guest,
+  protection: GuestProtection | undefined,
+  nowMs: number,
+): string {
+  if (protection === undefined)
+    return template ? ' snapshots-unknown' : ' backup-unknown backup-job-unknown snapshots-unknown';
+  const { backup, jobState, snapshotCount, oldestSnapshotMs } = protection;
+  const isAgeKnown = snapshotCount === 0 || oldestSnapshotMs !== null;
+  const snapshots = hasOldSnapshot(protection, nowMs)
+    ? ' old-snapshot'
+    : isAgeKnown
+      ? ''
+      : ' snapshots-unknown';
+  if (template) return snapshots;
+  const backups = backup === 'found' ? '' : backup === 'none' ? ' no-backup' : ' backup-unknown';
+  const job = jobState === 'noJob' ? ' no-backup-job' : jobState === 'unknown' ? ' backup-job-unknown' : '';
+  return `${snapshots}${backups}${job}`;
+}
+
+function toLowerCaseList(lines: string): string[] {
+  return lines.toLowerCase().split('\n');
+}
+
+function cached<T>(cache: Map<string, T>, key: string, create: (key: string) => T): T {
+  const known = cache.get(key);
+  if (known !== undefined) return known;
+  const value = create(key);
+  cache.set(key, value);
+  return value;
+}

@@ -1,0 +1,228 @@
+import type { Disposable } from '../../base/lifecycle.ts';
+import type { GridBlock, GridInput, ToolbarBlock } from '../../contract/grid.ts';
+import type { Line, PageBlock, PageInput, Span } from '../../contract/page.ts';
+import type { PageAction } from '../../contract/panels.ts';
+import { isProblemTone, worstState } from '../../domain/states/states.ts';
+import { emptyConnectionBanners } from '../banners/pageBanners.ts';
+import { menuTags } from '../operations/hiddenOperations.ts';
+import type { PageServices } from '../pages/pageController.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { guestTitle } from './guestCells.ts';
+import { guestColumns } from './guestColumns.ts';
+import { GuestExport } from './guestExport.ts';
+import type { GuestScope } from './guestIndex.ts';
+import { GuestList, showUndecidedInput } from './guestList.ts';
+import { clusterNotices, detailNotices, filtersByProtection } from './guestNotices.ts';
+import { guestTableMessages as messages } from './guestTableMessages.ts';
+import { type GuestView, guestPresetNames, guestPresets, sortOf, withNextSort } from './guestView.ts';
+import { selectionActions } from './selectionActions.ts';
+
+/** The prefix of the table's inputs. */
+const name = 'guests';
+const maxNotices = 3;
+
+type TableInput = GridInput | 'preset' | 'filter' | 'resort' | 'export';
+
+function input(control: TableInput, value = ''): PageAction {
+  return { kind: 'input', name: `${name}.${control}`, value };
+}
+
+/** The table of guests with its presets, filter and operations. A page adds its blocks and forwards its inputs. */
+export class GuestTable implements Disposable {
+  readonly #services: PageServices;
+  readonly #scope: GuestScope;
+  readonly #onChange: () => void;
+  readonly #list: GuestList;
+
+  constructor(services: PageServices, scope: GuestScope, onChange: () => void) {
+    this.#services = services;
+    this.#scope = scope;
+    this.#onChange = onChange;
+    this.#list = new GuestList(services, scope, onChange);
+  }
+
+  get view(): GuestView {
+    return this.#list.view;
+  }
+
+  /** Replaces the preset, the filter and the order. The caller rebuilds its page. */
+  show({ preset = 'all', query = '', sort = null }: Partial<GuestView>): void {
+    this.#list.setView({ preset, query, sort });
+  }
+
+  /** The table polls and reports changes only while it is visible. */
+  setVisible(isVisible: boolean): void {
+    this.#list.setVisible(isVisible);
+  }
+
+  /** Reads the backups, snapshots and addresses again. */
+  refresh(): void {
+    this.#list.details.refresh();
+  }
+
+  blocks(nowMs: number): PageBlock[] {
+    this.#list.prepare();
+    return [
+      { id: 'guestToolbar', ...this.#toolbar() },
+      { id: 'guestGrid', ...this.#grid(nowMs) },
+    ];
+  }
+
+  /** Whether an input is from one of the table's controls. */
+  handles(pageInput: PageInput): boolean {
+    return pageInput.name.startsWith(`${name}.`);
+  }
+
+  async handle({ name: inputName, value }: PageInput): Promise<void> {
+    const list = this.#list;
+    const control = inputName.slice(name.length + 1) as TableInput;
+    if (control === 'export') {
+      const { run, clock } = this.#services;
+      await run('proxbox.guests.export', new GuestExport(() => list.loadAll(), clock));
+      return;
+    }
+    if (inputName === showUndecidedInput) this.show({ query: value });
+    else this.#apply(control, value);
+    this.#onChange();
+  }
+
+  dispose(): void {
+    this.#list.dispose();
+  }
+
+  #apply(control: Exclude<TableInput, 'export'>, value: string): void {
+    const list = this.#list;
+    const { rows, view } = list;
+    const [first, second] = /^\d{1,9},\d{1,9}$/.test(value) ? value.split(',').map(Number) : [];
+    const isPair = first !== undefined && second !== undefined;
+    const actions: Record<typeof control, () => void> = {
+      preset: () =>
+        this.show({ preset: guestPresetNames.find((known) => known === value) ?? 'all', query: view.query }),
+      filter: () => list.setView({ ...view, query: value }),
+      sort: () => list.setView(withNextSort(view, value)),
+      scroll: () => isPair && rows.scrollTo(first, second),
+      selectRange: () => isPair && rows.selectRange(first, second),
+      toggle: () => rows.toggle(value),
+      selectAll: () => rows.selectAll(value === 'true'),
+      hold: () => rows.setHeld(value === 'true'),
+      resort: () => rows.applyOrder(),
+    };
+    if (Object.hasOwn(actions, control)) actions[control]();
+  }
+
+  #toolbar(): ToolbarBlock {
+    const { rows, view, counts } = this.#list;
+    const { buttons, menu } = selectionActions(this.#services.model, rows.selected);
+    const links: Span[] = [
+      ...(rows.selected.size > 0
+        ? [{ link: messages.clearSelection(), action: input('selectAll', 'false') }]
+        : []),
+      ...(rows.isOutdated ? [{ link: messages.resort(), action: input('resort') }] : []),
+    ];
+    return {
+      kind: 'toolbar',
+      presets: guestPresetNames.map((preset) => ({
+        label:
+          preset === 'down' && counts.down > 0
+            ? messages.presetDownCount({ count: formatCount(counts.down) })
+            : guestPresets[preset].label,
+        hint: guestPresets[preset].hint,
+        isSelected: preset === view.preset,
+        action: input('preset', preset),
+      })),
+      filter: { name: `${name}.filter`, label: messages.filter(), value: view.query },
+      status: this.#status(),
+      links,
+      buttons,
+      menus: [menu],
+      tableButtons: [
+        {
+          label: messages.exportButton(),
+          action: input('export'),
+          off: rows.all.length === 0 ? messages.nothingToExport() : null,
+          isReasonShown: true,
+        },
+      ],
+    };
+  }
+
+  #status(): string {
+    const { rows, counts, isLoading } = this.#list;
+    if (isLoading) return messages.loading();
+    const count = formatCount(counts.total);
+    const guests =
+      rows.all.length === counts.total
+        ? messages.count({ count })
+        : messages.countOfTotal({ shown: formatCount(rows.all.length), count });
+    return rows.selected.size === 0
+      ? guests
+      : messages.withSelection({ guests, count: formatCount(rows.selected.size) });
+  }
+
+  #grid(nowMs: number): GridBlock {
+    const { model } = this.#services;
+    const { rows, view, index, details, undecided } = this.#list;
+    const { clusterId, node } = this.#scope;
+    const columns = guestColumns.filter(
+      ({ id }) => !(id === 'cluster' && clusterId !== undefined) && !(id === 'node' && node !== undefined),
+    );
+    const sort = sortOf(view);
+    const gaps = [...undecided, ...clusterNotices(model, index.clusters, nowMs)];
+    const notices = [...gaps, ...detailNotices(details, index.clusters)];
+    const { first, rows: shown } = rows.window;
+    return {
+      kind: 'grid',
+      name,
+      caption: commonMessages.guests(),
+      columns: columns.map(({ id, title, widthEm, align }) => ({
+        id,
+        title,
+        widthEm,
+        ...(align === undefined ? {} : { align }),
+        order: sort?.column !== id ? null : sort.isDescending ? 'descending' : 'ascending',
+      })),
+      view: JSON.stringify([this.#scope, view]),
+      rowCount: rows.all.length,
+      firstRow: first,
+      rows: shown.map((row) => {
+        const { tone } = worstState(row.state, ...(isProblemTone(row.haState.tone) ? [row.haState] : []));
+        return {
+          id: row.id,
+          label: guestTitle(row),
+          unfit: menuTags(model, row.id),
+          tone: isProblemTone(tone) ? tone : 'calm',
+          isSelected: rows.selected.has(row),
+          cells: columns.map(({ cell }) => cell(row, nowMs)),
+        };
+      }),
+      selectedCount: rows.selected.size,
+      empty: this.#emptyText(gaps.length > 0),
+      notices: limited(notices),
+    };
+  }
+
+  /** An empty result is an all-clear only if no data is missing. */
+  #emptyText(hasGaps: boolean): string {
+    const { view, index, details, counts, isLoading } = this.#list;
+    if (isLoading) return messages.loading();
+    if (index.clusters.length === 0) return messages.noClusters();
+    const isServerMissing =
+      this.#scope.clusterId === undefined && emptyConnectionBanners(this.#services.model).length > 0;
+    const hasFailed =
+      filtersByProtection(view) &&
+      index.clusters.some(({ id }) => details.protections.get(id)?.error != null);
+    if (hasGaps || isServerMissing || hasFailed) return messages.noKnownMatches();
+    if (counts.total === 0) return messages.noGuests();
+    return view.query.trim() === '' ? guestPresets[view.preset].empty : messages.noMatches();
+  }
+}
+
+function formatCount(count: number): string {
+  return count.toLocaleString('en');
+}
+
+function limited(notices: readonly Line[]): readonly Line[] {
+  return notices.length <= maxNotices + 1
+    ? notices
+    : [...notices.slice(0, maxNotices), messages.moreNotices({ count: notices.length - maxNotices })];
+}

@@ -1,0 +1,43 @@
+import type { OperationName } from '../../contract/operate/operationNames.ts';
+import type { ActionButton, ActionMenu } from '../../contract/panels.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { operationButton } from '../../domain/text/operationButtons.ts';
+import { operationLabels } from '../../domain/text/operationLabels.ts';
+import { availabilityOf } from '../operations/availability.ts';
+import { guestTableMessages as messages } from './guestTableMessages.ts';
+
+/** The limit of the `operate` action. */
+export const maxSelectedGuests = 1_000;
+
+const buttonOperations = ['start', 'shutdown', 'migrate'] as const;
+const menuOperations = [
+  ['reboot', 'stop', 'suspend', 'resume'],
+  ['snapshot', 'backup'],
+  ['add_to_ha', 'set_ha_state', 'remove_from_ha'],
+] as const;
+
+/** Returns the operations for the selected guests. Each applies to the guests that allow it, and says so if not all do. */
+export function selectionActions(
+  model: FleetModel,
+  selected: ReadonlySet<{ readonly id: string }>,
+): { readonly buttons: readonly ActionButton[]; readonly menu: ActionMenu } {
+  const isTooMany = selected.size > maxSelectedGuests;
+  const guests = isTooMany ? [] : [...selected].map(({ id }) => ({ id, check: availabilityOf(model, id) }));
+  const noSelection = isTooMany
+    ? messages.tooManySelected({ max: maxSelectedGuests.toLocaleString('en') })
+    : messages.selectGuests();
+  const toButton = (operation: OperationName): ActionButton => {
+    // A rejection with a remedy does not disable the button, because the command offers the remedy.
+    const ids = guests.filter(({ check }) => check(operation)?.remedy !== null).map(({ id }) => id);
+    const off = ids.length > 0 ? null : (guests[0]?.check(operation)?.text ?? noSelection);
+    const button = { ...operationButton(operation, ids, off), isReasonShown: true };
+    if (ids.length === 0 || ids.length === guests.length) return button;
+    const { title } = operationLabels[operation];
+    const partial = messages.partialOperation({ operation: title, count: ids.length, total: guests.length });
+    return { ...button, label: button.label.replace(title, partial) };
+  };
+  return {
+    buttons: buttonOperations.map(toButton),
+    menu: { label: messages.more(), groups: menuOperations.map((group) => group.map(toButton)) },
+  };
+}

@@ -1,0 +1,39 @@
+/** A value to sort by. `null` is unknown or not applicable, and comes last in both directions. */
+export type SortKey = string | number | null;
+
+/** Sorts a long list, and reuses the result until a row or a key changes. Equal rows keep their order. */
+export class SortedRows<Row> {
+  #input: readonly Row[] = [];
+  #keys: readonly SortKey[] = [];
+  #isDescending = false;
+  #sorted: readonly Row[] = [];
+
+  sort(rows: readonly Row[], keyOf: (row: Row) => SortKey, isDescending: boolean): readonly Row[] {
+    const keys = rows.map(keyOf);
+    const isUnchanged =
+      rows === this.#input &&
+      isDescending === this.#isDescending &&
+      keys.every((key, index) => key === this.#keys[index]);
+    if (isUnchanged) return this.#sorted;
+    const entries: { readonly row: Row; readonly key: string | number }[] = [];
+    const unknown: Row[] = [];
+    rows.forEach((row, index) => {
+      const key = keys[index] ?? null;
+      if (key === null) unknown.push(row);
+      else entries.push({ row, key });
+    });
+    const direction = isDescending ? -1 : 1;
+    entries.sort((a, b) => (a.key < b.key ? -direction : a.key === b.key ? 0 : direction));
+    this.#input = rows;
+    this.#keys = keys;
+    this.#isDescending = isDescending;
+    this.#sorted = entries.map(({ row }) => row).concat(unknown);
+    return this.#sorted;
+  }
+}
+
+/** Returns a key that sorts "pve2" before "pve10" and ignores case and accents. A collator is too slow for long lists. */
+export function naturalKey(text: string): string {
+  const plain = /^[ -~]*$/.test(text) ? text : text.normalize('NFKD').replace(/\p{M}/gu, '');
+  return plain.toLowerCase().replace(/\d+/g, (digits) => digits.padStart(10, '0'));
+}

@@ -1,0 +1,97 @@
+import { gridRowLimits } from '../../contract/grid.ts';
+
+/** The rows of a grid in display order, with the part that is in view and the selection. */
+export class WindowedRows<Row extends { readonly id: string }> {
+  #rows: readonly Row[] = [];
+  /** The current order, if the displayed one differs from it. */
+  #pending: readonly Row[] | null = null;
+  #isHeld = false;
+  #first = 0;
+  #count: number = gridRowLimits.initial;
+  #selected = new Set<Row>();
+  /** The range that is being selected, and the selection before it. */
+  #range: { readonly anchor: number; readonly before: ReadonlySet<Row> } | null = null;
+
+  get all(): readonly Row[] {
+    return this.#rows;
+  }
+
+  /** Whether rows are out of order, or no longer match, because they are held in place. */
+  get isOutdated(): boolean {
+    return this.#pending !== null;
+  }
+
+  /** The selected rows. A row that leaves the table is deselected, so that no operation applies to a hidden row. */
+  get selected(): ReadonlySet<Row> {
+    return this.#selected;
+  }
+
+  /** The rows in view, and the index of the first. */
+  get window(): { readonly first: number; readonly rows: readonly Row[] } {
+    const first = Math.max(0, Math.min(this.#first, this.#rows.length - this.#count));
+    return { first, rows: this.#rows.slice(first, first + this.#count) };
+  }
+
+  /** Shows other rows from the top, after the user has changed the filter or the order. */
+  reset(rows: readonly Row[]): void {
+    this.#first = 0;
+    this.#show(rows);
+  }
+
+  /** Applies new data. While the rows are held, they keep their positions and new ones are appended. */
+  update(rows: readonly Row[], exists: (row: Row) => boolean): void {
+    if (!this.#isHeld || isSameList(rows, this.#rows)) {
+      this.#show(rows);
+      return;
+    }
+    const shown = new Set(this.#rows);
+    const held = this.#rows.filter(exists).concat(rows.filter((row) => !shown.has(row)));
+    this.#show(held);
+    if (!isSameList(rows, held)) this.#pending = rows;
+  }
+
+  setHeld(isHeld: boolean): void {
+    this.#isHeld = isHeld;
+    if (!isHeld) this.applyOrder();
+  }
+
+  applyOrder(): void {
+    if (this.#pending !== null) this.#show(this.#pending);
+  }
+
+  scrollTo(first: number, count: number): void {
+    this.#first = first;
+    this.#count = Math.max(1, Math.min(count, gridRowLimits.max));
+  }
+
+  toggle(id: string): void {
+    const row = this.#rows.find((candidate) => candidate.id === id);
+    if (row !== undefined && !this.#selected.delete(row)) this.#selected.add(row);
+    this.#range = null;
+  }
+
+  /** Adds the rows between two indexes to the selection. It replaces the previous range with the same anchor. */
+  selectRange(anchor: number, end: number): void {
+    if (this.#range?.anchor !== anchor) this.#range = { anchor, before: this.#selected };
+    const rows = this.#rows.slice(Math.min(anchor, end), Math.max(anchor, end) + 1);
+    this.#selected = new Set([...this.#range.before, ...rows]);
+  }
+
+  selectAll(isSelected: boolean): void {
+    this.#selected = new Set(isSelected ? this.#rows : []);
+    this.#range = null;
+  }
+
+  #show(rows: readonly Row[]): void {
+    this.#pending = null;
+    if (isSameList(rows, this.#rows)) return;
+    this.#rows = rows;
+    this.#range = null;
+    const selected = this.#selected;
+    if (selected.size > 0) this.#selected = new Set(rows.filter((row) => selected.has(row)));
+  }
+}
+
+function isSameList<Row>(a: readonly Row[], b: readonly Row[]): boolean {
+  return a.length === b.length && a.every((row, index) => row === b[index]);
+}

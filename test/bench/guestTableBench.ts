@@ -1,0 +1,139 @@
+import { loadavg } from 'node:os';
+import { setTimeout as pause } from 'node:timers/promises';
+import { systemClock } from '../../src/base/clock.ts';
+import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
+import { guestColumns } from '../../src/ui/guestTable/guestColumns.ts';
+import { GuestExport } from '../../src/ui/guestTable/guestExport.ts';
+import { openGuestsPage } from '../../src/ui/guestTable/guestsPage.ts';
+import { PageDiffer } from '../../src/ui/pages/pageDiffer.ts';
+import { buildCluster, FakeConnection, joinFleets } from '../support/fleetBuilders.ts';
+import { buildGuestFleet, serveGuestDetails } from '../support/guestFleet.ts';
+import { openPage, type PageHarness } from '../webview/support/pageHarness.ts';
+import type { Figure } from './figure.ts';
+
+const size = { clusters: 100, guests: 1_000 };
+const queries = ['web-12', 'tag:db', 'is:running node:pve2', '10.20.3.', 'cluster:c4 !mail'];
+
+/** Makes the page record how long each message takes to render, including layout. */
+const timingScript = `window.draw = (message) => {
+  const start = performance.now();
+  window.dispatchEvent(new MessageEvent('message', { data: JSON.parse(message) }));
+  document.body.getBoundingClientRect();
+  return performance.now() - start;
+}; undefined`;
+
+/** Records the longest time between two turns of the event loop, and the most CPU time between two. */
+function watchEventLoop(): () => { readonly delayMs: number; readonly cpuMs: number } {
+  const sample = () => {
+    const { user, system } = process.threadCpuUsage();
+    return { delayMs: performance.now(), cpuMs: (user + system) / 1_000 };
+  };
+  const longest = { delayMs: 0, cpuMs: 0 };
+  let last = sample();
+  const timer = setInterval(() => {
+    const now = sample();
+    for (const key of ['delayMs', 'cpuMs'] as const) longest[key] = Math.max(longest[key], now[key] - last[key]);
+    last = now;
+  }, 1);
+  return () => {
+    clearInterval(timer);
+    return longest;
+  };
+}
+
+/** Creates the fleet. Its server responds in a later turn of the event loop, as a real one does. */
+function createFleet() {
+  const keys = Array.from({ length: size.clusters }, (_unused, index) => `c${index}`);
+  const connection = new FakeConnection();
+  const clusters = () => keys.map((key) => buildCluster(key, { freshness: { lastSuccessMs: Date.now(), intervalMs: 600_000 } }));
+  connection.show({ ...joinFleets(...keys.map((key) => buildGuestFleet(key, size.guests))), clusters: clusters() }, Date.now());
+  serveGuestDetails(connection);
+  const read = connection.read.bind(connection);
+  connection.read = (...args) => pause(5).then(() => read(...args));
+  const model = new FleetModel(systemClock);
+  model.setConnections([{ id: 'bench', name: 'bench', kind: 'aggregator', tls: null, connection }]);
+  /** Changes the load of every third guest, one cluster at a time. */
+  const changeLoad = async (): Promise<void> => {
+    for (const key of keys) {
+      const guests = connection.store.recordsOf(key, 'guests').filter(({ vmid }) => vmid % 3 === 0);
+      const changed = guests.map((guest) => ({ ...guest, cpuRatio: ((guest.cpuRatio ?? 0) + 0.37) % 1 }));
+      connection.change({ guests: changed }, [], Date.now());
+      await pause(20);
+    }
+  };
+  return { model, changeLoad };
+}
+
+/**
+ * Measures the Guests page with 100,000 guests. A time is the extension's work plus the rendering in a real browser,
+ * without the editor's message transport.
+ */
+export async function measureGuestTable(): Promise<Figure[]> {
+  const { model, changeLoad } = createFleet();
+  const shown = await openPage(1090);
+  try {
+    await shown.page.evaluate(timingScript);
+    // An editor has evaluated the alarms before a page opens.
+    model.clusters();
+    await pause(500);
+    return await measure(model, changeLoad, shown);
+  } finally {
+    await shown.close();
+    model.dispose();
+  }
+}
+
+async function measure(model: FleetModel, changeLoad: () => Promise<void>, shown: PageHarness): Promise<Figure[]> {
+  const stopWatching = watchEventLoop();
+  const run = async (_command: string, argument: unknown): Promise<void> => {
+    if (argument instanceof GuestExport) await argument.read('csv');
+  };
+  const page = openGuestsPage('', { model, clock: systemClock, run, copy: async () => {} });
+  const differ = new PageDiffer();
+  const pending: string[] = [];
+  const send = (): void => {
+    const message = differ.next(page.about, page.build(Date.now()), Date.now());
+    if (message !== null) pending.push(JSON.stringify(message));
+  };
+  const draw = async (): Promise<number> => {
+    let totalMs = 0;
+    for (const message of pending.splice(0)) totalMs += Number(await shown.page.evaluate(`draw(${JSON.stringify(message)})`));
+    return totalMs;
+  };
+  const timed = async (work: () => unknown): Promise<number> => {
+    await draw();
+    const startedMs = performance.now();
+    await work();
+    return performance.now() - startedMs + (await draw());
+  };
+  const input = (name: string, value = '') => page.handle({ kind: 'input', name: `guests.${name}`, value });
+  page.onDidChange(send);
+  const firstRowsMs = await timed(() => {
+    page.setVisible?.(true);
+    send();
+  });
+  // The export returns once all rows have their backups and addresses.
+  await pause(2_000);
+  await input('export');
+  await pause(3_000);
+  const keystrokes: number[] = [];
+  for (const query of queries)
+    for (let step = 1; step <= 2 * query.length; step += 1)
+      keystrokes.push(await timed(() => input('filter', query.slice(0, Math.min(step, 2 * query.length - step)))));
+  const sorts: number[] = [];
+  for (const { id } of guestColumns) sorts.push(await timed(() => input('sort', id)));
+  await input('preset', 'topCpu');
+  for (let round = 0; round < 3; round += 1) await changeLoad();
+  const { delayMs, cpuMs } = stopWatching();
+  const grid = page.build(Date.now()).blocks.find((block) => block.kind === 'grid');
+  page.dispose();
+  if (grid?.rowCount !== size.clusters * size.guests * 0.9) throw new Error('The table does not list all running guests.');
+  return [
+    { name: 'guest table, 100,000 rows: first rows', value: firstRowsMs, unit: 'ms', goal: 300 },
+    { name: '  filter keystroke, 95th percentile', value: keystrokes.sort((a, b) => a - b)[Math.floor(keystrokes.length * 0.95)] ?? Number.NaN, unit: 'ms', goal: 50 },
+    { name: '  slowest sort', value: Math.max(...sorts), unit: 'ms', goal: 300 },
+    { name: '  longest event-loop delay, including export and load updates', value: delayMs, unit: 'ms', goal: 200 },
+    { name: '  most CPU time in one turn of the event loop', value: cpuMs, unit: 'ms' },
+    { name: 'load of the machine meanwhile', value: loadavg()[0] ?? Number.NaN, unit: '' },
+  ];
+}

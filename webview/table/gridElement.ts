@@ -1,0 +1,204 @@
+import { render } from 'lit';
+import { type GridBlock, type GridInput, type GridRow, gridRowLimits } from '../../src/contract/grid.ts';
+import { sendAction } from '../host.ts';
+import { gridTemplate } from './gridTemplate.ts';
+
+/** Extra rows above and below the viewport, so that scrolling shows no gaps while the next rows are requested. */
+const overscanRows = 12;
+const minHeightPx = 240;
+const bottomMarginPx = 34;
+
+/**
+ * The `<windowed-grid>` element. It fills the rest of the page, and requests the rows that are in view. The table
+ * itself has the focus, because its rows come and go.
+ */
+export class GridElement extends HTMLElement {
+  #grid: GridBlock | null = null;
+  #active = 0;
+  /** The row where a selection with Shift starts. */
+  #anchor = 0;
+  #rowPx = 26;
+  #requested = '';
+  #isHeld = false;
+  readonly #resizeObserver = new ResizeObserver(() => requestAnimationFrame(() => this.#fit()));
+  readonly #onResize = (): void => this.#fit();
+
+  constructor() {
+    super();
+    this.addEventListener('scroll', () => this.#requestRows(), { capture: true, passive: true });
+    this.addEventListener('click', (event) => this.#onClick(event));
+    this.addEventListener('dblclick', (event) => this.#onDoubleClick(event));
+    this.addEventListener('keydown', (event) => this.#onKey(event));
+    for (const type of ['pointerover', 'pointerleave', 'focusin', 'focusout'])
+      this.addEventListener(type, () => this.#updateHold());
+  }
+
+  connectedCallback(): void {
+    this.#resizeObserver.observe(document.body);
+    window.addEventListener('resize', this.#onResize);
+  }
+
+  disconnectedCallback(): void {
+    this.#resizeObserver.disconnect();
+    window.removeEventListener('resize', this.#onResize);
+  }
+
+  set block(grid: GridBlock) {
+    const before = this.#grid;
+    if (grid === before) return;
+    this.#grid = grid;
+    const isNewView = grid.view !== before?.view;
+    const activeId = before?.rows[this.#active - before.firstRow]?.id;
+    const offset = grid.rows.findIndex(({ id }) => id === activeId);
+    const moved = isNewView ? 0 : offset === -1 ? this.#active : grid.firstRow + offset;
+    if (moved !== this.#active || isNewView) this.#anchor = moved;
+    this.#active = Math.max(0, Math.min(moved, grid.rowCount - 1));
+    this.#draw();
+    if (isNewView)
+      this.#scrollToStart(grid.columns.some(({ order }, index) => order !== before?.columns[index]?.order));
+    this.#requestRows();
+  }
+
+  get #scroller(): HTMLElement | null {
+    return this.querySelector('.grid-scroller');
+  }
+
+  #send(input: GridInput, value: string): void {
+    if (this.#grid !== null) sendAction({ kind: 'input', name: `${this.#grid.name}.${input}`, value });
+  }
+
+  #draw(): void {
+    if (this.#grid === null) return;
+    const send = (input: GridInput, value: string): void => this.#send(input, value);
+    render(gridTemplate(this.#grid, { active: this.#active, rowPx: this.#rowPx, send }), this);
+    // The rows are a single tab stop.
+    for (const link of this.querySelectorAll<HTMLElement>('tbody a:not([tabindex])')) link.tabIndex = -1;
+  }
+
+  #fit(): void {
+    const scroller = this.#scroller;
+    if (scroller === null) return;
+    const topPx = this.getBoundingClientRect().top + window.scrollY;
+    const notesPx = this.querySelector<HTMLElement>('.grid-notes')?.offsetHeight ?? 0;
+    const heightPx = Math.floor(window.innerHeight - topPx - notesPx - bottomMarginPx);
+    scroller.style.maxHeight = `${Math.max(minHeightPx, heightPx)}px`;
+    const rowPx = this.querySelector('tr[data-id]')?.getBoundingClientRect().height ?? 0;
+    if (rowPx > 0 && rowPx !== this.#rowPx) {
+      this.#rowPx = rowPx;
+      this.#draw();
+    }
+    this.#requestRows();
+  }
+
+  /** In a narrow page, the column that the rows are sorted by may be out of view. */
+  #scrollToStart(isNewOrder: boolean): void {
+    const scroller = this.#scroller;
+    this.#requested = '';
+    if (scroller === null) return;
+    scroller.scrollTop = 0;
+    if (!isNewOrder) return;
+    const sorted = this.querySelector<HTMLElement>('th[aria-sort]');
+    const endPx = sorted === null ? 0 : sorted.offsetLeft + sorted.offsetWidth - scroller.clientWidth;
+    if (sorted === null || !sorted.matches(':focus-within')) scroller.scrollLeft = endPx;
+  }
+
+  #requestRows(): void {
+    const scroller = this.#scroller;
+    if (scroller === null || this.#grid === null || scroller.clientHeight === 0) return;
+    const { firstRow, rows, rowCount } = this.#grid;
+    const top = Math.floor(scroller.scrollTop / this.#rowPx);
+    const inView = Math.ceil(Math.min(scroller.clientHeight, window.innerHeight) / this.#rowPx);
+    const margin = overscanRows / 3;
+    const hasRows =
+      firstRow <= Math.max(0, top - margin) &&
+      firstRow + rows.length >= Math.min(rowCount, top + inView + margin);
+    const request = `${Math.max(0, top - overscanRows)},${Math.min(gridRowLimits.max, inView + 2 * overscanRows)}`;
+    if (hasRows) this.#requested = '';
+    else if (request !== this.#requested) {
+      this.#requested = request;
+      this.#send('scroll', request);
+    }
+  }
+
+  #updateHold(): void {
+    const isHeld = this.querySelector('tbody:hover, table:focus') !== null;
+    if (isHeld !== this.#isHeld) this.#send('hold', String(isHeld));
+    this.#isHeld = isHeld;
+  }
+
+  #rowAt(index: number): GridRow | undefined {
+    return this.#grid?.rows[index - this.#grid.firstRow];
+  }
+
+  #moveTo(index: number, extendsSelection: boolean): void {
+    this.#active = Math.max(0, Math.min(index, (this.#grid?.rowCount ?? 0) - 1));
+    if (extendsSelection) this.#send('selectRange', `${this.#anchor},${this.#active}`);
+    else this.#anchor = this.#active;
+    const scroller = this.#scroller;
+    if (scroller !== null) {
+      const maxTopPx = this.#active * this.#rowPx;
+      const minTopPx = maxTopPx + 2 * this.#rowPx + 2 - scroller.clientHeight;
+      scroller.scrollTop = Math.min(maxTopPx, Math.max(minTopPx, scroller.scrollTop));
+    }
+    this.#draw();
+  }
+
+  #onClick(event: MouseEvent): void {
+    const index = rowIndexOf(event);
+    const row = this.#rowAt(index);
+    if (row === undefined) return;
+    const togglesRow = isOnCheckbox(event) || event.ctrlKey || event.metaKey;
+    if (togglesRow && !event.shiftKey) this.#send('toggle', row.id);
+    this.querySelector('table')?.focus({ preventScroll: true });
+    this.#moveTo(index, event.shiftKey);
+  }
+
+  #onDoubleClick(event: MouseEvent): void {
+    const row = this.#rowAt(rowIndexOf(event));
+    if (row !== undefined && !isOnCheckbox(event)) sendAction({ kind: 'open', id: row.id });
+  }
+
+  #onKey(event: KeyboardEvent): void {
+    if (!(event.target instanceof HTMLTableElement) || event.altKey || !this.#runKey(event)) return;
+    event.preventDefault();
+    // VS Code would also run its own command for the key.
+    event.stopPropagation();
+  }
+
+  /** Returns whether the key has a function. */
+  #runKey({ key, shiftKey, ctrlKey, metaKey }: KeyboardEvent): boolean {
+    const active = this.#active;
+    const row = this.#rowAt(active);
+    if (ctrlKey || metaKey) {
+      if (key === 'a') this.#send('selectAll', 'true');
+      return key === 'a';
+    }
+    const page = Math.max(1, Math.floor((this.#scroller?.clientHeight ?? 0) / this.#rowPx) - 2);
+    const target = {
+      ArrowDown: active + 1,
+      ArrowUp: active - 1,
+      PageDown: active + page,
+      PageUp: active - page,
+      Home: 0,
+      End: Number.POSITIVE_INFINITY,
+    }[key];
+    if (target !== undefined) this.#moveTo(target, shiftKey);
+    else if (key === 'Escape') this.#send('selectAll', 'false');
+    else if (key === 'Enter' && row !== undefined) sendAction({ kind: 'open', id: row.id });
+    else if (key === ' ' && row !== undefined) {
+      this.#send('toggle', row.id);
+      this.#moveTo(active, false);
+    } else return false;
+    return true;
+  }
+}
+
+function rowIndexOf({ target }: Event): number {
+  return Number(
+    target instanceof Element ? (target.closest<HTMLElement>('tr[data-index]')?.dataset.index ?? -1) : -1,
+  );
+}
+
+function isOnCheckbox({ target }: Event): boolean {
+  return target instanceof Element && target.closest('.check') !== null;
+}

@@ -1,0 +1,78 @@
+import { html, nothing, type TemplateResult } from 'lit';
+import { live } from 'lit/directives/live.js';
+import { repeat } from 'lit/directives/repeat.js';
+import type { GridBlock, GridColumn, GridInput, GridRow } from '../../src/contract/grid.ts';
+import { renderLine } from '../line.ts';
+import { rowContext } from '../rowContext.ts';
+import { toneIcon } from '../stateBadge.ts';
+import { webviewMessages } from '../webviewMessages.ts';
+import { onHeaderKeyDown } from './tableFrame.ts';
+import { spacer } from './tableRow.ts';
+
+/** The width of the column of checkboxes. See `grid.css`. */
+const checkboxEm = 2;
+
+export interface GridState {
+  /** The index of the row that the keyboard acts on. */
+  readonly active: number;
+  readonly rowPx: number;
+  readonly send: (input: GridInput, value: string) => void;
+}
+
+/** Renders the rows of a grid that the page has, with spacers for the others. */
+export function gridTemplate(grid: GridBlock, { active, rowPx, send }: GridState): TemplateResult {
+  const { name, caption, columns, rowCount, firstRow, rows, selectedCount, empty, notices } = grid;
+  const activeRow = rows[active - firstRow];
+  const widthEm = columns.reduce((sum, column) => sum + column.widthEm, checkboxEm);
+  // The content security policy forbids style attributes, but allows setting the property.
+  return html`<div class="grid-scroller" ?hidden=${rowCount === 0}>
+      <table role="grid" tabindex="0" aria-label=${caption} aria-description=${webviewMessages.gridKeys()}
+        aria-multiselectable="true" aria-rowcount=${rowCount + 1} .style=${`min-width:${widthEm}em`}
+        aria-activedescendant=${activeRow === undefined ? nothing : `${name}-row-${active}`}
+        data-vscode-context=${activeRow === undefined ? nothing : contextOf(activeRow)}>
+        <thead data-vscode-context='{"webviewSection":"header"}'><tr aria-rowindex="1" @keydown=${onHeaderKeyDown}>
+          <td class="check"><input type="checkbox" tabindex="-1" aria-label=${webviewMessages.selectAll()}
+            .checked=${live(selectedCount > 0 && selectedCount === rowCount)}
+            .indeterminate=${live(selectedCount > 0 && selectedCount < rowCount)}
+            @change=${() => send('selectAll', String(selectedCount === 0))}></td>
+          ${columns.map((column, index) => headerCell(column, index, send))}
+        </tr></thead>
+        <tbody>${spacer(firstRow * rowPx, columns.length + 1)}${repeat(
+          rows,
+          (_row, offset) => firstRow + offset,
+          (row, offset) => gridRow(grid, row, firstRow + offset, active),
+        )}${spacer((rowCount - firstRow - rows.length) * rowPx, columns.length + 1)}</tbody>
+      </table>
+    </div>
+    <div class="grid-notes">
+      ${rowCount === 0 ? html`<p class="grid-empty">${empty}</p>` : nothing}
+      ${notices.map((notice) => html`<p>${toneIcon('info', 'unknown')}<span>${renderLine(notice)}</span></p>`)}
+    </div>`;
+}
+
+function headerCell(column: GridColumn, index: number, send: GridState['send']): TemplateResult {
+  const { id, title, widthEm, align, order } = column;
+  const arrow = order === 'ascending' ? 'arrow-up' : 'arrow-down';
+  return html`<th scope="col" class=${align ?? ''} aria-sort=${order ?? nothing} .style=${`width:${widthEm}em`}><button
+    type="button" class="sort" tabindex=${index === 0 ? 0 : -1} @click=${() => send('sort', id)}>${title}${
+      order === null ? nothing : html`<span class="codicon codicon-${arrow}" aria-hidden="true"></span>`
+    }</button></th>`;
+}
+
+function gridRow({ name, columns }: GridBlock, row: GridRow, index: number, active: number): TemplateResult {
+  return html`<tr id=${`${name}-row-${index}`} class="edge-${row.tone}${index === active ? ' current' : ''}"
+    data-id=${row.id} data-index=${index} aria-rowindex=${index + 2} aria-selected=${row.isSelected}
+    data-vscode-context=${contextOf(row)}>
+    <td class="check"><input type="checkbox" tabindex="-1" .checked=${live(row.isSelected)}
+      aria-label=${webviewMessages.selectRow({ row: row.label })}></td>
+    ${row.cells.map(({ line, hint }, column) =>
+      column === 0
+        ? html`<th scope="row" title=${hint}>${renderLine(line)}</th>`
+        : html`<td class=${columns[column]?.align ?? ''} title=${hint}>${renderLine(line)}</td>`,
+    )}
+  </tr>`;
+}
+
+function contextOf({ id, unfit }: GridRow): string {
+  return rowContext(id, { hasGuest: id.startsWith('guest:'), hasNode: true, unfit, hideDefaultItems: true });
+}

@@ -1,0 +1,25 @@
+import { html, type TemplateResult } from 'lit';
+import type { ToolbarBlock } from '../../src/contract/grid.ts';
+import { renderButtons } from '../button.ts';
+import { renderFilter } from '../controls.ts';
+import { sendAction } from '../host.ts';
+import { renderLine } from '../line.ts';
+import { renderMenu } from '../menuButton.ts';
+import { webviewMessages } from '../webviewMessages.ts';
+
+/** Renders the presets, the filter and the actions above a grid. */
+export function renderToolbar(toolbar: ToolbarBlock): TemplateResult {
+  const { presets, filter, status, links, buttons, menus, tableButtons } = toolbar;
+  return html`<div class="toolbar">
+      <span class="presets" role="group" aria-label=${webviewMessages.rowsToShow()}>${presets.map(
+        ({ label, hint, isSelected, action }) =>
+          html`<button type="button" title=${hint} aria-pressed=${isSelected} @click=${() => sendAction(action)}>${label}</button>`,
+      )}</span>
+      ${renderFilter(filter)}
+    </div>
+    <div class="toolbar">
+      <span class="head-actions">${renderButtons(buttons)}${menus.map(renderMenu)}</span>
+      <span class="head-actions">${renderButtons(tableButtons)}</span>
+      <span class="toolbar-status"><span role="status">${status}</span>${renderLine(links)}</span>
+    </div>`;
+}
