@@ -13,7 +13,7 @@ import { approvalViewMessages } from '../src/ui/approvals/approvalViewMessages.t
 import { requestPageMessages } from '../src/ui/approvals/requestPageMessages.ts';
 import { changeTextMessages } from '../src/ui/changes/changeTextMessages.ts';
 import { destroyRequestMessages } from '../src/ui/changes/destroyRequestMessages.ts';
-import { haStatusMessages } from '../src/ui/haStatus/haStatusMessages.ts';
+import { clusterPageMessages } from '../src/ui/cluster/clusterPageMessages.ts';
 import { planPageMessages } from '../src/ui/plans/planPageMessages.ts';
 import { launchWorkbench } from '../test/e2e/support/workbench.ts';
 import { inOrder } from '../test/support/expectedTexts.ts';
@@ -47,8 +47,8 @@ try {
   await tree.expand('lab');
   await tree.expand('prod');
   await tree.click('prod');
-  const page = await workbench.webviewFrame(haStatusMessages.clusterTab({ cluster: 'prod' }));
-  await page.locator('#resources tbody tr').first().waitFor();
+  const page = await workbench.webviewFrame(clusterPageMessages.tab({ cluster: 'prod' }));
+  await page.locator('#nodeList tbody tr').first().waitFor();
   await page
     .getByText(failureToleranceMessages.guestsDownBadge({ count: 1, node: 'px-05' }))
     .first()
@@ -57,7 +57,7 @@ try {
   await requestDeletion();
   copyFileSync(await workbench.screenshot('picture-deletion'), `${folder}deletion-request.png`);
   await tree.click('prod');
-  const again = await workbench.webviewFrame(haStatusMessages.clusterTab({ cluster: 'prod' }));
+  const again = await workbench.webviewFrame(clusterPageMessages.tab({ cluster: 'prod' }));
   await workbench.runCommand('Proxbox: Pull the Plug…');
   await workbench.quickInput().locator('input').first().fill('px-04');
   await workbench.page.keyboard.press('Enter');

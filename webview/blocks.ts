@@ -51,7 +51,7 @@ export function renderBlock(block: Block | TableChange, level = 2): TemplateResu
     case 'chart':
       return renderChart(block, true);
     case 'tiles':
-      return renderTiles(block);
+      return renderTiles(block.tiles);
     case 'columns':
       return html`<div class="columns">${block.blocks.map((child) => html`<div>${renderBlock(child, level)}</div>`)}</div>`;
     case 'choices':

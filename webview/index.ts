@@ -1,4 +1,4 @@
-import { html, render, type TemplateResult } from 'lit';
+import { html, nothing, render, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
 import type { HostToPageMessage, PageHead } from '../src/contract/page.ts';
 import { renderBanners } from './banners.ts';
@@ -8,6 +8,7 @@ import { listen, send } from './host.ts';
 import { skipLink } from './links.ts';
 import { renderTabs, renderTitleBar } from './pageHead.ts';
 import { rowContext } from './rowContext.ts';
+import { renderTiles } from './tiles.ts';
 import { setHostClock, startTicking } from './timers.ts';
 import { registerControls } from './toolkit.ts';
 import { webviewMessages } from './webviewMessages.ts';
@@ -79,8 +80,10 @@ function announce(region: string, text: string): void {
 function showHead(head: PageHead): void {
   const { record, unfit } = head;
   document.title = head.tab;
+  const isGuest = record?.startsWith('guest:') === true;
   if (record === undefined) delete document.body.dataset.vscodeContext;
-  else document.body.dataset.vscodeContext = rowContext(record, { hasGuest: true, hasNode: true, unfit });
+  else
+    document.body.dataset.vscodeContext = rowContext(record, { hasGuest: isGuest, hasNode: isGuest, unfit });
   draw('head', renderHead(head));
   // Screen readers announce critical banners immediately, and everything else politely.
   const critical = head.banners.filter(({ tone }) => tone === 'fail');
@@ -94,6 +97,7 @@ function renderHead(head: PageHead): TemplateResult {
       areBannersExpanded = !areBannersExpanded;
       draw('head', renderHead(head));
     })}
+    ${head.tiles === undefined ? nothing : renderTiles(head.tiles)}
     ${renderTabs(head)}`;
 }
 

@@ -16,15 +16,18 @@ export function renderMenu({ label, isPrimary, groups }: ActionMenu): TemplateRe
   </span>`;
 }
 
-function renderEntry({ label, off = null, isDanger, action }: ActionButton): TemplateResult {
+function renderEntry({ label, off = null, isDanger, isChecked, action }: ActionButton): TemplateResult {
   const run = (event: Event): void => {
     if (off !== null) return;
-    setOpen(event, false);
+    if (isChecked === undefined) setOpen(event, false);
     sendAction(action);
   };
-  return html`<button type="button" role="menuitem" tabindex="-1" class=${isDanger === true ? 'danger' : ''}
+  return html`<button type="button" role=${isChecked === undefined ? 'menuitem' : 'menuitemcheckbox'} aria-checked=${isChecked ?? nothing}
+    tabindex="-1" class=${isDanger === true ? 'danger' : ''}
     aria-disabled=${off !== null} title=${off ?? nothing}
-    aria-label=${off === null ? nothing : webviewMessages.disabledButton({ label, reason: off })} @click=${run}>${label}</button>`;
+    aria-label=${off === null ? nothing : webviewMessages.disabledButton({ label, reason: off })} @click=${run}>${
+      isChecked === undefined ? nothing : html`<span class="codicon codicon-check" aria-hidden="true"></span>`
+    }${label}</button>`;
 }
 
 function partsOf({ target }: Event): { button: HTMLElement; list: HTMLElement } | null {

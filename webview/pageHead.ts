@@ -32,7 +32,7 @@ export function renderTabs({ tabs }: PageHead): TemplateResult | typeof nothing 
   if (tabs === undefined) return nothing;
   const handleKey = (event: KeyboardEvent): void =>
     moveFocus(event, document.querySelectorAll<HTMLElement>('[role="tab"]'), 'ArrowLeft', 'ArrowRight');
-  return html`<div class="tabs" role="tablist" @keydown=${handleKey}>${tabs.options.map(
+  return html`<div class="page-tabs" role="tablist" @keydown=${handleKey}>${tabs.options.map(
     ({ value, label, isSelected }) =>
       html`<button type="button" role="tab" aria-selected=${isSelected} aria-controls="blocks" tabindex=${isSelected ? 0 : -1}
         @click=${() => sendAction({ kind: 'input', name: tabs.name, value })}>${label}</button>`,

@@ -103,7 +103,7 @@ function axis(view: StripsBlock, x: (atMs: number) => number, width: number): Te
 /** Renders the chart's legend. */
 export function chartLegend(): TemplateResult {
   const entries: readonly (readonly [Tone, string])[] = [
-    ['calm', webviewMessages.legendOk()],
+    ['ok', webviewMessages.legendOk()],
     ['busy', webviewMessages.legendTransition()],
     ['held', webviewMessages.legendPlanned()],
     ['warn', webviewMessages.legendWarning()],

@@ -1,10 +1,10 @@
 import { html, nothing, type TemplateResult } from 'lit';
-import type { TilesBlock } from '../src/contract/page.ts';
+import type { Tile } from '../src/contract/page.ts';
 import { renderLine } from './line.ts';
 import { renderChart } from './lineChart.ts';
 
 /** Renders a strip of headline figures. */
-export function renderTiles({ tiles }: TilesBlock): TemplateResult {
+export function renderTiles(tiles: readonly Tile[]): TemplateResult {
   return html`<dl class="tiles">${tiles.map(
     ({ label, value, detail, chart }) =>
       html`<div class=${chart === undefined ? '' : 'with-chart'}>

@@ -324,6 +324,8 @@ export interface PageHead {
   /** Shown after the buttons. */
   readonly menus?: readonly ActionMenu[];
   readonly banners: readonly Banner[];
+  /** Headline figures that stay above the tabs. */
+  readonly tiles?: readonly Tile[];
   readonly tabs?: Pick<ChoicesBlock, 'name' | 'options'>;
   /** The record that the page's context menu applies to. */
   readonly record?: string;

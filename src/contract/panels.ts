@@ -76,6 +76,8 @@ export interface ActionButton {
   readonly isDanger?: boolean;
   /** Whether the content that it toggles is expanded. */
   readonly isExpanded?: boolean;
+  /** Makes a menu entry a checkbox, which leaves the menu open. */
+  readonly isChecked?: boolean;
 }
 
 /** A button that opens a menu. */
@@ -169,6 +171,8 @@ export interface TableModel {
   readonly pendingRows?: number;
   /** The initial sort column, descending. By default the most severe rows come first. */
   readonly sortedBy?: string;
+  /** Sorts by `sortedBy` in ascending order instead. */
+  readonly isAscending?: boolean;
   /** The available groupings, as keys of {@link TableRow.groups}. */
   readonly groupings: readonly { readonly key: string; readonly label: string }[];
 }

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../base/lifecycle.ts';
-import { allClusters } from '../domain/fleet/clusterNames.ts';
+import { parseClusterPageKey } from '../ui/cluster/clusterPageKey.ts';
 import { ChangesFeature } from './changes/changesFeature.ts';
 import { registerCommands } from './commands/registerCommands.ts';
 import { restoreGuestGrouping } from './commands/view/groupGuests.ts';
@@ -88,10 +88,10 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
     : undefined;
 }
 
-/** Returns whether the user is currently viewing the HA status page of this cluster. */
+/** Returns whether the user is currently viewing the page of this cluster. */
 function isClusterPageActive(pages: PageManager, clusterId: string): boolean {
   const pageKey = vscode.window.state.focused ? pages.activePageKey('proxbox.haStatus') : undefined;
-  return pageKey === clusterId || pageKey === allClusters;
+  return parseClusterPageKey(pageKey ?? '')?.clusterId === clusterId;
 }
 
 /** Passes the enabled connections to the model and updates the context keys. */

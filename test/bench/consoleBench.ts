@@ -1,6 +1,5 @@
 import { performance } from 'node:perf_hooks';
 import type { FleetRecords } from '../../src/contract/model/fleet.ts';
-import { allClusters } from '../../src/domain/fleet/clusterNames.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { summarizeQuorum } from '../../src/ui/quorum/quorumSummary.ts';
 import { searchFleet } from '../../src/ui/search/search.ts';
@@ -86,7 +85,7 @@ export async function measureConsole(): Promise<BenchResult[]> {
   const modelMs: number[] = [];
   const treeMs: number[] = [];
   const pageMs: number[] = [];
-  const view = new HaStatusHarness(model, allClusters);
+  const view = new HaStatusHarness(model, model.clusters()[0]?.id ?? '');
   const building = timed(() => view.send(clock.now()));
   let longestPart = 0;
   for (let more = true; more; )

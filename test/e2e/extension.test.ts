@@ -9,8 +9,8 @@ import { placementStateMessages } from '../../src/domain/states/placementStateMe
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { labelMessages } from '../../src/domain/text/labelMessages.ts';
 import { settingProblemMessages } from '../../src/extension/settings/settingProblemMessages.ts';
+import { clusterPageMessages } from '../../src/ui/cluster/clusterPageMessages.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
-import { haStatusMessages } from '../../src/ui/haStatus/haStatusMessages.ts';
 import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
 import { silenceUiMessages } from '../../src/ui/silences/silenceUiMessages.ts';
 import { alarmStatusMessages } from '../../src/ui/text/alarmStatusMessages.ts';
@@ -36,7 +36,7 @@ import { launchWorkbench, type ThemeName, themes, type Workbench } from './suppo
 const demo = { id: 'demo', name: 'Demo', kind: 'demo', enabled: true };
 /** The timeout for anything that takes one polling cycle. */
 const pollTimeoutMs = 45_000;
-const haStatusTab = haStatusMessages.clusterTab({ cluster: 'prod' });
+const haStatusTab = clusterPageMessages.tab({ cluster: 'prod' });
 const timelineTab = timelinePageMessages.tab({
   subtitle: timelinePageMessages.subtitle({ scope: 'prod', range: timelinePageMessages.lastHour() }),
 });
@@ -102,9 +102,11 @@ describe('the extension in a workbench', function () {
     for (const row of await workbench.tree('Clusters').rows()) assert.match(row.ariaLabel, /, /, row.label);
   });
 
-  it('opens the HA status page of a cluster', async () => {
+  it('opens the page of a cluster, with its HA status on a tab', async () => {
     await workbench.tree('Clusters').click('prod');
     const frame = await workbench.webviewFrame(haStatusTab);
+    await frame.locator('#nodeList tbody tr', { hasText: 'px-05' }).waitFor();
+    await frame.getByRole('tab', { name: clusterPageMessages.ha(), exact: true }).click();
     const text = await waitForText(frame, new RegExp(prodQuorum));
     for (const expected of [
       haStackStateMessages.master({ node: 'px-02' }),

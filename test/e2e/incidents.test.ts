@@ -4,7 +4,7 @@ import { waitUntil } from '../../scripts/lib/processes.ts';
 import { alarmMessages } from '../../src/domain/alarms/alarmMessages.ts';
 import { guestAlarmMessages } from '../../src/domain/alarms/guestAlarmMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
-import { haStatusMessages } from '../../src/ui/haStatus/haStatusMessages.ts';
+import { clusterPageMessages } from '../../src/ui/cluster/clusterPageMessages.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { connectNodes } from './support/connectNodes.ts';
 import { incidents, setDatabaseStatus, visibleStatusText } from './support/incidents.ts';
@@ -117,7 +117,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
         const name = title.replaceAll(/\W+/g, '-');
         await workbench.screenshot(`incident-${name}`);
         await workbench.page.locator('.statusbar-item[id*="proxbox.quorum"]').click();
-        const page = await workbench.webviewFrame(haStatusMessages.clusterTab({ cluster: 'prod' }));
+        const page = await workbench.webviewFrame(clusterPageMessages.tab({ cluster: 'prod' }));
         await page.getByRole('heading', { name: webviewMessages.alarms() }).waitFor();
         for (const table of ['nodes', 'resources'])
           await page.locator(`#${table} tbody tr`).first().waitFor();

@@ -6,8 +6,8 @@ import { runPageAction } from '../../src/extension/commands/pageAction.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
 import { capacityMessages } from '../../src/ui/capacity/capacityMessages.ts';
 import { taskLogTextMessages } from '../../src/ui/changes/taskLogTextMessages.ts';
+import { clusterPageMessages } from '../../src/ui/cluster/clusterPageMessages.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
-import { haStatusMessages } from '../../src/ui/haStatus/haStatusMessages.ts';
 import { searchMessages } from '../../src/ui/search/searchMessages.ts';
 import { failedTaskMessages } from '../../src/ui/tasks/failedTaskMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
@@ -241,8 +241,8 @@ describe('pages and searching in a real extension host', () => {
         vscode.commands.executeCommand('proxbox.cluster.openHaStatus', 'cluster:pages.lab'),
       ),
     );
-    await waitForTab(haStatusMessages.clusterTab({ cluster: 'lab' }));
-    assert.deepEqual(labels(), [haStatusMessages.clusterTab({ cluster: 'lab' })]);
+    await waitForTab(clusterPageMessages.tab({ cluster: 'lab' }));
+    assert.deepEqual(labels(), [clusterPageMessages.tab({ cluster: 'lab' })]);
   });
 
   it('opens a page per guest, from its row or from its HA resource', async () => {
@@ -278,7 +278,7 @@ describe('pages and searching in a real extension host', () => {
     await closePages();
     await eventually('no tab', () => (labels().length === 0 ? true : undefined), labels);
     await vscode.commands.executeCommand('proxbox.cluster.openHaStatus', 'cluster:pages.lab');
-    await waitForTab(haStatusMessages.clusterTab({ cluster: 'lab' }));
+    await waitForTab(clusterPageMessages.tab({ cluster: 'lab' }));
   });
 
   it('opens the timeline of a cluster, and of a guest from its HA resource', async () => {
@@ -344,10 +344,10 @@ describe('pages and searching in a real extension host', () => {
     }
   });
 
-  it('opens the page of all clusters for an invalid argument', async () => {
+  it('opens the first cluster for an invalid argument', async () => {
     await closePages();
     for (const invalid of [{ id: 7 }, ['x'], 'cluster:none.none', 42])
       await vscode.commands.executeCommand('proxbox.cluster.openHaStatus', invalid);
-    await waitForTab(haStatusMessages.tab());
+    await waitForTab(clusterPageMessages.tab({ cluster: 'lab' }));
   });
 });

@@ -1,15 +1,25 @@
 import assert from 'node:assert/strict';
 import type { HostToPageMessage } from '../../src/contract/page.ts';
-import type { TableModel, TablePatch } from '../../src/contract/panels.ts';
+import type { Banner, TableModel, TablePatch } from '../../src/contract/panels.ts';
+import type { StateView } from '../../src/contract/stateView.ts';
 import type { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
-import { type HaStatusHeader, haStatusHeader } from '../../src/ui/haStatus/haStatusHeader.ts';
-import { openHaStatusPage } from '../../src/ui/haStatus/haStatusPage.ts';
+import { openClusterPage } from '../../src/ui/cluster/clusterPage.ts';
+import { type ClusterCard, clusterCard, haCards, quorumCards } from '../../src/ui/haStatus/haCards.ts';
 import type { HaRecordTableId } from '../../src/ui/haStatus/haTableIds.ts';
 import type { PageController } from '../../src/ui/pages/pageController.ts';
 import { PageDiffer } from '../../src/ui/pages/pageDiffer.ts';
 import { FakeClock } from './fakeClock.ts';
 
 type TableId = HaRecordTableId | 'findings';
+
+interface HaStatusHeader {
+  readonly title: string;
+  /** The state next to the title. */
+  readonly health: StateView | undefined;
+  readonly banners: readonly Banner[];
+  readonly announcement: string;
+  readonly cards: readonly ClusterCard[];
+}
 
 export interface FullHaStatus {
   readonly header: HaStatusHeader;
@@ -22,7 +32,7 @@ export interface HaStatusChange {
   readonly more: boolean;
 }
 
-/** Drives the HA status page's controller and groups the messages that it sends by table. */
+/** Drives the cluster page on its HA tab and groups the messages that it sends by table. */
 export class HaStatusHarness {
   readonly page: PageController;
   readonly #model: FleetModel;
@@ -30,7 +40,7 @@ export class HaStatusHarness {
 
   constructor(model: FleetModel, selected: string) {
     this.#model = model;
-    const page = openHaStatusPage(selected, {
+    const page = openClusterPage(selected, {
       model,
       clock: new FakeClock(0),
       run: async () => undefined,
@@ -47,7 +57,7 @@ export class HaStatusHarness {
     assert.ok(sent);
     const tables = sent.blocks.flatMap((block) => (block.kind === 'table' ? [[block.id, block.table]] : []));
     return {
-      header: haStatusHeader(this.#model, this.page.about, nowMs),
+      header: this.#header(nowMs),
       tables: Object.fromEntries(tables) as Record<TableId, TableModel>,
       more: sent.hasMore,
     };
@@ -74,5 +84,26 @@ export class HaStatusHarness {
     for (let part = this.next(nowMs); part !== null; part = part.more ? this.next(nowMs) : null)
       parts.push(part);
     return parts;
+  }
+
+  #header(nowMs: number): HaStatusHeader {
+    const model = this.#model;
+    const { title, state, banners, summary } = this.page.build(nowMs);
+    const [first] = state;
+    const [entry, context] = [model.clusterEntry(this.page.about), model.context(this.page.about, nowMs)];
+    return {
+      title,
+      health: typeof first === 'object' && 'state' in first ? first.state : undefined,
+      banners,
+      announcement: summary,
+      cards:
+        entry === undefined || context === undefined
+          ? []
+          : [
+              ...quorumCards(model, entry, context),
+              ...haCards(model, entry, context),
+              clusterCard(model, entry, context),
+            ],
+    };
   }
 }

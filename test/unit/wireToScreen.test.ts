@@ -9,7 +9,6 @@ import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts'
 import { connectionErrorMessages } from '../../src/domain/text/connectionErrorMessages.ts';
 import { dataGapMessages } from '../../src/ha/checks/dataGapMessages.ts';
 import { bannerMessages } from '../../src/ui/banners/bannerMessages.ts';
-import { haStatusMessages } from '../../src/ui/haStatus/haStatusMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
 import { treeMessages } from '../../src/ui/tree/treeMessages.ts';
@@ -65,7 +64,7 @@ async function render(responses: Responses, ...others: readonly FakeProxmox[]) {
     guestsOnNodes: page.tables.nodes.rows.map(({ cells }) => cells.guests?.text),
     toneOf: (row: string) => model.state(row)?.tone,
     banners: page.header.banners.map(({ what, why, next }) => [what, why, next].join(' ')),
-    cards: page.header.cardGroups[0]?.cards.map(({ id: card, state }) => `${card}: ${state.code}`) ?? [],
+    health: page.header.health?.tone,
   };
 }
 
@@ -106,7 +105,7 @@ describe('guests that the API token cannot see', () => {
   const noGuestAccess = { ...Object.fromEntries(Object.keys(fullAccess).map((path) => [path, others])) };
 
   it('are shown as not reported, with the missing privilege', async () => {
-    const { rows, banners, cards, guestsOnNodes } = await render(
+    const { rows, banners, health, guestsOnNodes } = await render(
       buildResponses((responses) => {
         removeGuests(responses);
         responses['/access/permissions'] = noGuestAccess;
@@ -127,7 +126,7 @@ describe('guests that the API token cannot see', () => {
         grantPattern(bannerMessages.grantAuditor, 'VM.Audit', '/vms'),
       ),
     );
-    assert.ok(cards.includes(`attention: ${haStatusMessages.alarmsUnknown.code}`), cards.join('\n'));
+    assert.equal(health, 'unknown');
     assert.deepEqual(guestsOnNodes, Array(3).fill(commonMessages.notReported()));
   });
 

@@ -12,7 +12,6 @@ import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
 import { guestTaskMessages } from '../../src/ui/guest/guestTaskMessages.ts';
 import { GuestView } from '../../src/ui/guest/guestView.ts';
 import { haFieldMessages } from '../../src/ui/haStatus/haFieldMessages.ts';
-import { haStatusMessages } from '../../src/ui/haStatus/haStatusMessages.ts';
 import { haTableMessages } from '../../src/ui/haStatus/haTableMessages.ts';
 import { placementViewMessages } from '../../src/ui/prediction/placementViewMessages.ts';
 import { clusterLabelMessages } from '../../src/ui/text/clusterLabelMessages.ts';
@@ -77,7 +76,7 @@ function contextOf(shown: PageHarness, selector: string): Promise<Record<string,
     });
 }
 
-describe('HA status page', function () {
+describe('the HA tab', function () {
   this.timeout(60_000);
   let shown: PageHarness;
   let harness: ReturnType<typeof openModel>;
@@ -121,7 +120,7 @@ describe('HA status page', function () {
   afterEach(() => shown.close());
 
   it('renders quorum, nodes, resources and rules without CSP violations', async () => {
-    assert.match(await text('.cards'), inOrder(quorateText(3, 1)));
+    assert.match(await text('#haState'), inOrder(quorateText(3, 1)));
     assert.equal(await shown.page.locator('#nodes tbody tr').count(), 3);
     assert.equal(await shown.page.locator('#resources tbody tr').count(), 12);
     assert.match(await text('#rules tbody'), messagePattern(placementStateMessages.ignored));
@@ -142,8 +141,8 @@ describe('HA status page', function () {
       assert.equal(await shown.page.locator(`#${id} :is(select, input)`).count(), controls, id);
   });
 
-  it('links from the failure tolerance card to What If', async () => {
-    await shown.page.locator('.card vscode-button', { hasText: clusterLabelMessages.whatIf() }).click();
+  it('links to What If', async () => {
+    await shown.page.locator('header vscode-button', { hasText: clusterLabelMessages.whatIf() }).click();
     const sent = (await shown.sent()) as { action?: unknown }[];
     assert.deepEqual(sent.at(-1)?.action, { kind: 'whatIf', id: 'cluster:c0.prod' });
   });
@@ -265,7 +264,7 @@ describe('HA status page', function () {
     for (const [selector, section, rowId] of [
       ['#nodes tbody tr', 'node', 'node:c0.prod/pve1'],
       ['#rules tbody tr', 'rule', 'rule:c0.prod/keep-db'],
-      ['section:has(> .cards) h2', 'cluster', 'cluster:c0.prod'],
+      ['.tiles', 'cluster', 'cluster:c0.prod'],
     ] as const) {
       const found = await context(selector);
       assert.deepEqual(
@@ -389,6 +388,7 @@ describe('HA status page', function () {
     const shownLabel = () =>
       picker().evaluate((select) => (select as HTMLSelectElement).selectedOptions[0]?.label);
     const join = (key: string) => change({ clusters: [buildCluster(key)] });
+    beforeEach(() => join('lab'));
 
     it('keeps its selection and focus when other clusters are added or removed', async () => {
       await picker().focus();
@@ -402,14 +402,13 @@ describe('HA status page', function () {
     });
 
     it("sends the user's selection to the extension and shows the result", async () => {
-      await picker().selectOption('all');
+      await picker().selectOption('lab');
       const last = (await shown.sent()).at(-1);
-      assert.deepEqual(last, { type: 'action', action: { kind: 'input', name: 'cluster', value: 'all' } });
-      host.page.navigateTo?.('all');
+      const action = { kind: 'input', name: 'cluster', value: 'cluster:c0.lab' } as const;
+      assert.deepEqual(last, { type: 'action', action });
+      await host.page.handle(action);
       await postModel();
-      assert.equal(await shownLabel(), commonMessages.allClusters());
-      assert.match(await text('h1'), messagePattern(haStatusMessages.titleAllClusters));
-      assert.match(await text('#nodes thead'), messagePattern(commonMessages.cluster));
+      assert.deepEqual([await shownLabel(), await text('h1'), await rowIds()], ['lab', 'lab', []]);
     });
   });
 

@@ -119,6 +119,39 @@ describe('timeline page in a browser', function () {
   const changes = (): Promise<string[]> => shown.page.locator('tbody td:nth-of-type(2)').allInnerTexts();
   const sentLast = async (): Promise<unknown> => (await shown.sent()).at(-1);
 
+  it('filters event types with one menu that stays open', async () => {
+    await post(failoverEvents, { kinds: ['task'] });
+    const label = timelinePageMessages.someEventTypes({ count: 1, total: fleetEventKinds.length });
+    await shown.page.getByRole('button', { name: label }).click();
+    await shown.page.getByRole('menuitemcheckbox', { checked: true }).click();
+    assert.deepEqual(await sentLast(), input('kind', 'task'));
+    await post(failoverEvents, { kinds: [] });
+    assert.equal(
+      await shown.page.getByRole('menuitemcheckbox', { checked: false }).count(),
+      fleetEventKinds.length,
+    );
+    await shown.page.keyboard.press('Escape');
+  });
+
+  it('announces the number of events in the heading of the table', async () => {
+    await post();
+    const count = Number(await shown.page.locator('#events h2 .count').innerText());
+    assert.ok(count < failoverEvents.length);
+    assert.match(
+      (await shown.page.locator('#status').textContent()) ?? '',
+      messagePattern(timelinePageMessages.summary, { count }),
+    );
+  });
+
+  it('draws all healthy states in the color of the legend', async () => {
+    await post();
+    const colors = await shown.page
+      .locator('.bar:is(.tone-ok, .tone-calm)')
+      .evaluateAll((bars) => bars.map((bar) => getComputedStyle(bar).color));
+    assert.ok((await shown.page.locator('.bar.tone-calm').count()) > 0);
+    assert.equal(new Set(colors).size, 1);
+  });
+
   it('lists the newest events first, and gives each strip an accessible label', async () => {
     await post();
     assert.deepEqual(await changes(), [

@@ -12,8 +12,9 @@ export class TableElement extends HTMLElement {
       this.#table?.patch(block.patch);
       return;
     }
-    const { id, sortedBy } = block.table;
-    const sorted = sortedBy === undefined ? null : { ...defaultLayout, sort: sortedBy, descending: true };
+    const { id, sortedBy, isAscending = false } = block.table;
+    const sorted =
+      sortedBy === undefined ? null : { ...defaultLayout, sort: sortedBy, descending: !isAscending };
     this.#table ??= new DataTable(this, {
       sendAction,
       layout: parseLayout(loadLayout(id)) ?? sorted,

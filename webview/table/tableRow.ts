@@ -65,7 +65,7 @@ export function tableRow(
     deleted || about === null
       ? deletedRowContext
       : rowContext(about, {
-          hasGuest: row.about === undefined ? row.open?.kind === 'open' : /^(ha|guest):/.test(about),
+          hasGuest: /^(ha|guest):/.test(about) && (row.about !== undefined || row.open?.kind === 'open'),
           hasNode: isOnNode(row),
           unfit: row.unfit,
           hideDefaultItems: true,
@@ -120,7 +120,7 @@ function onLinkClick(event: Event, row: TableRow, actions: RowActions): void {
 /** Returns whether the row links to the node that hosts its record. A node's own row does not count. */
 function isOnNode(row: TableRow): boolean {
   const action = row.cells.node?.action;
-  return action?.kind === 'reveal' && action.id !== row.id;
+  return (action?.kind === 'open' || action?.kind === 'reveal') && action.id !== row.id;
 }
 
 /** Renders a placeholder for the rows that are scrolled out of view. */

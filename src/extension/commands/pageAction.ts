@@ -22,7 +22,7 @@ export async function runPageAction(
     case 'open':
       if (action.id.startsWith('guest:')) await run('proxbox.guest.open', action.id);
       else if (action.id.startsWith('storage:')) await run('proxbox.cluster.capacity', action.id);
-      else await run('proxbox.cluster.openHaStatus', action.id);
+      else await run('proxbox.cluster.open', action.id, action.tab);
       return;
     case 'taskLog':
       await openTaskLog(action);

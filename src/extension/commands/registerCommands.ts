@@ -79,15 +79,12 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   for (const [grouping, ids] of Object.entries(groupingCommands))
     for (const id of ids) register(id, () => groupGuests(services, parseGuestGrouping(grouping)));
   register('proxbox.view.openLog', () => services.channel.show(true));
-  register('proxbox.cluster.open', async (argument) => {
-    const { pickClusterId } = await import('./pickCluster.ts');
-    const id = await pickClusterId(model, argument, pickerMessages.selectClusterToOpen());
-    if (id !== undefined) await pages.open('proxbox.haStatus', id);
-  });
-  register('proxbox.cluster.openHaStatus', async (argument) => {
-    const id = knownRecordId(model, argument);
-    await pages.open('proxbox.haStatus', (id === null ? undefined : model.clusterIdOf(id)) ?? allClusters);
-  });
+  register('proxbox.cluster.open', async (argument, tab) =>
+    (await import('./view/openCluster.ts')).openCluster(model, pages, argument, tab),
+  );
+  register('proxbox.cluster.openHaStatus', async (argument) =>
+    (await import('./view/openCluster.ts')).openHaStatus(model, pages, argument),
+  );
   register('proxbox.cluster.copySummary', async (argument) =>
     (await import('./row/copyRow.ts')).copyClusterSummary(services, argument),
   );

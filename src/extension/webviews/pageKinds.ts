@@ -20,9 +20,10 @@ export interface PageSources {
  * `activationEvents`. Each page's code is loaded when it is first opened.
  */
 export const pageKinds = {
+  /** The cluster page. It has the view type of the HA status page, which it replaced. */
   'proxbox.haStatus': async (sources: PageSources): Promise<OpenPage> => {
-    const { openHaStatusPage } = await import('../../ui/haStatus/haStatusPage.ts');
-    return (pageKey, pageServices) => openHaStatusPage(pageKey, pageServices, sources.poller());
+    const { openClusterPage } = await import('../../ui/cluster/clusterPage.ts');
+    return (pageKey, pageServices) => openClusterPage(pageKey, pageServices, sources.poller());
   },
   'proxbox.guest': async (sources: PageSources): Promise<OpenPage> => {
     const [{ openGuestPage }, poller] = await Promise.all([

@@ -6,7 +6,7 @@ import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { backupJobState } from '../../domain/states/backupStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { countCell, stateCell } from '../table/tableCells.ts';
+import { countCell, healthCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { storageHealthMessages as messages } from './storageHealthMessages.ts';
 
@@ -42,7 +42,7 @@ export function backupJobTable(
       { id: 'schedule', title: messages.schedule(), priority: 3 },
     ],
     rows: entries.flatMap((entry) =>
-      (entry.record.backups?.jobs ?? []).map((job) => jobRow(model, entry, job)),
+      (entry.record.backups?.jobs ?? []).map((job) => jobRow(model, entry, job, isAllClusters)),
     ),
     empty: messages.noJobs(),
     notice: notices.length === 0 ? null : notices.slice(0, maxNotices).join(' '),
@@ -51,7 +51,7 @@ export function backupJobTable(
   };
 }
 
-function jobRow(model: FleetModel, entry: ClusterEntry, job: BackupJob): TableRow {
+function jobRow(model: FleetModel, entry: ClusterEntry, job: BackupJob, isAllClusters: boolean): TableRow {
   const cluster = clusterDisplayName(model, entry);
   const state = backupJobState(
     model.lastKnown(entry.id) === null
@@ -67,7 +67,7 @@ function jobRow(model: FleetModel, entry: ClusterEntry, job: BackupJob): TableRo
     cells: {
       job: { text: name, hint: nameText(job.id) },
       cluster: { text: cluster },
-      state: stateCell(state),
+      state: healthCell(state),
       lastRun:
         job.lastRunMs === null
           ? { text: commonMessages.none(), sort: 0 }
@@ -79,7 +79,8 @@ function jobRow(model: FleetModel, entry: ClusterEntry, job: BackupJob): TableRo
       storage: { text: storage },
       schedule: { text: plainText(job.schedule ?? '', 60) },
     },
-    open: { kind: 'open', id: entry.id },
+    about: null,
+    ...(isAllClusters ? { open: { kind: 'open', id: entry.id, tab: 'backups' } } : {}),
     problem: state.tone === 'warn',
     haystack: [name, storage, cluster].join(' ').toLowerCase(),
   };

@@ -7,6 +7,21 @@ export const capacityMessages = defineMessages('capacity', {
   clusters: 'Clusters',
   freeMemory: 'Free memory',
   freeStorage: 'Free storage',
+  allocated: 'Allocated / physical',
+  allocation: '{allocated} / {physical} ({percent})',
+  allocationExplanation: 'Running guests may use up to {allocated} of {physical} physical memory.',
+  overcommitted:
+    'Memory is overcommitted. Running guests may use up to {allocated} of {physical} physical memory.',
+  allocationNotReported: 'The memory of at least one guest or node was not reported.',
+  headroom: 'N+1 headroom',
+  headroomExplanation:
+    'If {node} fails and the other nodes take over its load, {size} of memory will remain free.',
+  shortBy: '{size} short',
+  shortageExplanation: 'If {node} fails, the other nodes will need {size} more memory to take over its load.',
+  headroomStandalone: 'A standalone node has no other node to take over its load.',
+  headroomStale: 'The headroom cannot be calculated because the data is not current.',
+  memoryLegend:
+    'Allocated memory is configured for running guests. N+1 headroom is the memory that will remain free if the largest node fails and the others take over its load.',
   usage: 'Usage',
   free: 'Free',
   noClusters: 'No clusters have been loaded yet.',

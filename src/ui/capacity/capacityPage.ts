@@ -2,11 +2,12 @@ import type { PageInput } from '../../contract/page.ts';
 import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import { headerBanners } from '../banners/headerBanners.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { liveTable } from '../pages/blocks.ts';
+import { liveTable, text } from '../pages/blocks.ts';
 import { clusterDropdown } from '../pages/clusterDropdown.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { AllocationCache } from './allocationCache.ts';
 import { backupJobTable } from './backupJobTable.ts';
 import { capacityMessages } from './capacityMessages.ts';
 import { clusterTable, storageTable } from './capacityTables.ts';
@@ -34,13 +35,19 @@ class CapacityPage extends BasePage implements PageController {
     this.#services = services;
     this.#selected = selected;
     const entries = () => selectedClusters(model, this.#selected);
-    this.#clusters = new DiffedTable(() => clusterTable(model, entries(), clock.now()));
+    const allocations = new AllocationCache(model);
+    this.#clusters = new DiffedTable(() => clusterTable(model, entries(), allocations, clock.now()));
     this.#storages = new DiffedTable(() => storageTable(model, entries(), this.#selected === allClusters));
     this.#backupJobs = new DiffedTable(() =>
       backupJobTable(model, entries(), this.#selected === allClusters),
     );
     this.#disks = new DiffedTable(() => diskTable(model, entries(), this.#selected === allClusters));
-    this.disposables.add(model.onDidChange(() => this.changed.fire()));
+    this.disposables.add(
+      model.onDidChange((change) => {
+        allocations.invalidate(change);
+        this.changed.fire();
+      }),
+    );
   }
 
   get about(): string {
@@ -60,6 +67,7 @@ class CapacityPage extends BasePage implements PageController {
       summary: '',
       blocks: [
         liveTable('clusters', this.#selected, this.#clusters),
+        { id: 'legend', ...text([{ quiet: capacityMessages.memoryLegend() }]) },
         liveTable('storages', this.#selected, this.#storages),
         liveTable('backupJobs', this.#selected, this.#backupJobs),
         liveTable('disks', this.#selected, this.#disks),

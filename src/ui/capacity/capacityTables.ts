@@ -21,12 +21,19 @@ import {
   missingPrivilegeFor,
 } from '../../ha/checks/missingPrivileges.ts';
 import { clusterState } from '../quorum/clusterState.ts';
-import { ratioCell, stateCell, unknownCell } from '../table/tableCells.ts';
+import { healthCell, ratioCell, unknownCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import type { AllocationCache } from './allocationCache.ts';
 import { capacityMessages } from './capacityMessages.ts';
+import { allocationCell, headroomCell } from './memoryCells.ts';
 
 /** Builds the table of cluster capacity, sorted so that the cluster with the least free memory comes first. */
-export function clusterTable(model: FleetModel, entries: readonly ClusterEntry[], nowMs: number): TableModel {
+export function clusterTable(
+  model: FleetModel,
+  entries: readonly ClusterEntry[],
+  allocations: AllocationCache,
+  nowMs: number,
+): TableModel {
   return {
     id: 'clusters',
     title: capacityMessages.clusters(),
@@ -34,11 +41,13 @@ export function clusterTable(model: FleetModel, entries: readonly ClusterEntry[]
       { id: 'cluster', title: commonMessages.cluster(), priority: 1 },
       { id: 'memory', title: capacityMessages.freeMemory(), priority: 1, align: 'end' },
       { id: 'memoryUse', title: commonMessages.memory(), priority: 1, align: 'end' },
+      { id: 'allocated', title: capacityMessages.allocated(), priority: 2, align: 'end' },
+      { id: 'headroom', title: capacityMessages.headroom(), priority: 1, align: 'end' },
       { id: 'cpu', title: commonMessages.cpu(), priority: 1, align: 'end' },
-      { id: 'storage', title: capacityMessages.freeStorage(), priority: 2, align: 'end' },
+      { id: 'storage', title: capacityMessages.freeStorage(), priority: 3, align: 'end' },
       { id: 'storageUse', title: commonMessages.storage(), priority: 2, align: 'end' },
     ],
-    rows: entries.flatMap((entry) => clusterRow(model, entry, nowMs) ?? []),
+    rows: entries.flatMap((entry) => clusterRow(model, entry, allocations.get(entry.id), nowMs) ?? []),
     empty: capacityMessages.noClusters(),
     notice: null,
     sortedBy: 'memory',
@@ -46,7 +55,12 @@ export function clusterTable(model: FleetModel, entries: readonly ClusterEntry[]
   };
 }
 
-function clusterRow(model: FleetModel, entry: ClusterEntry, nowMs: number): TableRow | undefined {
+function clusterRow(
+  model: FleetModel,
+  entry: ClusterEntry,
+  allocation: Usage | null,
+  nowMs: number,
+): TableRow | undefined {
   const context = model.context(entry.id, nowMs);
   if (context === undefined) return undefined;
   const { cpu, memory, storage } = clusterCapacity(model, entry.id);
@@ -65,6 +79,8 @@ function clusterRow(model: FleetModel, entry: ClusterEntry, nowMs: number): Tabl
       cluster: { text: name, action: { kind: 'open', id: entry.id } },
       memory: freeCell(memory),
       memoryUse: usageCell(memory, thresholds.memory, freeCapacityText(memory)),
+      allocated: allocationCell(allocation),
+      headroom: headroomCell(model, entry),
       cpu: usageCell(cpu, thresholds.cpu, cpuText(cpu)),
       storage: hidden === null ? freeCell(storage) : unknownCell(hidden),
       storageUse:
@@ -173,7 +189,7 @@ function storageRow(
         free === null || freeBytes === null
           ? unknownCell(stateMessages.notReportedExplanation())
           : { text: free, sort: freeBytes },
-      state: { ...stateCell(state), text: storageStatusLabel(state) },
+      state: { ...healthCell(state), text: storageStatusLabel(state) },
       type: { text: type },
       content: { text: content },
     },

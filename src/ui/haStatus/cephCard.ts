@@ -9,12 +9,10 @@ import { countPgs } from '../../ha/ceph/pgStates.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { cephCardMessages as messages } from './cephCardMessages.ts';
 
-/** The facts about Ceph on the HA status page and on the page of a storage. */
+/** The facts about Ceph on the cluster page and on the page of a storage. */
 
-/** Further pools are shown on the pages of their storages. */
-const maxPools = 4;
-
-function markIfStale(model: FleetModel, clusterId: string, state: StateView): StateView {
+/** Marks a state as last known while its cluster's data is not current. */
+export function markIfStale(model: FleetModel, clusterId: string, state: StateView): StateView {
   return model.lastKnown(clusterId) === null ? state : lastKnownState(state);
 }
 
@@ -26,11 +24,10 @@ export function cephCards(
   const ceph = model.cluster(clusterId)?.ceph ?? null;
   if (ceph === null) return [];
   const state = markIfStale(model, clusterId, cephState(ceph, model.offlineNodes(clusterId)));
-  const used = new Set(ceph.storages.flatMap(({ isExternal, pools }) => (isExternal ? [] : (pools ?? []))));
-  const facts =
-    ceph.state === 'read'
-      ? [...daemonFacts(ceph), ...poolFacts(ceph, used).slice(0, maxPools)]
-      : [{ label: '', value: state.explanation }];
+  const facts = [
+    ...(state.tone === 'ok' ? [] : [{ label: commonMessages.reason(), value: state.explanation }]),
+    ...(ceph.state === 'read' ? daemonFacts(ceph) : []),
+  ];
   return [{ id: 'ceph', title: messages.ceph(), state, facts }];
 }
 
@@ -89,7 +86,8 @@ function poolFacts({ pools }: Ceph, names: ReadonlySet<string>): Fact[] {
     .map((pool) => ({ label: messages.pool({ name: nameText(pool.name) }), value: describePool(pool) }));
 }
 
-function describePool({ type, size, minSize, rule }: CephPool): string {
+/** Describes a pool's redundancy and failure domain. */
+export function describePool({ type, size, minSize, rule }: CephPool): string {
   if (size === null || minSize === null) return commonMessages.notReported();
   const domains = new Set(rule?.flatMap(({ steps }) => steps.map((step) => nameText(step.type))));
   const domain = domains.size === 0 ? messages.unknownDomain() : [...domains].join(', ');

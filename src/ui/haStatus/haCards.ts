@@ -1,9 +1,8 @@
-import type { Card, Fact } from '../../contract/panels.ts';
-import { type StateView, type Tone, toneRank } from '../../contract/stateView.ts';
-import { needsAttention, toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
-import { alarmHeadline } from '../../domain/alarms/alarmText.ts';
+import { capitalized } from '../../base/text.ts';
+import type { LineFact, SectionBlock } from '../../contract/page.ts';
+import type { Fact } from '../../contract/panels.ts';
+import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { clusterCapacity, cpuText, freeCapacityText } from '../../domain/fleet/clusterCapacity.ts';
-import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import type { MemberKind, Tally } from '../../domain/model/health.ts';
@@ -14,81 +13,58 @@ import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
-import { clusterState } from '../quorum/clusterState.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
-import { severityCountsText } from '../text/alarmStatus.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { toneIcons } from '../text/rowFormatting.ts';
-import { cephCards } from './cephCard.ts';
+import { haFieldMessages } from './haFieldMessages.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
 
-/** A summary card on the HA status page, with a state as its headline. */
-export interface ClusterCard extends Card {
+/** A state with the facts that belong to it. */
+export interface ClusterCard {
+  readonly id: string;
+  readonly title: string;
   readonly state: StateView;
+  readonly facts: readonly Fact[];
 }
 
-/** The cards of one cluster. */
-export interface CardGroup {
-  readonly clusterId: string;
-  readonly name: string;
-  /** The mode badge: Cluster, Standalone or Undefined. */
-  readonly mode: { readonly label: string; readonly tone: Tone };
-  readonly cards: readonly ClusterCard[];
+/** Returns the cards for a cluster's quorum and failure tolerance. */
+export function quorumCards(model: FleetModel, entry: ClusterEntry, context: ClusterContext): ClusterCard[] {
+  return [
+    quorumCard(context),
+    ...(entry.record.mode === 'cluster'
+      ? [failureToleranceCard(context, model.failureTolerance(entry.id))]
+      : []),
+  ];
 }
 
-/** Builds the cards of one cluster, most important first. */
-export function cardGroup(
-  model: FleetModel,
-  entry: ClusterEntry,
-  context: ClusterContext,
-  nowMs: number,
-): CardGroup {
-  return {
-    clusterId: entry.id,
-    name: clusterDisplayName(model, entry),
-    mode: modeBadge(entry.record.mode),
-    cards: [
-      quorumCard(context),
-      alarmsCard(model, entry, context, nowMs),
-      ...(entry.record.mode === 'cluster'
-        ? [failureToleranceCard(context, entry.id, model.failureTolerance(entry.id))]
-        : []),
-      haStackCard(model, entry, context),
-      managerCard(context),
-      ...cephCards(model, entry.id),
-      clusterCard(model, entry, context),
-    ],
-  };
+/** Returns the cards for a cluster's HA stack and HA manager. */
+export function haCards(model: FleetModel, entry: ClusterEntry, context: ClusterContext): ClusterCard[] {
+  return [haStackCard(model, entry, context), managerCard(context)];
 }
 
-const compactCardIds: readonly string[] = ['quorum', 'attention', 'survival', 'stack'];
-
-/** Reduces a cluster's cards to one row of headlines and its alarms, for a page that shows several clusters. */
-export function compactCardGroup(group: CardGroup): CardGroup {
-  return {
-    ...group,
-    cards: group.cards
-      .filter(({ id }) => compactCardIds.includes(id))
-      .map(({ id, title, state, facts }) => ({
-        id,
-        title,
-        state: { ...state, nextStep: null },
-        facts: id === 'attention' ? facts : [],
-      })),
-  };
+/** Lists each card's state, facts and next step under a heading. */
+export function cardSection(heading: string, cards: readonly ClusterCard[]): SectionBlock {
+  const facts = cards.flatMap(({ title, state, facts: details }): (Fact | LineFact)[] => [
+    {
+      label: title === heading ? commonMessages.state() : title,
+      line: [{ state: { ...state, label: capitalized(state.label) } }],
+    },
+    ...details,
+    ...(state.nextStep === null ? [] : [{ label: haFieldMessages.nextStep(), value: state.nextStep }]),
+  ]);
+  return { kind: 'section', title: heading, blocks: [{ kind: 'facts', facts }] };
 }
 
-function clusterCard(model: FleetModel, entry: ClusterEntry, context: ClusterContext): ClusterCard {
+/** Returns the card for a cluster's version and connection. */
+export function clusterCard(model: FleetModel, entry: ClusterEntry, context: ClusterContext): ClusterCard {
   const { record, connection } = entry;
-  const { cpu, memory, storage } = clusterCapacity(model, entry.id);
   const activeEndpoint = record.endpoints.find(({ state }) => state === 'answering');
   const source = activeEndpoint === undefined ? null : (activeEndpoint.node ?? activeEndpoint.url);
   const mode = modeBadge(record.mode);
   const transport = connection.tls ?? activeEndpoint?.tls ?? null;
   return {
     id: 'cluster',
-    title: commonMessages.cluster(),
+    title: haStatusMessages.versionLabel(),
     state: versionState(record.pveVersion),
     facts: [
       {
@@ -102,9 +78,6 @@ function clusterCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
         ),
       },
       { label: commonMessages.nodes(), value: nodesText(model, entry.id, context) },
-      fact(commonMessages.cpu(), cpuText(cpu)),
-      fact(commonMessages.memory(), freeCapacityText(memory)),
-      fact(clusterLabelMessages.guestStorage(), freeCapacityText(storage)),
       fact(haStatusMessages.connection(), nameText(connection.name)),
       transport === null || transport === 'unknown'
         ? fact(clusterLabelMessages.tls(), null)
@@ -116,6 +89,19 @@ function clusterCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
       ...netboxFacts(model, entry.id),
     ],
   };
+}
+
+/** Returns a cluster's CPU load, free memory and free storage. */
+export function capacityFacts(model: FleetModel, { id, record }: ClusterEntry): Fact[] {
+  const { cpu, memory, storage } = clusterCapacity(model, id);
+  const isCurrent = model.lastKnown(id) === null && record.sections.resources.state === 'read';
+  const dated = (state: string | null): string | null =>
+    state === null || isCurrent ? state : stateMessages.lastKnown({ state });
+  return [
+    fact(commonMessages.cpu(), dated(cpuText(cpu))),
+    fact(commonMessages.memory(), dated(freeCapacityText(memory))),
+    fact(clusterLabelMessages.guestStorage(), dated(freeCapacityText(storage))),
+  ];
 }
 
 function versionState(version: string | null): StateView {
@@ -136,11 +122,7 @@ function quorumCard(context: ClusterContext): ClusterCard {
   return {
     id: 'quorum',
     title: clusterLabelMessages.quorum(),
-    // Unless the cluster is quorate, a banner already shows the votes and the next step.
-    state:
-      quorum.state === 'quorate'
-        ? context.quorum
-        : { ...withLabel(context.quorum, context.quorum.shortLabel), nextStep: null },
+    state: quorum.state === 'quorate' ? context.quorum : withLabel(context.quorum, context.quorum.shortLabel),
     facts: [
       {
         label: clusterLabelMessages.votes(),
@@ -168,11 +150,7 @@ function quorumCard(context: ClusterContext): ClusterCard {
 }
 
 /** Shows whether the cluster tolerates a node failure, and which guests would stay down in the worst case. */
-function failureToleranceCard(
-  { lastKnown }: ClusterContext,
-  clusterId: string,
-  tolerance?: FailureTolerance,
-): ClusterCard {
+function failureToleranceCard({ lastKnown }: ClusterContext, tolerance?: FailureTolerance): ClusterCard {
   const pending =
     lastKnown === null
       ? stateView(clusterLabelMessages.calculating, 'busy', 'sync', haStatusMessages.calculatingExplanation())
@@ -185,13 +163,12 @@ function failureToleranceCard(
   return {
     id: 'survival',
     title: haStatusMessages.failureTolerance(),
-    // The What If button replaces the next step.
+    // The page's What If button replaces the next step.
     state: tolerance === undefined ? pending : { ...withLabel(tolerance, tolerance.badge), nextStep: null },
     facts: (lastKnown === null ? failureToleranceDetails(tolerance) : [pending.explanation]).map((value) => ({
-      label: '',
+      label: commonMessages.reason(),
       value,
     })),
-    buttons: [{ label: clusterLabelMessages.whatIf(), action: { kind: 'whatIf', id: clusterId } }],
   };
 }
 
@@ -242,51 +219,7 @@ function haStackCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
   }
   if (placementModel !== 'groups')
     facts.push({ label: clusterLabelMessages.rules(), value: count('rule', 'haRules') });
-  const hasAlarm = model.alarms.forCluster(entry.id).some(({ kind }) => kind === 'haOff');
-  const state = hasAlarm ? { ...context.fencing, sinceMs: null, nextStep: null } : context.fencing;
-  return { id: 'stack', title: clusterLabelMessages.haStack(), state, facts };
-}
-
-/** Lists a cluster's alarms, most severe first. */
-function alarmsCard(
-  model: FleetModel,
-  entry: ClusterEntry,
-  context: ClusterContext,
-  nowMs: number,
-): ClusterCard {
-  const title = clusterLabelMessages.alarms();
-  const alarms = model.alarms.forCluster(entry.id);
-  const worst = alarms.find(needsAttention);
-  const facts = alarms.slice(0, 4).map((alarm) => ({ label: '', value: alarmHeadline(alarm, nowMs) }));
-  const label = haStatusMessages.alarmCounts.message({
-    count: alarms.length,
-    counts: severityCountsText(alarms),
-  });
-  const overall = clusterState(model, context, entry.id);
-  if (worst === undefined) {
-    const state =
-      overall.tone === 'unknown'
-        ? stateView(
-            haStatusMessages.alarmsUnknown,
-            'unknown',
-            'question',
-            overall.explanation,
-            overall.nextStep,
-          )
-        : stateView(
-            alarms.length === 0 ? haStatusMessages.noAlarms : label,
-            'ok',
-            'pass',
-            haStatusMessages.noAlarmsExplanation(),
-          );
-    return { id: 'attention', title, state, facts };
-  }
-  return {
-    id: 'attention',
-    title,
-    state: stateView(label, toneOfAlarm(worst), toneIcons[toneOfAlarm(worst)], overall.explanation),
-    facts,
-  };
+  return { id: 'stack', title: clusterLabelMessages.haStack(), state: context.fencing, facts };
 }
 
 /** Formats the node count: "5 · 1 offline". Without quorum, it reflects what the connected node can reach. */
@@ -309,23 +242,4 @@ export function tallyText(tally: Tally, context: Pick<ClusterContext, 'lastKnown
 
 function fact(label: string, value: string | null): Fact {
   return { label, value: value === null ? commonMessages.notReported() : nameText(value) };
-}
-
-/** Returns the worst of several freshness states, or the oldest of those with the same tone. */
-export function worstFreshness(states: readonly StateView[]): StateView {
-  const [first, ...rest] = states;
-  if (first === undefined)
-    return stateView(
-      stateMessages.notLoaded,
-      'unknown',
-      'circle-large-outline',
-      stateMessages.notLoadedExplanation(),
-    );
-  return rest.reduce((worst, state) => {
-    const byTone = toneRank[state.tone] - toneRank[worst.tone];
-    if (byTone !== 0) return byTone > 0 ? state : worst;
-    return (state.sinceMs ?? Number.POSITIVE_INFINITY) < (worst.sinceMs ?? Number.POSITIVE_INFINITY)
-      ? state
-      : worst;
-  }, first);
 }

@@ -1,8 +1,8 @@
 import { compareNatural } from '../../base/text.ts';
 import type { TableModel, TablePatch, TableRow } from '../../contract/panels.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
-import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
-import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { TableSource } from '../pages/pageController.ts';
 import { compareTableRows, sameTableRow } from '../table/tableRowOrder.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
 import { emptyTableText, tableNotice } from './haTableNotices.ts';
@@ -14,81 +14,76 @@ const initialRowCount = 200;
 const rowsPerPatch = 1_000;
 
 /**
- * A table of fleet records on the HA status page. It sends its first rows at once, and the remaining rows and all
+ * A table of fleet records on the HA tab. It sends its first rows at once, and the remaining rows and all
  * changes in batches.
  */
-export class HaRecordTable {
+export class HaRecordTable implements TableSource {
   readonly #model: FleetModel;
+  readonly #clusterId: string;
   readonly id: HaRecordTableId;
   readonly #rows = new Map<string, TableRow>();
   /** The queue of records whose rows still have to be built or rebuilt. */
   readonly #pending = new Set<string>();
   #metadataJson = '';
 
-  constructor(model: FleetModel, table: HaRecordTableId) {
+  constructor(model: FleetModel, clusterId: string, table: HaRecordTableId) {
     this.#model = model;
+    this.#clusterId = clusterId;
     this.id = table;
   }
 
   /** Whether {@link patch} has more records to process. */
-  get hasMore(): boolean {
+  hasMore(): boolean {
     return this.#pending.size > 0;
   }
 
   /** Returns the table with its first rows, most severe first. This becomes the baseline for later patches. */
-  full(clusters: readonly ClusterEntry[], isAllClusters: boolean): TableModel {
+  full(): TableModel {
     const table = this.id;
     this.#rows.clear();
     this.#pending.clear();
-    for (const id of this.#idsBySeverity(clusters)) this.#pending.add(id);
-    const { upserted } = this.#build(new Map(clusters.map((entry) => [entry.id, entry])), initialRowCount);
-    const metadata = this.#metadataOf(clusters);
+    for (const id of this.#idsBySeverity()) this.#pending.add(id);
+    const { upserted } = this.#build(initialRowCount);
+    const metadata = this.#metadata();
     this.#metadataJson = JSON.stringify(metadata);
     return {
       id: table,
       title: tableTitles[table],
-      columns: tableColumns(table, isAllClusters),
+      columns: tableColumns[table],
       rows: upserted.sort(compareTableRows),
-      groupings: tableGroupings(table, isAllClusters),
+      groupings: tableGroupings(table),
       ...metadata,
     };
   }
 
   /** Queues a record so that a later patch rebuilds its row. */
-  invalidate(id: string, isShown: boolean): void {
-    if (isShown || this.#rows.has(id)) this.#pending.add(id);
+  invalidate(id: string): void {
+    if (this.#model.clusterIdOf(id) === this.#clusterId || this.#rows.has(id)) this.#pending.add(id);
     else this.#pending.delete(id);
   }
 
   /** Returns the next batch of changed rows, or `null` if nothing changed. */
-  patch(clusters: ReadonlyMap<string, ClusterEntry>): TablePatch | null {
-    const { upserted, removed } = this.#build(clusters, rowsPerPatch);
-    const metadata = this.#metadataOf([...clusters.values()]);
+  patch(): TablePatch | null {
+    const { upserted, removed } = this.#build(rowsPerPatch);
+    const metadata = this.#metadata();
     const metadataJson = JSON.stringify(metadata);
     if (upserted.length === 0 && removed.length === 0 && this.#metadataJson === metadataJson) return null;
     this.#metadataJson = metadataJson;
     return { upserted, removed, ...metadata };
   }
 
-  #build(
-    clusters: ReadonlyMap<string, ClusterEntry>,
-    count: number,
-  ): { readonly upserted: TableRow[]; readonly removed: string[] } {
+  #build(count: number): { readonly upserted: TableRow[]; readonly removed: string[] } {
     const upserted: TableRow[] = [];
     const removed: string[] = [];
-    const names = new Map<string, string>();
     for (const id of [...this.#pending].slice(0, count)) {
       this.#pending.delete(id);
-      const clusterId = this.#model.clusterIdOf(id);
-      const entry = clusterId === undefined ? undefined : clusters.get(clusterId);
+      const entry = this.#model.entryOf(id);
       const before = this.#rows.get(id);
       if (entry === undefined) {
         if (this.#rows.delete(id)) removed.push(id);
         continue;
       }
-      const name = names.get(entry.id) ?? clusterDisplayName(this.#model, entry);
-      names.set(entry.id, name);
-      const row = tableRow(this.#model, this.id, id, entry, name);
+      const row = tableRow(this.#model, this.id, id, entry);
       if (row === undefined || (before !== undefined && sameTableRow(before, row))) continue;
       this.#rows.set(id, row);
       upserted.push(row);
@@ -97,11 +92,10 @@ export class HaRecordTable {
   }
 
   /** Returns the table's record ids with problems first, and otherwise in display order. */
-  #idsBySeverity(clusters: readonly ClusterEntry[]): string[] {
+  #idsBySeverity(): string[] {
     const model = this.#model;
     const rankOf = (state: StateView | undefined): number => toneRank[state?.tone ?? 'unknown'];
-    return clusters
-      .flatMap((entry) => [...model.index(entry.id).ids[tableKinds[this.id]]])
+    return [...model.index(this.#clusterId).ids[tableKinds[this.id]]]
       .map((id) => {
         const isProblem = rankOf(model.health(id)?.state) >= toneRank.warn;
         return { id, rank: rankOf(model.state(id)) + (isProblem ? 100 : 0) };
@@ -110,11 +104,12 @@ export class HaRecordTable {
       .map(({ id }) => id);
   }
 
-  #metadataOf(clusters: readonly ClusterEntry[]): Pick<TableModel, 'empty' | 'notice' | 'pendingRows'> {
+  #metadata(): Pick<TableModel, 'empty' | 'notice' | 'pendingRows'> {
+    const entry = this.#model.clusterEntry(this.#clusterId);
     const pendingRows = [...this.#pending].filter((id) => !this.#rows.has(id)).length;
     return {
-      empty: emptyTableText(this.id, clusters),
-      notice: tableNotice(this.#model, this.id, clusters),
+      empty: emptyTableText(this.id, entry),
+      notice: entry === undefined ? null : tableNotice(this.#model, this.id, entry),
       ...(pendingRows === 0 ? {} : { pendingRows }),
     };
   }

@@ -1,19 +1,13 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** Texts of the HA status page. */
+/** Texts of the HA tab. */
 export const haStatusMessages = defineMessages('haStatus', {
-  tab: 'HA status',
-  clusterTab: 'HA status: {cluster}',
-  titleAllClusters: 'HA status of all clusters',
-  title: 'HA status of {cluster}',
-  titleUnknownCluster: 'HA status (cluster not loaded)',
-  show: 'Show',
-  timeline: 'Timeline',
-
+  highAvailability: 'High availability',
   mode: 'Mode',
   modeExplanation: "The mode reported by the cluster's nodes.",
   connection: 'Connection',
   dataSource: 'Data source',
+  versionLabel: 'Version',
   version: 'Proxmox VE {version}',
   versionExplanation: 'The version installed on the nodes.',
   versionNotReported: 'The Proxmox VE version was not reported.',
@@ -38,9 +32,4 @@ export const haStatusMessages = defineMessages('haStatus', {
   notSupported: 'Not supported',
   lastKnownCount: '{count} (last known)',
   droppedCount: '{count} could not be parsed',
-
-  alarmCounts: '{count} {count:alarm|alarms} ({counts})',
-  alarmsUnknown: 'Unknown',
-  noAlarms: 'None',
-  noAlarmsExplanation: 'No nodes, HA resources, rules or guests need attention.',
 });

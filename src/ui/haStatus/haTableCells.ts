@@ -11,14 +11,14 @@ import { describeRule, formatNodePriorities } from '../../domain/states/placemen
 import { lastKnownState, withLabel } from '../../domain/states/states.ts';
 import { nameText, resourceLabel } from '../../domain/text/labels.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
-import { flagCell, listText, ratioCell, stateCell, unknownCell } from '../table/tableCells.ts';
+import { flagCell, healthCell, listText, ratioCell, stateCell, unknownCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { guestCountCell } from './guestCountCell.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
 import { haTableMessages } from './haTableMessages.ts';
 import { resourceConfigCells } from './resourceConfigCells.ts';
 
-/** The cells of a row in an HA status table, by column id. */
+/** The cells of a row in a table of the HA tab, by column id. */
 export type Cells = Record<string, Cell>;
 
 /** Builds the cells of one record. Returns `undefined` if the record no longer exists. */
@@ -65,9 +65,9 @@ function nodeCells(model: FleetModel, id: string, entry: ClusterEntry, state: St
   const isMaster = entry.record.master.node === node.name && entry.record.master.state === 'active';
   const label = nodeRowLabel(node, state);
   return {
-    node: { text: nameText(node.name), action: { kind: 'reveal', id } },
+    node: { text: nameText(node.name), action: { kind: 'open', id } },
     state: {
-      ...stateCell({
+      ...healthCell({
         ...withLabel(state, isMaster && !isStale ? haTableMessages.masterState({ state: label }) : label),
         sinceMs: null,
       }),
@@ -116,13 +116,13 @@ function resourceCells(
         ? {}
         : { action: { kind: 'open', id: model.guestId(entry.id, resource.vmid) } as const }),
     },
-    state: stateCell(state),
+    state: healthCell(state),
     node:
       resource.node === null
         ? unknownCell(haTableMessages.nodeNotReported())
         : {
             text: nameText(resource.node),
-            action: { kind: 'reveal', id: model.nodeId(entry.id, resource.node) },
+            action: { kind: 'open', id: model.nodeId(entry.id, resource.node) },
           },
     wanted: config.requestState,
     limits: { text: constraints.length === 0 ? '–' : constraints.map(nameText).join(', ') },
@@ -139,7 +139,7 @@ function ruleCells(model: FleetModel, id: string, state: StateView): Cells | und
   const conflicts = Object.entries(rule.errors).map(([field, texts]) => `${field}: ${texts.join(' ')}`);
   return {
     name: { text: nameText(rule.name), action: { kind: 'reveal', id } },
-    state: stateCell(state),
+    state: healthCell(state),
     asks: { text: describeRule(rule) },
     members: { text: listText(rule.resources), sort: rule.resources.length },
     strict: rule.kind === 'resourceAffinity' ? { text: '–' } : flagCell(rule.strict),
@@ -156,7 +156,7 @@ function groupCells(model: FleetModel, id: string, state: StateView): Cells | un
   if (group === undefined) return undefined;
   return {
     name: { text: nameText(group.name), action: { kind: 'reveal', id } },
-    state: stateCell(state),
+    state: healthCell(state),
     nodes: { text: formatNodePriorities(group.nodes) },
     restricted: flagCell(group.restricted),
     nofailback: flagCell(group.nofailback),

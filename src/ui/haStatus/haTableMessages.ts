@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** Texts of the tables on the HA status page. */
+/** Texts of the tables on the HA tab. */
 export const haTableMessages = defineMessages('haTable', {
   ha: 'HA',
   resource: 'Resource',
@@ -15,16 +15,12 @@ export const haTableMessages = defineMessages('haTable', {
   nodeOffline: 'The node is offline.',
   nodeNotReported: 'The HA manager did not report a node for this resource.',
 
-  loadFailed: 'The data for this table could not be loaded.',
   loadFailedOn: 'The data for this table could not be loaded from {cluster}.',
-  onlyDroppedRows: '{count} {count:entry|entries} could not be parsed, so this table may be incomplete.',
   onlyDroppedRowsOn:
     '{count} {count:entry|entries} from {cluster} could not be parsed, so this table may be incomplete.',
-  groupsMigrated: 'HA groups were migrated to rules on {count:this cluster|these clusters}.',
+  groupsMigrated: 'HA groups were migrated to rules on this cluster.',
   notSupported: '{table} are not supported by this server.',
-  noNodes: 'No nodes.',
   noNodesOn: 'No nodes in {cluster}.',
-  noResources: 'No HA resources. If a node fails, its guests will not be restarted automatically.',
   noResourcesOn:
     'No HA resources in {cluster}. If a node fails, its guests will not be restarted automatically.',
   noRules: 'No HA rules.',
@@ -36,7 +32,6 @@ export const haTableMessages = defineMessages('haTable', {
   staleData: 'The data from {cluster} is stale. These rows show the last known state.',
   notLoaded: 'No data has been loaded from {cluster} yet.',
   sectionFailed: '{cluster}: {error} The last known state is shown.',
-  moreNotices: '{count} more {count:notice is|notices are} not shown.',
 
   findings: 'Findings',
   finding: 'Finding',

@@ -18,28 +18,21 @@ const tableSections: Readonly<Record<HaRecordTableId, readonly SectionName[]>> =
 };
 
 /** Returns the text for an HA status table without rows. A list that failed to load is never described as empty. */
-export function emptyTableText(table: HaRecordTableId, clusters: readonly ClusterEntry[]): string {
-  const [only] = clusters;
-  if (only === undefined) return stateMessages.notLoadedExplanation();
-  const cluster = clusters.length === 1 ? nameText(only.record.name) : null;
-  const states = new Set(clusters.map(({ record }) => sectionOf(record, table).state));
-  const count = clusters.reduce((sum, { record }) => sum + droppedRows(record, table), 0);
-  if (states.has('failed'))
-    return cluster === null ? haTableMessages.loadFailed() : haTableMessages.loadFailedOn({ cluster });
-  if (states.has('never') || states.has('unknown')) return stateMessages.notLoadedExplanation();
-  if (count > 0)
-    return cluster === null
-      ? haTableMessages.onlyDroppedRows({ count })
-      : haTableMessages.onlyDroppedRowsOn({ count, cluster });
-  if (table === 'groups' && states.has('movedToRules'))
-    return haTableMessages.groupsMigrated({ count: clusters.length });
-  if (states.size === 1 && states.has('notOffered'))
-    return haTableMessages.notSupported({ table: tableTitles[table] });
+export function emptyTableText(table: HaRecordTableId, entry: ClusterEntry | undefined): string {
+  if (entry === undefined) return stateMessages.notLoadedExplanation();
+  const cluster = nameText(entry.record.name);
+  const { state } = sectionOf(entry.record, table);
+  const count = droppedRows(entry.record, table);
+  if (state === 'failed') return haTableMessages.loadFailedOn({ cluster });
+  if (state === 'never' || state === 'unknown') return stateMessages.notLoadedExplanation();
+  if (count > 0) return haTableMessages.onlyDroppedRowsOn({ count, cluster });
+  if (table === 'groups' && state === 'movedToRules') return haTableMessages.groupsMigrated();
+  if (state === 'notOffered') return haTableMessages.notSupported({ table: tableTitles[table] });
   switch (table) {
     case 'nodes':
-      return cluster === null ? haTableMessages.noNodes() : haTableMessages.noNodesOn({ cluster });
+      return haTableMessages.noNodesOn({ cluster });
     case 'resources':
-      return cluster === null ? haTableMessages.noResources() : haTableMessages.noResourcesOn({ cluster });
+      return haTableMessages.noResourcesOn({ cluster });
     case 'rules':
       return haTableMessages.noRules();
     case 'groups':
@@ -69,34 +62,30 @@ const staleNotices = {
 } as const;
 
 /** Explains why a table's rows may be stale or incomplete. Returns `null` if they are current and complete. */
-export function tableNotice(
+export function tableNotice(model: FleetModel, table: HaRecordTableId, entry: ClusterEntry): string | null {
+  return sectionsNotice(model, entry, tableSections[table]);
+}
+
+/** Explains why rows from these sections may be stale or incomplete. Returns `null` if they are current and complete. */
+export function sectionsNotice(
   model: FleetModel,
-  table: HaRecordTableId,
-  clusters: readonly ClusterEntry[],
+  { id, record, connection }: ClusterEntry,
+  sections: readonly SectionName[],
 ): string | null {
-  const notices = clusters.flatMap(({ id, record, connection }) => {
-    const name = nameText(record.name);
-    const reason = model.lastKnown(id);
-    const lines = reason === null ? [] : [staleNotices[reason]({ cluster: name })];
-    for (const sectionName of tableSections[table]) {
-      const section = record.sections[sectionName];
-      if (section.state === 'failed') {
-        const errorText =
-          section.error === null
-            ? sectionStateView(section, '').explanation
-            : explainFleetError(section.error, {
-                connectionName: connection.name,
-                clusterName: record.name,
-              }).summary;
-        lines.push(haTableMessages.sectionFailed({ cluster: name, error: errorText }));
-      }
-      if (section.droppedRows > 0)
-        lines.push(haFieldMessages.droppedRows({ cluster: name, count: section.droppedRows }));
+  const cluster = nameText(record.name);
+  const reason = model.lastKnown(id);
+  const lines = reason === null ? [] : [staleNotices[reason]({ cluster })];
+  for (const section of sections.map((name) => record.sections[name])) {
+    if (section.state === 'failed') {
+      const error =
+        section.error === null
+          ? sectionStateView(section, '').explanation
+          : explainFleetError(section.error, { connectionName: connection.name, clusterName: record.name })
+              .summary;
+      lines.push(haTableMessages.sectionFailed({ cluster, error }));
     }
-    return [...new Set(lines)];
-  });
-  if (notices.length === 0) return null;
-  return notices.length <= 3
-    ? notices.join(' ')
-    : `${notices.slice(0, 3).join(' ')} ${haTableMessages.moreNotices({ count: notices.length - 3 })}`;
+    if (section.droppedRows > 0)
+      lines.push(haFieldMessages.droppedRows({ cluster, count: section.droppedRows }));
+  }
+  return lines.length === 0 ? null : [...new Set(lines)].join(' ');
 }

@@ -12,7 +12,7 @@ import { cellsOf } from './haTableCells.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
 import { haTableMessages } from './haTableMessages.ts';
 
-/** Titles, columns and rows of the record tables on the HA status page. */
+/** Titles, columns and rows of the record tables on the HA tab. */
 
 /** The kind of record that each table lists. */
 export const tableKinds: Readonly<Record<HaRecordTableId, MemberKind>> = {
@@ -29,10 +29,7 @@ export const tableTitles: Readonly<Record<HaRecordTableId, string>> = {
   groups: haStatusMessages.groups(),
 };
 
-/** The column that is added when a table shows several clusters. */
-export const clusterColumn: Column = { id: 'cluster', title: commonMessages.cluster(), priority: 1 };
-
-const columns: Readonly<Record<HaRecordTableId, readonly Column[]>> = {
+export const tableColumns: Readonly<Record<HaRecordTableId, readonly Column[]>> = {
   nodes: [
     { id: 'node', title: commonMessages.node(), priority: 1 },
     { id: 'state', title: commonMessages.state(), priority: 1 },
@@ -73,19 +70,9 @@ const columns: Readonly<Record<HaRecordTableId, readonly Column[]>> = {
   ],
 };
 
-/** Returns the columns of a table. For all clusters, the cluster is the second column. */
-export function tableColumns(table: HaRecordTableId, isAllClusters: boolean): readonly Column[] {
-  const [first, ...rest] = columns[table];
-  return isAllClusters && first !== undefined ? [first, clusterColumn, ...rest] : columns[table];
-}
-
 /** Returns the groupings that the user can choose from. */
-export function tableGroupings(
-  table: HaRecordTableId,
-  isAllClusters: boolean,
-): { key: string; label: string }[] {
+export function tableGroupings(table: HaRecordTableId): { key: string; label: string }[] {
   return [
-    ...(isAllClusters ? [{ key: 'cluster', label: commonMessages.cluster() }] : []),
     ...(table === 'resources' ? [{ key: 'node', label: commonMessages.node() }] : []),
     { key: 'state', label: commonMessages.state() },
   ];
@@ -97,7 +84,6 @@ export function tableRow(
   table: HaRecordTableId,
   id: string,
   entry: ClusterEntry,
-  clusterName: string,
 ): TableRow | undefined {
   const state = model.state(id);
   const base = model.health(id)?.state;
@@ -110,16 +96,14 @@ export function tableRow(
     tone: state.tone,
     problem: toneRank[base.tone] >= toneRank.warn,
     groups: {
-      cluster: clusterName,
       state: state.shortLabel,
       ...(node === '' ? {} : { node: nameText(node) }),
     },
-    cells: { ...cells, cluster: { text: clusterName } },
+    cells,
     ...openAction(model, table, id, entry),
     unfit: menuTags(model, id),
     haystack: Object.values(cells)
       .map(({ text }) => text)
-      .concat(clusterName)
       .join('\n')
       .toLowerCase(),
   };
@@ -131,6 +115,7 @@ function openAction(
   id: string,
   entry: ClusterEntry,
 ): Pick<TableRow, 'open'> {
+  if (table === 'nodes') return { open: { kind: 'open', id } };
   if (table !== 'resources') return { open: { kind: 'reveal', id } };
   const vmid = model.resource(id)?.vmid ?? null;
   return vmid === null ? {} : { open: { kind: 'open', id: model.guestId(entry.id, vmid) } };

@@ -246,7 +246,7 @@ function remedyButtons(code: ApplyBlockerCode, clusterId: string | null): Action
   if (code === 'writesDisabled')
     return [{ label: changeTextMessages.turnOnWrites(), action: { kind: 'turnOnWrites', id: clusterId } }];
   return code === 'noQuorum' || code === 'quorumUnknown'
-    ? [{ label: planPageMessages.openHaStatus(), action: { kind: 'open', id: clusterId } }]
+    ? [{ label: planPageMessages.openHaStatus(), action: { kind: 'open', id: clusterId, tab: 'ha' } }]
     : [];
 }
 

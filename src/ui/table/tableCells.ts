@@ -22,6 +22,11 @@ export function stateCell(state: StateView): Cell {
   };
 }
 
+/** Creates a state cell whose icon is green in the normal state, for a column that shows a record's health. */
+export function healthCell(state: StateView): Cell {
+  return { ...stateCell(state), ...(state.tone === 'calm' ? { tone: 'ok' } : {}) };
+}
+
 /** Creates a cell for an unknown value, with the reason as its tooltip. */
 export function unknownCell(hint: string): Cell {
   return { text: commonMessages.unknown(), hint, sort: -1 };

@@ -5,6 +5,8 @@ export const failedTaskMessages = defineMessages('failedTask', {
   title: 'Failed tasks',
   nodeTitle: 'Failed tasks on {node}',
   summary: '{count} failed {count:task|tasks}',
+  withWarnings: '{count} completed with warnings',
+  incomplete: 'List incomplete',
   loading: 'Loading',
   loadingTasks: 'Loading tasks from the nodes…',
   clusterNotLoaded: 'The cluster has not been loaded yet.',

@@ -3,11 +3,13 @@ import { toFleetError } from '../../client/clientError.ts';
 import type { PageInput } from '../../contract/page.ts';
 import type { Banner } from '../../contract/panels.ts';
 import { routes } from '../../contract/routes.ts';
+import type { StateView } from '../../contract/stateView.ts';
 import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { headerBanners, watchBanners } from '../banners/headerBanners.ts';
 import { fleetConnectionOf } from '../fleetConnectionOf.ts';
+import { taskState } from '../guest/guestTasks.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { dropdown, liveTable, pageButton } from '../pages/blocks.ts';
 import { clusterDropdown } from '../pages/clusterDropdown.ts';
@@ -105,10 +107,7 @@ class TasksPage extends BasePage implements PageController {
   build(): PageContent {
     const { model } = this.#services;
     const responses = this.#poller.value;
-    const count = responses?.reduce(
-      (sum, { response }) => sum + ('tasks' in response ? response.tasks.length : 0),
-      0,
-    );
+    const states = responses === null ? [loadingState] : outcomeStates(responses);
     const node = model.node(this.#scope);
     const entry = model.entryOf(this.#scope);
     return {
@@ -118,7 +117,7 @@ class TasksPage extends BasePage implements PageController {
           ? failedTaskMessages.title()
           : failedTaskMessages.nodeTitle({ node: nameText(node.name) }),
       subtitle: entry === undefined ? commonMessages.allClusters() : clusterDisplayName(model, entry),
-      state: count === undefined ? [{ state: loadingState }] : '',
+      state: states.flatMap((state) => [{ state }, '\u2003']),
       choices: [
         clusterDropdown(model, entry?.id ?? allClusters),
         dropdown(
@@ -130,7 +129,7 @@ class TasksPage extends BasePage implements PageController {
       ],
       buttons: [pageButton('refresh', commonMessages.refresh())],
       banners: this.#banners(),
-      summary: count === undefined ? '' : failedTaskMessages.summary({ count }),
+      summary: responses === null ? '' : states.map(({ label }) => label).join(', '),
       blocks: [liveTable('tasks', this.about, this.#table)],
     };
   }
@@ -179,6 +178,25 @@ class TasksPage extends BasePage implements PageController {
       }),
     );
   }
+}
+
+/** Counts failures and warnings separately, because a task with warnings has done its work. */
+function outcomeStates(responses: readonly ServerTasks[]): StateView[] {
+  const tasks = responses.flatMap(({ response }) => ('tasks' in response ? response.tasks : []));
+  const warnings = tasks.filter((task) => taskState(task).tone === 'warn').length;
+  const count = tasks.length - warnings;
+  const isIncomplete = responses.some(
+    ({ response }) => !('tasks' in response) || response.unread.length + response.cut.length > 0,
+  );
+  const failures = failedTaskMessages.summary.message({ count });
+  return [
+    ...(count > 0 ? [stateView(failures, 'fail', 'error', '')] : []),
+    ...(count === 0 && !isIncomplete ? [stateView(failures, 'calm', 'info', '')] : []),
+    ...(warnings > 0
+      ? [stateView(failedTaskMessages.withWarnings.message({ count: warnings }), 'warn', 'warning', '')]
+      : []),
+    ...(isIncomplete ? [stateView(failedTaskMessages.incomplete, 'unknown', 'question', '')] : []),
+  ];
 }
 
 const loadingState = stateView(failedTaskMessages.loading, 'busy', 'sync', failedTaskMessages.loadingTasks());

@@ -33,20 +33,37 @@ export interface TimelineInput {
   readonly nowMs: number;
 }
 
-/** Returns the table of the loaded events that match the filter. */
-export function eventTable({ model, filter, snapshot, nowMs }: TimelineInput): TableModel {
-  const entries = selectedClusters(model, filter);
-  const isSingleCluster = filter.cluster !== allClusters;
-  const byKey = new Map(
-    entries.map((entry) => [`${entry.connection.id}.${entry.record.key}`, entry] as const),
-  );
-  const areAllKindsSelected = filter.kinds.length === fleetEventKinds.length;
+/** Returns the loaded events that match the filter, grouped as in the table. */
+function shownGroups({ model, filter, snapshot }: TimelineInput): ReturnType<typeof groupEvents> {
+  const keys = new Set(selectedClusters(model, filter).map(clusterKeyOf));
   const shown = snapshot.events.filter(
     ({ connectionId, event }) =>
-      byKey.has(`${connectionId}.${event.cluster}`) &&
+      keys.has(`${connectionId}.${event.cluster}`) &&
       // Kinds from a newer server have no checkbox, so they are shown only while all kinds are selected.
-      (event.kind === 'unknown' ? areAllKindsSelected : filter.kinds.includes(event.kind)),
+      (event.kind === 'unknown' ? areAllKindsSelected(filter) : filter.kinds.includes(event.kind)),
   );
+  return groupEvents(shown, filter.guest === null);
+}
+
+function clusterKeyOf({ connection, record }: ClusterEntry): string {
+  return `${connection.id}.${record.key}`;
+}
+
+function areAllKindsSelected({ kinds }: TimelineFilter): boolean {
+  return kinds.length === fleetEventKinds.length;
+}
+
+/** Returns the number in the table's heading, in which related events count as one. */
+export function eventRowCount(input: TimelineInput): number {
+  return shownGroups(input).length;
+}
+
+/** Returns the table of the loaded events that match the filter. */
+export function eventTable(input: TimelineInput): TableModel {
+  const { model, filter, snapshot, nowMs } = input;
+  const entries = selectedClusters(model, filter);
+  const isSingleCluster = filter.cluster !== allClusters;
+  const byKey = new Map(entries.map((entry) => [clusterKeyOf(entry), entry]));
   const wasRequested = requestedStops(snapshot.events, nowMs);
   /** If the token cannot see all tasks, a hidden task may have requested the stop. */
   const isUnexpected = (item: FeedEvent, entry: ClusterEntry | undefined): boolean =>
@@ -81,8 +98,11 @@ export function eventTable({ model, filter, snapshot, nowMs }: TimelineInput): T
       isUnexpected: isUnexpected(item, entry),
     };
   };
-  const rows = groupEvents(shown, filter.guest === null).flatMap((group) => groupRows(group, contextOf));
-  const emptyText = entries.length === 0 ? timelinePageMessages.noCluster() : timelinePageMessages.noEvents();
+  const rows = shownGroups(input).flatMap((group) => groupRows(group, contextOf));
+  const noEvents = areAllKindsSelected(filter)
+    ? timelinePageMessages.noEvents()
+    : timelinePageMessages.noEventsOfType();
+  const emptyText = entries.length === 0 ? timelinePageMessages.noCluster() : noEvents;
   return {
     id: 'events',
     title: timelinePageMessages.eventsTitle(),
@@ -126,5 +146,5 @@ function openActionOf(model: FleetModel, entry: ClusterEntry, { event }: FeedEve
     const id = model.guestId(entry.id, event.vmid);
     return model.guest(id) === undefined ? null : { kind: 'open', id };
   }
-  return event.kind === 'reading' ? null : { kind: 'open', id: entry.id };
+  return event.kind === 'reading' ? null : { kind: 'open', id: entry.id, tab: 'ha' };
 }

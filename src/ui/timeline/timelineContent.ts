@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type { ChoicesBlock } from '../../contract/page.ts';
-import type { Banner } from '../../contract/panels.ts';
+import type { ActionMenu, Banner } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -14,7 +14,7 @@ import { clusterDropdown } from '../pages/clusterDropdown.ts';
 import type { PageContent, TableSource } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { kindLabels } from './eventRows.ts';
-import type { TimelineInput } from './eventTable.ts';
+import { eventRowCount, type TimelineInput } from './eventTable.ts';
 import { stripRows } from './stripRows.ts';
 import type { Span } from './strips.ts';
 import {
@@ -57,7 +57,7 @@ export function timelineContent(input: TimelineInput, events: TableSource): Page
     filter.guest === null
       ? timelinePageMessages.subtitle({ scope, range })
       : timelinePageMessages.subtitleForGuest({ scope, vmid: filter.guest, range });
-  const count = snapshot.events.length;
+  const count = eventRowCount(input);
   return {
     tab: timelinePageMessages.tab({ subtitle }),
     title: timelinePageMessages.title(),
@@ -68,21 +68,10 @@ export function timelineContent(input: TimelineInput, events: TableSource): Page
       pageButton('export', timelinePageMessages.export()),
       pageButton('refresh', commonMessages.refresh()),
     ],
+    menus: [kindMenu(filter)],
     banners: [...timelineAlarms(model, filter), ...bannersOf(input, entries)],
     summary: snapshot.isReading && count === 0 ? subtitle : timelinePageMessages.summary({ subtitle, count }),
     blocks: [
-      {
-        id: 'kinds',
-        kind: 'choices',
-        name: 'kind',
-        legend: timelinePageMessages.eventTypes(),
-        form: 'several',
-        options: (Object.keys(kindLabels) as FleetEventKind[]).map((kind) => ({
-          value: kind,
-          label: kindLabels[kind],
-          isSelected: filter.kinds.includes(kind),
-        })),
-      },
       section(
         'states',
         timelinePageMessages.statesTitle(),
@@ -162,6 +151,30 @@ function guestDropdown(input: TimelineInput, entries: readonly ClusterEntry[]): 
     ...(isMissing ? [{ value: selected, label: selected }] : []),
     ...guests,
   ]);
+}
+
+/** Returns the menu of event types. Its label shows when some are hidden. */
+function kindMenu({ kinds }: TimelineFilter): ActionMenu {
+  const all = Object.keys(kindLabels) as FleetEventKind[];
+  const entries = all.map((kind) => ({
+    label: kindLabels[kind],
+    isChecked: kinds.includes(kind),
+    action: { kind: 'input', name: 'kind', value: kind } as const,
+  }));
+  const count = entries.filter(({ isChecked }) => isChecked).length;
+  return {
+    label:
+      count === all.length
+        ? timelinePageMessages.eventTypes()
+        : timelinePageMessages.someEventTypes({ count, total: all.length }),
+    groups: [
+      [
+        pageButton('allKinds', timelinePageMessages.selectAll()),
+        pageButton('noKinds', timelinePageMessages.selectNone()),
+      ],
+      entries,
+    ],
+  };
 }
 
 function rangeDropdown({ range }: TimelineFilter): ChoicesBlock {

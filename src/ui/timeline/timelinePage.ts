@@ -81,7 +81,11 @@ class TimelinePage extends BasePage implements PageController {
         this.#setFilter({ range: timelineRanges.find((range) => range === value) ?? this.#filter.range });
         return;
       case 'kind':
-        this.#toggle(value);
+        this.#showKinds((kind) => this.#filter.kinds.includes(kind) !== (kind === value));
+        return;
+      case 'allKinds':
+      case 'noKinds':
+        this.#showKinds(() => name === 'allKinds');
         return;
       case 'more':
         this.#trackRequest(this.#feed.loadOlder());
@@ -117,11 +121,8 @@ class TimelinePage extends BasePage implements PageController {
     this.#restart();
   }
 
-  /** Toggles an event kind. All kinds are always loaded, so this affects only the display. */
-  #toggle(kind: string): void {
-    const { kinds } = this.#filter;
-    const isShown = (candidate: FleetEventKind): boolean =>
-      kinds.includes(candidate) !== (candidate === kind);
+  /** Selects event kinds. All kinds are always loaded, so this affects only the display. */
+  #showKinds(isShown: (kind: FleetEventKind) => boolean): void {
     this.#filter = { ...this.#filter, kinds: fleetEventKinds.filter(isShown) };
     this.changed.fire();
   }

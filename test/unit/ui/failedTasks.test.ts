@@ -65,6 +65,15 @@ describe('failed tasks', () => {
     page.dispose();
   });
 
+  it('are counted separately from tasks that completed with warnings', async () => {
+    const { page } = await open(null, { tasks: [{ ...task, status: 'WARNINGS: 1' }] });
+    assert.equal(
+      page.build(builtAtMs).summary,
+      `${failedTaskMessages.summary({ count: 0 })}, ${failedTaskMessages.withWarnings({ count: 1 })}`,
+    );
+    page.dispose();
+  });
+
   it('are queried for the selected node, cluster and time range', async () => {
     const { page, queries } = await open('node:demo.prod/pve2', { tasks: [] });
     assert.deepEqual([queries[0]?.cluster, queries[0]?.node], ['prod', 'pve2']);
@@ -115,6 +124,7 @@ describe('failed tasks', () => {
       cut: [{ cluster: 'prod', node: 'pve1' }],
     });
     assert.equal(table(page).empty, failedTaskMessages.emptyIncomplete());
+    assert.equal(page.build(builtAtMs).summary, failedTaskMessages.incomplete());
     assert.equal(
       table(page).notice,
       [

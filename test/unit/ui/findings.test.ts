@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import type { TableRow } from '../../../src/contract/panels.ts';
-import { allClusters } from '../../../src/domain/fleet/clusterNames.ts';
 import { FindingsMonitor } from '../../../src/domain/prediction/findingsMonitor.ts';
 import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
 import { formatNames } from '../../../src/ha/checks/formatNames.ts';
@@ -180,7 +179,7 @@ describe('findings on the HA status page', () => {
 
   it('are patched when they change and removed when the data is stale', async () => {
     const fixture = await startWatch(joinFleets(healthyFleet('prod'), healthyFleet('lab')));
-    const view = new HaStatusHarness(fixture.model, allClusters);
+    const view = new HaStatusHarness(fixture.model, prod);
     view.whole(builtAtMs);
     const patches: { upserted: number; removed: number; empty: string }[] = [];
     fixture.model.onDidChange(() => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { failureStateMessages } from '../../../src/domain/states/failureStateMessages.ts';
 import { bannerMessages } from '../../../src/ui/banners/bannerMessages.ts';
+import { headerBanners } from '../../../src/ui/banners/headerBanners.ts';
 import { openCapacityPage } from '../../../src/ui/capacity/capacityPage.ts';
-import { haStatusHeader } from '../../../src/ui/haStatus/haStatusHeader.ts';
 import type { PageController, PageServices } from '../../../src/ui/pages/pageController.ts';
 import { failedTasksPageKey, openTasksPage } from '../../../src/ui/tasks/tasksPage.ts';
 import { openTimelinePage, timelinePageKey } from '../../../src/ui/timeline/timelinePage.ts';
@@ -61,12 +61,12 @@ for (const [name, open] of Object.entries(pages))
     });
   });
 
-describe('the HA status page while another server is failing', () => {
+describe('a page while another server is failing', () => {
   it('shows the all-clear for one cluster, but not for all clusters', () => {
     const { model, connections } = openModel({ demo: buildFleet('prod'), berlin: null });
     connections.berlin?.setState({ kind: 'halted', error: buildError({ code: 'unauthorized' }) });
     const showsAllClear = (selected: string): boolean =>
-      haStatusHeader(model, selected, builtAtMs).banners.some(({ tone }) => tone === 'ok');
+      headerBanners(model, selected).some(({ tone }) => tone === 'ok');
     assert.deepEqual([showsAllClear('cluster:demo.prod'), showsAllClear('all')], [true, false]);
   });
 });

@@ -409,7 +409,7 @@ describe('timeline page', () => {
         ['101', '101 db-01'],
       ],
     );
-    assert.deepEqual(page.table.rows[0]?.open, { kind: 'open', id: 'cluster:demo.prod' });
+    assert.deepEqual(page.table.rows[0]?.open, { kind: 'open', id: 'cluster:demo.prod', tab: 'ha' });
     assert.deepEqual(page.table.rows[1]?.open, { kind: 'open', id: 'guest:demo.prod/101' });
   });
 

@@ -5,8 +5,6 @@ import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessag
 import { placementStateMessages } from '../../../../src/domain/states/placementStateMessages.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { dataGapMessages } from '../../../../src/ha/checks/dataGapMessages.ts';
-import { cardGroup } from '../../../../src/ui/haStatus/haCards.ts';
-import { haStatusMessages } from '../../../../src/ui/haStatus/haStatusMessages.ts';
 import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
 import { clusterLabelMessages } from '../../../../src/ui/text/clusterLabelMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
@@ -37,10 +35,7 @@ function show(
   assert.ok(entry !== undefined);
   const page = new HaStatusHarness(model, entry.id).whole(builtAtMs);
   const tree = createFleetTree(model, clock);
-  const context = model.context(entry.id);
-  assert.ok(context !== undefined);
-  // The page of a single cluster omits this card if its banners say the same.
-  const attention = cardGroup(model, entry, context, builtAtMs).cards.find(({ id }) => id === 'attention');
+  const attention = page.header.health;
   assert.ok(attention !== undefined);
   /** Returns the label of the first row under a category. */
   const notes = (name: string): string | undefined => {
@@ -49,13 +44,13 @@ function show(
     const [first] = tree.children(branch);
     return first === undefined ? undefined : tree.row(first)?.label;
   };
-  return { model, page, attention: attention.state, root: tree.row(entry.id), entry, notes };
+  return { model, page, attention, root: tree.row(entry.id), entry, notes };
 }
 
 describe('sections that are missing or incomplete', () => {
   it('cause no warning when all were loaded', () => {
     const { attention, root } = show({});
-    assert.deepEqual([attention.code, attention.tone], [haStatusMessages.noAlarms.code, 'ok']);
+    assert.equal(attention.tone, 'ok');
     assert.equal(root?.tone, 'ok');
   });
 
@@ -123,7 +118,7 @@ describe('a list in which no row could be parsed', () => {
     assert.equal(reported.page.tables.rules.empty, droppedNotice);
     for (const name of ['resources', 'rules', 'guests'])
       assert.match(reported.notes(name) ?? '', droppedNote, name);
-    const stack = reported.page.header.cardGroups[0]?.cards.find(({ id }) => id === 'stack');
+    const stack = reported.page.header.cards.find(({ id }) => id === 'stack');
     assert.deepEqual(
       stack?.facts.map(({ label, value }) => [label, value]),
       [

@@ -9,7 +9,6 @@ import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMess
 import { haAlarmMessages } from '../../../../src/domain/alarms/haAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
-import { allClusters } from '../../../../src/domain/fleet/clusterNames.ts';
 import type { ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
 import { withUnknownBadge } from '../../../../src/domain/states/failureTolerance.ts';
 import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';
@@ -88,19 +87,18 @@ const online = nodeStateMessages.online();
 const lrmActive = haStackStateMessages.lrmActive();
 const staleNoQuorum = haTableMessages.staleNoQuorum({ cluster: 'prod' });
 
-describe('HA status page', () => {
+describe('the HA tab', () => {
   it('shows the all-clear for a healthy cluster', () => {
     const model = page(buildFleet());
-    assert.equal(model.header.title, haStatusMessages.title({ cluster: 'prod' }));
+    assert.equal(model.header.title, 'prod');
     assert.deepEqual(
       model.header.banners.map(({ tone, what, why }) => [tone, what, why]),
       [['ok', bannerMessages.allClear(), null]],
     );
     assert.equal(model.header.announcement, '');
-    const [group] = model.header.cardGroups;
-    assert.deepEqual(group?.mode, { label: quorumStateMessages.modeCluster(), tone: 'ok' });
+    assert.equal(model.header.cards.at(-1)?.facts[0]?.value, quorumStateMessages.modeCluster());
     assert.deepEqual(
-      group?.cards.map(({ id, state }) => `${id}: ${state.label} (${state.tone})`),
+      model.header.cards.map(({ id, state }) => `${id}: ${state.label} (${state.tone})`),
       [
         `quorum: ${quorateLabel()} (ok)`,
         `survival: ${clusterLabelMessages.calculating()} (busy)`,
@@ -253,16 +251,14 @@ describe('HA status page', () => {
       }),
     );
     assertIncludes(next, quorumStateMessages.noQuorumNextStep());
-    const tones = model.header.cardGroups[0]?.cards.map(({ state }) => state.tone);
+    const tones = model.header.cards.map(({ state }) => state.tone);
     assert.deepEqual(tones, ['fail', 'unknown', 'unknown', 'unknown', 'calm']);
   });
 
-  it('shows the guests that a node failure would leave down, and links to What If', () => {
+  it('shows the guests that a node failure would leave down', () => {
     const { model } = openModel({ demo: buildFleet() });
     const card = () =>
-      new HaStatusHarness(model, prod)
-        .whole(builtAtMs)
-        .header.cardGroups[0]?.cards.find(({ id }) => id === 'survival');
+      new HaStatusHarness(model, prod).whole(builtAtMs).header.cards.find(({ id }) => id === 'survival');
     const badge = failureToleranceMessages.guestsDownBadge({ count: 1, node: 'pve3' });
     const details = [`vm:109 gpu: ${predictionMessages.ruleAllowsOnly({ rule: 'gpu-host', nodes: 'pve3' })}`];
     const label = failureToleranceMessages.notTolerated.message({ failures: 'pve3' });
@@ -272,26 +268,12 @@ describe('HA status page', () => {
       shortBadge: badge,
       details,
     });
-    assert.deepEqual(
-      [card()?.state.label, card()?.facts.map(({ value }) => value), card()?.buttons?.[0]?.action],
-      [badge, details, { kind: 'whatIf', id: prod }],
-    );
+    assert.deepEqual([card()?.state.label, card()?.facts.map(({ value }) => value)], [badge, details]);
     const unreported = notReportedState(failureToleranceMessages.missingInput());
     model.setFailureTolerance(prod, withUnknownBadge(unreported));
     assert.deepEqual(
       card()?.facts.map(({ value }) => value),
       [unreported.explanation],
-    );
-  });
-
-  it('shows one row of cards per cluster when it shows several', () => {
-    const model = page(joinFleets(buildFleet('prod'), buildFleet('lab')), allClusters);
-    assert.deepEqual(
-      model.header.cardGroups.map(({ name, cards }) => [name, cards.map(({ id }) => id).join()]),
-      [
-        ['lab', 'quorum,attention,survival,stack'],
-        ['prod', 'quorum,attention,survival,stack'],
-      ],
     );
   });
 
@@ -316,7 +298,6 @@ describe('HA status page', () => {
         }),
       ],
     );
-    assert.ok(model.header.cardGroups[0]?.cards.every(({ id }) => id !== 'attention'));
   });
 
   it('lists informational alarms after active alarms, each with a button', () => {
@@ -347,7 +328,7 @@ describe('HA status page', () => {
     const tables = empty({});
     assert.equal(tables.resources.empty, haTableMessages.noResourcesOn({ cluster: 'prod' }));
     assert.equal(tables.rules.empty, haTableMessages.noRules());
-    assert.equal(tables.groups.empty, haTableMessages.groupsMigrated({ count: 1 }));
+    assert.equal(tables.groups.empty, haTableMessages.groupsMigrated());
     assert.equal(
       empty({ sections: { haGroups: { state: 'read' } } }).groups.empty,
       haTableMessages.noGroups(),
@@ -366,27 +347,20 @@ describe('HA status page', () => {
     );
   });
 
-  it('adds a cluster column and a card row per cluster for all clusters', () => {
+  it('lists only the rows of its own cluster, even if another has the same name', () => {
     const { model } = openModel({
       demo: joinFleets(buildFleet('prod'), buildFleet('lab')),
       other: buildFleet('prod'),
     });
-    const shown = new HaStatusHarness(model, allClusters);
-    const all = shown.whole(builtAtMs);
+    const shown = new HaStatusHarness(model, prod);
     assert.deepEqual(
       shown.page.build(builtAtMs).choices?.[0]?.options.map(({ label }) => label),
-      [commonMessages.allClusters(), 'lab', 'prod (demo)', 'prod (other)'],
+      ['lab', 'prod (demo)', 'prod (other)'],
     );
     assert.deepEqual(
-      all.tables.resources.columns.slice(0, 2).map(({ id }) => id),
-      ['resource', 'cluster'],
+      shown.whole(builtAtMs).tables.resources.rows.map(({ id }) => id),
+      ['ha:demo.prod/vm:101', 'ha:demo.prod/vm:102'],
     );
-    assert.equal(all.header.cardGroups.length, 3);
-    const ids = all.tables.resources.rows.map(({ id }) => id);
-    assert.equal(new Set(ids).size, 6);
-    const single = new HaStatusHarness(model, prod).whole(builtAtMs);
-    assert.ok(!single.tables.resources.columns.some(({ id }) => id === 'cluster'));
-    assert.equal(single.tables.resources.rows.length, 2);
   });
 
   it('removes control characters from names', () => {
@@ -400,7 +374,7 @@ describe('HA status page', () => {
   });
 });
 
-describe('banners of the HA status page', () => {
+describe('banners of the HA tab', () => {
   const port = connectionErrorMessages.port({ number: 8006 });
   const cases: [FleetErrorCode, RegExp[], string[]][] = [
     ['timeout', [messagePattern(connectionErrorMessages.timeout, { server: '10.0.0.11:8006' })], ['test']],
@@ -592,7 +566,7 @@ describe('banners of the HA status page', () => {
   });
 });
 
-describe('patches of the HA status page', () => {
+describe('patches of the HA tab', () => {
   async function openView(
     records: Partial<FleetRecords>,
     selected = prod,
@@ -638,7 +612,7 @@ describe('patches of the HA status page', () => {
     onlyConnection(fixture).change(buildFleet('lab'));
     const patch = await fixture.next();
     assert.deepEqual(Object.keys(patch?.tables ?? {}), [], 'another cluster is only added to the dropdown');
-    assert.equal(fixture.view.page.build(0).choices?.[0]?.options.length, 3);
+    assert.equal(fixture.view.page.build(0).choices?.[0]?.options.length, 2);
   });
 
   it('list removed rows', async () => {
@@ -669,7 +643,7 @@ describe('patches of the HA status page', () => {
   });
 });
 
-describe('a long table of the HA status page', () => {
+describe('a long table of the HA tab', () => {
   const many = (count: number, first = 100) =>
     Array.from({ length: count }, (_unused, index) => buildResource(first + index));
   const idsOf = (rows: readonly TableRow[] = []): string[] => rows.map(({ id }) => id);

@@ -1,0 +1,105 @@
+import { formatDayAndTime } from '../../base/formatTime.ts';
+import { plainText } from '../../base/text.ts';
+import type { Cluster } from '../../contract/model/cluster.ts';
+import type { PageAction, TableModel, TableRow } from '../../contract/panels.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { guestLabel, nameText } from '../../domain/text/labels.ts';
+import { menuTags } from '../operations/hiddenOperations.ts';
+import { clusterPageMessages as messages } from './clusterPageMessages.ts';
+
+/** A backup problem of one guest, or of a task whose guests are unknown. */
+interface BackupProblem {
+  /** Distinguishes the problems of one guest. */
+  readonly key: string;
+  readonly label: string;
+  readonly vmid: number | null;
+  readonly node?: string;
+  readonly upid?: string;
+  /** On the server's clock. */
+  readonly atMs?: number | null;
+  readonly details?: string;
+}
+
+/** Builds the table of failed, hanging, missed and outdated backups. A row with a task opens its log. */
+export function backupProblemTable(model: FleetModel, entry: ClusterEntry | undefined): TableModel {
+  const isComplete =
+    entry?.record.backups?.isComplete === true &&
+    entry.record.failedBackups !== null &&
+    model.lastKnown(entry.id) === null;
+  return {
+    id: 'backupProblems',
+    title: messages.backupProblems(),
+    columns: [
+      { id: 'guest', title: messages.subject(), priority: 1 },
+      { id: 'problem', title: messages.problem(), priority: 1 },
+      { id: 'time', title: messages.time(), priority: 2 },
+      { id: 'details', title: messages.details(), priority: 2 },
+    ],
+    rows:
+      entry === undefined ? [] : problemsOf(entry.record).map((problem) => problemRow(model, entry, problem)),
+    empty: isComplete ? messages.noBackupProblems() : messages.backupProblemsUnknown(),
+    notice: null,
+    groupings: [{ key: 'problem', label: messages.problem() }],
+  };
+}
+
+function problemsOf({ failedBackups, backups }: Cluster): BackupProblem[] {
+  return [
+    ...(failedBackups ?? []).flatMap(({ upid, node, vmid, endMs, status, hasFailed, warnings, guests }) => {
+      const label = hasFailed ? messages.backupFailed() : messages.backupWarnings();
+      const task = { key: upid, label, node, upid, atMs: endMs };
+      return guests === null || guests.length === 0
+        ? [{ ...task, vmid, details: warnings?.[0] ?? status ?? '' }]
+        : guests.map((guest) => ({ ...task, vmid: guest.vmid, details: guest.reason }));
+    }),
+    ...(backups?.hanging ?? []).map(({ upid, node, startMs }) => ({
+      key: upid,
+      label: messages.backupHanging(),
+      vmid: null,
+      node,
+      upid,
+      atMs: startMs,
+    })),
+    ...(backups?.jobs ?? []).flatMap(({ id, comment, missedVmids, missedAtMs }) =>
+      missedVmids.map((vmid) => ({
+        key: `missed ${id}`,
+        label: messages.backupMissed(),
+        vmid,
+        atMs: missedAtMs,
+        details: messages.job({ job: nameText(comment || id) }),
+      })),
+    ),
+    ...(backups?.tooOldVmids ?? []).map((vmid) => ({ key: 'tooOld', label: messages.backupTooOld(), vmid })),
+  ];
+}
+
+function problemRow(model: FleetModel, entry: ClusterEntry, problem: BackupProblem): TableRow {
+  const { key, label, vmid, node = '', upid, atMs = null } = problem;
+  const guestId = vmid === null ? '' : model.guestId(entry.id, vmid);
+  const guest = model.guest(guestId);
+  const subject =
+    guest === undefined ? String(vmid ?? messages.jobOnNode({ node: nameText(node) })) : guestLabel(guest);
+  const details = plainText(problem.details ?? '', 300);
+  const guestPage: PageAction | undefined = guest === undefined ? undefined : { kind: 'open', id: guestId };
+  const open: PageAction | undefined =
+    upid === undefined ? guestPage : { kind: 'taskLog', id: entry.id, upid };
+  return {
+    id: `backup:${vmid} ${key}`,
+    about: guest === undefined ? null : guestId,
+    ...(guest === undefined ? {} : { unfit: menuTags(model, guestId) }),
+    tone: 'warn',
+    groups: { problem: label },
+    cells: {
+      guest: { text: subject, sort: vmid ?? 0 },
+      problem: { text: label, tone: 'warn', icon: 'warning' },
+      time:
+        atMs === null
+          ? { text: '', sort: 0 }
+          : { text: formatDayAndTime(model.toLocalTime(entry.connection.id, atMs)), sort: atMs },
+      details: { text: details },
+    },
+    ...(open === undefined ? {} : { open }),
+    problem: true,
+    haystack: [subject, label, details].join('\n').toLowerCase(),
+  };
+}

@@ -1,0 +1,90 @@
+import { formatAge } from '../../base/format.ts';
+import type { LineFact } from '../../contract/page.ts';
+import type { Fact } from '../../contract/panels.ts';
+import { selectedClusters } from '../../domain/fleet/clusterNames.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
+import { backupJobTable } from '../capacity/backupJobTable.ts';
+import { columns, liveTable, section } from '../pages/blocks.ts';
+import type { PageServices } from '../pages/pageController.ts';
+import { DiffedTable } from '../table/diffedTable.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { backupProblemTable } from './backupProblemTable.ts';
+import { clusterPageMessages as messages } from './clusterPageMessages.ts';
+import type { ClusterTabView, ClusterView } from './clusterTabView.ts';
+import { guestLink } from './recordLinks.ts';
+
+/** Further guests without a job are listed in the guest table. */
+const maxNamedGuests = 5;
+
+const showUncovered = 'uncovered';
+
+/** Creates the Backups tab: coverage, jobs, and the backups that need attention. */
+export function backupsTab({ model, run }: PageServices, clusterId: string): ClusterTabView {
+  const jobs = new DiffedTable(() => backupJobTable(model, selectedClusters(model, clusterId), false));
+  const problems = new DiffedTable(() => backupProblemTable(model, model.clusterEntry(clusterId)));
+  return {
+    blocks: (view) => [
+      columns(
+        'coverage',
+        section('facts', messages.coverage(), { kind: 'facts', facts: coverageFacts(model, view) }),
+      ),
+      liveTable('backupJobs', clusterId, jobs),
+      liveTable('backupProblems', clusterId, problems),
+    ],
+    handle: ({ name }) =>
+      name === showUncovered ? run('proxbox.showGuests', { preset: 'noBackupJob', clusterId }) : undefined,
+  };
+}
+
+function coverageFacts(model: FleetModel, { entry, context, nowMs }: ClusterView): (Fact | LineFact)[] {
+  const { backups } = entry.record;
+  const { ids, guestCounts } = model.index(entry.id);
+  const total = ids.guest.size - guestCounts.templates;
+  const isKnown =
+    context.lastKnown === null &&
+    entry.record.sections.resources.state === 'read' &&
+    explainHiddenData(entry.record, 'guests') === null;
+  const uncovered = isKnown ? (backups?.uncoveredCount ?? null) : null;
+  if (backups === null || uncovered === null)
+    return [messages.inJob(), messages.withoutJob(), messages.oldestBackup()].map((label) => ({
+      label,
+      value: commonMessages.unknown(),
+    }));
+  const named = backups.uncoveredVmids.slice(0, maxNamedGuests);
+  const { oldestSuccessMs, isComplete } = backups;
+  const noOldest = isComplete ? commonMessages.none() : commonMessages.unknown();
+  return [
+    {
+      label: messages.inJob(),
+      value: commonMessages.usedOfTotal({ used: Math.max(0, total - uncovered), total }),
+    },
+    {
+      label: messages.withoutJob(),
+      line:
+        uncovered === 0
+          ? commonMessages.none()
+          : [
+              ...named.flatMap((vmid) => [guestLink(model, entry.id, vmid), ', ']).slice(0, -1),
+              ...(uncovered > named.length
+                ? [
+                    ' ',
+                    {
+                      link: commonMessages.andMore({ count: uncovered - named.length }),
+                      action: { kind: 'input', name: showUncovered, value: '' },
+                    } as const,
+                  ]
+                : []),
+            ],
+    },
+    {
+      label: messages.oldestBackup(),
+      value:
+        oldestSuccessMs === null
+          ? noOldest
+          : commonMessages.ago({
+              age: formatAge(nowMs - model.toLocalTime(entry.connection.id, oldestSuccessMs)),
+            }),
+    },
+  ];
+}

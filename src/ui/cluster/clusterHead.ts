@@ -1,0 +1,153 @@
+import { compareNatural } from '../../base/text.ts';
+import type { ChoicesBlock, PageHead, Span } from '../../contract/page.ts';
+import type { ActionMenu } from '../../contract/panels.ts';
+import type { StateView, Tone } from '../../contract/stateView.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { stateView, withLabel } from '../../domain/states/states.ts';
+import { alarmAnnouncement } from '../banners/alarmBanners.ts';
+import { emptyConnectionBanners, pageBanners } from '../banners/pageBanners.ts';
+import type { ChangesSnapshot } from '../changes/changesPoller.ts';
+import { menuTags } from '../operations/hiddenOperations.ts';
+import { haStackButtons } from '../operations/operationButtons.ts';
+import { checkWriteAccess } from '../operations/operationChecks.ts';
+import { dropdown, pageButton, tabs } from '../pages/blocks.ts';
+import { clusterState } from '../quorum/clusterState.ts';
+import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { toneIcons } from '../text/rowFormatting.ts';
+import type { ClusterTab } from './clusterPageKey.ts';
+import { clusterPageMessages as messages } from './clusterPageMessages.ts';
+import type { ClusterView } from './clusterTabView.ts';
+import { clusterTiles } from './clusterTiles.ts';
+
+/** The part of the cluster page that all tabs share. */
+
+/** The commands that the head's inputs run, with the cluster as their argument. */
+export const headCommands: ReadonlyMap<string, string> = new Map([
+  ['overview', 'proxbox.showOverview'],
+  ['refresh', 'proxbox.view.refresh'],
+  ['capacity', 'proxbox.cluster.capacity'],
+  ['failedTasks', 'proxbox.cluster.failedTasks'],
+  ['copySummary', 'proxbox.cluster.copySummary'],
+]);
+
+const tabLabels: Readonly<Record<ClusterTab, string>> = {
+  nodes: commonMessages.nodes(),
+  guests: commonMessages.guests(),
+  ha: messages.ha(),
+  storage: commonMessages.storage(),
+  backups: messages.backups(),
+  tasks: messages.tasks(),
+};
+
+const healthLabels: Readonly<Partial<Record<Tone, string>>> = {
+  fail: commonMessages.toneCritical(),
+  warn: commonMessages.toneWarning(),
+  unknown: commonMessages.unknown(),
+  ok: messages.healthy(),
+};
+
+const breadcrumb = [pageButton('overview', messages.overview())];
+
+/** Builds the title, actions, banners, summary strip and tabs. */
+export function clusterHead(
+  model: FleetModel,
+  view: ClusterView,
+  tab: ClusterTab,
+  permissions: ChangesSnapshot | undefined,
+): PageHead {
+  const { entry, context, nowMs } = view;
+  const { id } = entry;
+  const cluster = clusterDisplayName(model, entry);
+  // The alarm of an unreachable cluster already shows the elapsed time.
+  const isUnreachable = model.alarms.forCluster(id).some(({ kind }) => kind === 'unreachable');
+  const states = [
+    healthState(clusterState(model, context, id)),
+    isUnreachable ? { ...context.freshness, sinceMs: null } : context.freshness,
+    ...readOnlyStates(entry, permissions),
+  ];
+  return {
+    tab: messages.tab({ cluster }),
+    breadcrumb,
+    title: cluster,
+    subtitle: '',
+    state: states.flatMap((state): Span[] => [{ state }, '\u2003']),
+    choices: clusterSwitcher(model, id),
+    buttons: [
+      ...(entry.record.mode === 'cluster'
+        ? [{ label: clusterLabelMessages.whatIf(), isPrimary: true, action: { kind: 'whatIf', id } } as const]
+        : []),
+      { label: messages.timeline(), action: { kind: 'timeline', id } },
+    ],
+    menus: menusOf(entry, permissions),
+    banners: pageBanners(model, [entry], nowMs),
+    tiles: clusterTiles(model, view),
+    tabs: tabs(tab, tabLabels),
+    record: id,
+    unfit: menuTags(model, id),
+    summary: alarmAnnouncement(model, [entry]),
+  };
+}
+
+/** Builds the head for a cluster that is not loaded, as after a window reload. */
+export function missingClusterHead(model: FleetModel, clusterId: string): PageHead {
+  return {
+    tab: commonMessages.cluster(),
+    breadcrumb,
+    title: commonMessages.cluster(),
+    subtitle: '',
+    state: '',
+    choices: clusterSwitcher(model, clusterId),
+    buttons: [{ label: commonMessages.refresh(), action: { kind: 'refresh' } }],
+    banners: emptyConnectionBanners(model),
+    summary: messages.notLoaded(),
+  };
+}
+
+/** Reduces the overall state to one word. Its explanation remains as the tooltip. */
+function healthState(state: StateView): StateView {
+  const tone = state.tone === 'calm' || state.tone === 'off' ? 'ok' : state.tone;
+  const label = healthLabels[tone];
+  return label === undefined
+    ? state
+    : { ...withLabel(state, label), tone, icon: toneIcons[tone], sinceMs: null };
+}
+
+function readOnlyStates({ record }: ClusterEntry, permissions: ChangesSnapshot | undefined): StateView[] {
+  const rejection = checkWriteAccess(permissions, record.key);
+  return rejection === null || checkWriteAccess(permissions, record.key, 'manage_ha') === null
+    ? []
+    : [stateView(messages.readOnly, 'off', 'lock', rejection.text)];
+}
+
+/** Returns the dropdown of clusters in the order of their names, unless there is no other cluster to select. */
+function clusterSwitcher(model: FleetModel, selected: string): ChoicesBlock[] {
+  const options = model
+    .clusters()
+    .map((entry) => ({ value: entry.id, label: clusterDisplayName(model, entry) }))
+    .sort((a, b) => compareNatural(a.label, b.label));
+  if (!options.some(({ value }) => value === selected)) options.unshift({ value: selected, label: '' });
+  return options.length < 2 ? [] : [dropdown('cluster', commonMessages.cluster(), selected, options)];
+}
+
+function menusOf(entry: ClusterEntry, permissions: ChangesSnapshot | undefined): ActionMenu[] {
+  const haButtons = haStackButtons(entry, permissions);
+  return [
+    ...(haButtons.length === 0 ? [] : [{ label: messages.ha(), groups: [haButtons] }]),
+    {
+      label: messages.more(),
+      groups: [
+        [
+          pageButton('capacity', messages.showCapacity()),
+          pageButton('failedTasks', messages.showFailedTasks()),
+        ],
+        [
+          { label: messages.openInProxmox(), action: { kind: 'openInProxmox', id: entry.id } },
+          pageButton('copySummary', messages.copySummary()),
+        ],
+        [pageButton('refresh', commonMessages.refresh())],
+      ],
+    },
+  ];
+}

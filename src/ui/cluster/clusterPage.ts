@@ -1,0 +1,160 @@
+import { toDisposable } from '../../base/lifecycle.ts';
+import type { PageInput } from '../../contract/page.ts';
+import type { ChangesPoller } from '../changes/changesPoller.ts';
+import { HaTab } from '../haStatus/haTab.ts';
+import { BasePage } from '../pages/basePage.ts';
+import { tabInput, text } from '../pages/blocks.ts';
+import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
+import { backupsTab } from './backupsTab.ts';
+import { clusterHead, headCommands, missingClusterHead } from './clusterHead.ts';
+import {
+  type ClusterPageParams,
+  type ClusterTab,
+  clusterPageKey,
+  parseClusterPageKey,
+  parseClusterTab,
+} from './clusterPageKey.ts';
+import { clusterPageMessages } from './clusterPageMessages.ts';
+import type { ClusterTabView } from './clusterTabView.ts';
+import { guestsTab, tasksTab } from './embeddedTabs.ts';
+import { nodesTab } from './nodesTab.ts';
+import { storageTab } from './storageTab.ts';
+
+/** Provides the permissions that determine whether the user may change HA. */
+type PermissionSource = Pick<ChangesPoller, 'snapshot' | 'onDidChange'>;
+
+type CreateTab = (services: PageServices, clusterId: string, onChange: () => void) => ClusterTabView;
+
+const tabFactories: Readonly<Record<ClusterTab, CreateTab>> = {
+  nodes: nodesTab,
+  guests: guestsTab,
+  ha: ({ model }, clusterId) => new HaTab(model, clusterId),
+  storage: storageTab,
+  backups: backupsTab,
+  tasks: tasksTab,
+};
+
+/**
+ * Opens the cluster page. Released versions also saved a page for all clusters, whose key names no cluster. The
+ * Overview opens in its place.
+ */
+export function openClusterPage(
+  pageKey: string,
+  services: PageServices,
+  permissions: Promise<PermissionSource> | null = null,
+): PageController | null {
+  const params = parseClusterPageKey(pageKey);
+  if (params !== null) return new ClusterPage(params, services, permissions);
+  void services.run('proxbox.showOverview');
+  return null;
+}
+
+/** Only one instance is open at a time, and the user switches clusters within it. */
+class ClusterPage extends BasePage implements PageController {
+  readonly #services: PageServices;
+  /** The tabs that have been shown for the current cluster. They are kept, so that their filters are too. */
+  readonly #tabs = new Map<ClusterTab, ClusterTabView>();
+  #params: ClusterPageParams;
+  #isVisible = true;
+  #permissions: PermissionSource | null = null;
+
+  /** @param permissions only the actions need these, so the page renders without waiting for them. */
+  constructor(
+    params: ClusterPageParams,
+    services: PageServices,
+    permissions: Promise<PermissionSource> | null,
+  ) {
+    super();
+    this.#params = params;
+    this.#services = services;
+    void permissions?.then(
+      (source) => {
+        if (this.disposables.isDisposed) return;
+        this.#permissions = source;
+        this.disposables.add(source.onDidChange(() => this.changed.fire()));
+        this.changed.fire();
+      },
+      () => undefined,
+    );
+    this.disposables.add(
+      services.model.onDidChange((change) => {
+        // A hidden page is rebuilt in full when it becomes visible again.
+        if (!this.#isVisible) return;
+        this.#tabs.get(this.#params.tab)?.invalidate?.(change);
+        this.changed.fire();
+      }),
+    );
+    this.disposables.add(toDisposable(() => this.#closeTabs()));
+  }
+
+  get about(): string {
+    return clusterPageKey(this.#params);
+  }
+
+  navigateTo(pageKey: string): void {
+    const params = parseClusterPageKey(pageKey);
+    if (params === null) return;
+    if (params.clusterId !== this.#params.clusterId) this.#closeTabs();
+    this.#params = params;
+    this.#updateVisibility();
+    this.changed.fire();
+  }
+
+  build(nowMs: number): PageContent {
+    const { model } = this.#services;
+    const { clusterId, tab } = this.#params;
+    const entry = model.clusterEntry(clusterId);
+    const context = model.context(clusterId, nowMs);
+    if (entry === undefined || context === undefined)
+      return {
+        ...missingClusterHead(model, clusterId),
+        blocks: [{ id: 'missing', ...text(clusterPageMessages.notLoaded()) }],
+      };
+    const view = { entry, context, nowMs };
+    return {
+      ...clusterHead(model, view, tab, this.#permissions?.snapshot(entry.connection.id)),
+      blocks: this.#openTab().blocks(view),
+    };
+  }
+
+  handle(input: PageInput): void | Promise<void> {
+    const { name, value } = input;
+    const { clusterId, tab } = this.#params;
+    if (name === 'refresh') this.#tabs.get(tab)?.refresh?.();
+    const command = headCommands.get(name);
+    if (command !== undefined) return this.#services.run(command, clusterId);
+    if (name === tabInput) this.navigateTo(clusterPageKey({ clusterId, tab: parseClusterTab(value) ?? tab }));
+    else if (name === 'cluster') this.navigateTo(clusterPageKey({ clusterId: value, tab }));
+    else return this.#tabs.get(tab)?.handle?.(input);
+  }
+
+  setVisible(isVisible: boolean): void {
+    this.#isVisible = isVisible;
+    this.#updateVisibility();
+  }
+
+  /** Returns the selected tab, and creates it on first use. */
+  #openTab(): ClusterTabView {
+    const { clusterId, tab } = this.#params;
+    const known = this.#tabs.get(tab);
+    if (known !== undefined) return known;
+    // A tab that reports a change while it is being created must not rebuild the page within its own build.
+    let isReady = false;
+    const view = tabFactories[tab](this.#services, clusterId, () => {
+      if (isReady) this.changed.fire();
+    });
+    this.#tabs.set(tab, view);
+    view.setVisible?.(this.#isVisible);
+    isReady = true;
+    return view;
+  }
+
+  #updateVisibility(): void {
+    for (const [tab, view] of this.#tabs) view.setVisible?.(this.#isVisible && tab === this.#params.tab);
+  }
+
+  #closeTabs(): void {
+    for (const view of this.#tabs.values()) view.dispose?.();
+    this.#tabs.clear();
+  }
+}

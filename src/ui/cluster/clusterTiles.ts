@@ -1,0 +1,149 @@
+import { formatBytes, formatPercent } from '../../base/format.ts';
+import { capitalized } from '../../base/text.ts';
+import { type UsageLevels, usageLevel } from '../../contract/model/thresholds.ts';
+import type { Line, Span, Tile } from '../../contract/page.ts';
+import { type Tone, toneRank } from '../../contract/stateView.ts';
+import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { clusterCapacity, ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { isProblemTone } from '../../domain/states/states.ts';
+import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
+import { cephCards } from '../haStatus/cephCard.ts';
+import { haFieldMessages } from '../haStatus/haFieldMessages.ts';
+import { haStatusMessages } from '../haStatus/haStatusMessages.ts';
+import { minorityNodes } from '../quorum/minorityNodes.ts';
+import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { clusterPageMessages as messages } from './clusterPageMessages.ts';
+import type { ClusterView } from './clusterTabView.ts';
+
+/** Builds the summary strip of the cluster page. A figure that is not current is never shown as if it were. */
+export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
+  const { id, record } = view.entry;
+  const { cpu, memory, storage } = clusterCapacity(model, id);
+  const isCurrent = view.context.lastKnown === null && record.sections.resources.state === 'read';
+  const ofSize = ({ max }: Usage): string => messages.ofSize({ size: formatBytes(max) });
+  const usageTile = (label: string, usage: Usage | null, levels: UsageLevels, total = ofSize): Tile => {
+    const ratio = usage === null ? null : ratioOf(usage);
+    if (usage === null || ratio === null)
+      return { label, value: unknown, detail: commonMessages.notReported() };
+    if (!isCurrent) return { label, value: [{ quiet: formatPercent(ratio) }], detail: messages.lastKnown() };
+    const tone = usageLevel(ratio, levels) === null ? 'calm' : 'warn';
+    return { label, value: [toned(formatPercent(ratio), tone)], detail: total(usage) };
+  };
+  const storageTile = usageTile(clusterLabelMessages.guestStorage(), storage, record.thresholds.storage);
+  const [ceph] = cephCards(model, id).map(({ state }) => state);
+  return [
+    nodesTile(model, view),
+    quorumTile(view),
+    ...(record.mode === 'cluster' ? [toleranceTile(model, view)] : []),
+    guestsTile(model, view, isCurrent),
+    usageTile(commonMessages.cpu(), cpu, record.thresholds.cpu, ({ max }) =>
+      messages.ofCores({ count: max }),
+    ),
+    usageTile(commonMessages.memory(), memory, record.thresholds.memory),
+    ceph === undefined || !isCurrent
+      ? storageTile
+      : {
+          ...storageTile,
+          detail: [
+            toned(messages.cephState({ state: capitalized(ceph.shortLabel) }), ceph.tone, ceph.explanation),
+          ],
+        },
+  ];
+}
+
+const unknown: Line = [{ quiet: commonMessages.unknown() }];
+
+/** Colors a text if it describes a problem. */
+function toned(text: string, tone: Tone, hint?: string): Span {
+  return isProblemTone(tone) ? { toned: text, tone, ...(hint === undefined ? {} : { hint }) } : text;
+}
+
+function commaSeparated(spans: readonly Span[]): Line {
+  return spans.flatMap((span, index) => (index === 0 ? [span] : [', ', span]));
+}
+
+function lastKnownCount(count: number): string {
+  return count === 0 ? commonMessages.notReported() : haStatusMessages.lastKnownCount({ count });
+}
+
+function nodesTile(model: FleetModel, { entry, context }: ClusterView): Tile {
+  const label = messages.nodesOnline();
+  const { ids, tallies } = model.index(entry.id);
+  const total = ids.node.size;
+  const isCurrent = context.lastKnown === null && entry.record.sections.status.state === 'read';
+  const tally = minorityNodes(model, entry.id) ?? (isCurrent ? tallies.node : null);
+  if (tally === null || total === 0) return { label, value: unknown, detail: lastKnownCount(total) };
+  const count = [...ids.node].filter((id) => model.node(id)?.online === true).length;
+  const notable = tally.categories
+    .filter(({ tone }) => toneRank[tone] >= toneRank.busy)
+    .slice(0, 2)
+    .map((group) => toned(`${group.count} ${group.category}`, group.tone));
+  return {
+    label,
+    value: messages.fraction({ count, total }),
+    detail: notable.length === 0 && count === total ? messages.allOnline() : commaSeparated(notable),
+  };
+}
+
+function quorumTile({ entry, context }: ClusterView): Tile {
+  const label = clusterLabelMessages.quorum();
+  const { tone, shortLabel, explanation } = context.quorum;
+  const { state, votes: count, expectedVotes: total } = entry.record.quorum;
+  if (tone === 'unknown') return { label, value: unknown, detail: shortLabel };
+  const hasVotes = state !== 'standalone' && count !== null && total !== null;
+  return {
+    label,
+    value: [toned(shortLabel, tone, explanation)],
+    ...(hasVotes ? { detail: messages.votes({ count, total }) } : {}),
+  };
+}
+
+function toleranceTile(model: FleetModel, { entry, context }: ClusterView): Tile {
+  const label = messages.toleratesFailure();
+  const tolerance = model.failureTolerance(entry.id);
+  if (tolerance === undefined)
+    return {
+      label,
+      value: unknown,
+      ...(context.lastKnown === null ? { detail: clusterLabelMessages.calculating() } : {}),
+    };
+  const { tone, badge, explanation } = tolerance;
+  if (tone === 'ok') return { label, value: commonMessages.yes() };
+  if (tone === 'held') return { label, value: messages.probably() };
+  const value = isProblemTone(tone) ? [toned(commonMessages.no(), tone, explanation)] : unknown;
+  return { label, value, detail: badge };
+}
+
+function guestsTile(model: FleetModel, { entry }: ClusterView, isCurrent: boolean): Tile {
+  const label = messages.guestsRunning();
+  const { ids, guestCounts } = model.index(entry.id);
+  if (!isCurrent)
+    return { label, value: unknown, detail: lastKnownCount(ids.guest.size - guestCounts.templates) };
+  const down = new Set(
+    model.alarms
+      .forCluster(entry.id)
+      .flatMap(({ kind, guests }) =>
+        alarmKind(kind).hasGuestsDown === true ? guests.map(({ id }) => id) : [],
+      ),
+  );
+  const counts = { running: 0, stopped: 0 };
+  for (const id of ids.guest) {
+    const guest = model.guest(id);
+    if (guest === undefined || guest.template || down.has(id)) continue;
+    if (guest.status === 'stopped') counts.stopped += 1;
+    else if (guest.status === 'running' && !model.isOffline(entry.id, guest.node)) counts.running += 1;
+  }
+  const isPartial =
+    explainHiddenData(entry.record, 'guests') !== null || entry.record.sections.resources.droppedRows > 0;
+  const partialValue = counts.running === 0 ? unknown : haFieldMessages.atLeast({ count: counts.running });
+  return {
+    label,
+    value: isPartial ? partialValue : String(counts.running),
+    detail: commaSeparated([
+      ...(down.size === 0 ? [] : [toned(messages.guestsDown({ count: down.size }), 'fail')]),
+      isPartial ? messages.guestsHidden() : messages.guestsStopped({ count: counts.stopped }),
+    ]),
+  };
+}

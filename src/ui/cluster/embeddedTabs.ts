@@ -1,0 +1,26 @@
+import { GuestTable } from '../guestTable/guestTable.ts';
+import type { PageServices } from '../pages/pageController.ts';
+import { RecentTasks } from '../tasks/recentTasks.ts';
+import type { ClusterTabView } from './clusterTabView.ts';
+
+/** The tabs whose content the cluster page shares with other pages. */
+
+/** Creates the Guests tab. */
+export function guestsTab(services: PageServices, clusterId: string, onChange: () => void): ClusterTabView {
+  return embed(new GuestTable(services, { clusterId }, onChange));
+}
+
+/** Creates the Tasks tab. */
+export function tasksTab(services: PageServices, clusterId: string, onChange: () => void): ClusterTabView {
+  return embed(new RecentTasks(services, clusterId, onChange));
+}
+
+function embed(part: GuestTable | RecentTasks): ClusterTabView {
+  return {
+    blocks: ({ nowMs }) => part.blocks(nowMs),
+    handle: (input) => (part.handles(input) ? part.handle(input) : undefined),
+    refresh: () => part.refresh(),
+    setVisible: (isVisible) => part.setVisible(isVisible),
+    dispose: () => part.dispose(),
+  };
+}

@@ -1,0 +1,120 @@
+import { formatAge, formatBytes, formatPercent } from '../../base/format.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
+import type { UsageLevels } from '../../contract/model/thresholds.ts';
+import type { LineFact } from '../../contract/page.ts';
+import type { Cell, Column, TableModel, TableRow } from '../../contract/panels.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { allocatedMemoryBytes, memoryAllocation } from '../../domain/fleet/memoryHeadroom.ts';
+import { isNodeOffline } from '../../domain/states/nodeStates.ts';
+import { isProblemTone } from '../../domain/states/states.ts';
+import { capacityMessages } from '../capacity/capacityMessages.ts';
+import { allocationCell, headroomCell } from '../capacity/memoryCells.ts';
+import { capacityFacts, clusterCard } from '../haStatus/haCards.ts';
+import { emptyTableText, sectionsNotice } from '../haStatus/haTableNotices.ts';
+import { tableRow } from '../haStatus/haTables.ts';
+import { columns, liveTable, section } from '../pages/blocks.ts';
+import type { PageServices } from '../pages/pageController.ts';
+import { DiffedTable } from '../table/diffedTable.ts';
+import { ratioCell } from '../table/tableCells.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { clusterPageMessages as messages } from './clusterPageMessages.ts';
+import type { ClusterTabView } from './clusterTabView.ts';
+
+/** Creates the Nodes tab: the load of each node, and the cluster's spare memory. */
+export function nodesTab({ model }: PageServices, clusterId: string): ClusterTabView {
+  const table = new DiffedTable(() => nodeTable(model, model.clusterEntry(clusterId)));
+  return {
+    blocks: ({ entry, context }) => {
+      const { title, state, facts } = clusterCard(model, entry, context);
+      return [
+        liveTable('nodeList', clusterId, table),
+        columns(
+          'details',
+          section('capacity', capacityMessages.title(), {
+            kind: 'facts',
+            facts: [
+              ...capacityFacts(model, entry),
+              cellFact(messages.allocated(), allocationCell(memoryAllocation(model, clusterId))),
+              cellFact(capacityMessages.headroom(), headroomCell(model, entry)),
+            ],
+          }),
+          section('about', messages.details(), {
+            kind: 'facts',
+            facts: [{ label: title, line: [{ state }] }, ...facts],
+          }),
+        ),
+      ];
+    },
+  };
+}
+
+function cellFact(label: string, { text, tone, hint }: Cell): LineFact {
+  const value = tone === undefined ? text : { toned: text, tone };
+  return { label, line: hint === undefined ? [value] : [value, { note: hint }] };
+}
+
+const nodeColumns: readonly Column[] = [
+  { id: 'node', title: commonMessages.node(), priority: 1 },
+  { id: 'state', title: commonMessages.state(), priority: 1 },
+  { id: 'guests', title: commonMessages.guests(), priority: 1, align: 'end' },
+  { id: 'cpu', title: commonMessages.cpu(), priority: 1, align: 'end' },
+  { id: 'memory', title: commonMessages.memory(), priority: 1, align: 'end' },
+  { id: 'allocated', title: messages.allocated(), priority: 2, align: 'end' },
+  { id: 'disk', title: messages.rootDisk(), priority: 3, align: 'end' },
+  { id: 'uptime', title: messages.uptime(), priority: 3, align: 'end' },
+];
+
+function nodeTable(model: FleetModel, entry: ClusterEntry | undefined): TableModel {
+  return {
+    id: 'nodeList',
+    title: commonMessages.nodes(),
+    columns: nodeColumns,
+    rows:
+      entry === undefined
+        ? []
+        : [...model.index(entry.id).ids.node].flatMap((id) => nodeRow(model, entry, id)),
+    empty: emptyTableText('nodes', entry),
+    notice: entry === undefined ? null : sectionsNotice(model, entry, ['status', 'resources']),
+    sortedBy: 'node',
+    isAscending: true,
+    groupings: [],
+  };
+}
+
+/** Adds the node's other figures to its row of the HA tab, so that both tabs show the same state. */
+function nodeRow(model: FleetModel, entry: ClusterEntry, id: string): TableRow[] {
+  const node = model.node(id);
+  const row = tableRow(model, 'nodes', id, entry);
+  if (node === undefined || row === undefined) return [];
+  const none: Cell = { text: '–', sort: -1 };
+  const cells: Record<string, Cell> = {
+    ...row.cells,
+    ...(isNodeOffline(node) === true
+      ? { cpu: none, memory: none, allocated: none, disk: none, uptime: none }
+      : onlineCells(model, entry, node)),
+  };
+  const haystack = [node.name, cells.state?.text].join('\n').toLowerCase();
+  return [{ ...row, cells, haystack, problem: row.problem || isProblemTone(row.tone) }];
+}
+
+function onlineCells(model: FleetModel, entry: ClusterEntry, node: ClusterNode): Record<string, Cell> {
+  const { maxMemoryBytes: max, uptimeS } = node;
+  const used = allocatedMemoryBytes(model, entry.id, node.name);
+  return {
+    allocated:
+      used === null || !max
+        ? allocationCell(null)
+        : { ...allocationCell({ used, max }), text: formatPercent(used / max) },
+    disk: diskCell(node, entry.record.thresholds.storage),
+    uptime:
+      uptimeS === null
+        ? { text: commonMessages.unknown(), sort: -1 }
+        : { text: formatAge(uptimeS * 1000), sort: uptimeS },
+  };
+}
+
+function diskCell({ diskBytes, maxDiskBytes }: ClusterNode, levels: UsageLevels): Cell {
+  if (diskBytes === null || !maxDiskBytes) return ratioCell(null, levels, null);
+  const hint = commonMessages.usedOfTotal({ used: formatBytes(diskBytes), total: formatBytes(maxDiskBytes) });
+  return ratioCell(diskBytes / maxDiskBytes, levels, hint);
+}

@@ -1,0 +1,19 @@
+import type { Span } from '../../contract/page.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { guestLabel, nameText } from '../../domain/text/labels.ts';
+import { linkTo } from '../pages/blocks.ts';
+
+/** Links to the nodes and guests of a cluster. One that is not loaded has no page, and is plain text. */
+
+/** Links to a node by its name. */
+export function nodeLink(model: FleetModel, clusterId: string, name: string): Span {
+  const id = model.nodeId(clusterId, name);
+  return model.node(id) === undefined ? nameText(name) : linkTo(id, nameText(name));
+}
+
+/** Links to a guest by its VMID. */
+export function guestLink(model: FleetModel, clusterId: string, vmid: number): Span {
+  const id = model.guestId(clusterId, vmid);
+  const guest = model.guest(id);
+  return guest === undefined ? String(vmid) : linkTo(id, guestLabel(guest));
+}

@@ -1,0 +1,62 @@
+import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
+import type { ClusterContext } from '../../domain/model/clusterContext.ts';
+import type { ClusterEntry } from '../../domain/model/connectedRecords.ts';
+import { columns, liveTable } from '../pages/blocks.ts';
+import type { ContentBlock } from '../pages/pageController.ts';
+import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { cephCards } from './cephCard.ts';
+import { FindingsTable } from './findingsTable.ts';
+import { capacityFacts, cardSection, clusterCard, haCards, quorumCards } from './haCards.ts';
+import { HaRecordTable } from './haRecordTable.ts';
+import { haStatusMessages } from './haStatusMessages.ts';
+import { haRecordTableIds } from './haTableIds.ts';
+import { tableKinds } from './haTables.ts';
+
+/** The HA tab of the cluster page: quorum, the HA stack, nodes, resources, rules, groups and findings. */
+export class HaTab {
+  readonly #model: FleetModel;
+  readonly #clusterId: string;
+  readonly #records: readonly HaRecordTable[];
+  readonly #findings: FindingsTable;
+
+  constructor(model: FleetModel, clusterId: string) {
+    this.#model = model;
+    this.#clusterId = clusterId;
+    this.#records = haRecordTableIds.map((table) => new HaRecordTable(model, clusterId, table));
+    this.#findings = new FindingsTable(model, clusterId);
+  }
+
+  blocks({ entry, context }: { entry: ClusterEntry; context: ClusterContext }): ContentBlock[] {
+    const model = this.#model;
+    const cluster = clusterCard(model, entry, context);
+    return [
+      columns(
+        'haState',
+        cardSection(clusterLabelMessages.quorum(), quorumCards(model, entry, context)),
+        cardSection(haStatusMessages.highAvailability(), haCards(model, entry, context)),
+      ),
+      ...this.#records.map((table) => liveTable(table.id, entry.id, table)),
+      liveTable('findings', entry.id, this.#findings),
+      columns(
+        'details',
+        cardSection(commonMessages.cluster(), [
+          { ...cluster, facts: [...cluster.facts, ...capacityFacts(model, entry)] },
+        ]),
+        ...cephCards(model, entry.id).map((card) => cardSection(card.title, [card])),
+      ),
+    ];
+  }
+
+  /** Invalidates the rows of changed records, and all rows if the cluster's context changed. */
+  invalidate({ changed, removed, contexts }: ModelChange): void {
+    const ids = [...changed, ...removed];
+    for (const table of this.#records) {
+      const kind = tableKinds[table.id];
+      for (const id of ids) if (id.startsWith(`${kind}:`)) table.invalidate(id);
+      // The master is marked in the nodes table.
+      if (contexts.has(this.#clusterId) || (kind === 'node' && changed.has(this.#clusterId)))
+        for (const id of this.#model.index(this.#clusterId).ids[kind]) table.invalidate(id);
+    }
+  }
+}

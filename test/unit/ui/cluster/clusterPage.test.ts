@@ -1,0 +1,242 @@
+import assert from 'node:assert/strict';
+import { capitalized } from '../../../../src/base/text.ts';
+import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import type { TableModel } from '../../../../src/contract/panels.ts';
+import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
+import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
+import { openClusterPage } from '../../../../src/ui/cluster/clusterPage.ts';
+import { type ClusterTab, clusterPageKey, clusterTabs } from '../../../../src/ui/cluster/clusterPageKey.ts';
+import { clusterPageMessages as messages } from '../../../../src/ui/cluster/clusterPageMessages.ts';
+import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts';
+import type { PageContent, PageServices } from '../../../../src/ui/pages/pageController.ts';
+import { pageText } from '../../../../src/ui/pages/pageText.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { settle } from '../../../support/fakeClock.ts';
+import {
+  buildFleet,
+  buildGuest,
+  buildNode,
+  buildOfflineNode,
+  builtAtMs,
+  joinFleets,
+} from '../../../support/fleetBuilders.ts';
+import { buildTroubledFleet, failedBackupUpid } from '../../../support/troubledCluster.ts';
+import { assertIncludes } from '../expectedTexts.ts';
+import { onlyConnection, openModel } from '../support.ts';
+
+const prod = 'cluster:demo.prod';
+const unknown = commonMessages.unknown();
+
+function setUp(records: Partial<FleetRecords>) {
+  const fixture = openModel({ demo: records });
+  const commands: unknown[][] = [];
+  const services: PageServices = {
+    model: fixture.model,
+    clock: fixture.clock,
+    run: async (...command) => void commands.push(command),
+    copy: async () => undefined,
+  };
+  return { fixture, commands, services };
+}
+
+function open(records: Partial<FleetRecords>, tab: ClusterTab = 'nodes') {
+  const { fixture, commands, services } = setUp(records);
+  const page = openClusterPage(clusterPageKey({ clusterId: prod, tab }), services);
+  assert.ok(page);
+  const build = (): PageContent => page.build(fixture.clock.now());
+  return {
+    fixture,
+    commands,
+    page,
+    build,
+    input: (name: string, value = '') => page.handle({ kind: 'input', name, value }),
+    text: () => pageText({ ...build(), banners: [] }),
+    /** The summary strip as text. */
+    strip: () =>
+      pageText({ ...build(), banners: [], blocks: [{ id: '', kind: 'tiles', tiles: build().tiles ?? [] }] }),
+    table(id: string): TableModel {
+      const block = build().blocks.find((candidate) => candidate.id === id);
+      assert.ok(block?.kind === 'liveTable', id);
+      return block.source.full();
+    },
+  };
+}
+
+const selectedTab = ({ tabs }: PageContent) => tabs?.options.find(({ isSelected }) => isSelected)?.value;
+
+describe('the cluster page', () => {
+  it('restores a saved HA status page on the HA tab', () => {
+    const page = openClusterPage(prod, setUp(buildFleet()).services);
+    assert.ok(page);
+    assert.equal(selectedTab(page.build(builtAtMs)), 'ha');
+  });
+
+  it('opens the Overview in place of a saved page of all clusters', () => {
+    for (const pageKey of ['all', '']) {
+      const { services, commands } = setUp(buildFleet());
+      assert.equal(openClusterPage(pageKey, services), null);
+      assert.deepEqual(commands, [['proxbox.showOverview']]);
+    }
+  });
+
+  it('restores every tab from its key', () => {
+    const { page, input } = open(buildFleet());
+    for (const tab of clusterTabs) {
+      void input('tab', tab);
+      const restored = openClusterPage(page.about, setUp(buildFleet()).services);
+      assert.ok(restored);
+      assert.equal(selectedTab(restored.build(builtAtMs)), tab);
+      restored.dispose();
+    }
+  });
+
+  it('keeps its tab when the cluster changes, and ignores invalid selections', () => {
+    const { build, input, table } = open(joinFleets(buildFleet('prod'), buildFleet('lab')));
+    build();
+    for (const [name, value] of [
+      ['cluster', 'cluster:demo.lab'],
+      ['cluster', 'all'],
+      ['tab', 'constructor'],
+    ] as const)
+      void input(name, value);
+    assert.deepEqual([build().title, selectedTab(build())], ['lab', 'nodes']);
+    assert.ok(table('nodeList').rows.every(({ id }) => id.startsWith('node:demo.lab/')));
+  });
+
+  it('fills in once its cluster is loaded', async () => {
+    const { fixture, text, table } = open(joinFleets());
+    assertIncludes(text(), messages.notLoaded());
+    onlyConnection(fixture).change(buildFleet());
+    await fixture.clock.advance(250);
+    assert.equal(table('nodeList').rows.length, 3);
+  });
+
+  it('requests tasks only while the Tasks tab is visible', async () => {
+    const { fixture, page, build, input } = open(buildFleet());
+    let requests = 0;
+    onlyConnection(fixture).responder = () => {
+      requests += 1;
+      return { serverTimeMs: builtAtMs, tasks: [] };
+    };
+    const requestsAfter = async (change: () => unknown): Promise<number> => {
+      requests = 0;
+      change();
+      build();
+      await settle();
+      await fixture.clock.advance(120_000);
+      return requests;
+    };
+    assert.equal(await requestsAfter(() => page.setVisible?.(true)), 0);
+    assert.ok((await requestsAfter(() => input('tab', 'tasks'))) > 0);
+    assert.equal(await requestsAfter(() => input('tab', 'ha')), 0);
+    assert.ok((await requestsAfter(() => input('tab', 'tasks'))) > 0);
+    assert.equal(await requestsAfter(() => page.setVisible?.(false)), 0);
+  });
+
+  it('has at most four actions, and runs commands on its cluster', async () => {
+    const { build, input, commands } = open(buildFleet());
+    const { buttons, menus = [] } = build();
+    assert.equal(buttons.length + menus.length, 4);
+    assert.deepEqual(
+      menus[0]?.groups.flat().map(({ action }) => action.kind === 'operate' && action.verb),
+      ['disarm_ha', 'create_ha_rule'],
+    );
+    await input('capacity');
+    assert.deepEqual(commands, [['proxbox.cluster.capacity', prod]]);
+  });
+});
+
+describe('the summary strip of the cluster page', () => {
+  it('counts the guests of an offline node as down, not as running', () => {
+    const nodes = [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs - 60_000), buildNode('pve3')];
+    const strip = open({ ...buildFleet(), nodes }).strip();
+    assertIncludes(strip, commonMessages.toneCritical());
+    assertIncludes(strip, `${messages.nodesOnline()}: ${messages.fraction({ count: 2, total: 3 })}`);
+    assertIncludes(strip, `${messages.guestsRunning()}: 2 (${messages.guestsDown({ count: 1 })}`);
+  });
+
+  it('does not count templates', () => {
+    const guests = [buildGuest(1), buildGuest(2, { template: true, status: 'stopped' })];
+    assertIncludes(
+      open({ ...buildFleet(), resources: [], guests }).strip(),
+      `${messages.guestsRunning()}: 1 (${messages.guestsStopped({ count: 0 })})`,
+    );
+  });
+
+  it('shows nothing as current when the data is stale', async () => {
+    const { fixture, strip } = open(buildFleet());
+    assertIncludes(strip(), messages.healthy());
+    await fixture.clock.advance(120_000);
+    for (const label of [messages.nodesOnline(), messages.toleratesFailure(), messages.guestsRunning()])
+      assertIncludes(strip(), `${label}: ${unknown}`);
+    assertIncludes(strip(), `${commonMessages.cpu()}: 34% (${messages.lastKnown()})`);
+    assert.ok(!strip().includes(messages.healthy()));
+  });
+
+  it('shows a minimum if the token cannot see all guests', () => {
+    const missingRights = [{ part: 'guests', extent: 'some', privilege: 'VM.Audit', path: '/vms' } as const];
+    const { strip, table } = open(buildFleet('prod', { missingRights }));
+    assertIncludes(strip(), haFieldMessages.atLeast({ count: 3 }));
+    assert.equal(table('nodeList').rows[0]?.cells.allocated?.text, unknown);
+  });
+});
+
+describe('the Storage tab', () => {
+  it("shows Ceph's health, OSDs and pools, and failing replication jobs", () => {
+    const { text, table } = open(buildTroubledFleet(), 'storage');
+    for (const expected of [
+      capitalized(cephStateMessages.degraded()),
+      'pve3 · ssd · 1 · 1 · 0',
+      'OSD_DOWN',
+      `pve2 · ${messages.jobsWithProblems({ count: 1 })}`,
+      `pve3 · ${messages.upToDate()}`,
+      'no route to host',
+    ])
+      assertIncludes(text(), expected);
+    assert.equal(table('storages').rows.length, 2);
+  });
+
+  it("says so if the server does not report Ceph's health", () => {
+    assertIncludes(open(buildTroubledFleet({ ceph: null }), 'storage').text(), messages.cephNotReported());
+    assert.ok(!open(buildFleet(), 'storage').text().includes(messages.cephNotReported()));
+  });
+
+  it('shows replication as last known when the data is stale', async () => {
+    const { fixture, text } = open(buildTroubledFleet(), 'storage');
+    await fixture.clock.advance(120_000);
+    assertIncludes(text(), `pve3 · ${stateMessages.lastKnown({ state: messages.upToDate() })}`);
+  });
+
+  it('distinguishes no replication from an unknown status', () => {
+    const textOf = (list: [] | null, replicationError: string | null = null) =>
+      open(
+        buildFleet('prod', { failedReplications: list, lateReplications: list, replicationError }),
+        'storage',
+      ).text();
+    assertIncludes(textOf([]), messages.noReplication());
+    assertIncludes(textOf(null), messages.replicationNotReported());
+    assertIncludes(textOf([], 'timeout'), messages.replicationFailed({ error: 'timeout' }));
+    assert.ok(!textOf([], 'timeout').includes(messages.noReplication()));
+  });
+});
+
+describe('the Backups tab', () => {
+  it('lists failed and missed backups, and names the guests without a job', () => {
+    const { text, table } = open(buildTroubledFleet(), 'backups');
+    assert.deepEqual(
+      table('backupProblems').rows.map(({ cells, open: action }) => [cells.problem?.text, action]),
+      [
+        [messages.backupFailed(), { kind: 'taskLog', id: prod, upid: failedBackupUpid }],
+        [messages.backupMissed(), { kind: 'open', id: 'guest:demo.prod/102' }],
+      ],
+    );
+    assertIncludes(text(), commonMessages.usedOfTotal({ used: 2, total: 3 }));
+    assertIncludes(text(), 'guest-103');
+  });
+
+  it('gives no all-clear if the server does not report backups', () => {
+    const { text, table } = open(buildFleet('prod', { backups: null }), 'backups');
+    assert.equal(table('backupProblems').empty, messages.backupProblemsUnknown());
+    assertIncludes(text(), `${messages.withoutJob()} ${unknown}`);
+  });
+});

@@ -1,0 +1,59 @@
+import assert from 'node:assert/strict';
+import { openClusterPage } from '../../src/ui/cluster/clusterPage.ts';
+import { type ClusterTab, clusterPageKey } from '../../src/ui/cluster/clusterPageKey.ts';
+import { buildNode, buildOfflineNode, builtAtMs } from '../support/fleetBuilders.ts';
+import { buildTroubledFleet } from '../support/troubledCluster.ts';
+import { openModel } from '../unit/ui/support.ts';
+import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
+import { openPage, type PageHarness, type ThemeName } from './support/pageHarness.ts';
+
+const longName = `データベース-${'größe'.repeat(12)}`;
+
+describe('the cluster page in a browser', function () {
+  this.timeout(60_000);
+  let shown: PageHarness;
+  before(async () => {
+    shown = await openPage();
+  });
+  after(() => shown.close());
+
+  const show = async (tab: ClusterTab): Promise<void> => {
+    const nodes = [
+      buildNode('pve10'),
+      buildOfflineNode('pve3', builtAtMs),
+      buildNode('pve2'),
+      buildNode('pve1'),
+    ];
+    const { model, clock } = openModel({
+      demo: { ...buildTroubledFleet({ name: longName }, longName), nodes },
+    });
+    const services = { model, clock, run: async () => undefined, copy: async () => undefined };
+    const page = openClusterPage(clusterPageKey({ clusterId: 'cluster:demo.prod', tab }), services);
+    assert.ok(page);
+    await shown.show(page.build(builtAtMs), builtAtMs);
+    page.dispose();
+  };
+
+  it('lists nodes by name, even if one is offline', async () => {
+    await show('nodes');
+    assert.deepEqual(await shown.page.locator('#nodeList tbody th a').allInnerTexts(), [
+      'pve1',
+      'pve2',
+      'pve3',
+      'pve10',
+    ]);
+  });
+
+  const cases: readonly (readonly [ClusterTab, ThemeName])[] = [
+    ['nodes', 'light'],
+    ['nodes', 'highContrast'],
+    ['storage', 'dark'],
+    ['backups', 'highContrastLight'],
+  ];
+  for (const [tab, theme] of cases)
+    it(`has an accessible ${tab} tab in ${theme} at every width`, async () => {
+      await show(tab);
+      await assertLayoutAndAccessibility(shown, `cluster-${tab}`, theme);
+      assert.deepEqual(shown.errors, []);
+    });
+});
