@@ -13,12 +13,12 @@ function onlineNodes(model: FleetModel, clusterId: string) {
     .filter((node) => isNodeOffline(node) !== true);
 }
 
-/** Returns the memory that is configured for a node's guests that are not stopped, or `null` if any may be missing. */
+/** Returns the memory that is configured for a node's guests that are not stopped, or `null` if the list is incomplete or stale. */
 export function allocatedMemoryBytes(model: FleetModel, clusterId: string, node: string): number | null {
   const cluster = model.cluster(clusterId);
   if (cluster === undefined || missingPrivilegeFor(cluster, 'guests') !== null) return null;
   const { state, droppedRows } = cluster.sections.resources;
-  if (state !== 'read' || droppedRows > 0) return null;
+  if (state !== 'read' || droppedRows > 0 || model.lastKnown(clusterId) !== null) return null;
   let total = 0;
   for (const id of model.index(clusterId).guestsOn(node)) {
     const guest = model.guest(id);

@@ -21,8 +21,8 @@ export class AllocationCache {
     return value;
   }
 
-  invalidate({ changed, removed }: ModelChange): void {
-    for (const ids of [changed, removed])
+  invalidate({ changed, removed, contexts }: ModelChange): void {
+    for (const ids of [changed, removed, contexts])
       for (const id of ids) this.#byCluster.delete(this.#model.clusterIdOf(id) ?? '');
   }
 }

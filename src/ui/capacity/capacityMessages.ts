@@ -12,7 +12,7 @@ export const capacityMessages = defineMessages('capacity', {
   allocationExplanation: 'Running guests may use up to {allocated} of {physical} physical memory.',
   overcommitted:
     'Memory is overcommitted. Running guests may use up to {allocated} of {physical} physical memory.',
-  allocationNotReported: 'The memory of at least one guest or node was not reported.',
+  allocationNotReported: 'The memory of at least one guest or node is missing or stale.',
   headroom: 'N+1 headroom',
   headroomExplanation:
     'If {node} fails and the other nodes take over its load, {size} of memory will remain free.',

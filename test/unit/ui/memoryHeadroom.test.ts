@@ -98,6 +98,14 @@ describe('allocated memory', () => {
     assert.equal(cells().allocated?.text, allocation('4 GiB', '25%'));
   });
 
+  it('becomes unknown when the data is stale', async () => {
+    const { fixture, cells } = open({});
+    await fixture.clock.advance(250);
+    assert.notEqual(cells().allocated?.text, unknown);
+    await fixture.clock.advance(120_000);
+    assert.equal(cells().allocated?.text, unknown);
+  });
+
   it('is unknown if a running guest does not report its memory', () => {
     assert.equal(
       open({ guests: [buildGuest(1, { maxMemoryBytes: null })] }).cells().allocated?.text,
