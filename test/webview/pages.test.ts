@@ -276,7 +276,7 @@ describe('the HA tab', function () {
     await shown.page.locator('#resources tr.gone').waitFor();
     assert.equal((await context('#resources tr[data-id="ha:c0.prod/vm:104"]')).hasNode, false);
     const gone = await context('#resources tr.gone');
-    assert.deepEqual([gone.webviewSection, gone.rowId], ['gone', undefined]);
+    assert.deepEqual([gone.webviewSection, gone.rowId], ['gone', null]);
   });
 
   it('ignores unknown messages', async () => {

@@ -238,7 +238,8 @@ describe('timeline page in a browser', function () {
     assert.deepEqual(await sentLast(), input('guest', '102'));
     await shown.page.getByLabel(commonMessages.cluster(), { exact: true }).selectOption('all');
     assert.deepEqual(await sentLast(), input('cluster', 'all'));
-    await shown.page.getByLabel(timelinePageMessages.tasks()).uncheck();
+    await shown.page.getByRole('button', { name: timelinePageMessages.eventTypes() }).click();
+    await shown.page.getByRole('menuitemcheckbox', { name: timelinePageMessages.tasks() }).click();
     assert.deepEqual(await sentLast(), input('kind', 'task'));
     await shown.page.getByText(timelinePageMessages.export()).click();
     assert.deepEqual(await sentLast(), input('export'));
