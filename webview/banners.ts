@@ -21,9 +21,7 @@ export function renderBanners(
   const criticalCount = banners.findLastIndex(({ tone }) => tone === 'fail') + 1;
   const visibleCount = Math.min(Math.max(criticalCount, minVisibleBanners), maxVisibleBanners);
   const hidden = banners.length - visibleCount;
-  const hasAlarms = banners.some(({ guests }) => guests !== undefined);
-  return html`<section class="banners" aria-label=${hasAlarms ? webviewMessages.alarms() : webviewMessages.messages()}>
-    ${hasAlarms ? html`<h2>${webviewMessages.alarms()}</h2>` : nothing}
+  return html`<section class="banners" aria-label=${webviewMessages.messages()}>
     ${(expanded ? banners : banners.slice(0, visibleCount)).map(renderBanner)}
     ${
       hidden > 0
@@ -33,27 +31,19 @@ export function renderBanners(
   </section>`;
 }
 
-function renderBanner({
-  tone,
-  icon,
-  what,
-  timedCondition,
-  sinceMs,
-  why,
-  guests,
-  next,
-  buttons,
-}: Banner): TemplateResult {
-  const links = (guests?.named ?? []).map(
-    ({ label, action }, index, { length }) =>
-      html`<span class="guest">${actionLink(label, () => sendAction(action))}${index + 1 < length ? ',' : ''}</span> `,
-  );
-  return html`<div class="banner edge-${tone}">
+function renderBanner(banner: Banner): TemplateResult {
+  const { tone, icon, what, timedCondition, sinceMs, why, next, buttons, isOneLine } = banner;
+  const statement =
+    sinceMs === null ? what : withAge(timedCondition ?? defaultTimedText(what), stopwatch(sinceMs));
+  const actions =
+    isOneLine === true
+      ? buttons.map(({ label, action }) => actionLink(label, () => sendAction(action)))
+      : renderButtons(buttons);
+  return html`<div class="banner edge-${tone} ${isOneLine === true ? 'one-line' : ''}">
     ${toneIcon(icon, tone)}
-    <p><strong>${sinceMs === null ? what : withAge(timedCondition ?? defaultTimedText(what), stopwatch(sinceMs))}</strong>
+    <p title=${isOneLine === true ? [what, why ?? ''].join('\n').trim() : nothing}><strong>${statement}</strong>
       ${why === null ? nothing : html`<span>${why}</span>`}
-      ${links.length === 0 ? nothing : html`<span>${webviewMessages.guestsLabel()} ${links}${guests?.more ? webviewMessages.moreGuests({ count: guests.more }) : ''}</span>`}
       ${next === null ? nothing : html`<span class="next">${next}</span>`}</p>
-    <div class="actions">${renderButtons(buttons)}</div>
+    <div class="actions">${actions}</div>
   </div>`;
 }

@@ -32,7 +32,7 @@ export function renderBlock(block: Block | TableChange, level = 2): TemplateResu
       return block.isNumbered ? html`<ol>${items}</ol>` : html`<ul>${items}</ul>`;
     }
     case 'buttons':
-      return html`<div class="buttons">${renderButtons(block.buttons)}</div>`;
+      return html`<div class="buttons">${block.choices?.map(renderChoices)}${renderButtons(block.buttons)}</div>`;
     case 'list':
       return renderList(block, (details) => renderBlock(details, level + 1));
     case 'table':

@@ -17,11 +17,16 @@ function renderSpan(span: Span): TemplateResult | string {
   if (typeof span === 'string') return span;
   if ('strong' in span) return html`<strong>${span.strong}</strong>`;
   if ('quiet' in span) return html`<span class="subtitle">${span.quiet}</span>`;
+  if ('aside' in span) return html`<span class="subtitle aside" title=${span.aside}>${span.aside}</span>`;
   if ('code' in span) return html`<code>${span.code}</code>`;
   if ('state' in span) return stateBadge(span.state);
-  if ('badge' in span) return html`<span class="badge badge-${span.tone}">${span.badge}</span>`;
-  if ('toned' in span)
-    return html`<span class="toned edge-${span.tone}" title=${span.hint ?? nothing}>${span.toned}</span>`;
+  if ('badge' in span || 'toned' in span) {
+    const { tone, hint, action } = span;
+    const [style, text] =
+      'badge' in span ? [`badge badge-${tone}`, span.badge] : [`toned edge-${tone}`, span.toned];
+    const content = html`<span class=${style} title=${hint ?? nothing}>${text}</span>`;
+    return action === undefined ? content : actionLink(content, () => sendAction(action));
+  }
   if ('icon' in span)
     return html`<span class="state" role="img" aria-label=${span.label} title=${span.label}>${toneIcon(span.icon, span.tone)}</span>`;
   if ('meter' in span) return meter(span.meter, span.tone);

@@ -11,7 +11,7 @@ export function renderList(list: ListBlock, renderBlock: (block: Block) => Templ
   const { caption, columns, rows, isDense } = list;
   return html`<table class=${isDense === true ? 'stacks dense' : 'stacks'}>
     <caption class="sr">${caption}</caption>
-    <thead><tr>${columns.map(renderHeader)}</tr></thead>
+    <thead class=${list.isHeaderHidden === true ? 'sr' : nothing}><tr>${columns.map(renderHeader)}</tr></thead>
     <tbody>${repeat(
       rows,
       ({ id }, index) => id ?? index,
@@ -30,7 +30,7 @@ function renderHeader(column: ListColumn): TemplateResult {
   if (title === '') return html`<td class=${classOf(column)}></td>`;
   if (sort === undefined) return html`<th scope="col" class=${classOf(column)}>${title}</th>`;
   const arrow = sort.order === 'ascending' ? 'arrow-up' : 'arrow-down';
-  return html`<th scope="col" class=${classOf(column)} aria-sort=${sort.order ?? nothing}><button type="button" class="sort"
+  return html`<th scope="col" class=${classOf(column)} aria-sort=${sort.order ?? nothing}><button type="button" class="sort" title=${column.hint ?? nothing}
     @click=${() => sendAction(sort.action)}>${title}${
       sort.order === null ? nothing : html`<span class="codicon codicon-${arrow}" aria-hidden="true"></span>`
     }</button></th>`;

@@ -5,7 +5,7 @@ import { sendAction } from './host.ts';
 
 /** Small graphics that fit into a line of text. They use SVG, because the content security policy forbids inline styles. */
 
-const widthPx = 56;
+const widthPx = 44;
 const sparklineHeightPx = 16;
 
 /** Renders a usage bar. The text next to it must state the value. */

@@ -5,12 +5,9 @@ export const webviewMessages = defineMessages('webview', {
   skipToContent: 'Skip to content',
   renderFailed:
     'This page could not display the latest data and is out of date. Close and reopen it. See the Proxbox log for details.',
-  alarms: 'Alarms',
   messages: 'Messages',
   showFewer: 'Show fewer',
   showMore: '+{count} more',
-  guestsLabel: 'Guests:',
-  moreGuests: 'and {count} more',
   disabledButton: '{label} (unavailable): {reason}',
   linkTarget: 'of {target}',
   breadcrumb: 'Breadcrumb',

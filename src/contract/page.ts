@@ -25,13 +25,15 @@ export type Span =
   | { readonly strong: string }
   /** De-emphasized text. */
   | { readonly quiet: string }
+  /** A de-emphasized explanation that is set apart from the text before it. */
+  | { readonly aside: string }
   | { readonly code: string }
   /** An icon, a label and a live elapsed time. */
   | { readonly state: StateView }
   /** A badge in the color of its tone. */
-  | { readonly badge: string; readonly tone: Tone }
+  | { readonly badge: string; readonly tone: Tone; readonly hint?: string; readonly action?: PageAction }
   /** Text in the color of a tone. The text itself must say what is wrong. */
-  | { readonly toned: string; readonly tone: Tone; readonly hint?: string }
+  | { readonly toned: string; readonly tone: Tone; readonly hint?: string; readonly action?: PageAction }
   /** A codicon in the color of a tone. `label` is its tooltip and its text for screen readers. */
   | { readonly icon: string; readonly tone: Tone; readonly label: string }
   /** A usage bar from 0 to 1. The line must also state the value. */
@@ -83,6 +85,8 @@ export interface LinesBlock {
 
 export interface ButtonsBlock {
   readonly kind: 'buttons';
+  /** Dropdowns in front of the buttons. */
+  readonly choices?: readonly ChoicesBlock[];
   readonly buttons: readonly ActionButton[];
 }
 
@@ -95,10 +99,14 @@ export interface ListBlock {
   readonly rows: readonly ListRow[];
   /** Keeps every row on one line. */
   readonly isDense?: boolean;
+  /** Shows the column headings only to screen readers. */
+  readonly isHeaderHidden?: boolean;
 }
 
 export interface ListColumn {
   readonly title: string;
+  /** The tooltip of a heading that is a button. */
+  readonly hint?: string;
   /** Repeats the title next to the value in narrow layouts, because the value is unclear without it. */
   readonly isTitleRequired?: boolean;
   readonly align?: 'end';

@@ -16,6 +16,8 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('reveal'), id: z.string().max(400) }),
   /** Opens the timeline of a cluster or guest, or of every cluster for `all`. */
   z.strictObject({ kind: z.literal('timeline'), id: z.string().max(400) }),
+  /** Opens the alarms that affect a record, or all alarms for `all`. */
+  z.strictObject({ kind: z.literal('alarms'), id: z.string().max(400) }),
   /** Opens What If for this cluster. */
   z.strictObject({ kind: z.literal('whatIf'), id: z.string().max(400) }),
   z.strictObject({ kind: z.literal('openInProxmox'), id: z.string().max(400) }),
@@ -104,8 +106,8 @@ export interface Banner {
   readonly sinceMs: number | null;
   /** `what` with the time since `sinceMs`. Defaults to `defaultTimedText(what)`. */
   readonly timedCondition?: TimedText;
-  /** For an alarm: links to the affected guests, and the number of further ones. */
-  readonly guests?: { readonly named: readonly ActionButton[]; readonly more: number };
+  /** Keeps the banner on one line, and shows its buttons as links. */
+  readonly isOneLine?: boolean;
 }
 
 /** A table cell: text with an optional icon and tone. */

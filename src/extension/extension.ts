@@ -1,6 +1,5 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../base/lifecycle.ts';
-import { parseClusterPageKey } from '../ui/cluster/clusterPageKey.ts';
 import { ChangesFeature } from './changes/changesFeature.ts';
 import { registerCommands } from './commands/registerCommands.ts';
 import { restoreGuestGrouping } from './commands/view/groupGuests.ts';
@@ -58,7 +57,7 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
   const changes = disposables.add(new ChangesFeature(services));
   const netbox = disposables.add(new NetBoxFeature(services));
   disposables.add(new FailureToleranceFeature(services));
-  disposables.add(new NotificationFeature(services, (clusterId) => isClusterPageActive(pages, clusterId)));
+  disposables.add(new NotificationFeature(services));
   disposables.add(new FindingsFeature(services));
   disposables.add(registerCommands(services, { pages, treeView, intent, changes, netbox }));
   const problems = new SettingProblemReporter(services.logger);
@@ -86,12 +85,6 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
         globalStorageUri: context.globalStorageUri,
       }
     : undefined;
-}
-
-/** Returns whether the user is currently viewing the page of this cluster. */
-function isClusterPageActive(pages: PageManager, clusterId: string): boolean {
-  const pageKey = vscode.window.state.focused ? pages.activePageKey('proxbox.haStatus') : undefined;
-  return parseClusterPageKey(pageKey ?? '')?.clusterId === clusterId;
 }
 
 /** Passes the enabled connections to the model and updates the context keys. */

@@ -20,6 +20,7 @@ import { measureLimits } from './limitsBench.ts';
 import { measureNetBox } from './netboxBench.ts';
 import { measureNotifications } from './notificationBench.ts';
 import { measureOperate } from './operateBench.ts';
+import { measureOverview } from './overviewBench.ts';
 import { measurePage } from './pageBench.ts';
 import { measurePredictions } from './predictionBench.ts';
 import { measureRestart } from './restartBench.ts';
@@ -47,6 +48,7 @@ const measures = {
   storage: measureStorageRequestRate,
   page: measurePage,
   guests: measureGuestTable,
+  overview: measureOverview,
   activation: measureActivation,
   fleet: measureFleetSize,
   'fleet-alarms': measureFleetAlarms,

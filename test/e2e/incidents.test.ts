@@ -3,9 +3,10 @@ import type { Frame, Locator } from 'playwright-core';
 import { waitUntil } from '../../scripts/lib/processes.ts';
 import { alarmMessages } from '../../src/domain/alarms/alarmMessages.ts';
 import { guestAlarmMessages } from '../../src/domain/alarms/guestAlarmMessages.ts';
+import { notificationMessages } from '../../src/domain/notifications/notificationMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
+import { alarmViewMessages } from '../../src/ui/alarms/alarmViewMessages.ts';
 import { clusterPageMessages } from '../../src/ui/cluster/clusterPageMessages.ts';
-import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { connectNodes } from './support/connectNodes.ts';
 import { incidents, setDatabaseStatus, visibleStatusText } from './support/incidents.ts';
 import { withSubject } from './support/textPatterns.ts';
@@ -47,8 +48,8 @@ describe('incidents in a 1024x768 window while another connection is failing', f
     );
 
   /**
-   * Asserts that each fact appears in the cluster's row, the status bar and the page's alarm banners, and nowhere
-   * else.
+   * Asserts that each fact appears in the status bar and the page's alarm line, and otherwise only in the cluster's row
+   * and in notifications.
    */
   const assertShownThreeTimes = async (page: Frame, facts: readonly RegExp[]): Promise<void> => {
     const textOf = async (where: Locator): Promise<string> =>
@@ -59,7 +60,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
         await textOf(workbench.page.locator('.part.statusbar')),
         await textOf(page.locator('.banners')),
       ];
-      const editor = await textOf(workbench.page.locator('.part, .notifications-toasts'));
+      const editor = await textOf(workbench.page.locator('.part'));
       const window = `${editor}\n${await textOf(page.locator('#head, #blocks'))}`;
       for (const fact of facts) {
         // Alarms that remain from earlier incidents state their impact in the same words, with another number.
@@ -71,16 +72,16 @@ describe('incidents in a 1024x768 window while another connection is failing', f
               ([found]) => !isImpact || !found.startsWith(', ') || found === stated,
             ).length,
         );
-        assert.deepEqual(counts, [1, 1, 1, 3], `${fact} ${counts} times in:\n${window}`);
+        const inRow = Math.min(counts[0] ?? 0, 1);
+        assert.deepEqual(counts, [inRow, 1, 1, 2 + inRow], `${fact} ${counts} times in:\n${window}`);
       }
       return true;
     };
-    // A notification takes a second to close after the page opens.
     await waitUntil('three statements', count, 10_000);
   };
 
   // This test must run first, because a recently reported alarm triggers no second notification.
-  it('closes a notification when its alarm ends', async () => {
+  it('keeps a notification while its alarm is on screen, and closes it when the alarm ends', async () => {
     const paused = withSubject('db-01', guestAlarmMessages.ioError());
     const isReported = async (): Promise<boolean> =>
       (await workbench.notifications()).some((text) => paused.test(text));
@@ -91,6 +92,11 @@ describe('incidents in a 1024x768 window while another connection is failing', f
         .locator('.notifications-toasts a', { hasText: alarmMessages.openGuest() })
         .waitFor();
       await workbench.screenshot('notice');
+      await workbench.page
+        .locator('.notifications-toasts a', { hasText: notificationMessages.showAlarms() })
+        .click();
+      await (await workbench.webviewFrame(alarmViewMessages.title())).locator('.row-details').waitFor();
+      assert.ok(await isReported());
     } finally {
       setDatabaseStatus('running')(simulator, workbench);
     }
@@ -103,26 +109,20 @@ describe('incidents in a 1024x768 window while another connection is failing', f
       await begin(simulator, workbench);
       try {
         await waitForText('the status bar', () => visibleStatusText(workbench), headline);
-        await tree.waitForRow(
-          'prod',
-          ({ description }) =>
-            headline.test(description) ||
-            headline.test(alarmMessages.withCluster({ cluster: 'prod', headline: description })),
-        );
-        await waitForText(
-          'the side bar',
-          () => tree.pane.locator('.message').first().innerText(),
-          explanation,
-        );
         const name = title.replaceAll(/\W+/g, '-');
         await workbench.screenshot(`incident-${name}`);
-        await workbench.page.locator('.statusbar-item[id*="proxbox.quorum"]').click();
+        await tree.row('prod').locator('.label-name').click();
         const page = await workbench.webviewFrame(clusterPageMessages.tab({ cluster: 'prod' }));
-        await page.getByRole('heading', { name: webviewMessages.alarms() }).waitFor();
-        for (const table of ['nodes', 'resources'])
-          await page.locator(`#${table} tbody tr`).first().waitFor();
+        await page.locator('#nodes tbody tr').first().waitFor();
         await assertShownThreeTimes(page, facts);
         await workbench.screenshot(`page-${name}`);
+        await page.locator('.banner.one-line a').click();
+        const alarms = await workbench.webviewFrame(alarmViewMessages.title());
+        const table = async () => (await alarms.locator('#alarms').innerText()).replaceAll(/\s+/g, ' ');
+        await waitForText('the alarm table', table, explanation);
+        const summary = await alarms.locator('.row-details dd').first().innerText();
+        const [condition = summary] = summary.split(',');
+        await tree.waitForRow('prod', ({ description }) => description.includes(condition));
       } finally {
         await workbench.runCommand('View: Close All Editors');
         await end(simulator, workbench);

@@ -8,6 +8,7 @@ import { guestStateMessages } from '../../src/domain/states/guestStateMessages.t
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
 import { connectionErrorMessages } from '../../src/domain/text/connectionErrorMessages.ts';
 import { dataGapMessages } from '../../src/ha/checks/dataGapMessages.ts';
+import { alarmViewMessages } from '../../src/ui/alarms/alarmViewMessages.ts';
 import { bannerMessages } from '../../src/ui/banners/bannerMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
@@ -161,7 +162,7 @@ describe('guests that the API token cannot see', () => {
     assert.ok(rows.some((row) => row.startsWith(treeMessages.noGuests())));
     assert.deepEqual(
       banners.map((text) => text.trim()),
-      [bannerMessages.allClear()],
+      [alarmViewMessages.allClear()],
     );
   });
 });
@@ -320,7 +321,7 @@ describe('an isolated node when the certificates of the other nodes have changed
       proxmox.dead = failure(code as 'tlsUntrusted');
       return proxmox;
     });
-    const { banners } = await render(
+    const { banners, model } = await render(
       buildResponses((responses) => {
         for (const row of rowsOf(responses['/cluster/status'])) {
           if (row.type === 'cluster') row.quorate = 0;
@@ -332,7 +333,7 @@ describe('an isolated node when the certificates of the other nodes have changed
       ...others,
     );
     assert.match(
-      banners[0] ?? '',
+      `${banners[0]} ${model.alarms.all()[0]?.nextStep}`,
       inOrder(
         messagePattern(quorumAlarmMessages.noQuorumWithVotes),
         messagePattern(quorumAlarmMessages.noQuorumExplanation, { node: 'n1' }),

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import type { ActionButton } from '../../src/contract/panels.ts';
 import type { PageContent } from '../../src/ui/pages/pageController.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
-import { startsWith } from '../support/expectedTexts.ts';
 import { openPage, type PageHarness } from './support/pageHarness.ts';
 
 describe('buttons and links on a page', function () {
@@ -20,45 +19,6 @@ describe('buttons and links on a page', function () {
   const page = (buttons: readonly ActionButton[]): PageContent => ({
     ...{ tab: 'x', title: 'x', subtitle: '', state: '', summary: '', buttons: [], banners: [] },
     blocks: [{ id: 'buttons', kind: 'buttons', buttons }],
-  });
-
-  it('never wrap before a comma in the guest list of a banner', async () => {
-    const named = Array.from({ length: 12 }, (_, n) => button(`${100 + n} web-${n}`));
-    const banner = {
-      id: 'b',
-      tone: 'fail',
-      icon: 'error',
-      what: 'pve1 offline',
-      why: null,
-      next: null,
-    } as const;
-    const guests = { named, more: 3 };
-    await shown.show({ ...page([]), banners: [{ ...banner, guests, buttons: [], sinceMs: null }] }, 0);
-    const line = shown.page.locator('.banner p > span');
-    assert.match(
-      await line.innerText(),
-      startsWith(
-        `${webviewMessages.guestsLabel()} 100 web-0, 101 web-1, `,
-        ` 111 web-11 ${webviewMessages.moreGuests({ count: 3 })}`,
-      ),
-    );
-    const widths = await line.evaluate((element) => {
-      const texts = document.createTreeWalker(element, NodeFilter.SHOW_TEXT);
-      const commas: Range[] = [];
-      while (texts.nextNode() !== null) {
-        if (!texts.currentNode.textContent?.startsWith(',')) continue;
-        const range = new Range();
-        range.setStart(texts.currentNode, 0);
-        range.setEnd(texts.currentNode, 1);
-        commas.push(range);
-      }
-      return Array.from({ length: 300 }, (_, n) => 120 + n).filter((width) => {
-        element.style.width = `${width}px`;
-        const { left } = element.getBoundingClientRect();
-        return commas.some((comma) => comma.getBoundingClientRect().left < left + 1);
-      });
-    });
-    assert.deepEqual(widths, []);
   });
 
   it('fire once on a double click, and once per key press', async () => {

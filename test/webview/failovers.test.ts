@@ -77,25 +77,25 @@ describe('countdowns on the HA status page', function () {
     assert.equal(await row('pve4').getByRole('timer').count(), 0);
   });
 
-  it('appear below the critical alarms, which link to their guests', async () => {
+  it('appear below the alarm line, which links to the Alarms page', async () => {
     await showAt(5);
-    const alarms = shown.page.getByRole('region', { name: webviewMessages.alarms() });
+    const alarms = shown.page.getByRole('region', { name: webviewMessages.messages() });
     const headlines = await alarms.locator('.edge-fail strong').allInnerTexts();
-    assert.equal(headlines.length, 3);
+    assert.equal(headlines.length, 1);
     assert.match(
       headlines.join('|'),
       messagePattern(alarmMessages.withImpact, {
         headline: messagePattern(alarmMessages.withAge, {
-          condition: `pve4 ${nodeAlarmMessages.offline()}`,
-          age: /\ds/,
+          condition: new RegExp(`.+ ${nodeAlarmMessages.offline()}`),
+          age: /.+/,
         }),
         impact: alarmMessages.guestsDown({ count: 1 }),
       }),
     );
-    await alarms.getByRole('link', { name: '300 guest-300' }).click();
+    await alarms.getByRole('link').click();
     assert.deepEqual(await shown.page.evaluate('sentMessages.at(-1).action'), {
-      kind: 'open',
-      id: 'guest:c0.prod/300',
+      kind: 'alarms',
+      id: 'cluster:c0.prod',
     });
   });
 

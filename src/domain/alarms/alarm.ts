@@ -70,6 +70,8 @@ export interface Alarm {
   readonly timedCondition?: TimedText;
   /** The start of the condition, in epoch milliseconds on the local clock; `null` if unknown. */
   readonly sinceMs: number | null;
+  /** When a server first observed a condition whose start is unknown, on the local clock. */
+  readonly firstSeenMs?: number;
   /** How long the condition must last before the alarm is raised. Default: it is raised at once. */
   readonly delayMs?: number;
   /** Whether the condition already existed when it was first observed, so that it may have started before `sinceMs`. */

@@ -17,7 +17,7 @@ function rankOf(alarm: Alarm): number {
 }
 
 /** Counts the guests that are down in each cluster. A guest that several alarms name counts once. */
-function guestsDownByCluster(alarms: readonly Alarm[]): Map<string | null, Set<string>> {
+export function guestsDownByCluster(alarms: readonly Alarm[]): Map<string | null, Set<string>> {
   const byCluster = new Map<string | null, Set<string>>();
   for (const { kind, clusterId, guests } of alarms) {
     if (alarmKind(kind).hasGuestsDown !== true) continue;

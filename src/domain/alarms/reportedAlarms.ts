@@ -73,6 +73,7 @@ function toAlarm(
     ...alarmTextFields(display.condition, display.impact),
     ...(display.timedCondition === null ? {} : { timedCondition: display.timedCondition }),
     sinceMs: display.hasStartTime ? toLocalTime(alarm.sinceMs) : null,
+    ...(display.hasStartTime ? {} : { firstSeenMs: toLocalTime(alarm.sinceMs) }),
     mayBeOlder: display.mayBeOlder,
     explanation: withTimeZone(alarm.explanation, update.utcOffsetMinutes, alarm.sinceMs),
     nextStep: alarm.nextStep,

@@ -190,6 +190,7 @@ export class Tally {
     off: 0,
   };
   readonly #categories = new Map<string, { tone: Tone; count: number }>();
+  readonly #runStates = new Map<string, number>();
 
   get total(): number {
     return this.#total;
@@ -197,6 +198,11 @@ export class Tally {
 
   count(tone: Tone): number {
     return this.#tones[tone];
+  }
+
+  /** Counts the guests with this {@link Health.runState}. */
+  countRunState(runState: string): number {
+    return this.#runStates.get(runState) ?? 0;
   }
 
   /** The most severe tone among the records; `calm` if there are no records. */
@@ -224,9 +230,10 @@ export class Tally {
     this.#adjust(health, -1);
   }
 
-  #adjust({ state, category }: Health, delta: 1 | -1): void {
+  #adjust({ state, category, runState }: Health, delta: 1 | -1): void {
     this.#total += delta;
     this.#tones[state.tone] += delta;
+    if (runState !== undefined) this.#runStates.set(runState, this.countRunState(runState) + delta);
     if (category === null) return;
     const existing = this.#categories.get(category);
     const count = (existing?.count ?? 0) + delta;

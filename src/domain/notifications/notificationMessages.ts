@@ -10,7 +10,7 @@ export const notificationMessages = defineMessages('notification', {
   quorumRegained: '{cluster} has regained quorum.',
   quorumRegainedWithVotes: '{cluster} has regained quorum with {votes} of {expected} votes ({margin}).',
   quorumOutageDuration: 'It was without quorum for {duration}.',
-  startupSummary: '{count} {count:cluster needs|clusters need} attention: {alarms}. Check the HA status.',
+  startupSummary: '{count} {count:cluster needs|clusters need} attention: {alarms}.',
   moreClusters: 'and {count} more',
-  openHaStatus: 'Open HA Status',
+  showAlarms: 'Show Alarms',
 });

@@ -19,8 +19,6 @@ export interface NotificationMonitorOptions {
   readonly model: FleetModel;
   readonly clock: Clock;
   readonly settings: NotificationSettings;
-  /** Returns whether the cluster's page is visible, in which case no notification is needed. */
-  readonly isPageVisible: (clusterId: string) => boolean;
   readonly notify: (notification: Notification) => void;
 }
 
@@ -158,14 +156,14 @@ export class NotificationMonitor implements Disposable {
     due: DueTransition,
     elapsedMs: number,
   ): boolean {
-    const { model, settings, isPageVisible } = this.#options;
+    const { model, settings } = this.#options;
     // Acknowledging an alarm also ends its condition, but does not restore quorum.
     if (
       due.transition === 'quorumRegained' &&
       model.alarms.forCluster(clusterId).some(({ id }) => id === due.alarm.id)
     )
       return false;
-    if (!settings.isEnabled(transitionRule(due.transition).kind) || isPageVisible(clusterId)) return false;
+    if (!settings.isEnabled(transitionRule(due.transition).kind)) return false;
     // Each connection reports its own loss of contact.
     const before = due.transition === 'unreachable' ? undefined : this.#findReport(clusterId, due);
     if (before === undefined) this.#recordReport(clusterId, due, elapsedMs);
@@ -260,7 +258,7 @@ export class NotificationMonitor implements Disposable {
       text: notificationText(transition, subject),
       buttons: notificationButtons(subject),
       isRelevant: () =>
-        entries.some(({ id }) => model.cluster(id) !== undefined && !this.#options.isPageVisible(id)) &&
+        entries.some(({ id }) => model.cluster(id) !== undefined) &&
         [...transitions, ...covered].some(stillApplies),
     });
   }

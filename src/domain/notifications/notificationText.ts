@@ -3,7 +3,7 @@ import type { PageAction } from '../../contract/panels.ts';
 import type { Alarm, AlarmGuest } from '../alarms/alarm.ts';
 import { alarmMessages } from '../alarms/alarmMessages.ts';
 import { headlineWithAge, staticHeadline } from '../alarms/alarmText.ts';
-import { clusterDisplayName } from '../fleet/clusterNames.ts';
+import { allClusters, clusterDisplayName } from '../fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
 import { taskAddressOf } from '../model/taskAddress.ts';
 import { marginText } from '../states/quorumStates.ts';
@@ -112,7 +112,7 @@ function listText(names: readonly string[]): string {
 }
 
 /**
- * Returns the buttons of a notification: the cluster's HA status, and an action if it covers a single alarm. The
+ * Returns the buttons of a notification: the cluster's alarms, and an action if it covers a single alarm. The
  * caller adds the mute button.
  */
 export function notificationButtons({
@@ -121,10 +121,8 @@ export function notificationButtons({
   transitions,
 }: NotificationContent): readonly NotificationButton[] {
   const [entry] = entries;
-  const status: readonly NotificationButton[] =
-    entry === undefined
-      ? []
-      : [{ label: messages.openHaStatus(), command: 'proxbox.cluster.openHaStatus', argument: entry.id }];
+  const scope = entry !== undefined && entries.length === 1 ? entry.id : allClusters;
+  const status = [{ label: messages.showAlarms(), command: 'proxbox.showAlarms', argument: scope }];
   const [first, ...rest] = transitions;
   if (first === undefined) return status;
   const guest =

@@ -67,6 +67,6 @@ export interface Notification {
   /** The event and the next step. Names in it cannot form links. */
   readonly text: string;
   readonly buttons: readonly NotificationButton[];
-  /** Returns whether the notification still applies and no visible page shows the same alarm. */
+  /** Returns whether the notification still applies. */
   readonly isRelevant: () => boolean;
 }

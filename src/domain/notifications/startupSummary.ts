@@ -2,6 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { severityOf } from '../alarms/alarm.ts';
 import { staticHeadline } from '../alarms/alarmText.ts';
+import { allClusters } from '../fleet/clusterNames.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import { headlineWithCluster } from './clusterHeadline.ts';
 import { notificationMessages } from './notificationMessages.ts';
@@ -16,7 +17,8 @@ export interface StartupSummaryOptions {
   readonly model: FleetModel;
   readonly clock: Clock;
   readonly settings: Pick<NotificationSettings, 'isEnabled'>;
-  readonly isPageVisible: (clusterId: string) => boolean;
+  /** Returns whether a cluster already has a notification of its own. */
+  readonly hasReported: (clusterId: string) => boolean;
   readonly notify: (notification: Notification) => void;
 }
 
@@ -28,7 +30,7 @@ export function scheduleStartupSummary({
   model,
   clock,
   settings,
-  isPageVisible,
+  hasReported,
   notify,
 }: StartupSummaryOptions): Disposable {
   return clock.setTimeout(() => {
@@ -41,7 +43,7 @@ export function scheduleStartupSummary({
       );
     const worstByCluster = new Map([...alarms].reverse().map((alarm) => [alarm.clusterId ?? '', alarm]));
     const failing = alarms.filter(
-      (alarm) => worstByCluster.get(alarm.clusterId ?? '') === alarm && !isPageVisible(alarm.clusterId ?? ''),
+      (alarm) => worstByCluster.get(alarm.clusterId ?? '') === alarm && !hasReported(alarm.clusterId ?? ''),
     );
     const [worst] = failing;
     if (worst === undefined || worst.clusterId === null) return;
@@ -59,9 +61,9 @@ export function scheduleStartupSummary({
       text: notificationMessages.startupSummary({ count: failing.length, alarms: list }),
       buttons: [
         {
-          label: notificationMessages.openHaStatus(),
-          command: 'proxbox.cluster.openHaStatus',
-          argument: worst.clusterId,
+          label: notificationMessages.showAlarms(),
+          command: 'proxbox.showAlarms',
+          argument: failing.length === 1 ? worst.clusterId : allClusters,
         },
       ],
       isRelevant: () => {

@@ -25,6 +25,8 @@ export interface FailureTolerance extends StateView {
   readonly shortBadge: string;
   /** The first few guests that would stay down or nodes that would run low on memory, one sentence each. */
   readonly details: readonly string[];
+  /** What the worst node failure would break. Set only if such a failure is not tolerated. */
+  readonly cause?: 'quorum' | 'ceph' | 'guests';
 }
 
 const maxDetails = 3;
@@ -111,7 +113,8 @@ export function evaluateFailureTolerance(
       messages.notToleratedExplanation(),
       messages.runWhatIf(),
     );
-    return withBadge(state, impactBadge(worst, impacts.length - 1), worst.details);
+    const cause = worst.downCount === null ? 'quorum' : worst.blocksCeph === true ? 'ceph' : 'guests';
+    return { ...withBadge(state, impactBadge(worst, impacts.length - 1), worst.details), cause };
   }
   const unreported = predictions.find(
     ({ quorum, resources, ceph }) =>

@@ -14,6 +14,8 @@ import { extensionMessages } from '../extensionMessages.ts';
  * check mark.
  */
 export type CommandId =
+  | 'proxbox.showOverview'
+  | 'proxbox.showAlarms'
   | 'proxbox.connection.add'
   | 'proxbox.connection.edit'
   | 'proxbox.connection.remove'

@@ -48,6 +48,7 @@ export async function runPageAction(
 const commands = {
   reveal: 'proxbox.row.revealInTree',
   timeline: 'proxbox.cluster.timeline',
+  alarms: 'proxbox.showAlarms',
   whatIf: 'proxbox.cluster.whatIf',
   openInProxmox: 'proxbox.row.openInProxmox',
   openInNetBox: 'proxbox.row.openInNetBox',

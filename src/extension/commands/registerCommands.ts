@@ -42,6 +42,10 @@ export function registerCommands(services: Services, targets: CommandTargets): D
       }),
     );
   };
+  register('proxbox.showOverview', async () => void (await pages.open('proxbox.overview', '')));
+  register('proxbox.showAlarms', async (argument) => {
+    await pages.open('proxbox.alarms', knownRecordId(model, argument) ?? allClusters);
+  });
   register('proxbox.connection.add', async () =>
     (await import('./connection/addConnection.ts')).addConnection(services),
   );

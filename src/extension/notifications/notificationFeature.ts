@@ -12,14 +12,13 @@ export class NotificationFeature implements Disposable {
   readonly #services: Services;
   readonly #disposables = new DisposableStore();
 
-  /** @param isPageVisible returns whether the user is currently viewing a cluster's page. */
-  constructor(services: Services, isPageVisible: (clusterId: string) => boolean) {
+  constructor(services: Services) {
     this.#services = services;
     const firstClusterListener = this.#disposables.add(
       services.model.onDidChange(() => {
         if (services.model.clusters().length === 0) return;
         firstClusterListener.dispose();
-        void this.#startMonitoring(isPageVisible).catch((error: unknown) =>
+        void this.#startMonitoring().catch((error: unknown) =>
           services.logger.error('Failed to load notifications', { error }),
         );
       }),
@@ -30,7 +29,7 @@ export class NotificationFeature implements Disposable {
     this.#disposables.dispose();
   }
 
-  async #startMonitoring(isPageVisible: (clusterId: string) => boolean): Promise<void> {
+  async #startMonitoring(): Promise<void> {
     const [{ NotificationMonitor }, { scheduleStartupSummary }, { notificationSettings }] = await Promise.all(
       [
         import('../../domain/notifications/notificationMonitor.ts'),
@@ -42,14 +41,13 @@ export class NotificationFeature implements Disposable {
       model: this.#services.model,
       clock: systemClock,
       settings: notificationSettings,
-      isPageVisible,
       notify: (notification: Notification) => void showNotification(this.#services.logger, notification),
     };
     const monitor = this.#disposables.add(new NotificationMonitor(options));
     this.#disposables.add(
       scheduleStartupSummary({
         ...options,
-        isPageVisible: (id) => isPageVisible(id) || monitor.hasReported(id),
+        hasReported: (id) => monitor.hasReported(id),
       }),
     );
   }

@@ -54,6 +54,10 @@ export const pageKinds = {
     ]);
     return (pageKey, pageServices) => openNetBoxPage(pageKey, pageServices, poller);
   },
+  'proxbox.overview': async (): Promise<OpenPage> =>
+    (await import('../../ui/overview/overviewPage.ts')).openOverviewPage,
+  'proxbox.alarms': async (): Promise<OpenPage> =>
+    (await import('../../ui/alarms/alarmsPage.ts')).openAlarmsPage,
   'proxbox.timeline': async (): Promise<OpenPage> =>
     (await import('../../ui/timeline/timelinePage.ts')).openTimelinePage,
   'proxbox.guests': async (): Promise<OpenPage> =>

@@ -2,11 +2,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Texts of the banners at the top of pages. */
 export const bannerMessages = defineMessages('banner', {
-  allClear: 'No active alarms.',
-  onlyInformation: 'No critical alarms or warnings.',
-  minorAlarms: 'Other alarms ({counts}):',
-  warningList: '{warnings}.',
-  warningListWithMore: '{warnings}; and {count} more.',
+  showAlarms: 'Show {count} {count:Alarm|Alarms}',
 
   fallbackUnavailable: 'The fallback address {endpoint} is unavailable: {error}',
 

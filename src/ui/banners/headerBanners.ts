@@ -7,7 +7,7 @@ import { alarmBanners } from './alarmBanners.ts';
 import { emptyConnectionBanners } from './pageBanners.ts';
 
 /**
- * Returns the alarm banners for the header of a page other than HA status, such as Capacity or Timeline.
+ * Returns the alarm line for a page with a cluster selector, such as Capacity or Timeline.
  *
  * @param selected the id of the cluster, or {@link allClusters}.
  * @param vmid the guest that the page is limited to; alarms of other guests are then omitted.

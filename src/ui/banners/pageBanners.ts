@@ -2,7 +2,7 @@ import type { Banner } from '../../contract/panels.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { addressBanners } from './addressBanners.ts';
-import { alarmBanner, alarmBanners } from './alarmBanners.ts';
+import { alarmBanners } from './alarmBanners.ts';
 import { connectionBanners } from './connectionBanners.ts';
 import {
   duplicateBanners,
@@ -13,7 +13,7 @@ import {
 import { groupMigrationBanners } from './groupMigrationBanners.ts';
 
 /**
- * Returns all banners for the top of a page: alarms first, then notices about connections and incomplete data.
+ * Returns all banners for the top of a page: the alarm line, then notices about connections and incomplete data.
  *
  * @param guestId the guest that the page shows; alarms of other guests are then omitted.
  * @param isFleetPage whether the page shows all clusters.
@@ -25,16 +25,21 @@ export function pageBanners(
   guestId: string | null = null,
   isFleetPage = false,
 ): Banner[] {
-  const connections = new Map(clusters.map(({ connection }) => [connection.id, connection]));
   return [
     ...alarmBanners(model, clusters, guestId, isFleetPage).filter(
       ({ id }) => !clusters.some((entry) => isMissingPrivilegeAlarm(entry, id)),
     ),
-    ...sortBanners([
-      ...[...connections.values()].flatMap((connection) => connectionBanners(connection)),
-      ...clusters.flatMap((entry) => clusterBanners(model, entry, nowMs)),
-    ]),
+    ...noticeBanners(model, clusters, nowMs),
   ];
+}
+
+/** Returns the notices about the connections and the data of these clusters, most severe first. */
+export function noticeBanners(model: FleetModel, clusters: readonly ClusterEntry[], nowMs: number): Banner[] {
+  const connections = new Map(clusters.map(({ connection }) => [connection.id, connection]));
+  return sortBanners([
+    ...[...connections.values()].flatMap((connection) => connectionBanners(connection)),
+    ...clusters.flatMap((entry) => clusterBanners(model, entry, nowMs)),
+  ]);
 }
 
 /** Whether this is the cluster's "permission denied" alarm, which the more detailed privilege banner replaces. */
@@ -64,14 +69,8 @@ function clusterBanners(model: FleetModel, entry: ClusterEntry, nowMs: number): 
   ];
 }
 
-/** Returns the alarms and notices of servers that have not reported any cluster. */
+/** Returns the notices of servers that have not reported any cluster. */
 export function emptyConnectionBanners(model: FleetModel): Banner[] {
   const empty = model.connections.filter(({ connection }) => connection.store.list('clusters').size === 0);
-  return [
-    ...model.alarms
-      .all()
-      .filter(({ connectionId }) => empty.some(({ id }) => id === connectionId))
-      .map((alarm) => alarmBanner(model, alarm)),
-    ...sortBanners(empty.flatMap(connectionBanners)),
-  ];
+  return sortBanners(empty.flatMap(connectionBanners));
 }

@@ -1,3 +1,4 @@
+import { formatCount } from '../../base/format.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { GridBlock, GridInput, ToolbarBlock } from '../../contract/grid.ts';
 import type { Line, PageBlock, PageInput, Span } from '../../contract/page.ts';
@@ -215,10 +216,6 @@ export class GuestTable implements Disposable {
     if (counts.total === 0) return messages.noGuests();
     return view.query.trim() === '' ? guestPresets[view.preset].empty : messages.noMatches();
   }
-}
-
-function formatCount(count: number): string {
-  return count.toLocaleString('en');
 }
 
 function limited(notices: readonly Line[]): readonly Line[] {

@@ -45,6 +45,13 @@ export class PagePoller<T> implements Disposable {
     if (isVisible) void this.readNow();
   }
 
+  /** Stops polling and discards the result, because the query has changed. {@link setVisible} starts it again. */
+  reset(): void {
+    this.dispose();
+    this.#value = null;
+    this.#error = null;
+  }
+
   /** Reads immediately if the page is visible. A hidden page reads when it is shown again. */
   refreshIfVisible(): void {
     if (this.#isVisible) void this.readNow();

@@ -16,7 +16,8 @@ export function pageText({ title, subtitle, state, banners, blocks }: PageConten
   ].join('\n');
 }
 
-function lineText(line: Line): string {
+/** Renders a line as plain text. */
+export function lineText(line: Line): string {
   return typeof line === 'string' ? line : line.map(segmentText).join('');
 }
 
@@ -24,6 +25,7 @@ function segmentText(segment: Span): string {
   if (typeof segment === 'string') return segment;
   if ('strong' in segment) return segment.strong;
   if ('quiet' in segment) return segment.quiet;
+  if ('aside' in segment) return segment.aside;
   if ('code' in segment) return segment.code;
   if ('state' in segment) return segment.state.label;
   if ('badge' in segment) return segment.badge;

@@ -25,6 +25,7 @@ export type SuppressionTarget =
 
 /** A row of the list, as plain text. */
 export interface SuppressionRow {
+  readonly id: string;
   readonly label: string;
   readonly description: string;
   readonly detail: string;
@@ -62,6 +63,7 @@ export function suppressionRows(
       const description = messages.localAcknowledgementType();
       return [
         {
+          id: `local ${alarm.id}`,
           label,
           description,
           detail: acknowledgementText(acknowledgement),
@@ -88,6 +90,7 @@ function clusterRows(model: FleetModel, entry: ClusterEntry, nowMs: number): Sup
       .find((candidate) => baseAlarmId(toSharedAlarm(candidate).alarm) === baseAlarmId(item.alarm));
     const criteria = alarm === undefined ? plainText(item.alarm, 100) : staticHeadline(alarm);
     return {
+      id: `acknowledgement ${connection.id} ${item.alarm}`,
       label: messages.scope({ cluster: clusterDisplayName(model, entry), criteria }),
       description: messages.acknowledgementType(),
       detail: acknowledgementText(noteOf(item)),
@@ -96,6 +99,7 @@ function clusterRows(model: FleetModel, entry: ClusterEntry, nowMs: number): Sup
   });
   const silences = record.silences.map(
     (item): SuppressionRow => ({
+      id: `silence ${entry.id} ${item.id}`,
       label: scopeText(model, entry, item),
       description:
         item.startsAtMs > item.atMs && toLocal(item.startsAtMs) > nowMs
@@ -107,6 +111,7 @@ function clusterRows(model: FleetModel, entry: ClusterEntry, nowMs: number): Sup
   );
   const marks = record.intentionallyOff.map(
     (item): SuppressionRow => ({
+      id: `mark ${entry.id} ${item.type} ${item.name} ${item.atMs}`,
       label: scopeText(model, entry, { [item.type]: item.name }),
       description: messages.markType(),
       detail: markText(item, toLocal),

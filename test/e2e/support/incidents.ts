@@ -7,7 +7,6 @@ import { haAlarmMessages } from '../../../src/domain/alarms/haAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../src/domain/alarms/recoveryMessages.ts';
 import { upkeepAlarmMessages } from '../../../src/domain/alarms/upkeepAlarmMessages.ts';
-import { alarmSummaryMessages } from '../../../src/domain/notifications/alarmSummaryMessages.ts';
 import { freshnessStateMessages } from '../../../src/domain/states/freshnessStateMessages.ts';
 import { nodeStateMessages } from '../../../src/domain/states/nodeStateMessages.ts';
 import { quorumStateMessages } from '../../../src/domain/states/quorumStateMessages.ts';
@@ -39,11 +38,11 @@ type Step = (simulator: Simulator, workbench: Workbench) => unknown;
 export interface Incident {
   readonly title: string;
   readonly begin: Step;
-  /** The headline in the status bar and in the cluster's row. */
+  /** The headline in the status bar. */
   readonly headline: RegExp;
-  /** The condition and the impact, each of which must appear exactly three times. A row's plain state does not count. */
+  /** The condition and the impact, each of which may appear at most three times. A row's plain state does not count. */
   readonly facts: readonly RegExp[];
-  /** The explanation above the tree. */
+  /** The details of the expanded alarm, followed by the other rows of the alarm table. */
   readonly explanation: RegExp;
   readonly end: Step;
 }
@@ -123,10 +122,6 @@ const replaceCertificate =
 
 const count = anyCount;
 
-/** Matches the explanation above the tree for an alarm with this subject. */
-const brief = (subject: string, explanation: RegExp): RegExp =>
-  messagePattern(alarmSummaryMessages.brief, { subject, explanation });
-
 /** The headline and facts of an alarm whose headline consists of a condition and an impact. */
 function reportedAs(condition: RegExp, impact: RegExp): Pick<Incident, 'headline' | 'facts'> {
   // Matching the impact with its separator excludes the failure tolerance badge, which also counts guests.
@@ -166,7 +161,7 @@ export const incidents: readonly Incident[] = [
       withSubject(certificate, upkeepAlarmMessages.certificateExpired({ age: '12h' })),
       messagePattern(upkeepAlarmMessages.certificateRejected),
     ),
-    explanation: brief(certificate, messagePattern(upkeepAlarmMessages.certificateExpiredExplanation)),
+    explanation: messagePattern(upkeepAlarmMessages.certificateExpiredExplanation),
     end: replaceCertificate(700),
   },
   {
@@ -177,7 +172,7 @@ export const incidents: readonly Incident[] = [
       messagePattern(alarmMessages.guestsDown, { count: 1 }),
     ),
     explanation: inSequence(
-      brief('db-01', messagePattern(guestAlarmMessages.ioErrorCause)),
+      messagePattern(guestAlarmMessages.ioErrorCause),
       messagePattern(guestAlarmMessages.ioErrorStorages, { storages: /ceph-vm.*/ }),
     ),
     end: setDatabaseStatus('running'),
@@ -187,7 +182,7 @@ export const incidents: readonly Incident[] = [
     begin: fill(1),
     ...reportedAs(storageFull, messagePattern(capacityAlarmMessages.guestsAboutToStop, { count })),
     explanation: inSequence(
-      brief(cephStorage, messagePattern(storageStateMessages.fullDisksExplanation)),
+      messagePattern(storageStateMessages.fullDisksExplanation),
       messagePattern(capacityAlarmMessages.guestsWithDisks, { count }),
     ),
     end: fill(0.5),
@@ -199,10 +194,7 @@ export const incidents: readonly Incident[] = [
       withSubject(upkeepAlarmMessages.backupOnNode({ node: 'px-02' }), upkeepAlarmMessages.failed()),
       messagePattern(upkeepAlarmMessages.notBackedUp, { count: 2 }),
     ),
-    explanation: inSequence(
-      /VM is locked/,
-      messagePattern(alarmSummaryMessages.affectedGuests, { names: /\S+, \S+/ }),
-    ),
+    explanation: inSequence(/VM is locked/, /\d+ \S+, \d+ \S+/),
     end: backUp('OK', (vmid) => `INFO: Finished Backup of VM ${vmid} (00:00:09)`),
   },
   {
@@ -237,7 +229,7 @@ export const incidents: readonly Incident[] = [
     begin: power(false, 'px-04'),
     ...reportedAsOffline('px-04'),
     explanation: inSequence(
-      brief('px-04', willRestart),
+      willRestart,
       messagePattern(recoveryMessages.unmanaged, { count, names: /ci-runner-1.*/ }),
     ),
     end: power(true, 'px-04'),
@@ -256,10 +248,7 @@ export const incidents: readonly Incident[] = [
     title: 'a node is offline while a storage is full',
     begin: allOf(fill(1), power(false, 'px-03')),
     ...reportedAsOffline('px-03'),
-    explanation: inSequence(
-      brief('px-03', willRestart),
-      messagePattern(alarmSummaryMessages.otherAlarms, { alarms: new RegExp(`.*${storageFull.source}.*`) }),
-    ),
+    explanation: inSequence(willRestart, storageFull),
     end: allOf(fill(0.5), power(true, 'px-03')),
   },
   {

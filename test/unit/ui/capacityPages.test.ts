@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { backupStatusSchema } from '../../../src/contract/model/backupStatus.ts';
 import type { TableModel } from '../../../src/contract/panels.ts';
 import { backupStateMessages } from '../../../src/domain/states/backupStateMessages.ts';
-import { storageStateMessages } from '../../../src/domain/states/storageStateMessages.ts';
 import { storageLabel } from '../../../src/domain/text/labels.ts';
 import { dataGapMessages } from '../../../src/ha/checks/dataGapMessages.ts';
 import { capacityMessages } from '../../../src/ui/capacity/capacityMessages.ts';
@@ -182,7 +181,7 @@ describe('the storage page', () => {
     assert.equal(growthText([], 1, 2), commonMessages.notReported());
   });
 
-  it("shows the storage's own alarm without a link to the same page", () => {
+  it("shows the storage's own alarm with a link to its details", () => {
     const storages = ['local-lvm', 'local'].map((name) => buildStorage(name, { usedRatio: 1 }));
     const fixture = openModel({ demo: { ...buildFleet('prod'), storages } });
     const page = open('storage:demo.prod/local-lvm@pve1', fixture);
@@ -196,8 +195,7 @@ describe('the storage page', () => {
     );
     assert.equal(banners.length, 1);
     assertIncludes(banners[0]?.what, fullStorageHeadline('local-lvm', 'pve1'));
-    assert.equal(banners[0]?.next, storageStateMessages.fullNextStep());
-    assert.ok(!banners[0]?.buttons.some(({ action }) => action.kind === 'open'));
+    assert.deepEqual(banners[0]?.buttons[0]?.action, { kind: 'alarms', id: page.about });
     page.dispose();
   });
 

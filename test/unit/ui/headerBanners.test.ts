@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { failureStateMessages } from '../../../src/domain/states/failureStateMessages.ts';
-import { bannerMessages } from '../../../src/ui/banners/bannerMessages.ts';
+import { alarmViewMessages } from '../../../src/ui/alarms/alarmViewMessages.ts';
 import { headerBanners } from '../../../src/ui/banners/headerBanners.ts';
 import { openCapacityPage } from '../../../src/ui/capacity/capacityPage.ts';
 import type { PageController, PageServices } from '../../../src/ui/pages/pageController.ts';
@@ -34,7 +34,7 @@ for (const [name, open] of Object.entries(pages))
       const prod = open('cluster:demo.prod', servicesOf(fixture)) ?? assert.fail();
       const lab = open('cluster:demo.lab', servicesOf(fixture)) ?? assert.fail();
       await fixture.clock.advance(250);
-      assert.deepEqual(firstLines(prod), [bannerMessages.allClear()]);
+      assert.deepEqual(firstLines(prod), [alarmViewMessages.allClear()]);
       let changes = 0;
       prod.onDidChange(() => {
         changes += 1;
@@ -43,7 +43,7 @@ for (const [name, open] of Object.entries(pages))
       await fixture.clock.advance(250);
       assert.equal(changes, 1);
       assertIncludes(firstLines(prod)[0], fullStorageHeadline('local-lvm', 'pve1'));
-      assert.deepEqual(firstLines(lab), [bannerMessages.allClear()]);
+      assert.deepEqual(firstLines(lab), [alarmViewMessages.allClear()]);
       prod.dispose();
       lab.dispose();
     });
@@ -56,7 +56,7 @@ for (const [name, open] of Object.entries(pages))
         firstLines(page)[0],
         headline(failureStateMessages.keyRejected(), { cluster: 'berlin' }),
       );
-      assert.ok(!firstLines(page).includes(bannerMessages.allClear()));
+      assert.ok(!firstLines(page).includes(alarmViewMessages.allClear()));
       page.dispose();
     });
   });

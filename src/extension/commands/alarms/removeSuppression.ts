@@ -16,12 +16,15 @@ import { callClusterServer } from './callClusterServer.ts';
 /**
  * Lists the acknowledgments, silences and marks, and removes the selected one after a confirmation.
  *
- * @param argument a row, which limits the list to its cluster.
+ * @param argument a row, which limits the list to its cluster, or `{ suppression }` with the id of the entry.
  */
 export async function manageSuppressions(services: Services, argument: unknown): Promise<void> {
   const rows = rowsFor(services, argument);
   if (rows.length === 0) return void showInfo(messages.noEntries());
-  const row = await pickRow(rows, messages.selectEntryToRemove());
+  const row =
+    typeof argument === 'object' && argument !== null && 'suppression' in argument
+      ? rows.find(({ id }) => id === argument.suppression)
+      : await pickRow(rows, messages.selectEntryToRemove());
   if (row === undefined) return;
   const detail = [row.label, row.description, row.detail].join('\n');
   if ((await showModal(messages.confirmRemove(), detail, messages.remove())) !== undefined)

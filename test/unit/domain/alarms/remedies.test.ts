@@ -4,7 +4,8 @@ import type { Alarm } from '../../../../src/domain/alarms/alarm.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { operationLabelMessages } from '../../../../src/domain/text/operationLabelMessages.ts';
 import type { Finding, FindingCode } from '../../../../src/ha/checks/finding.ts';
-import { alarmBanners } from '../../../../src/ui/banners/alarmBanners.ts';
+import { alarmButtons } from '../../../../src/ui/alarms/alarmList.ts';
+import { alarmViewMessages } from '../../../../src/ui/alarms/alarmViewMessages.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { inapplicableReason } from '../../../../src/ui/operations/operationChecks.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
@@ -56,8 +57,7 @@ describe('actions of an alarm', () => {
     assert.equal(alarm?.kind, 'nodeExhausted');
     assert.deepEqual(actionsOf(alarm), [`migrate ${node}`, 'drain']);
 
-    const buttons = () =>
-      alarmBanners(fixture.model, fixture.model.clusters())[0]?.buttons.map(({ label, off }) => [label, off]);
+    const buttons = () => alarmButtons(fixture.model, alarm).map(({ label, off }) => [label, off]);
     const me = { permissions: [], writes_enabled: true, writable_clusters: [] };
     fixture.model.setPermissions('c0', {
       connectionName: 'Office',
@@ -70,9 +70,10 @@ describe('actions of an alarm', () => {
       permission: 'operate_guests',
     });
     assert.deepEqual(buttons(), [
-      [commonMessages.acknowledge(), undefined],
       [alarmMessages.migrateGuest(), why],
       [operationLabelMessages.drainNode(), why],
+      [commonMessages.acknowledge(), undefined],
+      [alarmViewMessages.silence(), undefined],
     ]);
     fixture.close();
   });

@@ -64,6 +64,7 @@ describe('alarms that a server reports', () => {
     report('prod', [newerAlarm, { ...newerAlarm, id: 'dust cluster:prod', kind: 'dust', severity: 'info' }]);
     assert.deepEqual(fixture.alarms().map(severityOf), ['critical', 'info']);
     assert.equal(fixture.alarms()[0]?.condition, newerAlarm.summary);
+    assert.partialDeepStrictEqual(fixture.alarms()[0], { sinceMs: null, firstSeenMs: newerAlarm.sinceMs });
   });
 
   it("include the server's own alarms until it reports their end", () => {

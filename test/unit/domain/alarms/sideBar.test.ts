@@ -3,7 +3,6 @@ import { countdownMessages } from '../../../../src/contract/countdownMessages.ts
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { capacityAlarmMessages } from '../../../../src/domain/alarms/capacityAlarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
-import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
 import { alarmSummary } from '../../../../src/domain/notifications/alarmSummary.ts';
@@ -176,23 +175,18 @@ describe('alarms in the side bar', () => {
     );
   });
 
-  it('show no banner for a node behind a partition, even if the partition is acknowledged', async () => {
+  it('lead pages with a partition rather than its offline nodes, even if it is acknowledged', async () => {
     const view = (node: string, quorate: boolean) => buildQuorumView(node, quorate, fixture.clock.now());
     await fixture.change(
       { quorum: { state: 'split', views: [view('pve1', true), view('pve2', false)] } },
       { nodes: lost('pve2', 'pve3') },
     );
     const { model } = fixture;
-    const lostOnPage = () =>
-      ['pve1', 'pve2', 'pve3'].filter((node) =>
-        alarmBanners(model, model.clusters()).some(({ what }) =>
-          what.includes(headline(node, nodeAlarmMessages.offline())),
-        ),
-      );
-    assert.deepEqual(lostOnPage(), ['pve3']);
+    const kindsOnPage = () => alarmBanners(model, model.clusters()).map(({ id }) => id.split(' ')[0]);
+    assert.deepEqual(kindsOnPage(), ['splitView']);
     model.alarms.acknowledgements.add(model.alarms.all().slice(0, 1), 'mira', fixture.clock.now());
     await fixture.clock.advance(300);
-    assert.deepEqual(lostOnPage(), ['pve3']);
+    assert.deepEqual(kindsOnPage(), ['splitView']);
   });
 
   it('list the previous alarms of a cluster that has become unreachable', async () => {

@@ -74,7 +74,7 @@ describe('quorum notifications', () => {
     assert.deepEqual([lost.kind, lost.isRelevant()], ['quorum', true]);
     assert.deepEqual(
       lost.buttons.map(({ label, command, argument }) => [label, command, argument]),
-      [[notificationMessages.openHaStatus(), 'proxbox.cluster.openHaStatus', 'cluster:c0.prod']],
+      [[notificationMessages.showAlarms(), 'proxbox.showAlarms', 'cluster:c0.prod']],
     );
     fixture.change({ quorum: { state: 'quorate', votes: 4, margin: 1 } });
     await fixture.advance(minute);
@@ -158,7 +158,7 @@ describe('quorum notifications', () => {
     assert.deepEqual(
       only?.buttons.map(({ label, argument }) => [label, argument]),
       [
-        [notificationMessages.openHaStatus(), 'cluster:c0.prod'],
+        [notificationMessages.showAlarms(), 'cluster:c0.prod'],
         [connectionErrorMessages.testConnectionButton(), 'c0'],
       ],
     );
@@ -243,7 +243,7 @@ describe('quorum notifications', () => {
     assert.deepEqual(none, []);
   });
 
-  it("are dropped while their kind is turned off or the cluster's page is visible", async () => {
+  it('are dropped while their kind is turned off', async () => {
     const fixture = await openNotificationFixture();
     fixture.off.add('quorum');
     fixture.change(lostQuorum);
@@ -251,21 +251,17 @@ describe('quorum notifications', () => {
     fixture.off.clear();
     await fixture.advance(20 * minute);
     assert.deepEqual(fixture.texts(), []);
-    fixture.watched.add('cluster:c0.prod');
-    fixture.change(quorate);
-    await fixture.advance(minute);
-    fixture.watched.clear();
-    await fixture.advance(minute);
-    assert.deepEqual(fixture.texts(), []);
   });
 
-  it("no longer apply once the cluster's page is visible", async () => {
+  it('apply until their alarm ends', async () => {
     const fixture = await openNotificationFixture();
     fixture.change(lostQuorum);
     await fixture.advance(minute);
     const [notification] = fixture.reported();
+    await fixture.advance(30 * minute);
     assert.equal(notification?.isRelevant(), true);
-    fixture.watched.add('cluster:c0.prod');
+    fixture.change(quorate);
+    await fixture.advance(5_000);
     assert.equal(notification.isRelevant(), false);
   });
 

@@ -20,7 +20,7 @@ import { headline, noQuorumHeadline, offlineHeadline } from '../expectedText.ts'
 /** Returns the notifications that are shown at startup for one server. */
 async function atStart(
   records: Partial<FleetRecords>,
-  over: { isOn?: boolean; watched?: string } = {},
+  over: { isOn?: boolean; reported?: string } = {},
 ): Promise<Notification[]> {
   const { clock, model } = openModel({ c0: records });
   const reported: Notification[] = [];
@@ -28,7 +28,7 @@ async function atStart(
     model,
     clock,
     settings: { isEnabled: () => over.isOn !== false },
-    isPageVisible: (id) => id === over.watched,
+    hasReported: (id) => id === over.reported,
     notify: (notification) => reported.push(notification),
   });
   await clock.advance(9_999);
@@ -58,7 +58,7 @@ describe('startup summary', () => {
     assert.equal(reported?.text, notificationMessages.startupSummary({ count: 2, alarms }));
     assert.deepEqual(
       reported.buttons.map(({ argument }) => argument),
-      ['cluster:c0.prod'],
+      ['all'],
     );
   });
 
@@ -77,11 +77,11 @@ describe('startup summary', () => {
     );
   });
 
-  it('is not shown for a healthy, small or visible cluster, or if it is turned off', async () => {
+  it('is not shown for a healthy, small or already reported cluster, or if it is turned off', async () => {
     assert.deepEqual(await atStart(buildFleet('prod')), []);
     const small = { quorum: { votes: 2, expectedVotes: 2, neededVotes: 2, margin: 0 } };
     assert.deepEqual(await atStart(buildFleet('prod', small)), []);
     assert.deepEqual(await atStart(buildFleet('prod', noQuorum), { isOn: false }), []);
-    assert.deepEqual(await atStart(buildFleet('prod', noQuorum), { watched: 'cluster:c0.prod' }), []);
+    assert.deepEqual(await atStart(buildFleet('prod', noQuorum), { reported: 'cluster:c0.prod' }), []);
   });
 });

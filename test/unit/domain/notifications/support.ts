@@ -49,7 +49,6 @@ export async function openNotificationFixture({
   const { clock, model } = fixture;
   const pausedConnections = new Set<string>();
   const mutedKinds = new Set<NotificationKind>();
-  const visibleClusters = new Set<string>();
   const notifications: Notification[] = [];
   const predictions = new PredictionMonitor(model, clock);
   const monitor = new NotificationMonitor({
@@ -60,7 +59,6 @@ export async function openNotificationFixture({
       stuckAfterMs: 180_000,
       disarmReminderMs: 1_800_000,
     },
-    isPageVisible: (id) => visibleClusters.has(id),
     notify: (notification) => notifications.push(notification),
   });
   const send = (upserted: Partial<FleetRecords>, removed: string[] = []): void => {
@@ -82,8 +80,6 @@ export async function openNotificationFixture({
     watch: monitor,
     /** Notification kinds that are turned off. */
     off: mutedKinds,
-    /** Clusters whose page is visible. */
-    watched: visibleClusters,
     /** Connections that receive no updates. */
     unread: pausedConnections,
     /** Changes the cluster and other records, as of now. */

@@ -37,7 +37,7 @@ describe('backup, replication and storage notifications', () => {
       .reported()
       .flatMap(({ buttons: list }) => list.map(({ label, argument }) => [label, argument]));
     assert.deepEqual(
-      buttons.filter(([label]) => label !== notificationMessages.openHaStatus()),
+      buttons.filter(([label]) => label !== notificationMessages.showAlarms()),
       [
         [alarmMessages.openTaskLog(), { connectionId: 'c0', cluster: 'prod', upid }],
         [alarmMessages.openStorage(), 'storage:c0.prod/local-lvm@pve1'],

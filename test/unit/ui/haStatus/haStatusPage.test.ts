@@ -5,7 +5,6 @@ import { type FleetErrorCode, fleetErrorCodeSchema } from '../../../../src/contr
 import type { Banner, Cell, TableRow } from '../../../../src/contract/panels.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
-import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
 import { haAlarmMessages } from '../../../../src/domain/alarms/haAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
@@ -21,11 +20,11 @@ import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { notReportedState, stateView } from '../../../../src/domain/states/states.ts';
 import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
 import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
+import { alarmViewMessages } from '../../../../src/ui/alarms/alarmViewMessages.ts';
 import { bannerMessages } from '../../../../src/ui/banners/bannerMessages.ts';
 import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts';
 import { haStatusMessages } from '../../../../src/ui/haStatus/haStatusMessages.ts';
 import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
-import { alarmStatusMessages } from '../../../../src/ui/text/alarmStatusMessages.ts';
 import { clusterLabelMessages } from '../../../../src/ui/text/clusterLabelMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import {
@@ -46,13 +45,7 @@ import {
 } from '../../../support/fleetBuilders.ts';
 import { type FullHaStatus, type HaStatusChange, HaStatusHarness } from '../../../support/haStatusHarness.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import {
-  assertIncludes,
-  assertStartsWith,
-  headline,
-  offlineHeadline,
-  quorateLabel,
-} from '../expectedTexts.ts';
+import { assertIncludes, assertStartsWith, offlineHeadline, quorateLabel } from '../expectedTexts.ts';
 import { type ModelFixture, onlyConnection, openModel } from '../support.ts';
 
 const prod = 'cluster:demo.prod';
@@ -93,7 +86,7 @@ describe('the HA tab', () => {
     assert.equal(model.header.title, 'prod');
     assert.deepEqual(
       model.header.banners.map(({ tone, what, why }) => [tone, what, why]),
-      [['ok', bannerMessages.allClear(), null]],
+      [['ok', alarmViewMessages.allClear(), null]],
     );
     assert.equal(model.header.announcement, '');
     assert.equal(model.header.cards.at(-1)?.facts[0]?.value, quorumStateMessages.modeCluster());
@@ -172,12 +165,8 @@ describe('the HA tab', () => {
     );
     assert.equal(banner(model, 'nodeLost')?.sinceMs, builtAtMs - 42_000);
     assert.equal(
-      bannerText(banner(model, 'nodeLost')),
-      [
-        offlineHeadline('pve2', 1),
-        recoveryMessages.calculating({ count: 1 }),
-        stateMessages.checkPowerAndNetwork(),
-      ].join(' '),
+      bannerText(banner(model, 'nodeLost')).trim(),
+      `${offlineHeadline('pve2', 1)} ${recoveryMessages.calculating({ count: 1 })}`,
     );
     assert.equal(model.header.announcement, `${offlineHeadline('pve2', 1, { cluster: 'prod' })}.`);
   });
@@ -243,14 +232,13 @@ describe('the HA tab', () => {
         );
       }
     }
-    const { what, next } = banner(model, 'quorumLost');
+    const { what } = banner(model, 'quorumLost');
     assertIncludes(
       what,
       quorumAlarmMessages.noQuorumWithVotes({
         votes: quorumStateMessages.votesOfExpected({ votes: 1, expected: 3 }),
       }),
     );
-    assertIncludes(next, quorumStateMessages.noQuorumNextStep());
     const tones = model.header.cards.map(({ state }) => state.tone);
     assert.deepEqual(tones, ['fail', 'unknown', 'unknown', 'unknown', 'calm']);
   });
@@ -277,7 +265,7 @@ describe('the HA tab', () => {
     );
   });
 
-  it('shows one banner per offline node and a single one for disarmed HA', () => {
+  it('shows one line for two offline nodes and disarmed HA', () => {
     const model = page({
       ...buildFleet('prod', { fencing: buildFencing({ state: 'disarmed' }) }),
       nodes: [
@@ -288,38 +276,18 @@ describe('the HA tab', () => {
       ],
     });
     assert.deepEqual(
-      model.header.banners.map(({ what }) => what),
-      [
-        offlineHeadline('pve3', 0),
-        offlineHeadline('pve4', 0),
-        headline(haAlarmMessages.disarmed(), {
-          cluster: 'prod',
-          impact: haAlarmMessages.noFailover({ count: 2 }),
-        }),
-      ],
+      model.header.banners.map(({ what, buttons }) => [what, buttons[0]?.label]),
+      [[offlineHeadline('pve3', 0), bannerMessages.showAlarms({ count: 3 })]],
     );
   });
 
-  it('lists informational alarms after active alarms, each with a button', () => {
+  it('counts informational alarms in the link of the all-clear', () => {
     const fleet = buildFleet();
     const paused = { ...fleet, guests: [buildGuest(105, { name: 'debug-vm', status: 'paused' })] };
-    const oneInfo = bannerMessages.minorAlarms({ counts: alarmStatusMessages.info({ count: 1 }) });
-    const quiet = page(paused).header.banners;
-    const warnings = headline(guestAlarmMessages.paused(), { subject: 'debug-vm' });
     assert.deepEqual(
-      quiet.map(({ tone, what, why }) => [tone, what, why]),
-      [['ok', bannerMessages.onlyInformation(), `${oneInfo} ${bannerMessages.warningList({ warnings })}`]],
+      page(paused).header.banners.map(({ tone, what, buttons }) => [tone, what, buttons[0]?.label]),
+      [['ok', alarmViewMessages.onlyInformation(), bannerMessages.showAlarms({ count: 1 })]],
     );
-    const lost = page({ ...paused, nodes: [buildNode('pve1'), buildOfflineNode('pve3', builtAtMs)] });
-    assert.deepEqual(
-      lost.header.banners.map(({ what }) => what),
-      [offlineHeadline('pve3', 0), oneInfo],
-    );
-    for (const [button] of [quiet[0]?.buttons ?? [], lost.header.banners[1]?.buttons ?? []])
-      assert.deepEqual(button, {
-        label: alarmMessages.openGuest(),
-        action: { kind: 'open', id: 'guest:demo.prod/105' },
-      });
   });
 
   it('explains why a table is empty', () => {
@@ -437,9 +405,10 @@ describe('banners of the HA tab', () => {
       onlyConnection(fixture).setState({ kind: 'waiting', error, retryAtMs: builtAtMs + 252_000 });
       const view = new HaStatusHarness(fixture.model, prod).whole(builtAtMs);
       const shown = banner(view, isRejection(code) ? 'connection' : 'unreachable');
-      for (const pattern of patterns) assert.match(bannerText(shown), pattern);
+      const alarm = fixture.model.alarms.all().find(({ id }) => id === shown.id) ?? assert.fail();
+      for (const pattern of patterns) assert.match(`${shown.what} ${shown.why} ${alarm.nextStep}`, pattern);
       assert.deepEqual(
-        shown.buttons.flatMap(({ action }) => (action.kind === 'connection' ? action.verb : [])),
+        alarm.actions.flatMap(({ action }) => (action.kind === 'connection' ? action.verb : [])),
         actions,
       );
     });
@@ -448,8 +417,11 @@ describe('banners of the HA tab', () => {
   for (const code of fleetErrorCodeSchema.unwrap().options) {
     it(`shows the cluster error ${code}`, () => {
       const error = buildError({ code: code as FleetErrorCode });
-      const model = page(buildFleet('prod', { freshness: { error, consecutiveFailures: 3 } }));
-      const shown = banner(model, isRejection(code as FleetErrorCode) ? 'connection' : 'unreachable');
+      const { model } = openModel({
+        demo: buildFleet('prod', { freshness: { error, consecutiveFailures: 3 } }),
+      });
+      const view = new HaStatusHarness(model, prod).whole(builtAtMs);
+      const shown = banner(view, isRejection(code as FleetErrorCode) ? 'connection' : 'unreachable');
       assert.match(
         shown.what,
         messagePattern(alarmMessages.withCluster, {
@@ -459,10 +431,7 @@ describe('banners of the HA tab', () => {
           }),
         }),
       );
-      assert.notEqual(shown.next, null);
-      assert.ok(
-        shown.buttons.length <= 3 && shown.buttons.some(({ action }) => action.kind === 'acknowledge'),
-      );
+      assert.ok(model.alarms.all().find(({ id }) => id === shown.id)?.nextStep);
       assert.notEqual(shown.tone, 'ok');
     });
   }

@@ -1,0 +1,61 @@
+import type { AlarmSeverity } from '../../contract/model/fleetAlarm.ts';
+import type { Line, LineFact, ListColumn, Span } from '../../contract/page.ts';
+import type { Tone } from '../../contract/stateView.ts';
+import type { AlarmGuest } from '../../domain/alarms/alarm.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { stateView } from '../../domain/states/states.ts';
+import { linkTo } from '../pages/blocks.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { alarmViewMessages as messages } from './alarmViewMessages.ts';
+
+/** The parts that the tables of active and past alarms share. */
+
+/** The number of guests that the details name. The rest are counted. */
+const maxNamedGuests = 50;
+
+const severityStyles: Readonly<Record<AlarmSeverity, readonly [Tone, icon: string]>> = {
+  critical: ['fail', 'error'],
+  warning: ['warn', 'warning'],
+  info: ['calm', 'info'],
+};
+
+export const alarmColumns = {
+  severity: { title: messages.severity() },
+  cluster: { title: commonMessages.cluster() },
+  object: { title: messages.object(), priority: 3 },
+  summary: { title: messages.summary(), isWide: true },
+} as const satisfies Record<string, ListColumn>;
+
+/** Returns a severity as an icon and a word. */
+export function severitySpan(severity: AlarmSeverity): Span {
+  return { state: stateView(messages[severity], ...severityStyles[severity], '') };
+}
+
+/** Returns a link to a record, or only its label if it does not exist. */
+export function recordLink(model: FleetModel, id: string | null, label: string): Span {
+  return id !== null && model.record(id) !== undefined ? linkTo(id, label) : label;
+}
+
+/** Returns the explanation, the guests and the next step of an alarm. Empty parts are omitted. */
+export function alarmFacts(
+  model: FleetModel,
+  alarm: {
+    readonly explanation: string;
+    readonly guests: readonly Pick<AlarmGuest, 'id' | 'label'>[];
+    readonly nextStep: string;
+  },
+): LineFact[] {
+  const { explanation, guests, nextStep } = alarm;
+  const links = guests.slice(0, maxNamedGuests).map(({ id, label }) => recordLink(model, id, label));
+  const more = guests.length - links.length;
+  const guestLine: Line = [
+    ...links.flatMap((link, index) => (index === 0 ? [link] : [', ', link])),
+    ...(more > 0 ? [' ', commonMessages.andMore({ count: more })] : []),
+  ];
+  const facts: LineFact[] = [
+    { label: messages.details(), line: explanation },
+    { label: commonMessages.guests(), line: guestLine },
+    { label: messages.nextStep(), line: nextStep === '' ? '' : [{ strong: nextStep }] },
+  ];
+  return facts.filter(({ line }) => line.length > 0);
+}

@@ -1,0 +1,159 @@
+import { baseAlarmId } from '../../contract/model/acknowledgement.ts';
+import type { Block, Line, LineFact, ListBlock, ListRow, PageInput, Span } from '../../contract/page.ts';
+import type { ActionButton } from '../../contract/panels.ts';
+import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
+import { toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
+import { staticHeadline } from '../../domain/alarms/alarmText.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { alarmSourceName, headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
+import { checkAvailability } from '../operations/availability.ts';
+import { buttons } from '../pages/blocks.ts';
+import type { PageServices } from '../pages/pageController.ts';
+import { acknowledgementText } from '../text/alarmStatus.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { alarmColumns, alarmFacts, recordLink, severitySpan } from './alarmCells.ts';
+import { alarmViewMessages as messages } from './alarmViewMessages.ts';
+import { ExpandedRows } from './expandedRows.ts';
+
+const silenceInput = 'silence';
+
+/** The table of active alarms. A row expands to the guests, the next step and the actions. */
+export class AlarmList {
+  readonly #services: PageServices;
+  readonly #expanded = new ExpandedRows();
+
+  constructor(services: PageServices) {
+    this.#services = services;
+  }
+
+  expand({ id }: Alarm): void {
+    this.#expanded.expand(baseAlarmId(id));
+  }
+
+  /** @param isCompact omits the headings and the column of objects, for a table that is only a part of its page. */
+  build(alarms: readonly Alarm[], isCompact = false): ListBlock {
+    const { severity, cluster, object, summary } = alarmColumns;
+    return {
+      kind: 'list',
+      caption: messages.title(),
+      isDense: true,
+      isHeaderHidden: isCompact,
+      columns: [
+        severity,
+        cluster,
+        ...(isCompact ? [] : [object]),
+        summary,
+        { title: messages.age(), align: 'end', isTitleRequired: true },
+        { title: messages.acknowledgment(), priority: 2 },
+      ],
+      rows: alarms.map((alarm) => this.#row(alarm, isCompact)),
+    };
+  }
+
+  /** Handles the inputs of the table's own controls, and ignores all others. */
+  async handle(input: PageInput): Promise<void> {
+    this.#expanded.handle(input);
+    if (input.name === silenceInput) await this.#services.run('proxbox.alarm.silence', input.value);
+  }
+
+  #row(alarm: Alarm, isCompact: boolean): ListRow {
+    const { model } = this.#services;
+    const { clusterId, recordId, subject, explanation } = alarm;
+    // An alarm that escalates keeps its row.
+    const id = baseAlarmId(alarm.id);
+    const headline = staticHeadline(alarm);
+    const title = headlineWithCluster(model, alarm, headline);
+    const object = recordLink(
+      model,
+      recordId,
+      subject ?? (clusterId === null ? messages.server() : commonMessages.cluster()),
+    );
+    const summary =
+      isCompact && subject !== null && headline.startsWith(subject)
+        ? [object, headline.slice(subject.length)]
+        : [headline];
+    return {
+      id,
+      tone: toneOfAlarm(alarm),
+      expander: this.#expanded.expander(id, title, () => detailBlocks(model, alarm)),
+      cells: [
+        [severitySpan(severityOf(alarm))],
+        [recordLink(model, clusterId, alarmSourceName(model, alarm))],
+        ...(isCompact ? [] : [[object]]),
+        [...summary, ' ', { aside: explanation }],
+        ageCell(alarm),
+        [acknowledgmentSpan(alarm, title)],
+      ],
+    };
+  }
+}
+
+/** Returns when an alarm started or, failing that, when it was first observed. */
+function startOf({ sinceMs, firstSeenMs, mayBeOlder }: Alarm): { atMs: number; isExact: boolean } | null {
+  if (sinceMs !== null) return { atMs: sinceMs, isExact: mayBeOlder !== true };
+  return firstSeenMs === undefined ? null : { atMs: firstSeenMs, isExact: false };
+}
+
+function ageCell(alarm: Alarm): Line {
+  const start = startOf(alarm);
+  if (start === null) return [{ toned: '–', tone: 'unknown', hint: messages.startUnknown() }];
+  const age = { ageSinceMs: start.atMs };
+  return start.isExact ? [age] : [{ toned: '≥ ', tone: 'calm', hint: messages.atLeast() }, age];
+}
+
+function acknowledgmentSpan({ id, acknowledged }: Alarm, title: string): Span {
+  if (acknowledged === null)
+    return { link: commonMessages.acknowledge(), about: title, action: { kind: 'acknowledge', id } };
+  const format = acknowledged.silenceId === undefined ? messages.acknowledgedBy : messages.silencedBy;
+  return {
+    toned: format({ user: acknowledged.by }),
+    tone: 'unknown',
+    hint: acknowledgementText(acknowledged),
+  };
+}
+
+function detailBlocks(model: FleetModel, alarm: Alarm): Block[] {
+  const { acknowledged } = alarm;
+  const start = startOf(alarm);
+  // The row may have cut off the summary.
+  const facts: LineFact[] = [
+    { label: messages.summary(), line: staticHeadline(alarm) },
+    ...alarmFacts(model, alarm),
+  ];
+  if (start !== null)
+    facts.push({
+      label: start.isExact ? messages.started() : messages.firstSeen(),
+      line: [{ atMs: start.atMs }],
+    });
+  if (acknowledged !== null)
+    facts.push({ label: messages.acknowledgment(), line: acknowledgementText(acknowledged) });
+  return [{ kind: 'facts', facts }, buttons(...alarmButtons(model, alarm))];
+}
+
+/** Returns the actions of an alarm, followed by Acknowledge and Silence. */
+export function alarmButtons(model: FleetModel, alarm: Alarm): ActionButton[] {
+  const { id, clusterId, recordId, actions, acknowledged } = alarm;
+  const list = actions.map((button) => withAvailability(model, button));
+  if (acknowledged === null)
+    list.push({ label: commonMessages.acknowledge(), action: { kind: 'acknowledge', id } });
+  if (clusterId !== null) {
+    const value = model.record(recordId) === undefined ? clusterId : recordId;
+    list.push({ label: messages.silence(), action: { kind: 'input', name: silenceInput, value } });
+  }
+  return list;
+}
+
+/** Disables a remedy button, with the reason, if its operation is not currently available. */
+function withAvailability(model: FleetModel, button: ActionButton): ActionButton {
+  const { action } = button;
+  switch (action.kind) {
+    case 'operate':
+      return { ...button, off: checkAvailability(model, action.verb, action.ids)?.text ?? null };
+    case 'recover':
+      return { ...button, off: checkAvailability(model, 'recover', action.ids)?.text ?? null };
+    case 'drain':
+      return { ...button, off: checkAvailability(model, 'drain', [action.id])?.text ?? null };
+    default:
+      return button;
+  }
+}

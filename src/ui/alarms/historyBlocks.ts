@@ -1,0 +1,158 @@
+import { formatDuration } from '../../base/format.ts';
+import { plainText } from '../../base/text.ts';
+import type { LineFact, ListRow, PageBlock } from '../../contract/page.ts';
+import { namesOf } from '../../domain/alarms/guestNames.ts';
+import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
+import { type FleetModel, type ModelConnection, toFleetId } from '../../domain/fleet/fleetModel.ts';
+import { explainFleetError } from '../../domain/text/errorText.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { buttons, pageButton, text } from '../pages/blocks.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { matchesWords } from '../text/matchesWords.ts';
+import { alarmColumns, alarmFacts, recordLink, severitySpan } from './alarmCells.ts';
+import type { AlarmFilter } from './alarmFilter.ts';
+import { alarmViewMessages as messages } from './alarmViewMessages.ts';
+import type { ExpandedRows } from './expandedRows.ts';
+import type { PastAlarm, ServerHistory } from './readAlarmHistory.ts';
+
+/** An alarm of the history, with its times on the local clock. */
+interface HistoryEntry extends PastAlarm {
+  readonly connection: ModelConnection;
+  /** The name of its cluster or server. */
+  readonly source: string;
+}
+
+/**
+ * Builds the History tab, newest alarm first.
+ *
+ * @param histories `null` while they are loading.
+ */
+export function historyBlocks(
+  model: FleetModel,
+  histories: readonly ServerHistory[] | null,
+  filter: AlarmFilter,
+  expanded: ExpandedRows,
+): PageBlock[] {
+  if (histories === null) return [{ id: 'empty', ...text(messages.loadingHistory()) }];
+  if (histories.length === 0) return [{ id: 'empty', ...text(messages.noServer()) }];
+  const loaded = histories.flatMap((history) => entriesOf(model, history));
+  const entries = loaded
+    .filter((entry) => matches(model, entry, filter))
+    .sort((a, b) => b.sinceMs - a.sinceMs);
+  const blocks = histories.flatMap(noticeBlocks);
+  if (entries.length > 0)
+    blocks.push({
+      id: 'history',
+      kind: 'list',
+      caption: messages.historyTab(),
+      isDense: true,
+      columns: [
+        ...Object.values(alarmColumns),
+        { title: messages.started(), isTitleRequired: true },
+        { title: messages.duration(), align: 'end', priority: 2 },
+      ],
+      rows: entries.map((entry) => historyRow(model, entry, expanded)),
+    });
+  else if (loaded.length > 0 || histories.every(({ reply }) => 'alarms' in reply)) {
+    const isFiltered = loaded.length > 0 || filter.severity !== null;
+    blocks.push({ id: 'empty', ...text(isFiltered ? messages.noMatch() : messages.noHistory()) });
+  }
+  if (histories.some(({ reply }) => 'alarms' in reply && reply.next !== null))
+    blocks.push(
+      { id: 'truncated', ...text([{ quiet: messages.historyTruncated() }]) },
+      { id: 'more', ...buttons(pageButton('more', messages.showMore())) },
+    );
+  return blocks;
+}
+
+function entriesOf(model: FleetModel, { connection, reply }: ServerHistory): HistoryEntry[] {
+  if (!('alarms' in reply)) return [];
+  const toLocal = (ms: number): number => model.toLocalTime(connection.id, ms);
+  return reply.alarms.map((alarm) => ({
+    ...alarm,
+    connection,
+    source:
+      alarm.cluster === null
+        ? nameText(connection.name)
+        : clusterNameByKey(model, connection.id, alarm.cluster),
+    // The server's start time identifies the occurrence even if the clock offset changes.
+    id: `${connection.id} ${alarm.id} ${alarm.sinceMs}`,
+    sinceMs: toLocal(alarm.sinceMs),
+    endedMs: alarm.endedMs === null ? null : toLocal(alarm.endedMs),
+  }));
+}
+
+/** Applies the filters that the server does not. */
+function matches(model: FleetModel, entry: HistoryEntry, { scope, text: words }: AlarmFilter): boolean {
+  const { source, subject, summary, explanation, kind, guests } = entry;
+  const name = (model.node(scope) ?? model.storage(scope))?.name;
+  const vmid = model.guest(scope)?.vmid;
+  return (
+    (name === undefined || subject.split(' ').includes(name)) &&
+    (vmid === undefined || guests.some((guest) => guest.vmid === vmid)) &&
+    matchesWords(words, () => [
+      source,
+      subject,
+      summary,
+      explanation,
+      kind,
+      ...guests.map((guest) => `${guest.vmid} ${guest.name}`),
+    ])
+  );
+}
+
+function historyRow(model: FleetModel, entry: HistoryEntry, expanded: ExpandedRows): ListRow {
+  const { id, connection, cluster, source, severity, subject, sinceMs, endedMs } = entry;
+  const clusterId = cluster === null ? null : toFleetId(connection.id, `cluster:${cluster}`);
+  const summary = plainText(entry.summary);
+  return {
+    id,
+    expander: expanded.expander(id, summary, () => [
+      { kind: 'facts', facts: historyFacts(model, entry, clusterId) },
+    ]),
+    cells: [
+      [severitySpan(severity)],
+      [recordLink(model, clusterId, source)],
+      [recordLink(model, clusterId === null ? null : model.nodeId(clusterId, subject), nameText(subject))],
+      summary,
+      [{ atMs: sinceMs }],
+      endedMs === null
+        ? [{ toned: messages.ongoing(), tone: 'calm', hint: messages.ongoingHint() }]
+        : formatDuration(endedMs - sinceMs),
+    ],
+  };
+}
+
+function historyFacts(model: FleetModel, entry: HistoryEntry, clusterId: string | null): LineFact[] {
+  const guests = entry.guests.map(({ vmid, name }) => {
+    const id = model.guestId(clusterId ?? '', vmid);
+    const guest = model.guest(id);
+    // The VMID may have been reused since.
+    return guest !== undefined && namesOf(guest).name === name
+      ? { id, label: namesOf(guest).label }
+      : { id: '', label: nameText(`${vmid} ${name}`) };
+  });
+  const { summary, explanation, nextStep, endedMs } = entry;
+  return [
+    { label: messages.summary(), line: plainText(summary) },
+    ...alarmFacts(model, { explanation, nextStep: endedMs === null ? nextStep : '', guests }),
+    { label: messages.ended(), line: endedMs === null ? messages.ongoingHint() : [{ atMs: endedMs }] },
+  ];
+}
+
+function noticeBlocks({ connection, reply }: ServerHistory): PageBlock[] {
+  const id = `notice ${connection.id}`;
+  const name = nameText(connection.name);
+  if ('alarms' in reply)
+    return reply.kept === 'memory'
+      ? [{ id, ...text([{ quiet: messages.historyInMemory({ connection: name }) }]) }]
+      : [];
+  const { summary } = explainFleetError(reply, { connectionName: connection.name });
+  const notice =
+    reply.code === 'notOffered'
+      ? messages.historyUnsupported({ connection: name })
+      : messages.historyFailed({ connection: name, error: summary });
+  return [
+    { id, ...text([{ icon: 'warning', tone: 'warn', label: commonMessages.toneWarning() }, ' ', notice]) },
+  ];
+}

@@ -1,0 +1,56 @@
+import type * as z from 'zod';
+import { toFleetError } from '../../client/clientError.ts';
+import { alarmRoutes } from '../../contract/alarmRoutes.ts';
+import type { FleetError } from '../../contract/model/fleetError.ts';
+import { allClusters } from '../../domain/fleet/clusterNames.ts';
+import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
+import { fleetConnectionOf } from '../fleetConnectionOf.ts';
+import type { AlarmFilter } from './alarmFilter.ts';
+
+type HistoryReply = z.output<typeof alarmRoutes.alarmHistory.reply>;
+export type PastAlarm = HistoryReply['alarms'][number];
+
+/** The history of one server, or why it could not be loaded. */
+export interface ServerHistory {
+  readonly connection: ModelConnection;
+  readonly reply: HistoryReply | FleetError;
+}
+
+export interface HistoryQuery extends Pick<AlarmFilter, 'scope' | 'severity'> {
+  /** On the local clock. */
+  readonly sinceMs: number;
+  /** How many pages to load from each server. */
+  readonly pageCount: number;
+}
+
+const pageSize = 200;
+
+/** Loads the alarm history from every server in the scope. One server's failure does not affect the others. */
+export function readAlarmHistory(model: FleetModel, query: HistoryQuery): Promise<readonly ServerHistory[]> {
+  const { scope, severity, sinceMs, pageCount } = query;
+  const entry = model.entryOf(scope);
+  const connections =
+    scope === allClusters ? model.connections : entry === undefined ? [] : [entry.connection];
+  return Promise.all(
+    connections.map(async (connection) => {
+      const filters = {
+        since: String(Math.max(0, Math.floor(sinceMs - model.clockOffsetMs(connection.id)))),
+        limit: String(pageSize),
+        ...(entry === undefined ? {} : { cluster: entry.record.key }),
+        ...(severity === null ? {} : { severity }),
+      };
+      return { connection, reply: await readPages(connection, filters, pageCount).catch(toFleetError) };
+    }),
+  );
+}
+
+async function readPages(
+  connection: ModelConnection,
+  filters: Readonly<Record<string, string>>,
+  pageCount: number,
+): Promise<HistoryReply> {
+  const page = await fleetConnectionOf(connection).read(alarmRoutes.alarmHistory, {}, filters);
+  if (page.next === null || pageCount <= 1) return page;
+  const older = await readPages(connection, { ...filters, before: page.next }, pageCount - 1);
+  return { ...older, alarms: [...page.alarms, ...older.alarms] };
+}

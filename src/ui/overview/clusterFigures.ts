@@ -1,0 +1,148 @@
+import { compareNatural } from '../../base/text.ts';
+import type { ClusterStorage } from '../../contract/model/storage.ts';
+import type { Square } from '../../contract/page.ts';
+import type { StateView } from '../../contract/stateView.ts';
+import type { Alarm } from '../../domain/alarms/alarm.ts';
+import { guestsDownByCluster } from '../../domain/alarms/alarmOrder.ts';
+import { clusterCapacity, type Usage } from '../../domain/fleet/clusterCapacity.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { ClusterContext } from '../../domain/model/clusterContext.ts';
+import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
+import { isIntentionallyOffState } from '../../domain/states/intentionallyOffStates.ts';
+import { isNodeOffline } from '../../domain/states/nodeStates.ts';
+import { notReportedState } from '../../domain/states/states.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
+import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
+import { clusterState } from '../quorum/clusterState.ts';
+import { overviewMessages as messages } from './overviewMessages.ts';
+
+/** The figures of one cluster. A figure is `null` if it is not reported, hidden by a privilege, or stale. */
+export interface ClusterFigures {
+  readonly entry: ClusterEntry;
+  readonly name: string;
+  readonly context: ClusterContext;
+  readonly state: StateView;
+  readonly alarms: readonly Alarm[];
+  readonly nodeNames: readonly string[];
+  readonly squares: readonly Square[];
+  readonly nodes: NodeCounts | null;
+  readonly guests: GuestCounts | null;
+  readonly downCount: number | null;
+  readonly cpu: Usage | null;
+  readonly memory: Usage | null;
+  readonly storage: FullestStorage | null;
+}
+
+export interface NodeCounts {
+  readonly total: number;
+  readonly online: number;
+  /** Without the nodes that are intentionally off or in maintenance. */
+  readonly offline: number;
+  readonly maintenance: number;
+  readonly intentionallyOff: number;
+}
+
+/** Templates are not counted. */
+export interface GuestCounts {
+  readonly total: number;
+  readonly running: number;
+  /** Without the guests that are down. */
+  readonly stopped: number;
+}
+
+export interface FullestStorage {
+  readonly id: string;
+  readonly record: ClusterStorage;
+  readonly ratio: number;
+  /** The number of other storages whose usage is unknown. */
+  readonly unknownCount: number;
+}
+
+/** Computes the figures of a cluster. The cost does not depend on the number of its guests. */
+export function clusterFigures(
+  model: FleetModel,
+  entry: ClusterEntry,
+  context: ClusterContext,
+): ClusterFigures {
+  const { id, record } = entry;
+  const isCurrent = context.lastKnown === null;
+  const hasResources = isCurrent && record.sections.resources.state === 'read';
+  const alarms = model.alarms.forCluster(id);
+  const down = guestsDownByCluster(alarms).get(id) ?? new Set<string>();
+  const guests =
+    hasResources && missingPrivilegeFor(record, 'guests') === null ? guestCounts(model, id, down) : null;
+  const isNoneDown =
+    guests !== null &&
+    record.sections.haStatus.state !== 'failed' &&
+    model.index(id).tallies.guest.count('unknown') === 0;
+  const { cpu = null, memory = null } = hasResources ? clusterCapacity(model, id) : {};
+  const nodes = [...model.index(id).ids.node]
+    .map((nodeId) => ({ id: nodeId, name: model.node(nodeId)?.name ?? '' }))
+    .sort((a, b) => compareNatural(a.name, b.name));
+  return {
+    entry,
+    name: clusterDisplayName(model, entry),
+    context,
+    state: clusterState(model, context, id),
+    alarms,
+    nodeNames: nodes.map(({ name }) => name),
+    squares: nodes.map((node) => nodeSquare(model, node.id, node.name)),
+    nodes: isCurrent && record.sections.status.state === 'read' ? nodeCounts(model, id) : null,
+    guests,
+    downCount: down.size > 0 || isNoneDown ? down.size : null,
+    cpu,
+    memory,
+    storage:
+      hasResources && missingPrivilegeFor(record, 'storages') === null ? fullestStorage(model, id) : null,
+  };
+}
+
+function nodeSquare(model: FleetModel, id: string, name: string): Square {
+  const { tone, label } = model.state(id) ?? notReportedState();
+  return {
+    tone: tone === 'calm' ? 'ok' : tone,
+    hint: messages.nodeState({ node: nameText(name), state: label }),
+    action: { kind: 'open', id },
+  };
+}
+
+function nodeCounts(model: FleetModel, clusterId: string): NodeCounts {
+  const counts = { total: 0, online: 0, offline: 0, maintenance: 0, intentionallyOff: 0 };
+  for (const id of model.index(clusterId).ids.node) {
+    const [node, state] = [model.node(id), model.state(id)];
+    if (node === undefined || state === undefined) continue;
+    counts.total += 1;
+    if (isNodeOffline(node) === false) counts.online += 1;
+    if (isIntentionallyOffState(state)) counts.intentionallyOff += 1;
+    else if (isInMaintenance(node) === true && state.tone !== 'fail') counts.maintenance += 1;
+    else if (isNodeOffline(node) === true) counts.offline += 1;
+  }
+  return counts;
+}
+
+function guestCounts(model: FleetModel, clusterId: string, down: ReadonlySet<string>): GuestCounts {
+  const index = model.index(clusterId);
+  const countWithout = (runState: string): number =>
+    index.tallies.guest.countRunState(runState) -
+    [...down].filter((id) => index.health(id)?.runState === runState).length;
+  return {
+    total: index.tallies.guest.total - index.guestCounts.templates,
+    running: countWithout(guestStateMessages.running()),
+    stopped: countWithout(guestStateMessages.stopped()),
+  };
+}
+
+function fullestStorage(model: FleetModel, clusterId: string): FullestStorage | null {
+  let fullest: Omit<FullestStorage, 'unknownCount'> | null = null;
+  let unknownCount = 0;
+  for (const id of model.index(clusterId).ids.storage) {
+    const record = model.storage(id);
+    if (record === undefined || model.isOffline(clusterId, record.node)) continue;
+    const ratio = record.usedRatio;
+    if (ratio === null) unknownCount += 1;
+    else if (fullest === null || ratio > fullest.ratio) fullest = { id, record, ratio };
+  }
+  return fullest === null ? null : { ...fullest, unknownCount };
+}

@@ -1,0 +1,178 @@
+import { formatCount, formatPercent } from '../../base/format.ts';
+import { joinSentences } from '../../base/text.ts';
+import { type UsageLevels, usageLevel } from '../../contract/model/thresholds.ts';
+import type { Span } from '../../contract/page.ts';
+import type { PageAction } from '../../contract/panels.ts';
+import { type Tone, toneRank } from '../../contract/stateView.ts';
+import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
+import { cpuText, freeCapacityText, ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
+import { menuTags } from '../operations/hiddenOperations.ts';
+import { linkTo } from '../pages/blocks.ts';
+import { severityCountsText } from '../text/alarmStatus.ts';
+import { toneIcons, toneLabels } from '../text/rowFormatting.ts';
+import type { ClusterFigures } from './clusterFigures.ts';
+import type { ClusterTableRow, SortableCell } from './clusterTable.ts';
+import { overviewMessages as messages } from './overviewMessages.ts';
+import { backupVerdict, cephVerdict, toleranceVerdict, type Verdict, votesVerdict } from './verdicts.ts';
+
+/** A cluster's figures and the cells that show them. */
+export interface ClusterRow extends ClusterFigures, ClusterTableRow {
+  readonly hasBackupProblem: boolean;
+}
+
+/** The inputs that open the Guests page for a cluster. All but `all` are named after the preset that they select. */
+export const guestInputs = { all: 'guests', down: 'down', uncovered: 'noBackupJob' } as const;
+
+/** A sparkline with fewer values would say less than a bar. */
+const minSparklineValues = 6;
+
+/** @param cpuHistory recent CPU usage from 0 to 1, oldest first. */
+export function clusterRow(
+  model: FleetModel,
+  figures: ClusterFigures,
+  cpuHistory: readonly (number | null)[],
+  nowMs: number,
+): ClusterRow {
+  const { entry, context, cpu, memory, guests, downCount } = figures;
+  const { id, record } = entry;
+  const unknown = (part: 'guests' | 'load' | 'storages'): SortableCell =>
+    unknownCell(
+      context.lastKnown === null
+        ? (explainHiddenData(record, part) ?? messages.valueUnknown())
+        : messages.valueStale(),
+    );
+  const usage = (
+    value: Usage | null,
+    levels: UsageLevels,
+    hint: string | null,
+    history = [] as typeof cpuHistory,
+  ) => {
+    const ratio = value === null ? null : ratioOf(value);
+    return ratio === null ? unknown('load') : usageCell(ratio, levels, { hint: hint ?? '' }, history);
+  };
+  const backups = backupVerdict(model, figures, nowMs);
+  const isStale = context.lastKnown === 'stale' || context.lastKnown === 'neverRead';
+  const runningAction: PageAction = { kind: 'input', name: guestInputs.all, value: id };
+  return {
+    ...figures,
+    id,
+    unfit: menuTags(model, id),
+    hasBackupProblem: backups.tone === 'warn',
+    cells: {
+      cluster: { line: [healthIcon(figures), ' ', linkTo(id, figures.name)], key: 0 },
+      nodes: nodesCell(figures),
+      votes: { ...verdictCell(votesVerdict(figures)), key: isStale ? null : record.quorum.votes },
+      tolerance: verdictCell(toleranceVerdict(model, figures), { kind: 'whatIf', id }),
+      running:
+        guests === null
+          ? unknown('guests')
+          : countCell(guests.running, 'calm', {
+              hint: messages.guestCounts({ ...guests }),
+              action: runningAction,
+            }),
+      down: downCount === null ? unknownCell(messages.downUnknown()) : downCell(figures, downCount),
+      cpu: usage(cpu, record.thresholds.cpu, cpuText(cpu), cpuHistory),
+      memory: usage(memory, record.thresholds.memory, freeCapacityText(memory)),
+      storage: storageCell(figures) ?? unknown('storages'),
+      ceph: verdictCell(cephVerdict(model, figures), { kind: 'open', id, tab: 'storage' }),
+      backups: verdictCell(
+        backups,
+        backups.isUncoveredCount === true
+          ? { kind: 'input', name: guestInputs.uncovered, value: id }
+          : { kind: 'open', id, tab: 'backups' },
+      ),
+      alarms: alarmsCell(figures),
+    },
+  };
+}
+
+/** Returns the tone of a cluster's health. A standalone node has no quorum, which alone would leave it gray. */
+export function healthTone({ state, context }: ClusterFigures): Tone {
+  if (state.tone !== 'off' && state.tone !== 'calm') return state.tone;
+  return context.lastKnown === null ? 'ok' : 'unknown';
+}
+
+function healthIcon(figures: ClusterFigures): Span {
+  const tone = healthTone(figures);
+  const label = tone === 'ok' ? messages.healthy() : `${toneLabels[tone]}: ${figures.state.explanation}`;
+  return { icon: toneIcons[tone], tone, label };
+}
+
+function unknownCell(label: string): SortableCell {
+  return { line: [{ icon: 'question', tone: 'unknown', label }], key: null };
+}
+
+/** Only answers that need a second look are links, so that a healthy row has few tab stops. */
+function verdictCell({ label, tone, hint }: Verdict, action?: PageAction): SortableCell {
+  if (label === null) return unknownCell(hint);
+  const isLink = action !== undefined && toneRank[tone] >= toneRank.held;
+  const color = tone === 'held' || tone === 'off' ? 'unknown' : tone;
+  return { line: [{ toned: label, tone: color, hint, ...(isLink ? { action } : {}) }], key: toneRank[tone] };
+}
+
+interface CellDetails {
+  readonly hint?: string;
+  readonly action?: PageAction;
+}
+
+function countCell(count: number, tone: Tone, details: CellDetails): SortableCell {
+  return { line: [{ toned: formatCount(count), tone, ...details }], key: count };
+}
+
+function nodesCell({ squares, nodes, context }: ClusterFigures): SortableCell {
+  if (squares.length === 0) return { line: [{ state: context.freshness }], key: null };
+  const label = nodes === null ? messages.nodesUnknown() : messages.nodesSummary({ ...nodes });
+  return { line: [{ squares, label }], key: squares.length };
+}
+
+function downCell(figures: ClusterFigures, count: number): SortableCell {
+  if (count === 0) return { line: [{ quiet: '0' }], key: 0 };
+  const action: PageAction = { kind: 'input', name: guestInputs.down, value: figures.entry.id };
+  return countCell(count, figures.state.tone === 'held' ? 'held' : 'fail', { action });
+}
+
+function usageCell(
+  ratio: number,
+  levels: UsageLevels,
+  details: CellDetails,
+  history: readonly (number | null)[] = [],
+): SortableCell {
+  const level = usageLevel(ratio, levels);
+  const tone = level === null ? null : level === 'critical' ? 'fail' : 'warn';
+  const chart: Span =
+    history.filter((value) => value !== null).length >= minSparklineValues
+      ? { sparkline: history }
+      : { meter: ratio, ...(tone === null ? {} : { tone }) };
+  return { line: [chart, { toned: formatPercent(ratio), tone: tone ?? 'calm', ...details }], key: ratio };
+}
+
+function storageCell({ storage, entry }: ClusterFigures): SortableCell | null {
+  if (storage === null) return null;
+  const { id, record, ratio, unknownCount: count } = storage;
+  const name = nameText(record.name);
+  const hint = joinSentences(
+    record.node === null
+      ? messages.fullestHint({ storage: name })
+      : messages.fullestOnNodeHint({ storage: name, node: nameText(record.node) }),
+    count === 0 ? null : messages.storagesUnknown({ count }),
+  );
+  return usageCell(ratio, entry.record.thresholds.storage, { hint, action: { kind: 'open', id } });
+}
+
+/** The sort key ranks clusters by their health first, and then by their number of alarms. */
+function alarmsCell(figures: ClusterFigures): SortableCell {
+  const { alarms, entry } = figures;
+  const tone = healthTone(figures);
+  const key = toneRank[tone] * 1e6 + alarms.length;
+  if (alarms.length === 0) return { line: '', key };
+  const badge: Span = {
+    badge: String(alarms.length),
+    tone: alarms.some(needsAttention) ? tone : 'calm',
+    hint: severityCountsText(alarms),
+    action: { kind: 'alarms', id: entry.id },
+  };
+  return { line: [badge], key };
+}

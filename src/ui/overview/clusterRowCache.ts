@@ -1,0 +1,59 @@
+import type { Clock } from '../../base/clock.ts';
+import { ratioOf } from '../../domain/fleet/clusterCapacity.ts';
+import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
+import { clusterFigures } from './clusterFigures.ts';
+import { type ClusterRow, clusterRow } from './clusterRow.ts';
+
+/** Five minutes of the model's ticks. */
+const maxCpuSamples = 60;
+
+/** Holds the rows of the Overview, and rebuilds only those of clusters that changed. */
+export class ClusterRowCache {
+  readonly #model: FleetModel;
+  readonly #clock: Clock;
+  readonly #rows = new Map<string, ClusterRow>();
+  #cpuHistory = new Map<string, readonly (number | null)[]>();
+
+  constructor(model: FleetModel, clock: Clock) {
+    this.#model = model;
+    this.#clock = clock;
+  }
+
+  /** Returns the rows of all clusters, in no particular order. */
+  rows(): ClusterRow[] {
+    const model = this.#model;
+    const nowMs = this.#clock.now();
+    return model.clusters().flatMap((entry) => {
+      const cached = this.#rows.get(entry.id);
+      if (cached !== undefined) return cached;
+      const context = model.context(entry.id, nowMs);
+      if (context === undefined) return [];
+      const history = this.#cpuHistory.get(entry.id) ?? [];
+      const row = clusterRow(model, clusterFigures(model, entry, context), history, nowMs);
+      this.#rows.set(entry.id, row);
+      return row;
+    });
+  }
+
+  invalidate({ changed, removed, contexts, connections, ticked }: ModelChange): void {
+    // A removed record no longer identifies its cluster.
+    if (ticked || removed.size > 0 || connections.size > 0) this.#rows.clear();
+    for (const ids of [changed, contexts])
+      for (const id of ids) {
+        if (this.#rows.size === 0) return;
+        this.#rows.delete(this.#model.clusterIdOf(id) ?? id);
+      }
+  }
+
+  /** Appends the current CPU usage of each cluster to its sparkline. */
+  sampleCpu(): void {
+    this.#cpuHistory = new Map(
+      this.rows().map(({ id, cpu }) => {
+        const ratio = cpu === null ? null : ratioOf(cpu);
+        const sample = ratio === null ? null : Math.round(ratio * 100) / 100;
+        return [id, [...(this.#cpuHistory.get(id) ?? []), sample].slice(-maxCpuSamples)];
+      }),
+    );
+    this.#rows.clear();
+  }
+}

@@ -1,0 +1,82 @@
+import { compareNatural } from '../../base/text.ts';
+import type { Line, ListBlock, ListColumn } from '../../contract/page.ts';
+import { alarmViewMessages } from '../alarms/alarmViewMessages.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { overviewMessages as messages } from './overviewMessages.ts';
+
+const columns = {
+  cluster: { title: commonMessages.cluster(), isWide: true },
+  nodes: { title: commonMessages.nodes() },
+  votes: { title: messages.votes(), priority: 2 },
+  tolerance: { title: messages.tolerance(), hint: messages.toleranceHint(), priority: 3 },
+  running: { title: messages.running(), align: 'end' },
+  down: { title: messages.down(), hint: messages.downHint(), align: 'end' },
+  cpu: { title: commonMessages.cpu() },
+  memory: { title: commonMessages.memory() },
+  storage: { title: commonMessages.storage(), hint: messages.storageHint(), priority: 2 },
+  ceph: { title: messages.ceph(), priority: 3 },
+  backups: { title: messages.backups(), priority: 3 },
+  alarms: { title: alarmViewMessages.title() },
+} as const satisfies Record<string, ListColumn>;
+
+export type ColumnId = keyof typeof columns;
+export const columnIds = Object.keys(columns) as ColumnId[];
+
+/** A cell and its sort key, which is `null` if the value is unknown. */
+export interface SortableCell {
+  readonly line: Line;
+  readonly key: number | null;
+}
+
+export interface ClusterTableRow {
+  readonly id: string;
+  readonly name: string;
+  /** Operations to hide from the row's context menu. */
+  readonly unfit: string;
+  readonly cells: Readonly<Record<ColumnId, SortableCell>>;
+}
+
+export interface ClusterOrder {
+  readonly column: ColumnId;
+  readonly isDescending: boolean;
+}
+
+/** The order by name, which no incident changes. */
+export const defaultOrder: ClusterOrder = { column: 'cluster', isDescending: false };
+
+/** Returns the order after a click on a heading. Figures start with the highest, and a second click reverses them. */
+export function nextOrder(current: ClusterOrder, column: ColumnId): ClusterOrder {
+  return { column, isDescending: column === current.column ? !current.isDescending : column !== 'cluster' };
+}
+
+/** Builds the table with one row per cluster. Unknown values come last in both directions. */
+export function clusterTable(
+  rows: readonly ClusterTableRow[],
+  { column, isDescending }: ClusterOrder,
+): ListBlock {
+  const sign = isDescending ? -1 : 1;
+  const sorted = [...rows].sort((a, b) => {
+    const byName = compareNatural(a.name, b.name);
+    if (column === 'cluster') return sign * byName;
+    const [first, second] = [a.cells[column].key, b.cells[column].key];
+    if (first === null || second === null) return Number(first === null) - Number(second === null) || byName;
+    return sign * (first - second) || byName;
+  });
+  const order = isDescending ? 'descending' : 'ascending';
+  return {
+    kind: 'list',
+    caption: messages.clusters(),
+    isDense: true,
+    columns: columnIds.map((id) => ({
+      ...columns[id],
+      isTitleRequired: id !== 'nodes',
+      sort: { order: id === column ? order : null, action: { kind: 'input', name: 'sort', value: id } },
+    })),
+    rows: sorted.map(({ id, unfit, cells }) => ({
+      id,
+      record: id,
+      unfit,
+      cells: columnIds.map((columnId) => cells[columnId].line),
+    })),
+  };
+}

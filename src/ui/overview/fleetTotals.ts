@@ -1,0 +1,127 @@
+import { formatBytes, formatCount, formatPercent } from '../../base/format.ts';
+import type { Span, Tile } from '../../contract/page.ts';
+import type { Tone } from '../../contract/stateView.ts';
+import { ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { type ClusterRow, healthTone } from './clusterRow.ts';
+import { overviewMessages as messages } from './overviewMessages.ts';
+
+/** A count in the second line of a tile, which is omitted if it is zero. */
+type Detail = readonly [count: number, format: (params: { count: string }) => string, tone?: Tone];
+
+/**
+ * Returns the totals of the fleet. A total covers only the clusters whose figure is known, and names how many it lacks.
+ *
+ * @param missingConnections the number of connections whose clusters are not known.
+ */
+export function fleetTotals(rows: readonly ClusterRow[], missingConnections: number): Tile[] {
+  return [
+    clustersTile(rows, missingConnections),
+    total(
+      messages.nodesOnline(),
+      rows.map(({ nodes }) => nodes),
+      (sum) => [
+        messages.onlineOfTotal({ online: formatCount(sum('online')), total: formatCount(sum('total')) }),
+        counts(
+          [sum('offline'), messages.offlineCount, 'fail'],
+          [sum('maintenance'), messages.maintenanceCount],
+          [sum('intentionallyOff'), messages.offCount],
+        ),
+      ],
+    ),
+    total(
+      messages.guestsRunning(),
+      rows.map(({ guests }) => guests),
+      (sum) => [
+        formatCount(sum('running')),
+        counts(
+          [rows.reduce((count, { downCount }) => count + (downCount ?? 0), 0), messages.downCount, 'fail'],
+          [sum('stopped'), messages.stoppedCount],
+        ),
+      ],
+    ),
+    usageTile(
+      commonMessages.cpu(),
+      rows.map(({ cpu }) => cpu),
+      (cores) => messages.ofCores({ cores: formatCount(cores) }),
+    ),
+    usageTile(
+      commonMessages.memory(),
+      rows.map(({ memory }) => memory),
+      (bytes) => messages.ofTotal({ total: formatBytes(bytes) }),
+    ),
+    backupTile(rows),
+  ];
+}
+
+function counts(...details: readonly Detail[]): Span[] {
+  return details.flatMap(([count, format, tone]) => {
+    const text = format({ count: formatCount(count) });
+    return count === 0 ? [] : [tone === undefined ? text : { toned: text, tone }];
+  });
+}
+
+function joined(spans: readonly Span[]): Span[] {
+  return spans.flatMap((span, index) => (index === 0 ? [span] : [', ', span]));
+}
+
+function total<Key extends string>(
+  label: string,
+  figures: readonly (Readonly<Record<Key, number>> | null)[],
+  format: (sum: (key: Key) => number) => readonly [value: string, detail: readonly Span[]],
+): Tile {
+  const known = figures.filter((figure) => figure !== null);
+  if (known.length === 0) return { label, value: [{ quiet: commonMessages.unknown() }] };
+  const [value, detail] = format((key) => known.reduce((sum, figure) => sum + figure[key], 0));
+  const count = figures.length - known.length;
+  return {
+    label,
+    value,
+    detail: [...joined(detail), ...(count === 0 ? [] : [{ note: messages.partial({ count }) }])],
+  };
+}
+
+function clustersTile(rows: readonly ClusterRow[], missingConnections: number): Tile {
+  const count = (tone: Tone): number => rows.filter((row) => healthTone(row) === tone).length;
+  const problems = counts(
+    [count('fail'), messages.criticalCount, 'fail'],
+    [count('warn'), messages.warningCount, 'warn'],
+    [count('unknown'), messages.unknownCount],
+    [count('held'), messages.plannedCount],
+    [count('busy'), messages.loadingCount],
+    [missingConnections, messages.missingConnections, 'warn'],
+  );
+  return {
+    label: messages.clusters(),
+    value: formatCount(rows.length),
+    detail: problems.length === 0 ? [{ toned: messages.allHealthy(), tone: 'ok' }] : joined(problems),
+  };
+}
+
+function usageTile(
+  label: string,
+  usages: readonly (Usage | null)[],
+  describe: (max: number) => string,
+): Tile {
+  return total(label, usages, (sum) => {
+    const ratio = ratioOf({ used: sum('used'), max: sum('max') });
+    return [ratio === null ? commonMessages.unknown() : formatPercent(ratio), [describe(sum('max'))]];
+  });
+}
+
+function backupTile(rows: readonly ClusterRow[]): Tile {
+  const coverage = rows.map(({ entry, guests }) => {
+    const uncovered = entry.record.backups?.uncoveredCount ?? null;
+    return guests === null || uncovered === null ? null : { total: guests.total, uncovered };
+  });
+  return total(messages.inBackupJob(), coverage, (sum) => {
+    const covered = Math.max(0, sum('total') - sum('uncovered'));
+    // Rounded down, so that 100% means every guest.
+    const value = sum('total') === 0 ? '–' : formatPercent(Math.floor((100 * covered) / sum('total')) / 100);
+    const failing = rows.filter(({ hasBackupProblem }) => hasBackupProblem).length;
+    return [
+      value,
+      counts([failing, messages.backupProblems, 'warn'], [sum('uncovered'), messages.withoutJob]),
+    ];
+  });
+}

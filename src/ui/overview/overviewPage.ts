@@ -1,0 +1,153 @@
+import * as z from 'zod';
+import type { PageBlock, PageInput, Span } from '../../contract/page.ts';
+import type { Banner } from '../../contract/panels.ts';
+import { toneRank } from '../../contract/stateView.ts';
+import { announceAlarms } from '../alarms/alarmAnnouncement.ts';
+import { AlarmList } from '../alarms/alarmList.ts';
+import { emptyConnectionBanners, noticeBanners } from '../banners/pageBanners.ts';
+import { BasePage } from '../pages/basePage.ts';
+import { pageButton, section, text, tiles } from '../pages/blocks.ts';
+import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
+import { parsePageParams } from '../pages/pageParams.ts';
+import { matchesWords } from '../text/matchesWords.ts';
+import { type ClusterRow, guestInputs } from './clusterRow.ts';
+import { ClusterRowCache } from './clusterRowCache.ts';
+import { type ClusterOrder, clusterTable, columnIds, defaultOrder, nextOrder } from './clusterTable.ts';
+import { fleetTotals } from './fleetTotals.ts';
+import { alarmSection, emptyConnectionLine, noticeSection, welcomeSection } from './overviewBlocks.ts';
+import { overviewMessages as messages } from './overviewMessages.ts';
+
+const orderSchema = z.object({ column: z.enum(columnIds), isDescending: z.boolean() });
+
+/** The commands of the page's buttons, by the name of their input. */
+const commands: ReadonlyMap<string, string> = new Map([
+  ['addConnection', 'proxbox.connection.add'],
+  ['startDemo', 'proxbox.demo.start'],
+  ['stageFailure', 'proxbox.demo.stageFailure'],
+]);
+
+/** Opens the Overview. Its key holds the order of the clusters, so that the order survives a reload. */
+export function openOverviewPage(pageKey: string, services: PageServices): PageController {
+  return new OverviewPage(parsePageParams(pageKey, orderSchema) ?? defaultOrder, services);
+}
+
+/** The start page: fleet totals, active alarms, and one row per cluster. */
+class OverviewPage extends BasePage implements PageController {
+  readonly #services: PageServices;
+  readonly #alarms: AlarmList;
+  readonly #rows: ClusterRowCache;
+  #order: ClusterOrder;
+  #filter = '';
+
+  constructor(order: ClusterOrder, services: PageServices) {
+    super();
+    const { model, clock } = services;
+    this.#services = services;
+    this.#order = order;
+    this.#alarms = new AlarmList(services);
+    this.#rows = new ClusterRowCache(model, clock);
+    this.disposables.add(model.onDidChangeNow((change) => this.#rows.invalidate(change)));
+    this.disposables.add(
+      model.onDidChange(({ ticked }) => {
+        if (ticked) this.#rows.sampleCpu();
+        this.changed.fire();
+      }),
+    );
+  }
+
+  get about(): string {
+    return JSON.stringify(this.#order);
+  }
+
+  /** Showing the Overview again clears its filter, so that no cluster is hidden. */
+  navigateTo(): void {
+    this.#filter = '';
+    this.changed.fire();
+  }
+
+  build(nowMs: number): PageContent {
+    const { model } = this.#services;
+    const head = { tab: messages.title(), title: messages.title(), subtitle: '', banners: [] };
+    if (model.connections.length === 0)
+      return { ...head, state: '', buttons: [], summary: '', blocks: [welcomeSection()] };
+    const rows = this.#rows.rows();
+    const alarms = model.alarms.all();
+    const notices = [...noticeBanners(model, model.clusters(), nowMs), ...emptyConnectionBanners(model)];
+    const hasDemo = model.connections.some(({ kind }) => kind === 'demo');
+    const missing = model.connections.filter(
+      ({ connection }) => connection.state.kind !== 'live' && connection.store.list('clusters').size === 0,
+    );
+    return {
+      ...head,
+      state: headState(rows, notices, hasDemo),
+      filter: { name: 'filter', label: messages.filter(), value: this.#filter },
+      buttons: hasDemo ? [{ ...pageButton('stageFailure', messages.stageFailure()), isPrimary: true }] : [],
+      summary: announceAlarms(model, alarms),
+      blocks: [
+        ...(rows.length === 0 ? [] : [tiles('totals', ...fleetTotals(rows, missing.length))]),
+        alarmSection(model, alarms, this.#alarms),
+        this.#clusterSection(rows, nowMs),
+        ...(notices.length === 0 ? [] : [noticeSection(notices)]),
+      ],
+    };
+  }
+
+  async handle(input: PageInput): Promise<void> {
+    const { name, value } = input;
+    const { run } = this.#services;
+    const command = commands.get(name);
+    if (command !== undefined) return run(command);
+    if (name === guestInputs.all) return run('proxbox.showGuests', { clusterId: value });
+    if (name === guestInputs.down || name === guestInputs.uncovered)
+      return run('proxbox.showGuests', { clusterId: value, preset: name });
+    const column = name === 'sort' ? columnIds.find((id) => id === value) : undefined;
+    if (column !== undefined) this.#order = nextOrder(this.#order, column);
+    else if (name === 'filter') this.#filter = value;
+    else await this.#alarms.handle(input);
+    this.changed.fire();
+  }
+
+  #clusterSection(rows: readonly ClusterRow[], nowMs: number): PageBlock {
+    const shown = rows.filter(({ name, nodeNames, entry }) =>
+      matchesWords(this.#filter, () => [name, entry.record.name, ...nodeNames]),
+    );
+    const empty = this.#services.model.connections.filter(
+      ({ connection }) => connection.store.list('clusters').size === 0,
+    );
+    return section(
+      'clusters',
+      shown.length === rows.length
+        ? messages.clusters()
+        : messages.filteredClusters({ count: shown.length, total: rows.length }),
+      shown.length === 0 ? null : clusterTable(shown, this.#order),
+      shown.length === 0 && rows.length > 0 ? text(messages.noMatch()) : null,
+      ...empty.map((connection) => text(emptyConnectionLine(connection, nowMs))),
+    );
+  }
+}
+
+function headState(rows: readonly ClusterRow[], notices: readonly Banner[], hasDemo: boolean): Span[] {
+  const current = rows.filter(({ context }) => context.lastKnown !== 'stale');
+  const loaded = current.filter(({ context }) => context.lastKnown !== 'neverRead');
+  const warnings = notices.filter(({ tone }) => tone !== 'calm');
+  const spans: Span[] = [];
+  // One unreachable cluster does not make the whole page stale.
+  const [oldest] = (loaded.length > 0 ? loaded : rows)
+    .map(({ context }) => context)
+    .sort(
+      (a, b) =>
+        toneRank[b.freshness.tone] - toneRank[a.freshness.tone] || (a.readAtMs ?? 0) - (b.readAtMs ?? 0),
+    );
+  if (oldest !== undefined) spans.push({ state: oldest.freshness });
+  if (loaded.length > 0 && current.length < rows.length)
+    spans.push({ badge: messages.notCurrent({ count: rows.length - current.length }), tone: 'warn' });
+  if (warnings.length > 0) {
+    const hint = warnings
+      .slice(0, 10)
+      .map(({ what }) => what)
+      .join('\n');
+    spans.push({ badge: messages.noticeCount({ count: warnings.length }), tone: 'warn', hint });
+  }
+  if (hasDemo) spans.push({ badge: messages.demo(), tone: 'busy' });
+  return spans.flatMap((span) => [span, ' ']);
+}

@@ -1,0 +1,138 @@
+import { formatAge } from '../../base/format.ts';
+import { capitalized, joinSentences } from '../../base/text.ts';
+import type { Tone } from '../../contract/stateView.ts';
+import type { AlarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { staticHeadline } from '../../domain/alarms/alarmText.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';
+import { cephStateMessages } from '../../domain/states/cephStateMessages.ts';
+import { cephState } from '../../domain/states/cephStates.ts';
+import { failureToleranceMessages } from '../../domain/states/failureToleranceMessages.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import type { ClusterFigures } from './clusterFigures.ts';
+import { overviewMessages as messages } from './overviewMessages.ts';
+
+/** An answer that is short enough for a table cell. */
+export interface Verdict {
+  /** `null` if the answer is unknown. */
+  readonly label: string | null;
+  readonly tone: Tone;
+  readonly hint: string;
+  /** Whether it counts the guests that are in no backup job. */
+  readonly isUncoveredCount?: boolean;
+}
+
+const unknown = (hint: string): Verdict => ({ label: null, tone: 'unknown', hint });
+const notApplicable = (hint: string): Verdict => ({ label: '–', tone: 'off', hint });
+const stale = unknown(messages.valueStale());
+
+/** Returns the present and expected votes of a cluster. */
+export function votesVerdict({ context }: ClusterFigures): Verdict {
+  const { quorum, lastKnown, cluster } = context;
+  const { votes, expectedVotes: expected, state } = cluster.quorum;
+  if (lastKnown === 'stale' || lastKnown === 'neverRead') return stale;
+  if (state === 'standalone') return notApplicable(messages.standalone());
+  if (quorum.tone === 'unknown') return unknown(quorum.explanation);
+  const hasVotes = votes !== null && expected !== null;
+  const tone = quorum.tone === 'ok' ? (hasVotes && votes < expected ? 'warn' : 'calm') : quorum.tone;
+  return {
+    label: hasVotes ? messages.voteCounts({ votes, expected }) : quorum.shortLabel,
+    tone,
+    hint: quorum.label,
+  };
+}
+
+const causeLabels = {
+  quorum: messages.noBecauseQuorum(),
+  ceph: messages.noBecauseCeph(),
+  guests: messages.noBecauseGuests(),
+};
+const toleranceLabels: ReadonlyMap<string, string> = new Map([
+  [failureToleranceMessages.tolerated.code, commonMessages.yes()],
+  [failureToleranceMessages.probablyTolerated.code, messages.probably()],
+  [failureToleranceMessages.disarmed.code, messages.noBecauseDisarmed()],
+  [failureToleranceMessages.lowMemory.code, messages.lowMemory()],
+]);
+
+/** Returns whether a cluster tolerates the failure of any one node. */
+export function toleranceVerdict(model: FleetModel, { entry, context }: ClusterFigures): Verdict {
+  if (context.lastKnown !== null) return stale;
+  if (entry.record.mode === 'standalone') return notApplicable(messages.standalone());
+  const tolerance = model.failureTolerance(entry.id);
+  if (tolerance === undefined) return unknown(messages.calculating());
+  const { cause, code, tone, badge, explanation } = tolerance;
+  const label = cause === undefined ? toleranceLabels.get(code) : causeLabels[cause];
+  if (label === undefined) return unknown(explanation);
+  return { label, tone: tone === 'warn' ? tone : 'calm', hint: `${badge}. ${explanation}` };
+}
+
+/** Returns the health of a cluster's Ceph. */
+export function cephVerdict(model: FleetModel, { entry, context }: ClusterFigures): Verdict {
+  const { ceph } = entry.record;
+  if (context.lastKnown !== null) return stale;
+  if (ceph === null) {
+    // Older servers report no health, even for a cluster with Ceph storage.
+    const hasCephStorage = [...model.index(entry.id).ids.storage].some((id) =>
+      ['rbd', 'cephfs'].includes(model.storage(id)?.type ?? ''),
+    );
+    return hasCephStorage ? unknown(messages.valueUnknown()) : notApplicable(messages.noCeph());
+  }
+  const { code, label, tone, explanation: hint } = cephState(ceph, model.offlineNodes(entry.id));
+  if (tone === 'unknown') return unknown(hint);
+  if (tone === 'off') return { label: messages.cephExternal(), tone, hint };
+  if (code === cephStateMessages.check.code)
+    return { label: tone === 'fail' ? messages.cephError() : messages.cephWarning(), tone, hint };
+  return { label: capitalized(label), tone: tone === 'ok' ? 'calm' : tone, hint };
+}
+
+const backupProblems: Partial<Record<AlarmKind, string>> = {
+  backupFailed: backupStateMessages.failed(),
+  backupHanging: backupStateMessages.hanging(),
+  backupMissed: backupStateMessages.missed(),
+  backupTooOld: messages.backupTooOld(),
+};
+
+/** Returns the worst fact about a cluster's backups. */
+export function backupVerdict(model: FleetModel, figures: ClusterFigures, nowMs: number): Verdict {
+  const { entry, context, alarms, guests } = figures;
+  if (context.lastKnown !== null) return stale;
+  for (const alarm of alarms) {
+    const label = backupProblems[alarm.kind];
+    if (label !== undefined) return { label, tone: 'warn', hint: staticHeadline(alarm) };
+  }
+  if (guests?.total === 0) return notApplicable(messages.noGuests());
+  const { backups } = entry.record;
+  if (backups?.jobs == null || backups.uncoveredCount === null || guests === null)
+    return unknown(backups?.unknown[0] ?? messages.backupsUnknown());
+  const { jobs, uncoveredCount: count, oldestSuccessMs } = backups;
+  const hasJob = (wanted: string): boolean => jobs.some(({ state }) => state === wanted);
+  for (const state of ['failed', 'hanging', 'missed'] as const)
+    if (hasJob(state))
+      return {
+        label: backupStateMessages[state](),
+        tone: 'warn',
+        hint: backupStateMessages[`${state}Explanation`](),
+      };
+  if (!backups.isComplete || hasJob('unknown'))
+    return unknown(backups.unknown[0] ?? backupStateMessages.unknownExplanation());
+  if (count > 0)
+    return {
+      label: messages.noJobCount({ count }),
+      tone: 'held',
+      hint: messages.noJobHint({ count }),
+      isUncoveredCount: true,
+    };
+  if (hasJob('notRun'))
+    return {
+      label: backupStateMessages.notRun(),
+      tone: 'held',
+      hint: backupStateMessages.notRunExplanation(),
+    };
+  const oldest =
+    oldestSuccessMs === null
+      ? null
+      : messages.oldestBackup({
+          age: formatAge(nowMs - model.toLocalTime(entry.connection.id, oldestSuccessMs)),
+        });
+  return { label: backupStateMessages.ok(), tone: 'calm', hint: joinSentences(messages.backupsOk(), oldest) };
+}

@@ -1,0 +1,49 @@
+import { openOverviewPage } from '../../src/ui/overview/overviewPage.ts';
+import { PageDiffer } from '../../src/ui/pages/pageDiffer.ts';
+import { joinFleets } from '../support/fleetBuilders.ts';
+import { buildSite } from '../support/overviewFleet.ts';
+import { openModel } from '../unit/ui/support.ts';
+import { openPage } from '../webview/support/pageHarness.ts';
+import type { Figure } from './figure.ts';
+
+/** A script that renders `window.update`, and resolves to the milliseconds until the frame with its rows is laid out. */
+const rendering = `new Promise((resolve) => {
+  const start = performance.now();
+  window.addEventListener('message', () => requestAnimationFrame(() => {
+    document.querySelector('#clusters tbody tr').getBoundingClientRect();
+    resolve(performance.now() - start);
+  }), { once: true });
+  window.postMessage(window.update, '*');
+})`;
+
+/** Measures how long the Overview of 100 clusters with 1,000 guests each takes to appear in a loaded webview. */
+export async function measureOverview(): Promise<Figure[]> {
+  const sites = Array.from({ length: 100 }, (_, index) =>
+    buildSite(`site-${index}`, { nodeCount: 8, guestCount: 1_000, hasOfflineNode: index < 3 }),
+  );
+  const { model, clock } = openModel({ c0: joinFleets(...sites) });
+  // The status bar has evaluated the alarms before any page opens.
+  model.alarms.all();
+  const shown = await openPage(1090);
+  try {
+    const start = performance.now();
+    const page = openOverviewPage('', {
+      model,
+      clock,
+      run: async () => undefined,
+      copy: async () => undefined,
+    });
+    const update = JSON.stringify(new PageDiffer().next(page.about, page.build(clock.now()), clock.now()));
+    const buildMs = performance.now() - start;
+    await shown.page.evaluate(`window.update = ${update}; undefined`);
+    const renderMs = (await shown.page.evaluate(rendering)) as number;
+    const name = 'Overview, 100 × 1,000 guests';
+    return [
+      { name: `${name}: building the page`, value: buildMs, unit: 'ms' },
+      { name: `${name}: first rows`, value: buildMs + renderMs, unit: 'ms', goal: 200 },
+    ];
+  } finally {
+    await shown.close();
+    model.dispose();
+  }
+}

@@ -1,0 +1,178 @@
+import assert from 'node:assert/strict';
+import { ClientError } from '../../../../src/client/clientError.ts';
+import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
+import { openAlarmsPage } from '../../../../src/ui/alarms/alarmsPage.ts';
+import { alarmViewMessages as messages } from '../../../../src/ui/alarms/alarmViewMessages.ts';
+import { alarmBanners } from '../../../../src/ui/banners/alarmBanners.ts';
+import { bannerMessages } from '../../../../src/ui/banners/bannerMessages.ts';
+import { lineText } from '../../../../src/ui/pages/pageText.ts';
+import { suppressionRows } from '../../../../src/ui/silences/suppressionRows.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { settle } from '../../../support/fakeClock.ts';
+import { buildError, builtAtMs, joinFleets } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { buildBackups, buildSite } from '../../../support/overviewFleet.ts';
+import { onlyConnection, openModel } from '../support.ts';
+import { actionsIn, openListPage } from './support.ts';
+
+const uncovered = { backups: buildBackups({ uncoveredCount: 1, uncoveredVmids: [100] }) };
+const incidents = joinFleets(
+  buildSite('lab', { storageRatio: 0.93, cluster: uncovered }),
+  buildSite('prod', { nodeCount: 5, hasOfflineNode: true }),
+);
+
+function openAlarms(pageKey = '', fixture = openModel({ c0: incidents })) {
+  return { ...fixture, ...openListPage(openAlarmsPage, fixture, pageKey) };
+}
+
+describe('the active alarms on the Alarms page', () => {
+  it('are listed in one table, most severe first', () => {
+    const view = openAlarms();
+    assert.deepEqual(view.column(messages.severity()), [
+      messages.critical(),
+      messages.warning(),
+      messages.info(),
+    ]);
+    assert.deepEqual(view.column(commonMessages.cluster()), ['prod', 'lab', 'lab']);
+    assert.deepEqual(actionsIn(view.lists()[0]?.rows[0]?.cells[2]), [
+      { kind: 'open', id: 'node:c0.prod/pve2' },
+    ]);
+  });
+
+  it('expand to the guests, the next step and the actions', async () => {
+    const view = openAlarms();
+    const expander = () => view.lists()[0]?.rows[0]?.expander;
+    assert.ok(expander()?.details === null);
+    await view.click(expander()?.action);
+    const [facts, buttons] = expander()?.details ?? [];
+    assert.ok(facts?.kind === 'facts' && buttons?.kind === 'buttons');
+    const lines = new Map(facts.facts.map((fact) => [fact.label, 'line' in fact ? fact.line : fact.value]));
+    assert.deepEqual(
+      actionsIn(lines.get(commonMessages.guests())),
+      [101, 106, 111].map((vmid) => ({ kind: 'open', id: `guest:c0.prod/${vmid}` })),
+    );
+    assert.equal(lineText(lines.get(messages.nextStep()) ?? ''), stateMessages.checkPowerAndNetwork());
+    await view.click(buttons.buttons.at(-1)?.action);
+    assert.deepEqual(view.commands, [['proxbox.alarm.silence', 'node:c0.prod/pve2']]);
+  });
+
+  it('keep their place and name the user when they are acknowledged', async () => {
+    const view = openAlarms();
+    view.model.alarms.acknowledgements.add(view.model.alarms.all().slice(0, 1), 'mira', builtAtMs);
+    assert.equal(view.column(messages.acknowledgment())[0], messages.acknowledgedBy({ user: 'mira' }));
+    await view.input('acknowledged', 'false');
+    assert.deepEqual(view.column(commonMessages.cluster()), ['lab', 'lab']);
+  });
+
+  for (const [name, value, severities] of [
+    ['severity', 'warning', [messages.warning()]],
+    ['cluster', 'cluster:c0.lab', [messages.warning(), messages.info()]],
+    ['filter', 'PROD guest-106', [messages.critical()]],
+  ] as const)
+    it(`can be limited by the ${name} control`, async () => {
+      const view = openAlarms();
+      await view.input(name, value);
+      assert.deepEqual(view.column(messages.severity()), severities);
+      await view.input('clear');
+      assert.equal(view.column(messages.severity()).length, 3);
+    });
+
+  it('show no all-clear if a filter hides them, or if the data is incomplete', async () => {
+    const filtered = openAlarms();
+    await filtered.input('filter', 'nothing');
+    assert.ok(filtered.text().includes(messages.noMatch()));
+    const loading = openModel({ c0: buildSite('prod'), c1: null });
+    loading.connections.c1?.setState({ kind: 'connecting', sinceMs: builtAtMs });
+    for (const view of [
+      filtered,
+      openAlarms('', loading),
+      openAlarms('cluster:c0.gone'),
+      openAlarms('', openModel({})),
+    ])
+      assert.ok(!view.text().includes(messages.allClear()));
+    assert.ok(openAlarms('cluster:c0.prod', loading).text().includes(messages.allClear()));
+  });
+
+  for (const [recordId, count] of [
+    [null, 2],
+    ['storage:c0.lab/local-lvm@pve1', 1],
+  ] as const)
+    it(`are the ones that the line on the page of ${recordId ?? 'a cluster'} counts`, () => {
+      const fixture = openModel({ c0: incidents });
+      const lab = fixture.model.clusters().filter(({ id }) => id === 'cluster:c0.lab');
+      const [line, ...others] = alarmBanners(fixture.model, lab, recordId);
+      const [link] = line?.buttons ?? [];
+      assert.deepEqual([line?.tone, link?.label, others], ['warn', bannerMessages.showAlarms({ count }), []]);
+      assert.ok(link?.action.kind === 'alarms');
+      const rows = openAlarms(link.action.id, fixture).lists()[0]?.rows;
+      assert.equal(rows?.length, count);
+      assert.ok(rows[0]?.expander?.details);
+    });
+});
+
+describe('the history on the Alarms page', () => {
+  const pastAlarm = (summary: string, minutesAgo: number) => ({
+    ...{ id: 'nodeLost node:prod/pve2', kind: 'nodeLost', severity: 'critical', cluster: 'prod' },
+    ...{ subject: 'pve2', summary, guests: [] },
+    sinceMs: builtAtMs - minutesAgo * 60_000,
+    endedMs: minutesAgo === 0 ? null : builtAtMs - (minutesAgo - 7) * 60_000,
+  });
+
+  it('is read only while its tab is shown, one page at a time', async () => {
+    const view = openAlarms('cluster:c0.prod');
+    const queries: Readonly<Record<string, string>>[] = [];
+    onlyConnection(view).responder = (_path, query) => {
+      queries.push(query);
+      return query.before === undefined
+        ? { kept: 'store', alarms: [pastAlarm('newer', 0)], next: '5' }
+        : { kept: 'store', alarms: [pastAlarm('older', 60)], next: null };
+    };
+    await view.input('tab', 'history');
+    await settle();
+    assert.partialDeepStrictEqual(queries, [{ cluster: 'prod', since: String(builtAtMs - 7 * 86_400_000) }]);
+    assert.ok(view.text().includes(messages.historyTruncated()));
+    await view.input('more');
+    await settle();
+    assert.deepEqual(view.column(messages.summary()), ['newer', 'older']);
+    assert.deepEqual(view.column(messages.duration()), [messages.ongoing(), '7m']);
+    await view.input('tab', 'active');
+    queries.length = 0;
+    await view.clock.advance(60_000);
+    assert.deepEqual(queries, []);
+  });
+
+  it('names the servers that lack it or fail, and does not claim that there were no alarms', async () => {
+    const view = openAlarms('', openModel({ old: buildSite('a'), down: buildSite('b') }));
+    for (const [id, code] of [
+      ['old', 'notOffered'],
+      ['down', 'timeout'],
+    ] as const)
+      (view.connections[id] ?? assert.fail()).responder = () => {
+        throw new ClientError(buildError({ code }));
+      };
+    await view.input('tab', 'history');
+    await settle();
+    assert.ok(view.text().includes(messages.historyUnsupported({ connection: 'old' })));
+    assert.match(view.text(), messagePattern(messages.historyFailed, { connection: 'down' }));
+    assert.ok(!view.text().includes(messages.noHistory()));
+  });
+});
+
+describe('the silences on the Alarms page', () => {
+  it('can be removed unless the configuration file sets them', async () => {
+    const note = { by: 'mira', atMs: builtAtMs, comment: 'RAM upgrade', expiresAtMs: null };
+    const cluster = {
+      silences: [
+        { ...note, id: 's1', node: 'pve3', vmid: null, storage: null, kind: null, startsAtMs: builtAtMs },
+      ],
+      intentionallyOff: [{ ...note, type: 'node', name: 'pve9', by: null, atMs: null } as const],
+    };
+    const view = openAlarms('', openModel({ c0: buildSite('prod', { cluster }) }));
+    await view.input('tab', 'silences');
+    const [silence, mark] = view.lists()[0]?.rows.map(({ cells }) => actionsIn(cells.at(-1))) ?? [];
+    assert.deepEqual(mark, []);
+    await view.click(silence?.[0]);
+    const suppression = suppressionRows(view.model, null, builtAtMs)[0]?.id;
+    assert.deepEqual(view.commands, [['proxbox.alarm.manageSilences', { suppression }]]);
+  });
+});

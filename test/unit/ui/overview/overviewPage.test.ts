@@ -1,0 +1,221 @@
+import assert from 'node:assert/strict';
+import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import { PredictionMonitor } from '../../../../src/domain/prediction/predictionMonitor.ts';
+import { backupStateMessages } from '../../../../src/domain/states/backupStateMessages.ts';
+import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
+import { alarmViewMessages } from '../../../../src/ui/alarms/alarmViewMessages.ts';
+import { bannerMessages } from '../../../../src/ui/banners/bannerMessages.ts';
+import { overviewMessages as messages } from '../../../../src/ui/overview/overviewMessages.ts';
+import { openOverviewPage } from '../../../../src/ui/overview/overviewPage.ts';
+import { lineText } from '../../../../src/ui/pages/pageText.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import {
+  buildError,
+  buildGuest,
+  buildStorage,
+  builtAtMs,
+  type ClusterOverrides,
+  joinFleets,
+} from '../../../support/fleetBuilders.ts';
+import { buildBackups, buildCeph, buildSite } from '../../../support/overviewFleet.ts';
+import { actionsIn, openListPage } from '../alarms/support.ts';
+import { onlyConnection, openModel } from '../support.ts';
+
+function openOverview(...sites: readonly FleetRecords[]) {
+  const fixture = openModel({ c0: joinFleets(...sites) });
+  const view = openListPage(openOverviewPage, fixture);
+  return {
+    ...fixture,
+    ...view,
+    order: () =>
+      view
+        .lists()
+        .find(({ caption }) => caption === messages.clusters())
+        ?.rows.map(({ id }) => id?.replace('cluster:c0.', '')),
+    tile(label: string): string[] {
+      const tiles = view.content().blocks.flatMap((block) => (block.kind === 'tiles' ? block.tiles : []));
+      const tile = tiles.find((candidate) => candidate.label === label) ?? assert.fail(label);
+      return [lineText(tile.value), lineText(tile.detail ?? '').trim()];
+    },
+  };
+}
+
+const stale: ClusterOverrides = { freshness: { lastSuccessMs: builtAtMs - 600_000 }, ceph: buildCeph() };
+
+describe('the Overview', () => {
+  it('shows the figures of each cluster and their totals', () => {
+    const failing = buildSite('b', { nodeCount: 5, guestCount: 20, hasOfflineNode: true, cpuRatio: 0.6 });
+    const template = buildGuest(900, { cluster: 'a', template: true, status: 'stopped' });
+    const locked = buildGuest(901, { cluster: 'a', lock: 'backup', haManaged: 'notManaged' });
+    const site = buildSite('a');
+    const view = openOverview({ ...site, guests: [...site.guests, template, locked] }, failing);
+    assert.deepEqual(
+      [messages.votes(), messages.running(), messages.down(), commonMessages.cpu()].map((title) =>
+        view.column(title),
+      ),
+      [
+        ['3/3', '4/5'],
+        ['12', '14'],
+        ['0', '4'],
+        ['25%', '60%'],
+      ],
+    );
+    assert.deepEqual(view.tile(messages.nodesOnline()), [
+      messages.onlineOfTotal({ online: 7, total: 8 }),
+      messages.offlineCount({ count: 1 }),
+    ]);
+    assert.deepEqual(view.tile(messages.guestsRunning()), [
+      '26',
+      `${messages.downCount({ count: 4 })}, ${messages.stoppedCount({ count: 3 })}`,
+    ]);
+    assert.deepEqual(view.tile(commonMessages.cpu()), ['45%', messages.ofCores({ cores: 112 })]);
+  });
+
+  it('keeps the order by name during an incident, and shows the incident at once', () => {
+    const view = openOverview(buildSite('site-10'), buildSite('site-2'));
+    assert.ok(view.text().includes(alarmViewMessages.allClear()));
+    onlyConnection(view).change(buildSite('site-10', { hasOfflineNode: true }));
+    assert.deepEqual(view.order(), ['site-2', 'site-10']);
+    assert.deepEqual(view.column(messages.down()), ['0', '4']);
+    assert.equal(view.tile(messages.clusters())[1], messages.criticalCount({ count: 1 }));
+    assert.ok(!view.text().includes(alarmViewMessages.allClear()));
+  });
+
+  it('sorts by a column with unknown values last, and restores that order', async () => {
+    const view = openOverview(
+      buildSite('a', { cluster: stale }),
+      buildSite('b', { cpuRatio: 0.1 }),
+      buildSite('c', { cpuRatio: 0.9 }),
+    );
+    await view.input('sort', 'cpu');
+    assert.deepEqual(view.order(), ['c', 'b', 'a']);
+    await view.input('sort', 'cpu');
+    assert.deepEqual(view.order(), ['b', 'c', 'a']);
+    assert.deepEqual(openListPage(openOverviewPage, view, view.page.about).lists(), view.lists());
+  });
+
+  it('filters clusters by name, but never hides an alarm', async () => {
+    const view = openOverview(
+      buildSite('a', { hasOfflineNode: true }),
+      buildSite('b', { cluster: { name: 'Zürich' } }),
+    );
+    await view.input('filter', 'ZÜR');
+    assert.deepEqual(view.order(), ['b']);
+    assert.equal(view.lists()[0]?.caption, alarmViewMessages.title());
+    await view.input('filter', 'nothing');
+    assert.ok(view.text().includes(messages.noMatch()));
+  });
+
+  it('shows no figure of a stale cluster as current, and leaves it out of the totals', () => {
+    const view = openOverview(buildSite('a', { cluster: stale }), buildSite('b'));
+    for (const title of [
+      messages.votes(),
+      messages.tolerance(),
+      messages.running(),
+      messages.ceph(),
+      messages.backups(),
+    ])
+      assert.equal(view.column(title)[0], messages.valueStale(), title);
+    assert.equal(view.column(messages.down())[0], messages.downUnknown());
+    assert.deepEqual(view.tile(messages.nodesOnline()), [
+      messages.onlineOfTotal({ online: 3, total: 3 }),
+      messages.partial({ count: 1 }),
+    ]);
+    assert.equal(view.tile(messages.clusters())[1], messages.criticalCount({ count: 1 }));
+  });
+
+  it('does not count guests that a missing privilege hides as zero', () => {
+    const missingRights = [{ part: 'guests', extent: 'all', privilege: 'VM.Audit', path: '/vms' } as const];
+    const view = openOverview(buildSite('a', { guestCount: 0, cluster: { missingRights } }));
+    assert.match(view.column(messages.running())[0] ?? '', /VM\.Audit/);
+    assert.equal(view.tile(messages.guestsRunning())[0], commonMessages.unknown());
+    assert.ok(view.text().includes(alarmViewMessages.incomplete()));
+    assert.ok(view.text().includes(bannerMessages.hiddenByPrivileges()));
+  });
+
+  it('distinguishes healthy, absent and unreported Ceph', () => {
+    const unreported = { ...buildSite('c'), storages: [buildStorage('ceph', { cluster: 'c', node: null })] };
+    const view = openOverview(buildSite('a', { cluster: { ceph: buildCeph() } }), buildSite('b'), unreported);
+    assert.deepEqual(view.column(messages.ceph()), [
+      cephStateMessages.healthy(),
+      '–',
+      messages.valueUnknown(),
+    ]);
+  });
+
+  it('calls backups OK only if every guest is covered and all jobs were read', () => {
+    const view = openOverview(
+      buildSite('a'),
+      buildSite('b', {
+        cluster: { backups: buildBackups({ uncoveredCount: 2, uncoveredVmids: [100, 101] }) },
+      }),
+      buildSite('c', { cluster: { backups: buildBackups({ isComplete: false }) } }),
+      buildSite('d', { cluster: { backups: null } }),
+    );
+    assert.deepEqual(view.column(messages.backups()), [
+      backupStateMessages.ok(),
+      messages.noJobCount({ count: 2 }),
+      backupStateMessages.unknownExplanation(),
+      messages.backupsUnknown(),
+    ]);
+    assert.equal(view.tile(messages.inBackupJob())[0], '94%');
+  });
+
+  it('names what a node failure would break', async () => {
+    const view = openOverview(buildSite('a', { nodeCount: 2 }));
+    assert.deepEqual(view.column(messages.tolerance()), [messages.calculating()]);
+    const monitor = new PredictionMonitor(view.model, view.clock);
+    await view.clock.advance(10_000);
+    assert.deepEqual(view.column(messages.tolerance()), [messages.noBecauseQuorum()]);
+    monitor.dispose();
+  });
+
+  it('draws the CPU usage since it was opened', async () => {
+    const view = openOverview(buildSite('a'));
+    await view.clock.advance(32_000);
+    const spans = view.lists()[0]?.rows[0]?.cells.flat();
+    assert.deepEqual(
+      spans?.filter((span) => typeof span === 'object' && 'sparkline' in span),
+      [{ sparkline: Array(6).fill(0.25) }],
+    );
+  });
+
+  it('lists five alarms and links to the rest', () => {
+    const view = openOverview(...[...'abcdefg'].map((key) => buildSite(key, { storageRatio: 0.93 })));
+    assert.equal(view.lists()[0]?.rows.length, 5);
+    assert.ok(view.text().includes(messages.moreAlarms({ count: 2 })));
+  });
+
+  it('opens the guests that are down', async () => {
+    const view = openOverview(buildSite('a', { hasOfflineNode: true }));
+    const { columns, rows } = view.lists()[1] ?? assert.fail();
+    await view.click(
+      actionsIn(rows[0]?.cells[columns.findIndex(({ title }) => title === messages.down())])[0],
+    );
+    assert.deepEqual(view.commands, [['proxbox.showGuests', { clusterId: 'cluster:c0.a', preset: 'down' }]]);
+  });
+
+  it('is not healthy while a connection has reported no cluster', () => {
+    const fixture = openModel({ c0: buildSite('a'), berlin: null });
+    fixture.connections.berlin?.setState({ kind: 'halted', error: buildError({ code: 'unauthorized' }) });
+    const text = openListPage(openOverviewPage, fixture).text();
+    assert.ok(text.includes(messages.missingConnections({ count: 1 })), text);
+    for (const healthy of [messages.allHealthy(), alarmViewMessages.allClear()])
+      assert.ok(!text.includes(healthy));
+  });
+
+  it('offers to add a connection or to start the demo if there is none', async () => {
+    const view = openListPage(openOverviewPage, openModel({}));
+    const blocks = view.content().blocks.flatMap((block) => (block.kind === 'section' ? block.blocks : []));
+    for (const { action } of blocks.flatMap((block) => (block.kind === 'buttons' ? block.buttons : [])))
+      await view.click(action);
+    assert.deepEqual(view.commands, [['proxbox.connection.add'], ['proxbox.demo.start']]);
+  });
+
+  it('offers to simulate a failure only with the demo', async () => {
+    assert.deepEqual(openOverview(buildSite('a')).content().buttons, []);
+    const view = openListPage(openOverviewPage, openModel({ demo: buildSite('a') }, { kind: 'demo' }));
+    await view.click(view.content().buttons[0]?.action);
+    assert.deepEqual(view.commands, [['proxbox.demo.stageFailure']]);
+  });
+});
