@@ -31,7 +31,8 @@ export function renderBanners(
   </section>`;
 }
 
-function renderBanner(banner: Banner): TemplateResult {
+/** Renders one banner. */
+export function renderBanner(banner: Banner): TemplateResult {
   const { tone, icon, what, timedCondition, sinceMs, why, next, buttons, isOneLine } = banner;
   const statement =
     sinceMs === null ? what : withAge(timedCondition ?? defaultTimedText(what), stopwatch(sinceMs));

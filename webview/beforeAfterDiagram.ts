@@ -1,4 +1,4 @@
-import { html, nothing, type TemplateResult } from 'lit';
+import { html, type TemplateResult } from 'lit';
 import type { DiagramBlock, DiagramCell, DiagramColumn } from '../src/contract/page.ts';
 import { stateBadge, toneIcon } from './stateBadge.ts';
 import { webviewMessages } from './webviewMessages.ts';
@@ -6,18 +6,17 @@ import { webviewMessages } from './webviewMessages.ts';
 /** Renders each node's guests before and after a predicted event. Screen readers get an equivalent list instead. */
 export function renderDiagram({ caption, columns }: DiagramBlock): TemplateResult {
   return html`<ul class="sr" aria-label=${caption}>${columns.map(
-    ({ title, state, note }) => html`<li>${title}: ${state.label}${note === '' ? '' : `, ${note}`}</li>`,
+    ({ title, state }) => html`<li>${title}: ${state.label}</li>`,
   )}</ul>
     <div class="picture" aria-hidden="true">${columns.map(renderColumn)}</div>`;
 }
 
-function renderColumn({ title, state, isGone, before, after, note }: DiagramColumn): TemplateResult {
+function renderColumn({ title, state, isGone, before, after }: DiagramColumn): TemplateResult {
   return html`<div class=${isGone ? 'gone-column' : ''}>
     <h3>${title}</h3>
     <p>${stateBadge(state)}</p>
     <h4>${webviewMessages.before()}</h4>${renderCells(before)}
     <h4>${webviewMessages.after()}</h4>${renderCells(after)}
-    ${note === '' ? nothing : html`<p class="subtitle">${note}</p>`}
   </div>`;
 }
 

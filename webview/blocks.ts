@@ -1,8 +1,10 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Block, SectionBlock, TableChange } from '../src/contract/page.ts';
+import { renderBanner } from './banners.ts';
 import { renderDiagram } from './beforeAfterDiagram.ts';
 import { renderButtons } from './button.ts';
 import { renderCards, renderFacts } from './cards.ts';
+import { renderChanges } from './changeList.ts';
 import { renderChoices } from './controls.ts';
 import { heading } from './heading.ts';
 import { renderLine } from './line.ts';
@@ -27,6 +29,10 @@ export function renderBlock(block: Block | TableChange, level = 2): TemplateResu
   switch (block.kind) {
     case 'text':
       return html`<p>${renderLine(block.line)}</p>`;
+    case 'banner':
+      return renderBanner(block.banner);
+    case 'changes':
+      return renderChanges(block);
     case 'lines': {
       const items = block.lines.map((line) => html`<li>${renderLine(line)}</li>`);
       return block.isNumbered ? html`<ol>${items}</ol>` : html`<ul>${items}</ul>`;

@@ -6,7 +6,7 @@ import { heading } from './heading.ts';
 import { sendAction } from './host.ts';
 import { renderLine } from './line.ts';
 import { actionLink } from './links.ts';
-import { stateBadge } from './stateBadge.ts';
+import { stateBadge, toneIcon } from './stateBadge.ts';
 
 /** Renders cards and their lists of labeled values. */
 
@@ -20,6 +20,8 @@ export function renderFacts(facts: readonly (Fact | LineFact)[]): TemplateResult
 }
 
 function renderValue({ value, state, action }: Fact): TemplateResult | string {
+  if (state !== undefined && action !== undefined)
+    return html`<span class="state" title=${state.explanation}>${toneIcon(state.icon, state.tone)}${actionLink(value, () => sendAction(action))}</span>`;
   if (state !== undefined) {
     const { timedLabel: _, ...untimed } = state;
     return stateBadge({ ...untimed, label: value });

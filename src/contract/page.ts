@@ -76,6 +76,32 @@ export interface TextBlock {
   readonly line: Line;
 }
 
+/** A verdict or warning among the blocks. Unlike the banners of the head, it is never collapsed. */
+export interface BannerBlock {
+  readonly kind: 'banner';
+  readonly banner: Banner;
+}
+
+/** Changes, one line each. */
+export interface ChangesBlock {
+  readonly kind: 'changes';
+  /** The list's accessible name. */
+  readonly caption: string;
+  readonly changes: readonly ChangeLine[];
+}
+
+export interface ChangeLine {
+  /** The kind of change: a character such as "+", and its name for tooltips and screen readers. */
+  readonly sign: { readonly symbol: string; readonly label: string; readonly tone: Tone };
+  readonly subject: Line;
+  /** Ends in an ellipsis if it does not fit. */
+  readonly summary: string;
+  /** A state or links at the end of the line. */
+  readonly end: Line;
+  /** Warnings and reasons below the line. They are always shown in full. */
+  readonly notes: readonly Line[];
+}
+
 /** A bulleted or numbered list. */
 export interface LinesBlock {
   readonly kind: 'lines';
@@ -212,7 +238,6 @@ export interface DiagramColumn {
   readonly isGone: boolean;
   readonly before: readonly DiagramCell[];
   readonly after: readonly DiagramCell[];
-  readonly note: string;
 }
 
 export interface DiagramCell {
@@ -298,6 +323,8 @@ export interface SectionBlock {
 
 export type Block =
   | TextBlock
+  | BannerBlock
+  | ChangesBlock
   | LinesBlock
   | ButtonsBlock
   | ListBlock

@@ -1,4 +1,4 @@
-import { parsePropertyString } from './propertyString.ts';
+import { parsePropertyString } from '../base/propertyString.ts';
 import { isRow } from './values.ts';
 
 /** A disk or mount point that `vzdump` omits. */

@@ -11,6 +11,11 @@ export const pveRrdPoint = z.object({
   cpu: pveNumber,
   mem: pveNumber,
   maxmem: pveNumber,
+  /** Bytes per second. */
+  netin: pveNumber,
+  netout: pveNumber,
+  diskread: pveNumber,
+  diskwrite: pveNumber,
 });
 
 /** The fields of `/nodes/{node}/{type}/{vmid}/status/current` that the product uses. */

@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
 import { unescape as percentDecoded } from 'node:querystring';
 import * as z from 'zod';
+import { parsePropertyString } from '../base/propertyString.ts';
 import { compareNatural } from '../base/text.ts';
-import { parsePropertyString } from './propertyString.ts';
 import { pveNumber, pveText } from './values.ts';
 
 /** The hardware and system settings in a guest's configuration. */

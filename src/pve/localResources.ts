@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { parsePropertyString } from './propertyString.ts';
+import { parsePropertyString } from '../base/propertyString.ts';
 import { isRow, type RawRow, readNumber, readText } from './values.ts';
 
 /** Finds the storages, devices and paths in a guest's configuration that bind it to a node. */

@@ -19,6 +19,7 @@ import { recordedStateMessages } from '../../src/ui/timeline/recordedStateMessag
 import { timelinePageMessages } from '../../src/ui/timeline/timelinePageMessages.ts';
 import { treeMessages } from '../../src/ui/tree/treeMessages.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
+import { vmLabel } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { quorateLabel, withVotes } from '../unit/ui/expectedTexts.ts';
 import {
@@ -338,10 +339,13 @@ describe('the extension in a workbench', function () {
   it('opens a guest found by searching', async () => {
     await workbench.runCommand('Proxbox: Search Everything…');
     await workbench.choose(/db-01/, 'is:ha cluster:lab db-01');
-    const frame = await workbench.webviewFrame(guestPageMessages.tab({ guest: '103 db-01', cluster: 'lab' }));
-    const text = await waitForText(frame, /scsi0|virtio0/);
-    assert.match(text, messagePattern(guestPageMessages.maxRestart));
+    const frame = await workbench.webviewFrame(
+      guestPageMessages.tab({ guest: vmLabel(103, 'db-01'), cluster: 'lab' }),
+    );
+    await waitForText(frame, messagePattern(guestPageMessages.maxAttempts));
     await workbench.screenshot('guest');
+    await frame.getByRole('tab', { name: guestPageMessages.hardwareTitle() }).click();
+    await waitForText(frame, /scsi0|virtio0/);
   });
 
   it('names the invalid field of a connection and keeps the other connections', async () => {

@@ -5,6 +5,7 @@ import { storageLabel } from '../../src/domain/text/labels.ts';
 import { runPageAction } from '../../src/extension/commands/pageAction.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
 import { capacityMessages } from '../../src/ui/capacity/capacityMessages.ts';
+import { changeLabel } from '../../src/ui/changes/planText.ts';
 import { taskLogTextMessages } from '../../src/ui/changes/taskLogTextMessages.ts';
 import { clusterPageMessages } from '../../src/ui/cluster/clusterPageMessages.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
@@ -267,7 +268,7 @@ describe('pages and searching in a real extension host', () => {
       await vscode.commands.executeCommand('proxbox.guest.open', id, 'preview');
     const expected = [b, c].map((id) =>
       guestPageMessages.tab({
-        guest: `${numberOf(id)} ${parts.services.model.guest(id)?.name}`,
+        guest: changeLabel(parts.services.model.guest(id) ?? assert.fail(id)),
         cluster: 'lab',
       }),
     );

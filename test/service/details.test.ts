@@ -4,6 +4,7 @@ import type * as z from 'zod';
 import { failedTasksSchema } from '../../src/contract/model/failedTasks.ts';
 import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import { guestAddressesSchema } from '../../src/contract/model/guestAddresses.ts';
+import { guestDetailSchema } from '../../src/contract/model/guestDetail.ts';
 import { guestBackupsSchema, guestFactsSchema } from '../../src/contract/model/guestFacts.ts';
 import { guestSearchSchema } from '../../src/contract/model/guestSearch.ts';
 import { guestSnapshotSchema } from '../../src/contract/model/guestSnapshot.ts';
@@ -25,6 +26,19 @@ describe('guest, storage and task details', function () {
     return reply.parse(body);
   };
   const world = () => service.simulator.world.cluster('lab').world;
+
+  it("include a guest's network and disk rates", async () => {
+    const { load } = await ask('/fleet/clusters/lab/guests/101', guestDetailSchema);
+    const { netInBytesPerSecond, netOutBytesPerSecond, diskReadBytesPerSecond, diskWriteBytesPerSecond } =
+      load.at(-1) ?? assert.fail('no load');
+    for (const rate of [
+      netInBytesPerSecond,
+      netOutBytesPerSecond,
+      diskReadBytesPerSecond,
+      diskWriteBytesPerSecond,
+    ])
+      assert.ok((rate ?? 0) > 0);
+  });
 
   it('the fleet snapshot includes storages', async () => {
     const { storages } = await ask('/fleet', fleetSnapshotSchema);

@@ -6,14 +6,8 @@ import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { haResourceStateMessages } from '../../src/domain/states/haResourceStateMessages.ts';
 import { placementStateMessages } from '../../src/domain/states/placementStateMessages.ts';
 import { stateMessages } from '../../src/domain/states/stateMessages.ts';
-import { explanationMessages } from '../../src/ha/prediction/explanationMessages.ts';
-import { guestContent } from '../../src/ui/guest/guestContent.ts';
-import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
-import { guestTaskMessages } from '../../src/ui/guest/guestTaskMessages.ts';
-import { GuestView } from '../../src/ui/guest/guestView.ts';
 import { haFieldMessages } from '../../src/ui/haStatus/haFieldMessages.ts';
 import { haTableMessages } from '../../src/ui/haStatus/haTableMessages.ts';
-import { placementViewMessages } from '../../src/ui/prediction/placementViewMessages.ts';
 import { clusterLabelMessages } from '../../src/ui/text/clusterLabelMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
@@ -21,7 +15,6 @@ import { inOrder, quorateText } from '../support/expectedTexts.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import {
   buildCluster,
-  buildDetail,
   buildGuest,
   buildNode,
   buildResource,
@@ -415,152 +408,4 @@ describe('the HA tab', function () {
   for (const theme of Object.keys(themes) as ThemeName[])
     it(`is accessible in ${theme} at every width`, () =>
       assertLayoutAndAccessibility(shown, 'haStatus', theme));
-});
-
-describe('guest page', function () {
-  this.timeout(60_000);
-  let shown: PageHarness;
-  before(async () => {
-    shown = await openPage();
-  });
-  after(() => shown.close());
-
-  const harness = openModel(records(2));
-  const input = (name: string, value: string) => ({ type: 'action', action: { kind: 'input', name, value } });
-  const model = (guestId: string, load: { timeS: number; cpuRatio: number | null }[] = []) => {
-    const view = new GuestView(harness.model, guestId);
-    const detail = buildDetail({
-      vmid: Number(guestId.slice(guestId.lastIndexOf('/') + 1)),
-      guest: null,
-      resource: null,
-      config: { cores: '2', scsi0: 'local:100/disk.qcow2', net0: hostile },
-      tasks: [
-        { upid: 'UPID:x', node: 'pve1', type: 'qmstart', user: 'root@pam', startS: 1, endS: 3, status: 'OK' },
-      ],
-      load: load.map((point) => ({ ...point, memoryBytes: 1, maxMemoryBytes: 2 })),
-    });
-    return guestContent(view.build({ state: 'read', detail }, 'hour', harness.clock.now()));
-  };
-  const show = async (guestId: string, load?: { timeS: number; cpuRatio: number | null }[]) => {
-    await shown.show(model(guestId, load), builtAtMs);
-    await shown.page.locator('h1').waitFor();
-  };
-
-  it('shows a managed guest with its counters, tasks, configuration and a chart', async () => {
-    await show(
-      'guest:c0.prod/100',
-      Array.from({ length: 20 }, (_unused, index) => ({
-        timeS: 1_000 + index * 60,
-        cpuRatio: index === 5 ? null : 0.5,
-      })),
-    );
-    const all = await shown.page.locator('main').innerText();
-    for (const expected of [
-      guestPageMessages.managed(),
-      guestPageMessages.maxRestart(),
-      guestTaskMessages.start(),
-      guestPageMessages.disksSection(),
-      'scsi0',
-      '<img src=x',
-    ])
-      assert.ok(all.includes(expected), expected);
-    await shown.page.locator('#load canvas').waitFor();
-    await shown.page.locator('summary').click();
-    assert.match(
-      await shown.page.locator('details table').innerText(),
-      messagePattern(guestPageMessages.noData),
-    );
-    assert.deepEqual(shown.errors, []);
-  });
-
-  for (const theme of Object.keys(themes) as ThemeName[])
-    it(`is accessible in ${theme} at every width`, async () => {
-      await show(
-        'guest:c0.prod/100',
-        Array.from({ length: 20 }, (_unused, index) => ({
-          timeS: 1_000 + index * 60,
-          cpuRatio: index === 5 ? null : index / 30,
-        })),
-      );
-      await assertLayoutAndAccessibility(shown, 'guest', theme);
-      await shown.page.setViewportSize({ width: 1280, height: 800 });
-    });
-
-  it('distinguishes a guest without HA from one whose HA status is unknown', async () => {
-    await show('guest:c0.prod/7');
-    assert.match(
-      await shown.page.locator('main').innerText(),
-      messagePattern(guestPageMessages.unmanaged, { node: 'pve1' }),
-    );
-    harness.connection.change({ guests: [buildGuest(7, { haManaged: 'unknown', haState: null })] });
-    await harness.clock.advance(250);
-    await show('guest:c0.prod/7');
-    assert.match(
-      await shown.page.locator('main').innerText(),
-      messagePattern(guestPageMessages.managementUnknownExplanation),
-    );
-  });
-
-  it('passes its guest to the context menu, unless the guest is unknown', async () => {
-    await show('guest:c0.prod/7');
-    const { rowId, webviewSection, hasNode } = await contextOf(shown, 'h1');
-    assert.deepEqual([rowId, webviewSection, hasNode], ['guest:c0.prod/7', 'guest', true]);
-    await show('guest:c0.prod/4711');
-    assert.deepEqual(await contextOf(shown, 'h1'), {});
-  });
-
-  it('expands the placement explanation', async () => {
-    await show('guest:c0.prod/100');
-    const button = shown.page.getByText(guestPageMessages.explainPlacement());
-    assert.equal(await shown.page.locator('#placement').count(), 0);
-    await button.click();
-    assert.deepEqual((await shown.sent()).at(-1), input('placement', 'unfold'));
-    const explained = new GuestView(harness.model, 'guest:c0.prod/100');
-    await shown.show(
-      guestContent(explained.build({ state: 'reading' }, 'hour', harness.clock.now(), { isExplained: true })),
-      builtAtMs,
-    );
-    const text = await shown.page.locator('#placement').innerText();
-    assert.match(text, messagePattern(explanationMessages.alreadyRunning, { sid: 'vm:100', node: 'pve1' }));
-    assert.match(text, messagePattern(placementViewMessages.noRules));
-    assert.deepEqual(await shown.page.locator('#placement h3').allInnerTexts(), [
-      commonMessages.nodes(),
-      placementViewMessages.unknowns(),
-    ]);
-    for (const theme of Object.keys(themes) as ThemeName[])
-      await assertLayoutAndAccessibility(shown, 'placement', theme);
-    await shown.page.setViewportSize({ width: 1280, height: 800 });
-    await button.click();
-    assert.deepEqual((await shown.sent()).at(-1), input('placement', 'fold'));
-    assert.deepEqual(shown.errors, []);
-  });
-
-  it("lists a guest's rules with their state", async () => {
-    harness.connection.change({ rules: [buildRule('keep-web', { resources: ['vm:100', 'vm:101'] })] });
-    await harness.clock.advance(250);
-    await show('guest:c0.prod/100');
-    assert.match(
-      await shown.page.locator('main').innerText(),
-      new RegExp(`${guestPageMessages.rules()}\\s+keep-web \\(`),
-    );
-  });
-
-  it("links to the guest's node", async () => {
-    await show('guest:c0.prod/100');
-    await shown.page.locator('#cards').getByRole('link', { name: 'pve1', exact: true }).click();
-    assert.deepEqual((await shown.sent()).at(-1), {
-      type: 'action',
-      action: { kind: 'reveal', id: 'node:c0.prod/pve1' },
-    });
-  });
-
-  it('links to the cluster page without changing the scroll position', async () => {
-    await show('guest:c0.prod/7');
-    await shown.page.setViewportSize({ width: 1280, height: 200 });
-    await shown.page.evaluate('window.scrollTo(0, 60)');
-    await shown.page.getByText(guestPageMessages.clusterHaStatus()).click();
-    assert.ok(((await shown.page.evaluate('window.scrollY')) as number) > 0);
-    const sent = (await shown.sent()) as { action?: unknown }[];
-    assert.deepEqual(sent.at(-1)?.action, { kind: 'open', id: 'cluster:c0.prod' });
-  });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
-import { runStateMessages } from '../../src/ui/changes/runStateMessages.ts';
+import { availabilityMessages } from '../../src/ui/operations/availabilityMessages.ts';
 import { applyBlockerMessages } from '../../src/ui/plans/applyBlockerMessages.ts';
 import { planContent } from '../../src/ui/plans/planContent.ts';
 import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
@@ -70,22 +70,49 @@ describe('plan page', function () {
     opened.port.planReply = mixed();
     await opened.session.createPlan();
     await post();
-    assert.deepEqual(
-      (await texts('details h2')).map((title) => title.trim()),
-      [planPageMessages.blocked(), planPageMessages.requestDeletion(), runStateMessages.update()].map(
-        (title) => `${title} (1)`,
-      ),
-    );
+    assert.deepEqual(await texts('.changes .sign'), ['+', '−', '~']);
+    assert.match(await text('.banner'), messagePattern(planPageMessages.verdictBlocked, { count: 1 }));
     const apply = shown.page
-      .locator('.action', { hasText: applyBlockerMessages.blockedChanges({ count: 1 }) })
+      .getByTitle(applyBlockerMessages.blockedChanges({ count: 1 }))
       .locator('vscode-button');
     assert.equal(await apply.innerText(), changeTextMessages.applyButton({ count: 2 }));
     assert.equal(await apply.getAttribute('disabled'), '');
     await apply.click({ force: true });
     assert.notDeepEqual(await last(), input('apply'));
     assert.match(
-      await text('#delete'),
+      await text('#changes'),
       inOrder(changeTextMessages.haConsequence({ consequence: 'Rule keep-db goes too.' })),
+    );
+  });
+
+  it('leads with the verdict, and keeps a change on one line in a side column', async () => {
+    await opened.session.createPlan();
+    await shown.page.setViewportSize({ width: 500, height: 800 });
+    await post();
+    assert.match(await text('.banner'), messagePattern(planPageMessages.verdictReady));
+    assert.deepEqual(await texts('.changes .sign'), ['−', '+', '~']);
+    const lineCounts = await shown.page
+      .locator('.change')
+      .evaluateAll((lines) =>
+        lines.map((line) =>
+          Math.round(line.clientHeight / Number.parseFloat(getComputedStyle(line).lineHeight)),
+        ),
+      );
+    assert.deepEqual(lineCounts, [1, 1, 1]);
+  });
+
+  it('says only once that the cluster is read-only', async () => {
+    opened.port.planReply = buildPlan({
+      permitted: false,
+      blockers: [{ code: 'writes_disabled', message: 'The aggregator is read-only.' }],
+    });
+    await opened.session.createPlan();
+    await post();
+    assert.match(await text('.banner'), messagePattern(availabilityMessages.clusterReadOnly));
+    const visibleText = `${await text('.page-head')} ${await text('.banners')} ${await text('#blocks')}`;
+    assert.equal(
+      visibleText.toLowerCase().split(applyBlockerMessages.writesDisabled().toLowerCase()).length,
+      2,
     );
   });
 
@@ -93,7 +120,7 @@ describe('plan page', function () {
     opened.port.planReply = mixed();
     await opened.session.createPlan();
     await post();
-    assert.match(await text('#blocked'), /<img src=x/);
+    assert.match(await text('#changes'), /<img src=x/);
     assert.equal(await shown.page.locator('main img').count(), 0);
     assert.equal(await shown.page.evaluate('window.hacked'), undefined);
     assert.deepEqual(shown.errors, []);
@@ -135,12 +162,8 @@ describe('plan page', function () {
     for (const item of items) opened.port.handlers?.onItem(item);
     await post();
     await shown.page.locator('#run .framed').waitFor();
-    const changes = (await texts('tbody th')).map((label) => label.replaceAll(/\s+/g, ' ').trim());
-    assert.deepEqual(changes, [
-      `${runStateMessages.create()} ${vmLabel(140, 'web-4')}`,
-      `${runStateMessages.update()} ${vmLabel(101, 'guest-101')}`,
-      `${planPageMessages.requestDeletion()} ${vmLabel(105, 'guest-105')}`,
-    ]);
+    const changes = await texts('.changes strong');
+    assert.deepEqual(changes, [vmLabel(140, 'web-4'), vmLabel(101, 'guest-101'), vmLabel(105, 'guest-105')]);
     assert.match(
       await text('#run .framed'),
       messagePattern(planPageMessages.progress, { done: 1, total: 3 }),

@@ -6,7 +6,7 @@ import { predictionMessages } from '../../src/ha/prediction/predictionMessages.t
 import { readinessMessages } from '../../src/ha/prediction/readinessMessages.ts';
 import { failureReport } from '../../src/ui/prediction/failureReport.ts';
 import { maintenanceReport } from '../../src/ui/prediction/maintenanceReport.ts';
-import { predictionContent } from '../../src/ui/prediction/predictionPage.ts';
+import { predictionContent } from '../../src/ui/prediction/predictionContent.ts';
 import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
@@ -46,9 +46,16 @@ describe('what-if page in a browser', function () {
     ],
   });
   const freshness = stateView(freshnessStateMessages.live, 'calm', 'pass', 'Up to date.');
+  const context = {
+    freshness,
+    breadcrumb: [],
+    buttons: [],
+    nodeId: (name: string) => `node:demo.prod/${name}`,
+    guestId: (vmid: number) => `guest:demo.prod/${vmid}`,
+  };
   const post = (nodes: readonly string[]) =>
     shown.show(
-      predictionContent({ nodes, mode: 'failure' }, failureReport(snapshot, 'prod', nodes), freshness),
+      predictionContent({ nodes, mode: 'failure' }, failureReport(snapshot, 'prod', nodes), context),
       Date.now(),
     );
   const input = (name: string, value = '') => ({ type: 'action', action: { kind: 'input', name, value } });
@@ -59,6 +66,7 @@ describe('what-if page in a browser', function () {
     assert.match(
       text,
       inOrder(
+        predictionPageMessages.guestsStayDown({ count: 2 }),
         predictionPageMessages.quorumHoldsWithVotes({ votes: 2, needed: 2 }),
         predictionPageMessages.resourcesRecover({ count: 1 }),
         predictionPageMessages.resourcesStuck({ count: 1 }),
@@ -77,6 +85,7 @@ describe('what-if page in a browser', function () {
 
   it("shows each node's guests before on the left and after on the right", async () => {
     await post(['pve3']);
+    await shown.page.locator('#picture details').evaluate((details) => details.setAttribute('open', ''));
     const lists = await shown.page
       .locator('.picture > div')
       .first()
@@ -102,11 +111,11 @@ describe('what-if page in a browser', function () {
     assert.deepEqual((await shown.sent()).at(-1), input('node', 'pve2'));
     await post(['pve2', 'pve3']);
     assert.match(
-      await shown.page.locator('#verdict').innerText(),
+      await shown.page.locator('#figures').innerText(),
       messagePattern(predictionPageMessages.quorumLostWithVotes),
     );
     assert.match(
-      await shown.page.locator('.picture > div').first().innerText(),
+      await shown.page.locator('#nodes tbody tr').first().innerText(),
       messagePattern(predictionPageMessages.nodeSelfFences),
     );
   });
@@ -117,7 +126,7 @@ describe('what-if page in a browser', function () {
         predictionContent(
           { nodes: [node], mode: 'maintenance' },
           maintenanceReport(snapshot, 'prod', node),
-          freshness,
+          context,
         ),
         Date.now(),
       );
@@ -134,14 +143,11 @@ describe('what-if page in a browser', function () {
     );
     assert.equal(await shown.page.locator('#timeline').count(), 0);
     assert.match(
-      (await shown.page.getByRole('list', { name: commonMessages.nodes() }).textContent()) ?? '',
+      await shown.page.locator('#nodes tr', { hasText: 'pve2' }).innerText(),
       inOrder(
-        `pve2: ${predictionPageMessages.nodeOnline()}, `,
-        messagePattern(predictionPageMessages.load, {
-          memoryBefore: '8 GiB',
-          memoryAfter: '12 GiB',
-          memoryTotal: '16 GiB',
-        }),
+        predictionPageMessages.nodeOnline(),
+        commonMessages.usedOfTotal({ used: '8 GiB', total: '16 GiB' }),
+        commonMessages.usedOfTotal({ used: '12 GiB', total: '16 GiB' }),
       ),
     );
     assert.equal(await shown.page.getByRole('radio', { name: 'pve3' }).isChecked(), true);

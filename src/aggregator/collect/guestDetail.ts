@@ -178,5 +178,9 @@ function toLoad(data: unknown): LoadPoint[] {
     cpuRatio: row.cpu,
     memoryBytes: row.mem,
     maxMemoryBytes: row.maxmem,
+    netInBytesPerSecond: row.netin,
+    netOutBytesPerSecond: row.netout,
+    diskReadBytesPerSecond: row.diskread,
+    diskWriteBytesPerSecond: row.diskwrite,
   }));
 }

@@ -6,7 +6,7 @@ import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { readStorageBackups } from './backups.ts';
 
 /** How many of a guest's newest backups are returned. */
-const backupLimit = 5;
+const backupLimit = 100;
 
 /** A backup server scans all its backups to list those of one guest, which is slow. */
 const deadlineMs = 12_000;
@@ -37,6 +37,7 @@ export async function readGuestBackups(
   return {
     serverTimeMs: clock.now(),
     backups: guestBackups?.slice(0, backupLimit) ?? null,
+    count: guestBackups?.length ?? null,
     hasAllBackups: found?.hasAllBackups ?? false,
     isHidden: found?.isHidden ?? false,
   };

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { parsePropertyString } from '../../base/propertyString.ts';
 import {
   comparedCpuFeatures,
   type MappingKind,
@@ -9,7 +10,6 @@ import {
 import type { Replica } from '../../contract/model/replication.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { readReplicationStates } from '../../pve/clusterRecords.ts';
-import { parsePropertyString } from '../../pve/propertyString.ts';
 import { parsePveRows, pveFlag, pveText } from '../../pve/values.ts';
 
 /**

@@ -31,6 +31,11 @@ export const loadPointSchema = z.object({
   cpuRatio: lenientNumber,
   memoryBytes: lenientNumber,
   maxMemoryBytes: lenientNumber,
+  /** Older servers omit the four rates. */
+  netInBytesPerSecond: lenientNumber.optional(),
+  netOutBytesPerSecond: lenientNumber.optional(),
+  diskReadBytesPerSecond: lenientNumber.optional(),
+  diskWriteBytesPerSecond: lenientNumber.optional(),
 });
 export type LoadPoint = z.infer<typeof loadPointSchema>;
 

@@ -79,6 +79,8 @@ export const guestBackupsSchema = z.object({
   serverTimeMs: z.number(),
   /** The latest backups, newest first. `null` if no backup storage could be read. */
   backups: lenientRows(guestBackupSchema).nullable().catch(null),
+  /** The number of backups that were found, including those that are not listed. Omitted by older servers. */
+  count: lenientNumber.optional(),
   /** False if some may be missing, because a storage did not respond or the credential cannot see all backups. */
   hasAllBackups: lenientFlag,
   /** True if the credential lacks the privileges to see all backups, so an empty list does not mean that there are none. */

@@ -3,18 +3,20 @@ import type { ActionButton } from '../../contract/panels.ts';
 import { operationLabelMessages } from './operationLabelMessages.ts';
 import { operationLabels } from './operationLabels.ts';
 
+const immediateOperations: readonly OperationName[] = ['start', 'resume', 'wake_node', 'arm_ha'];
+
 /**
  * Creates a button that runs an operation on records. Its label ends in an ellipsis if the operation asks for
- * confirmation. `off` is the reason why the button is disabled, or `null` if it is enabled.
+ * options or confirmation. `off` is the reason why the button is disabled, or `null` if it is enabled.
  */
 export function operationButton(
   verb: OperationName,
   ids: readonly string[],
   off: string | null = null,
 ): ActionButton {
-  const { title, warning } = operationLabels[verb];
+  const { title } = operationLabels[verb];
   return {
-    label: warning === null ? title : `${title}…`,
+    label: immediateOperations.includes(verb) ? title : `${title}…`,
     action: { kind: 'operate', verb, ids: [...ids] },
     off,
   };

@@ -20,7 +20,7 @@ export async function runPageAction(
   const run = vscode.commands.executeCommand;
   switch (action.kind) {
     case 'open':
-      if (action.id.startsWith('guest:')) await run('proxbox.guest.open', action.id);
+      if (action.id.startsWith('guest:')) await run('proxbox.guest.open', action.id, action.tab);
       else if (action.id.startsWith('storage:')) await run('proxbox.cluster.capacity', action.id);
       else await run('proxbox.cluster.open', action.id, action.tab);
       return;

@@ -115,11 +115,14 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   register('proxbox.cluster.exportTimeline', async (argument) =>
     (await import('./timeline/exportTimeline.ts')).exportTimeline(services, argument),
   );
-  register('proxbox.guest.open', async (argument, openMode) => {
+  // The second argument is `preview`, or the tab to select.
+  register('proxbox.guest.open', async (argument, option) => {
     const id =
       guestIdFor(services, argument) ??
       (await pickGuest(services, 'is:guest', pickerMessages.selectGuestToOpen()));
-    if (id !== undefined) await pages.open('proxbox.guest', id, { isPreview: openMode === 'preview' });
+    if (id === undefined) return;
+    const page = await pages.open('proxbox.guest', id, { isPreview: option === 'preview' });
+    if (typeof option === 'string') await page.handle({ kind: 'input', name: 'tab', value: option });
   });
   register('proxbox.showGuests', async (argument) =>
     (await import('./guests/showGuests.ts')).showGuests(services, pages, argument),
@@ -134,8 +137,8 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     if (id !== undefined)
       await (await pages.open('proxbox.guest', id)).handle({
         kind: 'input',
-        name: 'placement',
-        value: 'unfold',
+        name: 'tab',
+        value: 'ha',
       });
   });
   register('proxbox.row.openConsole', async (argument) => {

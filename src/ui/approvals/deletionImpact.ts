@@ -36,19 +36,17 @@ function snapshotLine(
   return note === '' ? target : `${target} ${requestPageMessages.snapshotDescription({ description: note })}`;
 }
 
-/** Lists the guest's last backup and the side effects of the request. */
-export function sideEffectLines(comparison: ComparisonResult, serverNowMs: number): string[] {
+/** Lists the side effects of the request. */
+export function sideEffectLines(comparison: ComparisonResult): string[] {
   if (comparison.kind !== 'read' || !['same', 'changed'].includes(comparison.comparison.live)) return [];
-  const { along: sideEffects, last_backup: backup } = comparison.comparison;
-  return [
-    backupLine(backup, serverNowMs),
-    ...(sideEffects === null
-      ? [requestPageMessages.sideEffectsNotReported()]
-      : sideEffects.map(({ message }) => plainText(message, 200))),
-  ];
+  const { along: sideEffects } = comparison.comparison;
+  return sideEffects === null
+    ? [requestPageMessages.sideEffectsNotReported()]
+    : sideEffects.map(({ message }) => plainText(message, 200));
 }
 
-function backupLine(backup: DeletionComparison['last_backup'], serverNowMs: number): string {
+/** Describes the guest's last backup. */
+export function backupLine(backup: DeletionComparison['last_backup'], serverNowMs: number): string {
   if (backup === null || backup.state === 'unknown') return requestPageMessages.backupNotReported();
   if (backup.state === 'none_visible') return requestPageMessages.noBackup();
   const storage = plainText(backup.storage ?? requestPageMessages.unknownStorage(), 60);

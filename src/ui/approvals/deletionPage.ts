@@ -17,7 +17,7 @@ import { requestGuestLabel, withClusterDisplayName } from '../changes/requestGue
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { buttons, explainedState, lines, pageButton, section, text } from '../pages/blocks.ts';
+import { bannerBlock, buttons, explainedState, lines, pageButton, section, text } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 import { deletionBanners } from './deletionBanners.ts';
@@ -25,6 +25,7 @@ import { type ComparisonResult, comparisonSection } from './deletionComparison.t
 import { requestedByText } from './deletionConfirmations.ts';
 import { dataLossLines, haImpactLines, sideEffectLines } from './deletionImpact.ts';
 import type { DeletionAddress } from './deletionRows.ts';
+import { verdictBanners } from './deletionVerdict.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 
 /** The page of an approval request: its impact, changes to the guest, history and available actions. */
@@ -219,12 +220,13 @@ export function deletionContent(input: DeletionPageInput): PageContent {
     banners: deletionBanners(request, comparison, failure),
     summary: state.label,
     blocks: [
+      ...verdictBanners(request, comparison, serverNowMs).map(bannerBlock),
       { id: 'asked', ...text(requestLine(request, serverNowMs, input.clockOffsetMs)) },
       { id: 'buttons', ...buttons(...decisionButtons(request), shutDownButton(input)) },
       section(
         'lost',
         lossTitle(request),
-        lines([...dataLossLines(request, serverNowMs), ...sideEffectLines(comparison, serverNowMs)]),
+        lines([...dataLossLines(request, serverNowMs), ...sideEffectLines(comparison)]),
       ),
       ...(request.action === 'destroy'
         ? [section('ha', requestPageMessages.haTitle(), lines(haImpactLines(request)))]
@@ -289,6 +291,8 @@ function decisionButtons(request: DeletionRequest): (ActionButton | null)[] {
             `${actionMessagesOf(request).command({ guest: requestGuestLabel(request) })}…`,
           ),
           isDanger: true,
+          // The verdict already says that the request is waiting for approval.
+          isReasonShown: isPending,
         }
       : null,
   ];

@@ -23,7 +23,7 @@ export function disksText(disks: readonly [key: string, value: string][]): strin
 }
 
 /** Parses the `size=32G` option of a disk into bytes. */
-function sizeOf(value: string): number | null {
+export function sizeOf(value: string): number | null {
   const [, number, unit = ''] = /(?:^|,)size=(\d+(?:\.\d+)?)([KMGT]?)(?:,|$)/.exec(value) ?? [];
   return number === undefined ? null : Number(number) * 1024 ** ['', 'K', 'M', 'G', 'T'].indexOf(unit);
 }

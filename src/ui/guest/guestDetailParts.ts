@@ -1,16 +1,25 @@
+import { formatAge } from '../../base/format.ts';
 import { formatTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
+import type { GuestSnapshotRow, GuestTask } from '../../contract/model/guestDetail.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
+import type { Fact } from '../../contract/panels.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
+import { stateView } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
+import { taskName, taskState } from '../changes/guestTasks.ts';
+import { oldSnapshotDays } from '../guestTable/guestRow.ts';
+import { tabInput } from '../pages/blocks.ts';
+import { taskList, taskUserText } from '../tasks/taskList.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { configSections } from './guestConfig.ts';
+import { hardwareRows, optionFacts } from './guestHardware.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import type { GuestDetailResult, GuestPageInput, GuestPart } from './guestPageInput.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
-import { taskRow } from './guestTasks.ts';
 
 /** Builds the load, snapshot, task and configuration sections of the guest page. */
 
@@ -20,77 +29,151 @@ import { taskRow } from './guestTasks.ts';
  */
 export const proxmoxErrorContext = { connectionName: '', clusterName: '' };
 
+/** A point that is older than this does not stand for the present. Proxmox's finest resolution is one minute. */
+const currentPointMaxAgeS = 300;
+
 /** Returns the load over a timeframe, in local time. */
 export function guestLoadPart(input: GuestPageInput, timeframe: LoadTimeframe): GuestPageModel['load'] {
-  const { detail, result, entry, model } = input;
-  if (detail === null) return { timeframe, points: [], notice: loadingNotice(result) };
-  const cachedAtMs = cachedAt(result, 'load');
+  const { detail, result, nowMs } = input;
+  const empty = { timeframe, points: [], current: null, isLoading: result.state !== 'failed' };
+  if (detail === null) return { ...empty, notice: empty.isLoading ? null : loadingNotice(result) };
   if (detail.loadTimeframe !== timeframe)
-    return { timeframe, points: [], notice: guestPageMessages.loadingTimeframe({ timeframe }) };
-  const offsetS = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id) / 1000;
+    return {
+      ...empty,
+      notice: empty.isLoading ? guestPageMessages.loadingTimeframe({ timeframe }) : loadingNotice(result),
+    };
+  const offsetS = clockOffsetMs(input) / 1000;
   const points = detail.load.map((point) => ({ ...point, timeS: point.timeS + offsetS }));
-  if (detail.loadError !== null)
-    return { timeframe, points, notice: errorNotice(detail.loadError, cachedAtMs) };
-  if (detail.guest === null) return { timeframe, points, notice: notListedText(entry) };
+  const latest = points.findLast(({ cpuRatio }) => cpuRatio !== null);
+  const isCurrent =
+    latest !== undefined &&
+    cachedAt(result, 'load') === null &&
+    nowMs / 1000 - latest.timeS <= currentPointMaxAgeS;
   return {
     timeframe,
     points,
-    notice: points.length === 0 ? guestPageMessages.noLoadData({ timeframe }) : ageNotice(cachedAtMs),
+    current: isCurrent ? latest : null,
+    isLoading: false,
+    notice: partNotice(
+      input,
+      'load',
+      points.length === 0 ? guestPageMessages.noLoadData({ timeframe }) : null,
+    ),
   };
 }
 
 /** Returns the snapshots, newest first, in local time. */
 export function guestSnapshotsPart(input: GuestPageInput): GuestPageModel['snapshots'] {
-  const { detail, result, entry, model } = input;
-  if (detail === null) return { rows: [], notice: loadingNotice(result) };
-  const offsetS = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id) / 1000;
-  const rows = [...(detail.snapshots ?? [])]
+  const snapshots = input.detail?.snapshots ?? null;
+  const offsetS = clockOffsetMs(input) / 1000;
+  const rows = [...(snapshots ?? [])]
     .reverse()
     .map((row) => ({ ...row, takenS: row.takenS === null ? null : row.takenS + offsetS }));
-  const cachedAtMs = cachedAt(result, 'snapshots');
-  if (detail.snapshotsError !== null) return { rows, notice: errorNotice(detail.snapshotsError, cachedAtMs) };
-  if (detail.guest === null) return { rows, notice: notListedText(entry) };
-  if (detail.snapshots === null) return { rows, notice: guestPageMessages.snapshotsNotReported() };
-  return { rows, notice: rows.length === 0 ? guestPageMessages.noSnapshots() : ageNotice(cachedAtMs) };
+  const emptyText =
+    snapshots === null ? guestPageMessages.snapshotsNotReported() : guestPageMessages.noSnapshots();
+  return {
+    rows,
+    count: snapshots?.length ?? null,
+    oldest: {
+      label: guestPageMessages.oldestSnapshot(),
+      ...oldestSnapshot(input, snapshots === null ? null : rows),
+    },
+    notice: partNotice(input, 'snapshots', rows.length === 0 ? emptyText : null),
+  };
+}
+
+function oldestSnapshot(
+  { result, nowMs }: GuestPageInput,
+  rows: readonly GuestSnapshotRow[] | null,
+): Omit<Fact, 'label'> {
+  if (rows === null)
+    return { value: result.state === 'reading' ? guestPageMessages.loading() : commonMessages.notReported() };
+  const oldest = rows.findLast(({ takenS }) => takenS !== null) ?? rows.at(-1);
+  if (oldest === undefined) return { value: commonMessages.none() };
+  const name = plainText(oldest.name, 40);
+  const action = { kind: 'input', name: tabInput, value: 'snapshots' } as const;
+  if (oldest.takenS === null) return { value: name, action };
+  const ageMs = nowMs - oldest.takenS * 1000;
+  const label = guestPageMessages.snapshotWithAge.message({ name, age: formatAge(ageMs) });
+  return ageMs > oldSnapshotDays * 86_400_000
+    ? {
+        value: label.text,
+        action,
+        state: stateView(label, 'warn', 'warning', guestPageMessages.oldSnapshotExplanation()),
+      }
+    : { value: label.text, action };
 }
 
 /** Returns the recent tasks, newest first. */
 export function guestTasksPart(input: GuestPageInput): GuestPageModel['tasks'] {
-  const { detail, result, entry, model } = input;
-  if (detail === null) return { rows: [], notice: loadingNotice(result) };
-  const clockOffsetMs = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id);
-  const rows = [...detail.tasks]
-    .sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0))
-    .map((task) => taskRow(task, clockOffsetMs, entry?.id ?? null));
-  const cachedAtMs = cachedAt(result, 'tasks');
-  if (detail.tasksError !== null) return { rows, notice: errorNotice(detail.tasksError, cachedAtMs) };
-  if (detail.guest === null) return { rows, notice: notListedText(entry) };
+  const { detail, result, entry, model, nowMs } = input;
+  const tasks = detail?.tasks ?? [];
   // Without this privilege, Proxmox lists only the token's own tasks.
   const hiddenReason = entry === undefined ? null : explainHiddenData(entry.record, 'load');
-  const age = ageNotice(cachedAtMs);
-  if (hiddenReason !== null)
-    return { rows, notice: [hiddenReason, age].filter((text) => text !== null).join(' ') };
-  return { rows, notice: rows.length === 0 ? guestPageMessages.noTasks() : age };
+  const notice =
+    hiddenReason === null
+      ? partNotice(input, 'tasks', tasks.length === 0 ? guestPageMessages.noTasks() : null)
+      : partNotice(input, 'tasks', joinSentences(hiddenReason, ageNotice(cachedAt(result, 'tasks'))));
+  return {
+    list: entry === undefined ? null : taskList(model, entry, tasks, { nowMs, showsNode: true }),
+    // In an incomplete list, the newest task may not be the last one.
+    latest: notice === null ? latestTask(tasks, nowMs - clockOffsetMs(input)) : null,
+    notice,
+  };
 }
 
-/** Returns the configuration sections and the pending changes. */
+/** Console sessions are tasks too, but they do not change the guest. */
+function latestTask(tasks: readonly GuestTask[], serverNowMs: number): Fact | null {
+  const [task] = tasks
+    .filter(({ type }) => !/(proxy|shell)$/.test(type))
+    .sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0));
+  if (task?.startS == null) return null;
+  const state = taskState(task);
+  const value = guestPageMessages.taskByUser({
+    task: taskName(task.type),
+    user: taskUserText(task),
+    age: formatAge(serverNowMs - task.startS * 1000),
+  });
+  const action = { kind: 'input', name: tabInput, value: 'tasks' } as const;
+  return { label: guestPageMessages.lastTask(), value, action, state };
+}
+
+/** Returns the devices, the configuration sections and the pending changes. */
 export function guestConfigPart(input: GuestPageInput): GuestPageModel['config'] {
-  const { detail, result, guest, entry } = input;
-  if (detail === null) return { sections: [], pending: [], notice: loadingNotice(result) };
-  const sections = detail.config === null ? [] : configSections(detail.config, guest?.kind ?? 'unknown');
-  const pending = (detail.pending ?? []).map(({ key, now, next }) => ({
-    key: plainText(key, 60),
-    value: `${plainText(now ?? changeTextMessages.notSet(), 300)} → ${plainText(next ?? changeTextMessages.notSet(), 300)}`,
-  }));
-  const cachedAtMs = cachedAt(result, 'config');
-  if (detail.configError !== null)
-    return { sections, pending, notice: errorNotice(detail.configError, cachedAtMs) };
-  if (detail.guest === null) return { sections, pending, notice: notListedText(entry) };
+  const { detail, guest } = input;
+  const config = detail?.config ?? null;
+  const kind = guest?.kind ?? 'unknown';
   return {
-    sections,
-    pending,
-    notice: detail.config === null ? guestPageMessages.configNotReported() : ageNotice(cachedAtMs),
+    hardware: config === null ? [] : hardwareRows(config, kind),
+    options: config === null ? [] : optionFacts(config, kind),
+    sections: config === null ? [] : configSections(config, kind),
+    pending: (detail?.pending ?? []).map(({ key, now, next }) => ({
+      key: plainText(key, 60),
+      value: `${plainText(now ?? changeTextMessages.notSet(), 300)} → ${plainText(next ?? changeTextMessages.notSet(), 300)}`,
+    })),
+    notice: partNotice(input, 'config', config === null ? guestPageMessages.configNotReported() : null),
   };
+}
+
+function clockOffsetMs({ model, entry }: GuestPageInput): number {
+  return entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id);
+}
+
+/**
+ * Explains why a part is missing or stale.
+ *
+ * @param emptyText what to say about a part that was loaded; `null` if it has content
+ */
+function partNotice(
+  { detail, result, entry }: GuestPageInput,
+  part: GuestPart,
+  emptyText: string | null,
+): string | null {
+  if (detail === null) return loadingNotice(result);
+  const error = detail[`${part}Error`];
+  const cachedAtMs = cachedAt(result, part);
+  if (error !== null) return errorNotice(error, cachedAtMs);
+  return detail.guest === null ? notListedText(entry) : (emptyText ?? ageNotice(cachedAtMs));
 }
 
 /** Explains why no details were requested for a guest that is missing from its cluster's guest list. */

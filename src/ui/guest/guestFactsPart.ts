@@ -9,13 +9,14 @@ import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { guestTaskMessages } from '../changes/guestTaskMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { backupJobFacts } from './backupJobFacts.ts';
 import { proxmoxErrorContext } from './guestDetailParts.ts';
+import type { GuestPageModel } from './guestModel.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
-import { guestTaskMessages } from './guestTaskMessages.ts';
 
-/** Builds the network and backup cards of the guest page. */
+/** Builds the network and backup facts of the guest page. */
 
 /** The value of a request, or its error. Both are `null` while it is loading. */
 interface ReadResult<T> {
@@ -44,7 +45,7 @@ export function networkFacts({ facts: { value, error } }: FactsResult): Fact[] {
   const state = agent === null ? null : agentStates[agent];
   return [
     ...nics.map(({ name, mac, addresses }) => ({
-      label: nameText(name),
+      label: guestPageMessages.addressesOf({ name: nameText(name) }),
       value: addresses?.map((address) => plainText(address, 60)).join(', ') || guestPageMessages.noAddress(),
       ...(mac === null ? {} : { hint: guestPageMessages.macAddress({ mac: plainText(mac, 20) }) }),
     })),
@@ -138,7 +139,7 @@ function backupFact(
       storage: nameText(storage),
     }),
     sizeBytes === null ? null : formatBytes(sizeBytes),
-    verification === null ? null : guestPageMessages.verification({ result: plainText(verification, 20) }),
+    verification === null ? null : verificationState(verification).label,
   ];
   const details = parts.filter((part) => part !== null).join(' · ');
   const isCorrupt = verification !== null && verification !== 'ok';
@@ -150,7 +151,49 @@ function backupFact(
   };
 }
 
-const noBackup = stateView(commonMessages.none, 'warn', 'warning', guestPageMessages.noBackupExplanation());
+/** Returns a guest's backups, newest first, in local time. */
+export function backupsPart(
+  { backups: { value, error } }: FactsResult,
+  clockOffsetMs: number,
+): GuestPageModel['backups'] {
+  const rows = (value?.backups ?? []).map((row) => ({
+    ...row,
+    takenS: row.takenS === null ? null : row.takenS + clockOffsetMs / 1000,
+  }));
+  if (value === null || error !== null)
+    return { rows, count: null, notice: value === null ? null : unavailableText(error) };
+  if (value.hasAllBackups !== true) {
+    const explain =
+      value.isHidden === true
+        ? guestPageMessages.backupsNotVisibleExplanation
+        : guestPageMessages.backupsIncomplete;
+    return { rows, count: null, notice: explain() };
+  }
+  if (rows.length === 0) return { rows, count: 0, notice: guestPageMessages.noBackupExplanation() };
+  const count = value.count ?? null;
+  return { rows, count, notice: count === rows.length ? null : guestPageMessages.newestBackupsOnly() };
+}
+
+/** Returns the state for a backup server's verification result. */
+export function verificationState(verification: string | null): StateView {
+  if (verification === null)
+    return stateView(
+      guestPageMessages.notVerified,
+      'off',
+      'dash',
+      guestPageMessages.notVerifiedExplanation(),
+    );
+  return verification === 'ok'
+    ? stateView(guestPageMessages.verified, 'ok', 'pass', guestPageMessages.verifiedExplanation())
+    : corruptBackup;
+}
+
+const noBackup = stateView(
+  guestPageMessages.noBackup,
+  'warn',
+  'warning',
+  guestPageMessages.noBackupExplanation(),
+);
 const corruptBackup = stateView(
   guestPageMessages.corruptBackup,
   'fail',

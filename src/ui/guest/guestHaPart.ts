@@ -10,7 +10,7 @@ import { describeMissingSections, staleRecordsOf } from '../../domain/model/miss
 import { inactiveStatusOf } from '../../domain/states/guestStates.ts';
 import { crmState, haResourceState, requestedStateOf } from '../../domain/states/haResourceStates.ts';
 import { describeRule, ruleState } from '../../domain/states/placementStates.ts';
-import { lastKnownState, notReportedState } from '../../domain/states/states.ts';
+import { lastKnownState, notReportedState, stateView } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { resourceConfigCells } from '../haStatus/resourceConfigCells.ts';
@@ -21,13 +21,24 @@ import type { GuestPageModel } from './guestModel.ts';
 import type { GuestPageInput } from './guestPageInput.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
 
-/** Builds the HA card of the guest page. */
+/** Builds the HA facts of the guest page. */
 
-/** The HA card without the placement explanation, which is computed only on request. */
+/** The HA facts without the placement explanation, which is computed only on request. */
 type HaPart = Omit<GuestPageModel['ha'], 'placement'>;
 
+const managedStates = {
+  yes: stateView(guestPageMessages.managed, 'unknown', 'question', guestPageMessages.haStatusUnavailable()),
+  no: stateView(guestPageMessages.notManaged, 'off', 'dash', guestPageMessages.notManagedExplanation()),
+  unknown: stateView(
+    guestPageMessages.managementUnknown,
+    'unknown',
+    'question',
+    guestPageMessages.managementUnknownExplanation(),
+  ),
+};
+
 /**
- * Returns the HA card. It distinguishes managed, not managed and unknown, and never treats missing data as not
+ * Returns the HA facts. It distinguishes managed, not managed and unknown, and never treats missing data as not
  * managed.
  */
 export function guestHaPart(
@@ -39,31 +50,38 @@ export function guestHaPart(
   // The guest list is newer than the details, so it wins if it reports the guest as not managed.
   const fromDetail = guest?.haManaged === 'notManaged' ? null : (detail?.resource ?? null);
   const resource = (resourceId === undefined ? undefined : model.resource(resourceId)) ?? fromDetail;
-  const clusterPage: PageAction = { kind: 'open', id: clusterId ?? 'all' };
+  const clusterPage: PageAction = { kind: 'open', id: clusterId ?? 'all', tab: 'ha' };
   const clusterName = entry === undefined ? guestPageMessages.itsCluster() : clusterDisplayName(model, entry);
   const isStale =
     context === undefined || context.lastKnown !== null || staleRecordsOf('ha', context.cluster) !== 'none';
   if (resource !== null) {
+    const management = (isStale ? guestPageMessages.wasManagedBy : guestPageMessages.managedBy)({
+      cluster: clusterName,
+    });
+    const failover = failoverText(resource, failoverPredictionText(model, clusterId, resource));
     return {
       managed: 'yes',
-      summary: managedSummary(
-        resource,
-        clusterName,
-        isStale,
-        failoverPredictionText(model, clusterId, resource),
-      ),
-      facts: resourceFacts(facts, resource, isStale),
+      summary: joinSentences(management, failover),
+      ...resourceFacts(facts, resource, isStale, failover),
       clusterPage,
     };
   }
+  const withoutResource = (managed: HaPart['managed'], summary: string, list: Fact[] = []): HaPart => {
+    const state = managedStates[managed];
+    const keyFacts = [
+      { label: commonMessages.state(), value: state.label, state },
+      { label: guestPageMessages.failover(), value: summary },
+    ];
+    return { managed, summary, facts: list, keyFacts, clusterPage };
+  };
   if (guest?.haManaged === 'managed') {
-    return {
-      managed: 'yes',
-      summary: joinSentences(
+    return withoutResource(
+      'yes',
+      joinSentences(
         guestPageMessages.managedBy({ cluster: clusterName }),
         guestPageMessages.haStatusUnavailable(),
       ),
-      facts: [
+      [
         {
           label: commonMessages.state(),
           value: commonMessages.notReported(),
@@ -78,23 +96,20 @@ export function guestHaPart(
           value: guest.node === null ? commonMessages.notReported() : nameText(guest.node),
         },
       ],
-      clusterPage,
-    };
+    );
   }
   const notManaged = guest?.haManaged === 'notManaged';
   if (notManaged && !isOutdated(context) && incompleteReason(context) === null) {
     const node = guest.node === null ? guestPageMessages.itsNode() : nameText(guest.node);
     const isGuestNodeOffline = entry !== undefined && model.isOffline(entry.id, guest.node);
-    return {
-      managed: 'no',
-      summary: isGuestNodeOffline
+    return withoutResource(
+      'no',
+      isGuestNodeOffline
         ? guestPageMessages.unmanagedNodeOffline({ node })
         : guestPageMessages.unmanaged({ node }),
-      facts: [],
-      clusterPage,
-    };
+    );
   }
-  return { managed: 'unknown', summary: unknownSummary(facts, notManaged), facts: [], clusterPage };
+  return withoutResource('unknown', unknownSummary(facts, notManaged));
 }
 
 /** Stale data cannot rule out that the guest has been added to HA since. */
@@ -109,20 +124,17 @@ function incompleteReason(context: ClusterContext | undefined): string | null {
     : (describeMissingSections(context.cluster, ['haStatus', 'haResources'])[0] ?? null);
 }
 
-function managedSummary(resource: HaResource, cluster: string, isStale: boolean, prediction: string): string {
+function failoverText(resource: HaResource, prediction: string): string {
   const node = resource.node === null ? guestPageMessages.itsNode() : nameText(resource.node);
-  const management = isStale
-    ? guestPageMessages.wasManagedBy({ cluster })
-    : guestPageMessages.managedBy({ cluster });
   switch (requestedStateOf(resource)) {
     case 'ignored':
-      return joinSentences(management, guestPageMessages.requestedIgnored());
+      return guestPageMessages.requestedIgnored();
     case 'disabled':
-      return joinSentences(management, guestPageMessages.requestedDisabled({ node }));
+      return guestPageMessages.requestedDisabled({ node });
     case 'stopped':
-      return joinSentences(management, guestPageMessages.requestedStopped({ node }));
+      return guestPageMessages.requestedStopped({ node });
     default:
-      return joinSentences(management, prediction);
+      return prediction;
   }
 }
 
@@ -146,7 +158,12 @@ function unknownReason({ context, detail, result, guest, entry }: GuestPageInput
   );
 }
 
-function resourceFacts(facts: GuestPageInput, resource: HaResource, isStale: boolean): Fact[] {
+function resourceFacts(
+  facts: GuestPageInput,
+  resource: HaResource,
+  isStale: boolean,
+  failover: string,
+): Pick<HaPart, 'facts' | 'keyFacts'> {
   const { model, entry, nowMs } = facts;
   const clockOffsetMs = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id);
   const markStale = (state: StateView): StateView => (isStale ? lastKnownState(state) : state);
@@ -169,8 +186,16 @@ function resourceFacts(facts: GuestPageInput, resource: HaResource, isStale: boo
     maxRelocate: moves,
     failback,
   } = resourceConfigCells(model, entry?.id ?? null, resource);
-  return [
-    { label: commonMessages.state(), value: state.label, state },
+  const stateFact = { label: commonMessages.state(), value: state.label, state };
+  const placement = placementFacts(facts, resource);
+  const keyFacts = [
+    stateFact,
+    { label: guestPageMessages.failover(), value: failover },
+    ...placement,
+    { label: guestPageMessages.maxAttempts(), value: `${restarts.text} / ${moves.text}` },
+  ];
+  const all: Fact[] = [
+    stateFact,
     { label: guestPageMessages.crmState(), value: crm.label, state: crm },
     cellFact(guestPageMessages.requestState(), requestState),
     {
@@ -178,9 +203,9 @@ function resourceFacts(facts: GuestPageInput, resource: HaResource, isStale: boo
       value: resource.node === null ? commonMessages.notReported() : nameText(resource.node),
       ...(resource.node === null || entry === undefined
         ? {}
-        : { action: { kind: 'reveal', id: model.nodeId(entry.id, resource.node) } as const }),
+        : { action: { kind: 'open', id: model.nodeId(entry.id, resource.node) } as const }),
     },
-    ...placementFacts(facts, resource),
+    ...placement,
     cellFact(guestPageMessages.maxRestart(), restarts),
     cellFact(guestPageMessages.maxRelocate(), moves),
     cellFact(guestPageMessages.failback(), failback),
@@ -188,6 +213,7 @@ function resourceFacts(facts: GuestPageInput, resource: HaResource, isStale: boo
       ? []
       : [{ label: commonMessages.comment(), value: plainText(resource.comment) }]),
   ];
+  return { facts: all, keyFacts };
 }
 
 /** Returns the group on Proxmox VE 8, the rules on Proxmox VE 9, and both during the migration to rules. */
@@ -226,6 +252,7 @@ function placementFacts(facts: GuestPageInput, resource: HaResource): Fact[] {
         value: `${nameText(rule.name)} (${state.label})`,
         state,
         hint: describeRule(rule),
+        ...(entry === undefined ? {} : { action: { kind: 'open', id: entry.id, tab: 'ha' } }),
       };
     }),
   ];

@@ -1,22 +1,14 @@
 import type { GuestSnapshotRow, LoadPoint } from '../../contract/model/guestDetail.ts';
+import type { GuestBackups } from '../../contract/model/guestFacts.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
+import type { ListBlock, PageHead, Span } from '../../contract/page.ts';
 import type { Fact, PageAction } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { PageStatus } from '../pages/pageController.ts';
 import type { PlacementView } from '../prediction/placementViewTypes.ts';
+import type { HardwareRow } from './guestHardware.ts';
 
 /** The view model of the guest page. */
-
-export interface GuestTaskRow {
-  readonly upid: string;
-  readonly name: string;
-  readonly user: string;
-  readonly startMs: number | null;
-  readonly durationMs: number | null;
-  readonly result: StateView;
-  /** Opens the task's log; `null` if the cluster is unknown. */
-  readonly log: PageAction | null;
-}
 
 /** Everything that the guest page shows, formatted for display. */
 export interface GuestPageModel {
@@ -25,30 +17,71 @@ export interface GuestPageModel {
   /** The title of the editor tab. */
   readonly tab: string;
   readonly header: PageStatus;
-  /** For example, "VM on prod/pve2". */
-  readonly subtitle: string;
+  /** Links to the cluster and the node. */
+  readonly breadcrumb: NonNullable<PageHead['breadcrumb']>;
+  /** The note that the cluster is read-only; empty if it is not. */
+  readonly readOnly: readonly Span[];
+  /** The last move to another node while the page was open. */
+  readonly lastMove: Fact | null;
   readonly ha: {
     readonly managed: 'yes' | 'no' | 'unknown';
     readonly summary: string;
     readonly facts: readonly Fact[];
+    /** The facts for the Summary tab. */
+    readonly keyFacts: readonly Fact[];
     readonly clusterPage: PageAction;
-    /** The placement explanation; `folded` until the user expands it, and `null` if HA does not manage the guest. */
-    readonly placement: PlacementView | 'folded' | null;
+    /** The placement explanation; `null` unless it was requested and HA manages the guest. */
+    readonly placement: PlacementView | null;
   };
   /** Addresses and data from the guest agent. */
   readonly network: readonly Fact[];
   /** Last backup and replication. */
   readonly dataProtection: readonly Fact[];
-  readonly guest: { readonly state: StateView; readonly facts: readonly Fact[] };
+  readonly guest: {
+    readonly state: StateView;
+    /** Whether current data shows that the guest is stopped. */
+    readonly isStopped: boolean;
+    /** For example, "for 41d"; `null` unless the guest is running. */
+    readonly uptime: string | null;
+    readonly lock: StateView | null;
+    readonly tags: readonly string[];
+    /** For example, "38% of 8 cores". */
+    readonly cpu: string;
+    readonly memory: string;
+    readonly facts: readonly Fact[];
+    readonly netbox: readonly Fact[];
+  };
   readonly load: {
     readonly timeframe: LoadTimeframe;
     readonly points: readonly LoadPoint[];
+    /** The latest point; `null` if it is too old to stand for the present. */
+    readonly current: LoadPoint | null;
+    readonly isLoading: boolean;
     /** Explains missing or stale data; `null` if the data is current. */
     readonly notice: string | null;
   };
-  readonly snapshots: { readonly rows: readonly GuestSnapshotRow[]; readonly notice: string | null };
-  readonly tasks: { readonly rows: readonly GuestTaskRow[]; readonly notice: string | null };
+  readonly snapshots: {
+    readonly rows: readonly GuestSnapshotRow[];
+    /** `null` if unknown. */
+    readonly count: number | null;
+    readonly oldest: Fact;
+    readonly notice: string | null;
+  };
+  readonly backups: {
+    readonly rows: NonNullable<GuestBackups['backups']>;
+    /** `null` unless all backups are visible. */
+    readonly count: number | null;
+    readonly notice: string | null;
+  };
+  readonly tasks: {
+    readonly list: ListBlock | null;
+    /** The last task and who started it. */
+    readonly latest: Fact | null;
+    readonly notice: string | null;
+  };
   readonly config: {
+    readonly hardware: readonly HardwareRow[];
+    readonly options: readonly Fact[];
     readonly sections: readonly {
       readonly title: string;
       readonly entries: readonly { readonly key: string; readonly value: string }[];
@@ -57,6 +90,6 @@ export interface GuestPageModel {
     readonly pending: readonly { readonly key: string; readonly value: string }[];
     readonly notice: string | null;
   };
-  readonly timeline: PageAction | null;
+  readonly isFound: boolean;
   readonly openInProxmox: PageAction | null;
 }

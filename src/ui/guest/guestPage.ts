@@ -3,22 +3,23 @@ import { toFleetError } from '../../client/clientError.ts';
 import type { GuestBackups, GuestFacts } from '../../contract/model/guestFacts.ts';
 import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTimeframe.ts';
 import type { PageInput } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/panels.ts';
 import { type Route, routes } from '../../contract/routes.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { consoleRejection, consoleTarget } from '../consoles/consoleTarget.ts';
 import { fleetConnectionOf } from '../fleetConnectionOf.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
-import { guestButton, guestButtons, guestHaButtons } from '../operations/operationButtons.ts';
+import { guestButtons, guestHaButtons } from '../operations/operationButtons.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { text } from '../pages/blocks.ts';
+import { tabInput, text } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
-import { guestContent } from './guestContent.ts';
+import type { GuestActions } from './guestActions.ts';
+import { type GuestTab, guestHead, guestTabs, tabBlocks } from './guestContent.ts';
 import { GuestDetailCache } from './guestDetailCache.ts';
 import type { GuestDetailResult } from './guestPageInput.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
+import { GuestTimeline } from './guestTimeline.ts';
 import { GuestView } from './guestView.ts';
 
 /** The guest page: polls a guest's details and handles the user's input. */
@@ -48,7 +49,10 @@ class GuestPage extends BasePage implements PageController {
   readonly #facts: PagePoller<GuestFacts>;
   readonly #backups: PagePoller<GuestBackups>;
   #timeframe: LoadTimeframe = 'hour';
-  #isPlacementExpanded = false;
+  #tab: GuestTab = 'summary';
+  /** Created when its tab is first selected. */
+  #timeline: GuestTimeline | null = null;
+  #isVisible = false;
   /** The UUID and state of the server's latest run at the last check. */
   #lastRun = '';
   /** The guest's status at the last check; `null` before the first one. */
@@ -94,38 +98,39 @@ class GuestPage extends BasePage implements PageController {
 
   build(nowMs: number): PageContent {
     const extras = {
-      isExplained: this.#isPlacementExpanded,
+      isExplained: this.#tab === 'ha',
       extraFacts: { facts: this.#facts, backups: this.#backups },
     };
     const view = this.#view.build(this.#detail.value ?? { state: 'reading' }, this.#timeframe, nowMs, extras);
-    const content = guestContent(
-      view,
-      this.#consoleDisabledReason(),
-      this.#operationButtons(),
-      this.#haButtons(),
-      this.#revertButton(),
-    );
-    const connectionRemoved = { id: 'gone', ...text([guestPageMessages.connectionRemoved()]) };
+    const actions = this.#actions();
+    const head = guestHead(view, this.#tab, actions);
+    if (this.#connection === undefined)
+      return { ...head, blocks: [{ id: 'gone', ...text([guestPageMessages.connectionRemoved()]) }] };
     return {
-      ...content,
-      blocks: this.#connection === undefined ? [connectionRemoved] : content.blocks,
+      ...head,
+      blocks:
+        this.#tab === 'timeline'
+          ? (this.#timeline?.blocks(nowMs) ?? [])
+          : tabBlocks(this.#tab, view, actions),
       unfit: menuTags(this.#services.model, this.about),
     };
   }
 
-  handle({ name, value }: PageInput): void | Promise<void> {
-    if (name === 'placement') {
-      this.#isPlacementExpanded = value === 'unfold';
-      this.changed.fire();
-    }
+  handle(input: PageInput): void | Promise<void> {
+    const { name, value } = input;
+    if (this.#timeline?.handles(input)) return this.#timeline.handle(input);
+    if (name === tabInput) this.#selectTab(guestTabs.find((tab) => tab === value) ?? this.#tab);
     if (name === 'timeframe') {
       this.#timeframe = loadTimeframes.find((timeframe) => timeframe === value) ?? this.#timeframe;
       void this.#detail.readNow();
+      this.changed.fire();
     }
     if (name === 'console') return this.#services.run('proxbox.row.openConsole', this.about);
     if (name === 'compare')
       return this.#services.run('proxbox.guest.compareSnapshots', { id: this.about, snapshot: value });
     if (name === 'rollBack') return this.#services.run('proxbox.guest.rollBack', this.about);
+    if (name === 'change') return this.#services.run('proxbox.guest.change', this.about);
+    if (name === 'unlock') return this.#services.run('proxbox.guest.unlock', this.about);
     if (name !== 'refresh') return;
     for (const pagePoller of [this.#detail, this.#facts, this.#backups]) void pagePoller.readNow();
     return this.#services.run('proxbox.view.refresh');
@@ -133,6 +138,19 @@ class GuestPage extends BasePage implements PageController {
 
   setVisible(isVisible: boolean): void {
     for (const pagePoller of [this.#detail, this.#facts, this.#backups]) pagePoller.setVisible(isVisible);
+    this.#isVisible = isVisible;
+    this.#timeline?.setVisible(isVisible && this.#tab === 'timeline');
+  }
+
+  #selectTab(tab: GuestTab): void {
+    const { address, clusterId } = this.#view;
+    this.#tab = tab;
+    if (tab === 'timeline' && address !== null && clusterId !== null)
+      this.#timeline ??= this.disposables.add(
+        new GuestTimeline(this.#services, clusterId, address.vmid, () => this.changed.fire()),
+      );
+    this.#timeline?.setVisible(this.#isVisible && tab === 'timeline');
+    this.changed.fire();
   }
 
   async #request<Reply extends z.ZodType>(
@@ -155,15 +173,13 @@ class GuestPage extends BasePage implements PageController {
     return { ...address, connection: fleetConnectionOf(entry) };
   }
 
-  /** Reloads pending changes when a run progresses, because the run may have reverted them. */
+  /** Reloads the details when a run progresses, because it may have changed tasks, snapshots or pending changes. */
   #checkLatestRun(): void {
     const [newest] = this.#operationTarget().serverSnapshot?.runs ?? [];
     const run = `${newest?.run_uuid} ${newest?.state}`;
     if (run === this.#lastRun) return;
     this.#lastRun = run;
-    const pagePoller = this.#detail.value;
-    if (pagePoller !== null && 'detail' in pagePoller && (pagePoller.detail?.pending ?? []).length > 0)
-      this.#detail.refreshIfVisible();
+    if (newest !== undefined && this.#detail.value !== null) this.#detail.refreshIfVisible();
   }
 
   /** Reloads a guest that has started or stopped, because its metrics and agent data are then out of date. */
@@ -176,30 +192,17 @@ class GuestPage extends BasePage implements PageController {
     this.#facts.refreshIfVisible();
   }
 
-  #operationButtons(): ActionButton[] {
-    const { guest, location, serverSnapshot } = this.#operationTarget();
-    return guest === undefined || location === undefined
-      ? []
-      : guestButtons(this.about, guest, location, serverSnapshot);
-  }
-
-  #revertButton(): ActionButton | null {
-    const { guest, location, serverSnapshot } = this.#operationTarget();
-    return guest === undefined || location === undefined
-      ? null
-      : {
-          ...guestButton('revert', this.about, guest, location, serverSnapshot),
-          label: guestPageMessages.revert(),
-        };
-  }
-
-  #haButtons(): ActionButton[] {
+  #actions(): GuestActions | null {
     const { model } = this.#services;
     const { guest, location, serverSnapshot } = this.#operationTarget();
+    if (guest === undefined || location === undefined) return null;
     const resource = model.resource(model.resourceIdOf(this.about) ?? '');
-    return guest === undefined || location === undefined
-      ? []
-      : guestHaButtons(this.about, guest, resource, location, serverSnapshot);
+    return {
+      guest,
+      consoleOff: this.#consoleDisabledReason(),
+      operations: guestButtons(this.about, guest, location, serverSnapshot),
+      ha: guestHaButtons(this.about, guest, resource, location, serverSnapshot),
+    };
   }
 
   #operationTarget() {

@@ -3,6 +3,7 @@ import { formatTime } from '../../base/formatTime.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { Fact } from '../../contract/panels.ts';
 import { staleRecordsOf } from '../../domain/model/missingSections.ts';
+import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 import { guestState, lockState } from '../../domain/states/guestStates.ts';
 import { lastKnownState, notReportedState, stateView } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
@@ -15,8 +16,19 @@ import type { GuestPageModel } from './guestModel.ts';
 import type { GuestPageInput } from './guestPageInput.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
 
+const noGuest = {
+  isStopped: false,
+  uptime: null,
+  lock: null,
+  tags: [],
+  cpu: commonMessages.notReported(),
+  memory: commonMessages.notReported(),
+  facts: [],
+  netbox: [],
+};
+
 /**
- * Builds the status card of the guest page. Metrics from the details take precedence over the older ones from the
+ * Builds the state and the current usage for the guest page. Metrics from the details take precedence over the older ones from the
  * guest list.
  */
 export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] {
@@ -24,13 +36,13 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
   const status = detail?.status ?? null;
   if (guest === null) {
     const hidden = entry === undefined ? null : explainHiddenData(entry.record, 'guests');
-    if (hidden !== null) return { state: notReportedState(hidden), facts: [] };
+    if (hidden !== null) return { ...noGuest, state: notReportedState(hidden) };
     const missing = detail !== null && detail.guest === null && input.result.state === 'read';
     return {
+      ...noGuest,
       state: missing
         ? stateView(guestPageMessages.guestNotFound, 'unknown', 'question', guestPageMessages.notListed())
         : notReportedState(guestPageMessages.notLoaded()),
-      facts: [],
     };
   }
   const id = entry === undefined ? null : model.guestId(entry.id, guest.vmid);
@@ -39,7 +51,13 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
     context === undefined ||
     context.lastKnown !== null ||
     staleRecordsOf('guest', context.cluster) !== 'none';
-  const powerState = healthState ?? guestState(guest, { isNodeOffline: false });
+  const isNodeOffline = entry !== undefined && model.isOffline(entry.id, guest.node);
+  const lock = lockState(guest.lock);
+  // The title shows a lock next to the power state, not in its place.
+  const powerState =
+    healthState === undefined || healthState.code === lock?.code
+      ? guestState(guest, { isNodeOffline })
+      : healthState;
   // Cached details are older than the metrics in the guest list.
   const cachedAtMs = cachedAt(input.result, 'status');
   const current = cachedAtMs === null ? status : null;
@@ -48,48 +66,31 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
   const memory = current?.memoryBytes ?? guest.memoryBytes;
   const maxMemory = current?.maxMemoryBytes ?? guest.maxMemoryBytes;
   const disk = current?.maxDiskBytes ?? guest.maxDiskBytes;
-  const lock = lockState(guest.lock);
-  const isLastKnown = isStale || (entry !== undefined && model.isOffline(entry.id, guest.node));
-  const uptime = uptimeText(status?.uptimeS ?? null, guest.status);
+  const isLastKnown = isStale || isNodeOffline;
+  const isRunning = powerState.code === guestStateMessages.running.code && powerState.tone === 'calm';
   return {
-    state: isStale ? lastKnownState(powerState) : powerState,
+    state: isStale ? lastKnownState(powerState) : isRunning ? { ...powerState, tone: 'ok' } : powerState,
+    isStopped: guest.status === 'stopped' && !isLastKnown,
+    uptime: guest.status === 'running' ? uptimeText(status?.uptimeS ?? null, cachedAtMs) : null,
+    lock,
+    tags: guest.tags.map(nameText),
+    cpu: usageText(
+      cpu === null ? null : formatPercent(cpu),
+      cores === null ? null : guestPageMessages.cores({ count: cores }),
+      isLastKnown,
+    ),
+    memory: usageText(
+      memory === null ? null : formatBytes(memory),
+      maxMemory === null ? null : formatBytes(maxMemory),
+      isLastKnown,
+    ),
+    netbox: id === null ? [] : netboxFacts(model, id),
     facts: [
-      {
-        label: guestPageMessages.lock(),
-        value: lock === null ? commonMessages.none() : lock.label,
-        ...(lock === null ? {} : { state: lock }),
-      },
-      {
-        label: guestPageMessages.uptime(),
-        value:
-          cachedAtMs === null ? uptime : guestPageMessages.uptimeAt({ uptime, time: formatTime(cachedAtMs) }),
-      },
-      {
-        label: commonMessages.cpu(),
-        value: usageText(
-          cpu === null ? null : formatPercent(cpu),
-          cores === null ? null : guestPageMessages.cores({ count: cores }),
-          isLastKnown,
-        ),
-      },
-      {
-        label: commonMessages.memory(),
-        value: usageText(
-          memory === null ? null : formatBytes(memory),
-          maxMemory === null ? null : formatBytes(maxMemory),
-          isLastKnown,
-        ),
-      },
       {
         label: guestPageMessages.disk(),
         value: disk === null ? commonMessages.notReported() : formatBytes(disk),
       },
-      ...(guest.tags.length === 0
-        ? []
-        : [{ label: guestPageMessages.tags(), value: guest.tags.map(nameText).join(', ') }]),
       ...(guest.pool === null ? [] : [{ label: guestPageMessages.pool(), value: nameText(guest.pool) }]),
-      ...(guest.template ? [{ label: guestPageMessages.template(), value: commonMessages.yes() }] : []),
-      ...(id === null ? [] : netboxFacts(model, id)),
       ...errorFact(guestPageMessages.liveStatus(), detail?.statusError ?? null),
     ],
   };
@@ -103,9 +104,12 @@ function usageText(used: string | null, total: string | null, isLastKnown: boole
   return isLastKnown ? guestPageMessages.lastKnownUsage({ usage }) : usage;
 }
 
-function uptimeText(uptimeS: number | null, status: string | null): string {
-  if (uptimeS === null) return commonMessages.notReported();
-  return uptimeS === 0 && status !== 'running' ? guestPageMessages.notRunning() : formatAge(uptimeS * 1000);
+function uptimeText(uptimeS: number | null, cachedAtMs: number | null): string | null {
+  if (!uptimeS) return null;
+  const uptime = formatAge(uptimeS * 1000);
+  return cachedAtMs === null
+    ? guestPageMessages.uptime({ uptime })
+    : guestPageMessages.uptimeAt({ uptime, time: formatTime(cachedAtMs) });
 }
 
 function errorFact(label: string, error: FleetError | null): Fact[] {

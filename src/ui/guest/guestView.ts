@@ -1,24 +1,29 @@
 import { formatTime } from '../../base/formatTime.ts';
-import { capitalized } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { GuestDetail } from '../../contract/model/guestDetail.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
-import type { Banner } from '../../contract/panels.ts';
+import type { Banner, Fact } from '../../contract/panels.ts';
 import { errorBanner } from '../../domain/alarms/bannerParts.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { parseFleetId, toFleetId } from '../../domain/model/fleetIds.ts';
 import { failureState } from '../../domain/states/failureStates.ts';
 import { notReportedState } from '../../domain/states/states.ts';
-import { guestLabel, nameText } from '../../domain/text/labels.ts';
+import { nameText } from '../../domain/text/labels.ts';
 import { pageBanners, sortBanners } from '../banners/pageBanners.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
+import { changeLabel } from '../changes/planText.ts';
+import { readOnlyState } from '../pages/readOnlyState.ts';
 import { PlacementCache } from '../prediction/placementCache.ts';
 import { hasWebInterface } from '../proxmoxUrl.ts';
-import { commonMessages } from '../text/commonMessages.ts';
-import { guestKindLabel } from '../text/rowFormatting.ts';
 import { guestConfigPart, guestLoadPart, guestSnapshotsPart, guestTasksPart } from './guestDetailParts.ts';
-import { dataProtectionFacts, emptyFactsResult, type FactsResult, networkFacts } from './guestFactsPart.ts';
+import {
+  backupsPart,
+  dataProtectionFacts,
+  emptyFactsResult,
+  type FactsResult,
+  networkFacts,
+} from './guestFactsPart.ts';
 import { guestHaPart } from './guestHaPart.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import type { GuestDetailResult, GuestPageInput } from './guestPageInput.ts';
@@ -29,13 +34,13 @@ import { guestStatusPart } from './guestStatusPart.ts';
 
 /** Optional inputs in addition to the guest's details. */
 export interface GuestExtras {
-  /** Whether the user has expanded the placement explanation. */
+  /** Whether to explain the placement, which is expensive. */
   readonly isExplained?: boolean;
   readonly extraFacts?: FactsResult;
 }
 
 /**
- * Builds the view model for one guest. It remembers the guest's previous node, so that the subtitle can report a
+ * Builds the view model for one guest. It remembers the guest's previous node, so that the page can report a
  * move.
  */
 export class GuestView {
@@ -66,12 +71,12 @@ export class GuestView {
     return address === null ? null : toFleetId(address.connectionId, `cluster:${address.cluster}`);
   }
 
-  /** For example, "105 db-01". */
+  /** For example, "VM 105 (db-01)". */
   get title(): string {
     const guest = this.#model.guest(this.id);
     return guest === undefined
       ? changeTextMessages.guest({ vmid: this.address?.vmid ?? '' }).trim()
-      : guestLabel(guest);
+      : changeLabel(guest);
   }
 
   /** Whether a model change can affect this page. */
@@ -102,6 +107,7 @@ export class GuestView {
     const guest = this.#model.guest(this.id) ?? detail?.guest ?? null;
     this.#trackMove(guest?.node ?? null, nowMs);
     const input: GuestPageInput = { model: this.#model, entry, context, guest, detail, result, nowMs };
+    const clockOffsetMs = entry === undefined ? 0 : this.#model.clockOffsetMs(entry.connection.id);
     return {
       id: this.id,
       // Include the cluster, because VMIDs and names are not unique across clusters.
@@ -110,27 +116,26 @@ export class GuestView {
           ? this.title
           : guestPageMessages.tab({ guest: this.title, cluster: clusterDisplayName(this.#model, entry) }),
       header: {
-        title: guest === null ? this.title : guestLabel(guest),
+        title: guest === null ? this.title : changeLabel(guest),
         freshness: context?.freshness ?? notReportedState(guestPageMessages.unknownCluster()),
         banners: banners(input),
       },
-      subtitle: this.#subtitle(guest, entry),
+      breadcrumb: this.#breadcrumb(guest, entry),
+      readOnly: readOnlyState(this.#model, this.id),
+      lastMove: this.#lastMove(),
       ha: {
         ...guestHaPart(input, clusterId, this.#model.resourceIdOf(this.id)),
-        placement: this.#placementExplanation(clusterId, isExplained),
+        placement: isExplained ? this.#placementExplanation(clusterId) : null,
       },
       guest: guestStatusPart(input),
       network: networkFacts(extraFacts),
-      dataProtection: dataProtectionFacts(
-        extraFacts,
-        nowMs,
-        entry === undefined ? 0 : this.#model.clockOffsetMs(entry.connection.id),
-      ),
+      dataProtection: dataProtectionFacts(extraFacts, nowMs, clockOffsetMs),
+      backups: backupsPart(extraFacts, clockOffsetMs),
       load: guestLoadPart(input, timeframe),
       snapshots: guestSnapshotsPart(input),
       tasks: guestTasksPart(input),
       config: guestConfigPart(input),
-      timeline: guest === null ? null : { kind: 'timeline', id: this.id },
+      isFound: guest !== null,
       openInProxmox:
         guest !== null && hasWebInterface(this.#model, this.id)
           ? { kind: 'openInProxmox', id: this.id }
@@ -138,11 +143,11 @@ export class GuestView {
     };
   }
 
-  #placementExplanation(clusterId: string | null, isExpanded: boolean): GuestPageModel['ha']['placement'] {
+  #placementExplanation(clusterId: string | null): GuestPageModel['ha']['placement'] {
     const resourceId = this.#model.resourceIdOf(this.id);
     const resource = resourceId === undefined ? undefined : this.#model.resource(resourceId);
     if (clusterId === null || resource === undefined) return null;
-    return isExpanded ? this.#placement.explain(clusterId, resource.sid) : 'folded';
+    return this.#placement.explain(clusterId, resource.sid);
   }
 
   /** Ignores a late response that belongs to another guest. */
@@ -159,20 +164,25 @@ export class GuestView {
     this.#node = node;
   }
 
-  #subtitle(guest: Guest | null, entry: ClusterEntry | undefined): string {
-    const cluster =
-      entry === undefined ? (this.address?.cluster ?? '') : clusterDisplayName(this.#model, entry);
-    const kind = guest === null ? commonMessages.guest() : capitalized(guestKindLabel(guest.kind));
-    const location = guest?.node == null ? nameText(cluster) : `${nameText(cluster)}/${nameText(guest.node)}`;
-    if (this.#moved === null) return guestPageMessages.subtitle({ kind, location });
-    const { from, to, atMs } = this.#moved;
-    return guestPageMessages.subtitleAfterMove({
-      kind,
-      location,
-      from: nameText(from),
-      to: nameText(to),
-      time: formatTime(atMs),
+  #breadcrumb(guest: Guest | null, entry: ClusterEntry | undefined): GuestPageModel['breadcrumb'] {
+    if (entry === undefined) return [];
+    const link = (id: string, name: string) => ({
+      label: nameText(name),
+      action: { kind: 'open', id } as const,
     });
+    return [
+      link(entry.id, clusterDisplayName(this.#model, entry)),
+      ...(guest?.node == null ? [] : [link(this.#model.nodeId(entry.id, guest.node), guest.node)]),
+    ];
+  }
+
+  #lastMove(): Fact | null {
+    if (this.#moved === null) return null;
+    const { from, to, atMs } = this.#moved;
+    return {
+      label: guestPageMessages.lastMove(),
+      value: guestPageMessages.moved({ from: nameText(from), to: nameText(to), time: formatTime(atMs) }),
+    };
   }
 }
 

@@ -25,22 +25,20 @@ export function guestButtons(
   location: GuestLocation,
   snapshot: ChangesSnapshot | undefined,
 ): ActionButton[] {
-  const rejection = checkWriteAccess(snapshot, guest.cluster);
   // Show either Start or Resume, never both.
   const isPaused =
     inapplicableReason('start', guest) !== null && inapplicableReason('resume', guest) === null;
   const omitted = isPaused ? 'start' : 'resume';
   const operations = guestOperationNames.filter((operation) => {
-    const { hasButton, containerRejection } = declarationOf(operation);
+    const { containerRejection } = declarationOf(operation);
     const isSupported = guest.kind !== 'lxc' || containerRejection === undefined;
-    return hasButton === true && isSupported && operation !== omitted;
+    return isSupported && operation !== omitted;
   });
-  const buttons = operations.map((operation) => guestButton(operation, id, guest, location, snapshot));
-  return [...buttons, ...remedyButtons(rejection, id)];
+  return operations.map((operation) => guestButton(operation, id, guest, location, snapshot));
 }
 
 /** Returns the button for one operation on a guest, disabled with the reason if the operation is unavailable. */
-export function guestButton(
+function guestButton(
   operation: GuestRowOperation,
   id: string,
   guest: Guest,
@@ -60,7 +58,7 @@ function remedyButtons(rejection: OperationRejection | null, id: string): Action
     : [];
 }
 
-/** Returns the buttons for the HA card of the guest page. */
+/** Returns the buttons for a guest's HA operations. */
 export function guestHaButtons(
   id: string,
   guest: Guest,
@@ -68,19 +66,15 @@ export function guestHaButtons(
   location: GuestLocation,
   snapshot: ChangesSnapshot | undefined,
 ): ActionButton[] {
-  // The button that enables writes is on the guest card, so it is not repeated here.
   const rejection = checkHaAccess(guest.cluster, location, snapshot);
   const operations = (['add_to_ha', 'set_ha_state', 'relocate_with_ha', 'remove_from_ha'] as const).filter(
     (operation) => (operation === 'add_to_ha') === (guest.haManaged === 'notManaged'),
   );
   const disabledReason = rejection?.text ?? null;
-  const buttons = [
+  return [
     ...(resource?.state === 'error' ? [recoverButton([id], disabledReason)] : []),
     ...operations.map((operation) => guestButton(operation, id, guest, location, snapshot)),
   ];
-  return rejection?.remedy === 'turnOnWrites'
-    ? buttons.map((button) => ({ ...button, isReasonShown: true }))
-    : buttons;
 }
 
 /** Returns the buttons for a cluster's HA stack. A standalone node has none. */

@@ -14,7 +14,7 @@ import type {
   Tile,
   TilesBlock,
 } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/panels.ts';
+import type { ActionButton, Banner } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { LiveTable, TableSource } from './pageController.ts';
@@ -29,6 +29,22 @@ export function text(line: Line): TextBlock {
 /** Creates a paragraph with a state and its explanation. */
 export function explainedState(state: StateView): TextBlock {
   return text(state.explanation === '' ? [{ state }] : [{ state }, ' · ', { quiet: state.explanation }]);
+}
+
+/** Creates a banner that states a page's result. */
+export function verdictBanner(
+  id: string,
+  { tone, icon }: Pick<StateView, 'tone' | 'icon'>,
+  what: string,
+  why: string | null = null,
+  next: string | null = null,
+): Banner {
+  return { id, tone, icon, what, why, next, buttons: [], sinceMs: null };
+}
+
+/** Places a banner among a page's blocks. */
+export function bannerBlock(banner: Banner): PageBlock {
+  return { kind: 'banner', id: banner.id, banner };
 }
 
 /** Creates a bulleted or numbered list. */

@@ -1,6 +1,6 @@
 import { formatPercent } from '../../base/format.ts';
 import type { Block, Line, LineFact, Span } from '../../contract/page.ts';
-import type { Fact } from '../../contract/panels.ts';
+import type { Banner, Fact } from '../../contract/panels.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { ContentBlock, PageContent } from './pageController.ts';
 
@@ -8,12 +8,14 @@ import type { ContentBlock, PageContent } from './pageController.ts';
 export function pageText({ title, subtitle, state, banners, blocks }: PageContent): string {
   return [
     `${title}: ${subtitle} (${lineText(state)})`,
-    ...banners.map(({ what, why: reason, next }) =>
-      [what, reason, next].filter((part) => part !== null).join(' '),
-    ),
+    ...banners.map(bannerText),
     ...blocks.flatMap(blockLines),
     '',
   ].join('\n');
+}
+
+function bannerText({ what, why, next }: Banner): string {
+  return [what, why, next].filter((part) => part !== null).join(' ');
 }
 
 /** Renders a line as plain text. */
@@ -56,6 +58,13 @@ function blockLines(block: Block | ContentBlock): string[] {
   switch (block.kind) {
     case 'text':
       return [lineText(block.line)];
+    case 'banner':
+      return [bannerText(block.banner)];
+    case 'changes':
+      return block.changes.flatMap(({ sign, subject, summary, end, notes }) => [
+        [sign.symbol, lineText(subject), summary, lineText(end)].filter((part) => part !== '').join(' '),
+        ...notes.map((note) => `  ${lineText(note)}`),
+      ]);
     case 'lines':
       return block.lines.map((line) => `- ${lineText(line)}`);
     case 'buttons':
@@ -84,10 +93,7 @@ function blockLines(block: Block | ContentBlock): string[] {
     case 'strips':
       return block.strips.map((strip) => `- ${strip.text}`);
     case 'picture':
-      return block.columns.map(
-        ({ title, state, note }) =>
-          `- ${[`${title}: ${state.label}`, note].filter((part) => part !== '').join(', ')}`,
-      );
+      return block.columns.map(({ title, state }) => `- ${title}: ${state.label}`);
     case 'list':
       return block.rows.map(
         ({ cells }) =>

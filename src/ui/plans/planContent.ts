@@ -1,40 +1,49 @@
-import type { Line, ListRow, PageBlock } from '../../contract/page.ts';
+import type { ChangeLine, ChangesBlock, Line, PageBlock, Span } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { buttons, pageButton, text } from '../pages/blocks.ts';
 import type { PageContent } from '../pages/pageController.ts';
 import { planPageMessages } from './planPageMessages.ts';
 import type { PlanButton, PlanGroup, PlanRow, PlanView, RunSection } from './planView.ts';
 
-/** Builds the page content for a plan or run: its status, followed by its groups of changes. */
+/** Builds the page content for a plan or run: its verdict, followed by one line per change. */
 export function planContent(view: PlanView): PageContent {
-  const { header, run, expiresAtMs, counts, facts, empty } = view;
-  const state: Line = [{ state: header.freshness }];
+  const { header, verdict, run, expiresAtMs, counts, facts, empty, groups } = view;
+  const changes = groups.filter(({ folded }) => !folded).flatMap(({ rows }) => rows);
+  const banners = verdict === null ? header.banners : [verdict, ...header.banners];
   return {
     tab: `${header.title}: ${view.subtitle}`,
     title: header.title,
     subtitle: view.subtitle,
     state:
       expiresAtMs === null
-        ? state
-        : [...state, `, ${planPageMessages.expiresIn()} `, { untilMs: expiresAtMs }],
+        ? [{ state: header.freshness }]
+        : [{ quiet: `${planPageMessages.expiresIn()} ` }, { untilMs: expiresAtMs }],
     buttons: [
       ...toButtons('planAgain', view.planAgain),
       ...toButtons('apply', view.apply).map((button) => ({ ...button, isPrimary: true })),
     ],
-    banners: header.banners,
+    banners,
     // The summary omits a run's progress, because screen readers would announce every update.
-    summary: run === null ? `${header.freshness.label}. ${counts}` : (run.end ?? run.title),
+    summary:
+      run === null ? `${banners[0]?.what ?? header.freshness.label} ${counts}` : (run.end ?? run.title),
     blocks: [
-      ...(counts === '' ? [] : [{ id: 'counts', ...text([{ strong: counts }, ' ', { quiet: facts }]) }]),
       ...(run === null ? [] : [runBlock(run)]),
+      ...(counts === '' ? [] : [{ id: 'counts', ...text([{ strong: counts }]) }]),
       ...(empty === null ? [] : [{ id: 'empty', ...text([{ quiet: empty }]) }]),
-      ...view.groups.map((group) => groupBlock(group, run !== null)),
+      ...(changes.length === 0
+        ? []
+        : [{ id: 'changes', ...changeList(planPageMessages.changes(), changes, run !== null) }]),
+      ...groups.filter(({ folded }) => folded).map(collapsedGroup),
+      ...(facts === '' ? [] : [{ id: 'facts', ...text([{ quiet: facts }]) }]),
     ],
   };
 }
 
 function toButtons(name: string, button: PlanButton | null): ActionButton[] {
-  return button === null ? [] : [pageButton(name, button.label, button.disabledReason)];
+  // The verdict, a banner or the state gives the reason.
+  return button === null
+    ? []
+    : [{ ...pageButton(name, button.label, button.disabledReason), isReasonShown: true }];
 }
 
 function runBlock({ title, state, done, total, end, cancel, report }: RunSection): PageBlock {
@@ -69,52 +78,54 @@ function runBlock({ title, state, done, total, end, cancel, report }: RunSection
   };
 }
 
-function groupBlock({ id, title, folded, rows }: PlanGroup, isRun: boolean): PageBlock {
+function collapsedGroup({ id, title, rows }: PlanGroup): PageBlock {
+  return { id, kind: 'section', title, isCollapsed: true, blocks: [changeList(title, rows, false)] };
+}
+
+function changeList(caption: string, rows: readonly PlanRow[], isRun: boolean): ChangesBlock {
+  return { kind: 'changes', caption, changes: rows.map((row) => (isRun ? runLine(row) : planLine(row))) };
+}
+
+function subjectOf({ label, node }: PlanRow): Line {
+  return [{ strong: label }, ...(node === '' ? [] : [' ', { quiet: planPageMessages.onNode({ node }) }])];
+}
+
+/** A warning or the reason for a block goes below the line, where it is never cut off. */
+function planLine(row: PlanRow): ChangeLine {
+  const { sign, verdict, summary, notes } = row;
+  const isPermitted = verdict.code === planPageMessages.permitted.code;
+  const problem: Line = [{ state: verdict }, `: ${summary}`];
   return {
-    id,
-    kind: 'section',
-    title,
-    isCollapsed: folded,
-    blocks: [
-      {
-        kind: 'list',
-        caption: title,
-        columns: [
-          { title: planPageMessages.changeColumn() },
-          { title: isRun ? planPageMessages.resultColumn() : planPageMessages.verdictColumn() },
-          { title: planPageMessages.nodeColumn() },
-          { title: planPageMessages.detailsColumn() },
-          { title: planPageMessages.linksColumn() },
-        ],
-        rows: rows.map((row) => changeRow(row, isRun)),
-      },
-    ],
+    sign,
+    subject: subjectOf(row),
+    summary: isPermitted ? summary : '',
+    end: rowLinks(row),
+    notes: [...(isPermitted ? [] : [problem]), ...quiet(notes)],
   };
 }
 
-function changeRow(row: PlanRow, isRun: boolean): ListRow {
-  const { op, label, verdict, node, summary, notes, run } = row;
-  const state = isRun ? (run?.state ?? null) : verdict;
-  const message = isRun && run !== null && run.message !== '' ? run.message : summary;
+function runLine(row: PlanRow): ChangeLine {
+  const { sign, summary, notes, run } = row;
+  const message = run?.message ?? '';
   return {
-    tone: state?.tone ?? 'off',
-    cells: [
-      [{ state: op }, ` ${label}`],
-      [
-        ...(state === null ? [] : [{ state }]),
-        ...(run?.ratio == null
-          ? []
-          : [' ', { ratio: run.ratio, label: planPageMessages.taskProgressLabel() }]),
-      ],
-      node,
-      [message, ...notes.map((note) => ({ note }))],
-      rowLinks(row),
+    sign,
+    subject: subjectOf(row),
+    summary,
+    end: [
+      ...(run === null ? [] : [{ state: run.state }, ' ']),
+      ...(run?.ratio == null ? [] : [{ ratio: run.ratio, label: planPageMessages.taskProgressLabel() }, ' ']),
+      ...rowLinks(row),
     ],
+    notes: [...(message === '' ? [] : [message]), ...quiet(notes)],
   };
+}
+
+function quiet(notes: readonly string[]): Line[] {
+  return notes.map((note) => [{ quiet: note }]);
 }
 
 /** Returns the links of a change: its diff, source line, request, task log and guest. */
-function rowLinks({ index, label, diff, line, run }: PlanRow): Line {
+function rowLinks({ index, label, diff, line, run }: PlanRow): Span[] {
   const upid = run?.upid ?? null;
   const requestId = run?.requestId ?? null;
   const link = (name: string, title: string) => ({

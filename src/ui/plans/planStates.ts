@@ -1,6 +1,7 @@
 import type { IntentOp } from '../../contract/intent/diff.ts';
 import type { PlanVerdict } from '../../contract/intent/plan.ts';
 import { isOperationName, type OperationName } from '../../contract/operate/operationNames.ts';
+import type { ChangeLine } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
@@ -120,30 +121,24 @@ export function verdictState(verdict: PlanVerdict['verdict']): StateView {
   }
 }
 
-/** Returns the label and icon for the operation of a change. */
-export function operationState(op: IntentOp | OperationName | 'unknown'): StateView {
-  if (isOperationName(op)) {
-    const { title, icon } = operationLabels[op];
-    return stateView({ code: `operation.${op}`, params: {}, text: title }, 'calm', icon, `${title}.`);
-  }
+/** The sign of a guest that already matches the document. */
+export const noChangeSign: ChangeLine['sign'] = {
+  symbol: '=',
+  label: runStateMessages.noChange(),
+  tone: 'off',
+};
+
+/** Returns the sign for the operation of a change: + creates, ~ changes, and − requests a deletion. */
+export function operationSign(op: IntentOp | OperationName | 'unknown'): ChangeLine['sign'] {
+  if (isOperationName(op)) return { symbol: '~', label: operationLabels[op].title, tone: 'busy' };
   switch (op) {
     case 'create':
-      return stateView(runStateMessages.create, 'calm', 'diff-added', planPageMessages.createExplanation());
+      return { symbol: '+', label: runStateMessages.create(), tone: 'ok' };
     case 'update':
-      return stateView(
-        runStateMessages.update,
-        'calm',
-        'diff-modified',
-        planPageMessages.updateExplanation(),
-      );
+      return { symbol: '~', label: runStateMessages.update(), tone: 'busy' };
     case 'delete':
-      return stateView(
-        planPageMessages.requestDeletion,
-        'calm',
-        'diff-removed',
-        planPageMessages.requestDeletionExplanation(),
-      );
+      return { symbol: '−', label: planPageMessages.requestDeletion(), tone: 'fail' };
     case 'unknown':
-      return notReportedState(planPageMessages.operationNotReported());
+      return { symbol: '?', label: planPageMessages.operationNotReported(), tone: 'unknown' };
   }
 }

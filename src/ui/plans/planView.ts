@@ -1,3 +1,5 @@
+import type { ChangeLine } from '../../contract/page.ts';
+import type { Banner } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { PageStatus } from '../pages/pageController.ts';
 
@@ -15,7 +17,7 @@ export interface PlanRow {
   readonly index: number;
   /** For example, "VM 140 (web-4)". */
   readonly label: string;
-  readonly op: StateView;
+  readonly sign: ChangeLine['sign'];
   readonly verdict: StateView;
   readonly node: string;
   /** One line that summarizes the change, or says why it is blocked. */
@@ -65,11 +67,13 @@ export interface RunSection {
 
 export interface PlanView {
   readonly header: PageStatus;
+  /** Whether the plan can be applied; `null` if there is no plan, or if a banner of the header answers that. */
+  readonly verdict: Banner | null;
   /** For example, "shop.proxbox-intent.yaml → lab". */
   readonly subtitle: string;
   /** For example, "2 to create, 1 blocked". Empty before the first plan. */
   readonly counts: string;
-  /** The plan ID, quorum status, write access and user. */
+  /** The plan ID, quorum status and user. */
   readonly facts: string;
   /** Local time at which the plan expires; `null` if no countdown is shown. */
   readonly expiresAtMs: number | null;

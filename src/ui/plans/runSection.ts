@@ -9,7 +9,7 @@ import { changeLabel, shortId } from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { isItemFinished, isItemSuccessful, runItemState, runState } from '../changes/runStates.ts';
 import { planPageMessages } from './planPageMessages.ts';
-import { operationState, verdictState } from './planStates.ts';
+import { operationSign, verdictState } from './planStates.ts';
 import type { PlanRow, PlanRowRun, RunSection } from './planView.ts';
 
 /** Builds the run section of the plan page, the summary of a run's result, and its Markdown report. */
@@ -135,10 +135,10 @@ export function itemRow(item: RunItem, snapshot: RunSnapshot, requests: PolledRe
   return {
     index: item.index,
     label: changeLabel(item),
-    op: operationState(item.op),
+    sign: operationSign(item.op),
     verdict: verdictState('permitted'),
     node: item.node === null ? '' : plainText(item.node, 60),
-    summary: '',
+    summary: operationSign(item.op).label,
     notes: [],
     line: null,
     diff: false,
@@ -204,13 +204,7 @@ function runReport(snapshot: RunSnapshot, requests: PolledRequests | null): stri
     '| --- | --- | --- | --- | --- |',
     ...run.results.map((item) => {
       const { state, message, upid } = itemStatus(item, requests);
-      const cells = [
-        changeLabel(item),
-        operationState(item.op).label,
-        state.label,
-        message ?? '',
-        upid ?? '',
-      ];
+      const cells = [changeLabel(item), operationSign(item.op).label, state.label, message ?? '', upid ?? ''];
       return `| ${cells.map(escapeTableCell).join(' | ')} |`;
     }),
   ];

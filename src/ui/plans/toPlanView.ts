@@ -1,9 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
-import type { ActionButton, Banner } from '../../contract/panels.ts';
-import type { Tone } from '../../contract/stateView.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import type { PolledRequests } from '../changes/itemStatus.ts';
 import {
   changeLabel,
   changeText,
@@ -16,37 +13,14 @@ import {
 } from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
-import type { ApplyBlocker, ApplyBlockerCode } from './applyBlockers.ts';
+import { planBanners, planVerdict } from './planBanners.ts';
 import { planPageMessages } from './planPageMessages.ts';
-import { operationState, type PlanStatus, planState, verdictState } from './planStates.ts';
+import { noChangeSign, operationSign, planState, verdictState } from './planStates.ts';
 import type { PlanButton, PlanGroup, PlanRow, PlanView } from './planView.ts';
+import type { PlanViewInput } from './planViewInput.ts';
 import { itemResult, itemRow, type RunSnapshot, runSection } from './runSection.ts';
 
 /** Builds the view model of a plan and its run. */
-
-/** The inputs for the view model. */
-export interface PlanViewInput {
-  /** The document's file name; `null` for a run without a document. */
-  readonly fileName: string | null;
-  /** The display name of the cluster, if known. */
-  readonly cluster: string | null;
-  /** The cluster's record ID; `null` if it is not connected. */
-  readonly clusterId: string | null;
-  readonly plan: PlanReply | null;
-  readonly status: PlanStatus;
-  /** The error of the latest plan request. An earlier plan may still be shown. */
-  readonly failure: string | null;
-  readonly blockers: readonly ApplyBlocker[];
-  /** The first error in the document, if any. */
-  readonly documentError: { readonly line: number; readonly message: string } | null;
-  /** Local time at which the plan expires. */
-  readonly expiresAtMs: number | null;
-  /** Returns the one-based line number for an index of the plan. */
-  readonly lineOf: (index: number) => number | null;
-  readonly run: RunSnapshot | null;
-  /** The approval requests of the run's server; `null` until they are loaded. */
-  readonly requests: PolledRequests | null;
-}
 
 /** Returns the view model of the run if there is one, and of the plan otherwise. */
 export function toPlanView(input: PlanViewInput): PlanView {
@@ -59,8 +33,9 @@ export function toPlanView(input: PlanViewInput): PlanView {
     header: {
       title: run === null ? planPageMessages.planTitle() : planPageMessages.runTitle(),
       freshness: run === null ? planState(status) : runSection(run, input.requests).state,
-      banners: banners(input),
+      banners: planBanners(input),
     },
+    verdict: planVerdict(input),
     subtitle: name === null ? target : `${name} → ${target}`,
     counts: plan === null ? '' : countsText(counts),
     facts: plan === null ? '' : planFacts(plan),
@@ -96,14 +71,10 @@ function planFacts(plan: PlanReply): string {
       : quorate
         ? planPageMessages.quorate()
         : applyBlockerMessages.noQuorum();
-  const writes = plan.blockers.some(({ code }) => /write/.test(code))
-    ? applyBlockerMessages.writesDisabled()
-    : planPageMessages.writesEnabled();
   const hash = shortId(plan.plan_hash);
   return [
     hash === null ? null : planPageMessages.planId({ id: hash }),
     quorum,
-    writes,
     plan.actor === null ? null : planPageMessages.createdBy({ user: plainText(plan.actor, 60) }),
   ]
     .filter((part) => part !== null)
@@ -175,7 +146,7 @@ function planRow(verdict: PlanVerdict, { lineOf }: PlanViewInput): PlanRow {
   return {
     index: verdict.index,
     label: changeLabel(verdict),
-    op: operationState(verdict.op),
+    sign: verdict.no_change ? noChangeSign : operationSign(verdict.op),
     verdict: verdictState(verdict.verdict),
     node: verdict.node === null ? '' : plainText(verdict.node, 60),
     summary: summaryOf(verdict),
@@ -206,90 +177,4 @@ function emptyText({ plan, status, run, documentError }: PlanViewInput): string 
   if (status.kind === 'planning') return planPageMessages.checkingChanges();
   if (documentError !== null) return planPageMessages.documentHasError();
   return planPageMessages.noPlanYet();
-}
-
-/** Blockers that are already evident from the page and need no banner. */
-const blockersWithoutBanner: ReadonlySet<ApplyBlockerCode> = new Set([
-  'notPlanned',
-  'planning',
-  'noChanges',
-  'submitting',
-  'alreadyApplied',
-  'runInProgress',
-  'blockedChanges',
-]);
-const blockerTones: Partial<Record<ApplyBlockerCode, Tone>> = {
-  noQuorum: 'fail',
-  quorumUnknown: 'unknown',
-  stale: 'unknown',
-  restrictedMode: 'held',
-  writesDisabled: 'held',
-};
-const blockerIcons: Partial<Record<ApplyBlockerCode, string>> = {
-  restrictedMode: 'workspace-untrusted',
-  writesDisabled: 'lock',
-  expired: 'history',
-  clusterChanged: 'git-compare',
-  documentChanged: 'git-compare',
-  documentErrors: 'question',
-  stale: 'history',
-  quorumUnknown: 'question',
-  noQuorum: 'error',
-};
-
-/** Returns the button that helps to resolve a blocker, if there is one. */
-function remedyButtons(code: ApplyBlockerCode, clusterId: string | null): ActionButton[] {
-  if (code === 'restrictedMode')
-    return [{ label: planPageMessages.manageTrust(), action: { kind: 'manageTrust' } }];
-  if (code === 'stale') return [{ label: planPageMessages.refresh(), action: { kind: 'refresh' } }];
-  if (clusterId === null) return [];
-  if (code === 'writesDisabled')
-    return [{ label: changeTextMessages.turnOnWrites(), action: { kind: 'turnOnWrites', id: clusterId } }];
-  return code === 'noQuorum' || code === 'quorumUnknown'
-    ? [{ label: planPageMessages.openHaStatus(), action: { kind: 'open', id: clusterId, tab: 'ha' } }]
-    : [];
-}
-
-function banners(input: PlanViewInput): Banner[] {
-  const { run } = input;
-  const list: Banner[] = [];
-  const add = (
-    id: string,
-    tone: Tone,
-    icon: string,
-    what: string,
-    reason: string | null,
-    buttons: readonly ActionButton[] = [],
-  ): void => {
-    list.push({ id, tone, icon, what, why: reason, next: null, buttons, sinceMs: null });
-  };
-  if (run !== null && run.failure !== null && run.run?.state !== 'done')
-    add('run/trouble', 'unknown', 'debug-disconnect', planPageMessages.runUpdatesInterrupted(), run.failure);
-  if (input.failure !== null)
-    add(
-      'plan/failure',
-      'fail',
-      'error',
-      planPageMessages.planningFailed(),
-      input.plan === null ? input.failure : `${input.failure} ${planPageMessages.previousPlanShown()}`,
-    );
-  if (run !== null) return list;
-  for (const { code, label, text } of input.blockers) {
-    if (blockersWithoutBanner.has(code)) continue;
-    const reason =
-      code === 'documentErrors' && input.documentError !== null
-        ? `${planPageMessages.errorAtLine({ line: input.documentError.line, error: input.documentError.message })} ${text}`
-        : text;
-    add(
-      `plan/${code}`,
-      blockerTones[code] ?? 'warn',
-      blockerIcons[code] ?? 'warning',
-      code === 'writesDisabled'
-        ? planPageMessages.enableWritesToApply()
-        : planPageMessages.cannotApply({ reason: label }),
-      reason,
-      remedyButtons(code, input.clusterId),
-    );
-  }
-  return list;
 }

@@ -2,22 +2,16 @@ import { formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
 import { stateView } from '../../domain/states/states.ts';
+import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { reasonsFor } from '../../ha/prediction/storageOutage.ts';
 import { isShortOfMemory, lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { failureVerdict } from './failureVerdict.ts';
 import { frozenGuestRows } from './frozenGuestRows.ts';
-import { outcomeCounts } from './outcomeCounts.ts';
-import {
-  cellsByNode,
-  loadText,
-  type NodeCells,
-  outcomeRow,
-  sortBySeverity,
-  targetState,
-} from './placementDiagram.ts';
+import { cellsByNode, type NodeCells, outcomeRow, sortBySeverity, targetState } from './placementDiagram.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
 import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionReport.ts';
 
@@ -41,7 +35,7 @@ export function failureReport(
   const nodes = [...snapshot.nodes].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   return {
     subtitle: subtitleText(failedNodes, plainText(name, 60)),
-    verdict: verdictText(prediction),
+    ...failureVerdict(prediction, explainHiddenData(snapshot.cluster, 'guests') === null),
     reasons: [
       ...reasonsFor(prediction.ceph, 'blocks', 'unsafe').map((reason) => plainText(reason, 300)),
       ...prediction.targets.filter(isShortOfMemory).map(({ node }) => lowMemoryWarning(plainText(node, 60))),
@@ -62,37 +56,6 @@ export function failureReport(
     ),
     notes: [...prediction.unknowns, ...prediction.brokenRules].map((text) => plainText(text, 200)),
   };
-}
-
-/** Summarizes a prediction: quorum first, then the outcomes of the guests, then how reliable it is. */
-function verdictText({ quorum, resources, unmanaged, frozen, isExact }: WhatIf): string {
-  const outcomes = outcomeCounts(resources, [
-    ['recovers', predictionPageMessages.resourcesRecover],
-    ['takenOver', predictionPageMessages.resourcesReassigned],
-    ['moves', predictionPageMessages.resourcesMoveByRule],
-    ['stuck', predictionPageMessages.resourcesStuck],
-    ['fails', predictionPageMessages.resourcesFail],
-    ['down', predictionPageMessages.resourcesDown],
-    ['waits', predictionPageMessages.resourcesWait],
-    ['unknown', predictionPageMessages.resourcesUnknown],
-  ]);
-  if (unmanaged.length > 0) outcomes.push(predictionPageMessages.unmanagedDown({ count: unmanaged.length }));
-  if (frozen.length > 0) outcomes.push(predictionPageMessages.guestsFreeze({ count: frozen.length }));
-  return [
-    quorumText(quorum),
-    ...(outcomes.length === 0 ? [predictionPageMessages.noResourcesAffected()] : outcomes),
-    isExact ? predictionPageMessages.exact() : predictionPageMessages.approximate(),
-  ].join(' ');
-}
-
-function quorumText({ holds, votesAfter, neededVotes }: WhatIf['quorum']): string {
-  if (holds === null) return predictionPageMessages.quorumUnknown();
-  if (votesAfter === null)
-    return holds ? predictionPageMessages.quorumHolds() : predictionPageMessages.quorumLost();
-  const params = { votes: votesAfter, needed: neededVotes ?? '?' };
-  return holds
-    ? predictionPageMessages.quorumHoldsWithVotes(params)
-    : predictionPageMessages.quorumLostWithVotes(params);
 }
 
 function nodeColumn(
@@ -124,7 +87,7 @@ function nodeColumn(
         : targetState(node, snapshot, target),
     before: cells?.before ?? [],
     after: cells?.after ?? [],
-    load: loadText(target),
+    load: target ?? null,
   };
 }
 
@@ -134,16 +97,14 @@ function unmanagedGuestRows({ unmanaged }: WhatIf, { resources }: ClusterSnapsho
   const configured = new Set(resources.map(({ sid }) => sid));
   return unmanaged.map(({ vmid, name, node, kind }) => {
     const id = sidOf({ vmid, kind });
-    const label = `${id} ${plainText(name ?? '', 60)}`.trim();
     const reason = configured.has(id)
       ? predictionPageMessages.guestIgnored()
       : predictionPageMessages.guestUnmanaged();
     const state = stateView(predictionPageMessages.guestDown, 'warn', 'circle-slash', reason);
     return {
       id,
-      label,
+      name: plainText(name ?? '', 60),
       from: node ?? commonMessages.notReported(),
-      to: commonMessages.none(),
       state,
       reason,
     };

@@ -14,9 +14,8 @@ export function frozenGuestRows({ frozen, resources }: Pick<WhatIf, 'frozen' | '
       const reason = predictionPageMessages.guestFreezesExplanation({ storage: plainText(storage, 60) });
       return {
         id: sid,
-        label: `${sid} ${plainText(name ?? '', 60)}`.trim(),
+        name: plainText(name ?? '', 60),
         from: node ?? commonMessages.notReported(),
-        to: commonMessages.none(),
         state: stateView(predictionPageMessages.guestFreezes, 'fail', 'debug-pause', reason),
         reason,
       };

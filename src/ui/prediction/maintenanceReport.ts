@@ -1,21 +1,13 @@
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { DrainProgress, MaintenanceReadiness } from '../../contract/model/maintenance.ts';
-import type { StateView } from '../../contract/stateView.ts';
+import type { StateView, Tone } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
-import { commonMessages } from '../text/commonMessages.ts';
 import { drainStatusText } from './drainStatus.ts';
 import { frozenGuestRows } from './frozenGuestRows.ts';
-import { outcomeCounts } from './outcomeCounts.ts';
-import {
-  cellsByNode,
-  loadText,
-  type NodeCells,
-  outcomeRow,
-  sortBySeverity,
-  targetState,
-} from './placementDiagram.ts';
+import { countFate, countTile, frozenTile, outcomeSentences, quorumTile } from './outcomeTiles.ts';
+import { cellsByNode, type NodeCells, outcomeRow, sortBySeverity, targetState } from './placementDiagram.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
 import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionReport.ts';
 
@@ -40,6 +32,7 @@ export function maintenanceReport(snapshot: ClusterSnapshot, name: string, node:
       cluster: plainText(name, 60),
     }),
     verdict: maintenanceVerdict(prediction),
+    tiles: maintenanceTiles(prediction),
     reasons: prediction.reasons.map((reason) => plainText(reason, 300)),
     columns: names.map((member) => nodeColumn(member, snapshot, prediction, cells.get(member))),
     outcomes: sortBySeverity([
@@ -52,21 +45,31 @@ export function maintenanceReport(snapshot: ClusterSnapshot, name: string, node:
   };
 }
 
-/** Summarizes the drain progress, the readiness of the node, the affected guests and the remaining votes. */
-function maintenanceVerdict(prediction: MaintenanceReadiness): string {
-  const { drain, isExact, answer } = prediction;
-  const progress = drainStatusText(prediction.drain, prediction.node);
-  return [
-    ...(progress === null ? [] : [progress]),
-    ...(drain.state === 'poweredOff' || drain.state === 'lost'
-      ? []
-      : [readinessText(prediction), movesText(prediction)]),
-    votesText(prediction),
-    ...(answer === 'unknown' || isExact ? [] : [predictionPageMessages.targetsApproximate()]),
-    ...(drain.state === 'inUse' && (answer === 'ready' || answer === 'attention')
-      ? [predictionPageMessages.howToStart()]
-      : []),
-  ].join(' ');
+const answerTones: Readonly<Record<MaintenanceReadiness['answer'], Tone>> = {
+  ready: 'ok',
+  attention: 'warn',
+  blocked: 'fail',
+  unknown: 'unknown',
+};
+
+/** Summarizes the drain progress and the readiness of the node. */
+function maintenanceVerdict(prediction: MaintenanceReadiness): PredictionReport['verdict'] {
+  const { drain, isExact, answer, resources } = prediction;
+  const progress = drainStatusText(drain, prediction.node);
+  if (progress !== null && (drain.state === 'poweredOff' || drain.state === 'lost'))
+    return { tone: drain.state === 'lost' ? 'fail' : 'held', headline: progress, details: [] };
+  return {
+    tone: answerTones[answer],
+    headline: readinessText(prediction),
+    details: [
+      ...(progress === null ? [] : [progress]),
+      ...outcomeSentences([[countFate(resources, 'unknown'), predictionPageMessages.resourcesUnknown]]),
+      ...(answer === 'unknown' || isExact ? [] : [predictionPageMessages.targetsApproximate()]),
+      ...(drain.state === 'inUse' && (answer === 'ready' || answer === 'attention')
+        ? [predictionPageMessages.howToStart()]
+        : []),
+    ],
+  };
 }
 
 function readinessText({ answer, node, drain }: MaintenanceReadiness): string {
@@ -86,19 +89,31 @@ function readinessText({ answer, node, drain }: MaintenanceReadiness): string {
   }
 }
 
-function movesText({ resources, staying }: MaintenanceReadiness): string {
-  const outcomes = outcomeCounts(resources, [
-    ['moves', predictionPageMessages.resourcesMove],
-    ['stuck', predictionPageMessages.resourcesStuck],
-    ['waits', predictionPageMessages.resourcesCannotMove],
-    ['unknown', predictionPageMessages.resourcesUnknown],
-  ]);
+function maintenanceTiles(prediction: MaintenanceReadiness): PredictionReport['tiles'] {
+  const { resources, staying, quorum } = prediction;
+  const messages = predictionPageMessages;
+  const isComplete = countFate(resources, 'unknown') === 0;
   return [
-    ...(outcomes.length === 0 ? [predictionPageMessages.noResourcesMove()] : outcomes),
-    staying.length === 0
-      ? predictionPageMessages.noGuestsShutDown()
-      : predictionPageMessages.guestsShutDown({ count: staying.length }),
-  ].join(' ');
+    quorumTile(quorum.holds, votesText(prediction)),
+    countTile(
+      messages.movedTile(),
+      'busy',
+      [[countFate(resources, 'moves'), messages.resourcesMove]],
+      isComplete,
+    ),
+    countTile(
+      messages.stuckTile(),
+      'fail',
+      [
+        [countFate(resources, 'stuck'), messages.resourcesStuck],
+        [countFate(resources, 'fails'), messages.resourcesFail],
+        [countFate(resources, 'waits'), messages.resourcesCannotMove],
+      ],
+      isComplete,
+    ),
+    countTile(messages.shutDownTile(), 'warn', [[staying.length, messages.guestsShutDown]]),
+    ...(prediction.ceph === null ? [] : [frozenTile(prediction)]),
+  ];
 }
 
 function votesText({
@@ -126,7 +141,7 @@ function nodeColumn(
     isOffline: isMaintenanceNode,
     state: isMaintenanceNode ? maintenanceNodeState(prediction.drain) : targetState(node, snapshot, target),
     ...cells,
-    load: loadText(target),
+    load: target ?? null,
   };
 }
 
@@ -178,9 +193,8 @@ function remainingGuestRows({ staying, node }: MaintenanceReadiness): GuestOutco
     const reason = plainText(why ?? '', 200);
     return {
       id: sid,
-      label: `${sid} ${plainText(name ?? '', 60)}`.trim(),
+      name: plainText(name ?? '', 60),
       from: node,
-      to: commonMessages.none(),
       state: stateView(predictionPageMessages.guestShutDown, 'warn', 'circle-slash', reason),
       reason,
     };

@@ -1,4 +1,3 @@
-import { formatBytes, formatPercent } from '../../base/format.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
@@ -52,7 +51,7 @@ function outcomeState(predicted: ResourceOutcome | undefined): StateView {
     case 'stuck':
       return stateView(predictionPageMessages.guestStuck, 'fail', 'error', reason);
     case 'fails':
-      return stateView(predictionPageMessages.guestFails, 'fail', 'error', reason);
+      return stateView(predictionPageMessages.guestFails.message({ node }), 'fail', 'error', reason);
     case 'down':
       return stateView(predictionPageMessages.guestDown, 'warn', 'circle-slash', reason);
     case 'waits':
@@ -90,18 +89,18 @@ export function cellsByNode(
     const predicted = outcomes.get(sid);
     const cell = (): GuestCell => ({
       id: sid,
-      label: `${sid.split(':')[1] ?? sid} ${plainText(name ?? '', 40)}`.trim(),
+      label: cellLabel(sid, name),
       state: outcomeState(predicted),
     });
     const lazyCell = { isAffected: predicted !== undefined, cell };
     addCell(node, 'before', lazyCell);
     addCell(predicted === undefined ? node : (predicted.to ?? predicted.from), 'after', lazyCell);
   }
-  for (const { id, label, from, state } of down)
+  for (const { id, name, from, state } of down)
     for (const side of ['before', 'after'] as const)
       addCell(from, side, {
         isAffected: true,
-        cell: () => ({ id, label: label.replace(/^\w+:/, ''), state }),
+        cell: () => ({ id, label: cellLabel(id, name), state }),
       });
   return new Map(
     [...nodes].map(([node, { before, after }]) => [
@@ -109,6 +108,10 @@ export function cellsByNode(
       { before: limitCells(before), after: limitCells(after) },
     ]),
   );
+}
+
+function cellLabel(sid: string, name: string | null): string {
+  return `${sid.split(':')[1] ?? sid} ${plainText(name ?? '', 40)}`.trim();
 }
 
 interface LazyCell {
@@ -138,9 +141,8 @@ export function outcomeRow(predicted: ResourceOutcome): GuestOutcome {
   const state = outcomeState(predicted);
   return {
     id: predicted.sid,
-    label: `${predicted.sid} ${plainText(predicted.name ?? '', 60)}`.trim(),
+    name: plainText(predicted.name ?? '', 60),
     from: predicted.from ?? commonMessages.notReported(),
-    to: predicted.to ?? commonMessages.none(),
     state,
     reason: state.explanation,
   };
@@ -150,19 +152,6 @@ export function outcomeRow(predicted: ResourceOutcome): GuestOutcome {
 export function sortBySeverity(rows: readonly GuestOutcome[]): GuestOutcome[] {
   const rank = ({ state }: GuestOutcome): number => (state.tone === 'busy' ? 0 : toneRank[state.tone]);
   return [...rows].sort((a, b) => rank(b) - rank(a) || compareNatural(a.id, b.id));
-}
-
-/** Formats a node's memory and CPU usage before and after. Returns an empty string for a node that is not a target. */
-export function loadText(target: TargetNode | undefined): string {
-  if (target === undefined) return '';
-  const { beforeBytes, afterBytes, maxBytes, cpuBefore, cpuAfter } = target;
-  return predictionPageMessages.load({
-    memoryBefore: bytes(beforeBytes),
-    memoryAfter: bytes(afterBytes),
-    memoryTotal: bytes(maxBytes),
-    cpuBefore: percent(cpuBefore),
-    cpuAfter: percent(cpuAfter),
-  });
 }
 
 /** Returns the state of a remaining node: whether it is available, and whether the guests that it receives fit. */
@@ -200,12 +189,4 @@ export function targetState(
         'server',
         predictionPageMessages.nodeOnlineExplanation(),
       );
-}
-
-function percent(ratio: number | null): string {
-  return ratio === null ? predictionPageMessages.unknownValue() : formatPercent(ratio);
-}
-
-function bytes(value: number | null): string {
-  return value === null ? predictionPageMessages.unknownValue() : formatBytes(value);
 }

@@ -1,21 +1,22 @@
 import * as z from 'zod';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { PageInput } from '../../contract/page.ts';
-import type { StateView } from '../../contract/stateView.ts';
+import type { ActionButton } from '../../contract/panels.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';
 import { notReportedState } from '../../domain/states/states.ts';
+import { drainButton } from '../../domain/text/operationButtons.ts';
+import { checkAvailability } from '../operations/availability.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { lines, pageButton, section, text } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { parsePageParams } from '../pages/pageParams.ts';
 import { pageText } from '../pages/pageText.ts';
-import { commonMessages } from '../text/commonMessages.ts';
 import { failureReport } from './failureReport.ts';
 import { maintenanceReport } from './maintenanceReport.ts';
+import { predictionContent, unknownClusterContent } from './predictionContent.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
-import type { PredictionReport } from './predictionReport.ts';
+import type { PredictionMode } from './predictionReport.ts';
 
 /** How long changes are collected before the prediction is recalculated. */
 const refreshDelayMs = 1_000;
@@ -24,7 +25,7 @@ const refreshDelayMs = 1_000;
 export interface PredictionParams {
   readonly clusterId: string;
   readonly nodes: readonly string[];
-  readonly mode: 'failure' | 'maintenance';
+  readonly mode: PredictionMode;
 }
 
 const paramsSchema = z.union([
@@ -78,7 +79,18 @@ class PredictionPage extends BasePage implements PageController {
         : failureReport(snapshot, name, nodes);
     const freshness =
       model.context(clusterId)?.freshness ?? notReportedState(predictionPageMessages.ageNotReported());
-    return predictionContent(this.#params, report, freshness);
+    return predictionContent(this.#params, report, {
+      freshness,
+      breadcrumb: [{ label: name, action: { kind: 'open', id: clusterId } }],
+      buttons: mode === 'maintenance' ? [this.#drainButton(model.nodeId(clusterId, nodes[0] ?? ''))] : [],
+      nodeId: (node) => model.nodeId(clusterId, node),
+      guestId: (vmid) => model.guestId(clusterId, vmid),
+    });
+  }
+
+  #drainButton(nodeId: string): ActionButton {
+    const off = checkAvailability(this.#services.model, 'drain', [nodeId])?.text ?? null;
+    return { ...drainButton(nodeId), off, isPrimary: true };
   }
 
   handle({ name, value }: PageInput): void | Promise<void> {
@@ -114,91 +126,4 @@ class PredictionPage extends BasePage implements PageController {
       this.changed.fire();
     }, refreshDelayMs);
   }
-}
-
-const titles = {
-  failure: predictionPageMessages.whatIfTitle(),
-  maintenance: predictionPageMessages.maintenanceTitle(),
-} as const;
-
-function unknownClusterContent(mode: PredictionParams['mode']): PageContent {
-  const verdict = predictionPageMessages.clusterNotConnected();
-  return {
-    tab: titles[mode],
-    title: titles[mode],
-    subtitle: '',
-    state: [{ state: notReportedState(predictionPageMessages.clusterUnknown()) }],
-    buttons: [],
-    banners: [],
-    summary: verdict,
-    blocks: [{ id: 'verdict', ...text([{ strong: verdict }]) }],
-  };
-}
-
-/** Lays out a prediction: the summary, then each guest's outcome, then the diagram. */
-export function predictionContent(
-  { nodes, mode }: Pick<PredictionParams, 'nodes' | 'mode'>,
-  { subtitle, verdict, reasons, columns, outcomes, timeline, notes }: PredictionReport,
-  freshness: StateView,
-): PageContent {
-  const list = (id: string, title: string, sentences: readonly string[], isNumbered = false) =>
-    sentences.length === 0 ? [] : [section(id, title, lines(sentences, isNumbered))];
-  return {
-    tab: `${titles[mode]}: ${subtitle}`,
-    title: titles[mode],
-    subtitle,
-    state: [{ state: freshness }],
-    buttons: [pageButton('copy', predictionPageMessages.copyAsText())],
-    banners: [],
-    summary: verdict,
-    blocks: [
-      { id: 'verdict', ...text([{ strong: verdict }]) },
-      ...list('reasons', predictionPageMessages.concerns(), reasons),
-      {
-        id: 'question',
-        kind: 'choices',
-        name: 'node',
-        legend:
-          mode === 'maintenance'
-            ? predictionPageMessages.selectMaintenanceNode()
-            : predictionPageMessages.selectFailedNodes(),
-        form: mode === 'maintenance' ? 'one' : 'several',
-        options: columns.map(({ node }) => ({ value: node, label: node, isSelected: nodes.includes(node) })),
-      },
-      ...list('notes', predictionPageMessages.notes(), notes),
-      section(
-        'fates',
-        predictionPageMessages.affectedGuests(),
-        outcomes.length === 0
-          ? text(predictionPageMessages.noGuestsAffected())
-          : {
-              kind: 'list',
-              caption: commonMessages.guests(),
-              columns: [
-                { title: commonMessages.guest() },
-                { title: predictionPageMessages.from(), isTitleRequired: true },
-                { title: predictionPageMessages.to(), isTitleRequired: true },
-                { title: predictionPageMessages.outcome() },
-                { title: commonMessages.reason() },
-              ],
-              rows: outcomes.map(({ label, from, to, state, reason }) => ({
-                cells: [label, from, to, [{ state }], reason],
-              })),
-            },
-      ),
-      ...list('timeline', predictionPageMessages.timeline(), timeline, true),
-      section('picture', predictionPageMessages.beforeAndAfter(), {
-        kind: 'picture',
-        caption: commonMessages.nodes(),
-        columns: columns.map(({ node, isOffline, state, before, after, load }) => ({
-          title: node,
-          state,
-          isGone: isOffline,
-          before,
-          after,
-          note: load,
-        })),
-      }),
-    ],
-  };
 }

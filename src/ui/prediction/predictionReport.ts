@@ -1,6 +1,10 @@
-import type { StateView } from '../../contract/stateView.ts';
+import type { TargetNode } from '../../contract/model/whatIf.ts';
+import type { Tile } from '../../contract/page.ts';
+import type { StateView, Tone } from '../../contract/stateView.ts';
 
 /** The view model of the What If and Maintenance pages. */
+
+export type PredictionMode = 'failure' | 'maintenance';
 
 /** A guest in the before-and-after diagram. */
 export interface GuestCell {
@@ -19,16 +23,16 @@ export interface NodeColumn {
   readonly state: StateView;
   readonly before: readonly GuestCell[];
   readonly after: readonly GuestCell[];
-  /** Memory and CPU usage before and after, as text. */
-  readonly load: string;
+  /** Memory and CPU usage before and after; `null` if the node will not be running. */
+  readonly load: TargetNode | null;
 }
 
 /** The predicted outcome for one guest. */
 export interface GuestOutcome {
+  /** `vm:105` or `ct:201`. */
   readonly id: string;
-  readonly label: string;
+  readonly name: string;
   readonly from: string;
-  readonly to: string;
   readonly state: StateView;
   readonly reason: string;
 }
@@ -37,8 +41,9 @@ export interface GuestOutcome {
 export interface PredictionReport {
   /** "pve3 fails in prod". */
   readonly subtitle: string;
-  /** A summary of the prediction. */
-  readonly verdict: string;
+  /** The main result, and the sentences that qualify it. */
+  readonly verdict: { readonly tone: Tone; readonly headline: string; readonly details: readonly string[] };
+  readonly tiles: readonly Tile[];
   /** Concerns, most severe first, one sentence each. */
   readonly reasons: readonly string[];
   /** The cluster's nodes, sorted by name. */

@@ -4,7 +4,7 @@ import type { GuestTask } from '../../contract/model/guestDetail.ts';
 import type { Line, ListBlock, ListColumn } from '../../contract/page.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
-import { taskName, taskState } from '../guest/guestTasks.ts';
+import { taskName, taskState } from '../changes/guestTasks.ts';
 import { linkTo } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { formatTimestamp } from '../timeline/timeText.ts';

@@ -9,7 +9,7 @@ import { toFleetId } from '../../domain/model/fleetIds.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
-import { taskName, taskState } from '../guest/guestTasks.ts';
+import { taskName, taskState } from '../changes/guestTasks.ts';
 import { stateCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { formatTimestamp } from '../timeline/timeText.ts';

@@ -9,7 +9,7 @@ import { stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { headerBanners, watchBanners } from '../banners/headerBanners.ts';
 import { fleetConnectionOf } from '../fleetConnectionOf.ts';
-import { taskState } from '../guest/guestTasks.ts';
+import { taskState } from '../changes/guestTasks.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { dropdown, liveTable, pageButton } from '../pages/blocks.ts';
 import { clusterDropdown } from '../pages/clusterDropdown.ts';

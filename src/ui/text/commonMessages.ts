@@ -7,6 +7,7 @@ export const commonMessages = defineMessages('common', {
   none: 'None',
   yes: 'Yes',
   no: 'No',
+  readOnly: 'Read-only',
   refresh: 'Refresh',
   acknowledge: 'Acknowledge…',
   openLog: 'Open Log',

@@ -5,7 +5,7 @@ import type { PageAction, TableRow } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { isProblemTone, notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { taskName, taskState } from '../guest/guestTasks.ts';
+import { taskName, taskState } from '../changes/guestTasks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { recordedStateMessages } from './recordedStateMessages.ts';
 import { formatRecordedState } from './recordedStates.ts';

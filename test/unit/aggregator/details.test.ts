@@ -81,7 +81,7 @@ describe('guest facts', () => {
       { storage: 'pbs', takenS: 200, sizeBytes: 5, verification: 'ok' },
       { storage: 'pbs', takenS: 100, sizeBytes: 5, verification: null },
     ]);
-    assert.equal(facts.hasAllBackups, true);
+    assert.deepEqual([facts.hasAllBackups, facts.count], [true, 2]);
     assert.deepEqual(
       facts.replications?.map(({ target, failures, error, lastSyncS }) => [
         target,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { TableModel } from '../../../src/contract/panels.ts';
-import { taskName, taskState } from '../../../src/ui/guest/guestTasks.ts';
+import { taskName, taskState } from '../../../src/ui/changes/guestTasks.ts';
 import type { PageController } from '../../../src/ui/pages/pageController.ts';
 import { failedTaskMessages } from '../../../src/ui/tasks/failedTaskMessages.ts';
 import { rangeStartMs } from '../../../src/ui/tasks/taskRange.ts';

@@ -313,16 +313,8 @@ describe('the node failure diagram', () => {
       ],
     );
     assert.deepEqual(reasons, [failoverStepMessages.insufficientMemory({ node: 'pve1' })]);
-    assert.equal(
-      columns[0]?.load,
-      predictionPageMessages.load({
-        memoryBefore: '14 GiB',
-        memoryAfter: '18 GiB',
-        memoryTotal: '16 GiB',
-        cpuBefore: '34%',
-        cpuAfter: predictionPageMessages.unknownValue(),
-      }),
-    );
+    const { beforeBytes, afterBytes, maxBytes, cpuAfter } = columns[0]?.load ?? {};
+    assert.deepEqual([beforeBytes, afterBytes, maxBytes, cpuAfter], [14 * gib, 18 * gib, 16 * gib, null]);
   });
 
   it('draws the affected guests of a crowded node first and counts the rest', () => {

@@ -7,43 +7,41 @@ import { drainStatusMessages } from '../../../src/ui/prediction/drainStatusMessa
 import { maintenanceReport } from '../../../src/ui/prediction/maintenanceReport.ts';
 import { predictionPageMessages } from '../../../src/ui/prediction/predictionPageMessages.ts';
 import { buildLrm } from '../../support/fleetBuilders.ts';
-import { messagePattern } from '../../support/messagePattern.ts';
 import { guest, rule, service, snapshotWith } from '../ha/snapshotBuilders.ts';
-import { assertStartsWith } from './expectedTexts.ts';
 
 const page = (fields: Partial<ClusterSnapshot> = {}, node = 'pve3') =>
   maintenanceReport(snapshotWith(fields), 'prod', node);
 
-const loadText = (memoryAfter: string, cpuAfter: string): string =>
-  predictionPageMessages.load({
-    memoryBefore: '8 GiB',
-    memoryAfter,
-    memoryTotal: '16 GiB',
-    cpuBefore: '34%',
-    cpuAfter,
-  });
+const gib = 1024 ** 3;
 
 describe('the maintenance report', () => {
   it('summarizes readiness, the next step and the concerns', () => {
     const shown = page();
-    assert.equal(
-      shown.verdict,
+    assert.deepEqual(shown.verdict, {
+      tone: 'warn',
+      headline: predictionPageMessages.readyWithConcerns({ node: 'pve3' }),
+      details: [predictionPageMessages.howToStart()],
+    });
+    assert.deepEqual(
+      shown.tiles.map(({ value, detail }) => detail ?? value),
       [
-        predictionPageMessages.readyWithConcerns({ node: 'pve3' }),
+        `${predictionPageMessages.quorumHoldsWithVotes({ votes: 2, needed: 2 })} ${predictionPageMessages.noVotesToSpare()}`,
         predictionPageMessages.resourcesMove({ count: 1 }),
-        predictionPageMessages.noGuestsShutDown(),
-        predictionPageMessages.quorumHoldsWithVotes({ votes: 2, needed: 2 }),
-        predictionPageMessages.noVotesToSpare(),
-        predictionPageMessages.howToStart(),
-      ].join(' '),
+        '0',
+        '0',
+      ],
     );
     assert.deepEqual(shown.reasons, [readinessMessages.noVotesToSpare({ node: 'pve3' })]);
     assert.deepEqual(
-      shown.columns.map(({ node, load, after }) => [node, load, after.map(({ id }) => id)]),
+      shown.columns.map(({ node, load, after }) => [
+        node,
+        load && [load.beforeBytes, load.afterBytes, load.cpuAfter],
+        after.map(({ id }) => id),
+      ]),
       [
-        ['pve1', loadText('12 GiB', predictionPageMessages.unknownValue()), ['vm:101', 'vm:103']],
-        ['pve2', loadText('8 GiB', '34%'), ['vm:102']],
-        ['pve3', '', []],
+        ['pve1', [8 * gib, 12 * gib, null], ['vm:101', 'vm:103']],
+        ['pve2', [8 * gib, 8 * gib, 0.34], ['vm:102']],
+        ['pve3', null, []],
       ],
     );
   });
@@ -61,9 +59,11 @@ describe('the maintenance report', () => {
       resources: [service(103, 'pve3'), service(104, 'pve3')],
       guests: [guest(103, 'pve3'), guest(104, 'pve3'), guest(200, 'pve3', { haManaged: 'notManaged' })],
     });
-    assertStartsWith(shown.verdict, predictionPageMessages.blocked({ node: 'pve3' }));
-    assert.doesNotMatch(shown.verdict, /ha-manager/);
-    assert.doesNotMatch(shown.verdict, messagePattern(predictionPageMessages.howToStart));
+    assert.deepEqual(shown.verdict, {
+      tone: 'fail',
+      headline: predictionPageMessages.blocked({ node: 'pve3' }),
+      details: [],
+    });
     assert.deepEqual(
       shown.outcomes.map(({ id, state }) => [id, state.label]),
       [
@@ -123,7 +123,7 @@ describe('the maintenance report', () => {
       },
       'pve1',
     );
-    assertStartsWith(off.verdict, drainStatusMessages.poweredOff({ node: 'pve1' }));
+    assert.equal(off.verdict.headline, drainStatusMessages.poweredOff({ node: 'pve1' }));
     assert.equal(off.columns[0]?.state.code, predictionPageMessages.nodePoweredOff.code);
   });
 

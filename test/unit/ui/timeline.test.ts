@@ -11,8 +11,8 @@ import { haResourceStateMessages } from '../../../src/domain/states/haResourceSt
 import { resourceStateByName } from '../../../src/domain/states/haResourceStates.ts';
 import { haStackStateMessages } from '../../../src/domain/states/haStackStateMessages.ts';
 import { stateMessages } from '../../../src/domain/states/stateMessages.ts';
+import { guestTaskMessages } from '../../../src/ui/changes/guestTaskMessages.ts';
 import { runStateMessages } from '../../../src/ui/changes/runStateMessages.ts';
-import { guestTaskMessages } from '../../../src/ui/guest/guestTaskMessages.ts';
 import { DiffedTable } from '../../../src/ui/table/diffedTable.ts';
 import { changeText, eventRow, subjectText } from '../../../src/ui/timeline/eventRows.ts';
 import { eventTable, type TimelineInput } from '../../../src/ui/timeline/eventTable.ts';

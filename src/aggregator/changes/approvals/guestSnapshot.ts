@@ -1,8 +1,8 @@
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { GuestSnapshot } from '../../../contract/intent/deletionRequest.ts';
 import type { HaConsequence } from '../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { redactedConfig } from '../../../pve/guestDetail.ts';
-import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { haConsequencesOfDeletion, haMessageFields } from '../preflight/haConsequences.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';

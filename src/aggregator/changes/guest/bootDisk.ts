@@ -1,5 +1,5 @@
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
-import { parsePropertyString } from '../../../pve/propertyString.ts';
 import { mbToGib } from '../normalizeNetBoxDiff.ts';
 import { isDiskKey } from './deviceRules.ts';
 import { parseGib } from './devices.ts';

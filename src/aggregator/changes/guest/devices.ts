@@ -1,5 +1,5 @@
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { DevicePayload } from '../../../contract/intent/guestPayload.ts';
-import { parsePropertyString } from '../../../pve/propertyString.ts';
 
 /** Parses the disk and network entries of a payload. */
 

@@ -1,5 +1,5 @@
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import { parsePropertyString } from '../../../pve/propertyString.ts';
 import { type DesiredDevice, parseGib, sourceOf } from './devices.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 

@@ -2,7 +2,7 @@ import {
   formatPropertyString,
   type PropertyString,
   parsePropertyString,
-} from '../../../pve/propertyString.ts';
+} from '../../../base/propertyString.ts';
 
 /** Merges desired device options into a device's existing configuration. */
 

@@ -1,7 +1,7 @@
 import { isIP, isIPv4, isIPv6 } from 'node:net';
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import { parsePropertyString } from '../../../pve/propertyString.ts';
 import { cloudInitParams } from './cloudInit.ts';
 import { desiredNics } from './guestParams.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';

@@ -1,4 +1,4 @@
-import { parsePropertyString } from '../../../pve/propertyString.ts';
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import { isDiskKey } from './deviceRules.ts';
 
 /** A guest's disk and its volume, such as `local-lvm:vm-105-disk-0`. */

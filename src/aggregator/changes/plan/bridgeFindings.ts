@@ -1,7 +1,7 @@
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PlacementNode } from '../../../ha/localResources/placementQuery.ts';
-import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import type { NodeBridges } from '../../placement/nodeReads.ts';
 import { isNicKey } from '../guest/deviceRules.ts';

@@ -1,6 +1,6 @@
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { DesiredDevice } from '../guest/devices.ts';
 import { blocked, note } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';

@@ -1,5 +1,5 @@
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import { parsePropertyString } from '../../../pve/propertyString.ts';
 import { isNicKey } from '../guest/deviceRules.ts';
 import type { PreparedCall } from '../guest/preparedChange.ts';
 import { blocked, warning } from '../preflight/findings.ts';

@@ -1,5 +1,5 @@
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { DesiredDevice } from '../guest/devices.ts';
 import { blocked } from '../preflight/findings.ts';
 import type { DiskContext } from './diskFindings.ts';

@@ -1,8 +1,8 @@
 import { formatBytes } from '../../../base/format.ts';
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PveGuestStatus } from '../../../pve/guestDetail.ts';
 import { pendingKeys } from '../../../pve/guestPending.ts';
-import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { isDiskKey, isNicKey } from '../guest/deviceRules.ts';
 import { normalizeNic } from '../guest/mergeDevice.ts';

@@ -1,6 +1,6 @@
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PvePermissions } from '../../../pve/permissions.ts';
-import { parsePropertyString } from '../../../pve/propertyString.ts';
 import { isDiskKey, isNicKey } from '../guest/deviceRules.ts';
 import { sourceOf } from '../guest/devices.ts';
 import type { PreparedCall } from '../guest/preparedChange.ts';

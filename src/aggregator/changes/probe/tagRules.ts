@@ -1,5 +1,5 @@
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import { parsePermissions } from '../../../pve/permissions.ts';
-import { parsePropertyString } from '../../../pve/propertyString.ts';
 import { isRow, type RawRow } from '../../../pve/values.ts';
 import { parseTags } from '../guest/tags.ts';
 import type { ClusterApi } from '../intentCluster.ts';

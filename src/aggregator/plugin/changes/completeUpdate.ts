@@ -1,6 +1,6 @@
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { isPlaceholderDescription, notesOf, splitNotes } from '../../../netbox/notes.ts';
-import { parsePropertyString } from '../../../pve/propertyString.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import { isDiskKey } from '../../changes/guest/deviceRules.ts';
 import { parseGib } from '../../changes/guest/devices.ts';

@@ -1,9 +1,9 @@
 import type { Disposable } from '../../../base/lifecycle.ts';
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { defaultGuestName, isNameOfGuest } from '../../../netbox/nameResolver.ts';
-import { parsePropertyString } from '../../../pve/propertyString.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import type { IntentCluster } from '../../changes/intentCluster.ts';
 import type { ClusterFacts } from '../../changes/probe/clusterFacts.ts';

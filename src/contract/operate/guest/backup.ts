@@ -9,7 +9,6 @@ export const backup = declareGuestOperation({
   command: 'proxbox.guest.backup',
   privileges: ['VM.Backup'],
   menu: '3_upkeep@1',
-  hasButton: true,
   options: {
     storage: {
       type: 'text',

@@ -9,7 +9,6 @@ export const clone = declareGuestOperation({
   command: 'proxbox.guest.clone',
   privileges: ['VM.Clone'],
   menu: '3_upkeep@2',
-  hasButton: true,
   options: {
     name: {
       type: 'text',

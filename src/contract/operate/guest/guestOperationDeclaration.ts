@@ -53,8 +53,6 @@ export interface GuestOperationDeclaration<
   readonly command: `proxbox.guest.${string}`;
   /** Position in the row and page menus; `null` for an operation that is offered only in a specific context. */
   readonly menu: `${'2_operate' | '3_snapshots' | '3_upkeep'}@${number}` | null;
-  /** Whether the guest page has a button for the operation. */
-  readonly hasButton?: true;
 
   readonly options: Declared;
   /** Returns the initial values of the form. */

@@ -21,7 +21,6 @@ export const migrate = declareGuestOperation({
   command: 'proxbox.guest.migrate',
   privileges: ['VM.Migrate'],
   menu: '2_operate@8',
-  hasButton: true,
   options: { target: targetNode },
   allowedStates: ['running', 'stopped', 'paused'],
   isForwardedToHa: true,

@@ -21,7 +21,6 @@ export const snapshot = declareGuestOperation({
   command: 'proxbox.guest.snapshot',
   privileges: ['VM.Snapshot'],
   menu: '3_snapshots@1',
-  hasButton: true,
   options: {
     name: {
       ...snapshotName,

@@ -113,6 +113,32 @@ describe('the page of an approval request', () => {
       assertLines(pageText(page({ request: requestWith({ state, outcome }) })), `${title}:`);
   });
 
+  it('states the action and the backup status before the decisions', () => {
+    const lead = (comparison: DeletionPageInput['comparison']) => {
+      const { blocks } = page({ comparison });
+      return blocks
+        .slice(
+          0,
+          blocks.findIndex(({ kind }) => kind === 'buttons'),
+        )
+        .flatMap((block) => (block.kind === 'banner' ? [[block.banner.tone, block.banner.what]] : []));
+    };
+    const withBackup = (backup: object | null, live = 'same') =>
+      lead({ kind: 'read', comparison: compared({ live, last_backup: backup }) });
+    assert.deepEqual(withBackup({ state: 'none_visible' }), [
+      ['busy', requestPageMessages.awaitsApproval({ action: destroyRequestMessages.command({ guest }) })],
+      ['warn', requestPageMessages.noBackup()],
+    ]);
+    const unknown = ['warn', requestPageMessages.backupNotReported()];
+    assert.deepEqual(withBackup(null)[1], unknown);
+    assert.deepEqual(lead({ kind: 'failed', message: 'timeout' })[1], unknown);
+    assert.deepEqual(withBackup({ state: 'found', storage: 'pbs', at: nowMs / 1000 - 7_200 })[1], [
+      'off',
+      requestPageMessages.lastBackup({ age: '2h', storage: 'pbs' }),
+    ]);
+    assert.deepEqual(withBackup({ state: 'found', storage: 'pbs' }, 'replaced'), []);
+  });
+
   it('has no content until the request is loaded', () => {
     const content = page({ request: null, failure: 'prod-api: no answer.' });
     assert.deepEqual(content.blocks, []);

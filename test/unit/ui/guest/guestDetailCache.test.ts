@@ -34,9 +34,9 @@ function show(reading: GuestDetailResult, timeframe: LoadTimeframe = 'hour') {
     laterMs,
   );
   return {
-    counts: [config.sections.length > 0, tasks.rows.length, load.points.length],
+    counts: [config.sections.length > 0, tasks.list?.rows.length, load.points.length],
     notices: [config.notice, tasks.notice, load.notice],
-    uptime: guest.facts.find(({ label }) => label === guestPageMessages.uptime())?.value,
+    uptime: guest.uptime,
   };
 }
 

@@ -11,16 +11,17 @@ import { dataGapMessages } from '../../../../src/ha/checks/dataGapMessages.ts';
 import { explanationMessages } from '../../../../src/ha/prediction/explanationMessages.ts';
 import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
+import { guestTaskMessages } from '../../../../src/ui/changes/guestTaskMessages.ts';
+import { taskState } from '../../../../src/ui/changes/guestTasks.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import type { GuestPageModel } from '../../../../src/ui/guest/guestModel.ts';
 import type { GuestDetailResult } from '../../../../src/ui/guest/guestPageInput.ts';
 import { guestPageMessages } from '../../../../src/ui/guest/guestPageMessages.ts';
-import { guestTaskMessages } from '../../../../src/ui/guest/guestTaskMessages.ts';
-import { taskState } from '../../../../src/ui/guest/guestTasks.ts';
 import { GuestView } from '../../../../src/ui/guest/guestView.ts';
 import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts';
 import { placementViewMessages } from '../../../../src/ui/prediction/placementViewMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { vmLabel } from '../../../support/expectedTexts.ts';
 import {
   buildCluster,
   buildDetail,
@@ -57,7 +58,10 @@ const fact = (model: GuestPageModel, label: string): string | undefined =>
   model.ha.facts.find((candidate) => candidate.label === label)?.value;
 const notReported = commonMessages.notReported();
 const activeRule = `db-apart (${placementStateMessages.active()})`;
-const subtitle = guestPageMessages.subtitle({ kind: commonMessages.kindVm(), location: 'prod/pve1' });
+const breadcrumb = [
+  { label: 'prod', action: { kind: 'open', id: 'cluster:demo.prod' } },
+  { label: 'pve1', action: { kind: 'open', id: 'node:demo.prod/pve1' } },
+];
 
 describe('guest page', () => {
   it('marks the metrics of a guest on an offline node as last known', () => {
@@ -69,16 +73,12 @@ describe('guest page', () => {
       lost.ha.summary,
       messagePattern(placementViewMessages.nodeOfflineRestart, { node: 'pve2', target: /pve\d/ }),
     );
-    const value = (label: string) => lost.guest.facts.find((each) => each.label === label)?.value;
     const usage = messagePattern(commonMessages.usedOfTotal, {
       used: /\d+%/,
       total: messagePattern(guestPageMessages.cores, { count: /\d+/ }),
     });
-    assert.match(
-      value(commonMessages.cpu()) ?? '',
-      messagePattern(guestPageMessages.lastKnownUsage, { usage }),
-    );
-    assert.match(value(commonMessages.memory()) ?? '', messagePattern(guestPageMessages.lastKnownUsage));
+    assert.match(lost.guest.cpu, messagePattern(guestPageMessages.lastKnownUsage, { usage }));
+    assert.match(lost.guest.memory, messagePattern(guestPageMessages.lastKnownUsage));
   });
 
   it('describes an unmanaged guest on an offline node, without inventing its usage', () => {
@@ -89,9 +89,8 @@ describe('guest page', () => {
       guests: [buildGuest(103, { haManaged: 'notManaged', ...unread })],
     });
     assert.match(lost.ha.summary, messagePattern(guestPageMessages.unmanagedNodeOffline, { node: 'pve1' }));
-    const value = (label: string) => lost.guest.facts.find((each) => each.label === label)?.value;
     assert.deepEqual(
-      [value(commonMessages.cpu()), value(commonMessages.memory())],
+      [lost.guest.cpu, lost.guest.memory],
       [notReported, guestPageMessages.usageNotReported({ total: '4 GiB' })],
     );
   });
@@ -118,7 +117,7 @@ describe('guest page', () => {
     const { model } = openModel({ demo: buildFleet() });
     const view = new GuestView(model, 'guest:demo.prod/101');
     assert.deepEqual(view.address, { connectionId: 'demo', cluster: 'prod', vmid: 101 });
-    assert.deepEqual([view.clusterId, view.title], ['cluster:demo.prod', '101 guest-101']);
+    assert.deepEqual([view.clusterId, view.title], ['cluster:demo.prod', vmLabel(101, 'guest-101')]);
     assert.equal(new GuestView(model, 'guest:demo.prod/999').title, changeTextMessages.guest({ vmid: 999 }));
     assert.equal(new GuestView(model, 'nonsense').address, null);
   });
@@ -132,9 +131,9 @@ describe('guest page', () => {
     const view = new GuestView(fixture.model, 'guest:demo.prod/101');
     const placement = (isExplained = true) =>
       view.build(read(), 'hour', builtAtMs, { isExplained }).ha.placement;
-    assert.equal(placement(false), 'folded');
+    assert.equal(placement(false), null);
     const part = placement();
-    assert.ok(part !== null && part !== 'folded');
+    assert.ok(part !== null);
     assert.match(
       part.summary,
       messagePattern(explanationMessages.alreadyRunning, { sid: 'vm:101', node: 'pve1' }),
@@ -163,18 +162,21 @@ describe('guest page', () => {
     await fixture.clock.advance(250);
     assert.ok(changes.splice(0).some((change) => view.isAffectedBy(change)));
     const later = placement();
-    assert.ok(later !== null && later !== 'folded' && later !== part);
+    assert.ok(later !== null && later !== part);
     assert.equal(later.nodes[2]?.reason, explanationMessages.nodeInMaintenance());
   });
 
   it('has no placement explanation for a guest that HA does not manage', () => {
-    assert.equal(page(103).ha.placement, null);
-    assert.equal(page(999).ha.placement, null);
+    const { model } = openModel({ demo: buildFleet() });
+    for (const vmid of [103, 999]) {
+      const view = new GuestView(model, `guest:demo.prod/${vmid}`);
+      assert.equal(view.build(read(), 'hour', builtAtMs, { isExplained: true }).ha.placement, null);
+    }
   });
 
   it('shows how HA manages a guest', () => {
     const model = page(101);
-    assert.equal(model.subtitle, subtitle);
+    assert.deepEqual(model.breadcrumb, breadcrumb);
     assert.equal(model.ha.managed, 'yes');
     assert.equal(
       model.ha.summary,
@@ -259,7 +261,7 @@ describe('guest page', () => {
     const model = page(103);
     assert.equal(model.ha.managed, 'no');
     assert.equal(model.ha.summary, guestPageMessages.unmanaged({ node: 'pve1' }));
-    assert.deepEqual(model.ha.clusterPage, { kind: 'open', id: 'cluster:demo.prod' });
+    assert.deepEqual(model.ha.clusterPage, { kind: 'open', id: 'cluster:demo.prod', tab: 'ha' });
     assert.deepEqual(model.ha.facts, []);
   });
 
@@ -328,20 +330,18 @@ describe('guest page', () => {
     );
   });
 
-  it('keeps reporting a move in the subtitle', () => {
+  it('keeps reporting a move', () => {
     const fixture = openModel({ demo: buildFleet() });
     const view = new GuestView(fixture.model, 'guest:demo.prod/101');
     view.build(read(), 'hour', builtAtMs);
     onlyConnection(fixture).change({ guests: [buildGuest(101, { node: 'pve2' })] });
-    const expected = messagePattern(guestPageMessages.subtitleAfterMove, {
-      kind: commonMessages.kindVm(),
-      location: 'prod/pve2',
+    const expected = messagePattern(guestPageMessages.moved, {
       from: 'pve1',
       to: 'pve2',
       time: /\d\d:\d\d/,
     });
-    assert.match(view.build(read(), 'hour', builtAtMs + 1_000).subtitle, expected);
-    assert.match(view.build(read(), 'hour', builtAtMs + 60_000).subtitle, expected);
+    assert.match(view.build(read(), 'hour', builtAtMs + 1_000).lastMove?.value ?? '', expected);
+    assert.match(view.build(read(), 'hour', builtAtMs + 60_000).lastMove?.value ?? '', expected);
   });
 
   it('takes the name and node from the guest list rather than older details', () => {
@@ -350,8 +350,8 @@ describe('guest page', () => {
       buildFleet(),
       read({ guest: buildGuest(101, { name: 'old name', node: 'pve9' }) }),
     );
-    assert.equal(model.header.title, '101 guest-101');
-    assert.equal(model.subtitle, subtitle);
+    assert.equal(model.header.title, vmLabel(101, 'guest-101'));
+    assert.deepEqual(model.breadcrumb, breadcrumb);
   });
 
   it('sorts the configuration into sections', () => {
@@ -421,10 +421,8 @@ describe('guest page', () => {
       view.build(read(), 'day', builtAtMs).load.notice,
       guestPageMessages.loadingTimeframe({ timeframe: 'day' }),
     );
-    assert.equal(
-      view.build({ state: 'reading' }, 'hour', builtAtMs).load.notice,
-      guestPageMessages.loading(),
-    );
+    assert.equal(view.build({ state: 'reading' }, 'hour', builtAtMs).load.isLoading, true);
+    assert.equal(page(101).load.isLoading, false);
   });
 
   it('maps task results to states, and shows an HA task as requested', () => {
@@ -468,26 +466,6 @@ describe('guest page', () => {
     assert.equal(
       page(101, buildFleet(), read({ snapshots: [] })).snapshots.notice,
       guestPageMessages.noSnapshots(),
-    );
-  });
-
-  it('lists tasks newest first with their durations', () => {
-    const task = (upid: string, startS: number) => ({
-      upid,
-      node: 'pve1',
-      type: 'qmstart',
-      user: 'root@pam',
-      startS,
-      endS: startS + 4,
-      status: 'OK',
-    });
-    const { rows } = page(101, buildFleet(), read({ tasks: [task('a', 100), task('b', 200)] })).tasks;
-    assert.deepEqual(
-      rows.map(({ upid, name: what, durationMs }) => [upid, what, durationMs]),
-      [
-        ['b', guestTaskMessages.start(), 4_000],
-        ['a', guestTaskMessages.start(), 4_000],
-      ],
     );
   });
 

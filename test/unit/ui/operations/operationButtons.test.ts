@@ -61,7 +61,8 @@ describe('the buttons of a guest', () => {
   it("are disabled with a reason if they do not apply to the guest's state", () => {
     assert.deepEqual(buttons({ status: 'running', haManaged: 'notManaged' }), [
       ...disabled(hasStatus('running'), 'start'),
-      ...enabled('shutdown', 'reboot', 'stop', 'suspend', 'reset', 'migrate', 'snapshot', 'backup', 'clone'),
+      ...enabled('shutdown', 'reboot', 'stop', 'suspend', 'reset', 'migrate', 'snapshot'),
+      ...enabled('delete_snapshot', 'revert', 'backup', 'clone', 'move_disk'),
     ]);
     assert.deepEqual(buttons({ status: 'paused' }).slice(0, 2), [
       ...enabled('resume'),
@@ -94,8 +95,11 @@ describe('the buttons of a guest', () => {
         'reset',
         'migrate',
         'snapshot',
+        'delete_snapshot',
+        'revert',
         'backup',
         'clone',
+        'move_disk',
       ),
     );
     assert.deepEqual(buttons({ status: 'stopped', lock: 'suspended' }).slice(0, 1), enabled('start'));
@@ -122,10 +126,9 @@ describe('the buttons of a guest', () => {
     );
   });
 
-  it('show the reason and the remedy when all of them are disabled', () => {
+  it('show the reason when all of them are disabled', () => {
     const unwritable = buttons({ status: 'running' }, {}, snapshot({ writable_clusters: [] }));
-    assert.equal(unwritable.at(-1), changeTextMessages.turnOnWrites());
-    assert.ok(unwritable.slice(0, -1).every((label) => label.endsWith(readOnly)));
+    assert.ok(unwritable.every((label) => label.endsWith(readOnly)));
     const guest = buildGuest(150, { haManaged: 'notManaged' });
     const ha = (poller: ChangesSnapshot, location = cluster) =>
       describeButtons(guestHaButtons('guest:demo.prod/150', guest, undefined, location, poller));
@@ -138,8 +141,7 @@ describe('the buttons of a guest', () => {
       ),
     );
     assert.deepEqual(ha(snapshot(), noQuorum), disabled(availabilityMessages.haNeedsQuorum(), 'add_to_ha'));
-    const [quiet] = guestHaButtons(guest.id, guest, undefined, cluster, snapshot({ writes_enabled: false }));
-    assert.deepEqual([quiet?.off, quiet?.isReasonShown], [readOnly, true]);
+    assert.deepEqual(ha(snapshot({ writes_enabled: false })), disabled(readOnly, 'add_to_ha'));
     const stack = haStackButtons(
       { id: 'cluster:demo.prod', record: cluster },
       snapshot({ writes_enabled: false }),

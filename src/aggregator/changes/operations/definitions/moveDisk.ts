@@ -1,9 +1,9 @@
 import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import { formatBytes } from '../../../../base/format.ts';
+import { parsePropertyString } from '../../../../base/propertyString.ts';
 import { moveDisk as declared } from '../../../../contract/operate/guest/moveDisk.ts';
 import type { OptionChoices } from '../../../../contract/operate/optionChoices.ts';
 import { parseGuestHardware } from '../../../../pve/guestHardware.ts';
-import { parsePropertyString } from '../../../../pve/propertyString.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import { type ClusterApi, guestPath } from '../../intentCluster.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';

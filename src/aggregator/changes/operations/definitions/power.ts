@@ -1,6 +1,6 @@
+import { parsePropertyString } from '../../../../base/propertyString.ts';
 import * as declared from '../../../../contract/operate/guest/power.ts';
 import { pveHaResource } from '../../../../pve/haConfig.ts';
-import { parsePropertyString } from '../../../../pve/propertyString.ts';
 import { parsePveRows } from '../../../../pve/values.ts';
 import { readNodeTimeAgo } from '../../clusterTime.ts';
 import type { ClusterApi } from '../../intentCluster.ts';

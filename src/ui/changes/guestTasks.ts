@@ -3,10 +3,8 @@ import { plainText } from '../../base/text.ts';
 import type { GuestTask } from '../../contract/model/guestDetail.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateView } from '../../domain/states/states.ts';
-import { runStateMessages } from '../changes/runStateMessages.ts';
-import { commonMessages } from '../text/commonMessages.ts';
-import type { GuestTaskRow } from './guestModel.ts';
 import { guestTaskMessages } from './guestTaskMessages.ts';
+import { runStateMessages } from './runStateMessages.ts';
 
 /** Formats the names and results of Proxmox tasks. */
 
@@ -114,18 +112,4 @@ export function taskState(
     guestTaskMessages.proxmoxError({ error: message }),
     runStateMessages.seeTaskLog(),
   );
-}
-
-/** Converts a task to a row of the guest page, in local time. */
-export function taskRow(task: GuestTask, clockOffsetMs: number, clusterId: string | null): GuestTaskRow {
-  const { startS, endS } = task;
-  return {
-    upid: plainText(task.upid, 300),
-    name: taskName(task.type),
-    user: task.user === null ? commonMessages.notReported() : plainText(task.user, 80),
-    startMs: startS === null ? null : startS * 1000 + clockOffsetMs,
-    durationMs: startS === null || endS === null ? null : Math.max(0, endS - startS) * 1000,
-    result: taskState(task, clockOffsetMs),
-    log: clusterId === null ? null : { kind: 'taskLog', id: clusterId, upid: task.upid },
-  };
 }

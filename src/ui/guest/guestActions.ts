@@ -1,0 +1,72 @@
+import type { Guest } from '../../contract/model/guest.ts';
+import type { PageHead } from '../../contract/page.ts';
+import type { ActionButton } from '../../contract/panels.ts';
+import { pageButton } from '../pages/blocks.ts';
+import { guestPageMessages as messages } from './guestPageMessages.ts';
+
+/** Arranges a guest's operations in the header and the tabs of its page. */
+
+/** The operations on a guest. Each button is disabled with the reason if its operation is unavailable. */
+export interface GuestActions {
+  readonly guest: Pick<Guest, 'status' | 'template' | 'lock'>;
+  /** Why the console cannot be opened; `null` if it can. */
+  readonly consoleOff: string | null;
+  readonly operations: readonly ActionButton[];
+  readonly ha: readonly ActionButton[];
+}
+
+/** Returns the buttons for these operations, in this order. They give their reasons only in tooltips. */
+export function buttonsFor(actions: GuestActions | null, ...verbs: readonly string[]): ActionButton[] {
+  const all = actions === null ? [] : [...actions.operations, ...actions.ha];
+  return verbs
+    .flatMap((verb) =>
+      all.filter(({ action }) => (action.kind === 'operate' ? action.verb : action.kind) === verb),
+    )
+    .map((button) => ({ ...button, isReasonShown: true }));
+}
+
+/** The operations on an HA resource, in display order. */
+export const haVerbs = ['recover', 'add_to_ha', 'set_ha_state', 'relocate_with_ha', 'remove_from_ha'];
+
+/**
+ * Returns the four actions of the header. The third is the power menu, or the one action that applies to a template or
+ * a stopped guest.
+ *
+ * @param general the entries that end the More menu
+ */
+export function headActions(
+  actions: GuestActions,
+  general: readonly ActionButton[],
+): Pick<PageHead, 'buttons' | 'menus'> {
+  const { guest, consoleOff } = actions;
+  const [main] = guest.template
+    ? buttonsFor(actions, 'clone')
+    : guest.status === 'stopped'
+      ? buttonsFor(actions, 'recover', 'start')
+      : [];
+  const power = {
+    label: messages.power(),
+    groups: [
+      buttonsFor(actions, 'start', 'resume', 'shutdown', 'reboot', 'suspend'),
+      buttonsFor(actions, 'stop', 'reset'),
+    ],
+  };
+  const more = {
+    label: messages.more(),
+    groups: [
+      buttonsFor(actions, 'snapshot', 'backup', ...(guest.template ? [] : ['clone'])),
+      buttonsFor(actions, ...haVerbs),
+      guest.lock === null ? [] : [pageButton('unlock', messages.unlock())],
+      general,
+    ],
+  };
+  const isPrimary = main === undefined;
+  return {
+    buttons: [
+      { ...pageButton('console', messages.openConsole(), consoleOff), isPrimary, isReasonShown: true },
+      ...buttonsFor(actions, 'migrate'),
+      ...(main === undefined ? [] : [{ ...main, isPrimary: true }]),
+    ],
+    menus: main === undefined ? [power, more] : [more],
+  };
+}

@@ -1,0 +1,30 @@
+import type { Block, PageBlock } from '../../contract/page.ts';
+import type { Fact } from '../../contract/panels.ts';
+import { columns, section, timeframeDropdown } from '../pages/blocks.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { chartTiles, loadTable } from './guestCharts.ts';
+import type { GuestPageModel } from './guestModel.ts';
+import { guestPageMessages as messages } from './guestPageMessages.ts';
+import { noticeBlocks } from './guestTabs.ts';
+
+/** Lays out the Summary tab of the guest page: the charts, followed by the main facts. */
+export function summaryTab(page: GuestPageModel): PageBlock[] {
+  const { guest, load, ha, snapshots, tasks } = page;
+  const group = (id: string, title: string, facts: readonly (Fact | null)[]): Block | null =>
+    facts.length === 0
+      ? null
+      : section(id, title, { kind: 'facts', facts: facts.filter((fact) => fact !== null) });
+  return [
+    { id: 'timeframe', ...timeframeDropdown(load.timeframe) },
+    ...noticeBlocks('loadNotice', load.notice),
+    chartTiles(page),
+    columns(
+      'facts',
+      group('ha', messages.haTitle(), ha.keyFacts),
+      group('protection', messages.protectionTitle(), [...page.dataProtection, snapshots.oldest]),
+      group('guest', commonMessages.guest(), [...page.network, ...guest.facts, page.lastMove, tasks.latest]),
+      group('netbox', messages.netboxTitle(), guest.netbox),
+    ),
+    ...(load.points.length === 0 ? [] : [loadTable(load.points)]),
+  ];
+}

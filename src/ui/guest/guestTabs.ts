@@ -1,0 +1,173 @@
+import { formatBytes } from '../../base/format.ts';
+import { plainText } from '../../base/text.ts';
+import type { Block, Line, ListBlock, PageBlock } from '../../contract/page.ts';
+import type { ActionButton } from '../../contract/panels.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { buttons, columns, pageButton, section, text } from '../pages/blocks.ts';
+import { placementBlock } from '../prediction/placementBlock.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { buttonsFor, type GuestActions, haVerbs } from './guestActions.ts';
+import { verificationState } from './guestFactsPart.ts';
+import type { GuestPageModel } from './guestModel.ts';
+import { guestPageMessages as messages } from './guestPageMessages.ts';
+import { hardwareMessages } from './hardwareMessages.ts';
+
+/** Lays out the tabs of the guest page that follow the summary. */
+
+/** Returns the paragraph that explains missing or stale data, if there is an explanation. */
+export function noticeBlocks(id: string, notice: string | null): PageBlock[] {
+  return notice === null ? [] : [{ id, ...text([{ quiet: notice }]) }];
+}
+
+function toolbar(list: readonly ActionButton[]): PageBlock[] {
+  return list.length === 0 ? [] : [{ id: 'actions', ...buttons(...list) }];
+}
+
+function listBlocks(id: string, list: Omit<ListBlock, 'kind'> | null): PageBlock[] {
+  return list === null || list.rows.length === 0 ? [] : [{ id, kind: 'list', ...list }];
+}
+
+function timeCell(timeS: number | null): Line {
+  return timeS === null ? commonMessages.notReported() : [{ atMs: timeS * 1000 }];
+}
+
+/** Lays out the pending changes, the devices, the options and the unprocessed settings. */
+export function hardwareTab({ config }: GuestPageModel, actions: GuestActions | null): PageBlock[] {
+  const { hardware, options, sections, pending, notice } = config;
+  const settings = (entries: typeof pending): Block => ({
+    kind: 'facts',
+    facts: entries.map(({ key, value }) => ({ label: key, value, isCode: true })),
+  });
+  const pendingSection = section(
+    'pending',
+    messages.pendingTitle(),
+    text(messages.pendingExplanation()),
+    settings(pending),
+    buttons(...buttonsFor(actions, 'revert').map((button) => ({ ...button, label: messages.revert() }))),
+  );
+  const allSettings = section(
+    'settings',
+    hardwareMessages.allSettings(),
+    columns('sections', ...sections.map(({ title, entries }) => section(title, title, settings(entries)))),
+  );
+  return [
+    ...toolbar(
+      actions === null
+        ? []
+        : [pageButton('change', hardwareMessages.change()), ...buttonsFor(actions, 'move_disk')],
+    ),
+    ...noticeBlocks('notice', notice),
+    ...(pending.length === 0 ? [] : [{ ...pendingSection, tone: 'warn' as const }]),
+    ...listBlocks('hardware', {
+      caption: messages.hardwareTitle(),
+      columns: [
+        { title: hardwareMessages.deviceColumn() },
+        { title: hardwareMessages.valueColumn() },
+        { title: hardwareMessages.detailsColumn(), priority: 2 },
+      ],
+      rows: hardware.map(({ device, value, details, warning }) => ({
+        cells: [
+          device,
+          warning === undefined ? value : [`${value} `, { badge: warning, tone: 'warn' }],
+          [{ quiet: details }],
+        ],
+      })),
+    }),
+    ...(sections.length === 0
+      ? []
+      : [
+          columns(
+            'options',
+            section('options', hardwareMessages.options(), { kind: 'facts', facts: options }),
+          ),
+          { ...allSettings, isCollapsed: true },
+        ]),
+  ];
+}
+
+/** Lays out the snapshots, newest first. */
+export function snapshotsTab({ snapshots }: GuestPageModel, actions: GuestActions | null): PageBlock[] {
+  const { rows, notice } = snapshots;
+  const compareLink = (name: string): Line => [
+    {
+      link: messages.compareWithCurrent(),
+      about: plainText(name, 40),
+      action: { kind: 'input', name: 'compare', value: name },
+    },
+  ];
+  return [
+    ...toolbar([
+      ...buttonsFor(actions, 'snapshot'),
+      ...(rows.length === 0
+        ? []
+        : [pageButton('rollBack', messages.rollBack()), ...buttonsFor(actions, 'delete_snapshot')]),
+      ...(rows.length > 1 ? [pageButton('compare', messages.compareSnapshots())] : []),
+    ]),
+    ...noticeBlocks('notice', notice),
+    ...listBlocks('snapshots', {
+      caption: messages.snapshotsTitle(),
+      columns: [
+        { title: messages.name() },
+        { title: messages.created() },
+        { title: messages.ram(), isTitleRequired: true },
+        { title: messages.description() },
+        { title: messages.changes() },
+      ],
+      rows: rows.map(({ name, takenS, withMemory, description }) => ({
+        cells: [
+          plainText(name, 40),
+          timeCell(takenS),
+          withMemory === true ? commonMessages.yes() : commonMessages.no(),
+          plainText((description ?? '').trim(), 160),
+          compareLink(name),
+        ],
+      })),
+    }),
+  ];
+}
+
+/** Lays out the backup jobs, the replication jobs and the backups. */
+export function backupsTab(page: GuestPageModel, actions: GuestActions | null): PageBlock[] {
+  const { rows, notice } = page.backups;
+  return [
+    ...toolbar(buttonsFor(actions, 'backup')),
+    columns('facts', { kind: 'facts', facts: page.dataProtection }),
+    ...noticeBlocks('notice', notice),
+    ...listBlocks('backups', {
+      caption: messages.backupsTitle(),
+      columns: [
+        { title: messages.created() },
+        { title: commonMessages.storage() },
+        { title: messages.size() },
+        { title: messages.verificationColumn() },
+      ],
+      rows: rows.map(({ takenS, storage, sizeBytes, verification }) => ({
+        cells: [
+          timeCell(takenS),
+          nameText(storage),
+          sizeBytes === null ? commonMessages.notReported() : formatBytes(sizeBytes),
+          [{ state: verificationState(verification) }],
+        ],
+      })),
+    }),
+  ];
+}
+
+/** Lays out the HA resource and the explanation of its placement. */
+export function haTab({ ha }: GuestPageModel, actions: GuestActions | null): PageBlock[] {
+  const { summary, facts, placement, clusterPage } = ha;
+  return [
+    ...toolbar([
+      ...buttonsFor(actions, ...haVerbs),
+      { label: messages.clusterHaStatus(), action: clusterPage },
+    ]),
+    { id: 'summary', ...text(summary) },
+    ...(facts.length === 0 ? [] : [columns('facts', { kind: 'facts', facts })]),
+    ...(placement === null ? [] : [placementBlock(placement)]),
+  ];
+}
+
+/** Lays out the recent tasks. */
+export function tasksTab({ tasks }: GuestPageModel): PageBlock[] {
+  return [...noticeBlocks('notice', tasks.notice), ...listBlocks('tasks', tasks.list)];
+}

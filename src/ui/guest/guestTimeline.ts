@@ -1,0 +1,49 @@
+import type { Disposable } from '../../base/lifecycle.ts';
+import type { PageInput } from '../../contract/page.ts';
+import type { ContentBlock, PageController, PageServices } from '../pages/pageController.ts';
+import { openTimelinePage, timelinePageKey } from '../timeline/timelinePage.ts';
+
+/** The inputs of the timeline page that do not change its subject. */
+const inputNames = ['range', 'more'];
+
+/** The timeline page of one guest, embedded as a tab. It polls only while the tab is visible. */
+export class GuestTimeline implements Disposable {
+  readonly #page: PageController | null;
+  readonly #subscription: Disposable | undefined;
+  #isVisible = false;
+
+  constructor(services: PageServices, clusterId: string, vmid: number, onChange: () => void) {
+    this.#page = openTimelinePage(timelinePageKey(clusterId, vmid), services);
+    this.#subscription = this.#page?.onDidChange(onChange);
+  }
+
+  /** Returns the time range, the strips and the events, without the filters of the full page. */
+  blocks(nowMs: number): ContentBlock[] {
+    if (this.#page === null) return [];
+    const { choices = [], blocks } = this.#page.build(nowMs);
+    return [
+      ...choices
+        .filter(({ name }) => inputNames.includes(name))
+        .map((block) => ({ ...block, id: block.name })),
+      ...blocks,
+    ];
+  }
+
+  handles({ name }: PageInput): boolean {
+    return inputNames.includes(name);
+  }
+
+  handle(input: PageInput): void | Promise<void> {
+    return this.#page?.handle(input);
+  }
+
+  setVisible(isVisible: boolean): void {
+    if (isVisible !== this.#isVisible) this.#page?.setVisible?.(isVisible);
+    this.#isVisible = isVisible;
+  }
+
+  dispose(): void {
+    this.#subscription?.dispose();
+    this.#page?.dispose();
+  }
+}

@@ -1,0 +1,29 @@
+import type { Span } from '../../contract/page.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { stateView } from '../../domain/states/states.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
+import { checkWriteAccess } from '../operations/operationChecks.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+
+const changePermissions = ['operate_guests', 'operate_nodes', 'manage_ha'] as const;
+
+/**
+ * Returns the note for a page's header that the user cannot change a record's cluster, with a link that enables write
+ * access if that would help. Returns nothing if the user can make changes, or if that is not known.
+ */
+export function readOnlyState(model: FleetModel, recordId: string): Span[] {
+  const entry = model.entryOf(recordId);
+  if (entry === undefined) return [];
+  const permissions = model.permissions(entry.connection.id);
+  const rejections = changePermissions.map((name) => checkWriteAccess(permissions, entry.record.key, name));
+  const rejection = rejections.find((candidate) => candidate?.remedy != null) ?? rejections[0];
+  if (rejection == null || rejections.includes(null)) return [];
+  const state = { state: stateView(commonMessages.readOnly, 'held', 'lock', rejection.text) };
+  return rejection.remedy === null
+    ? [state]
+    : [
+        state,
+        ' ',
+        { link: changeTextMessages.turnOnWrites(), action: { kind: 'turnOnWrites', id: entry.id } },
+      ];
+}

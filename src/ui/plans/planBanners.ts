@@ -1,0 +1,120 @@
+import type { ActionButton, Banner } from '../../contract/panels.ts';
+import type { Tone } from '../../contract/stateView.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
+import { countVerdicts } from '../changes/planText.ts';
+import { availabilityMessages } from '../operations/availabilityMessages.ts';
+import { verdictBanner } from '../pages/blocks.ts';
+import type { ApplyBlockerCode } from './applyBlockers.ts';
+import { planPageMessages } from './planPageMessages.ts';
+import type { PlanViewInput } from './planViewInput.ts';
+
+/** Builds the banners that say whether a plan can be applied, and if not, why. */
+
+/** Returns the verdict on a plan's own content. Returns `null` if only another banner's problem is in the way. */
+export function planVerdict({ plan, run, status, blockers }: PlanViewInput): Banner | null {
+  if (plan === null || run !== null || status.kind !== 'ready') return null;
+  const counts = countVerdicts(plan.verdicts);
+  const verdict = (tone: Tone, icon: string, what: string, why: string | null = null): Banner =>
+    verdictBanner('plan/verdict', { tone, icon }, what, why);
+  if (counts.blocked > 0)
+    return verdict(
+      'fail',
+      'error',
+      planPageMessages.verdictBlocked({ count: counts.blocked }),
+      planPageMessages.blockedNextStep(),
+    );
+  const [blocker] = blockers;
+  if (blocker?.code === 'noChanges') return verdict('off', 'pass', blocker.label, blocker.text);
+  if (blocker !== undefined) return null;
+  return counts.warnings === 0
+    ? verdict('ok', 'pass', planPageMessages.verdictReady())
+    : verdict('warn', 'warning', planPageMessages.verdictWarnings({ count: counts.warnings }));
+}
+
+/** Blockers that are already evident from the page and need no banner. */
+const blockersWithoutBanner: ReadonlySet<ApplyBlockerCode> = new Set([
+  'notPlanned',
+  'planning',
+  'noChanges',
+  'submitting',
+  'alreadyApplied',
+  'runInProgress',
+  'blockedChanges',
+]);
+const blockerTones: Partial<Record<ApplyBlockerCode, Tone>> = {
+  noQuorum: 'fail',
+  quorumUnknown: 'unknown',
+  stale: 'unknown',
+  restrictedMode: 'held',
+  writesDisabled: 'held',
+};
+const blockerIcons: Partial<Record<ApplyBlockerCode, string>> = {
+  restrictedMode: 'workspace-untrusted',
+  writesDisabled: 'lock',
+  expired: 'history',
+  clusterChanged: 'git-compare',
+  documentChanged: 'git-compare',
+  documentErrors: 'question',
+  stale: 'history',
+  quorumUnknown: 'question',
+  noQuorum: 'error',
+};
+
+/** Returns the button that helps to resolve a blocker, if there is one. */
+function remedyButtons(code: ApplyBlockerCode, clusterId: string | null): ActionButton[] {
+  if (code === 'restrictedMode')
+    return [{ label: planPageMessages.manageTrust(), action: { kind: 'manageTrust' } }];
+  if (code === 'stale') return [{ label: planPageMessages.refresh(), action: { kind: 'refresh' } }];
+  if (clusterId === null) return [];
+  if (code === 'writesDisabled')
+    return [{ label: changeTextMessages.turnOnWrites(), action: { kind: 'turnOnWrites', id: clusterId } }];
+  return code === 'noQuorum' || code === 'quorumUnknown'
+    ? [{ label: planPageMessages.openHaStatus(), action: { kind: 'open', id: clusterId, tab: 'ha' } }]
+    : [];
+}
+
+/** Returns the banners for failed requests and for whatever prevents applying the plan. */
+export function planBanners(input: PlanViewInput): Banner[] {
+  const { run } = input;
+  const list: Banner[] = [];
+  const add = (
+    id: string,
+    tone: Tone,
+    icon: string,
+    what: string,
+    reason: string | null,
+    buttons: readonly ActionButton[] = [],
+  ): void => {
+    list.push({ id, tone, icon, what, why: reason, next: null, buttons, sinceMs: null });
+  };
+  if (run !== null && run.failure !== null && run.run?.state !== 'done')
+    add('run/trouble', 'unknown', 'debug-disconnect', planPageMessages.runUpdatesInterrupted(), run.failure);
+  if (input.failure !== null)
+    add(
+      'plan/failure',
+      'fail',
+      'error',
+      planPageMessages.planningFailed(),
+      input.plan === null ? input.failure : `${input.failure} ${planPageMessages.previousPlanShown()}`,
+    );
+  if (run !== null) return list;
+  for (const { code, label, text } of input.blockers) {
+    if (blockersWithoutBanner.has(code)) continue;
+    const isReadOnly = code === 'writesDisabled';
+    const reason =
+      code === 'documentErrors' && input.documentError !== null
+        ? `${planPageMessages.errorAtLine({ line: input.documentError.line, error: input.documentError.message })} ${text}`
+        : text;
+    add(
+      `plan/${code}`,
+      blockerTones[code] ?? 'warn',
+      blockerIcons[code] ?? 'warning',
+      isReadOnly
+        ? availabilityMessages.clusterReadOnly({ cluster: input.cluster ?? planPageMessages.thisCluster() })
+        : planPageMessages.cannotApply({ reason: label }),
+      isReadOnly ? planPageMessages.enableWritesToApply() : reason,
+      remedyButtons(code, input.clusterId),
+    );
+  }
+  return list;
+}

@@ -1,0 +1,83 @@
+import type { WhatIf } from '../../contract/model/whatIf.ts';
+import type { Tone } from '../../contract/stateView.ts';
+import { isShortOfMemory } from '../../ha/prediction/targetLoads.ts';
+import {
+  countFate,
+  countTile,
+  frozenTile,
+  type OutcomeCount,
+  outcomeSentences,
+  quorumTile,
+  totalOf,
+} from './outcomeTiles.ts';
+import { predictionPageMessages as messages } from './predictionPageMessages.ts';
+import type { PredictionReport } from './predictionReport.ts';
+
+/**
+ * Summarizes a predicted node failure as its worst consequence and as figures.
+ *
+ * @param areGuestsVisible false if the token cannot list all guests, so that more of them may stay down
+ */
+export function failureVerdict(
+  prediction: WhatIf,
+  areGuestsVisible: boolean,
+): Pick<PredictionReport, 'verdict' | 'tiles'> {
+  const { quorum, resources, unmanaged, isExact } = prediction;
+  const count = (fate: Parameters<typeof countFate>[1]): number => countFate(resources, fate);
+  const down: OutcomeCount[] = [
+    [count('stuck'), messages.resourcesStuck],
+    [count('fails'), messages.resourcesFail],
+    [count('down'), messages.resourcesDown],
+    [count('waits'), messages.resourcesWait],
+    [unmanaged.length, messages.unmanagedDown],
+  ];
+  const isComplete = areGuestsVisible && quorum.holds !== null && count('unknown') === 0;
+  const [tone, headline] = worstConsequence(prediction, totalOf(down), isComplete);
+  const details = outcomeSentences([
+    [count('unknown'), messages.resourcesUnknown],
+    [count('takenOver'), messages.resourcesReassigned],
+    [count('moves'), messages.resourcesMoveByRule],
+  ]);
+  return {
+    verdict: {
+      tone,
+      headline,
+      details: [...details, isExact ? messages.exact() : messages.approximate()],
+    },
+    tiles: [
+      quorumTile(quorum.holds, quorumText(quorum)),
+      countTile(
+        messages.restartedTile(),
+        'busy',
+        [[count('recovers'), messages.resourcesRecover]],
+        isComplete,
+      ),
+      countTile(messages.downTile(), 'fail', down, isComplete),
+      frozenTile(prediction),
+    ],
+  };
+}
+
+function worstConsequence(prediction: WhatIf, downCount: number, isComplete: boolean): [Tone, string] {
+  const { quorum, resources, frozen, ceph, targets, isExact } = prediction;
+  if (quorum.holds === false) return ['fail', messages.quorumLost()];
+  const losses = outcomeSentences([
+    [downCount, messages.guestsStayDown],
+    [frozen.length, messages.guestsWillFreeze],
+  ]);
+  if (losses.length > 0) return ['fail', losses.join(' ')];
+  if (quorum.holds === null) return ['unknown', messages.quorumUnknown()];
+  if (!isComplete || ceph?.io === 'unknown') return ['unknown', messages.outcomeUnknown()];
+  if (targets.some(isShortOfMemory) || (ceph !== null && ceph.io !== 'continues'))
+    return ['warn', messages.survivesWithConcerns()];
+  if (!isExact) return ['unknown', messages.probablySurvives()];
+  const count = countFate(resources, 'recovers');
+  return ['ok', count === 0 ? messages.noGuestsDown() : messages.allRestart({ count })];
+}
+
+function quorumText({ holds, votesAfter, neededVotes }: WhatIf['quorum']): string {
+  if (holds === null) return messages.quorumUnknown();
+  if (votesAfter === null) return holds ? messages.quorumHolds() : messages.quorumLost();
+  const params = { votes: votesAfter, needed: neededVotes ?? '?' };
+  return holds ? messages.quorumHoldsWithVotes(params) : messages.quorumLostWithVotes(params);
+}

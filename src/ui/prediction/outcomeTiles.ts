@@ -1,0 +1,69 @@
+import type { MessageFormat } from '../../base/messageCatalog.ts';
+import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
+import type { Tile } from '../../contract/page.ts';
+import type { Tone } from '../../contract/stateView.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { toneIcons, toneLabels } from '../text/rowFormatting.ts';
+import { predictionPageMessages as messages } from './predictionPageMessages.ts';
+
+/** Builds the headline figures of a prediction. */
+
+/** A number of guests with the same outcome, and the sentence that describes them. */
+export type OutcomeCount = readonly [count: number, format: MessageFormat<'count'>];
+
+/** Counts the HA resources that have an outcome. */
+export function countFate(resources: readonly ResourceOutcome[], fate: ResourceOutcome['fate']): number {
+  return resources.filter((resource) => resource.fate === fate).length;
+}
+
+/** Adds up several counts. */
+export function totalOf(counts: readonly OutcomeCount[]): number {
+  return counts.reduce((sum, [count]) => sum + count, 0);
+}
+
+/** Returns one sentence for each outcome that occurs. */
+export function outcomeSentences(counts: readonly OutcomeCount[]): string[] {
+  return counts.flatMap(([count, format]) => (count === 0 ? [] : [format({ count })]));
+}
+
+function figure(text: string, tone: Tone): Tile['value'] {
+  return tone === 'calm' ? text : [{ icon: toneIcons[tone], tone, label: toneLabels[tone] }, ` ${text}`];
+}
+
+/**
+ * Returns a tile with the sum of some outcomes.
+ *
+ * @param tone the tone if the sum is not zero
+ * @param isComplete false if more guests could have these outcomes, so that the sum is only a minimum
+ */
+export function countTile(
+  label: string,
+  tone: Tone,
+  counts: readonly OutcomeCount[],
+  isComplete = true,
+): Tile {
+  const count = totalOf(counts);
+  if (count === 0) return { label, value: isComplete ? '0' : figure(commonMessages.unknown(), 'unknown') };
+  return {
+    label,
+    value: figure(isComplete ? String(count) : messages.atLeast({ count }), tone),
+    detail: outcomeSentences(counts).join(' '),
+  };
+}
+
+/** Returns the tile that says whether the cluster will keep quorum. */
+export function quorumTile(holds: boolean | null, detail: string): Tile {
+  const value =
+    holds === null
+      ? figure(commonMessages.unknown(), 'unknown')
+      : holds
+        ? figure(messages.quorumKeptValue(), 'ok')
+        : figure(messages.quorumLostValue(), 'fail');
+  return { label: messages.quorumTile(), value, detail };
+}
+
+/** Returns the tile for guests that will hang because Ceph blocks. */
+export function frozenTile({ frozen, ceph }: Pick<WhatIf, 'frozen' | 'ceph'>): Tile {
+  const isComplete = ceph === null || ceph.io === 'continues' || ceph.io === 'blocks';
+  return countTile(messages.frozenTile(), 'fail', [[frozen.length, messages.guestsFreeze]], isComplete);
+}

@@ -1,0 +1,164 @@
+import { formatBytes, formatPercent } from '../../base/format.ts';
+import type { Block, Line, PageHead } from '../../contract/page.ts';
+import type { ActionButton } from '../../contract/panels.ts';
+import type { StateView } from '../../contract/stateView.ts';
+import { notReportedState } from '../../domain/states/states.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { changeLabel } from '../changes/planText.ts';
+import {
+  bannerBlock,
+  lines,
+  linkTo,
+  pageButton,
+  section,
+  text,
+  tiles,
+  verdictBanner,
+} from '../pages/blocks.ts';
+import type { PageContent } from '../pages/pageController.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { toneIcons } from '../text/rowFormatting.ts';
+import { predictionPageMessages as messages } from './predictionPageMessages.ts';
+import type { GuestOutcome, NodeColumn, PredictionMode, PredictionReport } from './predictionReport.ts';
+
+/** Lays out the What If and Maintenance pages. */
+
+/** What connects a prediction to the pages and operations of its cluster. */
+export interface PredictionContext {
+  readonly freshness: StateView;
+  readonly breadcrumb: NonNullable<PageHead['breadcrumb']>;
+  readonly buttons: readonly ActionButton[];
+  readonly nodeId: (name: string) => string;
+  readonly guestId: (vmid: number) => string;
+}
+
+const titles = { failure: messages.whatIfTitle(), maintenance: messages.maintenanceTitle() } as const;
+
+/** Returns the page for a cluster that is not connected. */
+export function unknownClusterContent(mode: PredictionMode): PageContent {
+  const state = notReportedState(messages.clusterUnknown());
+  return {
+    tab: titles[mode],
+    title: titles[mode],
+    subtitle: '',
+    state: [{ state }],
+    buttons: [],
+    banners: [],
+    summary: messages.clusterNotConnected(),
+    blocks: [bannerBlock(verdictBanner('verdict', state, messages.clusterNotConnected()))],
+  };
+}
+
+/** Lays out a prediction: the verdict and its figures, then the guests, the nodes and the sequence of events. */
+export function predictionContent(
+  { nodes, mode }: { readonly nodes: readonly string[]; readonly mode: PredictionMode },
+  { subtitle, verdict, tiles: figures, reasons, columns, outcomes, timeline, notes }: PredictionReport,
+  context: PredictionContext,
+): PageContent {
+  const { tone, headline, details } = verdict;
+  const list = (id: string, title: string, sentences: readonly string[], isNumbered = false) =>
+    sentences.length === 0 ? [] : [section(id, title, lines(sentences, isNumbered))];
+  return {
+    tab: `${titles[mode]}: ${subtitle}`,
+    breadcrumb: context.breadcrumb,
+    title: titles[mode],
+    subtitle,
+    state: [{ state: context.freshness }],
+    buttons: [...context.buttons, pageButton('copy', messages.copyAsText())],
+    banners: [],
+    summary: [headline, ...details].join(' '),
+    blocks: [
+      bannerBlock(verdictBanner('verdict', { tone, icon: toneIcons[tone] }, headline, details.join(' '))),
+      tiles('figures', ...figures),
+      {
+        id: 'question',
+        kind: 'choices',
+        name: 'node',
+        legend: mode === 'maintenance' ? messages.selectMaintenanceNode() : messages.selectFailedNodes(),
+        form: mode === 'maintenance' ? 'one' : 'several',
+        options: columns.map(({ node }) => ({ value: node, label: node, isSelected: nodes.includes(node) })),
+      },
+      ...list('reasons', messages.concerns(), reasons),
+      ...list('notes', messages.notes(), notes),
+      section('fates', messages.affectedGuests(), guestList(outcomes, context)),
+      section('nodes', messages.nodeLoad(), nodeList(columns, context)),
+      ...list('timeline', messages.timeline(), timeline, true),
+      {
+        ...section('picture', messages.beforeAndAfter(), {
+          kind: 'picture',
+          caption: commonMessages.nodes(),
+          columns: columns.map(({ node, isOffline, state, before, after }) => ({
+            title: node,
+            state,
+            isGone: isOffline,
+            before,
+            after,
+          })),
+        }),
+        isCollapsed: true,
+      },
+    ],
+  };
+}
+
+function guestList(outcomes: readonly GuestOutcome[], { guestId }: PredictionContext): Block {
+  if (outcomes.length === 0) return text(messages.noGuestsAffected());
+  const guestLink = ({ id, name }: GuestOutcome): Line => {
+    const vmid = Number(id.slice(id.indexOf(':') + 1));
+    return [linkTo(guestId(vmid), changeLabel({ kind: id.startsWith('ct:') ? 'lxc' : 'qemu', vmid, name }))];
+  };
+  return {
+    kind: 'list',
+    caption: commonMessages.guests(),
+    columns: [
+      { title: commonMessages.guest() },
+      { title: commonMessages.node(), isTitleRequired: true },
+      { title: messages.outcome() },
+      { title: commonMessages.reason() },
+    ],
+    rows: outcomes.map((outcome) => ({
+      cells: [guestLink(outcome), outcome.from, [{ state: outcome.state }], outcome.reason],
+    })),
+  };
+}
+
+function nodeList(columns: readonly NodeColumn[], { nodeId }: PredictionContext): Block {
+  const percent = (ratio: number | null): string =>
+    ratio === null ? messages.unknownValue() : formatPercent(ratio);
+  return {
+    kind: 'list',
+    caption: messages.nodeLoad(),
+    columns: [
+      { title: commonMessages.node() },
+      { title: commonMessages.state() },
+      { title: messages.memoryBefore(), isTitleRequired: true },
+      { title: messages.memoryAfter(), isTitleRequired: true },
+      { title: commonMessages.cpu(), priority: 2 },
+    ],
+    rows: columns.map(({ node, state, load }) => ({
+      cells: [
+        [linkTo(nodeId(node), nameText(node))],
+        [{ state }],
+        ...(load === null
+          ? ['', '', '']
+          : [
+              memoryCell(load.beforeBytes, load.maxBytes),
+              memoryCell(load.afterBytes, load.maxBytes),
+              `${percent(load.cpuBefore)} → ${percent(load.cpuAfter)}`,
+            ]),
+      ],
+    })),
+  };
+}
+
+const highMemoryRatio = 0.9;
+
+function memoryCell(usedBytes: number | null, maxBytes: number | null): Line {
+  if (usedBytes === null) return commonMessages.unknown();
+  if (!maxBytes) return formatBytes(usedBytes);
+  const ratio = usedBytes / maxBytes;
+  return [
+    { meter: ratio, tone: ratio > 1 ? 'fail' : ratio >= highMemoryRatio ? 'warn' : 'busy' },
+    commonMessages.usedOfTotal({ used: formatBytes(usedBytes), total: formatBytes(maxBytes) }),
+  ];
+}

@@ -1,0 +1,119 @@
+import assert from 'node:assert/strict';
+import type { OperationName } from '../../../../src/contract/operate/operationNames.ts';
+import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
+import { operationButton } from '../../../../src/domain/text/operationButtons.ts';
+import { guestTaskMessages } from '../../../../src/ui/changes/guestTaskMessages.ts';
+import { guestPageMessages as messages } from '../../../../src/ui/guest/guestPageMessages.ts';
+import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
+import { pageText } from '../../../../src/ui/pages/pageText.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { buildError } from '../../../support/fleetBuilders.ts';
+import { type GuestPageSetup, openGuestFixture } from '../../../support/guestPageFixture.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+
+const open = async (setup: GuestPageSetup = {}, tab = 'summary') =>
+  (await openGuestFixture(setup)).select(tab);
+const labelOf = (operation: OperationName): string => operationButton(operation, []).label;
+
+async function tilesOf(setup: GuestPageSetup = {}) {
+  return (await open(setup)).blocks.flatMap((block) => (block.kind === 'tiles' ? block.tiles : []));
+}
+
+describe('the header of the guest page', () => {
+  it('has four actions, of which the third depends on the state', async () => {
+    for (const [guest, third] of [
+      [{ status: 'running' }, messages.power()],
+      [{ status: 'stopped' }, labelOf('start')],
+      [{ status: 'stopped', template: true }, labelOf('clone')],
+    ] as const) {
+      const { buttons, menus = [] } = await open({ guest });
+      assert.deepEqual(
+        [...buttons, ...menus].map(({ label }) => label),
+        [messages.openConsole(), labelOf('migrate'), third, messages.more()],
+      );
+      assert.equal(buttons.filter(({ isPrimary }) => isPrimary).length, 1);
+    }
+  });
+
+  it('shows the power state of a locked guest, followed by the lock', async () => {
+    const { state } = await open({ guest: { lock: 'backup' } });
+    assert.deepEqual(
+      [...state].flatMap((span) => (typeof span !== 'string' && 'state' in span ? [span.state.code] : [])),
+      [guestStateMessages.running.code, guestStateMessages.locked.code],
+    );
+  });
+
+  it('says once that the cluster is read-only, and keeps the reasons in tooltips', async () => {
+    const content = await open({ isWritable: false });
+    assert.equal(pageText(content).split(commonMessages.readOnly()).length, 2);
+    for (const { off, isReasonShown } of content.buttons)
+      assert.deepEqual(
+        [off, isReasonShown],
+        [availabilityMessages.clusterReadOnly({ cluster: 'prod' }), true],
+      );
+    assert.doesNotMatch(pageText(await open()), messagePattern(commonMessages.readOnly));
+  });
+
+  it('counts snapshots and backups only if all of them are known', async () => {
+    const labels = async (setup: GuestPageSetup) =>
+      (await open(setup)).tabs?.options.slice(2, 4).map(({ label }) => label);
+    const titles = [messages.snapshotsTitle(), messages.backupsTitle()];
+    assert.deepEqual(
+      await labels({}),
+      titles.map((title) => messages.tabWithCount({ title, count: 1 })),
+    );
+    assert.deepEqual(
+      await labels({ detail: { snapshots: null }, backups: { hasAllBackups: false } }),
+      titles,
+    );
+    assert.equal((await labels({ backups: { count: undefined } }))?.[1], titles[1]);
+  });
+});
+
+describe('the summary of the guest page', () => {
+  it('has four charts, with the latest rates', async () => {
+    const tiles = await tilesOf();
+    assert.deepEqual(
+      tiles.map(({ chart }) => chart?.series.length),
+      [1, 1, 2, 2],
+    );
+    assert.equal(tiles[2]?.value, messages.rates({ first: '4 MiB/s', second: '1 MiB/s' }));
+  });
+
+  it('does not present old rates as current', async () => {
+    const { load } = await openGuestFixture();
+    const tiles = await tilesOf({ detail: { load: load.slice(0, 30) } });
+    assert.match(String(tiles[2]?.value), messagePattern(messages.averageRates));
+  });
+
+  it('does not draw rates that an older server omits', async () => {
+    const load = [{ timeS: 1, cpuRatio: 0.5, memoryBytes: 1, maxMemoryBytes: 2 }];
+    assert.deepEqual((await tilesOf({ detail: { load } })).slice(2), [
+      { label: messages.networkRates(), value: commonMessages.notReported() },
+      { label: messages.diskRates(), value: commonMessages.notReported() },
+    ]);
+  });
+
+  it('names who last changed the guest, unless tasks may be missing', async () => {
+    const lastTask = messagePattern(messages.taskByUser, {
+      task: guestTaskMessages.reboot(),
+      user: /mira.*/,
+      age: '1h',
+    });
+    assert.match(pageText(await open()), lastTask);
+    assert.doesNotMatch(pageText(await open({ detail: { tasksError: buildError() } })), lastTask);
+  });
+});
+
+describe('the timeline of the guest page', () => {
+  it('is polled only while its tab is selected', async () => {
+    const { clock, requests, select } = await openGuestFixture();
+    assert.ok(!requests.includes('events'));
+    await select('timeline');
+    assert.ok(requests.includes('events'));
+    await select('summary');
+    requests.splice(0);
+    await clock.advance(20_000);
+    assert.deepEqual(requests, []);
+  });
+});

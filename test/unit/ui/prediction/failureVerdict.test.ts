@@ -1,0 +1,62 @@
+import assert from 'node:assert/strict';
+import { whatIfSchema } from '../../../../src/contract/model/whatIf.ts';
+import { failureVerdict } from '../../../../src/ui/prediction/failureVerdict.ts';
+import { predictionPageMessages as messages } from '../../../../src/ui/prediction/predictionPageMessages.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+
+const resources = (...fates: string[]) => fates.map((fate, index) => ({ sid: `vm:${100 + index}`, fate }));
+
+/** Returns the tone and headline, followed by the values of the four tiles. */
+function summarize(fields: object, areGuestsVisible = true): string[] {
+  const prediction = whatIfSchema.parse({
+    cluster: 'prod',
+    isExact: true,
+    quorum: { holds: true },
+    ...fields,
+  });
+  const { verdict, tiles } = failureVerdict(prediction, areGuestsVisible);
+  const values = tiles.map(({ value }) => (typeof value === 'string' ? value : String(value.at(-1)).trim()));
+  return [verdict.tone, verdict.headline, ...values];
+}
+
+describe('the verdict on a node failure', () => {
+  const kept = messages.quorumKeptValue();
+  const unknown = commonMessages.unknown();
+
+  it('is OK if HA restarts every guest', () => {
+    assert.deepEqual(summarize({ resources: resources('recovers', 'recovers') }), [
+      ...['ok', messages.allRestart({ count: 2 })],
+      ...[kept, '2', '0', '0'],
+    ]);
+  });
+
+  it('counts guests with and without HA as down, and frozen guests separately', () => {
+    const fields = {
+      resources: resources('recovers', 'stuck', 'fails'),
+      unmanaged: [{ vmid: 200, kind: 'qemu' }],
+      frozen: [{ sid: 'vm:300', storage: 'ceph' }],
+    };
+    assert.deepEqual(summarize(fields), [
+      ...['fail', `${messages.guestsStayDown({ count: 3 })} ${messages.guestsWillFreeze({ count: 1 })}`],
+      ...[kept, '1', '3', '1'],
+    ]);
+  });
+
+  it('leads with the loss of quorum', () => {
+    assert.deepEqual(summarize({ quorum: { holds: false }, resources: resources('waits') }).slice(0, 3), [
+      'fail',
+      messages.quorumLost(),
+      messages.quorumLostValue(),
+    ]);
+  });
+
+  it('is never OK if something is unknown', () => {
+    assert.deepEqual(summarize({ resources: resources('recovers', 'unknown') }), [
+      ...['unknown', messages.outcomeUnknown()],
+      ...[kept, messages.atLeast({ count: 1 }), unknown, '0'],
+    ]);
+    assert.equal(summarize({ ceph: { io: 'unknown', storages: [] } }).at(-1), unknown);
+    for (const [tone] of [summarize({ quorum: {} }), summarize({ isExact: false }), summarize({}, false)])
+      assert.equal(tone, 'unknown');
+  });
+});
