@@ -8,8 +8,8 @@ import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames
 import { stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { headerBanners, watchBanners } from '../banners/headerBanners.ts';
-import { fleetConnectionOf } from '../fleetConnectionOf.ts';
 import { taskState } from '../changes/guestTasks.ts';
+import { fleetConnectionOf } from '../fleetConnectionOf.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { dropdown, liveTable, pageButton } from '../pages/blocks.ts';
 import { clusterDropdown } from '../pages/clusterDropdown.ts';
