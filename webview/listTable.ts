@@ -20,8 +20,9 @@ export function renderList(list: ListBlock, renderBlock: (block: Block) => Templ
   </table>`;
 }
 
-function classOf({ align, priority = 1, isWide }: Partial<ListColumn> = {}): string {
-  return [align ?? '', priority === 1 ? '' : `p${priority}`, isWide === true ? 'wide' : ''].join(' ').trim();
+function classOf({ align, priority = 1, isWide, isWrapped }: Partial<ListColumn> = {}): string {
+  const width = isWrapped === true ? 'wrapped' : isWide === true ? 'wide' : '';
+  return [align ?? '', priority === 1 ? '' : `p${priority}`, width].join(' ').trim();
 }
 
 function renderHeader(column: ListColumn): TemplateResult {

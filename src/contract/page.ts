@@ -140,6 +140,8 @@ export interface ListColumn {
   readonly priority?: 1 | 2 | 3;
   /** In a dense list, the column takes the remaining width. */
   readonly isWide?: boolean;
+  /** In a dense list, the column takes the remaining width, and its text wraps instead of being cut off. */
+  readonly isWrapped?: boolean;
   /** Makes the heading a button. `order` is `null` unless the rows are sorted by this column. */
   readonly sort?: { readonly order: 'ascending' | 'descending' | null; readonly action: PageAction };
 }

@@ -17,6 +17,7 @@ import { guestSearchQuerySchema, guestSearchSchema } from './model/guestSearch.t
 import { guestSnapshotSchema } from './model/guestSnapshot.ts';
 import { loadTimeframes } from './model/loadTimeframe.ts';
 import { maintenanceReadinessSchema, maintenanceRequestSchema } from './model/maintenance.ts';
+import { nodeDetailQuerySchema, nodeDetailSchema } from './model/nodeDetail.ts';
 import { placementExplanationSchema, placementRequestSchema } from './model/placementExplanation.ts';
 import { storageDetailSchema } from './model/storageDetail.ts';
 import { whatIfRequestSchema, whatIfSchema } from './model/whatIf.ts';
@@ -407,6 +408,16 @@ export const routes = {
     params: z.strictObject({ cluster: segment, vmid, snapshot: segment }),
     query: noQuery,
     reply: guestSnapshotSchema,
+  }),
+  nodeDetail: route({
+    method: 'GET',
+    path: '/fleet/clusters/{cluster}/nodes/{node}',
+    keyless: false,
+    scope: 'cluster',
+    summary: "Returns a node's status, load history, disks, network, services, packages or system log",
+    params: z.strictObject({ cluster: segment, node: segment }),
+    query: nodeDetailQuerySchema,
+    reply: nodeDetailSchema,
   }),
   storageDetail: route({
     method: 'GET',

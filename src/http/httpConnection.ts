@@ -6,6 +6,7 @@ import { ignoreForwardedClose } from './forwardedClose.ts';
 import { HttpFailure } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
 import type { ProxyVariables } from './proxySettings.ts';
+import { bodyTooLarge, decompress } from './responseBody.ts';
 import { type ReceivedReply, ResponseCollector } from './responseCollector.ts';
 import { SocketAges } from './socketAges.ts';
 import { createConnector, type TlsTrust } from './tlsConnect.ts';
@@ -145,7 +146,10 @@ export class HttpConnection implements Disposable {
     // caller's next request would open another connection.
     await nextTurn();
     await nextTurn();
-    return new BufferedReply(toReplyHead(reply), chunks);
+    const head = toReplyHead(reply);
+    if (head.headers['content-encoding'] !== 'gzip' || chunks.length === 0)
+      return new BufferedReply(head, chunks);
+    return new BufferedReply(head, [await decompress(chunks, this.#options.maxBodyBytes, this.endpoint)]);
   }
 
   /** Streams a response until either side ends it. Disposing ends the stream without calling `onEnd`. */
@@ -264,11 +268,10 @@ export class HttpConnection implements Disposable {
 
   #dispatch(options: Dispatcher.DispatchOptions, signal: AbortSignal): ResponseCollector {
     const { maxBodyBytes } = this.#options;
-    const limit = `${Math.round(maxBodyBytes / 1_048_576)} MiB`;
     const reply = new ResponseCollector({
       signal,
       maxBodyBytes,
-      tooLarge: () => new HttpFailure('bodyTooLarge', this.endpoint, httpMessages.bodyTooLarge({ limit })),
+      tooLarge: () => bodyTooLarge(maxBodyBytes, this.endpoint),
     });
     this.#pool.dispatch(options, reply);
     return reply;

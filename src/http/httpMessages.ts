@@ -11,6 +11,7 @@ export const httpMessages = defineMessages('http', {
   redirected: 'the server redirected the request (HTTP {status})',
   htmlResponse: 'the server returned a web page instead of JSON',
   titledHtmlResponse: 'the server returned a web page ("{title}") instead of JSON',
+  invalidGzip: 'the compressed response is corrupt',
   invalidJson: 'the response is not valid JSON',
 
   tlsUnsupported: 'the port does not support TLS',

@@ -10,7 +10,8 @@ const zfsPoolSchema = z.object({ name: z.string().min(1), health: pveText });
 /** A ZFS pool (`/nodes/{node}/disks/zfs`). */
 export type ZfsPoolRow = z.infer<typeof zfsPoolSchema>;
 
-const diskSchema = z.object({
+/** The fields of a disk that its health check needs. */
+export const diskSchema = z.object({
   devpath: z.string().min(1),
   model: pveText,
   serial: pveText,

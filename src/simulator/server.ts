@@ -235,7 +235,9 @@ export class NodeListener {
     else response.setHeader('Connection', reply.isProxied ? ['close', 'Keep-Alive'] : 'Keep-Alive');
     if (payload.length > 0 && reply.contentType !== '') response.setHeader('Content-Type', reply.contentType);
     const acceptsGzip = /\bgzip\b/.test(String(request.headers['accept-encoding'] ?? ''));
-    if (acceptsGzip && payload.length > gzipThresholdBytes) {
+    // The journal is piped through gzip, whatever the client accepts.
+    const isJournal = reply.status === 200 && /\/journal(?:\?|$)/.test(request.url ?? '');
+    if (isJournal || (acceptsGzip && payload.length > gzipThresholdBytes)) {
       payload = gzipSync(payload, { level: 1 });
       response.setHeader('Content-Encoding', 'gzip');
     }

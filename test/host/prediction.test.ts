@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
+import { nodePageMessages } from '../../src/ui/node/nodePageMessages.ts';
 import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMessages.ts';
 import { vmLabel } from '../support/expectedTexts.ts';
 import { access, closePages, eventually, openTabs, setConnections } from './support/access.ts';
@@ -27,6 +28,14 @@ describe('predictions in a real extension host', () => {
     await waitForTab(
       `${predictionPageMessages.maintenanceTitle()}: ${predictionPageMessages.maintenanceSubtitle({ node: 'pve3', cluster: 'lab' })}`,
     );
+  });
+
+  it('are summarized on the node page, which opens once per node', async () => {
+    await vscode.commands.executeCommand('proxbox.openNode', 'node:foresight.lab/pve3');
+    const tab = nodePageMessages.tab({ node: 'pve3', cluster: 'lab' });
+    await waitForTab(tab);
+    await vscode.commands.executeCommand('proxbox.openNode', 'node:foresight.lab/pve3', 'disks');
+    assert.equal(tabs().filter((label) => label === tab).length, 1);
   });
 
   it('explain a placement on the guest page, and reuse the page if it is open', async () => {

@@ -26,6 +26,8 @@ export const apiErrorMessages = defineMessages('apiError', {
   malformedEntries: 'the response has {count} malformed {count:entry|entries}',
   rowsWithoutId: 'the response has rows without a valid {field} field',
   noClusterStatus: 'this server does not provide a cluster status',
+  nodeNotListed: 'Node {node} was not found in {cluster}.',
+  nodeNotListedHint: 'GET /fleet lists the nodes of every cluster that has been read.',
   storageNotFound: 'Storage {storage} was not found in {cluster}',
   storageNotFoundOnNode: 'Storage {storage} was not found on node {node} in {cluster}',
   storageNotFoundHint:

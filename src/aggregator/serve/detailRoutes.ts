@@ -9,6 +9,7 @@ import type { FleetAddressIndex } from '../details/fleetAddressIndex.ts';
 import type { FleetBackupReader } from '../details/fleetBackups.ts';
 import { readGuestBackups } from '../details/guestBackups.ts';
 import { readGuestFacts } from '../details/guestFacts.ts';
+import { readNodeDetail } from '../details/nodeDetail.ts';
 import { readNodeTasks, type TaskFilter } from '../details/nodeTasks.ts';
 import { readGuestSnapshot } from '../details/snapshotConfig.ts';
 import { readStorageDetail } from '../details/storageDetail.ts';
@@ -30,7 +31,7 @@ export interface DetailRoutesOptions {
   readonly waitMs: number;
 }
 
-/** Registers the routes for guest, storage and task details, which are read on demand. */
+/** Registers the routes for guest, node, storage and task details, which are read on demand. */
 export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailRoutesOptions): void {
   const { collector, addressIndex, backups, addTaskActors, clock, maxAgeMs, waitMs } = options;
 
@@ -74,6 +75,19 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
   registrar.route(routes.guestSnapshot, async ({ params }) => {
     const { client, records } = await freshCluster(params.cluster);
     return readGuestSnapshot(client, records, params, clock);
+  });
+
+  registrar.route(routes.nodeDetail, async ({ params, query }) => {
+    const { client, records } = await freshCluster(params.cluster);
+    const node = records.nodes.find(({ name }) => name === params.node);
+    if (node === undefined)
+      throw ReplyError.application(
+        404,
+        apiErrorMessages.nodeNotListed(params),
+        apiErrorMessages.nodeNotListedHint(),
+      );
+    const { parts = 'status,load', timeframe = 'hour', lines = 500 } = query;
+    return readNodeDetail(client, node, { parts: parts.split(','), timeframe, lines }, clock);
   });
 
   registrar.route(routes.storageDetail, async ({ params, query }) => {

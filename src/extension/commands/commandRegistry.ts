@@ -45,6 +45,7 @@ export type CommandId =
   | 'proxbox.cluster.openHaStatus'
   | 'proxbox.cluster.copySummary'
   | 'proxbox.cluster.whatIf'
+  | 'proxbox.openNode'
   | 'proxbox.node.maintenanceReadiness'
   | 'proxbox.node.drain'
   | 'proxbox.node.returnGuests'

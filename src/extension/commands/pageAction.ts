@@ -21,6 +21,7 @@ export async function runPageAction(
   switch (action.kind) {
     case 'open':
       if (action.id.startsWith('guest:')) await run('proxbox.guest.open', action.id, action.tab);
+      else if (action.id.startsWith('node:')) await run('proxbox.openNode', action.id, action.tab);
       else if (action.id.startsWith('storage:')) await run('proxbox.cluster.capacity', action.id);
       else await run('proxbox.cluster.open', action.id, action.tab);
       return;

@@ -95,6 +95,9 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   register('proxbox.cluster.whatIf', async (argument, selection) =>
     (await import('./prediction/openWhatIf.ts')).openWhatIf(services, pages, argument, selection),
   );
+  register('proxbox.openNode', async (argument, mode) =>
+    (await import('./row/openNode.ts')).openNode(services, pages, argument, mode),
+  );
   register('proxbox.node.maintenanceReadiness', async (argument) =>
     (await import('./prediction/checkMaintenance.ts')).checkMaintenance(services, pages, argument),
   );

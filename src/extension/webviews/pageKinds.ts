@@ -32,6 +32,13 @@ export const pageKinds = {
     ]);
     return (pageKey, pageServices) => openGuestPage(pageKey, pageServices, poller);
   },
+  'proxbox.node': async (sources: PageSources): Promise<OpenPage> => {
+    const [{ openNodePage }, poller] = await Promise.all([
+      import('../../ui/node/nodePage.ts'),
+      sources.poller(),
+    ]);
+    return (pageKey, pageServices) => openNodePage(pageKey, pageServices, poller);
+  },
   'proxbox.plan': async (sources: PageSources, pageKey: string): Promise<OpenPage> => {
     const [{ openPlanPage }, plans, poller] = await Promise.all([
       import('../../ui/plans/planPage.ts'),

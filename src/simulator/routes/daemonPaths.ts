@@ -3,6 +3,7 @@ const daemonPaths = new Set([
   '/cluster/config/qdevice',
   '/cluster/status',
   '/nodes/{node}/certificates/info',
+  '/nodes/{node}/journal',
   '/nodes/{node}/lxc',
   '/nodes/{node}/lxc/{vmid}/interfaces',
   '/nodes/{node}/lxc/{vmid}/migrate',

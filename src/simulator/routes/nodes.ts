@@ -19,8 +19,10 @@ export const nodeRoutes: readonly Route[] = [
   get('/nodes/{node}', null, () =>
     reply(
       [
+        'apt',
         'certificates',
         'firewall',
+        'journal',
         'lxc',
         'network',
         'qemu',

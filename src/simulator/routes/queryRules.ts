@@ -37,6 +37,7 @@ const byTemplate: Readonly<Record<string, Rules>> = {
     ),
   },
   '/nodes/{node}/disks/list': { 'include-partitions': flag, skipsmart: flag },
+  '/nodes/{node}/journal': { lastentries: integer(0), since: integer(0), until: integer(0) },
   '/nodes/{node}/replication': { guest: integer(100) },
   '/nodes/{node}/rrddata': rrdRules,
   '/nodes/{node}/storage': { content: text(), enabled: flag, format: flag, storage: text(), target: text() },

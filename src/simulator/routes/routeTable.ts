@@ -10,10 +10,12 @@ import { guestRoutes } from './guests.ts';
 import { haConfigRoutes } from './haConfig.ts';
 import { haStatusRoutes } from './haStatus.ts';
 import { jobRoutes } from './jobs.ts';
+import { journalRoutes } from './journal.ts';
 import { mappingRoutes } from './mappings.ts';
 import { migrationRoutes } from './migration.ts';
 import { networkRoutes } from './network.ts';
 import { nodeRoutes } from './nodes.ts';
+import { packageRoutes } from './packages.ts';
 import { poolRoutes } from './pools.ts';
 import type { Route } from './route.ts';
 import { serviceRoutes } from './services.ts';
@@ -33,6 +35,8 @@ const routes: readonly Route[] = [
   ...mappingRoutes,
   ...networkRoutes,
   ...serviceRoutes,
+  ...packageRoutes,
+  ...journalRoutes,
   ...jobRoutes,
   ...diskRoutes,
   ...poolRoutes,

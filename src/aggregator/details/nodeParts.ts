@@ -1,0 +1,192 @@
+import type * as z from 'zod';
+import { redactText } from '../../base/redact.ts';
+import { plainText } from '../../base/text.ts';
+import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
+import { maxNodeRows, type NodePartData, type NodePartName } from '../../contract/model/nodeDetail.ts';
+import {
+  isJournalCursor,
+  pveDiskLayout,
+  pveInterfaceRow,
+  pveNodeRrdPoint,
+  pveNodeStatus,
+  pvePackageRow,
+  pveServiceRow,
+} from '../../pve/nodeDetail.ts';
+import { diskSchema, smartVerdict } from '../../pve/nodeDisks.ts';
+import { parsePveRows } from '../../pve/values.ts';
+
+/** The Proxmox request behind each part of a node's details, and the conversion of its response. */
+
+export interface NodePartOptions {
+  readonly timeframe: LoadTimeframe;
+  readonly lines: number;
+}
+
+interface Parsed<T> {
+  readonly data: T;
+  readonly omittedRows: number;
+}
+
+export interface NodePart<T> {
+  /** Below `/nodes/{node}`. */
+  path(options: NodePartOptions): string;
+  /** What Proxmox requires on `/nodes/{node}`. */
+  readonly privilege: string | null;
+  /** Returns `null` for a malformed response, which must not look like an empty list. */
+  parse(data: unknown, options: NodePartOptions): Parsed<T> | null;
+}
+
+const maxLineLength = 1_000;
+const maxSearchLength = 4 * maxLineLength;
+const maxPorts = 100;
+
+/** Shortens a text from Proxmox to one line. */
+function short(text: string | null | undefined): string | null {
+  return text == null || text.trim() === '' ? null : plainText(text.replace(/\s+/g, ' ').trim(), 200);
+}
+
+function words(...texts: readonly (string | null)[]): string[] {
+  const all = texts.flatMap((text) => text?.split(/\s+/) ?? []);
+  return all.slice(0, maxPorts).flatMap((word) => short(word) ?? []);
+}
+
+function rowsOf<Row, T>(
+  schema: z.ZodType<Row>,
+  convert: (row: Row) => T,
+): (data: unknown) => Parsed<T[]> | null {
+  return (data) => {
+    if (!Array.isArray(data)) return null;
+    const { rows } = parsePveRows(schema, data.slice(0, maxNodeRows));
+    if (rows.length === 0 && data.length > 0) return null;
+    return { data: rows.map(convert), omittedRows: data.length - rows.length };
+  };
+}
+
+export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData<Name>> } = {
+  status: {
+    path: () => '/status',
+    privilege: 'Sys.Audit',
+    parse(response) {
+      const status = pveNodeStatus.safeParse(response).data;
+      if (status === undefined) return null;
+      const data = {
+        managerVersion: short(status.pveversion?.split('/')[1]),
+        kernel: short(status.kversion?.split(' ')[1]),
+        bootMode: short(status['boot-info']?.mode),
+        isSecureBoot: status['boot-info']?.secureboot ?? null,
+        cpuModel: short(status.cpuinfo?.model),
+        sockets: status.cpuinfo?.sockets ?? null,
+        loadAverage: status.loadavg.slice(0, 3),
+        swapBytes: status.swap?.used ?? null,
+        maxSwapBytes: status.swap?.total ?? null,
+        ksmSharedBytes: status.ksm?.shared ?? null,
+      };
+      return { data, omittedRows: 0 };
+    },
+  },
+  load: {
+    path: ({ timeframe }) => `/rrddata?timeframe=${timeframe}&cf=AVERAGE`,
+    privilege: 'Sys.Audit',
+    parse: rowsOf(pveNodeRrdPoint, (row) => ({
+      timeS: row.time,
+      cpuRatio: row.cpu,
+      ioWaitRatio: row.iowait,
+      memoryBytes: row.memused,
+      maxMemoryBytes: row.memtotal,
+      netInBytesPerS: row.netin,
+      netOutBytesPerS: row.netout,
+    })),
+  },
+  disks: {
+    path: () => '/disks/list',
+    privilege: 'Sys.Audit',
+    parse: rowsOf(diskSchema.extend(pveDiskLayout.shape), (row) => ({
+      path: short(row.devpath) ?? '',
+      type: short(row.type),
+      model: short(row.model),
+      serial: short(row.serial),
+      sizeBytes: row.size,
+      usage: short(row.used),
+      osds: [...new Set([...row['osdid-list'], row.osdid ?? -1])].filter((id) => id >= 0).slice(0, maxPorts),
+      smart: smartVerdict(row.health),
+      smartText: short(row.health),
+      lifeLeftPercent: row.wearout === null ? null : Math.max(0, row.wearout),
+    })),
+  },
+  network: {
+    path: () => '/network',
+    privilege: null,
+    parse: rowsOf(pveInterfaceRow, (row) => ({
+      name: short(row.iface) ?? '',
+      type: short(row.type),
+      isActive: row.active,
+      isAutostart: row.autostart,
+      addresses: words(row.cidr, row.cidr6, [row.method, row.method6].includes('dhcp') ? 'dhcp' : null),
+      gateways: words(row.gateway, row.gateway6),
+      ports: words(row.bridge_ports, row.slaves, row.ovs_ports, row.ovs_bonds, row['vlan-raw-device']),
+      bondMode: short(row.bond_mode),
+      isVlanAware: row.bridge_vlan_aware,
+      mtu: row.mtu,
+      comment: short(row.comments),
+    })),
+  },
+  services: {
+    path: () => '/services',
+    privilege: 'Sys.Audit',
+    parse: rowsOf(pveServiceRow, (row) => ({
+      name: short(row.name) ?? '',
+      description: short(row.desc),
+      state: short(row.state),
+      activeState: short(row['active-state']),
+      unitState: short(row['unit-state']),
+    })),
+  },
+  // The list of all updates (`/apt/update`) would require Sys.Modify.
+  packages: {
+    path: () => '/apt/versions',
+    privilege: 'Sys.Audit',
+    parse: rowsOf(pvePackageRow, (row) => ({
+      name: short(row.Package) ?? '',
+      title: short(row.Title),
+      installedVersion: short(row.OldVersion),
+      candidateVersion: short(row.Version),
+      state: short(row.CurrentState),
+    })),
+  },
+  // `/syslog` would read the whole journal to count its lines.
+  log: {
+    path: ({ lines }) => `/journal?lastentries=${lines}`,
+    privilege: 'Sys.Syslog',
+    parse(data, { lines }) {
+      if (!Array.isArray(data)) return null;
+      const texts = data.filter((line) => typeof line === 'string');
+      if (texts.length === 0 && data.length > 0) return null;
+      const entries = texts.filter((line) => !isJournalCursor(line)).flatMap((entry) => entry.split('\n'));
+      return {
+        data: withoutPrivateKeys(entries).slice(-lines).map(toLogLine),
+        omittedRows: data.length - texts.length,
+      };
+    },
+  },
+};
+
+/** Removes the lines of private keys, which cannot be recognized one at a time. The log may start inside a key. */
+function withoutPrivateKeys(lines: readonly string[]): string[] {
+  const markerOf = (line: string) =>
+    /-----(BEGIN|END) [A-Z ]*PRIVATE KEY-----(?!.*-----END )/.exec(line)?.[1];
+  const markers = lines.map((line) =>
+    line.includes('PRIVATE KEY') ? markerOf(line.slice(0, maxSearchLength)) : undefined,
+  );
+  let isInKey = markers.find((marker) => marker !== undefined) === 'END';
+  return lines.filter((line, index) => {
+    const marker = markers[index];
+    if (marker !== undefined) isInKey = marker === 'BEGIN';
+    // Other services keep logging in between, and the end marker may be missing.
+    return marker !== undefined || !isInKey || !/(?:^|: +|^ +)[A-Za-z\d+/=]+$/.test(line.slice(-200));
+  });
+}
+
+/** Redacts before truncating, because a truncated secret may no longer be recognized. */
+function toLogLine(line: string): string {
+  return plainText(redactText(line.slice(0, maxSearchLength)).replaceAll('\t', ' '), maxLineLength);
+}

@@ -1,0 +1,29 @@
+import { promisify } from 'node:util';
+import { gunzip } from 'node:zlib';
+import { HttpFailure } from './httpFailure.ts';
+import { httpMessages } from './httpMessages.ts';
+
+/**
+ * Decompresses a gzip body. Compression is never requested, but Proxmox compresses a node's journal regardless.
+ *
+ * @throws HttpFailure if the body is corrupt or expands beyond the limit.
+ */
+export async function decompress(
+  chunks: readonly Buffer[],
+  maxBytes: number,
+  endpoint: string,
+): Promise<Buffer> {
+  try {
+    return await promisify(gunzip)(Buffer.concat(chunks), { maxOutputLength: maxBytes });
+  } catch (error) {
+    throw error instanceof RangeError
+      ? bodyTooLarge(maxBytes, endpoint)
+      : new HttpFailure('invalidJson', endpoint, httpMessages.invalidGzip());
+  }
+}
+
+/** Returns the failure for a response that exceeds the size limit. */
+export function bodyTooLarge(maxBytes: number, endpoint: string): HttpFailure {
+  const limit = `${Math.round(maxBytes / 1_048_576)} MiB`;
+  return new HttpFailure('bodyTooLarge', endpoint, httpMessages.bodyTooLarge({ limit }));
+}

@@ -1,0 +1,96 @@
+import * as z from 'zod';
+import { pveFlag, pveKeyNumber, pveNumber, pveSwitch, pveText } from './values.ts';
+
+/** Schemas for the responses that only the node page needs. */
+
+const name = z.string().min(1);
+
+function group<Shape extends z.ZodRawShape>(shape: Shape) {
+  return z.object(shape).nullable().catch(null).default(null);
+}
+
+const numbers = z
+  .array(pveNumber)
+  .catch([])
+  .default([])
+  .transform((values) => values.filter((value) => value !== null));
+
+/** `/nodes/{node}/status`. */
+export const pveNodeStatus = z.object({
+  /** `pve-manager/9.1.1/42db4a6cf33dac83`. */
+  pveversion: pveText,
+  /** `Linux 6.17.2-1-pve #1 SMP …`. */
+  kversion: pveText,
+  'boot-info': group({ mode: pveText, secureboot: pveFlag }),
+  cpuinfo: group({ model: pveText, sockets: pveNumber }),
+  loadavg: numbers,
+  swap: group({ used: pveNumber, total: pveNumber }),
+  ksm: group({ shared: pveNumber }),
+});
+
+/** Row of `/nodes/{node}/rrddata`. */
+export const pveNodeRrdPoint = z.object({
+  time: pveKeyNumber,
+  cpu: pveNumber,
+  iowait: pveNumber,
+  memused: pveNumber,
+  memtotal: pveNumber,
+  netin: pveNumber,
+  netout: pveNumber,
+});
+
+/** The fields of a row of `/nodes/{node}/disks/list` that the health check does not need. */
+export const pveDiskLayout = z.object({
+  type: pveText,
+  size: pveNumber,
+  used: pveText,
+  'osdid-list': numbers,
+  /** -1 without an OSD. */
+  osdid: pveNumber,
+});
+
+/** Row of `/nodes/{node}/network`. Its raw options are not read, because they can contain keys and passwords. */
+export const pveInterfaceRow = z.object({
+  iface: name,
+  type: pveText,
+  active: pveSwitch,
+  autostart: pveSwitch,
+  method: pveText,
+  method6: pveText,
+  cidr: pveText,
+  cidr6: pveText,
+  gateway: pveText,
+  gateway6: pveText,
+  bridge_ports: pveText,
+  slaves: pveText,
+  ovs_ports: pveText,
+  ovs_bonds: pveText,
+  'vlan-raw-device': pveText,
+  bond_mode: pveText,
+  bridge_vlan_aware: pveSwitch,
+  mtu: pveNumber,
+  comments: pveText,
+});
+
+/** Row of `/nodes/{node}/services`. */
+export const pveServiceRow = z.object({
+  name,
+  desc: pveText,
+  state: pveText,
+  'active-state': pveText,
+  'unit-state': pveText,
+});
+
+/** Row of `/nodes/{node}/apt/versions`. `OldVersion` is the installed version, and `Version` is APT's candidate. */
+export const pvePackageRow = z.object({
+  Package: name,
+  Title: pveText,
+  OldVersion: pveText,
+  Version: pveText,
+  CurrentState: pveText,
+});
+
+/** Whether a line of `/nodes/{node}/journal` is one of the journal cursors that precede and follow the entries. */
+export function isJournalCursor(line: string): boolean {
+  return /^s=[\da-f]+;i=[\da-f]+;/.test(line);
+}

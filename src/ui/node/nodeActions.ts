@@ -1,0 +1,71 @@
+import type { PageHead } from '../../contract/page.ts';
+import type { ActionButton } from '../../contract/panels.ts';
+import { isMaintenanceRequested } from '../../domain/states/nodeStates.ts';
+import { drainButton, operationButton } from '../../domain/text/operationButtons.ts';
+import type { ChangesSnapshot } from '../changes/changesPoller.ts';
+import { consoleRejection, consoleTarget } from '../consoles/consoleTarget.ts';
+import { availabilityOf } from '../operations/availability.ts';
+import { hiddenNodeOperations } from '../operations/hiddenOperations.ts';
+import { pageButton } from '../pages/blocks.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import type { NodeContext } from './nodeContext.ts';
+import { nodePageMessages as messages } from './nodePageMessages.ts';
+
+/** The commands behind the page's own buttons, by the name of the input. Each takes the node's ID. */
+export const nodeCommands: ReadonlyMap<string, string> = new Map([
+  ['shell', 'proxbox.row.openConsole'],
+  ['checkMaintenance', 'proxbox.node.maintenanceReadiness'],
+  ['enterMaintenance', 'proxbox.node.enterMaintenance'],
+  ['leaveMaintenance', 'proxbox.node.leaveMaintenance'],
+  ['returnGuests', 'proxbox.node.returnGuests'],
+  ['silence', 'proxbox.alarm.silence'],
+]);
+
+/** Returns the four actions of the header. A disabled action has its reason in its tooltip. */
+export function nodeActions(
+  { model, entry, id, node, isOffline }: NodeContext,
+  snapshot: ChangesSnapshot | undefined,
+): Pick<PageHead, 'buttons' | 'menus'> {
+  const check = availabilityOf(model, id);
+  const target = consoleTarget(model, id);
+  const shellRejection = target && consoleRejection(model, target, snapshot);
+  const shell = pageButton(
+    'shell',
+    messages.shell(),
+    isOffline ? messages.nodeOffline() : shellRejection?.text,
+  );
+  const drain = { ...drainButton(id), off: check('drain')?.text ?? null };
+  const isCluster = entry.record.mode !== 'standalone';
+  const hidden = hiddenNodeOperations(node);
+  const power = (['reboot_node', 'shut_down_node', 'wake_node'] as const)
+    .filter((operation) => !hidden.includes(operation))
+    .map((operation) => operationButton(operation, [id], check(operation)?.text ?? null));
+  const maintenance: ActionButton[] = [
+    pageButton('checkMaintenance', messages.checkMaintenance()),
+    isMaintenanceRequested(node)
+      ? pageButton('leaveMaintenance', messages.leaveMaintenance())
+      : pageButton('enterMaintenance', messages.enterMaintenance()),
+    pageButton('returnGuests', messages.returnGuests(), drain.off),
+  ];
+  const other: ActionButton[][] = [
+    [
+      pageButton('silence', messages.silence()),
+      { label: messages.timeline(), action: { kind: 'timeline', id: entry.id } },
+    ],
+    [
+      { label: messages.openInProxmox(), action: { kind: 'openInProxmox', id } },
+      { label: messages.reveal(), action: { kind: 'reveal', id } },
+      pageButton('refresh', commonMessages.refresh()),
+    ],
+  ];
+  return {
+    buttons: [{ ...shell, isPrimary: !isOffline }, ...(isCluster ? [drain] : [])].map((button) => ({
+      ...button,
+      isReasonShown: true,
+    })),
+    menus: [
+      { label: messages.power(), isPrimary: isOffline, groups: [power] },
+      { label: messages.more(), groups: isCluster ? [maintenance, ...other] : other },
+    ],
+  };
+}

@@ -1,0 +1,115 @@
+import { formatBytes, formatPercent } from '../../base/format.ts';
+import type { NodeLoadPoint } from '../../contract/model/nodeDetail.ts';
+import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
+import type { UsageLevels } from '../../contract/model/thresholds.ts';
+import type { ChartBlock, Line, Tile } from '../../contract/page.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { type NodeContext, notReported, usageText, usageTone } from './nodeContext.ts';
+import { nodePageMessages as messages } from './nodePageMessages.ts';
+
+type Values = readonly (number | null)[];
+
+/** Returns the node's CPU, memory and network tiles, each with its current value and its history. */
+export function loadTiles({ model, entry, node, isOutdated, reading }: NodeContext): Tile[] {
+  const { data, problem, readAtMs } = reading('load');
+  const points = (data ?? []).toSorted((a, b) => a.timeS - b.timeS);
+  const offsetS = model.clockOffsetMs(entry.connection.id) / 1000;
+  const timesS = points.map(({ timeS }) => timeS + offsetS);
+  const chart = (
+    unit: NonNullable<ChartBlock['unit']>,
+    ...series: [string, Values][]
+  ): Pick<Tile, 'chart'> =>
+    series.every(([, values]) => values.every((value) => value === null))
+      ? {}
+      : {
+          chart: {
+            kind: 'chart',
+            unit,
+            timesS,
+            series: series.map(([label, values]) => ({ label, values })),
+          },
+        };
+  const cpu = points.map(({ cpuRatio }) => cpuRatio);
+  const memory = points.map(memoryRatio);
+  const incoming = points.map(({ netInBytesPerS }) => netInBytesPerS);
+  const outgoing = points.map(({ netOutBytesPerS }) => netOutBytesPerS);
+  const { cpuRatio, maxCpu, memoryBytes, maxMemoryBytes } = node;
+  const { thresholds } = entry.record;
+  // Only the history has the traffic. A point of a long time range is an average over hours, not a current value.
+  const latest = points.findLast(({ netInBytesPerS }) => netInBytesPerS !== null);
+  const isRecent = latest !== undefined && (readAtMs ?? 0) / 1000 - offsetS - latest.timeS < 300;
+  const hasTraffic = isRecent && !isOutdated && problem === null;
+  const rates = (bytesIn: number | null, bytesOut: number | null) =>
+    bytesIn === null || bytesOut === null
+      ? null
+      : { incoming: formatBytes(Math.round(bytesIn)), outgoing: formatBytes(Math.round(bytesOut)) };
+  const current = hasTraffic ? rates(latest.netInBytesPerS, latest.netOutBytesPerS) : null;
+  const peak = rates(peakOf(incoming), peakOf(outgoing));
+  return [
+    {
+      label: commonMessages.cpu(),
+      value:
+        isOutdated || cpuRatio === null || maxCpu === null
+          ? notReported
+          : figure(
+              messages.cpuUsage({ percent: formatPercent(cpuRatio), count: maxCpu }),
+              cpuRatio,
+              thresholds.cpu,
+            ),
+      ...history(cpu),
+      ...chart(
+        'percent',
+        [commonMessages.cpu(), toPercent(cpu)],
+        [messages.ioDelay(), toPercent(points.map(({ ioWaitRatio }) => ioWaitRatio))],
+      ),
+    },
+    {
+      label: commonMessages.memory(),
+      value:
+        isOutdated || memoryBytes === null || !maxMemoryBytes
+          ? notReported
+          : figure(
+              usageText(memoryBytes, maxMemoryBytes),
+              (usedMemoryBytes(node) ?? 0) / maxMemoryBytes,
+              thresholds.memory,
+            ),
+      ...history(memory),
+      ...chart('percent', [messages.used(), toPercent(memory)]),
+    },
+    {
+      label: messages.traffic(),
+      value:
+        current === null ? (peak === null || isOutdated ? notReported : '–') : messages.trafficRates(current),
+      ...(peak === null ? {} : { detail: messages.peakRates(peak) }),
+      ...chart('bytesPerSecond', [messages.incoming(), incoming], [messages.outgoing(), outgoing]),
+    },
+  ];
+}
+
+function figure(label: string, ratio: number, levels: UsageLevels): Line {
+  const tone = usageTone(ratio, levels);
+  return tone === null ? label : [{ toned: label, tone }];
+}
+
+/** The text alternative of a chart. */
+function history(ratios: Values): Pick<Tile, 'detail'> {
+  const known = ratios.filter((ratio) => ratio !== null);
+  if (known.length === 0) return {};
+  const average = known.reduce((sum, ratio) => sum + ratio, 0) / known.length;
+  return {
+    detail: messages.history({ average: formatPercent(average), peak: formatPercent(Math.max(...known)) }),
+  };
+}
+
+function peakOf(values: Values): number | null {
+  const known = values.filter((value) => value !== null);
+  return known.length === 0 ? null : Math.max(...known);
+}
+
+function memoryRatio({ memoryBytes, maxMemoryBytes }: NodeLoadPoint): number | null {
+  return memoryBytes === null || !maxMemoryBytes ? null : memoryBytes / maxMemoryBytes;
+}
+
+function toPercent(ratios: Values): Values {
+  return ratios.map((ratio) => (ratio === null ? null : Math.round(ratio * 1000) / 10));
+}

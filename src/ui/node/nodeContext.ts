@@ -1,0 +1,79 @@
+import { formatBytes, formatPercent } from '../../base/format.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
+import { type UsageLevels, usageLevel } from '../../contract/model/thresholds.ts';
+import type { Block, Line, Span, TextBlock } from '../../contract/page.ts';
+import { type StateView, type Tone, toneRank } from '../../contract/stateView.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { lastKnownState } from '../../domain/states/states.ts';
+import { text } from '../pages/blocks.ts';
+import { staleDataText, warningNotice } from '../pages/readNotice.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { nodePageMessages as messages } from './nodePageMessages.ts';
+import type { Reading, ReadingOf } from './nodeReader.ts';
+
+/** The input of the node page's tabs, and the helpers that they share. */
+
+export interface NodeContext {
+  readonly model: FleetModel;
+  readonly entry: ClusterEntry;
+  /** The node's ID in the fleet model. */
+  readonly id: string;
+  readonly node: ClusterNode;
+  readonly isOffline: boolean;
+  /** Whether the node is offline or its cluster's data is stale. No state is then shown as healthy. */
+  readonly isOutdated: boolean;
+  readonly reading: ReadingOf;
+}
+
+export const notReported: readonly Span[] = [{ quiet: commonMessages.notReported() }];
+
+export function quietText(sentence: string): TextBlock {
+  return text([{ quiet: sentence }]);
+}
+
+/** Returns why a reading is missing, stale or incomplete. */
+export function readingNotices({ data, readAtMs, problem, omittedRows }: Reading<unknown>): Block[] {
+  if (problem !== null) return [warningNotice(problem, staleDataText(readAtMs))];
+  if (data === null) return [quietText(messages.loading())];
+  return omittedRows > 0 ? [warningNotice(messages.omittedRows({ count: omittedRows }))] : [];
+}
+
+/** Returns the notices of a list, followed by its content or by the text for an empty list. */
+export function listContent<Row>(
+  reading: Reading<readonly Row[]>,
+  emptyText: string,
+  content: (rows: readonly Row[]) => readonly Block[],
+): Block[] {
+  const { data } = reading;
+  const blocks = data === null ? [] : data.length === 0 ? [quietText(emptyText)] : content(data);
+  return [...readingNotices(reading), ...blocks];
+}
+
+/** Shows a state. A problem stays visible when the data is outdated, but a good state becomes "last known". */
+export function stateLine(state: StateView, isOutdated: boolean): Line {
+  return [{ state: isOutdated && toneRank[state.tone] <= toneRank.busy ? lastKnownState(state) : state }];
+}
+
+/** Returns the tone of a usage that has reached an alarm threshold. */
+export function usageTone(ratio: number, levels: UsageLevels | null): Tone | null {
+  const level = levels === null ? null : usageLevel(ratio, levels);
+  return level === null ? null : level === 'critical' ? 'fail' : 'warn';
+}
+
+/** Returns a usage bar with its figures. */
+export function usageLine(
+  usedBytes: number | null,
+  totalBytes: number | null,
+  levels: UsageLevels | null,
+): readonly Span[] {
+  if (usedBytes === null || !totalBytes) return notReported;
+  const ratio = usedBytes / totalBytes;
+  const tone = usageTone(ratio, levels);
+  const meter: Span = tone === null ? { meter: ratio } : { meter: ratio, tone };
+  return [meter, usageText(usedBytes, totalBytes)];
+}
+
+export function usageText(usedBytes: number, totalBytes: number): string {
+  const percent = formatPercent(usedBytes / totalBytes);
+  return messages.usage({ percent, used: formatBytes(usedBytes), total: formatBytes(totalBytes) });
+}

@@ -1,0 +1,181 @@
+import { formatBytes, formatPercent } from '../../base/format.ts';
+import { compareNatural, plainText } from '../../base/text.ts';
+import { wornOutPercent, type ZfsPool, zfsPoolCondition } from '../../contract/model/diskHealth.ts';
+import type { NodeDisk } from '../../contract/model/nodeDetail.ts';
+import type { ClusterStorage } from '../../contract/model/storage.ts';
+import type { Block, Line, PageBlock } from '../../contract/page.ts';
+import type { StateView } from '../../contract/stateView.ts';
+import { notReportedState, stateView, unrecognizedState } from '../../domain/states/states.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { storageHealthMessages } from '../capacity/storageHealthMessages.ts';
+import { linkTo, section } from '../pages/blocks.ts';
+import { warningNotice } from '../pages/readNotice.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import {
+  listContent,
+  type NodeContext,
+  notReported,
+  quietText,
+  stateLine,
+  usageLine,
+} from './nodeContext.ts';
+import { nodeDiskMessages as messages } from './nodeTabMessages.ts';
+
+/** Builds the Disks tab. Only the physical disks are read on demand; pools and storages are in the fleet records. */
+export function diskBlocks(context: NodeContext): PageBlock[] {
+  const reading = context.reading('disks');
+  const isOutdated = context.isOutdated || reading.problem !== null;
+  return [
+    section(
+      'disks',
+      messages.disks(),
+      ...listContent(reading, messages.noDisks(), (disks) => [diskList(disks, isOutdated)]),
+    ),
+    section('pools', storageHealthMessages.zfsPools(), ...poolBlocks(context)),
+    section('storages', commonMessages.storage(), storageList(context)),
+  ];
+}
+
+function diskList(disks: readonly NodeDisk[], isOutdated: boolean): Block {
+  return {
+    kind: 'list',
+    caption: messages.disks(),
+    isDense: true,
+    columns: [
+      { title: messages.device() },
+      { title: storageHealthMessages.smart(), isTitleRequired: true },
+      { title: storageHealthMessages.ssdLife(), isTitleRequired: true, align: 'end' },
+      { title: messages.size(), align: 'end' },
+      { title: commonMessages.type(), priority: 3 },
+      { title: messages.usage(), priority: 2 },
+      { title: messages.model(), priority: 2 },
+      { title: messages.serial(), priority: 3 },
+    ],
+    rows: disks
+      .toSorted((a, b) => compareNatural(a.path, b.path))
+      .map((disk) => ({
+        cells: [
+          nameText(disk.path),
+          stateLine(smartState(disk), isOutdated),
+          lifeLine(disk.lifeLeftPercent),
+          disk.sizeBytes === null ? notReported : formatBytes(disk.sizeBytes),
+          disk.type === 'nvme'
+            ? 'NVMe'
+            : disk.type === 'unknown'
+              ? ''
+              : nameText(disk.type ?? '').toUpperCase(),
+          disk.osds.length > 0
+            ? messages.osds({ osds: disk.osds.map((id) => `osd.${id}`).join(', ') })
+            : nameText(disk.usage ?? messages.unused()),
+          nameText(disk.model ?? ''),
+          nameText(disk.serial ?? ''),
+        ],
+      })),
+  };
+}
+
+function smartState({ smart, smartText }: NodeDisk): StateView {
+  if (smart === 'unknown') return notReportedState(storageHealthMessages.smartPartialExplanation());
+  const result = messages.smartResult({ result: plainText(smartText ?? '', 200) });
+  return smart === 'passed'
+    ? stateView(messages.passed, 'ok', 'pass', result)
+    : stateView(messages.failed, 'fail', 'error', result, messages.replaceDisk());
+}
+
+function lifeLine(lifeLeftPercent: number | null): Line {
+  if (lifeLeftPercent === null) return '–';
+  const percent = formatPercent(lifeLeftPercent / 100);
+  return lifeLeftPercent <= wornOutPercent
+    ? [{ toned: messages.wornOut({ percent }), tone: 'warn' }]
+    : percent;
+}
+
+function poolBlocks({ node, isOutdated }: NodeContext): Block[] {
+  const pools = node.diskHealth?.zfsPools ?? null;
+  const reason = node.diskHealth?.unread.find(({ part }) => part === 'zfsPools')?.reason;
+  const notices =
+    reason === undefined
+      ? []
+      : [warningNotice(storageHealthMessages.readFailed({ reason: plainText(reason, 200) }))];
+  if (pools === null) return notices.length > 0 ? notices : [quietText(messages.poolsNotReported())];
+  if (pools.length === 0) return [...notices, quietText(messages.noPools())];
+  return [
+    ...notices,
+    {
+      kind: 'list',
+      caption: storageHealthMessages.zfsPools(),
+      isDense: true,
+      columns: [
+        { title: messages.pool() },
+        { title: messages.health() },
+        { title: commonMessages.storage(), isWide: true },
+      ],
+      rows: pools.map((pool) => ({
+        cells: [
+          nameText(pool.name),
+          stateLine(poolState(pool), isOutdated || reason !== undefined),
+          pool.storages.map(nameText).join(', '),
+        ],
+      })),
+    },
+  ];
+}
+
+function poolState({ health }: ZfsPool): StateView {
+  if (health === null) return notReportedState();
+  const result = messages.poolResult({ health: plainText(health, 40) });
+  switch (zfsPoolCondition(health)) {
+    case 'online':
+      return stateView(messages.poolOnline, 'ok', 'pass', result);
+    case 'degraded':
+      return stateView(messages.poolDegraded, 'warn', 'warning', result, messages.checkPool());
+    case 'failed':
+      return stateView(messages.poolFailed, 'fail', 'error', result, messages.checkPool());
+    case 'unknown':
+      return unrecognizedState(health);
+  }
+}
+
+function storageList(context: NodeContext): Block {
+  const { model, entry, node } = context;
+  const storages = [...model.index(entry.id).ids.storage]
+    .flatMap((id) => {
+      const storage = model.storage(id);
+      return storage?.nodes.includes(node.name) === true ? [{ id, storage }] : [];
+    })
+    .sort((a, b) => compareNatural(a.storage.name, b.storage.name));
+  if (storages.length === 0) return quietText(messages.noStorage());
+  return {
+    kind: 'list',
+    caption: commonMessages.storage(),
+    isDense: true,
+    columns: [
+      { title: messages.name() },
+      { title: commonMessages.type() },
+      { title: messages.scope(), priority: 2 },
+      { title: commonMessages.content(), priority: 3 },
+      { title: messages.usage(), isWide: true },
+    ],
+    rows: storages.map(({ id, storage }) => ({
+      id,
+      cells: [
+        [linkTo(id, nameText(storage.name))],
+        nameText(storage.type ?? ''),
+        storage.node === null ? messages.shared() : messages.local(),
+        storage.content.map(nameText).join(', '),
+        storageUsage(context, storage),
+      ],
+    })),
+  };
+}
+
+function storageUsage({ entry, node, isOutdated }: NodeContext, storage: ClusterStorage): Line {
+  const { usedRatio, maxBytes, metadataRatio, silentNodes } = storage;
+  if (isOutdated || entry.record.sections.resources.state !== 'read') return notReported;
+  if (silentNodes.includes(node.name)) return [{ toned: messages.storageUnavailable(), tone: 'warn' }];
+  const usedBytes = usedRatio === null || maxBytes === null ? null : usedRatio * maxBytes;
+  const usage = usageLine(usedBytes, maxBytes, entry.record.thresholds.storage);
+  return metadataRatio === null
+    ? usage
+    : [...usage, ' ', { quiet: messages.metadata({ percent: formatPercent(metadataRatio) }) }];
+}

@@ -1,0 +1,126 @@
+import { compareNatural, joinSentences, plainText } from '../../base/text.ts';
+import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
+import type { Block, Line, LineFact, Span } from '../../contract/page.ts';
+import type { Tone } from '../../contract/stateView.ts';
+import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';
+import { guestLabel, nameText } from '../../domain/text/labels.ts';
+import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
+import { reasonsFor } from '../../ha/prediction/storageOutage.ts';
+import { isShortOfMemory, lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
+import { whatIf } from '../../ha/prediction/whatIf.ts';
+import { linkTo, section, text } from '../pages/blocks.ts';
+import { warningNotice } from '../pages/readNotice.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { type NodeContext, quietText } from './nodeContext.ts';
+import { nodeFailureMessages as messages } from './nodePageMessages.ts';
+
+/** The number of guests that are named for each outcome. What If lists them all. */
+const maxNames = 3;
+
+/** Predicts the node's failure. Returns `null` if the node is offline or the cluster's state is not current. */
+export function predictFailure({ model, entry, node, isOutdated }: NodeContext): WhatIf | null {
+  const snapshot = isOutdated ? null : snapshotForPrediction(model, entry.id);
+  return snapshot === null ? null : whatIf(snapshot, [node.name]);
+}
+
+/** Builds the section that summarizes what the node's failure would do. */
+export function failureSection(context: NodeContext, prediction: WhatIf | null): Block {
+  const { id, node, isOffline, isOutdated } = context;
+  const title = messages.title({ node: nameText(node.name) });
+  if (prediction === null || isOutdated)
+    return section(
+      'failure',
+      title,
+      quietText(isOffline ? messages.alreadyOffline() : messages.unavailable()),
+    );
+  const concerns = [
+    ...reasonsFor(prediction.ceph, 'blocks', 'unsafe').map((reason) => plainText(reason)),
+    ...prediction.targets.filter(isShortOfMemory).map((target) => lowMemoryWarning(nameText(target.node))),
+  ];
+  const [unknown = null] = prediction.unknowns;
+  const caveat = joinSentences(messages.approximate(), unknown && plainText(unknown));
+  return section(
+    'failure',
+    title,
+    { kind: 'facts', facts: outcomeFacts(context, prediction) },
+    ...concerns.map((concern) => warningNotice(concern)),
+    prediction.isExact ? null : quietText(caveat),
+    text([{ link: messages.details(), action: { kind: 'whatIf', id } }]),
+  );
+}
+
+function outcomeFacts(
+  context: NodeContext,
+  { quorum, resets, resources, unmanaged, frozen }: WhatIf,
+): LineFact[] {
+  const { record } = context.entry;
+  const vmidOf = ({ sid }: { readonly sid: string }): number => Number(sid.split(':')[1]);
+  const withFate = (...fates: ResourceOutcome['fate'][]) =>
+    resources.filter(({ fate }) => fates.includes(fate));
+  const failing = withFate('stuck', 'fails', 'down', 'waits').map(vmidOf);
+  const down = [...new Set([...failing, ...unmanaged.map(({ vmid }) => vmid)])];
+  // An empty list proves nothing if the lists behind it are incomplete.
+  const isComplete =
+    record.sections.resources.state === 'read' &&
+    (record.mode === 'standalone' || record.sections.haStatus.state === 'read') &&
+    explainHiddenData(record, 'guests') === null;
+  const none: Line = isComplete ? commonMessages.none() : [{ quiet: commonMessages.unknown() }];
+  const optional = (label: string, vmids: readonly number[], tone: Tone): LineFact[] =>
+    vmids.length === 0 ? [] : [{ label, line: guestsLine(context, vmids, tone) }];
+  const clusterFacts: LineFact[] = [
+    { label: messages.quorum(), line: quorumLine(quorum) },
+    ...(resets.length === 0
+      ? []
+      : [{ label: messages.selfFencing(), line: resets.map(({ node }) => nameText(node)).join(', ') }]),
+    { label: messages.restarted(), line: targetsLine(context, withFate('recovers')) ?? none },
+  ];
+  return [
+    ...(record.mode === 'standalone' ? [] : clusterFacts),
+    {
+      label: messages.down(),
+      line: down.length === 0 ? none : guestsLine(context, down, failing.length > 0 ? 'fail' : 'warn'),
+    },
+    ...optional(messages.frozen(), frozen.map(vmidOf), 'fail'),
+    ...optional(messages.unknown(), withFate('unknown').map(vmidOf), 'unknown'),
+  ];
+}
+
+function quorumLine({ holds, votesAfter: votes, neededVotes: needed }: WhatIf['quorum']): Line {
+  if (holds === null) return [{ quiet: commonMessages.unknown() }];
+  const verdict: Span = holds
+    ? { toned: messages.quorumHolds(), tone: 'ok' }
+    : { toned: messages.quorumLost(), tone: 'fail' };
+  return votes === null || needed === null
+    ? [verdict]
+    : [verdict, ' ', { quiet: messages.votes({ votes, needed }) }];
+}
+
+function targetsLine({ model, entry }: NodeContext, recovered: readonly ResourceOutcome[]): Line | null {
+  if (recovered.length === 0) return null;
+  const targets = [...new Set(recovered.flatMap(({ to }) => to ?? []))].sort(compareNatural);
+  return withCommas(
+    targets.map((node) => {
+      const count = recovered.filter(({ to }) => to === node).length;
+      return linkTo(model.nodeId(entry.id, node), messages.restartedOn({ count, node: nameText(node) }));
+    }),
+  );
+}
+
+function guestsLine({ model, entry }: NodeContext, vmids: readonly number[], tone: Tone): Line {
+  const links = vmids.slice(0, maxNames).map((vmid) => {
+    const id = model.guestId(entry.id, vmid);
+    const guest = model.guest(id);
+    return guest === undefined ? String(vmid) : linkTo(id, guestLabel(guest));
+  });
+  const more = vmids.length - links.length;
+  return [
+    { toned: commonMessages.guestCount({ count: vmids.length }), tone },
+    ': ',
+    ...withCommas(links),
+    ...(more > 0 ? [' ', commonMessages.andMore({ count: more })] : []),
+  ];
+}
+
+function withCommas(spans: readonly Span[]): Span[] {
+  return spans.flatMap((span, index) => (index === 0 ? [span] : [', ', span]));
+}

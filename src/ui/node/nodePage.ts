@@ -1,0 +1,260 @@
+import { formatDuration } from '../../base/format.ts';
+import { loadTimeframes } from '../../contract/model/loadTimeframe.ts';
+import type { WhatIf } from '../../contract/model/whatIf.ts';
+import type { Block, PageBlock, PageInput, Span } from '../../contract/page.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ModelChange } from '../../domain/fleet/fleetModel.ts';
+import { isNodeOffline } from '../../domain/states/nodeStates.ts';
+import { notReportedState, stateView } from '../../domain/states/states.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
+import { pageBanners } from '../banners/pageBanners.ts';
+import type { ChangesPoller } from '../changes/changesPoller.ts';
+import { GuestTable } from '../guestTable/guestTable.ts';
+import { menuTags } from '../operations/hiddenOperations.ts';
+import { BasePage } from '../pages/basePage.ts';
+import { tabInput, tabs } from '../pages/blocks.ts';
+import type { ContentBlock, PageContent, PageController, PageServices } from '../pages/pageController.ts';
+import { readOnlyState } from '../pages/readOnlyState.ts';
+import { RecentTasks } from '../tasks/recentTasks.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { nodeActions, nodeCommands } from './nodeActions.ts';
+import { type NodeContext, quietText } from './nodeContext.ts';
+import { diskBlocks } from './nodeDisks.ts';
+import { failureSection, predictFailure } from './nodeFailure.ts';
+import { logBlocks, logInputs, matchingLines } from './nodeLog.ts';
+import { networkBlocks } from './nodeNetwork.ts';
+import { nodePageMessages as messages } from './nodePageMessages.ts';
+import { NodeReader } from './nodeReader.ts';
+import { serviceBlocks } from './nodeServices.ts';
+import { summaryBlocks } from './nodeSummary.ts';
+import { nodeLogMessages } from './nodeTabMessages.ts';
+import { type NodeTab, nodeTabs } from './nodeTabs.ts';
+import { versionBlocks } from './nodeVersions.ts';
+
+/** Opens the page of a node. Returns `null` if the ID is not a node's. */
+export function openNodePage(
+  nodeId: string,
+  services: PageServices,
+  poller: Pick<ChangesPoller, 'snapshot'>,
+): PageController | null {
+  return /^node:.+\/./.test(nodeId) ? new NodePage(nodeId, services, poller) : null;
+}
+
+class NodePage extends BasePage implements PageController {
+  readonly about: string;
+  readonly #services: PageServices;
+  readonly #poller: Pick<ChangesPoller, 'snapshot'>;
+  readonly #reader: NodeReader;
+  readonly #tasks: RecentTasks;
+  /** Created when its tab is first shown. */
+  #guests: GuestTable | null = null;
+  #tab: NodeTab = 'summary';
+  #isVisible = false;
+  #logFilter = '';
+  /** `undefined` after the cluster has changed. */
+  #prediction: WhatIf | null | undefined;
+  #reachability: string;
+
+  constructor(nodeId: string, services: PageServices, poller: Pick<ChangesPoller, 'snapshot'>) {
+    super();
+    this.about = nodeId;
+    this.#services = services;
+    this.#poller = poller;
+    this.#reader = this.disposables.add(new NodeReader(services, nodeId, () => this.changed.fire()));
+    this.#tasks = this.disposables.add(new RecentTasks(services, nodeId, () => this.changed.fire()));
+    this.#reachability = this.#currentReachability();
+    this.disposables.add(services.model.onDidChange((change) => this.#handleChange(change)));
+  }
+
+  build(nowMs: number): PageContent {
+    const context = this.#context();
+    if (context === null) return this.#notFoundContent(nowMs);
+    const { model, entry, id, node } = context;
+    const name = nameText(node.name);
+    const cluster = clusterDisplayName(model, entry);
+    const state = model.state(id) ?? notReportedState();
+    const count = model.index(entry.id).guestsOn(node.name).size;
+    const isCountKnown =
+      entry.record.sections.resources.state === 'read' && explainHiddenData(entry.record, 'guests') === null;
+    const filter = { name: logInputs.filter, label: nodeLogMessages.filter(), value: this.#logFilter };
+    return {
+      tab: messages.tab({ node: name, cluster }),
+      breadcrumb: [{ label: cluster, action: { kind: 'open', id: entry.id } }],
+      title: name,
+      subtitle: '',
+      state: [{ state }, ...stateDetails(context), ...readOnlyState(model, id)].flatMap((span, index) =>
+        index === 0 ? [span] : [' ', span],
+      ),
+      ...nodeActions(context, this.#poller.snapshot(entry.connection.id)),
+      ...(this.#tab === 'log' ? { filter } : {}),
+      banners: pageBanners(model, [entry], nowMs, id),
+      tabs: tabs(this.#tab, {
+        summary: messages.summaryTab(),
+        guests: isCountKnown ? messages.guestsTab({ count }) : commonMessages.guests(),
+        disks: messages.disksTab(),
+        network: messages.networkTab(),
+        services: messages.servicesTab(),
+        versions: messages.versionsTab(),
+        tasks: messages.tasksTab(),
+        log: messages.logTab(),
+      } satisfies Record<NodeTab, string>),
+      record: id,
+      unfit: menuTags(model, id),
+      summary: messages.summary({ node: name, state: state.label }),
+      blocks: this.#blocks(context, nowMs),
+    };
+  }
+
+  handle(input: PageInput): void | Promise<void> {
+    const { name, value } = input;
+    const command = nodeCommands.get(name);
+    if (command !== undefined) return this.#services.run(command, this.about);
+    switch (name) {
+      case tabInput:
+        this.#tab = nodeTabs.find((tab) => tab === value) ?? this.#tab;
+        this.#updateVisibility();
+        break;
+      case 'timeframe':
+        this.#reader.setTimeframe(
+          loadTimeframes.find((timeframe) => timeframe === value) ?? this.#reader.timeframe,
+        );
+        break;
+      case logInputs.filter:
+        this.#logFilter = value;
+        break;
+      case logInputs.copy:
+        return this.#services.copy(
+          matchingLines(this.#reader.reading('log').data ?? [], this.#logFilter).join('\n'),
+        );
+      case logInputs.refresh:
+        return this.#refresh();
+      case 'refresh':
+        this.#refresh();
+        return this.#services.run('proxbox.view.refresh');
+      default:
+        if (this.#tasks.handles(input)) return this.#tasks.handle(input);
+        return this.#guests?.handles(input) === true ? this.#guests.handle(input) : undefined;
+    }
+    this.changed.fire();
+  }
+
+  setVisible(isVisible: boolean): void {
+    this.#isVisible = isVisible;
+    this.#updateVisibility();
+  }
+
+  #blocks(context: NodeContext, nowMs: number): readonly ContentBlock[] {
+    const withIds = (blocks: readonly Block[]): PageBlock[] =>
+      blocks.map((block, index) => ({
+        ...block,
+        id: `${this.#tab}.${block.kind === 'list' ? 'list' : index}`,
+      }));
+    switch (this.#tab) {
+      case 'summary':
+        this.#prediction ??= predictFailure(context);
+        return summaryBlocks(context, this.#reader.timeframe, failureSection(context, this.#prediction));
+      case 'guests':
+        return this.#guestTable(context).blocks(nowMs);
+      case 'disks':
+        return diskBlocks(context);
+      case 'network':
+        return withIds(networkBlocks(context));
+      case 'services':
+        return withIds(serviceBlocks(context));
+      case 'versions':
+        return withIds(versionBlocks(context));
+      case 'tasks':
+        return this.#tasks.blocks(nowMs);
+      case 'log':
+        return withIds(logBlocks(context, this.#logFilter));
+    }
+  }
+
+  #guestTable({ entry, node }: NodeContext): GuestTable {
+    if (this.#guests === null) {
+      const scope = { clusterId: entry.id, node: node.name };
+      this.#guests = this.disposables.add(new GuestTable(this.#services, scope, () => this.changed.fire()));
+      this.#guests.setVisible(this.#isVisible);
+    }
+    return this.#guests;
+  }
+
+  #context(): NodeContext | null {
+    const { model } = this.#services;
+    const [entry, node] = [model.entryOf(this.about), model.node(this.about)];
+    if (entry === undefined || node === undefined) return null;
+    const isOffline = isNodeOffline(node) === true;
+    const isOutdated = isOffline || model.lastKnown(entry.id) !== null;
+    return { model, entry, id: this.about, node, isOffline, isOutdated, reading: this.#reader.reading };
+  }
+
+  #notFoundContent(nowMs: number): PageContent {
+    const { model } = this.#services;
+    const entry = model.entryOf(this.about);
+    const name = nameText(this.about.slice(this.about.lastIndexOf('/') + 1));
+    const explanation = messages.notFoundExplanation();
+    return {
+      tab: name,
+      breadcrumb:
+        entry === undefined
+          ? []
+          : [{ label: clusterDisplayName(model, entry), action: { kind: 'open', id: entry.id } }],
+      title: name,
+      subtitle: '',
+      state: [{ state: stateView(messages.notFound, 'unknown', 'question', explanation) }],
+      buttons: [],
+      banners: entry === undefined ? [] : pageBanners(model, [entry], nowMs, this.about),
+      summary: explanation,
+      blocks: [{ id: 'notFound', ...quietText(explanation) }],
+    };
+  }
+
+  #updateVisibility(): void {
+    const tab = this.#isVisible ? this.#tab : null;
+    this.#reader.setVisibleTab(tab);
+    this.#tasks.setVisible(tab === 'tasks');
+    this.#guests?.setVisible(tab === 'guests');
+  }
+
+  #refresh(): void {
+    this.#reader.refresh();
+    this.#tasks.refresh();
+    if (this.#tab === 'guests') this.#guests?.refresh();
+  }
+
+  #handleChange({ changed, removed, contexts, connections, ticked }: ModelChange): void {
+    const { model } = this.#services;
+    const clusterId = model.clusterIdOf(this.about) ?? '';
+    // The cluster of a removed record can no longer be determined.
+    const isAffected =
+      contexts.has(clusterId) ||
+      connections.size > 0 ||
+      removed.size > 0 ||
+      [...changed].some((id) => model.clusterIdOf(id) === clusterId);
+    if (isAffected) this.#prediction = undefined;
+    const reachability = this.#currentReachability();
+    if (reachability !== this.#reachability) this.#refresh();
+    this.#reachability = reachability;
+    if (isAffected || ticked) this.changed.fire();
+  }
+
+  /** Changes when the node appears, leaves or returns. What was read on demand is then out of date. */
+  #currentReachability(): string {
+    const context = this.#context();
+    return `${context?.isOffline} ${context?.isOutdated}`;
+  }
+}
+
+/** Returns what the header shows after the state: the uptime and the HA role. */
+function stateDetails({ entry, node, isOutdated }: NodeContext): Span[] {
+  if (isOutdated) return [];
+  const { master } = entry.record;
+  const isMaster = master.node === node.name && master.state === 'active';
+  // Whole minutes, so that the header does not change with every poll.
+  const uptimeMs = Math.floor((node.uptimeS ?? 0) / 60) * 60_000;
+  return [
+    ...(uptimeMs > 0 ? [{ quiet: messages.uptime({ duration: formatDuration(uptimeMs) }) }] : []),
+    ...(isMaster ? [{ badge: messages.haMaster(), tone: 'calm' } as const] : []),
+  ];
+}

@@ -1,0 +1,97 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** The header, the tabs and the summary of the node page. */
+export const nodePageMessages = defineMessages('nodePage', {
+  selectNode: 'Select a node to open',
+  tab: '{node} on {cluster}',
+  summary: '{node}: {state}',
+  uptime: '(up {duration})',
+  notFound: 'Not found',
+  notFoundExplanation:
+    'This node is not listed. Its cluster may still be loading, or the node or its connection was removed.',
+
+  summaryTab: 'Summary',
+  guestsTab: 'Guests ({count})',
+  disksTab: 'Disks',
+  networkTab: 'Network',
+  servicesTab: 'Services',
+  versionsTab: 'Versions',
+  tasksTab: 'Tasks',
+  logTab: 'System Log',
+
+  shell: 'Shell',
+  nodeOffline: 'The node is offline.',
+  power: 'Power',
+  more: 'More',
+  checkMaintenance: 'Check Maintenance Readiness',
+  enterMaintenance: 'Enter Maintenance Mode…',
+  leaveMaintenance: 'Leave Maintenance Mode…',
+  returnGuests: 'Return Guests…',
+  silence: 'Silence Alarms…',
+  timeline: 'Show Cluster Timeline',
+  openInProxmox: 'Open in Proxmox',
+  reveal: 'Reveal in Tree',
+
+  loading: 'Loading…',
+  loadFailed: 'This data could not be loaded.',
+  loadFailedBecause: 'This data could not be loaded: {reason}',
+  offline: 'The node is offline, so this data cannot be loaded.',
+  missingPrivilege:
+    'The Proxmox API token lacks the {privilege} privilege. Grant it on /nodes to see this data.',
+  notReported: 'The server did not report this data.',
+  omittedRows:
+    '{count} {count:entry was|entries were} malformed or over the limit and {count:is|are} not shown.',
+
+  cpuUsage: '{percent} of {count} {count:CPU|CPUs}',
+  ioDelay: 'IO delay',
+  usage: '{percent} ({used} of {total})',
+  used: 'Used',
+  zfsCache: 'ZFS cache',
+  traffic: 'Network in / out',
+  trafficRates: '{incoming}/s / {outgoing}/s',
+  incoming: 'In',
+  outgoing: 'Out',
+  history: 'Average {average}, peak {peak}',
+  peakRates: 'Peak {incoming}/s / {outgoing}/s',
+  noHistory: 'Proxmox has no load history for this time range.',
+
+  system: 'System',
+  resources: 'Usage',
+  address: 'Address',
+  processor: 'Processor',
+  processorModel: '{model} ({count} {count:socket|sockets})',
+  loadAverage: 'Load average',
+  rootDisk: 'Root disk',
+  swap: 'Swap',
+  ksm: 'KSM sharing',
+  version: 'Proxmox VE',
+  kernel: 'Kernel',
+
+  role: 'Guests and HA',
+  guestsRunning: '{running} of {count} running',
+  guestsNotCurrent: '{count} listed, state unknown',
+  haResources: 'HA resources',
+  lrm: 'HA agent (LRM)',
+  haMaster: 'HA master',
+  votes: 'Votes',
+  drain: 'Maintenance',
+});
+
+/** The prediction of the node's failure. */
+export const nodeFailureMessages = defineMessages('nodeFailure', {
+  title: 'If {node} fails',
+  details: 'Open What If',
+  alreadyOffline: 'The node is already offline. Its alarm lists the affected guests.',
+  unavailable: 'No prediction is available, because the state of the cluster is not current.',
+  quorum: 'Quorum',
+  quorumHolds: 'Holds',
+  quorumLost: 'Lost',
+  votes: '({votes} {votes:vote|votes} left, {needed} needed)',
+  selfFencing: 'Self-fencing nodes',
+  restarted: 'Restarted by HA',
+  restartedOn: '{count} {count:guest|guests} on {node}',
+  down: 'Not restarted',
+  unknown: 'Outcome unknown',
+  frozen: 'Frozen by Ceph',
+  approximate: 'This prediction is approximate.',
+});

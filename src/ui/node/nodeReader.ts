@@ -1,0 +1,126 @@
+import type { Disposable } from '../../base/lifecycle.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
+import { toFleetError } from '../../client/clientError.ts';
+import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
+import {
+  maxNodeRows,
+  type NodeDetail,
+  type NodePartData,
+  type NodePartName,
+} from '../../contract/model/nodeDetail.ts';
+import { routes } from '../../contract/routes.ts';
+import { fleetConnectionOf } from '../fleetConnectionOf.ts';
+import type { PageServices } from '../pages/pageController.ts';
+import { PagePoller } from '../pages/pagePoller.ts';
+import { requestErrorText } from '../pages/readNotice.ts';
+import { nodePageMessages as messages } from './nodePageMessages.ts';
+import { type NodeTab, tabReads } from './nodeTabs.ts';
+
+/** The last data of a part. It is kept when a later read fails. */
+export interface Reading<T> {
+  readonly data: T | null;
+  readonly readAtMs: number | null;
+  /** Why the last read failed, as sentences. With neither data nor a problem, the part is loading. */
+  readonly problem: string | null;
+  readonly omittedRows: number;
+}
+
+/** Returns the reading of a part. */
+export type ReadingOf = <Name extends NodePartName>(name: Name) => Reading<NodePartData<Name>>;
+
+type Readings = Partial<Record<NodePartName, Reading<unknown>>>;
+
+const loading: Reading<never> = { data: null, readAtMs: null, problem: null, omittedRows: 0 };
+const retryMs = 15_000;
+
+/** Polls the parts of a node's details that the visible tab needs. */
+export class NodeReader implements Disposable {
+  readonly #services: PageServices;
+  readonly #nodeId: string;
+  readonly #poller: PagePoller<Readings>;
+  #readings: Readings = {};
+  #tab: NodeTab | null = null;
+  #timeframe: LoadTimeframe = 'hour';
+
+  constructor(services: PageServices, nodeId: string, onChange: () => void) {
+    this.#services = services;
+    this.#nodeId = nodeId;
+    this.#poller = new PagePoller({
+      clock: services.clock,
+      read: () => this.#read(),
+      intervalMs: (latest) =>
+        Object.values(latest ?? {}).some(({ problem }) => problem !== null)
+          ? retryMs
+          : (this.#reads?.intervalMs ?? retryMs),
+      onChange: () => {
+        this.#readings = { ...this.#readings, ...this.#poller.value };
+        onChange();
+      },
+    });
+  }
+
+  // The cast is safe because a reading is stored under the name of its part.
+  readonly reading: ReadingOf = (name) =>
+    (this.#readings[name] ?? loading) as Reading<NodePartData<typeof name>>;
+
+  get timeframe(): LoadTimeframe {
+    return this.#timeframe;
+  }
+
+  setTimeframe(timeframe: LoadTimeframe): void {
+    this.#timeframe = timeframe;
+    this.#readings = { ...this.#readings, load: loading };
+    this.refresh();
+  }
+
+  /** @param tab `null` while the page is hidden. */
+  setVisibleTab(tab: NodeTab | null): void {
+    if (tab === this.#tab) return;
+    this.#tab = tab;
+    this.#poller.setVisible(false);
+    this.#poller.setVisible(this.#reads !== undefined);
+  }
+
+  refresh(): void {
+    this.#poller.refreshIfVisible();
+  }
+
+  dispose(): void {
+    this.#poller.dispose();
+  }
+
+  get #reads(): (typeof tabReads)[NodeTab] {
+    return this.#tab === null ? undefined : tabReads[this.#tab];
+  }
+
+  /** Never rejects. A failed request becomes the problem of each requested part. */
+  async #read(): Promise<Readings> {
+    const { model, clock } = this.#services;
+    const parts = this.#reads?.parts ?? [];
+    const entry = model.entryOf(this.#nodeId);
+    const node = model.node(this.#nodeId);
+    if (entry === undefined || node === undefined) return {};
+    const query = { parts: parts.join(), timeframe: this.#timeframe, lines: String(maxNodeRows) };
+    const reply = await fleetConnectionOf(entry.connection)
+      .read(routes.nodeDetail, { cluster: entry.record.key, node: node.name }, query)
+      .catch((error: unknown) => joinSentences(messages.loadFailed(), requestErrorText(toFleetError(error))));
+    const readingOf = (name: NodePartName): Reading<unknown> => {
+      const previous = this.#readings[name] ?? loading;
+      if (typeof reply === 'string') return { ...previous, problem: reply };
+      const part = reply[name];
+      return part?.data == null || part.error !== null
+        ? { ...previous, problem: problemOf(part, model.isOffline(entry.id, node.name)) }
+        : { data: part.data, readAtMs: clock.now(), problem: null, omittedRows: part.omittedRows };
+    };
+    return Object.fromEntries(parts.map((name) => [name, readingOf(name)]));
+  }
+}
+
+function problemOf(part: NodeDetail[NodePartName], isOffline: boolean): string {
+  if (part?.error == null) return messages.notReported();
+  if (part.missingPrivilege !== null)
+    return messages.missingPrivilege({ privilege: plainText(part.missingPrivilege, 40) });
+  if (isOffline && part.error.code === 'nodeUnreachable') return messages.offline();
+  const reason = plainText(part.error.message).replace(/\.?$/, '.');
+  return messages.loadFailedBecause({ reason });
+}

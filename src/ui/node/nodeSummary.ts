@@ -1,0 +1,129 @@
+import { formatBytes } from '../../base/format.ts';
+import { plainText } from '../../base/text.ts';
+import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
+import type { Block, Line, LineFact, PageBlock } from '../../contract/page.ts';
+import { latestReportS } from '../../domain/model/recordHealth.ts';
+import { lrmState } from '../../domain/states/haStackStates.ts';
+import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
+import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
+import { columns, section, tabInput, tiles, timeframeDropdown } from '../pages/blocks.ts';
+import { drainStatusText } from '../prediction/drainStatus.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { loadTiles } from './nodeCharts.ts';
+import {
+  type NodeContext,
+  notReported,
+  quietText,
+  readingNotices,
+  stateLine,
+  usageLine,
+} from './nodeContext.ts';
+import { nodePageMessages as messages } from './nodePageMessages.ts';
+
+/** Builds the Summary tab: the charts, the system's facts, the node's role, and the effect of its failure. */
+export function summaryBlocks(context: NodeContext, timeframe: LoadTimeframe, failure: Block): PageBlock[] {
+  const [load, status] = [context.reading('load'), context.reading('status')];
+  const figures = loadTiles(context);
+  const hasNoHistory = load.data !== null && figures.every(({ chart }) => chart === undefined);
+  const [notice = hasNoHistory ? quietText(messages.noHistory()) : undefined] = readingNotices(load);
+  const statusNotices = status.problem === load.problem ? [] : readingNotices(status);
+  return [
+    { id: 'timeframe', ...timeframeDropdown(timeframe) },
+    tiles('load', ...figures),
+    ...(notice === undefined ? [] : [{ ...notice, id: 'loadNotice' }]),
+    columns(
+      'facts',
+      section('role', messages.role(), { kind: 'facts', facts: roleFacts(context) }),
+      failure,
+      section('system', messages.system(), ...statusNotices, { kind: 'facts', facts: systemFacts(context) }),
+      section('usage', messages.resources(), { kind: 'facts', facts: usageFacts(context) }),
+    ),
+  ];
+}
+
+function fact(label: string, value: string | null | undefined): LineFact {
+  return { label, line: value == null || value === '' ? notReported : plainText(value, 200) };
+}
+
+function systemFacts({ node, reading }: NodeContext): LineFact[] {
+  const { data: status } = reading('status');
+  const model = status?.cpuModel ?? null;
+  const count = status?.sockets ?? null;
+  return [
+    fact(messages.address(), node.ip),
+    fact(
+      messages.processor(),
+      model === null || count === null ? model : messages.processorModel({ model, count }),
+    ),
+    fact(messages.version(), status?.managerVersion),
+    fact(messages.kernel(), status?.kernel),
+  ];
+}
+
+function usageFacts({ entry, node, isOutdated, reading }: NodeContext): LineFact[] {
+  const { data, problem } = reading('status');
+  const status = isOutdated || problem !== null ? null : data;
+  const size = (label: string, bytes: number | null | undefined): LineFact[] =>
+    bytes && !isOutdated ? [fact(label, formatBytes(bytes))] : [];
+  return [
+    fact(messages.loadAverage(), status?.loadAverage.map((value) => value.toFixed(2)).join(', ')),
+    {
+      label: messages.rootDisk(),
+      line: usageLine(isOutdated ? null : node.diskBytes, node.maxDiskBytes, entry.record.thresholds.storage),
+    },
+    {
+      label: messages.swap(),
+      line:
+        status?.maxSwapBytes === 0
+          ? commonMessages.none()
+          : usageLine(status?.swapBytes ?? null, status?.maxSwapBytes ?? null, null),
+    },
+    ...size(messages.zfsCache(), node.zfsCacheBytes),
+    ...size(messages.ksm(), status?.ksmSharedBytes),
+  ];
+}
+
+function roleFacts(context: NodeContext): LineFact[] {
+  const { model, entry, id, node, isOutdated } = context;
+  const { mode, master, sections } = entry.record;
+  const guests = { label: commonMessages.guests(), line: guestsLine(context) };
+  if (mode === 'standalone') return [guests];
+  const index = model.index(entry.id);
+  const lrm = lrmState(node.lrm, {
+    latestReportS: latestReportS(model, entry.id, node),
+    clockOffsetMs: model.clockOffsetMs(entry.connection.id),
+    pendingResources: isInMaintenance(node) === true ? index.pendingResourcesOn(node.name) : null,
+    isOnline: node.online,
+    haUsed: master.state !== 'never',
+  });
+  const isHaCurrent = sections.haStatus.state === 'read';
+  const drain = model.drain(id);
+  const drainText = drain === undefined ? null : drainStatusText(drain, node.name);
+  return [
+    guests,
+    fact(messages.haResources(), isHaCurrent ? String(index.resourcesOn(node.name).size) : null),
+    { label: messages.lrm(), line: stateLine(lrm, isOutdated || !isHaCurrent) },
+    fact(messages.votes(), node.votes?.toString()),
+    ...(drainText === null ? [] : [fact(messages.drain(), drainText)]),
+  ];
+}
+
+function guestsLine({ model, entry, node, isOutdated }: NodeContext): Line {
+  const guests = [...model.index(entry.id).guestsOn(node.name)]
+    .flatMap((id) => model.guest(id) ?? [])
+    .filter(({ template }) => !template);
+  const hidden = explainHiddenData(entry.record, 'guests');
+  const isListed = entry.record.sections.resources.state === 'read';
+  const count = guests.length;
+  if (count === 0) return hidden === null && isListed ? commonMessages.none() : notReported;
+  const isCurrent =
+    isListed && !isOutdated && guests.every(({ status }) => status !== null && status !== 'unknown');
+  const running = guests.filter(({ status }) => status === 'running').length;
+  return [
+    {
+      link: isCurrent ? messages.guestsRunning({ running, count }) : messages.guestsNotCurrent({ count }),
+      action: { kind: 'input', name: tabInput, value: 'guests' },
+    },
+    ...(hidden === null ? [] : [{ note: hidden }]),
+  ];
+}

@@ -1,0 +1,115 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** The Disks tab of the node page. */
+export const nodeDiskMessages = defineMessages('nodeDisk', {
+  disks: 'Physical disks',
+  noDisks: 'Proxmox lists no disks on this node.',
+  device: 'Device',
+  size: 'Size',
+  usage: 'Usage',
+  model: 'Model',
+  serial: 'Serial',
+  unused: 'Unused',
+  osds: 'Ceph {osds}',
+  passed: 'Passed',
+  failed: 'Failed',
+  smartResult: 'SMART reports "{result}".',
+  replaceDisk: 'Replace the disk.',
+  wornOut: '{percent} (worn out)',
+
+  pool: 'Pool',
+  health: 'Health',
+  noPools: 'This node has no ZFS pools.',
+  poolsNotReported: 'The ZFS pools of this node have not been reported.',
+  poolOnline: 'Online',
+  poolDegraded: 'Degraded',
+  poolFailed: 'Failed',
+  poolResult: 'ZFS reports the state {health}.',
+  checkPool: 'Run "zpool status" on the node.',
+
+  name: 'Name',
+  scope: 'Scope',
+  shared: 'Shared',
+  local: 'Local',
+  noStorage: 'No storage is reported for this node.',
+  storageUnavailable: 'Not available on this node',
+  metadata: 'Metadata {percent}',
+});
+
+/** The Network tab of the node page. */
+export const nodeNetworkMessages = defineMessages('nodeNetwork', {
+  interfaces: 'Network interfaces',
+  empty: 'Proxmox lists no network interfaces on this node.',
+  noBridges: 'No bridge is listed. Proxmox hides bridges from a token that lacks the SDN.Audit privilege.',
+  scope:
+    'The list includes changes that have not been applied yet. An active interface may still have no link.',
+  name: 'Name',
+  addresses: 'Addresses',
+  gateway: 'Gateway',
+  ports: 'Ports',
+  options: 'Options',
+  device: 'Network device',
+  bridge: 'Linux bridge',
+  bond: 'Linux bond',
+  vlan: 'Linux VLAN',
+  vlanAware: 'VLAN aware',
+  mtu: 'MTU {mtu}',
+  active: 'Active',
+  activeExplanation: 'The interface is up.',
+  inactive: 'Inactive',
+  inactiveExplanation: 'The interface is down.',
+  shouldBeActive: 'The interface is down, although it is configured to start at boot.',
+});
+
+/** The Services tab of the node page. */
+export const nodeServiceMessages = defineMessages('nodeService', {
+  services: 'Services',
+  empty: 'Proxmox lists no services on this node.',
+  service: 'Service',
+  startup: 'Startup',
+  description: 'Description',
+  running: 'Running',
+  active: 'Active',
+  stopped: 'Stopped',
+  failed: 'Failed',
+  starting: 'Starting',
+  stopping: 'Stopping',
+  notInstalled: 'Not installed',
+  systemdState: 'systemd reports "{state}".',
+  checkService: 'Run "systemctl status {service}" on the node.',
+  notRunning: '{services} {count:is|are} not running. Check the system log.',
+});
+
+/** The Versions tab of the node page. */
+export const nodeVersionMessages = defineMessages('nodeVersion', {
+  packages: 'Packages',
+  empty: 'Proxmox lists no packages on this node.',
+  package: 'Package',
+  installed: 'Installed',
+  update: 'Update',
+  description: 'Description',
+  notInstalled: 'Not installed',
+  incomplete: 'Installation incomplete ({state})',
+  updates: 'Proxmox package updates',
+  updateCount: '{count} available',
+  noUpdates: 'None listed',
+  updatesScope: "As of the node's last package list refresh",
+  newerKernel: '{kernel} is installed but not running',
+  efi: 'EFI',
+  secureBoot: 'EFI with Secure Boot',
+  legacyBios: 'Legacy BIOS',
+  bootMode: 'Boot mode',
+});
+
+/** The System Log tab of the node page. */
+export const nodeLogMessages = defineMessages('nodeLog', {
+  log: 'System log',
+  filter: 'Filter log',
+  empty: 'The system log is empty.',
+  noMatches: 'None of the last {total} lines matches the filter.',
+  scope: 'Showing {count} of the last {total} lines as of {time}, newest first.',
+  copy: 'Copy Log',
+  time: 'Node time',
+  source: 'Source',
+  message: 'Message',
+});

@@ -1,0 +1,26 @@
+import type { NodePartName } from '../../contract/model/nodeDetail.ts';
+
+/** The tabs of the node page, in order. */
+export const nodeTabs = [
+  'summary',
+  'guests',
+  'disks',
+  'network',
+  'services',
+  'versions',
+  'tasks',
+  'log',
+] as const;
+export type NodeTab = (typeof nodeTabs)[number];
+
+/** What each tab reads while it is visible. Disks and packages are expensive for the node, and a log is being read. */
+export const tabReads: Readonly<
+  Partial<Record<NodeTab, { readonly parts: readonly NodePartName[]; readonly intervalMs: number }>>
+> = {
+  summary: { parts: ['status', 'load'], intervalMs: 30_000 },
+  disks: { parts: ['disks'], intervalMs: 5 * 60_000 },
+  network: { parts: ['network'], intervalMs: 60_000 },
+  services: { parts: ['services'], intervalMs: 30_000 },
+  versions: { parts: ['status', 'packages'], intervalMs: 5 * 60_000 },
+  log: { parts: ['log'], intervalMs: 5 * 60_000 },
+};

@@ -1,0 +1,173 @@
+import assert from 'node:assert/strict';
+import { ClientError } from '../../../src/client/clientError.ts';
+import type { Block, LineFact } from '../../../src/contract/page.ts';
+import { stateMessages } from '../../../src/domain/states/stateMessages.ts';
+import { logInputs } from '../../../src/ui/node/nodeLog.ts';
+import { nodeFailureMessages, nodePageMessages } from '../../../src/ui/node/nodePageMessages.ts';
+import {
+  nodeDiskMessages,
+  nodeLogMessages,
+  nodeServiceMessages,
+  nodeVersionMessages,
+} from '../../../src/ui/node/nodeTabMessages.ts';
+import { nodeTabs } from '../../../src/ui/node/nodeTabs.ts';
+import type { ContentBlock, PageContent } from '../../../src/ui/pages/pageController.ts';
+import { readNoticeMessages } from '../../../src/ui/pages/readNoticeMessages.ts';
+import { taskListMessages } from '../../../src/ui/tasks/taskListMessages.ts';
+import { buildError, buildGuest, buildOfflineNode, builtAtMs } from '../../support/fleetBuilders.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
+import { nodePageFleet, showNodePage } from '../../support/nodePageHarness.ts';
+
+function flatten(blocks: readonly (Block | ContentBlock)[]): (Block | ContentBlock)[] {
+  return blocks.flatMap((block) => ('blocks' in block ? flatten(block.blocks) : [block]));
+}
+
+/** Returns the JSON of a fact's value. */
+function fact({ blocks }: PageContent, label: string): string {
+  const facts = flatten(blocks).flatMap((block) =>
+    block.kind === 'facts' ? (block.facts as LineFact[]) : [],
+  );
+  return JSON.stringify(facts.find((candidate) => candidate.label === label)?.line ?? assert.fail(label));
+}
+
+/** Returns the states in the page's lists. */
+function states({ blocks }: PageContent) {
+  return flatten(blocks)
+    .flatMap((block) => (block.kind === 'list' ? block.rows.flatMap(({ cells }) => cells) : []))
+    .flatMap((cell) => (typeof cell === 'string' ? [] : cell))
+    .flatMap((span) => (typeof span === 'object' && 'state' in span ? [span.state] : []));
+}
+
+describe('the node page', () => {
+  it('has a breadcrumb, four actions and a chart for CPU, memory and network', async () => {
+    const { content, input, commands } = await showNodePage();
+    const { breadcrumb, buttons, menus = [], blocks } = content();
+    assert.deepEqual(breadcrumb?.[0]?.action, { kind: 'open', id: 'cluster:demo.prod' });
+    assert.equal(buttons.length + menus.length, 4);
+    const tiles = blocks.flatMap((block) => (block.kind === 'tiles' ? block.tiles : []));
+    assert.deepEqual(
+      tiles.map(({ chart }) => chart?.timesS.length),
+      [60, 60, 60],
+    );
+    await input('shell');
+    await input('proxbox.node.reboot');
+    assert.deepEqual(commands, [['proxbox.row.openConsole', 'node:demo.prod/pve1']]);
+  });
+
+  it('reads only what the visible tab needs, and nothing while it is hidden', async () => {
+    const { page, input, requests, clock } = await showNodePage();
+    await input('timeframe', 'week');
+    await input('tab', 'services');
+    await input('tab', 'nonsense');
+    await clock.advance(30_000);
+    page.setVisible?.(false);
+    await clock.advance(600_000);
+    assert.deepEqual(
+      requests.map(({ parts, timeframe }) => `${parts} ${timeframe}`),
+      ['status,load hour', 'status,load week', 'services week', 'services week'],
+    );
+  });
+
+  it('predicts which guests its failure would leave down', async () => {
+    const { content } = await showNodePage();
+    assert.match(fact(content(), nodeFailureMessages.quorum()), /"tone":"ok"/);
+    assert.match(fact(content(), nodeFailureMessages.down()), /guest:demo.prod\/103/);
+  });
+
+  it('updates the prediction when the cluster changes', async () => {
+    const { content, connection, model } = await showNodePage();
+    content();
+    connection.change({ guests: [buildGuest(104, { haManaged: 'notManaged', haState: null })] });
+    model.flushChanges();
+    assert.match(fact(content(), nodeFailureMessages.down()), /guest:demo.prod\/104/);
+  });
+
+  it('shows nothing as healthy once the node is offline, and keeps the problems', async () => {
+    const { content, text, input, connection, model, overrides } = await showNodePage();
+    await input('tab', 'disks');
+    assert.ok(states(content()).some(({ tone }) => tone === 'ok'));
+    overrides.disks = { error: buildError({ code: 'nodeUnreachable' }) };
+    connection.change({ nodes: [buildOfflineNode('pve1', builtAtMs)] });
+    model.flushChanges();
+    await input('tab', 'disks');
+    const [passed, failed] = states(content());
+    assert.deepEqual(
+      [passed?.code, failed?.code],
+      [stateMessages.lastKnown.code, nodeDiskMessages.failed.code],
+    );
+    assert.match(text(), messagePattern(nodePageMessages.offline));
+    assert.match(text(), messagePattern(readNoticeMessages.staleData));
+    assert.ok(content().buttons.every(({ off }) => typeof off === 'string'));
+    await input('tab', 'summary');
+    assert.match(text(), messagePattern(nodeFailureMessages.alreadyOffline));
+  });
+
+  it('names the privilege that the system log needs', async () => {
+    const { text, input, overrides } = await showNodePage();
+    overrides.log = { error: buildError({ code: 'forbidden' }), missingPrivilege: 'Sys.Syslog' };
+    await input('tab', 'log');
+    assert.match(text(), messagePattern(nodePageMessages.missingPrivilege, { privilege: 'Sys.Syslog' }));
+    assert.doesNotMatch(text(), messagePattern(nodeLogMessages.empty));
+  });
+
+  it('says on every tab that an older server lacks the data', async () => {
+    const { text, input, connection } = await showNodePage();
+    connection.responder = () => {
+      throw new ClientError(buildError({ code: 'notOffered' }));
+    };
+    for (const tab of nodeTabs.filter((name) => name !== 'guests').reverse()) {
+      await input('tab', tab);
+      assert.match(text(), messagePattern(readNoticeMessages.notOffered), tab);
+    }
+  });
+
+  it('loads as soon as its node is listed, as after a window reload', async () => {
+    const { text, connection, clock } = await showNodePage(null);
+    assert.match(text(), messagePattern(nodePageMessages.notFoundExplanation));
+    connection.show(nodePageFleet());
+    await clock.advance(1_000);
+    assert.match(text(), /6\.17\.2-1-pve/);
+  });
+
+  it('flags a stopped service only if the node needs it', async () => {
+    const { content, text, input } = await showNodePage();
+    await input('tab', 'services');
+    assert.deepEqual(
+      states(content()).map(({ tone }) => tone),
+      ['ok', 'fail', 'off'],
+    );
+    assert.match(text(), messagePattern(nodeServiceMessages.notRunning, { services: 'pvestatd', count: 1 }));
+  });
+
+  it('counts updates and reports a kernel that is not running yet', async () => {
+    const { text, input } = await showNodePage();
+    await input('tab', 'versions');
+    assert.match(text(), messagePattern(nodeVersionMessages.updateCount, { count: 1 }));
+    assert.match(text(), messagePattern(nodeVersionMessages.newerKernel, { kernel: '6.17.13-4-pve' }));
+  });
+
+  it('filters and copies the system log', async () => {
+    const { text, input, commands } = await showNodePage();
+    await input('tab', 'log');
+    await input(logInputs.filter, 'DOWN knet');
+    assert.match(text(), messagePattern(nodeLogMessages.scope, { count: 1, total: 3 }));
+    await input(logInputs.copy);
+    assert.match(String(commands[0]), /^[^\n]+link: 0 is down$/);
+  });
+
+  it('lists tasks with the person who started them', async () => {
+    const { text, input, requests } = await showNodePage();
+    await input('tab', 'tasks');
+    assert.deepEqual(requests.at(-1), { path: '/fleet/tasks', cluster: 'prod', node: 'pve1' });
+    assert.equal(text().match(/mira/g)?.length, 1);
+  });
+
+  it('does not claim that no task failed if the node did not respond', async () => {
+    const { text, input, overrides } = await showNodePage();
+    Object.assign(overrides, { tasks: [], unread: [{ cluster: 'prod', node: 'pve1', error: buildError() }] });
+    await input('tab', 'tasks');
+    await input('taskFilter', 'failed');
+    assert.match(text(), messagePattern(taskListMessages.nodeFailed, { node: 'pve1' }));
+    assert.doesNotMatch(text(), messagePattern(taskListMessages.noneFailed));
+  });
+});
