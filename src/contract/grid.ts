@@ -44,6 +44,8 @@ export interface GridColumn {
   /** The minimum width. The table scrolls sideways if its columns do not fit. */
   readonly widthEm: number;
   readonly align?: 'end';
+  /** Keeps the second column in view, like the first, while the table scrolls sideways. */
+  readonly isPinned?: boolean;
   /** `null` unless the rows are sorted by this column. */
   readonly order: 'ascending' | 'descending' | null;
 }

@@ -6,6 +6,8 @@ import { guestColumns } from '../../src/ui/guestTable/guestColumns.ts';
 import { GuestExport } from '../../src/ui/guestTable/guestExport.ts';
 import { openGuestsPage } from '../../src/ui/guestTable/guestsPage.ts';
 import { PageDiffer } from '../../src/ui/pages/pageDiffer.ts';
+import { searchInSteps } from '../../src/ui/search/search.ts';
+import { SearchRunner } from '../../src/ui/search/searchRunner.ts';
 import { buildCluster, FakeConnection, joinFleets } from '../support/fleetBuilders.ts';
 import { buildGuestFleet, serveGuestDetails } from '../support/guestFleet.ts';
 import { openPage, type PageHarness } from '../webview/support/pageHarness.ts';
@@ -124,6 +126,7 @@ async function measure(model: FleetModel, changeLoad: () => Promise<void>, shown
   for (const { id } of guestColumns) sorts.push(await timed(() => input('sort', id)));
   await input('preset', 'topCpu');
   for (let round = 0; round < 3; round += 1) await changeLoad();
+  await new Promise((resolve) => new SearchRunner(systemClock).start(searchInSteps(model, 'is:guest', Date.now()), resolve));
   const { delayMs, cpuMs } = stopWatching();
   const grid = page.build(Date.now()).blocks.find((block) => block.kind === 'grid');
   page.dispose();
@@ -132,7 +135,7 @@ async function measure(model: FleetModel, changeLoad: () => Promise<void>, shown
     { name: 'guest table, 100,000 rows: first rows', value: firstRowsMs, unit: 'ms', goal: 300 },
     { name: '  filter keystroke, 95th percentile', value: keystrokes.sort((a, b) => a - b)[Math.floor(keystrokes.length * 0.95)] ?? Number.NaN, unit: 'ms', goal: 50 },
     { name: '  slowest sort', value: Math.max(...sorts), unit: 'ms', goal: 300 },
-    { name: '  longest event-loop delay, including export and load updates', value: delayMs, unit: 'ms', goal: 200 },
+    { name: '  longest event-loop delay, with export, search and load updates', value: delayMs, unit: 'ms', goal: 200 },
     { name: '  most CPU time in one turn of the event loop', value: cpuMs, unit: 'ms' },
     { name: 'load of the machine meanwhile', value: loadavg()[0] ?? Number.NaN, unit: '' },
   ];

@@ -27,7 +27,7 @@ export function gridTemplate(grid: GridBlock, { active, rowPx, send }: GridState
   // The content security policy forbids style attributes, but allows setting the property.
   return html`<div class="grid-scroller" ?hidden=${rowCount === 0}>
       <table role="grid" tabindex="0" aria-label=${caption} aria-description=${webviewMessages.gridKeys()}
-        aria-multiselectable="true" aria-rowcount=${rowCount + 1} .style=${`min-width:${widthEm}em`}
+        aria-multiselectable="true" aria-rowcount=${rowCount + 1} .style=${`min-width:${widthEm}em;--pinned-left:${checkboxEm + (columns[0]?.widthEm ?? 0)}em`}
         aria-activedescendant=${activeRow === undefined ? nothing : `${name}-row-${active}`}
         data-vscode-context=${activeRow === undefined ? nothing : contextOf(activeRow)}>
         <thead data-vscode-context='{"webviewSection":"header"}'><tr aria-rowindex="1" @keydown=${onHeaderKeyDown}>
@@ -51,9 +51,9 @@ export function gridTemplate(grid: GridBlock, { active, rowPx, send }: GridState
 }
 
 function headerCell(column: GridColumn, index: number, send: GridState['send']): TemplateResult {
-  const { id, title, widthEm, align, order } = column;
+  const { id, title, widthEm, order } = column;
   const arrow = order === 'ascending' ? 'arrow-up' : 'arrow-down';
-  return html`<th scope="col" class=${align ?? ''} aria-sort=${order ?? nothing} .style=${`width:${widthEm}em`}><button
+  return html`<th scope="col" class=${classOf(column)} aria-sort=${order ?? nothing} .style=${`width:${widthEm}em`}><button
     type="button" class="sort" tabindex=${index === 0 ? 0 : -1} @click=${() => send('sort', id)}>${title}${
       order === null ? nothing : html`<span class="codicon codicon-${arrow}" aria-hidden="true"></span>`
     }</button></th>`;
@@ -68,9 +68,13 @@ function gridRow({ name, columns }: GridBlock, row: GridRow, index: number, acti
     ${row.cells.map(({ line, hint }, column) =>
       column === 0
         ? html`<th scope="row" title=${hint}>${renderLine(line)}</th>`
-        : html`<td class=${columns[column]?.align ?? ''} title=${hint}>${renderLine(line)}</td>`,
+        : html`<td class=${classOf(columns[column])} title=${hint}>${renderLine(line)}</td>`,
     )}
   </tr>`;
+}
+
+function classOf(column: GridColumn | undefined): string {
+  return column?.isPinned === true ? 'pinned' : (column?.align ?? '');
 }
 
 function contextOf({ id, unfit }: GridRow): string {

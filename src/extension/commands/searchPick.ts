@@ -5,12 +5,13 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { availabilityOf, type OperationCommand } from '../../ui/operations/availability.ts';
 import type { OperationRejection } from '../../ui/operations/operationChecks.ts';
 import { AddressSearch } from '../../ui/search/addressSearch.ts';
-import { type SearchHit, type SearchResult, searchFleet } from '../../ui/search/search.ts';
+import { type SearchHit, type SearchResult, searchInSteps } from '../../ui/search/search.ts';
+import { SearchRunner } from '../../ui/search/searchRunner.ts';
 import { acceptedHit, activeIdAfterRefresh, sameHits } from '../../ui/search/searchRefresh.ts';
 
 /** A quick pick that searches all clusters as the user types. */
 
-/** Minimum time between refreshes of the results. Searching a large fleet takes about a tenth of this. */
+/** Minimum time between refreshes of the results. */
 const refreshIntervalMs = 1_000;
 
 interface HitItem extends vscode.QuickPickItem {
@@ -41,6 +42,7 @@ class SearchPick implements Disposable {
   readonly #pick = vscode.window.createQuickPick<HitItem>();
   readonly #disposables = new DisposableStore();
   readonly #addresses: AddressSearch;
+  readonly #runner = this.#disposables.add(new SearchRunner(systemClock));
   #currentResult: SearchResult = { hits: [], total: 0, hint: null };
   #refreshTimer: Disposable | null = null;
 
@@ -56,12 +58,15 @@ class SearchPick implements Disposable {
     this.#addresses = this.#disposables.add(new AddressSearch(model, systemClock, () => this.#refresh()));
     this.#pick.placeholder = placeholder;
     this.#pick.ignoreFocusOut = true;
-    this.#pick.onDidChangeValue(() => this.#show(this.#search()));
+    this.#pick.onDidChangeValue(() => this.#searchTyped());
     this.#disposables.add(model.onDidChange(() => this.#scheduleRefresh()));
-    this.#show(this.#search());
+    this.#searchTyped();
     this.result = new Promise((resolve) => {
       this.#pick.onDidAccept(() => {
-        const hit = acceptedHit(this.#pick.selectedItems[0], this.#currentResult.hits);
+        // While the typed query is still being searched, the selected item is from an earlier one.
+        const isOutdated = this.#pick.busy;
+        if (isOutdated) this.#runner.finish();
+        const hit = acceptedHit(isOutdated ? undefined : this.#pick.selectedItems[0], this.#currentResult.hits);
         // Ignore Enter on a hint or an unavailable item, so that the user can keep typing.
         if (hit === undefined || hit.isDisabled) return;
         resolve(hit);
@@ -81,15 +86,22 @@ class SearchPick implements Disposable {
     this.#pick.dispose();
   }
 
-  #search(): SearchResult {
+  #searchTyped(): void {
+    this.#search((result) => {
+      this.#pick.busy = false;
+      this.#show(result);
+    });
+    this.#pick.busy = this.#runner.isRunning;
+  }
+
+  #search(onResult: (result: SearchResult) => void): void {
     const query = [this.#queryPrefix, this.#pick.value].filter((part) => part !== '').join(' ');
     this.#addresses.setQuery(query);
     const operation = this.#operation;
     const rejectionFor = (id: string): OperationRejection | null =>
       operation === undefined ? null : availabilityOf(this.#model, id)(operation);
-    const result = searchFleet(this.#model, query, systemClock.now(), this.#addresses.found, rejectionFor);
-    const hint = this.#addresses.hint;
-    return hint === null ? result : { ...result, hint };
+    const steps = searchInSteps(this.#model, query, systemClock.now(), this.#addresses.found, rejectionFor);
+    this.#runner.start(steps, (result) => onResult({ ...result, hint: this.#addresses.hint ?? result.hint }));
   }
 
   #scheduleRefresh(): void {
@@ -100,8 +112,12 @@ class SearchPick implements Disposable {
   }
 
   #refresh(): void {
+    if (this.#runner.isRunning) this.#scheduleRefresh();
+    else this.#search((result) => this.#update(result));
+  }
+
+  #update(after: SearchResult): void {
     const before = this.#currentResult;
-    const after = this.#search();
     if (after.hint === before.hint && sameHits(before.hits, after.hits)) return;
     const activeId = this.#pick.activeItems[0]?.hit?.id ?? null;
     this.#pick.keepScrollPosition = true;

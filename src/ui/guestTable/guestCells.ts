@@ -8,6 +8,7 @@ import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { linkTo } from '../pages/blocks.ts';
+import { listText } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { GuestProtection } from './guestProtection.ts';
 import { type GuestRow, hasOldSnapshot } from './guestRow.ts';
@@ -126,8 +127,8 @@ export function addressCell({ addresses, owner }: GuestRow): GridCell {
 }
 
 export function tagsCell({ guest }: GuestRow): GridCell {
-  const tags = guest.tags.slice(0, 20).map(nameText);
-  return { line: tags.flatMap((tag): Span[] => [{ badge: tag, tone: 'calm' }, ' ']), hint: tags.join(', ') };
+  const tags = listText(guest.tags);
+  return { line: tags, hint: tags };
 }
 
 export function haCell({ guest, haState }: GuestRow): GridCell {

@@ -175,10 +175,11 @@ export class GuestTable implements Disposable {
       kind: 'grid',
       name,
       caption: commonMessages.guests(),
-      columns: columns.map(({ id, title, widthEm, align }) => ({
+      columns: columns.map(({ id, title, widthEm, align, isPinned = false }) => ({
         id,
         title,
         widthEm,
+        isPinned,
         ...(align === undefined ? {} : { align }),
         order: sort?.column !== id ? null : sort.isDescending ? 'descending' : 'ascending',
       })),

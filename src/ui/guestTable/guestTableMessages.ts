@@ -81,7 +81,7 @@ export const guestTableMessages = defineMessages('guestTable', {
   backupsUnknownExplanation: 'The backup storages could not be listed.',
   ageJobFailed: '{age}, job failed',
   ageJobHanging: '{age}, job hangs',
-  ageJobMissed: '{age}, run missed',
+  ageJobMissed: '{age}, missed',
   ageNoJob: '{age}, no job',
   ageCorrupt: '{age}, corrupt',
   lastBackupAt: 'The last backup is from {time}.',

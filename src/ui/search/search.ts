@@ -78,18 +78,22 @@ export function parseQuery(query: string): readonly SearchTerm[] {
  * @param rejectionFor returns why an object cannot be selected. Such objects are disabled and listed last, unless the
  * rejection has a remedy.
  */
-export function searchFleet(
+export function* searchInSteps(
   model: FleetModel,
   query: string,
   nowMs: number,
   addresses: ReadonlyMap<string, string> = new Map(),
   rejectionFor: (id: string) => OperationRejection | null = () => null,
-): SearchResult {
+): SearchSteps {
   const terms = parseQuery(query);
   const filtersByDown = terms.some(({ key, value }) => key === 'is' && value === 'down');
   const words = terms.filter(({ key, negated }) => key === null && !negated).map(({ value }) => value);
-  const found: Match[] = [];
+  const isEmptyQuery = terms.length === 0;
+  let best: Match[] = [];
+  let total = 0;
   for (const entry of model.clusters()) {
+    if (model.cluster(entry.id) === undefined) continue;
+    const found: Match[] = [];
     const clusterCandidate = clusterToCandidate(model, entry, nowMs);
     if (clusterCandidate !== undefined && matchesTerms(clusterCandidate, terms))
       found.push({
@@ -116,21 +120,36 @@ export function searchFleet(
           });
       }
     }
+    const results = withoutDuplicates(
+      model,
+      isEmptyQuery ? found.filter(({ rank }) => rank <= problemRank) : found,
+    );
+    total += results.length;
+    best = best
+      .concat(results)
+      .sort((a, b) => sortRank(a) - sortRank(b) || b.severity - a.severity || (a.id < b.id ? -1 : 1))
+      .slice(0, maxHits);
+    yield isEmptyQuery ? index.problems.size : index.ids.guest.size + index.ids.ha.size;
   }
-  const isEmptyQuery = terms.length === 0;
-  const results = withoutDuplicates(
-    model,
-    isEmptyQuery ? found.filter(({ rank }) => rank <= problemRank) : found,
-  );
-  results.sort((a, b) => sortRank(a) - sortRank(b) || b.severity - a.severity || (a.id < b.id ? -1 : 1));
   return {
-    hits: results
-      .slice(0, maxHits)
+    hits: best
       .flatMap(({ id, entry }) => toHit(model, entry, id, nowMs, addresses.get(id)) ?? [])
       .map((hit) => withRejection(hit, rejectionFor(hit.id))),
-    total: results.length,
-    hint: hintFor(results.length, isEmptyQuery),
+    total,
+    hint: hintFor(total, isEmptyQuery),
   };
+}
+
+/** A search that pauses after each cluster, and yields the number of records that it has examined there. */
+export type SearchSteps = Generator<number, SearchResult>;
+
+/** Runs {@link searchInSteps} without pausing. */
+export function searchFleet(...args: Parameters<typeof searchInSteps>): SearchResult {
+  const steps = searchInSteps(...args);
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+  }
 }
 
 interface Match {
