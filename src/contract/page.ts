@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { CountdownMark } from './countdown.ts';
-import type { GridBlock, ToolbarBlock } from './grid.ts';
+import type { GridColumn } from './grid.ts';
 import {
   type ActionButton,
   type ActionMenu,
@@ -175,6 +175,67 @@ export interface TableChange {
   readonly kind: 'tableChange';
   readonly id: string;
   readonly patch: TablePatch;
+}
+
+/** The rows in view of a table that is too long to send. The host sorts, filters and selects them. */
+export interface GridBlock {
+  readonly kind: 'grid';
+  /** The prefix of its inputs, which are named `<name>.<GridInput>`. */
+  readonly name: string;
+  /** The table's accessible name. */
+  readonly caption: string;
+  readonly columns: readonly GridColumn[];
+  /** Identifies the filter and the order. The page scrolls to the top when it changes. */
+  readonly view: string;
+  readonly rowCount: number;
+  /** The index of the first entry of `rows` in the whole table. */
+  readonly firstRow: number;
+  readonly rows: readonly GridRow[];
+  readonly selectedCount: number;
+  /** The text shown instead of rows. */
+  readonly empty: string;
+  /** Why the rows may be stale or incomplete. */
+  readonly notices: readonly Line[];
+}
+
+export interface GridRow {
+  /** The record that Enter opens and that the context menu applies to. */
+  readonly id: string;
+  /** Names the row for screen readers. */
+  readonly label: string;
+  /** Operations to hide from the context menu. */
+  readonly unfit: string;
+  readonly tone: Tone;
+  readonly isSelected: boolean;
+  /** In column order. The first cell is the row header. */
+  readonly cells: readonly GridCell[];
+}
+
+export interface GridCell {
+  readonly line: Line;
+  /** The tooltip: the value in full, or why it is unknown. */
+  readonly hint: string;
+}
+
+/** The controls above a table. */
+export interface ToolbarBlock {
+  readonly kind: 'toolbar';
+  /** Mutually exclusive views of the table. */
+  readonly presets: readonly {
+    readonly label: string;
+    readonly hint: string;
+    readonly isSelected: boolean;
+    readonly action: PageAction;
+  }[];
+  readonly filter: FilterField;
+  /** The number of rows. Screen readers announce it when it changes. */
+  readonly status: string;
+  /** Shown after the status. */
+  readonly links: Line;
+  readonly buttons: readonly ActionButton[];
+  readonly menus: readonly ActionMenu[];
+  /** Actions on the whole table, shown after those on the selection. */
+  readonly tableButtons: readonly ActionButton[];
 }
 
 /** States over time, a strip per subject. */

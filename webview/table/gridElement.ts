@@ -1,5 +1,6 @@
 import { render } from 'lit';
-import { type GridBlock, type GridInput, type GridRow, gridRowLimits } from '../../src/contract/grid.ts';
+import { type GridInput, gridRowLimits } from '../../src/contract/grid.ts';
+import type { GridBlock, GridRow } from '../../src/contract/page.ts';
 import { sendAction } from '../host.ts';
 import { gridTemplate } from './gridTemplate.ts';
 

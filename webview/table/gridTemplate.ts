@@ -1,7 +1,8 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { live } from 'lit/directives/live.js';
 import { repeat } from 'lit/directives/repeat.js';
-import type { GridBlock, GridColumn, GridInput, GridRow } from '../../src/contract/grid.ts';
+import type { GridColumn, GridInput } from '../../src/contract/grid.ts';
+import type { GridBlock, GridRow } from '../../src/contract/page.ts';
 import { renderLine } from '../line.ts';
 import { rowContext } from '../rowContext.ts';
 import { toneIcon } from '../stateBadge.ts';

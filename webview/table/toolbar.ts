@@ -1,5 +1,5 @@
 import { html, type TemplateResult } from 'lit';
-import type { ToolbarBlock } from '../../src/contract/grid.ts';
+import type { ToolbarBlock } from '../../src/contract/page.ts';
 import { renderButtons } from '../button.ts';
 import { renderFilter } from '../controls.ts';
 import { sendAction } from '../host.ts';

@@ -1,8 +1,7 @@
 import { formatAge, formatBytes, formatPercent } from '../../base/format.ts';
 import { formatDay, formatTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import type { GridCell } from '../../contract/grid.ts';
-import type { Span } from '../../contract/page.ts';
+import type { GridCell, Span } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { withLabel } from '../../domain/states/states.ts';

@@ -1,4 +1,5 @@
-import type { GridCell, GridColumn } from '../../contract/grid.ts';
+import type { GridColumn } from '../../contract/grid.ts';
+import type { GridCell } from '../../contract/page.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import type { SortKey } from '../table/sortedRows.ts';
 import { commonMessages } from '../text/commonMessages.ts';

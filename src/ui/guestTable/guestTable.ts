@@ -1,7 +1,7 @@
 import { formatCount } from '../../base/format.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import type { GridBlock, GridInput, ToolbarBlock } from '../../contract/grid.ts';
-import type { Line, PageBlock, PageInput, Span } from '../../contract/page.ts';
+import type { GridInput } from '../../contract/grid.ts';
+import type { GridBlock, Line, PageBlock, PageInput, Span, ToolbarBlock } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
 import { isProblemTone, worstState } from '../../domain/states/states.ts';
 import { emptyConnectionBanners } from '../banners/pageBanners.ts';
