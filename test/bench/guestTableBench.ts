@@ -34,7 +34,8 @@ function watchEventLoop(): () => { readonly delayMs: number; readonly cpuMs: num
   let last = sample();
   const timer = setInterval(() => {
     const now = sample();
-    for (const key of ['delayMs', 'cpuMs'] as const) longest[key] = Math.max(longest[key], now[key] - last[key]);
+    for (const key of ['delayMs', 'cpuMs'] as const)
+      longest[key] = Math.max(longest[key], now[key] - last[key]);
     last = now;
   }, 1);
   return () => {
@@ -47,8 +48,12 @@ function watchEventLoop(): () => { readonly delayMs: number; readonly cpuMs: num
 function createFleet() {
   const keys = Array.from({ length: size.clusters }, (_unused, index) => `c${index}`);
   const connection = new FakeConnection();
-  const clusters = () => keys.map((key) => buildCluster(key, { freshness: { lastSuccessMs: Date.now(), intervalMs: 600_000 } }));
-  connection.show({ ...joinFleets(...keys.map((key) => buildGuestFleet(key, size.guests))), clusters: clusters() }, Date.now());
+  const clusters = () =>
+    keys.map((key) => buildCluster(key, { freshness: { lastSuccessMs: Date.now(), intervalMs: 600_000 } }));
+  connection.show(
+    { ...joinFleets(...keys.map((key) => buildGuestFleet(key, size.guests))), clusters: clusters() },
+    Date.now(),
+  );
   serveGuestDetails(connection);
   const read = connection.read.bind(connection);
   connection.read = (...args) => pause(5).then(() => read(...args));
@@ -85,7 +90,11 @@ export async function measureGuestTable(): Promise<Figure[]> {
   }
 }
 
-async function measure(model: FleetModel, changeLoad: () => Promise<void>, shown: PageHarness): Promise<Figure[]> {
+async function measure(
+  model: FleetModel,
+  changeLoad: () => Promise<void>,
+  shown: PageHarness,
+): Promise<Figure[]> {
   const stopWatching = watchEventLoop();
   const run = async (_command: string, argument: unknown): Promise<void> => {
     if (argument instanceof GuestExport) await argument.read('csv');
@@ -99,7 +108,8 @@ async function measure(model: FleetModel, changeLoad: () => Promise<void>, shown
   };
   const draw = async (): Promise<number> => {
     let totalMs = 0;
-    for (const message of pending.splice(0)) totalMs += Number(await shown.page.evaluate(`draw(${JSON.stringify(message)})`));
+    for (const message of pending.splice(0))
+      totalMs += Number(await shown.page.evaluate(`draw(${JSON.stringify(message)})`));
     return totalMs;
   };
   const timed = async (work: () => unknown): Promise<number> => {
@@ -121,21 +131,36 @@ async function measure(model: FleetModel, changeLoad: () => Promise<void>, shown
   const keystrokes: number[] = [];
   for (const query of queries)
     for (let step = 1; step <= 2 * query.length; step += 1)
-      keystrokes.push(await timed(() => input('filter', query.slice(0, Math.min(step, 2 * query.length - step)))));
+      keystrokes.push(
+        await timed(() => input('filter', query.slice(0, Math.min(step, 2 * query.length - step)))),
+      );
   const sorts: number[] = [];
   for (const { id } of guestColumns) sorts.push(await timed(() => input('sort', id)));
   await input('preset', 'topCpu');
   for (let round = 0; round < 3; round += 1) await changeLoad();
-  await new Promise((resolve) => new SearchRunner(systemClock).start(searchInSteps(model, 'is:guest', Date.now()), resolve));
+  await new Promise((resolve) =>
+    new SearchRunner(systemClock).start(searchInSteps(model, 'is:guest', Date.now()), resolve),
+  );
   const { delayMs, cpuMs } = stopWatching();
   const grid = page.build(Date.now()).blocks.find((block) => block.kind === 'grid');
   page.dispose();
-  if (grid?.rowCount !== size.clusters * size.guests * 0.9) throw new Error('The table does not list all running guests.');
+  if (grid?.rowCount !== size.clusters * size.guests * 0.9)
+    throw new Error('The table does not list all running guests.');
   return [
     { name: 'guest table, 100,000 rows: first rows', value: firstRowsMs, unit: 'ms', goal: 300 },
-    { name: '  filter keystroke, 95th percentile', value: keystrokes.sort((a, b) => a - b)[Math.floor(keystrokes.length * 0.95)] ?? Number.NaN, unit: 'ms', goal: 50 },
+    {
+      name: '  filter keystroke, 95th percentile',
+      value: keystrokes.sort((a, b) => a - b)[Math.floor(keystrokes.length * 0.95)] ?? Number.NaN,
+      unit: 'ms',
+      goal: 50,
+    },
     { name: '  slowest sort', value: Math.max(...sorts), unit: 'ms', goal: 300 },
-    { name: '  longest event-loop delay, with export, search and load updates', value: delayMs, unit: 'ms', goal: 200 },
+    {
+      name: '  longest event-loop delay, with export, search and load updates',
+      value: delayMs,
+      unit: 'ms',
+      goal: 200,
+    },
     { name: '  most CPU time in one turn of the event loop', value: cpuMs, unit: 'ms' },
     { name: 'load of the machine meanwhile', value: loadavg()[0] ?? Number.NaN, unit: '' },
   ];

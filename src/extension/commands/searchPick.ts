@@ -6,8 +6,8 @@ import { availabilityOf, type OperationCommand } from '../../ui/operations/avail
 import type { OperationRejection } from '../../ui/operations/operationChecks.ts';
 import { AddressSearch } from '../../ui/search/addressSearch.ts';
 import { type SearchHit, type SearchResult, searchInSteps } from '../../ui/search/search.ts';
-import { SearchRunner } from '../../ui/search/searchRunner.ts';
 import { acceptedHit, activeIdAfterRefresh, sameHits } from '../../ui/search/searchRefresh.ts';
+import { SearchRunner } from '../../ui/search/searchRunner.ts';
 
 /** A quick pick that searches all clusters as the user types. */
 
@@ -66,7 +66,10 @@ class SearchPick implements Disposable {
         // While the typed query is still being searched, the selected item is from an earlier one.
         const isOutdated = this.#pick.busy;
         if (isOutdated) this.#runner.finish();
-        const hit = acceptedHit(isOutdated ? undefined : this.#pick.selectedItems[0], this.#currentResult.hits);
+        const hit = acceptedHit(
+          isOutdated ? undefined : this.#pick.selectedItems[0],
+          this.#currentResult.hits,
+        );
         // Ignore Enter on a hint or an unavailable item, so that the user can keep typing.
         if (hit === undefined || hit.isDisabled) return;
         resolve(hit);

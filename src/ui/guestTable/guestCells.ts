@@ -135,7 +135,10 @@ export function haCell({ guest, haState }: GuestRow): GridCell {
 }
 
 /** Returns the text for the age of the last backup, which names the problem if there is one. */
-function backupAgeMessage({ isCorrupt, jobState }: GuestProtection, hasProblem: boolean): typeof commonMessages.ago {
+function backupAgeMessage(
+  { isCorrupt, jobState }: GuestProtection,
+  hasProblem: boolean,
+): typeof commonMessages.ago {
   if (isCorrupt) return messages.ageCorrupt;
   if (jobState === 'failed') return messages.ageJobFailed;
   if (jobState === 'hanging') return messages.ageJobHanging;
@@ -154,7 +157,10 @@ export function backupCell({ guest, protection, owner }: GuestRow, nowMs: number
   if (backup === 'none') return cell(commonMessages.none(), messages.noBackupExplanation(), !guest.template);
   if (lastBackupMs !== null)
     return cell(
-      backupAgeMessage(protection, problem !== null)({ age: formatAge(Math.max(60_000, nowMs - lastBackupMs)) }),
+      backupAgeMessage(
+        protection,
+        problem !== null,
+      )({ age: formatAge(Math.max(60_000, nowMs - lastBackupMs)) }),
       messages.lastBackupAt({ time: `${formatDay(lastBackupMs)} ${formatTime(lastBackupMs)}` }),
     );
   if (jobState === 'noJob' && !guest.template) return cell(messages.noJob(), backupReason);
