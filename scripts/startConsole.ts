@@ -36,8 +36,8 @@ const { values: options } = parseArgs({
 /** The environment for programs that must outlive this one. */
 const detachedEnv = { ...process.env, [markerName]: undefined };
 
-/** Makes the extension open its walkthrough. The editor only does that for extensions installed while it is running. */
-const walkthroughEnv = { PROXBOX_OPEN_WALKTHROUGH: '1' };
+/** Makes the extension open the Overview. */
+const startPageEnv = { PROXBOX_OPEN_OVERVIEW: '1' };
 
 const runDir = path.resolve(options['data-dir'] ?? path.join(cacheDir, 'run'));
 const serverDir = path.join(runDir, 'server');
@@ -154,7 +154,7 @@ async function runWorkbench(): Promise<void> {
     tokenFile,
     // Until this expires, the window of a killed browser keeps polling clusters and running the demo.
     reconnectWithinS: 10 * 60,
-    env: walkthroughEnv,
+    env: startPageEnv,
   });
   writeFileSync(portFile, String(server.port));
   const url = `${server.origin}/?tkn=${token}&folder=${encodeURIComponent(workspaceDir)}`;
@@ -204,7 +204,7 @@ async function runDesktop(): Promise<void> {
   }
   const open = spawnSync('code', [...profile, '--new-window', workspaceDir], {
     stdio: 'inherit',
-    env: { ...detachedEnv, ...walkthroughEnv },
+    env: { ...detachedEnv, ...startPageEnv },
   });
   if (open.status !== 0) {
     throw new Error('Could not open the desktop editor.');

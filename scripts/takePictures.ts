@@ -89,14 +89,14 @@ async function requestDeletion(): Promise<void> {
   const choose = (label: string): Promise<void> =>
     workbench.quickInput().locator('.monaco-list-row', { hasText: label }).first().click();
   await workbench.runCommand('View: Close All Editors');
-  await workbench.runCommand('Proxbox: Turn On Writes…');
+  await workbench.runCommand('Proxbox: Enable Write Access…');
   await choose('lab');
-  await answer(messagePattern(changeTextMessages.enableWritesTitle), 'allow-edit-and-add-actions');
+  await answer(messagePattern(changeTextMessages.enableWritesTitle), 'lab');
   await page.keyboard.press('Control+P');
   await workbench.quickInput().locator('input').first().fill('shop.proxbox-intent');
   await choose('shop.proxbox-intent.yaml');
   await page.locator('.codelens-decoration').first().waitFor();
-  await workbench.runCommand('Proxbox: Plan');
+  await workbench.runCommand('Proxbox: Plan Changes');
   const plan = await workbench.webviewFrame(
     `${planPageMessages.planTitle()}: shop.proxbox-intent.yaml → lab`,
   );
@@ -104,7 +104,7 @@ async function requestDeletion(): Promise<void> {
     .getByText(changeTextMessages.applyButton({ count: 1 }))
     .first()
     .waitFor();
-  await workbench.runCommand('Proxbox: Apply…');
+  await workbench.runCommand('Proxbox: Apply Plan…');
   await page
     .locator('.monaco-dialog-box')
     .getByText(changeTextMessages.applyButton({ count: 1 }), { exact: true })

@@ -17,7 +17,11 @@ interface Setting {
 
 interface Manifest {
   readonly contributes: {
-    readonly configuration: { readonly properties: Readonly<Record<string, Setting>> };
+    readonly configuration: readonly {
+      readonly title: string;
+      readonly properties: Readonly<Record<string, Setting>>;
+    }[];
+    readonly keybindings: readonly { readonly command: string; readonly key: string }[];
     readonly commands: readonly { readonly command: string; readonly title: string }[];
     readonly menus: {
       readonly commandPalette: readonly { readonly command: string; readonly when: string }[];
@@ -70,15 +74,18 @@ function metricsPage(): string[] {
 }
 
 function settingsPage({ configuration }: Manifest['contributes']): string[] {
-  const rows = Object.entries(configuration.properties).map(([name, setting]) => [
-    `\`${name}\``,
-    `\`${JSON.stringify(setting.default)}\``,
-    setting.markdownDescription ?? setting.description ?? '',
-  ]);
-  return ['# Settings', table(['Setting', 'Default', 'Description'], rows)];
+  const sections = configuration.flatMap(({ title, properties }) => {
+    const rows = Object.entries(properties).map(([name, setting]) => [
+      `\`${name}\``,
+      `\`${JSON.stringify(setting.default)}\``,
+      setting.markdownDescription ?? setting.description ?? '',
+    ]);
+    return [`## ${title}`, table(['Setting', 'Default', 'Description'], rows)];
+  });
+  return ['# Settings', ...sections];
 }
 
-function commandsPage({ commands, menus }: Manifest['contributes']): string[] {
+function commandsPage({ commands, menus, keybindings }: Manifest['contributes']): string[] {
   const hidden = new Set(
     menus.commandPalette.flatMap(({ command, when }) => (when === 'false' ? [command] : [])),
   );
@@ -86,11 +93,12 @@ function commandsPage({ commands, menus }: Manifest['contributes']): string[] {
     title,
     `\`${command}\``,
     hidden.has(command) ? 'no' : 'yes',
+    keybindings.find((binding) => binding.command === command)?.key ?? '',
   ]);
   return [
     '# Commands',
-    'Use the ID in key bindings.',
-    table(['Title', 'ID', 'In the command palette'], rows),
+    'Use the ID in key bindings. The command palette lists a command only while it has something to act on.',
+    table(['Title', 'ID', 'In the command palette', 'Keys'], rows),
   ];
 }
 

@@ -13,6 +13,7 @@ import {
 } from 'node:fs';
 import path from 'node:path';
 import { announce, cacheDir, rootDir, secondsSince, withLock } from './base.mjs';
+import { marketplacePage } from './marketplacePage.ts';
 
 /** Builds the VSIX and checks its contents and size. */
 
@@ -176,7 +177,8 @@ export async function buildVsix({ strict }: { strict: boolean }): Promise<BuiltV
     }
   }
   // VS Code shows the README to the extension's users, so use the user guide.
-  cpSync(path.join(rootDir, 'docs', 'console.md'), path.join(stageDir, 'README.md'));
+  const guide = readFileSync(path.join(rootDir, 'docs', 'console.md'), 'utf8');
+  writeFileSync(path.join(stageDir, 'README.md'), marketplacePage(guide, process.env.PROXBOX_DOCS_URL));
   const bundler: { build(options: object): Promise<BundleResult> } = await import(
     new URL('../../esbuild.mjs', import.meta.url).href
   );

@@ -1,8 +1,10 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../base/lifecycle.ts';
 import { ChangesFeature } from './changes/changesFeature.ts';
+import { trackPaletteContext } from './commands/paletteContextKeys.ts';
 import { registerCommands } from './commands/registerCommands.ts';
 import { restoreGuestGrouping } from './commands/view/groupGuests.ts';
+import { restoreClusterOrder } from './commands/view/sortClusters.ts';
 import { modelConnections } from './connections/modelConnections.ts';
 import { FindingsFeature } from './findings/findingsFeature.ts';
 import { IntentFeature } from './intent/intentFeature.ts';
@@ -11,11 +13,11 @@ import { NotificationFeature } from './notifications/notificationFeature.ts';
 import { FailureToleranceFeature } from './prediction/failureToleranceFeature.ts';
 import { createServices, type Services } from './services.ts';
 import { SettingProblemReporter } from './settings/settingProblems.ts';
+import { openStartPage } from './startPage.ts';
 import { persistAcknowledgements } from './status/persistAcknowledgements.ts';
 import { QuorumStatusBarItem } from './status/quorumStatusBarItem.ts';
 import { FleetTreeView } from './trees/fleetTreeView.ts';
 import { registerRowDecorations } from './trees/rowDecorations.ts';
-import { openWalkthroughOnce } from './walkthrough.ts';
 import { PageManager } from './webviews/pageManager.ts';
 
 /** Entry point of the VS Code extension. */
@@ -39,6 +41,8 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
   context.subscriptions.push(disposables);
   const services = disposables.add(createServices(context));
   restoreGuestGrouping(services);
+  restoreClusterOrder(services);
+  disposables.add(trackPaletteContext(services));
   disposables.add(persistAcknowledgements(services));
   const acquireData = (): Disposable => services.registry.acquireData();
   disposables.add(registerRowDecorations());
@@ -69,8 +73,8 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
   services.registry.ready.catch((error: unknown) =>
     services.logger.error('Failed to load the connections', { error }),
   );
-  openWalkthroughOnce(services).catch((error: unknown) =>
-    services.logger.warn('Failed to open the walkthrough', { error }),
+  openStartPage(services).catch((error: unknown) =>
+    services.logger.warn('Failed to open the start page', { error }),
   );
   return context.extensionMode === vscode.ExtensionMode.Test
     ? {
@@ -93,6 +97,10 @@ function applyConnections({ registry, model }: Services): void {
   const set = (key: string, value: boolean | readonly string[]): void =>
     void vscode.commands.executeCommand('setContext', key, value);
   set('proxbox.hasConnections', registry.settings.length > 0);
+  set(
+    'proxbox.has.realConnection',
+    registry.settings.some(({ kind }) => kind !== 'demo'),
+  );
   const demos = [...registry.active.values()].filter(({ setting }) => setting.kind === 'demo');
   set('proxbox.demoRunning', demos.length > 0);
   set(

@@ -9,7 +9,7 @@ export const extensionMessages = defineMessages('extension', {
   openSettings: 'Open Settings',
   openTaskLog: 'Open Task Log',
   settings: 'Settings',
-  turnOnWrites: 'Turn On Writes…',
+  turnOnWrites: 'Enable Write Access…',
   current: 'Current',
   unexpectedError: 'An unexpected error occurred.',
   connectionDisabled: 'The connection {name} is disabled. Enable it first.',

@@ -12,6 +12,7 @@ import { KnownSecrets } from './logging/knownSecrets.ts';
 import { createOutputLogger } from './logging/outputLogger.ts';
 import { netboxInputOf, onDidChangeNetBox } from './netbox/netboxConnection.ts';
 import { proxySetting } from './settings/proxySetting.ts';
+import { thresholdSettings } from './settings/thresholdSettings.ts';
 import { getUserSetting } from './settings/userSettings.ts';
 import { ConnectionSecrets } from './storage/connectionSecrets.ts';
 import { SecretWriteGuard } from './storage/secretWriteGuard.ts';
@@ -54,6 +55,7 @@ export function createServices(context: vscode.ExtensionContext): Services {
     userFolder: context.globalStorageUri.fsPath,
     pollIntervalMs,
     timelineDays,
+    thresholds: () => thresholdSettings(getUserSetting),
     proxy: () => proxySetting((name) => vscode.workspace.getConfiguration('http').get(name), process.env),
     netboxConfigFor: (setting) => netboxInputOf(setting, registry.settings, { secrets, logger }),
   };
@@ -72,6 +74,11 @@ export function createServices(context: vscode.ExtensionContext): Services {
   );
   const netboxChanges = onDidChangeNetBox(secrets, () => registry.restartEmbedded());
   disposables.add(toDisposable(() => netboxChanges.dispose()));
+  disposables.add(
+    vscode.workspace.onDidChangeConfiguration((event) => {
+      if (event.affectsConfiguration('proxbox.thresholds')) void registry.restartEmbedded();
+    }),
+  );
   const model = disposables.add(new FleetModel(systemClock));
   const tree = disposables.add(createFleetTree(model, systemClock));
   const onDidChangeFilter = disposables.add(new Emitter<void>());

@@ -41,6 +41,7 @@ const schema = z.strictObject({
   unauthorizedDelayMs: count.max(600_000).exactOptional(),
   seed: z.coerce.number().int().exactOptional(),
   speed: z.coerce.number().positive().max(1000).exactOptional(),
+  healthy: z.boolean().exactOptional(),
   calm: z.boolean().exactOptional(),
   scenario: z.enum(scenarioIds).exactOptional(),
   hostileNames: z.boolean().exactOptional(),
@@ -85,6 +86,7 @@ function createCommand(): Command {
     .option('--unauthorized-delay-ms <N>', help.unauthorizedDelayMs())
     .option('--seed <N>', help.seed())
     .option('--speed <FACTOR>', help.speed())
+    .option('--healthy', help.healthy())
     .option('--calm', help.calm())
     .option('--scenario <NAME>', help.scenario({ scenarios: scenarioIds.join(', ') }))
     .option('--hostile-names', help.hostileNames())

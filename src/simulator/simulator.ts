@@ -11,6 +11,7 @@ import type { ScenarioId } from './scenario/scenario.ts';
 import { ScenarioRunner } from './scenario/scenarioRunner.ts';
 import { type ClusterServices, NodeListener } from './server.ts';
 import type { ClusterSpec } from './world/clusterSpec.ts';
+import { withoutFaults } from './world/defaultWorld/healthy.ts';
 import { defaultClusterSpecs } from './world/defaultWorld.ts';
 import { generateClusterSpecs } from './world/generatedClusters.ts';
 import type { SimCluster, SimNode } from './world/model.ts';
@@ -57,6 +58,8 @@ export interface SimulatorOptions {
   readonly seed?: number;
   /** Divides every simulated delay: fencing takes 60s / speed. */
   readonly speed?: number;
+  /** Removes the clusters' deliberate faults, such as an invalid HA rule and backup warnings. */
+  readonly healthy?: boolean;
   /** Disables spontaneous migrations. */
   readonly calm?: boolean;
   /** A scenario to start immediately, on the largest suitable cluster. */
@@ -257,7 +260,8 @@ async function listen(
 }
 
 function specsFor(options: SimulatorOptions): readonly ClusterSpec[] {
-  const specs = selectSpecs(options);
+  const selected = selectSpecs(options);
+  const specs = options.healthy === true ? selected.map(withoutFaults) : selected;
   return options.ownAddresses === true ? specs.map(withOwnAddresses) : specs;
 }
 

@@ -16,6 +16,7 @@ export const simulatorCliMessages = defineMessages('simulatorCli', {
   unauthorizedDelayMs: 'delay for 401 responses (default: 3000, like a real node)',
   seed: 'random seed; the same seed produces the same clusters (default: 1)',
   speed: 'speed up simulated activity by this factor (default: 1)',
+  healthy: 'start without the deliberate faults, such as an invalid HA rule and backup warnings',
   calm: 'disable spontaneous guest migrations',
   scenario: 'run a scenario: {scenarios}',
   hostileNames: 'add guests with special characters in their names to test escaping',

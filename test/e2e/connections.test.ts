@@ -11,7 +11,6 @@ import { connectionErrorMessages } from '../../src/domain/text/connectionErrorMe
 import { connectionSetupMessages } from '../../src/extension/connections/connectionSetupMessages.ts';
 import { tlsPromptMessages } from '../../src/extension/connections/tlsPromptMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
-import { quorateText } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
@@ -68,7 +67,7 @@ describe('adding a connection to Proxmox nodes in the wizard', function () {
       new X509Certificate(String(cluster.authority)).fingerprint256,
     );
     await answer(messagePattern(connectionSetupMessages.namePrompt), 'Lab');
-    await workbench.tree('Clusters').waitForRow('lab', (row) => row.description.includes(quorateText(3)));
+    await workbench.tree('Clusters').waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
   });
 
   it('explains invalid input, goes back past a successful test, and keeps all but the secret on Escape', async () => {
@@ -152,11 +151,11 @@ describe('adding a connection to Proxmox nodes in the wizard', function () {
     assert.doesNotMatch(text, messagePattern(quorumStateMessages.quorate));
     simulator.faults.get('lab')?.set({ kind: 'none' });
     await simulator.updateListeners();
-    await workbench.runCommand('Proxbox: Refresh');
+    await workbench.runCommand('Proxbox: Refresh Clusters');
     await waitUntil(
       'the cluster to be back',
       async () =>
-        (await tree.rows()).some((row) => row.label === 'lab' && row.description.startsWith(quorateText(3))),
+        (await tree.rows()).some((row) => row.label === 'lab' && row.description.startsWith(quorumStateMessages.quorate())),
       waitMs,
     );
   });

@@ -7,6 +7,7 @@ import { findMarkedProcesses } from '../../scripts/lib/processMarker.mjs';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { editorCommandMessages } from '../../src/extension/commands/editorCommandMessages.ts';
 import { connectionSetupMessages } from '../../src/extension/connections/connectionSetupMessages.ts';
+import { demoCommandMessages } from '../../src/extension/commands/demo/demoCommandMessages.ts';
 import { extensionMessages } from '../../src/extension/extensionMessages.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
@@ -97,7 +98,7 @@ describe('the demo in a workbench', function () {
     await workbench.choose(/tom/);
     await workbench.turnOnWrites('lab');
     await workbench.openFile('shop.proxbox-intent.yaml');
-    await workbench.runCommand('Proxbox: Plan');
+    await workbench.runCommand('Proxbox: Plan Changes');
     const planned = await workbench.webviewFrame(
       `${planPageMessages.planTitle()}: shop.proxbox-intent.yaml → lab`,
     );
@@ -107,7 +108,7 @@ describe('the demo in a workbench', function () {
       () => page.evaluate<boolean>(hasSavedTab('shop.proxbox')),
       waitMs,
     );
-    await workbench.runCommand('Proxbox: Apply…');
+    await workbench.runCommand('Proxbox: Apply Plan…');
     await page.locator('.monaco-dialog-box').getByText(applyButton, { exact: true }).click();
     const title = `${planPageMessages.runTitle()}: shop.proxbox-intent.yaml → lab`;
     const running = await workbench.webviewFrame(title);
@@ -142,13 +143,6 @@ describe('the demo in a workbench', function () {
     assert.equal(await page.locator('.tab', { hasText: 'new.proxbox-intent' }).count(), 1);
   });
 
-  it('explains that it has no Proxmox web interface and no certificate to review', async () => {
-    await workbench.runCommand('Proxbox: Open in Proxmox');
-    await workbench.choose(/pve1/, 'pve1');
-    await workbench.waitForNotification(messagePattern(editorCommandMessages.simulatedHasNoProxmox));
-    await workbench.runCommand('Proxbox: Review Certificate…');
-    await workbench.waitForNotification(messagePattern(connectionSetupMessages.notApplicable));
-  });
 
   it('is shared with a second browser tab', async () => {
     const second = await workbench.page.context().newPage();
@@ -161,7 +155,8 @@ describe('the demo in a workbench', function () {
 
   it('stops all of its processes when it is removed, even with a second tab open', async () => {
     await workbench.page.bringToFront();
-    await workbench.runCommand('Proxbox: Remove Demo');
+    await workbench.runCommand('Proxbox: Remove Demo…');
+    await workbench.page.locator('.monaco-dialog-box').getByText(demoCommandMessages.removeButton(), { exact: true }).click();
     for (const page of workbench.page.context().pages())
       await page
         .locator('.statusbar-item[id*="proxbox.quorum"]', { hasText: 'px-04' })

@@ -74,12 +74,12 @@ describe('a workbench that is reloaded', function () {
     await workbench.openFile('shop.proxbox-intent.yaml');
     await workbench.turnOnWrites('lab');
     await page.locator('.tab', { hasText: 'shop.proxbox-intent.yaml' }).first().click();
-    await workbench.runCommand('Proxbox: Plan');
+    await workbench.runCommand('Proxbox: Plan Changes');
     const planned = await workbench.webviewFrame(
       `${planPageMessages.planTitle()}: shop.proxbox-intent.yaml → lab`,
     );
     await planned.getByText(applyButton).first().waitFor({ timeout: waitMs });
-    await workbench.runCommand('Proxbox: Apply…');
+    await workbench.runCommand('Proxbox: Apply Plan…');
     await page.locator('.monaco-dialog-box').getByText(applyButton, { exact: true }).click();
     const title = `${planPageMessages.runTitle()}: shop.proxbox-intent.yaml → lab`;
     const running = await workbench.webviewFrame(title);

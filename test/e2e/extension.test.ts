@@ -82,8 +82,8 @@ describe('the extension in a workbench', function () {
 
   it('shows the simulated clusters with their quorum in tree and status bar', async () => {
     const tree = workbench.tree('Clusters');
-    await tree.waitForRow('prod', ({ description }) => description.includes(prodQuorum));
-    await tree.waitForRow('lab', (row) => row.description.includes(quorateLabel()));
+    await tree.waitForRow('prod', ({ description }) => description.includes(treeMessages.nodesOnline({ online: 5, total: 5 })));
+    await tree.waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
     await tree.waitForRow('edge-01', (row) => row.description.includes(quorumStateMessages.standalone()));
     await waitForStatus(messagePattern(statusBarMessages.demo));
     // A redraw during the first polls can undo an expansion.
@@ -114,7 +114,6 @@ describe('the extension in a workbench', function () {
       haStackStateMessages.armed(),
       'px-05',
       placementStateMessages.keepSeparate(),
-      placementStateMessages.ignored(),
     ])
       assert.ok(text.includes(expected), expected);
   });
@@ -129,7 +128,7 @@ describe('the extension in a workbench', function () {
       async () => {
         await row.click({ button: 'right' });
         await entries.first().waitFor();
-        if ((await entries.filter({ hasText: 'Turn On Writes…' }).count()) > 0) return true;
+        if ((await entries.filter({ hasText: 'Enable Write Access…' }).count()) > 0) return true;
         await workbench.page.keyboard.press('Escape');
         await entries.first().waitFor({ state: 'hidden' });
         return false;
@@ -140,33 +139,18 @@ describe('the extension in a workbench', function () {
     assert.deepEqual(labels, [
       'Open Guest',
       'Open Console',
-      'Explain Placement',
-      'Timeline',
-      'Turn On Writes…',
+      'Enable Write Access…',
+      'Power',
+      'Migrate Guest…',
+      'Snapshots',
       'High Availability',
-      'Shut Down…',
-      'Reboot…',
-      'Stop…',
-      'Reset…',
-      'Pause…',
-      'Migrate…',
-      'Reveal in Tree',
-      'Reveal Node',
-      'Take Snapshot…',
-      'Compare Snapshots…',
-      'Roll Back to Snapshot…',
-      'Delete Snapshot…',
-      'Back Up Now…',
-      'Clone…',
-      'Change Cores, Memory or Disks…',
-      'Move Disk…',
-      'Copy ID',
-      'Copy Name',
-      'Copy as Markdown',
-      'Copy Details as JSON',
+      'Manage',
+      'Go To',
+      'Copy',
     ]);
     await workbench.screenshot('page-menu');
-    await entries.filter({ hasText: 'Reveal Node' }).click();
+    await entries.filter({ hasText: 'Go To' }).hover();
+    await entries.filter({ hasText: 'Reveal Node' }).click({ delay: 300 });
     const tree = workbench.tree('Clusters');
     await tree.waitForRow('px-01', (node) => node.selected);
   });

@@ -107,7 +107,7 @@ describe('changing guests with two-person approval', function () {
       .waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
     await workbench.openFile('shop.proxbox-intent.yaml');
     await workbench.page.locator('.codelens-decoration').first().waitFor({ timeout: waitMs });
-    await workbench.runCommand('Proxbox: Plan');
+    await workbench.runCommand('Proxbox: Plan Changes');
     const counts = [
       changeTextMessages.createCount,
       changeTextMessages.updateCount,
@@ -120,14 +120,14 @@ describe('changing guests with two-person approval', function () {
     await workbench.screenshot('intent-plan-writes-off');
   });
 
-  it('enables writes for a cluster only after the phrase is typed', async () => {
-    await workbench.runCommand('Proxbox: Turn On Writes…');
+  it('enables writes for a cluster only after its name is typed', async () => {
+    await workbench.runCommand('Proxbox: Enable Write Access…');
     await choose(/lab/);
     await type(messagePattern(changeTextMessages.enableWritesTitle), 'yes');
-    await workbench.quickInput().getByText(changeTextMessages.phraseMismatch()).waitFor({ timeout: waitMs });
-    await type(messagePattern(changeTextMessages.enableWritesTitle), enableWritesPhrase);
+    await workbench.quickInput().getByText(changeTextMessages.clusterNameMismatch()).waitFor({ timeout: waitMs });
+    await type(messagePattern(changeTextMessages.enableWritesTitle), 'lab');
     await notice(messagePattern(intentCommandMessages.writesEnabled, { cluster: 'lab' }));
-    await workbench.runCommand('Proxbox: Plan');
+    await workbench.runCommand('Proxbox: Plan Changes');
     await textWith(await planFrame(), inOrder(applyButton));
     await workbench.screenshot('intent-plan');
   });
@@ -141,7 +141,7 @@ describe('changing guests with two-person approval', function () {
 
   it('applies the plan after one confirmation, and turns the deletion into a request', async () => {
     await workbench.setTheme('dark');
-    await workbench.runCommand('Proxbox: Apply…');
+    await workbench.runCommand('Proxbox: Apply Plan…');
     const dialog = workbench.page.locator('.monaco-dialog-box');
     await dialog.waitFor({ timeout: waitMs });
     const question = (await dialog.textContent()) ?? '';
@@ -267,7 +267,7 @@ describe('changing guests with two-person approval', function () {
   });
 
   it('predicts a node failure, and updates the prediction when another node is selected', async () => {
-    await workbench.runCommand('Proxbox: What If…');
+    await workbench.runCommand('Proxbox: Run What If Analysis…');
     await choose(/pve3/);
     const subtitle = predictionPageMessages.failureSubtitle({ nodes: 'pve3', count: 1, cluster: 'lab' });
     const frame = await workbench.webviewFrame(`${predictionPageMessages.whatIfTitle()}: ${subtitle}`);

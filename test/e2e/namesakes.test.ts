@@ -36,17 +36,17 @@ describe('the demo next to a real cluster with the same name', function () {
   });
 
   it('receives the document that was created for it, and is named in the plan, confirmation and run', async () => {
-    await workbench.runCommand('Proxbox: Turn On Writes…');
+    await workbench.runCommand('Proxbox: Enable Write Access…');
     await workbench.choose(inOrder(demoLab));
     await workbench.fillInputBox(
-      messagePattern(changeTextMessages.enableWritesTitle, { connection: 'Demo' }),
-      enableWritesPhrase,
+      messagePattern(changeTextMessages.enableWritesTitle, { cluster: demoLab }),
+      'lab',
     );
     await workbench.waitForNotification(
       messagePattern(intentCommandMessages.writesEnabled, { cluster: demoLab }),
     );
     await planNew(inOrder(demoLab), demoLab);
-    await workbench.runCommand('Proxbox: Apply…');
+    await workbench.runCommand('Proxbox: Apply Plan…');
     const dialog = workbench.page.locator('.monaco-dialog-box', {
       hasText: changeTextMessages.applyQuestion({ count: 1, cluster: demoLab }),
     });
@@ -74,7 +74,7 @@ describe('the demo next to a real cluster with the same name', function () {
     await workbench.choose(row);
     const lenses = workbench.page.locator('.codelens-decoration', { hasText: planPageMessages.notPlanned() });
     await lenses.waitFor({ timeout: waitMs });
-    await workbench.runCommand('Proxbox: Plan');
+    await workbench.runCommand('Proxbox: Plan Changes');
     await workbench.webviewFrame(`${planPageMessages.planTitle()}: new.proxbox-intent.yaml → ${cluster}`);
     await workbench.page
       .locator('.codelens-decoration', { hasText: changeTextMessages.createCount({ count: 1 }) })

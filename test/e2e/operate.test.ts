@@ -58,7 +58,7 @@ describe('everyday jobs, started from a row of the tree', function () {
     await clusters().collapse('edge-01');
     await clusters().expand('lab');
     await clusters().expand(treeMessages.nodes());
-    await clusters().expand(treeMessages.guestsWithoutHa());
+    for (const node of ['pve1', 'pve2', 'pve3']) await clusters().expand(node);
   });
   beforeEach(() => {
     steps = 0;
@@ -115,20 +115,20 @@ describe('everyday jobs, started from a row of the tree', function () {
   };
 
   it('shuts a guest down', async () => {
-    await menu('251 netbox', 'Shut Down…');
+    await menu('251 netbox', 'Power > Shut Down Guest…');
     await answer(messagePattern(guestOperationMessages.shutdownWarning), operationLabels.shutdown.title);
     await expectNotification(inOrder(`${netbox}: ${guestOperationMessages.shutDown()}`));
     await expectState('251 netbox', guestStateMessages.stopped());
   });
 
   it('starts a guest', async () => {
-    await menu('251 netbox', 'Start');
+    await menu('251 netbox', 'Power > Start Guest');
     await expectNotification(inOrder(`${netbox}: ${guestOperationMessages.started()}`));
     await expectState('251 netbox', guestStateMessages.running());
   });
 
   it('restarts a guest', async () => {
-    await menu('251 netbox', 'Reboot…');
+    await menu('251 netbox', 'Power > Reboot Guest…');
     await answer(messagePattern(guestOperationMessages.rebootWarning), operationLabels.reboot.title);
     await expectNotification(inOrder(`${netbox}: ${guestOperationMessages.rebooted()}`));
   });
@@ -137,13 +137,13 @@ describe('everyday jobs, started from a row of the tree', function () {
     // Stop the guest without a Proxmox task.
     Object.assign(guest(250), { status: 'stopped', startedAtMs: null });
     await expectState('250 tools', guestStateMessages.stoppedUnexpectedly());
-    await menu('250 tools', 'Start');
+    await menu('250 tools', 'Power > Start Guest');
     await expectNotification(inOrder(`${containerLabel(250, 'tools')}: ${guestOperationMessages.started()}`));
     await expectState('250 tools', guestStateMessages.running());
   });
 
   it('takes a snapshot before a change', async () => {
-    await menu('251 netbox', 'Take Snapshot…');
+    await menu('251 netbox', 'Snapshots > Take Snapshot…');
     const box = workbench.quickInput().filter({ hasText: operationLabels.snapshot.title });
     await box.waitFor({ timeout: waitMs });
     await workbench.screenshot('operate-snapshot');
@@ -155,7 +155,7 @@ describe('everyday jobs, started from a row of the tree', function () {
   });
 
   it('migrates a guest to the node with the most free memory', async () => {
-    await menu('251 netbox', 'Migrate…');
+    await menu('251 netbox', 'Migrate Guest…');
     const list = workbench.quickInput().getByText(messagePattern(migrationCheckMessages.memoryFree));
     await list.first().waitFor({ timeout: waitMs });
     await workbench.screenshot('operate-migrate');
@@ -173,7 +173,7 @@ describe('everyday jobs, started from a row of the tree', function () {
   });
 
   it('opens the page of a guest in Proxmox', async () => {
-    await menu('251 netbox', 'Open in Proxmox');
+    await menu('251 netbox', 'Go To > Open in Proxmox');
     const opened = workbench.page.context().waitForEvent('page', { timeout: waitMs });
     await answer(/lxc.{1,3}251/, 'Open');
     await (await opened).close();
@@ -185,9 +185,9 @@ describe('everyday jobs, started from a row of the tree', function () {
     const entry = (label: string) =>
       workbench.page.locator('.monaco-menu .action-label', { hasText: label }).first();
     await entry('High Availability').hover();
-    await entry('Add to HA…').waitFor({ timeout: waitMs });
+    await entry('Add Guest to HA…').waitFor({ timeout: waitMs });
     await workbench.screenshot('operate-ha-menu');
-    await entry('Add to HA…').click();
+    await entry('Add Guest to HA…').click();
     await pick(messagePattern(haCommandMessages.noGroup));
     await expectNotification(inOrder(`${netbox}: ${haStepMessages.added()}`));
   });
@@ -199,10 +199,10 @@ describe('everyday jobs, started from a row of the tree', function () {
     world.command('lab', (behavior, nowMs) => behavior.setHaResource('vm:104', { crmState: 'error' }, nowMs));
     await waitUntil(
       'the error',
-      async () => (await menuLabels('vm:104 cad-licence')).includes('Recover from HA Error…'),
+      async () => (await menuLabels('104 cad-licence')).includes('Recover from HA Error…'),
       waitMs,
     );
-    await menu('vm:104 cad-licence', 'Recover from HA Error…');
+    await menu('104 cad-licence', 'Recover from HA Error…');
     await answer(
       messagePattern(haImpactMessages.taskFailedAt, {
         task: 'qmstart',
@@ -217,7 +217,7 @@ describe('everyday jobs, started from a row of the tree', function () {
   });
 
   it('lists the failed tasks and opens the log of one', async () => {
-    await menu('lab', 'Failed Tasks');
+    await menu('lab', 'Go To > Show Failed Tasks');
     const page = await workbench.webviewFrame(failedTaskMessages.title());
     const row = page.locator('tbody tr', { hasText: 'no such dongle' }).first();
     await row.waitFor({ timeout: waitMs });
@@ -231,7 +231,7 @@ describe('everyday jobs, started from a row of the tree', function () {
   });
 
   it('finds the cluster with the least memory', async () => {
-    await command('Proxbox: Capacity');
+    await command('Proxbox: Show Capacity');
     const page = await workbench.webviewFrame(capacityMessages.title());
     const first = page.locator('#clusters tbody tr[data-id]').first();
     await first.filter({ hasText: 'edge' }).waitFor({ timeout: waitMs });
@@ -248,20 +248,20 @@ describe('everyday jobs, started from a row of the tree', function () {
     // An earlier test has added the guest to HA.
     await clusters().expand(treeMessages.haResources());
     await expectState('ct:251 netbox', guestStateMessages.locked({ lock: 'backup' }));
-    assert.ok((await menuLabels('ct:251 netbox')).includes('Unlock…'));
+    assert.ok((await menuLabels('ct:251 netbox')).includes('Unlock Guest…'));
     await clusters().openContextMenu('ct:251 netbox');
     const disabled = workbench.page.locator('.monaco-menu .action-item.disabled .action-label');
     await disabled.first().waitFor({ timeout: waitMs });
     await workbench.screenshot('operate-locked');
     const labels = (await disabled.allInnerTexts()).map((text) => text.trim());
-    assert.ok(labels.includes('Shut Down…') && !labels.includes('Unlock…'), labels.join());
+    assert.ok(labels.includes('Migrate Guest…') && !labels.includes('Unlock Guest…'), labels.join());
     await workbench.page.keyboard.press('Escape');
     guest(251).lock = null;
     steps = 1;
   });
 
   it('puts a node into maintenance, and watches it drain', async () => {
-    await menu('pve1', 'Enter Maintenance in Terminal…');
+    await menu('pve1', 'Maintenance > Enter Maintenance in Terminal…');
     await terminalText(
       workbench,
       /ssh root@127\.1\.0\.1 ha-manager crm-command node-maintenance enable pve1/,
@@ -273,7 +273,7 @@ describe('everyday jobs, started from a row of the tree', function () {
     maintain(true);
     await expectState('pve1', nodeStateMessages.drained());
     maintain(false);
-    await expectState('pve1', haStackStateMessages.lrmActive());
+    await clusters().waitForRow('pve1', ({ description }) => !description.includes(nodeStateMessages.drained()));
   });
 
   it('drains a node after its name is typed, and brings the guests back', async () => {
@@ -283,7 +283,7 @@ describe('everyday jobs, started from a row of the tree', function () {
         .sort()
         .join();
     const before = guestsOnNode();
-    await menu('pve2', 'Drain Node…');
+    await menu('pve2', 'Maintenance > Drain Node…');
     await answer(
       messagePattern(operationCommandMessages.drainQuestion, { node: 'pve2' }),
       operationCommandMessages.drainButton(),
@@ -297,7 +297,7 @@ describe('everyday jobs, started from a row of the tree', function () {
     assert.notEqual(guestsOnNode(), before);
     assert.ok(steps <= maxSteps);
     steps = 0;
-    await menu('pve2', 'Bring Guests Back…');
+    await menu('pve2', 'Maintenance > Bring Guests Back…');
     await answer(
       messagePattern(operationCommandMessages.returnTitle, { node: 'pve2' }),
       operationCommandMessages.returnButton(),

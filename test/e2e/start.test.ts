@@ -13,7 +13,7 @@ const waitMs = 90_000;
 describe('npm start', function () {
   this.timeout(240_000);
 
-  it('opens the walkthrough, shows no port notification, and hides Open in Proxmox for the demo', async () => {
+  it('opens the Overview and the tree of a healthy demo, and shows no port notification', async () => {
     const dataDir = mkdtempSync(path.join(tmpdir(), 'proxbox-start-'));
     const program = startOwned(process.execPath, [
       path.join(rootDir, 'scripts', 'startConsole.ts'),
@@ -29,16 +29,12 @@ describe('npm start', function () {
       );
       const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
       await page.goto(url);
-      await page
-        .getByText('Get started with the Proxbox Operator Console')
-        .first()
-        .waitFor({ timeout: waitMs });
-      await page.locator('.part.activitybar .action-label[aria-label^="Proxbox"]').first().click();
+      await page.locator('.tab', { hasText: 'Overview' }).waitFor({ timeout: waitMs });
       const tree = new Tree(page, 'Clusters');
       await tree.waitForRow('lab', ({ description }) => description.includes(quorumStateMessages.quorate()));
       const labels = await tree.openContextMenu('lab');
-      assert.ok(labels.includes('Timeline'), labels.join(', '));
-      assert.ok(!labels.includes('Open in Proxmox'));
+      assert.ok(labels.includes('Open Cluster') && labels.includes('Demo'), labels.join(', '));
+      assert.equal(await tree.pane.locator('.codicon-warning, .codicon-error').count(), 0);
       await page.keyboard.press('Escape');
       const shown = await page.locator('.part.statusbar, .notifications-toasts').allInnerTexts();
       assert.doesNotMatch(shown.join(' '), /forwarded/i);

@@ -280,12 +280,14 @@ describe('connections in a real extension host', () => {
     await vscode.commands.executeCommand('proxbox.demo.start');
     assert.deepEqual(stored(), [{ id: 'demo', name: 'Demo', kind: 'demo', enabled: true }]);
     assert.equal(parts.services.registry.active.size, 1);
+    await vscode.commands.executeCommand('workbench.action.closeAllEditors');
     await setConnections(undefined);
     assert.equal(parts.services.registry.active.size, 0);
   });
 
   it('run a demo scenario, narrate it, and revert it on cancel', async () => {
     await vscode.commands.executeCommand('proxbox.demo.start');
+    await vscode.commands.executeCommand('workbench.action.closeAllEditors');
     await eventually('the demo to be loaded', () =>
       cluster('cluster:demo.prod')?.quorum.state === 'quorate' ? true : undefined,
     );

@@ -26,7 +26,7 @@ describe('HA operations in a real extension host', () => {
       'showInformationMessage',
       () => undefined,
       () =>
-        withTypedInput(enableWritesPhrase, async () => {
+        withTypedInput('lab', async () => {
           await vscode.commands.executeCommand('proxbox.intent.turnOnWrites', 'cluster:ha.lab');
         }),
     );

@@ -71,7 +71,7 @@ describe('the status bar item in a real extension host', () => {
     );
     assert.equal(
       typeof item.command === 'object' ? item.command.command : '',
-      'proxbox.cluster.openHaStatus',
+      'proxbox.showOverview',
     );
     assert.equal(item.backgroundColor, undefined);
   });

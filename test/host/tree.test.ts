@@ -92,8 +92,7 @@ describe('the Clusters tree in a real extension host', () => {
       const [selected] = treeView.view.selection;
       return selected !== undefined && selected.id !== id ? selected.id : undefined;
     });
-    const nodes = treeView.provider.getChildren({ id: 'cat:tree.lab/nodes' }).map((element) => element.id);
-    assert.equal(nodes.indexOf(next), nodes.indexOf(id) + 1);
+    assert.equal(next, treeView.provider.getChildren({ id })[0]?.id);
   });
 
   it('refreshes only changed rows, and keeps elements, selection and IDs', async () => {
@@ -131,7 +130,7 @@ describe('the Clusters tree in a real extension host', () => {
     try {
       const lab = simulated.simulator.world.cluster('lab');
       const guest = [...lab.world.guests.values()].find(
-        ({ status, vmid }) => status === 'running' && before.has(`guest:tree.lab/${vmid}`),
+        ({ status, vmid }) => status === 'running' && services.model.guest(`guest:tree.lab/${vmid}`)?.haManaged === 'notManaged',
       );
       assert.ok(guest);
       const id = `guest:tree.lab/${guest.vmid}`;
@@ -156,24 +155,23 @@ describe('the Clusters tree in a real extension host', () => {
     }
   });
 
-  it('filters to problems and shows the filter above the rows', async () => {
+  it('filters to problems and shows the filter next to the title', async () => {
     const { treeView } = parts;
     const all = allRows().length;
     await vscode.commands.executeCommand('proxbox.view.showProblemsOnly');
     assert.match(
-      treeView.view.message ?? '',
+      treeView.view.description ?? '',
       startsWith(
         messagePattern(treeMessages.filterSummary, {
           filter: treeMessages.filterProblems(),
-          shown: /\d+/,
-          total: /\d+/,
+          count: /\d+/,
         }),
       ),
     );
     assert.ok(allRows().length < all);
     await vscode.commands.executeCommand('proxbox.view.clearFilter');
     assert.equal(allRows().length, all);
-    assert.doesNotMatch(treeView.view.message ?? '', messagePattern(treeMessages.filterSummary));
+    assert.doesNotMatch(treeView.view.description ?? '', messagePattern(treeMessages.filterSummary));
   });
 
   it('groups guests as chosen, keeps the selected guest, and remembers the choice for this window', async () => {
@@ -186,7 +184,7 @@ describe('the Clusters tree in a real extension host', () => {
     assert.ok(guest);
     const row = model.resourceIdOf(guest);
     await treeView.reveal(guest);
-    await eventually('the guest to be selected', () => treeView.view.selection[0]?.id === row || undefined);
+    await eventually('the guest to be selected', () => treeView.view.selection[0]?.id === guest || undefined);
     try {
       await vscode.commands.executeCommand('proxbox.view.groupByState');
       assert.ok(groups().includes(`${branch}/state/${guestStateMessages.running()}`), groups().join(' '));

@@ -153,7 +153,7 @@ describe("an operator's day", function () {
     );
     assert.match(
       drained.at(-1) ?? '',
-      inOrder(operationCommandMessages.drainIncomplete({ node: 'pve1' }), vmLabel(101, 'web-1')),
+      inOrder(messagePattern(nodeImpactMessages.incomplete, { node: 'pve1' }), vmLabel(101, 'web-1')),
     );
     assert.match(drained[1] ?? '', bothGuestsMoved);
     await shell('proxbox.node.enterMaintenance');
@@ -255,7 +255,7 @@ describe("an operator's day", function () {
   };
 
   it('handles node maintenance, an HA error and an approved rollback entirely in the extension', async () => {
-    await runCommand('proxbox.intent.turnOnWrites', 'cluster:mira.lab', { typed: enableWritesPhrase });
+    await runCommand('proxbox.intent.turnOnWrites', 'cluster:mira.lab', { typed: 'lab' });
     await changeMemory();
     await clearError();
     await rollBackWithApproval();

@@ -80,8 +80,7 @@ const guestAccess = { part: dataGapMessages.guestsPart(), privilege: 'VM.Audit',
 
 /** Returns the first row of a guest category. */
 function guestCategoryRow(rows: readonly string[]): string {
-  const labels = [treeMessages.guests(), treeMessages.guestsWithoutHa()];
-  return rows.find((row) => labels.some((label) => row.startsWith(`${label} |`))) ?? '';
+  return rows.find((row) => row.startsWith(`${treeMessages.guests()} |`)) ?? '';
 }
 
 /** Returns a pattern for the advice to grant a privilege, which may be one of several in the list. */
@@ -142,7 +141,7 @@ describe('guests that the API token cannot see', () => {
         responses['/access/permissions'] = { ...noGuestAccess, '/vms/101': auditor, '/vms/100': auditor };
       }),
     );
-    const expected = `${treeMessages.guestsWithoutHa()} | 1 · ${treeMessages.othersNotReported()}`;
+    const expected = `${treeMessages.guests()} | ${treeMessages.othersNotReported()}`;
     assert.ok(guestCategoryRow(rows).startsWith(expected), rows.join('\n'));
     assert.ok(rows.some((row) => row.includes(dataGapMessages.partPartlyHidden(guestAccess))));
   });

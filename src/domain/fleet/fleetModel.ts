@@ -43,7 +43,7 @@ import { isProblemTone, lastKnownState } from '../states/states.ts';
 import type { StoreChange } from '../store/fleetStore.ts';
 
 export type { ClusterEntry, ConnectionKind, ModelConnection } from '../model/connectedRecords.ts';
-export { parseFleetId, recordIdOfRow, toFleetId } from '../model/fleetIds.ts';
+export { parseFleetId, toFleetId } from '../model/fleetIds.ts';
 export type { ModelChange } from '../model/modelChange.ts';
 
 const tickMs = 5_000;

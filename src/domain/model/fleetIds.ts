@@ -6,7 +6,7 @@ export interface ParsedFleetId {
   readonly connectionId: string;
   /** The prefix of the id. Tree rows with the prefix `row` or `cat` do not belong to a single record. */
   readonly kind: string;
-  /** The id of the record in its server's store. For an attention row, this is the record that it links to. */
+  /** The id of the record in its server's store. */
   readonly recordId: string;
 }
 
@@ -20,7 +20,6 @@ export function toFleetId(connectionId: string, recordId: string): string {
 }
 
 const fleetIdPattern = /^([a-z]+):([a-z0-9-]+)\.(.*)$/su;
-const attentionRowPattern = /^(.*?)\/(cluster|node|group|rule|ha|storage|guest)\/(.*)$/su;
 
 /**
  * Parses a fleet id or the id of a tree row. Returns `null` for connection ids and anything else. Connection ids
@@ -30,14 +29,5 @@ export function parseFleetId(id: string): ParsedFleetId | null {
   const match = fleetIdPattern.exec(id);
   const [, kind, connectionId, rest] = match ?? [];
   if (kind === undefined || connectionId === undefined || rest === undefined) return null;
-  if (kind !== 'attention') return { connectionId, kind, recordId: `${kind}:${rest}` };
-  const [, key, recordKind, local] = attentionRowPattern.exec(rest) ?? [];
-  if (key === undefined || recordKind === undefined || local === undefined) return null;
-  return { connectionId, kind: recordKind, recordId: `${recordKind}:${key}/${local}` };
-}
-
-/** Returns the fleet id of the record that a tree row shows, or that an attention row links to. */
-export function recordIdOfRow(rowId: string): string | null {
-  const parsed = parseFleetId(rowId);
-  return parsed === null ? null : toFleetId(parsed.connectionId, parsed.recordId);
+  return { connectionId, kind, recordId: `${kind}:${rest}` };
 }

@@ -95,5 +95,7 @@ export class ChangeViews implements Disposable {
     this.approvals.view.badge = value === 0 ? undefined : { value, tooltip: badgeText(snapshots) };
     const supportsChanges = snapshots.some((snapshot) => snapshot.supportsChanges === true);
     void vscode.commands.executeCommand('setContext', 'proxbox.writesOffered', supportsChanges);
+    const hasRequests = snapshots.some(({ requests }) => requests.length > 0);
+    void vscode.commands.executeCommand('setContext', 'proxbox.has.request', hasRequests);
   }
 }

@@ -15,6 +15,7 @@ import { knownRecordId } from './knownRecord.ts';
 import { pickerMessages } from './pickerMessages.ts';
 import { groupGuests, pickGuestGrouping } from './view/groupGuests.ts';
 import { setFilter } from './view/setFilter.ts';
+import { sortClusters } from './view/sortClusters.ts';
 
 /** Maps every command in package.json to its handler. */
 
@@ -82,6 +83,8 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   register('proxbox.view.groupBy', () => pickGuestGrouping(services));
   for (const [grouping, ids] of Object.entries(groupingCommands))
     for (const id of ids) register(id, () => groupGuests(services, parseGuestGrouping(grouping)));
+  register('proxbox.view.sortByName', () => sortClusters(services, 'name'));
+  register('proxbox.view.sortBySeverity', () => sortClusters(services, 'severity'));
   register('proxbox.view.openLog', () => services.channel.show(true));
   register('proxbox.cluster.open', async (argument, tab) =>
     (await import('./view/openCluster.ts')).openCluster(model, pages, argument, tab),
@@ -351,7 +354,12 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     (await import('./audit/exportJournal.ts')).exportJournal(await changes.load()),
   );
   register('proxbox.demo.start', async () => (await import('./demo/startDemo.ts')).startDemo(services));
-  register('proxbox.demo.remove', async () => (await import('./demo/removeDemo.ts')).removeDemo(services));
+  register('proxbox.demo.remove', async () =>
+    (await import('./demo/removeDemo.ts')).confirmAndRemoveDemo(services),
+  );
+  register('proxbox.demo.stageFailure', async () =>
+    (await import('./demo/runScenario.ts')).stageFailure(services),
+  );
   register('proxbox.demo.pullPlug', async (argument) =>
     (await import('./demo/powerNode.ts')).powerNode(services, argument, false),
   );

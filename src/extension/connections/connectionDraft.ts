@@ -14,6 +14,8 @@ export interface ConnectionDraft {
   host: string;
   port: number;
   useHttps: boolean;
+  /** Whether the address began with `http://` or `https://`, which answers the question about HTTPS. */
+  hasTypedScheme?: boolean;
   /** TLS settings for an aggregator connection. */
   verifySsl: boolean;
   fingerprint: string | undefined;

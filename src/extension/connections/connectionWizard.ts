@@ -97,15 +97,20 @@ export async function runConnectionWizard(
       return outcome;
     });
   };
-  return runWizard(scope.title, state, ({ draft: current }) => [
-    ...(scope.includeKindStep ? [withDraft(kindStep)] : []),
-    ...addressSteps(current, scope).map(withDraft),
-    ...(scope.includeSecretSteps ? secretSteps(current).map(withDraft) : []),
-    probe,
-    ...(current.kind === 'proxmox' ? [nodes] : []),
-    ...(current.kind === 'proxmox' && !scope.includeKindStep ? [withDraft(timeoutStep)] : []),
-    withDraft(nameStep(state)),
-  ]);
+  return runWizard(
+    scope.title,
+    state,
+    ({ draft: current }) => [
+      ...(scope.includeKindStep ? [withDraft(kindStep)] : []),
+      ...addressSteps(current, scope).map(withDraft),
+      ...(scope.includeSecretSteps ? secretSteps(current).map(withDraft) : []),
+      probe,
+      ...(current.kind === 'proxmox' ? [nodes] : []),
+      ...(current.kind === 'proxmox' && !scope.includeKindStep ? [withDraft(timeoutStep)] : []),
+      withDraft(nameStep(state)),
+    ],
+    [probe],
+  );
 }
 
 function addressSteps(
@@ -116,10 +121,12 @@ function addressSteps(
     case 'demo':
       return [];
     case 'aggregator':
-      // Without HTTPS there is no certificate to verify.
-      return draft.useHttps
-        ? [aggregatorAddressStep, useHttpsStep, verifySslStep]
-        : [aggregatorAddressStep, useHttpsStep];
+      return [
+        aggregatorAddressStep,
+        ...(draft.hasTypedScheme === true ? [] : [useHttpsStep]),
+        // Without HTTPS there is no certificate to verify.
+        ...(draft.useHttps ? [verifySslStep] : []),
+      ];
     case 'proxmox':
       return includeKindStep ? [newNodesStep] : [nodesStep, verifySslStep];
   }

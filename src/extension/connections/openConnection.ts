@@ -14,6 +14,7 @@ import { createIntentClient, type IntentClient } from '../../client/intentClient
 import { createNetBoxClient, type NetBoxClient } from '../../client/netboxClient.ts';
 import type { AggregatorConfigInput } from '../../contract/aggregatorConfig.ts';
 import { toActor } from '../../contract/intent/actorName.ts';
+import type { ThresholdsConfig } from '../../contract/thresholdsConfig.ts';
 import type { EmbeddedAggregator, EmbeddedIdentity } from '../aggregatorHost.ts';
 import { demoAddress } from '../demo/demoAddress.ts';
 import { extensionMessages } from '../extensionMessages.ts';
@@ -68,6 +69,8 @@ export interface OpenConnectionOptions {
   readonly proxy: () => ProxySetting;
   /** Number of days that embedded aggregators retain the timeline. */
   readonly timelineDays: () => number;
+  /** The alarm thresholds of embedded aggregators. */
+  readonly thresholds?: () => ThresholdsConfig;
   /** Returns the NetBox configuration for an embedded aggregator, or `null` if there is none. */
   readonly netboxConfigFor: (setting: ProxmoxSetting) => Promise<NetBoxInput | null>;
 }
@@ -155,6 +158,7 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
         ...storeConfigSection(setting, options),
         ...(await netboxConfigSection(setting, options)),
         history: { retentionDays: options.timelineDays() },
+        thresholds: options.thresholds?.() ?? {},
       },
       [toActor(userInfo().username)],
       host,

@@ -8,8 +8,8 @@ export type StepAnswer<T> = { readonly value: T } | 'back' | 'cancelled';
 
 export interface StepPosition {
   readonly title: string;
+  /** The number of the prompt. There is no total, because the answers determine how many prompts follow. */
   readonly step: number;
-  readonly totalSteps: number;
   /**
    * Whether the user came here with Back. A step with nothing to prompt for must then go back too, or Back could
    * never pass it.
@@ -30,7 +30,6 @@ export function showPickStep<T>(
   const pick = vscode.window.createQuickPick<PickItem<T>>();
   pick.title = position.title;
   pick.step = position.step;
-  pick.totalSteps = position.totalSteps;
   pick.placeholder = placeholder;
   pick.items = items;
   pick.ignoreFocusOut = true;
@@ -72,7 +71,6 @@ export function showInputStep(
   const box = vscode.window.createInputBox();
   setInputBoxText(box, { title: position.title, prompt: options.prompt });
   box.step = position.step;
-  box.totalSteps = position.totalSteps;
   box.placeholder = options.placeholder ?? '';
   box.value = options.value ?? '';
   box.password = options.password ?? false;
@@ -113,11 +111,14 @@ export type WizardStep<Draft> = (
 /**
  * Runs the steps in order, with support for Back. `steps` is called before each step, because earlier answers
  * determine the later steps. Returns `false` if the user cancels.
+ *
+ * @param unnumbered the steps that prompt only if something fails.
  */
 export async function runWizard<Draft>(
   title: string,
   draft: Draft,
   steps: (draft: Draft) => readonly WizardStep<Draft>[],
+  unnumbered: readonly WizardStep<Draft>[] = [],
 ): Promise<boolean> {
   let index = 0;
   let isBack = false;
@@ -125,7 +126,8 @@ export async function runWizard<Draft>(
     const currentSteps = steps(draft);
     const step = currentSteps[index];
     if (step === undefined) return true;
-    const result = await step(draft, { title, step: index + 1, totalSteps: currentSteps.length, isBack });
+    const earlier = currentSteps.slice(0, index).filter((other) => !unnumbered.includes(other));
+    const result = await step(draft, { title, step: earlier.length + 1, isBack });
     if (result === 'cancelled') return false;
     isBack = result === 'back';
     index = isBack ? Math.max(0, index - 1) : index + 1;

@@ -94,12 +94,6 @@ const collapsibleState = {
 
 function openCommand(target: RowTarget): vscode.Command {
   switch (target.kind) {
-    case 'haStatus':
-      return {
-        command: 'proxbox.cluster.openHaStatus',
-        title: extensionMessages.openHaStatus(),
-        arguments: [target.clusterId],
-      };
     case 'guest':
       return {
         command: 'proxbox.guest.open',

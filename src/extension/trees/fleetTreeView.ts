@@ -1,5 +1,4 @@
 import * as vscode from 'vscode';
-import { systemClock } from '../../base/clock.ts';
 import type { Event } from '../../base/event.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import { ToggledSubscription } from '../../base/toggledSubscription.ts';
@@ -12,13 +11,12 @@ const revealAttempts = 3;
 /** Maximum time to wait for VS Code to report a new selection. */
 const selectionTimeoutMs = 1_000;
 
-/** Manages the view's rows, message and badge. */
+/** Manages the view's rows, description and badge. */
 export class FleetTreeView implements Disposable {
   readonly #tree: FleetTree;
   readonly #provider: FleetTreeProvider;
   readonly #view: vscode.TreeView<RowElement>;
   readonly #disposables = new DisposableStore();
-  #tickTimer: Disposable | null = null;
 
   /** @param acquireData acquires a lease on live data, which is held while the view is visible. */
   constructor(tree: FleetTree, onDidChangeFilter: Event<void>, acquireData: () => Disposable) {
@@ -32,21 +30,11 @@ export class FleetTreeView implements Disposable {
       }),
     );
     const dataLease = this.#disposables.add(new ToggledSubscription(acquireData));
-    this.#disposables.add(
-      this.#view.onDidChangeVisibility(({ visible }) => {
-        dataLease.set(visible);
-        this.#updateTickTimer();
-      }),
-    );
+    this.#disposables.add(this.#view.onDidChangeVisibility(({ visible }) => dataLease.set(visible)));
     dataLease.set(this.#view.visible);
-    this.#disposables.add(
-      tree.onDidChange(() => {
-        this.#updateMessageAndBadge();
-        this.#updateTickTimer();
-      }),
-    );
-    this.#disposables.add(onDidChangeFilter(() => this.#updateMessageAndBadge()));
-    this.#updateMessageAndBadge();
+    this.#disposables.add(tree.onDidChange(() => this.#updateDescriptionAndBadge()));
+    this.#disposables.add(onDidChangeFilter(() => this.#updateDescriptionAndBadge()));
+    this.#updateDescriptionAndBadge();
   }
 
   get view(): vscode.TreeView<RowElement> {
@@ -71,7 +59,6 @@ export class FleetTreeView implements Disposable {
   }
 
   dispose(): void {
-    this.#tickTimer?.dispose();
     this.#disposables.dispose();
   }
 
@@ -91,26 +78,9 @@ export class FleetTreeView implements Disposable {
     });
   }
 
-  /** Updates countdowns every second while there are any and the view is visible. */
-  #updateTickTimer(): void {
-    const needsTimer = this.#view.visible && this.#tree.hasCountdown;
-    if (!needsTimer) {
-      this.#tickTimer?.dispose();
-      this.#tickTimer = null;
-      return;
-    }
-    this.#tickTimer ??= systemClock.setTimeout(() => {
-      this.#tickTimer = null;
-      this.#tree.tick();
-      this.#updateTickTimer();
-    }, 1_000);
-  }
-
-  #updateMessageAndBadge(): void {
-    const { badge } = this.#tree;
-    // Add a word joiner, so that names do not wrap at their hyphens.
-    const message = this.#tree.message.replaceAll('-', '-\u2060');
-    if ((this.#view.message ?? '') !== message) this.#view.message = message === '' ? undefined : message;
+  #updateDescriptionAndBadge(): void {
+    const { badge, description } = this.#tree;
+    if ((this.#view.description ?? '') !== description) this.#view.description = description;
     const currentBadge = this.#view.badge;
     const value = badge.count;
     if ((currentBadge?.value ?? 0) !== value || currentBadge?.tooltip !== badge.tooltip)

@@ -1,21 +1,8 @@
-/** A 3×5 pixel font. Each digit is one row from the top, with the leftmost pixel as its highest bit. */
-const glyphs: Readonly<Record<string, string>> = {
-  ...{ 0: '75557', 1: '26227', 2: '71747', 3: '71717', 4: '55711', 5: '74717', 6: '74757', 7: '71111' },
-  ...{ 8: '75757', 9: '75717', A: '25755', B: '65656', C: '34443', D: '65556', E: '74647', F: '74644' },
-  ...{ G: '34553', H: '55755', I: '72227', J: '11152', K: '55655', L: '44447', M: '57755', N: '65555' },
-  ...{ O: '25552', P: '65644', Q: '25563', R: '65655', S: '34216', T: '72222', U: '55557', V: '55552' },
-  ...{ W: '55775', X: '55255', Y: '55222', Z: '71247', '-': '00700', '.': '00002', ':': '02020' },
-  ...{ '/': '11244', _: '00007', '#': '57575', '+': '02720', ',': '00024', '@': '75743', '?': '71202' },
-  ...{ '!': '22202', '=': '07070', '(': '12221', ')': '42224', $: '36236', '%': '51245', '*': '52500' },
-  ...{ "'": '22000', '"': '55000', ';': '02024', '>': '42124', '<': '12421', '[': '64446', ']': '31113' },
-  ...{ '\\': '44211', '|': '22222', '&': '25253', '~': '03600', '^': '25000' },
-};
+import { glyphOf, glyphWidth } from './screenFont.ts';
 
-const pixelSize = 3;
-const cellWidth = 4 * pixelSize;
-const cellHeight = 6 * pixelSize;
-const columns = 53;
-const rows = 22;
+const cellHeight = 16;
+const columns = 80;
+const rows = 25;
 
 /** RGB colors. */
 const backgroundColor = 0x101820;
@@ -27,10 +14,10 @@ export interface Area {
   readonly height: number;
 }
 
-/** A text-mode VM screen: scrolling lines drawn in a large pixel font. */
+/** A text-mode VM screen: 80 by 25 characters that scroll. */
 export class TextScreen {
-  readonly width = columns * cellWidth + 4;
-  readonly height = rows * cellHeight + 4;
+  readonly width = columns * glyphWidth;
+  readonly height = rows * cellHeight;
   #lines: string[] = [''];
   /** The text rows that changed since {@link takeChanges}. */
   #changed: { first: number; last: number } | null = { first: 0, last: rows - 1 };
@@ -63,7 +50,7 @@ export class TextScreen {
     const top = changed.first * cellHeight;
     return {
       top,
-      height: changed.last === rows - 1 ? this.height - top : (changed.last + 1 - changed.first) * cellHeight,
+      height: (changed.last + 1 - changed.first) * cellHeight,
     };
   }
 
@@ -72,14 +59,10 @@ export class TextScreen {
     const pixels = new Uint32Array(this.width * height).fill(backgroundColor);
     for (let y = 0; y < height; y += 1) {
       const row = Math.floor((top + y) / cellHeight);
-      const inRow = Math.floor(((top + y) % cellHeight) / pixelSize);
-      const line = this.#lines[row];
-      if (line === undefined || inRow > 4) continue;
-      for (const [column, character] of [...line].entries()) {
-        const bits = Number(glyphs[character.toUpperCase()]?.[inRow] ?? (character === ' ' ? 0 : 7));
-        for (let x = 0; x < 3 * pixelSize; x += 1)
-          if ((bits >> (2 - Math.floor(x / pixelSize))) & 1)
-            pixels[y * this.width + column * cellWidth + x + 2] = foregroundColor;
+      for (const [column, character] of [...(this.#lines[row] ?? '')].entries()) {
+        const bits = glyphOf(character)[(top + y) % cellHeight] ?? 0;
+        for (let x = 0; x < glyphWidth; x += 1)
+          if (bits & (0x80 >> x)) pixels[y * this.width + column * glyphWidth + x] = foregroundColor;
       }
     }
     return pixels;

@@ -52,6 +52,8 @@ export interface ClusterSpec {
   readonly pools?: Readonly<Record<string, string>>;
   readonly storages: readonly StorageSpec[];
   readonly replications?: readonly { readonly guest: number; readonly target: string }[];
+  /** Whether the past runs of the backup job ended without warnings. */
+  readonly hasCleanBackups?: boolean;
   readonly ceph?: CephSpec;
   readonly groups?: readonly HaGroup[];
   readonly rules?: readonly HaRule[];
@@ -115,7 +117,7 @@ export function buildCluster(spec: ClusterSpec, random: Random, nowMs: number, s
   initializeUsage(cluster);
   for (const node of nodes.values()) refreshNode(node, cluster.guestsByNode.get(node.name) ?? [], nowMs);
   initializeHa(cluster, spec.master ?? spec.nodes[0]?.name ?? '', random, nowMs);
-  addPastTasks(cluster, random, nowMs);
+  addPastTasks(cluster, random, nowMs, spec.hasCleanBackups === true ? 0 : 0.3);
   return cluster;
 }
 
@@ -193,7 +195,7 @@ function initializeHa(cluster: SimCluster, master: string, random: Random, nowMs
 }
 
 /** Adds a typical day of past tasks: backups, updates and a guest start. */
-function addPastTasks(cluster: SimCluster, random: Random, nowMs: number): void {
+function addPastTasks(cluster: SimCluster, random: Random, nowMs: number, warningRatio: number): void {
   for (const node of cluster.nodes.values()) {
     const guests = [...(cluster.guestsByNode.get(node.name) ?? [])]
       .filter((guest) => !guest.template)
@@ -216,7 +218,7 @@ function addPastTasks(cluster: SimCluster, random: Random, nowMs: number): void 
         addPastRun(
           cluster,
           node.name,
-          random.next() < 0.3 ? { warning: 'EFI disk without the 2023 certificates' } : {},
+          random.next() < warningRatio ? { warning: 'EFI disk without the 2023 certificates' } : {},
         );
     }
   }

@@ -77,14 +77,28 @@ export function applyConfirmation(
   };
 }
 
-/** Returns the confirmation for enabling writes, which affects all users of the server. */
-export function enableWritesConfirmation(connectionName: string): Confirmation {
+/**
+ * Returns the confirmation for enabling write access to a cluster, which affects all users of the server.
+ *
+ * @param cluster the name that the user must type.
+ * @param displayName the name that distinguishes clusters with the same name.
+ */
+export function enableWritesConfirmation(
+  connectionName: string,
+  cluster: string,
+  displayName: string,
+): Confirmation {
+  const [name, expected] = [plainText(displayName, 60), plainText(cluster, 60)];
   return {
     kind: 'typed',
-    title: changeTextMessages.enableWritesTitle({ connection: plainText(connectionName, 60) }),
-    prompt: changeTextMessages.enableWritesPrompt({ phrase: enableWritesPhrase }),
-    expected: enableWritesPhrase,
-    mismatchMessage: changeTextMessages.phraseMismatch(),
+    title: changeTextMessages.enableWritesTitle({ cluster: name }),
+    prompt: changeTextMessages.enableWritesPrompt({
+      connection: plainText(connectionName, 60),
+      cluster: name,
+      expected,
+    }),
+    expected,
+    mismatchMessage: changeTextMessages.clusterNameMismatch(),
   };
 }
 

@@ -49,9 +49,8 @@ export const changeTextMessages = defineMessages('changeText', {
   deletionsNeedApproval:
     'No guest will be destroyed yet. Each deletion requires approval by a second person.',
 
-  enableWritesTitle: 'Turn On Writes on {connection}',
+  enableWritesTitle: 'Enable Write Access for {cluster}',
   enableWritesPrompt:
-    'All users of this server will be able to make changes in Proxmox, subject to their permissions. Type {phrase} to continue.',
-  phraseMismatch: 'The text does not match the confirmation phrase.',
-  turnOnWrites: 'Turn On Writes…',
+    'All users of {connection} will be able to change {cluster}, subject to their permissions. Type {expected} to continue.',
+  turnOnWrites: 'Enable Write Access…',
 });

@@ -24,7 +24,11 @@ const changeNames = {
 } as const;
 
 /** Returns a title such as "Shut Down VM 105 (db-01)" or "Migrate and Shut Down 4 guests"; `null` for a run that applies a document. */
-export function runTitle({ results }: Pick<IntentRun, 'results'>): string | null {
+export function runTitle({
+  results,
+  drain_node: drained,
+}: Pick<IntentRun, 'results' | 'drain_node'>): string | null {
+  if (drained != null) return runStateMessages.drainTitle({ node: plainText(drained, 63) });
   const [firstItem] = results;
   if (firstItem === undefined || !isOperationName(firstItem.op)) return null;
   const count = countSubjects(results);

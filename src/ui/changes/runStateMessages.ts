@@ -77,6 +77,7 @@ export const runStateMessages = defineMessages('runState', {
   reboot: 'Reboot',
   shutDown: 'Shut Down',
   wake: 'Wake',
+  drainTitle: 'Drain Node {node}',
   twoOperations: '{first} and {second}',
   multipleOperations: 'Multiple operations on {subject}',
   guestCount: '{count} {count:guest|guests}',

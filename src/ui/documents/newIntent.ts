@@ -83,7 +83,7 @@ guests:
     cores: 2
     memory_mib: 2048
     storage: ${storage}
-    disk_gb: 16
+    disk_gb: 16 # GiB
 
   # ${intentEditorMessages.updateComment()}
   # - op: update

@@ -21,16 +21,11 @@ export function drainLines({ steps, stopped, warnings }: Omit<DrainPlan, 'node'>
   const unknown = undecidedSteps({ steps });
   const migrating = steps.filter(({ verb }) => verb === 'migrating');
   const unchecked = moved.filter(({ reason }) => reason !== null);
-  const byTarget = new Map<string, number>();
-  for (const { target } of moved) if (target !== null) byTarget.set(target, (byTarget.get(target) ?? 0) + 1);
-  const targets = [...byTarget]
-    .map(([node, count]) => nodeImpactMessages.countToNode({ count, node: plainText(node, 63) }))
-    .join(', ');
   return [
     ...warnings.map((warning) => plainText(warning, 400)),
-    moved.length === 0
-      ? nodeImpactMessages.nothingToMigrate()
-      : nodeImpactMessages.willMigrate({ count: moved.length, targets }),
+    ...(moved.length === 0
+      ? [nodeImpactMessages.nothingToMigrate()]
+      : [nodeImpactMessages.willMigrate({ count: moved.length }), ...withTargets(moved)]),
     ...(moved.some(({ kind }) => kind === 'lxc') ? [nodeImpactMessages.containersRestart()] : []),
     ...(unchecked.length === 0 ? [] : [nodeImpactMessages.targetUnchecked(), ...withReasons(unchecked)]),
     ...(migrating.length === 0
@@ -48,16 +43,24 @@ export function drainLines({ steps, stopped, warnings }: Omit<DrainPlan, 'node'>
 }
 
 function withReasons(steps: readonly DrainStep[]): string[] {
+  return listed(
+    steps,
+    (step) => `${changeLabel(step)}: ${plainText(step.reason ?? nodeImpactMessages.noReason(), 200)}`,
+  );
+}
+
+function withTargets(steps: readonly DrainStep[]): string[] {
+  return listed(steps, (step) =>
+    nodeImpactMessages.guestToNode({ guest: changeLabel(step), node: plainText(step.target ?? '', 63) }),
+  );
+}
+
+function listed(steps: readonly DrainStep[], describe: (step: DrainStep) => string): string[] {
+  const more = steps.length - maxListed;
   return [
-    ...steps
-      .slice(0, maxListed)
-      .map(
-        (step) => `    ${changeLabel(step)}: ${plainText(step.reason ?? nodeImpactMessages.noReason(), 200)}`,
-      ),
-    ...(steps.length > maxListed
-      ? [`    ${changeTextMessages.andMore({ count: steps.length - maxListed })}`]
-      : []),
-  ];
+    ...steps.slice(0, maxListed).map(describe),
+    ...(more > 0 ? [changeTextMessages.andMore({ count: more })] : []),
+  ].map((line) => `    ${line}`);
 }
 
 /** Returns the steps for guests that the user must decide about. */
@@ -86,11 +89,26 @@ export function drainSteps(
   });
 }
 
+type DrainRun = Pick<IntentRun, 'results' | 'drain_node' | 'remaining_guests'>;
+
+function remainingGuests({ steps }: DrainPlan, { results, remaining_guests: reported }: DrainRun) {
+  // Aggregators before 0.3.0 do not report the remaining guests.
+  return (
+    reported ??
+    steps.filter(({ vmid }) => !results.some((item) => item.vmid === vmid && isItemSuccessful(item)))
+  );
+}
+
+/** Returns the headline of a drain that left guests on the node, or that could not list them afterward. */
+export function drainSummary(nodeName: string, plan: DrainPlan, run: DrainRun): string {
+  const [node, count] = [plainText(nodeName, 63), remainingGuests(plan, run).length];
+  return count === 0
+    ? nodeImpactMessages.unconfirmed({ node })
+    : nodeImpactMessages.incomplete({ node, count });
+}
+
 /** Lists every guest that remains on the node after a drain, with the reason. Empty if the drain was complete. */
-export function remainingGuestLines(
-  plan: DrainPlan,
-  run: Pick<IntentRun, 'results' | 'drain_node' | 'remaining_guests'>,
-): string[] {
+export function remainingGuestLines(plan: DrainPlan, run: DrainRun): string[] {
   const itemOf = (vmid: number) => run.results.find((item) => item.vmid === vmid);
   const isDone = (vmid: number): boolean => isItemSuccessful(itemOf(vmid) ?? { status: 'queued' });
   const reasonFor = (vmid: number): string => {
@@ -105,10 +123,10 @@ export function remainingGuestLines(
       ? nodeImpactMessages.awaitingMaintenance()
       : (step.reason ?? nodeImpactMessages.leftRunning());
   };
-  // Aggregators before 0.3.0 do not report the remaining guests.
-  const guests = run.remaining_guests ?? plan.steps.filter(({ vmid }) => !isDone(vmid));
   return [
-    ...guests.map((guest) => `${changeLabel(guest)}: ${plainText(reasonFor(guest.vmid), 200)}`),
+    ...remainingGuests(plan, run).map(
+      (guest) => `${changeLabel(guest)}: ${plainText(reasonFor(guest.vmid), 200)}`,
+    ),
     ...(run.drain_node != null && run.remaining_guests == null
       ? [nodeImpactMessages.remainingUnknown()]
       : []),

@@ -3,8 +3,8 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts that describe the impact of draining, shutting down or rebooting a node, and of moving its guests back. */
 export const nodeImpactMessages = defineMessages('nodeImpact', {
   nothingToMigrate: 'No guests can be migrated.',
-  willMigrate: '{count} {count:guest|guests} will be migrated: {targets}.',
-  countToNode: '{count} to {node}',
+  willMigrate: '{count} {count:guest|guests} will be migrated:',
+  guestToNode: '{guest} to {node}',
   containersRestart: 'Containers will be stopped, moved and restarted.',
   targetUnchecked: 'The target node could not be fully checked for these guests:',
   alreadyMigrating: 'Already migrating: {guests}.',
@@ -16,6 +16,8 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
   stoppedRemain: '{count} stopped {count:guest|guests} will remain on the node.',
   noReason: 'No reason was reported.',
 
+  incomplete: 'Drain of {node} incomplete: {count} {count:guest is|guests are} still running on it.',
+  unconfirmed: 'The drain of {node} could not be confirmed.',
   runningAgain: 'The guest is running on this node again.',
   stepFailed: 'The step failed.',
   notInPlan: 'The guest was not running on this node when the drain was planned.',

@@ -110,7 +110,7 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], nowMs: number):
     target:
       first.clusterId === null
         ? { command: 'proxbox.connection.test', argument: first.connectionId }
-        : { command: 'proxbox.cluster.openHaStatus', argument: first.clusterId },
+        : { command: 'proxbox.showAlarms', argument: first.clusterId },
     nextTickMs: nextUpdateMs(first, nowMs),
   };
 }
@@ -163,7 +163,7 @@ function healthyLabel(model: FleetModel, nowMs: number): Label {
   const open = (argument: string | undefined): Label['target'] =>
     argument === undefined
       ? { command: 'proxbox.connection.add', argument }
-      : { command: 'proxbox.cluster.openHaStatus', argument };
+      : { command: 'proxbox.showOverview', argument };
   const label = (
     icon: string,
     text: string,

@@ -76,7 +76,7 @@ export function parseQuery(query: string): readonly SearchTerm[] {
  *
  * @param addresses the addresses that match the query, by guest id.
  * @param rejectionFor returns why an object cannot be selected. Such objects are disabled and listed last, unless the
- * rejection has a remedy.
+ * rejection has a remedy. Those that the operation does not apply to are listed only if the query has words.
  */
 export function* searchInSteps(
   model: FleetModel,
@@ -111,11 +111,14 @@ export function* searchInSteps(
           address: addresses.get(id),
           isDown: down.has(id),
         });
-        if (candidate !== undefined && matchesTerms(candidate, terms))
+        if (candidate === undefined || !matchesTerms(candidate, terms)) continue;
+        const rejection = rejectionFor(id);
+        // An object that the user has typed the name of stays listed, so that the reason is shown.
+        if (rejection?.reason !== 'unfit' || words.length > 0)
           found.push({
             id,
             entry,
-            rank: rankOf(candidate, words) + (rejectionFor(id)?.remedy === null ? disabledRank : 0),
+            rank: rankOf(candidate, words) + (rejection?.remedy === null ? disabledRank : 0),
             severity: candidate.severity,
           });
       }
@@ -346,17 +349,19 @@ function toHit(
     if (context === undefined) return undefined;
     const state = clusterState(model, context, id);
     return hit(id, cluster, [commonMessages.cluster(), context.quorum.label], state, {
-      kind: 'haStatus',
-      clusterId: id,
+      kind: 'command',
+      command: 'proxbox.cluster.open',
+      argument: id,
     });
   }
   const state = model.state(id);
   if (state === undefined) return undefined;
-  const haStatus: RowTarget = { kind: 'haStatus', clusterId: entry.id };
+  const command = id.startsWith('node:') ? 'proxbox.openNode' : 'proxbox.row.revealInTree';
+  const ownTarget: RowTarget = { kind: 'command', command, argument: id };
   const resource = model.resource(id);
   if (resource !== undefined) {
     const target: RowTarget =
-      resource.vmid === null ? haStatus : { kind: 'guest', guestId: model.guestId(entry.id, resource.vmid) };
+      resource.vmid === null ? ownTarget : { kind: 'guest', guestId: model.guestId(entry.id, resource.vmid) };
     return hit(id, resourceLabel(resource), [cluster, resource.node, state.label], state, target);
   }
   const guest = model.guest(id);
@@ -379,7 +384,7 @@ function toHit(
     : id.startsWith('rule:')
       ? treeMessages.haRule()
       : treeMessages.haGroup();
-  return hit(id, nameText(named.name), [cluster, kindLabel, state.label], state, haStatus);
+  return hit(id, nameText(named.name), [cluster, kindLabel, state.label], state, ownTarget);
 }
 
 function hit(

@@ -1,14 +1,13 @@
 import { toneRank } from '../../contract/stateView.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import type { ClusterIndex, IndexedFields } from '../../domain/model/clusterIndex.ts';
-import { type MemberKind, Tally } from '../../domain/model/health.ts';
+import { Tally } from '../../domain/model/health.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { rollUpIcon } from '../text/rowFormatting.ts';
-import { guestGroupLabel } from './guestGrouping.ts';
-import { primaryRecord } from './guestPairs.ts';
+import { guestGroupIcons, guestGroupLabel } from './guestGrouping.ts';
+import { primaryRecord, rowOf } from './guestPairs.ts';
 import { categoryRow } from './placeholderAndCategoryRows.ts';
 import { type CategoryName, categories, missingPrivilegeIn } from './treeCategories.ts';
 import type { Branch } from './treeIds.ts';
@@ -29,10 +28,6 @@ export function branchRow(
   const isStale = model.lastKnown(clusterId) !== null && minority === null;
   const clusterName = clusterDisplayName(model, entry);
   const { kind } = categories[name];
-  if (kind === null) {
-    const count = String(members.attentionIds(clusterId).length);
-    return categoryRow(id, categories[name].label, [count], 'calm', null, 'expanded', isStale, clusterName);
-  }
   if (group !== null) {
     const count = members.groups.guests(clusterId, group.kind, group.key).length;
     if (count === 0) return undefined;
@@ -42,31 +37,33 @@ export function branchRow(
       label,
       [commonMessages.guestCount({ count })],
       'calm',
-      null,
+      guestGroupIcons[group.kind],
       'collapsed',
       isStale,
       clusterName,
     );
   }
-  const rows = members.allRows(clusterId, name);
   const index = model.index(clusterId);
+  const isUnlisted = ({ rowId }: ListedRow): boolean =>
+    model.node(model.nodeId(clusterId, index.fields(rowId)?.node ?? '')) === undefined;
+  const all = members.allRows(clusterId, name);
+  const rows = kind === 'guest' && !members.hasCombinedGuestList ? all.filter(isUnlisted) : all;
   const tally =
     kind === 'guest' || kind === 'ha'
       ? tallyOfRows(model, clusterId, rows)
       : (minority ?? index.tallies[kind]);
-  const { label, extra } = titleOf(index, categories[name].label, kind, rows);
-  // Templates never run, so they are not counted as guests without HA.
+  const isPartial = rows.length > 0 && rows.length < index.ids[kind].size;
+  const partialLabel = kind === 'guest' ? treeMessages.otherGuests() : treeMessages.otherHaResources();
+  // Templates never run, so they are counted separately.
   const templates = kind === 'guest' ? rows.filter(({ rowId }) => index.fields(rowId)?.template).length : 0;
-  const { facts, tone, icon } = rollUp(entry, name, tally, templates, isStale);
-  const templateCount = templates === 0 ? null : treeMessages.templateCount({ count: templates });
-  const collapsible = name === 'nodes' ? 'expanded' : 'collapsed';
+  const { facts, tone, icon } = rollUp(entry, name, tally, { templates, isStale, isEmpty: index.ids[kind].size === 0 });
   return categoryRow(
     id,
-    label,
-    [...facts, ...extra, templateCount],
-    tone,
-    icon,
-    collapsible,
+    isPartial ? partialLabel : categories[name].label,
+    [...facts, templates === 0 ? null : treeMessages.templateCount({ count: templates })],
+    icon === null ? 'calm' : tone,
+    icon ?? categories[name].icon,
+    name === 'nodes' ? 'expanded' : 'collapsed',
     isStale,
     clusterName,
   );
@@ -76,7 +73,9 @@ export function branchRow(
 function tallyOfRows(model: FleetModel, clusterId: string, rows: readonly ListedRow[]): Tally {
   const index = model.index(clusterId);
   const tally = new Tally();
-  for (const { rowId, guestId = rowId } of rows) {
+  for (const row of rows) {
+    const rowId = rowOf(model, row.rowId);
+    const { guestId = rowId } = row;
     // Fast path for long lists: most guests add nothing to the state of their HA resource.
     const isPlain = guestId === rowId || toneRank[index.health(guestId)?.state.tone ?? 'calm'] === 0;
     const health = index.health(isPlain ? rowId : primaryRecord(model, rowId));
@@ -85,39 +84,11 @@ function tallyOfRows(model: FleetModel, clusterId: string, rows: readonly Listed
   return tally;
 }
 
-/**
- * Returns a category's title, qualified if it lists only some records of its kind. "Without HA" is only used if that
- * is known for every guest.
- */
-function titleOf(
-  index: ClusterIndex,
-  label: string,
-  kind: MemberKind,
-  rows: readonly ListedRow[],
-): { readonly label: string; readonly extra: readonly (string | null)[] } {
-  const isPartial = rows.length > 0 && rows.length < index.ids[kind].size;
-  if (kind !== 'guest')
-    return { label: isPartial && kind === 'ha' ? treeMessages.otherHaResources() : label, extra: [] };
-  const isWithoutHa = (fields: IndexedFields | undefined) =>
-    fields?.template === true || fields?.haManaged === 'notManaged';
-  if (isPartial && rows.every(({ rowId }) => isWithoutHa(index.fields(rowId))))
-    return { label: treeMessages.guestsWithoutHa(), extra: [] };
-  const { notManaged, unknown } = index.guestCounts;
-  return {
-    label: isPartial ? treeMessages.otherGuests() : label,
-    extra: [
-      notManaged > 0 ? treeMessages.unmanagedCount({ count: notManaged }) : null,
-      unknown > 0 ? treeMessages.haUnknownCount({ count: unknown }) : null,
-    ],
-  };
-}
-
 function rollUp(
   { record }: ClusterEntry,
   name: CategoryName,
   tally: Tally,
-  templates: number,
-  isStale: boolean,
+  { templates, isStale, isEmpty }: { readonly templates: number; readonly isStale: boolean; readonly isEmpty: boolean },
 ): Pick<TreeRow, 'tone' | 'icon'> & { readonly facts: readonly string[] } {
   const { state, droppedRows } = record.sections[categories[name].section];
   const isOutdated = isStale || state === 'failed';
@@ -127,7 +98,7 @@ function rollUp(
   const hiddenFacts =
     hidden === null
       ? []
-      : [tally.total === 0 ? commonMessages.notReported() : treeMessages.othersNotReported()];
+      : [isEmpty ? commonMessages.notReported() : treeMessages.othersNotReported()];
   const unsupportedFacts = state === 'notOffered' && tally.total === 0 ? [treeMessages.notSupported()] : [];
   const staleFacts = unsupportedFacts.length === 0 ? [treeMessages.lastKnown()] : [];
   const stateCounts = isOutdated

@@ -2,14 +2,17 @@ import { formatCoarseDuration } from '../../base/format.ts';
 import { formatTime } from '../../base/formatTime.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { formatTimedText } from '../../contract/timedText.ts';
+import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { canBeHeadline, needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { mergeLeadingAlarms, rowHeadline, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import type { FailureTolerance } from '../../domain/states/failureTolerance.ts';
 import { clusterRejection, connectionStateView } from '../../domain/states/freshnessStates.ts';
+import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { timedLabelOf } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { disabledTags } from '../operations/disabledOperations.ts';
 import { hiddenClusterOperations, hiddenTreeTags } from '../operations/hiddenOperations.ts';
 import { clusterState } from '../quorum/clusterState.ts';
@@ -53,7 +56,7 @@ export function clusterRow(
       collapsible,
       kindLabel: commonMessages.cluster(),
       clusterName: null,
-      open: { kind: 'haStatus', clusterId: entry.id },
+      open: { kind: 'command', command: 'proxbox.cluster.open', argument: entry.id },
     }),
   };
 }
@@ -65,7 +68,32 @@ function reportedByText({ quorum }: ClusterContext['cluster']): string | null {
     : treeMessages.reportedBy({ node: nameText(quorum.answeringNode) });
 }
 
-/** Returns the most severe alarm, the number of other alarms, and quorum. For a healthy cluster, quorum comes first. */
+/** Returns a fact that only screen readers get, because the description has no room for it. */
+function spokenOnly(accessibleText: string | null): RowFact {
+  return accessibleText === null ? null : { text: '', accessibleText };
+}
+
+/** Shortens an alarm's headline to its condition. It keeps the guests that are down, and the age of stale data. */
+function alarmFact(alarm: Alarm, isStale: boolean, nowMs: number): RowFact {
+  const brief = alarm.kind === 'nodeLost' ? alarm : { ...alarm, impact: null };
+  return {
+    text: isStale ? rowHeadline(brief, nowMs) : staticHeadline(brief),
+    accessibleText: staticHeadline(alarm),
+  };
+}
+
+/** Counts the nodes that are online, and those in maintenance. */
+function nodeFacts(model: FleetModel, clusterId: string): RowFact[] {
+  const nodes = [...model.index(clusterId).ids.node].flatMap((id) => model.node(id) ?? []);
+  const online = nodes.filter((node) => isNodeOffline(node) === false).length;
+  const count = nodes.filter((node) => isInMaintenance(node) === true).length;
+  return [
+    nodes.length === 0 ? null : treeMessages.nodesOnline({ online, total: nodes.length }),
+    count === 0 ? null : treeMessages.inMaintenance({ count }),
+  ];
+}
+
+/** Returns the most severe alarm and the number of other alarms. A healthy cluster shows its quorum and its nodes. */
 function clusterFacts(
   model: FleetModel,
   context: ClusterContext,
@@ -75,7 +103,11 @@ function clusterFacts(
   const { freshness, quorum, cluster, lastKnown, readAtMs } = context;
   const alarms = model.alarms.forCluster(clusterId);
   const { alarm, count = 1 } = mergeLeadingAlarms(alarms.filter(canBeHeadline)) ?? {};
-  const moreAlarms = alarms.length > count ? treeMessages.moreAlarms({ count: alarms.length - count }) : null;
+  const others = { count: alarms.length - count };
+  const moreAlarms =
+    others.count > 0
+      ? { text: treeMessages.moreAlarmsShort(others), accessibleText: treeMessages.moreAlarms(others) }
+      : null;
   const { label, sinceMs } = freshness;
   const freshnessFact =
     sinceMs === null
@@ -83,20 +115,13 @@ function clusterFacts(
       : formatTimedText(timedLabelOf(freshness), formatCoarseDuration(nowMs - sinceMs));
   if (alarm !== undefined)
     return [
-      {
-        text: rowHeadline(alarm, nowMs),
-        accessibleText: alarm.kind === 'nodeLost' ? staticHeadline(alarm) : rowHeadline(alarm, nowMs),
-      },
+      alarmFact(alarm, lastKnown === 'stale', nowMs),
       moreAlarms,
-      alarm.kind === 'quorumLost' ? reportedByText(cluster) : quorum.label,
+      spokenOnly(alarm.kind === 'quorumLost' ? reportedByText(cluster) : quorum.label),
       acknowledgedCountText(alarms),
     ];
   if (lastKnown === 'neverRead') return [freshness.code === quorum.code ? null : freshnessFact];
   if (lastKnown === 'stale') return [freshnessFact, quorum.label];
-  const size =
-    cluster.mode === 'standalone'
-      ? treeMessages.nodeCount({ count: model.index(clusterId).tallies.node.total })
-      : null;
   const lastUpdate =
     freshness.icon === 'clock' && readAtMs !== null
       ? treeMessages.lastUpdated({ time: formatTime(readAtMs) })
@@ -105,16 +130,16 @@ function clusterFacts(
     cluster.duplicateOf === null
       ? null
       : treeMessages.possibleDuplicate({ cluster: nameText(cluster.duplicateOf) });
-  const tolerance = lastKnown === null ? (model.failureTolerance(clusterId)?.badge ?? null) : null;
   const persistent = alarms.find(needsAttention);
   return [
-    quorum.label,
+    { text: lastKnown === null ? quorum.shortLabel : quorum.label, accessibleText: quorum.label },
     duplicate,
-    size,
     lastUpdate,
-    ...(persistent === undefined
-      ? [tolerance]
-      : [rowHeadline(persistent, nowMs), moreAlarms, acknowledgedCountText(alarms)]),
+    ...(persistent !== undefined
+      ? [alarmFact(persistent, false, nowMs), moreAlarms, acknowledgedCountText(alarms)]
+      : lastKnown === null && cluster.sections.status.state === 'read'
+        ? nodeFacts(model, clusterId)
+        : []),
   ];
 }
 

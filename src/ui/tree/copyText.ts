@@ -4,7 +4,6 @@ import { plainText } from '../../base/text.ts';
 import { alarmHeadline } from '../../domain/alarms/alarmText.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { recordIdOfRow } from '../../domain/model/fleetIds.ts';
 import { formatVoteCounts } from '../../domain/states/quorumStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { stateText } from '../../domain/states/states.ts';
@@ -22,30 +21,27 @@ import { treeTooltipMessages } from './treeTooltipMessages.ts';
  * Returns the readable id of a row's object, such as "prod/vm:105" or "prod/pve4", or `null` for rows without a
  * record.
  */
-export function copyId(model: FleetModel, rowId: string): string | null {
-  const id = recordIdOfRow(rowId);
-  const entry = id === null ? undefined : model.entryOf(id);
-  if (id === null || entry === undefined) return null;
+export function copyId(model: FleetModel, id: string): string | null {
+  const entry = model.entryOf(id);
+  if (entry === undefined) return null;
   return plainText(
     id === entry.id ? entry.record.name : `${entry.record.name}/${id.slice(id.lastIndexOf('/') + 1)}`,
   );
 }
 
 /** Returns the name of a row's object. */
-export function copyName(model: FleetModel, rowId: string): string | null {
-  const id = recordIdOfRow(rowId);
-  const record = id === null ? undefined : model.record(id);
+export function copyName(model: FleetModel, id: string): string | null {
+  const record = model.record(id);
   const name = record === undefined ? null : (record.name ?? ('sid' in record ? record.sid : null));
   // Remove line breaks, which would run the following text as a command when pasted into a shell.
   return name === null ? null : plainText(name);
 }
 
 /** Returns an object and its state as Markdown for a ticket, or `null` for rows without a record. */
-export function copyMarkdown(model: FleetModel, rowId: string, nowMs: number): string | null {
-  const id = recordIdOfRow(rowId);
-  const entry = id === null ? undefined : model.entryOf(id);
+export function copyMarkdown(model: FleetModel, id: string, nowMs: number): string | null {
+  const entry = model.entryOf(id);
   const context = entry === undefined ? undefined : model.context(entry.id, nowMs);
-  if (id === null || entry === undefined || context === undefined) return null;
+  if (entry === undefined || context === undefined) return null;
   if (id === entry.id) return clusterSummary(model, id, nowMs);
   const state = model.state(id);
   if (state === undefined) return null;
@@ -121,10 +117,9 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
  * Returns a row's record as JSON with secrets redacted, or `null` for rows without a record. An HA resource includes
  * its `guest`.
  */
-export function copyJson(model: FleetModel, rowId: string): string | null {
-  const id = recordIdOfRow(rowId);
-  const record = id === null ? undefined : model.record(id);
-  if (id === null || record === undefined) return null;
+export function copyJson(model: FleetModel, id: string): string | null {
+  const record = model.record(id);
+  if (record === undefined) return null;
   return JSON.stringify(redactData({ ...record, guest: model.guestOf(id) }), null, 2);
 }
 

@@ -2,11 +2,12 @@ import type { Clock } from '../../base/clock.ts';
 import { Emitter } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
+import type { ClusterOrder } from './clusterOrder.ts';
 import type { GuestGrouping } from './guestGrouping.ts';
-import { pairedIds, rowOf } from './guestPairs.ts';
+import { pairedIds } from './guestPairs.ts';
 import { categoryNames } from './treeCategories.ts';
-import { treeBadge, treeMessage } from './treeHeadline.ts';
-import { attentionId, categoryId } from './treeIds.ts';
+import { treeBadge, treeDescription } from './treeHeadline.ts';
+import { categoryId } from './treeIds.ts';
 import { TreeLists } from './treeLists.ts';
 import { TreeMatches } from './treeMatches.ts';
 import { categoriesAffectedBy, TreeMembers } from './treeMembers.ts';
@@ -31,13 +32,13 @@ class ModelTree implements FleetTree {
   readonly #rows = new Map<string, TreeRow>();
   readonly #children = new Map<string | null, readonly string[]>();
   readonly #timedRows = new Set<string>();
-  readonly #countdownRows = new Set<string>();
+  readonly #alarmSubjects = new Map<string, readonly string[]>();
   readonly #rowsByCluster = new Map<string, Set<string>>();
   readonly #matches: TreeMatches;
   readonly #members: TreeMembers;
   readonly #lists: TreeLists;
   readonly #renderer: TreeRenderer;
-  #headline: { readonly message: string; readonly badge: string };
+  #headline: { readonly description: string; readonly badge: string };
 
   readonly onDidChange = this.#changed.event;
 
@@ -49,6 +50,7 @@ class ModelTree implements FleetTree {
     this.#lists = new TreeLists(model, clock, this.#matches, this.#members);
     this.#renderer = new TreeRenderer(model, clock, this.#lists, this.#members);
     this.#headline = this.#currentHeadline();
+    for (const { id } of model.clusters()) this.#invalidateAlarmSubjects(id, new Set());
     this.#subscription = model.onDidChange((change) => this.#modelChanged(change));
   }
 
@@ -71,13 +73,11 @@ class ModelTree implements FleetTree {
     const rendered = this.#renderer.render(id);
     if (rendered === undefined) return undefined;
     this.#cacheRow(id, rendered);
-    // No row has changed, but the view must start calling `tick`.
-    if (rendered.hasCountdown === true) this.#changed.fire({ rows: [] });
     return rendered.row;
   }
 
   rowOf(id: string): string {
-    return rowOf(this.#model, id);
+    return this.#members.rowOf(id);
   }
 
   parent(id: string): string | null {
@@ -93,12 +93,13 @@ class ModelTree implements FleetTree {
     return rowTooltip(this.#model, id, this.row(id), this.#clock.now());
   }
 
-  get hasCountdown(): boolean {
-    return this.#countdownRows.size > 0;
+  get clusterOrder(): ClusterOrder {
+    return this.#lists.clusterOrder;
   }
 
-  tick(): void {
-    this.#emitChanges([], [...this.#countdownRows]);
+  set clusterOrder(order: ClusterOrder) {
+    this.#lists.clusterOrder = order;
+    this.#emitChanges([null], []);
   }
 
   get filter(): TreeFilter {
@@ -121,8 +122,8 @@ class ModelTree implements FleetTree {
     this.#emitChanges([...this.#children.keys()], [...this.#rows.keys()]);
   }
 
-  get message(): string {
-    return treeMessage(this.#model, this.#matches, this.#members);
+  get description(): string {
+    return treeDescription(this.#model, this.#matches);
   }
 
   get badge(): { readonly count: number; readonly tooltip: string } {
@@ -145,20 +146,35 @@ class ModelTree implements FleetTree {
       parents.add(clusterId);
       parents.add(null);
     }
-    for (const id of change.removed) this.#invalidate(id, true, rows, parents);
-    for (const id of change.changed) this.#invalidate(id, false, rows, parents);
+    const groups = new Set<string>();
+    for (const id of change.removed) this.#invalidate(id, true, rows, parents, groups);
+    for (const id of change.changed) this.#invalidate(id, false, rows, parents, groups);
+    for (const group of groups) {
+      const id = this.#lists.rowOfBranch(group);
+      rows.add(id);
+      parents.add(id);
+    }
     for (const id of [...rows]) if (id.startsWith('cluster:')) this.#invalidateAlarmSubjects(id, rows);
     this.#emitChanges(parents, rows);
   }
 
-  /** Invalidates the subjects of a cluster's alarms, whose rows depend on which alarm is the cluster's headline. */
+  /** Invalidates the rows that show an alarm of a cluster, or that did so until now. */
   #invalidateAlarmSubjects(clusterId: string, rows: Set<string>): void {
-    if (!this.#children.has(categoryId(clusterId, 'attention'))) return;
-    for (const { recordId: subjectId } of this.#model.alarms.forCluster(clusterId))
-      if (subjectId !== clusterId) rows.add(attentionId(this.rowOf(subjectId)));
+    const subjects = this.#model.alarms
+      .forCluster(clusterId)
+      .flatMap(({ recordId }) => [recordId, ...pairedIds(recordId)]);
+    for (const id of [...(this.#alarmSubjects.get(clusterId) ?? []), ...subjects]) rows.add(id);
+    if (subjects.length === 0) this.#alarmSubjects.delete(clusterId);
+    else this.#alarmSubjects.set(clusterId, subjects);
   }
 
-  #invalidate(id: string, removed: boolean, rows: Set<string>, parents: Set<string | null>): void {
+  #invalidate(
+    id: string,
+    removed: boolean,
+    rows: Set<string>,
+    parents: Set<string | null>,
+    groups: Set<string>,
+  ): void {
     rows.add(id);
     const clusterId = id.startsWith('cluster:') ? id : this.#lists.clusterOfRow(id);
     if (clusterId === undefined) {
@@ -174,16 +190,14 @@ class ModelTree implements FleetTree {
         parents.add(categoryId(clusterId, name));
         rows.add(categoryId(clusterId, name));
       }
-      // Alarms about otherwise healthy records change together with the cluster record.
-      for (const row of this.#children.get(categoryId(clusterId, 'attention')) ?? []) rows.add(row);
       return;
     }
-    for (const group of this.#members.invalidate(id, clusterId, removed)) {
-      rows.add(group);
-      parents.add(group);
-    }
-    for (const recordId of [id, ...pairedIds(id)]) rows.add(recordId).add(attentionId(recordId));
-    for (const name of [...categoriesAffectedBy(id), 'attention' as const]) {
+    for (const group of this.#members.invalidate(id, clusterId, removed)) groups.add(group);
+    for (const recordId of [id, ...pairedIds(id)]) rows.add(recordId);
+    // Nodes count their guests even if no group leads to their rows.
+    if (this.#members.hasCombinedGuestList)
+      for (const nodeId of this.#model.index(clusterId).ids.node) rows.add(nodeId);
+    for (const name of categoriesAffectedBy(id)) {
       rows.add(categoryId(clusterId, name));
       parents.add(categoryId(clusterId, name));
     }
@@ -215,7 +229,7 @@ class ModelTree implements FleetTree {
     }
     const headline = this.#currentHeadline();
     const headlineDiffers =
-      headline.message !== this.#headline.message || headline.badge !== this.#headline.badge;
+      headline.description !== this.#headline.description || headline.badge !== this.#headline.badge;
     this.#headline = headline;
     if (changedIds.size > 0 || headlineDiffers) this.#changed.fire({ rows: [...changedIds] });
   }
@@ -224,8 +238,6 @@ class ModelTree implements FleetTree {
     this.#rows.set(id, rendered.row);
     if (rendered.isTimed) this.#timedRows.add(id);
     else this.#timedRows.delete(id);
-    if (rendered.hasCountdown === true) this.#countdownRows.add(id);
-    else this.#countdownRows.delete(id);
     const clusterId = id.startsWith('cluster:') ? id : this.#lists.clusterOfRow(id);
     if (clusterId === undefined) return;
     const cached = this.#rowsByCluster.get(clusterId);
@@ -247,14 +259,13 @@ class ModelTree implements FleetTree {
   #evictRow(id: string): void {
     this.#rows.delete(id);
     this.#timedRows.delete(id);
-    this.#countdownRows.delete(id);
     const clusterId = id.startsWith('cluster:') ? id : this.#lists.clusterOfRow(id);
     if (clusterId !== undefined) this.#rowsByCluster.get(clusterId)?.delete(id);
   }
 
-  #currentHeadline(): { readonly message: string; readonly badge: string } {
+  #currentHeadline(): { readonly description: string; readonly badge: string } {
     const { count, tooltip } = this.badge;
-    return { message: this.message, badge: `${count}\n${tooltip}` };
+    return { description: this.description, badge: `${count}\n${tooltip}` };
   }
 }
 

@@ -5,8 +5,8 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { treeMessages } from './treeMessages.ts';
 
 /**
- * The ways to group guests in the tree. `automatic` lists HA resources separately, and groups the other guests by
- * node if there are many.
+ * The ways to group guests in the tree. `automatic` lists each guest under its node, as Proxmox does. The others
+ * list all guests in one category.
  */
 export const guestGroupings = ['automatic', ...guestGroupKinds, 'none'] as const;
 export type GuestGrouping = (typeof guestGroupings)[number];
@@ -24,14 +24,18 @@ export function parseGuestGrouping(value: unknown): GuestGrouping {
   return guestGroupings.find((grouping) => grouping === value) ?? 'automatic';
 }
 
-/** The number of guests above which `automatic` groups by node. */
-const autoGroupThreshold = 200;
-
-/** Returns the property by which a cluster's guests are grouped, or `null` for a flat list. */
-export function effectiveGroupKind(grouping: GuestGrouping, guestCount: number): GuestGroupKind | null {
-  if (grouping === 'automatic') return guestCount > autoGroupThreshold ? 'node' : null;
+/** Returns the property by which guests are grouped, or `null` for a flat list. */
+export function groupKindOf(grouping: GuestGrouping): GuestGroupKind | null {
+  if (grouping === 'automatic') return 'node';
   return grouping === 'none' ? null : grouping;
 }
+
+/** The icon of a group's row. */
+export const guestGroupIcons: Readonly<Record<GuestGroupKind, string>> = {
+  node: 'server',
+  state: 'pulse',
+  pool: 'tag',
+};
 
 /**
  * Returns the label of a group. The empty key is for guests whose value is missing or was not reported.

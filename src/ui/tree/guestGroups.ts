@@ -1,7 +1,7 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { GuestGroupKind } from '../../domain/model/guestGroupKinds.ts';
 import { sortMemberIds } from '../../domain/model/memberOrder.ts';
-import { compareGroupKeys, effectiveGroupKind, type GuestGrouping } from './guestGrouping.ts';
+import { compareGroupKeys, type GuestGrouping, groupKindOf } from './guestGrouping.ts';
 import { guestGroupId } from './treeIds.ts';
 
 /** The data from which the tree's guest groups are built. */
@@ -36,10 +36,9 @@ export class GuestGroups {
     this.#assignGroups();
   }
 
-  /** Returns the property by which a cluster's guests are currently grouped, or `null` for a flat list. */
-  kind(clusterId: string): GuestGroupKind | null {
-    const { guests } = this.#source;
-    return effectiveGroupKind(this.#grouping, this.#grouping === 'automatic' ? guests(clusterId).size : 0);
+  /** The property by which guests are grouped, or `null` for a flat list. */
+  get kind(): GuestGroupKind | null {
+    return groupKindOf(this.#grouping);
   }
 
   /** Returns the row ids of a cluster's groups that have visible guests. */
@@ -67,9 +66,9 @@ export class GuestGroups {
     return list;
   }
 
-  /** Returns the row id of a guest's group, or `null` if the cluster's guests are not grouped. */
+  /** Returns the row id of a guest's group, or `null` if guests are not grouped. */
   groupOf(clusterId: string, guestId: string): string | null {
-    const kind = this.kind(clusterId);
+    const { kind } = this;
     const key = kind === null ? null : this.#source.model.index(clusterId).guestGroupKey(kind, guestId);
     return kind === null || key === null ? null : guestGroupId(clusterId, kind, key);
   }
@@ -77,7 +76,7 @@ export class GuestGroups {
   /** Updates the cache for a guest that was changed, added or removed. Returns the row ids of the affected groups. */
   invalidate(clusterId: string, guestId: string, wasAddedOrRemoved: boolean): readonly string[] {
     const before = this.#groupOf.get(guestId);
-    const after = this.#groupIdFor(clusterId, guestId);
+    const after = this.groupOf(clusterId, guestId) ?? undefined;
     if (after === undefined) this.#groupOf.delete(guestId);
     else this.#groupOf.set(guestId, after);
     const groups = [...new Set([before, after])].filter((id) => id !== undefined);
@@ -102,16 +101,9 @@ export class GuestGroups {
     const { model } = this.#source;
     for (const { id: clusterId } of model.clusters()) {
       for (const guestId of model.index(clusterId).ids.guest) {
-        const group = this.#groupIdFor(clusterId, guestId);
-        if (group !== undefined) this.#groupOf.set(guestId, group);
+        const group = this.groupOf(clusterId, guestId);
+        if (group !== null) this.#groupOf.set(guestId, group);
       }
     }
-  }
-
-  /** Returns the group that a guest belongs to, even if its cluster's guests are not currently grouped. */
-  #groupIdFor(clusterId: string, guestId: string): string | undefined {
-    const kind = effectiveGroupKind(this.#grouping, Number.POSITIVE_INFINITY);
-    const key = kind === null ? null : this.#source.model.index(clusterId).guestGroupKey(kind, guestId);
-    return kind === null || key === null ? undefined : guestGroupId(clusterId, kind, key);
   }
 }

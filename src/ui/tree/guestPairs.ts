@@ -3,9 +3,9 @@ import { type StateView, toneRank } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 
-/** A guest and its HA resource are two records that share one tree row. The row always has the id of the resource. */
+/** A guest and its HA resource are two records that are shown together. The pair is identified by the id of the resource. */
 
-/** Returns the id of the row that shows a record. */
+/** Returns the id of a guest's HA resource, or else the id itself. */
 export function rowOf(model: FleetModel, id: string): string {
   return (id.startsWith('guest:') ? model.resourceIdOf(id) : undefined) ?? id;
 }

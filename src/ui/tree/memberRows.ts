@@ -1,24 +1,16 @@
-import { formatPercent } from '../../base/format.ts';
-import {
-  type Failover,
-  failoverCountdowns,
-  failoverMarks,
-  failoverOf,
-  isCountdownActive,
-} from '../../domain/alarms/failover.ts';
+import type { StateView, Tone } from '../../contract/stateView.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { offMarkOf } from '../../domain/model/intentionallyOff.ts';
+import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 import { haManagedState } from '../../domain/states/guestStates.ts';
+import { haResourceStateMessages } from '../../domain/states/haResourceStateMessages.ts';
 import { differsFromRequested, requestedStateOf } from '../../domain/states/haResourceStates.ts';
-import { lrmState } from '../../domain/states/haStackStates.ts';
 import { nodeStateMessages } from '../../domain/states/nodeStateMessages.ts';
-import { isNodeOffline, nodeRowLabel } from '../../domain/states/nodeStates.ts';
 import { describeGroup, describeRule } from '../../domain/states/placementStates.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { formatFreeSpace } from '../../domain/states/storageStates.ts';
 import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
-import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { disabledTags } from '../operations/disabledOperations.ts';
 import {
   hiddenGuestOperations,
@@ -29,44 +21,58 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { guestKindLabel } from '../text/rowFormatting.ts';
 import { additionalGuestState, guestInRow, primaryRecord } from './guestPairs.ts';
 import { treeMessages } from './treeMessages.ts';
-import { type RenderedRow, type RowFact, toRow } from './treeRowParts.ts';
+import { type RenderedRow, toRow } from './treeRowParts.ts';
 
-/** Renders the tree rows of nodes, HA resources, guests, storages, HA rules and HA groups. */
+/** Renders the tree rows of HA resources, guests, storages, HA rules and HA groups. */
 
-/** Where a row appears: in its category, or as a link under "Needs Attention". */
+/** Where and when a row is shown. */
 export interface MemberLocation {
-  readonly rowId: string;
   readonly clusterId: string;
   readonly nowMs: number;
-  /** Whether the row is in a combined list of guests with and without HA, where both are labeled as guests. */
-  readonly isInGuestList: boolean;
+  /** Whether guests are listed in one category. Otherwise, they are listed under their nodes. */
+  readonly hasCombinedGuestList: boolean;
 }
 
 /** Renders the row of a record. Returns `undefined` if the record no longer exists. */
-export function memberRow(
-  model: FleetModel,
-  recordId: string,
-  location: MemberLocation,
-): RenderedRow | undefined {
-  switch (recordId.slice(0, recordId.indexOf(':'))) {
-    case 'node':
-      return nodeRow(model, recordId, location);
+export function memberRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
+  switch (id.slice(0, id.indexOf(':'))) {
     case 'ha':
-      return resourceRow(model, recordId, location);
-    case 'guest':
-      return guestRow(model, recordId, location);
+      return resourceRow(model, id, id, location);
+    case 'guest': {
+      const resourceId = model.resourceIdOf(id);
+      return resourceId === undefined
+        ? guestRow(model, id, location)
+        : resourceRow(model, id, resourceId, location);
+    }
     case 'storage':
-      return storageRow(model, recordId, location);
+      return storageRow(model, id, location);
     case 'rule':
-      return ruleRow(model, recordId, location);
+      return ruleRow(model, id, location);
     case 'group':
-      return groupRow(model, recordId, location);
+      return groupRow(model, id, location);
     default:
       return undefined;
   }
 }
 
-function memberBase(model: FleetModel, recordId: string, { rowId, clusterId }: MemberLocation) {
+const runningCodes: ReadonlySet<string> = new Set([
+  guestStateMessages.running.code,
+  haResourceStateMessages.started.code,
+  nodeStateMessages.online.code,
+]);
+
+/** Returns the tone of a row's icon, which is green for a running guest and an online node. */
+function rowTone({ tone, code }: StateView): Tone {
+  return tone === 'calm' && runningCodes.has(code) ? 'ok' : tone;
+}
+
+/** Returns the parts that all rows have, for a row that shows the state of the given record. */
+export function memberBase(
+  model: FleetModel,
+  rowId: string,
+  recordId: string,
+  { clusterId }: MemberLocation,
+) {
   const state = model.state(recordId);
   const entry = model.clusterEntry(clusterId);
   if (state === undefined || entry === undefined) return undefined;
@@ -76,7 +82,7 @@ function memberBase(model: FleetModel, recordId: string, { rowId, clusterId }: M
     parts: {
       id: rowId,
       icon: state.icon === 'blank' ? null : state.icon,
-      tone: state.tone,
+      tone: rowTone(state),
       isStale: state.tone === 'unknown' && model.isStale(recordId),
       collapsible: 'none',
       clusterName: clusterDisplayName(model, entry),
@@ -86,98 +92,52 @@ function memberBase(model: FleetModel, recordId: string, { rowId, clusterId }: M
 }
 
 /** Returns the context tag of a node or storage that is marked as intentionally off. */
-function markTag({ record }: Pick<ClusterEntry, 'record'>, type: 'node' | 'storage', name: string): string {
+export function markTag(
+  { record }: Pick<ClusterEntry, 'record'>,
+  type: 'node' | 'storage',
+  name: string,
+): string {
   return offMarkOf(record, type, name) === undefined ? '' : '+markedOff';
 }
 
-function nodeRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
-  const node = model.node(id);
-  const base = memberBase(model, id, location);
-  if (node === undefined || base === undefined) return undefined;
-  const { state, entry } = base;
-  const isOffline = isNodeOffline(node) === true;
-  const resources = model.index(location.clusterId).resourcesOn(node.name).size;
-  const isMaster = entry.record.master.node === node.name && entry.record.master.state === 'active';
-  // In the Nodes category, show only the state. The duration and the next steps appear under "Needs Attention".
-  const isInNodesCategory = location.rowId === id;
-  const failover = isInNodesCategory ? null : failoverOf(model, entry, id);
-  const steps = failover === null ? [] : countdownFacts(failover, location.nowMs);
-  const status = isInNodesCategory
-    ? nodeRowLabel(node, state)
-    : {
-        text: stateText(state, location.nowMs, isOffline ? 'stopwatch' : 'age'),
-        accessibleText: state.label,
-      };
-  const lrm =
-    node.lrm === null
-      ? null
-      : lrmState(node.lrm, { latestReportS: null, clockOffsetMs: 0, pendingResources: null, haUsed: true })
-          .label;
-  const haCountText =
-    resources > 0 && !(isOffline && isInNodesCategory)
-      ? treeMessages.haResourceCount({ count: resources })
-      : null;
-  const load =
-    node.cpuRatio === null ? null : treeMessages.cpuUsage({ percent: formatPercent(node.cpuRatio) });
-  const isNormal = state.tone === 'calm' && state.icon === 'server';
-  const facts = isNormal
-    ? [isMaster ? treeMessages.master() : null, lrm ?? nodeStateMessages.online(), haCountText, load]
-    : [
-        status,
-        ...steps,
-        isMaster && !isOffline && !model.isStale(id) ? treeMessages.master() : null,
-        haCountText,
-      ];
-  const maintenanceTag = isInMaintenance(node) === true ? '+maintenance' : '';
-  return {
-    isTimed: !isInNodesCategory && state.sinceMs !== null,
-    hasCountdown: failover !== null && isCountdownActive(failover, location.nowMs),
-    row: toRow({
-      ...base.parts,
-      label: nameText(node.name),
-      facts,
-      contextValue: `node${isOffline ? '+lost' : ''}${maintenanceTag}${markTag(entry, 'node', node.name)}${base.demo}${hiddenTreeTags(disabledTags(model, id))}`,
-      kindLabel: commonMessages.node(),
-      open: { kind: 'haStatus', clusterId: location.clusterId },
-    }),
-  };
-}
-
-function countdownFacts(failover: Failover, nowMs: number): RowFact[] {
-  const marks = failoverMarks(failover);
-  return failoverCountdowns(failover, nowMs).map((text, index) => {
-    const mark = marks[index];
-    if (mark === undefined || mark.atMs <= nowMs) return text;
-    return { text, accessibleText: treeMessages.accessibleCountdown({ event: mark.event }) };
-  });
-}
-
-/** Renders an HA resource together with its guest. */
-function resourceRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
+/** Renders an HA resource together with its guest. `rowId` is the id of either. */
+function resourceRow(
+  model: FleetModel,
+  rowId: string,
+  id: string,
+  location: MemberLocation,
+): RenderedRow | undefined {
   const resource = model.resource(id);
   const state = model.state(id);
   const primary = primaryRecord(model, id);
-  const base = memberBase(model, primary, location);
+  const base = memberBase(model, rowId, primary, location);
   if (resource === undefined || state === undefined || base === undefined) return undefined;
   const requested = requestedStateOf(resource);
   const differs = differsFromRequested(resource) === true && state.tone !== 'busy' && requested !== null;
   const labelIncludesNode = resource.state === 'migrate' || resource.state === 'relocate';
   const guestId = resource.vmid === null ? null : model.guestId(location.clusterId, resource.vmid);
   const guest = model.guestOf(id);
-  const asGuest = location.isInGuestList && guestInRow(model, id) !== undefined ? guest : undefined;
-  const label = location.rowId === id ? state.label : stateText(state, location.nowMs);
-  const ha = asGuest === undefined ? label : treeMessages.haState({ state: label });
+  const isUnderNode = rowId !== id;
+  const isInGuestList = isUnderNode || location.hasCombinedGuestList;
+  const asGuest = isInGuestList && guestInRow(model, id) !== undefined ? guest : undefined;
+  const ha = asGuest === undefined ? state.label : treeMessages.haState({ state: state.label });
   const additionalLabel = additionalGuestState(model, id)?.label ?? null;
   const guestState = asGuest === undefined ? undefined : model.state(guestId ?? '');
+  const isRunning =
+    guestState !== undefined &&
+    rowTone(guestState) === 'ok' &&
+    base.parts.tone === 'ok' &&
+    additionalLabel === null;
+  const stateFacts = primary === id ? [ha, additionalLabel] : [additionalLabel, ha];
   return {
     isTimed: state.sinceMs !== null,
     row: toRow({
       ...base.parts,
-      ...(guestState?.tone === 'calm' && base.state.tone === 'calm' ? { icon: guestState.icon } : {}),
+      ...(isRunning ? { icon: guestState.icon } : {}),
       label: asGuest === undefined ? resourceLabel(resource) : guestLabel(asGuest),
       facts: [
-        ...(primary === id ? [ha, additionalLabel] : [additionalLabel, ha]),
-        resource.node === null || (labelIncludesNode && state.tone === 'busy')
+        ...(isRunning ? [guestState.label, treeMessages.haManaged()] : stateFacts),
+        isUnderNode || resource.node === null || (labelIncludesNode && state.tone === 'busy')
           ? null
           : nameText(resource.node),
         differs ? treeMessages.requestedState({ state: nameText(requested) }) : null,
@@ -191,10 +151,11 @@ function resourceRow(model: FleetModel, id: string, location: MemberLocation): R
 
 function guestRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
   const guest = model.guest(id);
-  const base = memberBase(model, id, location);
+  const base = memberBase(model, id, id, location);
   if (guest === undefined || base === undefined) return undefined;
   const { state } = base;
-  const managed = guest.template ? null : haManagedState(guest).label;
+  const managed = guest.template || guest.haManaged === 'notManaged' ? null : haManagedState(guest).label;
+  const node = guest.node === null || !location.hasCombinedGuestList ? null : nameText(guest.node);
   const tag =
     guest.haManaged === 'managed' ? '+managed' : guest.haManaged === 'notManaged' ? '' : '+haUnknown';
   return {
@@ -202,7 +163,7 @@ function guestRow(model: FleetModel, id: string, location: MemberLocation): Rend
     row: toRow({
       ...base.parts,
       label: guestLabel(guest),
-      facts: [stateText(state, location.nowMs), guest.node === null ? null : nameText(guest.node), managed],
+      facts: [stateText(state, location.nowMs), node, managed],
       contextValue: `guest${tag}${guest.template ? '+template' : ''}${guest.lock === null ? '' : '+locked'}${base.demo}${hiddenTreeTags([...hiddenGuestOperations(guest), ...disabledTags(model, id)])}`,
       kindLabel: guestKindLabel(guest.kind),
       open: { kind: 'guest', guestId: id },
@@ -212,7 +173,7 @@ function guestRow(model: FleetModel, id: string, location: MemberLocation): Rend
 
 function storageRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
   const storage = model.storage(id);
-  const base = memberBase(model, id, location);
+  const base = memberBase(model, id, id, location);
   if (storage === undefined || base === undefined) return undefined;
   return {
     isTimed: false,
@@ -221,7 +182,7 @@ function storageRow(model: FleetModel, id: string, location: MemberLocation): Re
       label: storageLabel(storage),
       facts: [
         base.state.label,
-        formatFreeSpace(storage),
+        { text: '', accessibleText: formatFreeSpace(storage) ?? '' },
         storage.node === null ? treeMessages.shared() : null,
       ],
       contextValue: `storage${markTag(base.entry, 'storage', storage.name)}${base.demo}`,
@@ -233,7 +194,7 @@ function storageRow(model: FleetModel, id: string, location: MemberLocation): Re
 
 function ruleRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
   const rule = model.rule(id);
-  const base = memberBase(model, id, location);
+  const base = memberBase(model, id, id, location);
   if (rule === undefined || base === undefined) return undefined;
   const isNormal = base.state.tone === 'calm' && base.state.icon === 'law';
   return {
@@ -248,14 +209,14 @@ function ruleRow(model: FleetModel, id: string, location: MemberLocation): Rende
       ],
       contextValue: `rule${base.state.tone === 'warn' ? '+warn' : ''}${base.demo}${hiddenTreeTags(disabledTags(model, id))}`,
       kindLabel: treeMessages.haRule(),
-      open: { kind: 'haStatus', clusterId: location.clusterId },
+      open: { kind: 'command', command: 'proxbox.cluster.openHaStatus', argument: location.clusterId },
     }),
   };
 }
 
 function groupRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
   const group = model.group(id);
-  const base = memberBase(model, id, location);
+  const base = memberBase(model, id, id, location);
   if (group === undefined || base === undefined) return undefined;
   const isNormal = base.state.tone === 'calm' && base.state.icon === 'layers';
   return {
@@ -274,7 +235,7 @@ function groupRow(model: FleetModel, id: string, location: MemberLocation): Rend
       ],
       contextValue: `group${base.demo}${hiddenTreeTags(disabledTags(model, id))}`,
       kindLabel: treeMessages.haGroup(),
-      open: { kind: 'haStatus', clusterId: location.clusterId },
+      open: { kind: 'command', command: 'proxbox.cluster.openHaStatus', argument: location.clusterId },
     }),
   };
 }

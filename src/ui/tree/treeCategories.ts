@@ -10,29 +10,22 @@ import { treeMessages } from './treeMessages.ts';
 import type { TreeRow } from './treeRow.ts';
 
 /** The categories under a cluster in the tree, in display order. */
-export const categoryNames = [
-  'attention',
-  'nodes',
-  'groups',
-  'rules',
-  'resources',
-  'guests',
-  'storages',
-] as const;
+export const categoryNames = ['nodes', 'groups', 'rules', 'resources', 'guests', 'storages'] as const;
 export type CategoryName = (typeof categoryNames)[number];
 
 interface CategoryDefinition {
   readonly label: string;
-  readonly kind: MemberKind | null;
+  readonly icon: string;
+  readonly kind: MemberKind;
   readonly section: SectionName;
   readonly empty: string;
   readonly loading: string;
 }
 
 export const categories: Readonly<Record<CategoryName, CategoryDefinition>> = {
-  attention: { label: treeMessages.needsAttention(), kind: null, section: 'status', empty: '', loading: '' },
   nodes: {
     label: treeMessages.nodes(),
+    icon: 'server-environment',
     kind: 'node',
     section: 'status',
     empty: treeMessages.noNodes(),
@@ -40,6 +33,7 @@ export const categories: Readonly<Record<CategoryName, CategoryDefinition>> = {
   },
   groups: {
     label: treeMessages.haGroups(),
+    icon: 'layers',
     kind: 'group',
     section: 'haGroups',
     empty: treeMessages.noHaGroups(),
@@ -47,6 +41,7 @@ export const categories: Readonly<Record<CategoryName, CategoryDefinition>> = {
   },
   rules: {
     label: treeMessages.haRules(),
+    icon: 'law',
     kind: 'rule',
     section: 'haRules',
     empty: treeMessages.noHaRules(),
@@ -54,6 +49,7 @@ export const categories: Readonly<Record<CategoryName, CategoryDefinition>> = {
   },
   resources: {
     label: treeMessages.haResources(),
+    icon: 'shield',
     kind: 'ha',
     section: 'haResources',
     empty: treeMessages.noHaResources(),
@@ -61,6 +57,7 @@ export const categories: Readonly<Record<CategoryName, CategoryDefinition>> = {
   },
   guests: {
     label: treeMessages.guests(),
+    icon: 'vm',
     kind: 'guest',
     section: 'resources',
     empty: treeMessages.noGuests(),
@@ -68,6 +65,7 @@ export const categories: Readonly<Record<CategoryName, CategoryDefinition>> = {
   },
   storages: {
     label: treeMessages.storage(),
+    icon: 'database',
     kind: 'storage',
     section: 'resources',
     empty: '',
@@ -110,7 +108,6 @@ export function placeholderKindOf(
   name: CategoryName,
   memberCount: number,
 ): PlaceholderKind | null {
-  if (name === 'attention') return null;
   const { state } = cluster.sections[categories[name].section];
   if (state === 'failed') return 'failed';
   if (droppedRowCount(cluster, name) > 0) return 'notUnderstood';

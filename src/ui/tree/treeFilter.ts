@@ -26,8 +26,8 @@ function describeFilter(filter: TreeFilter): string {
 }
 
 /** Describes the active filter and the number of matching rows. */
-export function filterMessage(filter: TreeFilter, shown: number, total: number): string {
-  return treeMessages.filterSummary({ filter: describeFilter(filter), shown, total });
+export function filterSummary(filter: TreeFilter, count: number): string {
+  return treeMessages.filterSummary({ filter: describeFilter(filter), count });
 }
 
 /** Returns the searchable text of a record, in lowercase. */

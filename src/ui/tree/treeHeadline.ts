@@ -1,40 +1,19 @@
 import { severityOf } from '../../domain/alarms/alarm.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { alarmSummary } from '../../domain/notifications/alarmSummary.ts';
 import { headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { categoryNames } from './treeCategories.ts';
-import { filterMessage } from './treeFilter.ts';
+import { filterSummary } from './treeFilter.ts';
 import type { TreeMatches } from './treeMatches.ts';
-import type { TreeMembers } from './treeMembers.ts';
 import { treeMessages } from './treeMessages.ts';
 
-/**
- * Returns the message above the tree, the only text in the side bar that wraps. It covers stale clusters, the active
- * filter and the most severe alarm.
- */
-export function treeMessage(model: FleetModel, matches: TreeMatches, members: TreeMembers): string {
-  const clusters = model.clusters();
-  const live = clusters.filter(({ id }) => {
-    const reason = model.lastKnown(id);
-    return reason !== 'stale' && reason !== 'neverRead';
-  }).length;
-  const parts: string[] = [];
-  if (clusters.length > 0 && model.connections.every(({ kind }) => kind === 'demo'))
-    parts.push(treeMessages.demo());
-  // A single cluster shows this in its own row.
-  if (clusters.length > 1 && live < clusters.length)
-    parts.push(treeMessages.liveClusters({ live, total: clusters.length }));
-  if (matches.isFiltering) {
-    const total = clusters.reduce(
-      (sum, { id }) =>
-        sum + categoryNames.reduce((inner, name) => inner + members.allRows(id, name).length, 0),
-      0,
-    );
-    parts.push(filterMessage(matches.filter, matches.count, total));
-  }
-  return [...parts, alarmSummary(model)].join(' ').trim();
+/** Returns the text next to the view's title: the active filter, or a note that all clusters are simulated. */
+export function treeDescription(model: FleetModel, matches: TreeMatches): string {
+  if (matches.isFiltering) return filterSummary(matches.filter, matches.count);
+  const { connections } = model;
+  return connections.length > 0 && connections.every(({ kind }) => kind === 'demo')
+    ? treeMessages.demo()
+    : '';
 }
 
 const maxNamedAlarms = 4;

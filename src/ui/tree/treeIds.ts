@@ -1,4 +1,3 @@
-import { parseFleetId, toFleetId } from '../../domain/model/fleetIds.ts';
 import { type GuestGroupKind, guestGroupKinds } from '../../domain/model/guestGroupKinds.ts';
 import { type CategoryName, categoryNames, type PlaceholderKind } from './treeCategories.ts';
 
@@ -38,19 +37,6 @@ export function moreRowId(branchId: string): string {
 /** Returns the branch that a "more" row belongs to, or `null` for other rows. */
 export function branchOfMoreRow(rowId: string): string | null {
   return rowId.endsWith('/more') ? `cat:${rowId.slice('row:'.length, -'/more'.length)}` : null;
-}
-
-/** Returns `attention:demo.prod/ha/vm:105` for `ha:demo.prod/vm:105`. */
-export function attentionId(recordId: string): string {
-  const colon = recordId.indexOf(':');
-  const slash = recordId.lastIndexOf('/');
-  return `attention:${recordId.slice(colon + 1, slash)}/${recordId.slice(0, colon)}/${recordId.slice(slash + 1)}`;
-}
-
-/** Returns the id of the record that an {@link attentionId} row links to. */
-export function attentionTarget(rowId: string): string | null {
-  const parsed = parseFleetId(rowId);
-  return parsed === null ? null : toFleetId(parsed.connectionId, parsed.recordId);
 }
 
 /** A branch of a cluster: a category, or one group of its guests. */

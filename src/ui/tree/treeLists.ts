@@ -4,6 +4,7 @@ import { toneRank } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { memberKinds } from '../../domain/model/health.ts';
 import { clusterState } from '../quorum/clusterState.ts';
+import { type ClusterOrder, sortClusterEntries } from './clusterOrder.ts';
 import { guestInRow } from './guestPairs.ts';
 import {
   type CategoryName,
@@ -15,11 +16,11 @@ import {
   placementCategories,
 } from './treeCategories.ts';
 import {
-  attentionId,
   type Branch,
   branchOfMoreRow,
   categoryId,
   clusterKeyOf,
+  guestGroupId,
   moreRowId,
   parseBranch,
   placeholderId,
@@ -29,7 +30,7 @@ import type { TreeMembers } from './treeMembers.ts';
 
 /** The parent-child structure of the Clusters tree. */
 
-/** The maximum number of rows in a branch. Problems beyond the limit still appear under "Needs Attention". */
+/** The maximum number of rows in a branch. */
 export const maxBranchRows = 1_000;
 /** How long a connection must be down before it gets its own row. Shorter outages only show as data age. */
 const reconnectGraceMs = 10_000;
@@ -44,6 +45,7 @@ export class TreeLists {
   readonly #members: TreeMembers;
   /** A row that is included in its branch even if it is beyond the limit. */
   included: string | null = null;
+  clusterOrder: ClusterOrder = 'name';
 
   constructor(model: FleetModel, clock: Clock, matches: TreeMatches, members: TreeMembers) {
     this.#model = model;
@@ -56,12 +58,12 @@ export class TreeLists {
   children(id: string | null): readonly string[] {
     if (id === null) return this.#roots();
     if (id.startsWith('cluster:')) return this.#clusterChildren(id);
+    if (id.startsWith('node:')) return this.#nodeChildren(id);
     return id.startsWith('cat:') ? this.#categoryChildren(id) : [];
   }
 
   #roots(): readonly string[] {
-    const clusters = this.#model
-      .clusters()
+    const clusters = sortClusterEntries(this.#model, this.clusterOrder)
       .filter((entry) => this.#isClusterShown(entry))
       .map(({ id }) => id);
     const connections = this.#model.connections
@@ -114,11 +116,13 @@ export class TreeLists {
     const placement = placementCategories(cluster, index);
     return categoryNames
       .filter((name) => {
-        if (name === 'attention') return this.#members.attentionIds(clusterId).length > 0;
         // Every node has a storage, so an empty list means that the server does not report storages.
         if (name === 'storages' && index.ids.storage.size === 0 && missingPrivilegeIn(cluster, name) === null)
           return false;
         if ((name === 'groups' || name === 'rules') && !placement.includes(name)) return false;
+        // If nodes list their guests, this category only holds those without a listed node, and its placeholder.
+        if (name === 'guests' && !this.#members.hasCombinedGuestList)
+          return this.guestGroups(clusterId).length > 0 || this.#placeholderKind(clusterId, name) !== null;
         if (this.#members.members(clusterId, name).length > 0) return true;
         const placeholder = this.#placeholderKind(clusterId, name);
         // In a combined guest list, each row shows its own HA state, so this category only appears to report an
@@ -134,7 +138,7 @@ export class TreeLists {
   #placeholderKind(clusterId: string, name: CategoryName): PlaceholderKind | null {
     const cluster = this.#model.cluster(clusterId);
     const { kind } = categories[name];
-    if (cluster === undefined || kind === null || this.#matches.isFiltering) return null;
+    if (cluster === undefined || this.#matches.isFiltering) return null;
     const count = this.#model.index(clusterId).ids[kind].size;
     const placeholder = placeholderKindOf(cluster, name, count);
     // If the whole cluster is unreachable, only the cluster's row reports it.
@@ -147,16 +151,36 @@ export class TreeLists {
     const branch = this.branch(id);
     if (branch === undefined) return [];
     const { clusterId, name, group } = branch;
-    if (name === 'attention')
-      return this.#truncate(this.#members.attentionIds(clusterId).map(attentionId), id);
     if (group !== null)
       return this.#truncate(this.#members.groups.guests(clusterId, group.kind, group.key), id);
     const members = this.#members.members(clusterId, name);
     const placeholder = this.#placeholderKind(clusterId, name);
     const placeholders = placeholder === null ? [] : [placeholderId(clusterId, name, placeholder)];
-    const kind = name === 'guests' ? this.#members.groups.kind(clusterId) : null;
-    if (kind !== null) return [...placeholders, ...this.#members.groups.groups(clusterId, kind)];
-    return [...placeholders, ...this.#truncate(members, id)];
+    const isGrouped = name === 'guests' && this.#members.groups.kind !== null;
+    return [...placeholders, ...(isGrouped ? this.guestGroups(clusterId) : this.#truncate(members, id))];
+  }
+
+  #nodeChildren(nodeId: string): readonly string[] {
+    const [clusterId, node] = [this.#model.clusterIdOf(nodeId), this.#model.node(nodeId)];
+    if (clusterId === undefined || node === undefined) return [];
+    const guests = this.#members.guestsUnder(clusterId, nodeId);
+    return this.#truncate(guests, guestGroupId(clusterId, 'node', node.name));
+  }
+
+  /** Returns the groups that have a row of their own in a cluster's Guests category. */
+  guestGroups(clusterId: string): readonly string[] {
+    const { groups } = this.#members;
+    return groups.kind === null
+      ? []
+      : groups.groups(clusterId, groups.kind).filter((id) => this.rowOfBranch(id) === id);
+  }
+
+  /** Returns the row that lists a branch's children: the node's row for the guests of a node, or else the branch itself. */
+  rowOfBranch(branchId: string): string {
+    const branch = this.#members.hasCombinedGuestList ? undefined : this.branch(branchId);
+    if (branch?.group == null) return branchId;
+    const nodeId = this.#model.nodeId(branch.clusterId, branch.group.key);
+    return this.#model.node(nodeId) === undefined ? branchId : nodeId;
   }
 
   #truncate(ids: readonly string[], branchId: string): readonly string[] {
@@ -175,11 +199,10 @@ export class TreeLists {
       const branch = this.branch(id);
       return branch === undefined || branch.group === null ? clusterId : categoryId(clusterId, 'guests');
     }
-    if (id.startsWith('attention:')) return categoryId(clusterId, 'attention');
     if (id.startsWith('row:')) {
       if (this.children(clusterId).includes(id)) return clusterId;
       const branch = branchOfMoreRow(id);
-      if (branch !== null && this.branch(branch) !== undefined) return branch;
+      if (branch !== null && this.branch(branch) !== undefined) return this.rowOfBranch(branch);
       const [name = ''] = id.slice(`row:${clusterKeyOf(clusterId)}/`.length).split('/');
       return categoryId(clusterId, name as CategoryName);
     }
@@ -187,7 +210,7 @@ export class TreeLists {
     if (name === undefined) return null;
     const guestId = name === 'guests' ? guestInRow(this.#model, id) : undefined;
     const group = guestId === undefined ? null : this.#members.groups.groupOf(clusterId, guestId);
-    return group ?? categoryId(clusterId, name);
+    return group === null ? categoryId(clusterId, name) : this.rowOfBranch(group);
   }
 
   /** Returns the branch for a `cat:` row. A guest group only exists while its grouping is active. */
@@ -195,7 +218,7 @@ export class TreeLists {
     const clusterId = this.clusterOfRow(id);
     const branch = clusterId === undefined ? undefined : parseBranch(id, clusterId);
     if (branch === undefined || branch.group === null) return branch;
-    return this.#members.groups.kind(branch.clusterId) === branch.group.kind ? branch : undefined;
+    return this.#members.groups.kind === branch.group.kind ? branch : undefined;
   }
 
   /** Returns the cluster of any row below the roots, even if the row's record has been removed. */

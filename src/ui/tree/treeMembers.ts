@@ -1,6 +1,3 @@
-import { isRisk } from '../../domain/alarms/alarm.ts';
-import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { canBeHeadline } from '../../domain/alarms/alarmProminence.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type MemberKind, memberKinds } from '../../domain/model/health.ts';
 import { sortMemberIds } from '../../domain/model/memberOrder.ts';
@@ -12,12 +9,6 @@ import { categoryId } from './treeIds.ts';
 import type { TreeMatches } from './treeMatches.ts';
 
 /** The sorted and filtered records in each category of the Clusters tree. */
-
-/**
- * The order under "Needs Attention". Rules and groups come last, because their problems only matter after another
- * failure.
- */
-const attentionKinds = ['node', 'ha', 'guest', 'storage', 'rule', 'group'] as const satisfies MemberKind[];
 
 /** A row of a category. */
 export interface ListedRow {
@@ -57,8 +48,8 @@ export class TreeMembers {
   }
 
   /**
-   * Whether guests with HA are listed among the other guests, as in every explicit grouping, instead of under HA
-   * Resources.
+   * Whether the Guests category lists all guests, and HA Resources only the resources without a guest. Otherwise, nodes
+   * list their guests, and HA Resources lists all resources.
    */
   get hasCombinedGuestList(): boolean {
     return this.groups.grouping !== 'automatic';
@@ -68,6 +59,17 @@ export class TreeMembers {
     this.#rowCache.clear();
     this.#visibleCache.clear();
     this.groups.grouping = grouping;
+  }
+
+  /** Returns the id of the row that shows a record. In the combined list, a guest shares the row of its HA resource. */
+  rowOf(recordId: string): string {
+    return this.hasCombinedGuestList ? rowOf(this.#model, recordId) : recordId;
+  }
+
+  /** Returns the visible guests under a node's row. */
+  guestsUnder(clusterId: string, nodeId: string): readonly string[] {
+    const name = this.hasCombinedGuestList ? undefined : this.#model.node(nodeId)?.name;
+    return name === undefined ? [] : this.groups.guests(clusterId, 'node', name);
   }
 
   /** Returns the category that contains a record's row, or `undefined` for other ids. */
@@ -80,12 +82,11 @@ export class TreeMembers {
   /** Returns all rows of a category in display order, ignoring the filter. */
   allRows(clusterId: string, name: CategoryName): readonly ListedRow[] {
     const { kind } = categories[name];
-    if (kind === null) return [];
-    const haGuestCategory = this.hasCombinedGuestList ? 'guests' : 'resources';
+    const omitsGuests = this.hasCombinedGuestList && name === 'resources';
     return getOrCompute(this.#rowCache, categoryId(clusterId, name), () =>
       sortMemberIds(this.#model.index(clusterId).ids[kind], kind)
-        .map((id) => ({ rowId: rowOf(this.#model, id), guestId: guestInRow(this.#model, id) }))
-        .filter(({ rowId, guestId = rowId }) => guestId === rowId || name === haGuestCategory),
+        .map((id) => ({ rowId: this.rowOf(id), guestId: guestInRow(this.#model, id) }))
+        .filter(({ guestId }) => guestId === undefined || !omitsGuests),
     );
   }
 
@@ -96,37 +97,16 @@ export class TreeMembers {
 
   #visibleRows(clusterId: string, name: CategoryName): VisibleRows {
     return getOrCompute(this.#visibleCache, categoryId(clusterId, name), () => {
-      const shown = this.allRows(clusterId, name).filter(({ rowId }) => this.#matches.isShown(rowId));
+      const shown = this.allRows(clusterId, name).filter(
+        ({ rowId }) =>
+          !this.#matches.isFiltering ||
+          this.#matches.isShown(rowOf(this.#model, rowId)) ||
+          (name === 'nodes' && this.guestsUnder(clusterId, rowId).length > 0),
+      );
       const byGuest = new Map<string, string>();
       for (const { rowId, guestId } of shown) if (guestId !== undefined) byGuest.set(guestId, rowId);
       return { rowIds: shown.map(({ rowId }) => rowId), byGuest };
     });
-  }
-
-  /** Returns the visible records that have a problem or are the subject of an alarm, in the order of their alarms. */
-  attentionIds(clusterId: string): readonly string[] {
-    const model = this.#model;
-    const alarms = model.alarms.forCluster(clusterId);
-    const subjects = alarms
-      .filter((alarm) => canBeHeadline(alarm) && model.state(alarm.recordId) !== undefined)
-      .map(({ recordId: subjectId }) => subjectId);
-    const rows = new Set([...model.index(clusterId).problems, ...subjects].map((id) => rowOf(model, id)));
-    const problems = [...rows].filter((id) => this.#matches.isShown(id));
-    const ranks = new Map<string, number>();
-    for (const [rank, { recordId: subjectId, kind, guests }] of alarms.entries())
-      for (const id of alarmKind(kind).scope === 'guests' ? guests.map((guest) => guest.id) : [subjectId])
-        if (!ranks.has(rowOf(model, id))) ranks.set(rowOf(model, id), rank);
-    // Records affected by another record's alarm are ranked between failures and risks.
-    const middleRank = alarms.filter((alarm) => !isRisk(alarm)).length - 0.5;
-    const rankOf = (id: string): number => ranks.get(id) ?? middleRank;
-    return attentionKinds
-      .flatMap((kind) =>
-        sortMemberIds(
-          problems.filter((id) => id.startsWith(`${kind}:`)),
-          kind,
-        ),
-      )
-      .sort((a, b) => rankOf(a) - rankOf(b));
   }
 
   /** Clears all filtered lists. Call this when the set of visible records changes. */
@@ -173,7 +153,8 @@ function getOrCompute<T>(cache: Map<string, T>, key: string, compute: () => T): 
 /** Returns the categories that a change to a record can affect. */
 export function categoriesAffectedBy(id: string): readonly CategoryName[] {
   const name = categoryOf(id);
-  if (name === 'guests' || name === 'resources') return ['resources', 'guests'];
+  if (name === 'guests' || name === 'resources') return ['nodes', 'resources', 'guests'];
+  if (name === 'nodes') return ['nodes', 'guests'];
   return name === undefined ? [] : [name];
 }
 

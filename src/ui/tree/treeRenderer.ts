@@ -1,13 +1,14 @@
 import type { Clock } from '../../base/clock.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { attentionRow } from './attentionRows.ts';
+import { withAlarmIcon } from './alarmIcons.ts';
 import { branchRow } from './branchRows.ts';
 import { clusterRow, connectionRow } from './clusterRows.ts';
 import { memberRow } from './memberRows.ts';
+import { nodeRow } from './nodeRow.ts';
 import { placeholderRow } from './placeholderAndCategoryRows.ts';
 import { categoryNames, type PlaceholderKind, renderPlaceholder } from './treeCategories.ts';
-import { attentionTarget, branchOfMoreRow, clusterKeyOf } from './treeIds.ts';
+import { branchOfMoreRow, clusterKeyOf } from './treeIds.ts';
 import { maxBranchRows, noMatchId, type TreeLists } from './treeLists.ts';
 import type { TreeMembers } from './treeMembers.ts';
 import { treeMessages } from './treeMessages.ts';
@@ -51,15 +52,13 @@ export class TreeRenderer {
     }
     if (id.startsWith('cat:')) return staticRow(this.#renderCategory(id));
     if (id.startsWith('row:')) return staticRow(this.#renderPlaceholder(id));
-    const recordId = id.startsWith('attention:') ? attentionTarget(id) : id;
-    const clusterId = recordId === null ? undefined : this.#model.clusterIdOf(recordId);
-    if (recordId === null || clusterId === undefined) return undefined;
-    return (id === recordId ? memberRow : attentionRow)(this.#model, recordId, {
-      rowId: id,
-      clusterId,
-      nowMs,
-      isInGuestList: id === recordId && this.#members.hasCombinedGuestList,
-    });
+    const clusterId = this.#model.clusterIdOf(id);
+    if (clusterId === undefined) return undefined;
+    const location = { clusterId, nowMs, hasCombinedGuestList: this.#members.hasCombinedGuestList };
+    const rendered = id.startsWith('node:')
+      ? nodeRow(this.#model, id, location, this.#members.guestsUnder(clusterId, id))
+      : memberRow(this.#model, id, location);
+    return rendered === undefined ? undefined : withAlarmIcon(this.#model, clusterId, rendered);
   }
 
   /**
@@ -92,11 +91,9 @@ export class TreeRenderer {
       if (branch === undefined) return undefined;
       const { name, group } = branch;
       const all =
-        name === 'attention'
-          ? this.#members.attentionIds(clusterId)
-          : group === null
-            ? this.#members.members(clusterId, name)
-            : this.#members.groups.guests(clusterId, group.kind, group.key);
+        group === null
+          ? this.#members.members(clusterId, name)
+          : this.#members.groups.guests(clusterId, group.kind, group.key);
       return placeholderRow(id, {
         label: treeMessages.moreRows({ count: (all.length - maxBranchRows).toLocaleString('en') }),
         tone: 'off',

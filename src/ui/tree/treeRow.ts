@@ -2,6 +2,7 @@ import type { Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import type { BadgeLetter } from '../text/rowFormatting.ts';
+import type { ClusterOrder } from './clusterOrder.ts';
 import type { GuestGrouping } from './guestGrouping.ts';
 
 /** The public types of the Clusters tree. */
@@ -30,7 +31,6 @@ export interface TreeRow {
 
 /** The page or command that a row opens. */
 export type RowTarget =
-  | { readonly kind: 'haStatus'; readonly clusterId: string }
   | { readonly kind: 'guest'; readonly guestId: string }
   | { readonly kind: 'command'; readonly command: string; readonly argument: string };
 
@@ -58,7 +58,7 @@ export interface FleetTree extends Disposable {
   children(id: string | null): readonly string[];
   /** Returns `undefined` if the row no longer exists. */
   row(id: string): TreeRow | undefined;
-  /** Returns the id of the row that shows a record. A guest with HA shares the row of its resource. */
+  /** Returns the id of the row that shows a record. In an explicit grouping, a guest with HA shares the row of its resource. */
   rowOf(recordId: string): string;
   parent(id: string): string | null;
   /** Includes a row in its truncated branch so that it can be revealed. Replaces the previously included row. */
@@ -66,14 +66,12 @@ export interface FleetTree extends Disposable {
   tooltip(id: string): RowTooltip;
   /** Fires once per batch of changes, with only the rows whose content or children differ. */
   readonly onDidChange: Event<TreeChange>;
-  /** Whether a rendered row shows a countdown. If so, the view calls {@link tick} every second. */
-  readonly hasCountdown: boolean;
-  tick(): void;
   filter: TreeFilter;
   /** How the guests of each cluster are grouped. Setting it fires a change event for the affected branches. */
   guestGrouping: GuestGrouping;
-  /** The message above the tree; empty to hide it. */
-  readonly message: string;
+  clusterOrder: ClusterOrder;
+  /** The text next to the view's title; empty to hide it. */
+  readonly description: string;
   /** The view's badge: the number of critical alarms, and a tooltip. */
   readonly badge: { readonly count: number; readonly tooltip: string };
 }

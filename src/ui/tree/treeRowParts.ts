@@ -7,13 +7,11 @@ import type { RowTarget, TreeRow } from './treeRow.ts';
 export interface RenderedRow {
   readonly row: TreeRow;
   readonly isTimed: boolean;
-  /** Whether the row shows a failover countdown, which changes every second. */
-  readonly hasCountdown?: boolean;
 }
 
 /**
- * One part of a row's description. A fact that counts seconds has a separate text for screen readers, which would otherwise
- * announce the row every second.
+ * One part of a row's description. It can have a separate text for screen readers, which have room for more but
+ * must not announce a row every second.
  */
 export type RowFact = string | null | { readonly text: string; readonly accessibleText: string };
 

@@ -7,12 +7,10 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { alarmHeadline } from '../../domain/alarms/alarmText.ts';
 import { failoverOf } from '../../domain/alarms/failover.ts';
 import { clusterCapacity, cpuText, freeCapacityText } from '../../domain/fleet/clusterCapacity.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
-import { recordIdOfRow } from '../../domain/model/fleetIds.ts';
 import { connectionStateView, sectionStateView, tlsState } from '../../domain/states/freshnessStates.ts';
 import { haManagedState } from '../../domain/states/guestStates.ts';
 import { crmState } from '../../domain/states/haResourceStates.ts';
@@ -33,11 +31,12 @@ import { lockReason } from '../operations/lockReason.ts';
 import { drainStatusText } from '../prediction/drainStatus.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { flagCell } from '../table/tableCells.ts';
+import { severityCountsText } from '../text/alarmStatus.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { escapeMarkdown } from '../text/markdown.ts';
 import { guestKindLabel } from '../text/rowFormatting.ts';
-import { guestInRow, primaryRecord } from './guestPairs.ts';
+import { guestInRow, primaryRecord, rowOf } from './guestPairs.ts';
 import { categories, categoryNames } from './treeCategories.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { RowTooltip, TreeRow } from './treeRow.ts';
@@ -61,10 +60,10 @@ export function rowTooltip(
   if (row === undefined) return { markdown: '' };
   if (id.startsWith('connection:')) return { markdown: connectionTooltip(model, row, nowMs) };
   if (id.startsWith('cat:') || id.startsWith('row:')) return { markdown: branchTooltip(model, id, row) };
-  const recordId = recordIdOfRow(id);
-  const clusterId = recordId === null ? undefined : model.clusterIdOf(recordId);
+  const recordId = rowOf(model, id);
+  const clusterId = model.clusterIdOf(recordId);
   const context = clusterId === undefined ? undefined : model.context(clusterId, nowMs);
-  if (recordId === null || clusterId === undefined || context === undefined) return { markdown: '' };
+  if (clusterId === undefined || context === undefined) return { markdown: '' };
   const state =
     recordId === clusterId
       ? clusterState(model, context, clusterId)
@@ -141,7 +140,7 @@ function clusterLines(
 ): FactLine[] {
   const { cluster } = context;
   const { cpu, memory, storage } = clusterCapacity(model, clusterId);
-  const alarms = model.alarms.forCluster(clusterId).map((alarm) => alarmHeadline(alarm, nowMs));
+  const alarms = model.alarms.forCluster(clusterId);
   return [
     [clusterLabelMessages.quorum(), context.quorum.label],
     [
@@ -156,7 +155,7 @@ function clusterLines(
     [treeTooltipMessages.toleratesNodeFailure(), model.failureTolerance(clusterId)?.label],
     [clusterLabelMessages.manager(), context.master.label],
     [clusterLabelMessages.haStack(), stateText(context.fencing, nowMs)],
-    [clusterLabelMessages.alarms(), alarms.length === 0 ? undefined : alarms.join('; ')],
+    [clusterLabelMessages.alarms(), alarms.length === 0 ? undefined : severityCountsText(alarms)],
     [commonMessages.cpu(), cpuText(cpu)],
     [commonMessages.memory(), freeCapacityText(memory)],
     [clusterLabelMessages.guestStorage(), freeCapacityText(storage)],
@@ -347,13 +346,11 @@ function connectionTooltip(model: FleetModel, row: TreeRow, nowMs: number): stri
 
 /** Returns the tooltip of a category or placeholder row, including the reason why its list is incomplete. */
 function branchTooltip(model: FleetModel, id: string, row: TreeRow): string {
-  const match = /^(?:cat|row):(.*?)\/(attention|nodes|groups|rules|resources|guests|storages)(?:\/|$)/su.exec(
-    id,
-  );
+  const match = /^(?:cat|row):(.*?)\/(nodes|groups|rules|resources|guests|storages)(?:\/|$)/su.exec(id);
   const cluster = match?.[1] === undefined ? undefined : model.cluster(`cluster:${match[1]}`);
   const name = categoryNames.find((candidate) => candidate === match?.[2]);
   const lines = [heading(row.label, row.description === '' ? null : row.description)];
-  if (cluster === undefined || name === undefined || name === 'attention') return lines.join('\n\n');
+  if (cluster === undefined || name === undefined) return lines.join('\n\n');
   const section = cluster.sections[categories[name].section];
   if (section.state !== 'read' && section.state !== 'never')
     lines.push(escapeMarkdown(sectionStateView(section, availabilityNotes[name] ?? '').explanation));

@@ -117,7 +117,7 @@ const replaceCertificate =
     node.certificate = (
       await createNodeCertificate(await createAuthority('renewed'), node.name, [], daysLeft)
     ).cert;
-    await workbench.runCommand('Proxbox: Refresh');
+    await workbench.runCommand('Proxbox: Refresh Clusters');
   };
 
 const count = anyCount;

@@ -227,10 +227,13 @@ export class Tree {
     );
   }
 
-  /** Opens the context menu of a row and chooses the entry with this label. */
-  async chooseInContextMenu(label: string, entry: string): Promise<void> {
+  /** Opens the context menu of a row and chooses an entry. An entry of a submenu is written as `Power > Start Guest`. */
+  async chooseInContextMenu(label: string, path: string): Promise<void> {
     await this.openContextMenu(label);
     const menu = this.pane.page().locator('.monaco-menu').first();
+    const [first = '', second] = path.split(' > ');
+    if (second !== undefined) await menu.locator('.action-label', { hasText: exactly(first) }).hover();
+    const entry = second ?? first;
     const item = menu
       .locator('.action-label')
       .filter({ hasText: exactly(entry) })
@@ -415,14 +418,14 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
         await box.press('Enter');
       },
       async turnOnWrites(cluster) {
-        await workbench.runCommand('Proxbox: Turn On Writes…');
+        await workbench.runCommand('Proxbox: Enable Write Access…');
         const title = messagePattern(changeTextMessages.enableWritesTitle);
         const question = workbench.quickInput().filter({ hasText: title });
         const row = workbench.quickInput().locator('.monaco-list-row', { hasText: cluster });
         // There is no cluster prompt if there is only one cluster.
         await question.or(row).first().waitFor({ timeout: waitMs });
         if (!(await question.isVisible())) await workbench.choose(new RegExp(cluster));
-        await workbench.fillInputBox(title, enableWritesPhrase);
+        await workbench.fillInputBox(title, cluster);
         await workbench.waitForNotification(messagePattern(intentCommandMessages.writesEnabled, { cluster }));
       },
       async waitForNotification(expected, withinMs = waitMs) {

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { withOperationMenus } from '../../../scripts/lib/operationMenus.ts';
+import { withGeneratedMenus } from '../../../scripts/lib/menus/manifestMenus.ts';
+import type { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
+import type { TreeRow } from '../../../src/ui/tree/treeRow.ts';
+import { rowContext } from '../../../webview/rowContext.ts';
+import { menuCommands, menuEntries, type WhenContext } from '../../support/manifestMenus.ts';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import { guestOperationNames } from '../../../src/contract/operate/guest/guestOperations.ts';
 import { operationLabels } from '../../../src/domain/text/operationLabels.ts';
@@ -25,24 +29,47 @@ const operations = new Set<string>(
   guestOperationNames.map((operation) => operationLabels[operation].command),
 );
 
-/** Returns the guest operations that a row's menu offers, by evaluating the conditions in package.json. */
+/** Returns the guest operations that a row's menu offers, in the order of their declaration. */
 function offered(records: Partial<FleetRecords>, rowId: string): string {
   const { model, clock } = openModel({ demo: { ...buildFleet('prod'), ...records } });
-  const row = createFleetTree(model, clock).row(rowId);
-  assert.ok(row);
-  return (manifest.contributes.menus['view/item/context'] ?? [])
-    .filter(({ command = '' }) => operations.has(command))
-    .flatMap(({ command = '', when = '' }) => {
-      const source = /viewItem =~ \/(.*)\/$/.exec(when)?.[1];
-      assert.ok(source, when);
-      return new RegExp(source).test(row.contextValue) ? [command.replace('proxbox.guest.', '')] : [];
-    })
+  const commands = menuCommands('view/item/context', treeContext(createFleetTree(model, clock).row(rowId)));
+  return [...operations]
+    .filter((command) => commands.includes(command))
+    .map((command) => command.replace('proxbox.guest.', ''))
     .join(' ');
 }
 
-describe('commands and menus of guest operations', () => {
-  it('are what the verbs declare; run node scripts/writeOperationMenus.ts', () => {
-    assert.deepEqual(withOperationMenus(manifest), manifest);
+const always = { 'proxbox.writesOffered': true, isWorkspaceTrusted: true };
+
+function treeContext(row: TreeRow | undefined): WhenContext {
+  return { ...always, view: 'proxbox.clusters', viewItem: row?.contextValue ?? assert.fail() };
+}
+
+function pageContext(model: FleetModel, id: string): WhenContext {
+  const row = JSON.parse(rowContext(id, { hasGuest: true, hasNode: true, unfit: menuTags(model, id) }));
+  return { ...always, ...row, webviewId: 'proxbox.guests' };
+}
+
+describe('generated commands and menus', () => {
+  it('are current; run node scripts/writeMenus.ts', () => {
+    assert.deepEqual(withGeneratedMenus(manifest), manifest);
+  });
+
+  it('have at most eleven entries, and offer the same commands in the tree and on pages', () => {
+    const { model, clock } = openModel({ demo: buildFleet('prod') });
+    const me = { permissions: ['operate_guests' as const], writes_enabled: false, writable_clusters: [] };
+    model.setPermissions('demo', { connectionName: '', clusterNameOf: String, supportsChanges: true, me });
+    const tree = createFleetTree(model, clock);
+    const guests = ['guest:demo.prod/103', 'ha:demo.prod/vm:101'];
+    for (const id of ['cluster:demo.prod', 'node:demo.prod/pve1', 'rule:demo.prod/db-apart', ...guests]) {
+      const inTree = treeContext(tree.row(id));
+      assert.ok(menuEntries('view/item/context', inTree).length <= 11, id);
+      // A page does not know whether a node is in maintenance, and only a page can reveal a row in the tree.
+      const onPage = menuCommands('webview/context', pageContext(model, id)).filter(
+        (command) => !/revealInTree|leaveMaintenance/.test(command),
+      );
+      assert.deepEqual(onPage, menuCommands('view/item/context', inTree), id);
+    }
   });
 });
 
@@ -51,16 +78,16 @@ describe('a row menu omits operations that do not apply', () => {
   const alwaysOffered = 'migrate snapshot deleteSnapshot backup clone moveDisk';
 
   it('depending on the guest status', () => {
-    assert.equal(guest({ status: 'running' }), `shutdown stop reboot reset suspend ${alwaysOffered}`);
+    assert.equal(guest({ status: 'running' }), `shutdown reboot stop suspend reset ${alwaysOffered}`);
     assert.equal(guest({ status: 'stopped' }), `start ${alwaysOffered}`);
-    assert.equal(guest({ status: 'paused' }), `stop resume ${alwaysOffered}`);
+    assert.equal(guest({ status: 'paused' }), `resume stop ${alwaysOffered}`);
     for (const status of ['guest-panicked', 'shutdown', 'a state of later versions'])
       assert.match(guest({ status }), /^stop (?!.*(start|reset|suspend))/, status);
-    assert.match(guest({ status: null }), /^start shutdown stop reboot reset suspend resume/);
+    assert.match(guest({ status: null }), /^start resume shutdown reboot stop suspend reset/);
   });
 
   it('depending on the guest type', () => {
-    assert.equal(guest({ kind: 'lxc', status: 'running' }), `shutdown stop reboot ${alwaysOffered}`);
+    assert.equal(guest({ kind: 'lxc', status: 'running' }), `shutdown reboot stop ${alwaysOffered}`);
     assert.equal(guest({ template: true, status: 'stopped' }), 'backup clone');
   });
 
@@ -69,7 +96,7 @@ describe('a row menu omits operations that do not apply', () => {
     const resources = [buildResource(150, { id: 'ha:prod/ct:150', sid: 'ct:150', kind: 'ct' })];
     assert.equal(
       offered({ guests, resources }, 'ha:demo.prod/ct:150'),
-      `shutdown stop reboot ${alwaysOffered}`,
+      `shutdown reboot stop ${alwaysOffered}`,
     );
   });
   it('offers Unlock on both rows of a locked guest, and only the HA commands that the cluster supports', () => {
@@ -81,31 +108,20 @@ describe('a row menu omits operations that do not apply', () => {
       },
     });
     const tree = createFleetTree(model, clock);
-    const shows = (menu: string, command: string, rowId: string) => {
-      const item = manifest.contributes.menus[menu]?.find((one) => one.command === command);
-      const source = /viewItem =~ \/(.*?)\/(?: \|\||$)/.exec(item?.when ?? '')?.[1];
-      assert.ok(source, command);
-      return new RegExp(source).test(tree.row(rowId)?.contextValue ?? '');
-    };
-    const unlock = (rowId: string) => shows('view/item/context', 'proxbox.guest.unlock', rowId);
+    const shows = (command: string, rowId: string) =>
+      menuCommands('view/item/context', treeContext(tree.row(rowId))).includes(command);
+    const unlock = (rowId: string) => shows('proxbox.guest.unlock', rowId);
     assert.deepEqual(
       ['guest:demo.prod/150', 'ha:demo.prod/vm:150', 'guest:demo.prod/151', 'ha:demo.prod/vm:151'].map(
         unlock,
       ),
       [true, true, false, false],
     );
-    const ha = (name: string) => shows('proxbox.ha', `proxbox.ha.${name}`, 'cluster:demo.prod');
+    const ha = (name: string) => shows(`proxbox.ha.${name}`, 'cluster:demo.prod');
     assert.deepEqual(['disarm', 'arm', 'createRule', 'createGroup'].map(ha), [true, false, true, false]);
   });
 
-  it('offers the same operations on pages', () => {
-    const onPages = new Set(
-      (manifest.contributes.menus['webview/context'] ?? []).map(({ command }) => command),
-    );
-    const own = ['change', 'rollBack', 'unlock'].map((name) => `proxbox.guest.${name}`);
-    // Pages have their own Revert button next to the pending changes.
-    for (const command of [...operations, ...own])
-      assert.equal(onPages.has(command), command !== operationLabels.revert.command, command);
+  it('on pages too', () => {
     const unfit = (over: object, resource?: object) =>
       hiddenOnGuestPage(
         buildGuest(150, over),

@@ -29,6 +29,7 @@ import {
 } from '../../../src/extension/settings/connectionSettings.ts';
 import { parseNetBoxSetting, toNetBoxInput } from '../../../src/extension/settings/netboxSetting.ts';
 import { settingMessages } from '../../../src/extension/settings/settingMessages.ts';
+import { thresholdSettings } from '../../../src/extension/settings/thresholdSettings.ts';
 import { guestGroupingLabels, guestGroupings } from '../../../src/ui/tree/guestGrouping.ts';
 import { inOrder } from '../../support/expectedTexts.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
@@ -39,9 +40,10 @@ const manifest = JSON.parse(readFileSync(new URL('../../../package.json', import
     commands: { command: string; title: string }[];
     menus: Record<string, ({ command: string; when?: string } | { submenu: string; when?: string })[]>;
     submenus: { id: string }[];
-    configuration: { properties: Record<string, { scope?: string; type?: unknown; default?: unknown }> };
+    configuration: { properties: Record<string, { scope?: string; type?: unknown; default?: unknown }> }[];
   };
 };
+const properties = Object.fromEntries(manifest.contributes.configuration.flatMap((group) => Object.entries(group.properties)));
 const registry = readFileSync(
   new URL('../../../src/extension/commands/commandRegistry.ts', import.meta.url),
   'utf8',
@@ -119,42 +121,6 @@ describe('manifest', () => {
       declared,
     );
   });
-  it('uses only registered commands and known context keys in page menus', () => {
-    const items = manifest.contributes.menus['webview/context'] ?? [];
-    const known = new Set(registeredCommands());
-    const pages = new Set(['haStatus', 'guest', 'timeline']);
-    for (const item of items) {
-      assert.ok('submenu' in item || known.has(item.command), JSON.stringify(item));
-      const when = item.when ?? '';
-      const [, one, several] =
-        /^webviewId (?:== 'proxbox\.(\w+)'|=~ \/\^proxbox\\\.\(([\w|]+)\)\$\/)/.exec(when) ?? [];
-      const named = (one ?? several ?? '').split('|');
-      assert.ok(
-        named.every((page) => pages.has(page)),
-        when,
-      );
-      // Context keys that the extension sets, such as proxbox.netboxKept, are available everywhere.
-      for (const [, key = ''] of when.matchAll(/(?:^|&& !?\(?)(\w+)/g))
-        assert.ok(
-          [
-            ...['webviewId', 'webviewSection', 'connectionId', 'hasGuest', 'hasNode', 'unfit', 'proxbox'],
-            'isWorkspaceTrusted',
-          ].includes(key),
-          key,
-        );
-    }
-    for (const command of [
-      'guest.open',
-      'row.copyId',
-      'row.revealInTree',
-      'row.revealNode',
-      'row.openInProxmox',
-    ])
-      assert.ok(
-        items.some((item) => 'command' in item && item.command === `proxbox.${command}`),
-        command,
-      );
-  });
   it('offers each guest grouping once, with a check mark on the current one', () => {
     const items = manifest.contributes.menus['proxbox.groupBy'] ?? [];
     for (const grouping of guestGroupings) {
@@ -174,11 +140,9 @@ describe('manifest', () => {
     }
   });
   it('gives every setting window scope, because machine scope hides user settings in remote windows', () => {
-    const { properties } = manifest.contributes.configuration;
     for (const key of Object.keys(properties)) assert.equal(properties[key]?.scope, 'window', key);
   });
   it('has a setting for each notification kind, enabled by default', () => {
-    const { properties } = manifest.contributes.configuration;
     const switches = Object.entries(properties).filter(
       ([key, { type }]) => key.startsWith('proxbox.notifications.') && type === 'boolean',
     );
@@ -190,6 +154,19 @@ describe('manifest', () => {
   });
   it('has the same version as the product', () => {
     assert.equal(manifest.version, productVersion);
+  });
+});
+
+describe('threshold settings', () => {
+  it('configure the built-in aggregator, and are ignored if they are invalid', () => {
+    const values: Record<string, unknown> = {
+      'thresholds.storagePercent': 80,
+      'thresholds.memoryPercent': 0.9,
+      'thresholds.cpuPercent': '90',
+      'thresholds.backupAgeHours': 36,
+    };
+    assert.deepEqual(thresholdSettings((name) => values[name]), { storage: { warning: 80 }, backupAgeHours: 36 });
+    for (const name of Object.keys(values)) assert.ok(`proxbox.${name}` in properties, name);
   });
 });
 

@@ -4,11 +4,12 @@ import { guestOperationMessages } from './guestOperationMessages.ts';
 /** Backs up a guest with vzdump. */
 export const backup = declareGuestOperation({
   title: 'Back Up Now',
+  commandTitle: 'Back Up Guest',
   progressTitle: guestOperationMessages.backupProgress(),
   icon: 'archive',
   command: 'proxbox.guest.backup',
   privileges: ['VM.Backup'],
-  menu: '3_upkeep@1',
+  menu: 'manage@1',
   options: {
     storage: {
       type: 'text',

@@ -4,11 +4,12 @@ import { guestOperationMessages } from './guestOperationMessages.ts';
 /** Clones a guest or template to the next free VMID. */
 export const clone = declareGuestOperation({
   title: 'Clone',
+  commandTitle: 'Clone Guest',
   progressTitle: guestOperationMessages.cloneProgress(),
   icon: 'copy',
   command: 'proxbox.guest.clone',
   privileges: ['VM.Clone'],
-  menu: '3_upkeep@2',
+  menu: 'manage@2',
   options: {
     name: {
       type: 'text',

@@ -45,14 +45,16 @@ export interface GuestOperationDeclaration<
   Declared extends OptionDeclarations = OptionDeclarations,
   Parameter extends string = string,
 > {
-  /** Title of the command and button, such as "Shut Down". */
+  /** Title of the button, such as "Shut Down". */
   readonly title: string;
+  /** Title of the command, if `title` has no object: "Shut Down Guest". */
+  readonly commandTitle?: string;
   /** Start of the progress notification, which is followed by the guest, such as "Shutting down". */
   readonly progressTitle: string;
   readonly icon: string;
   readonly command: `proxbox.guest.${string}`;
-  /** Position in the row and page menus; `null` for an operation that is offered only in a specific context. */
-  readonly menu: `${'2_operate' | '3_snapshots' | '3_upkeep'}@${number}` | null;
+  /** Position in a guest's context menu or in one of its submenus; `null` for an operation that is offered only in a specific context. */
+  readonly menu: `${'top' | 'power' | 'snapshots' | 'manage'}@${number}` | null;
 
   readonly options: Declared;
   /** Returns the initial values of the form. */

@@ -16,11 +16,12 @@ export const targetNode = {
 /** Migrates a guest to another node. VMs keep running; containers are restarted. */
 export const migrate = declareGuestOperation({
   title: 'Migrate',
+  commandTitle: 'Migrate Guest',
   progressTitle: guestOperationMessages.migrateProgress(),
   icon: 'arrow-swap',
   command: 'proxbox.guest.migrate',
   privileges: ['VM.Migrate'],
-  menu: '2_operate@8',
+  menu: 'top@2',
   options: { target: targetNode },
   allowedStates: ['running', 'stopped', 'paused'],
   isForwardedToHa: true,

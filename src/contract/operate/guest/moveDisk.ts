@@ -8,7 +8,7 @@ export const moveDisk = declareGuestOperation({
   icon: 'move',
   command: 'proxbox.guest.moveDisk',
   privileges: ['VM.Config.Disk'],
-  menu: '3_upkeep@4',
+  menu: 'manage@4',
   options: {
     disk: {
       type: 'text',

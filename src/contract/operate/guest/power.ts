@@ -5,11 +5,12 @@ import { guestOperationMessages } from './guestOperationMessages.ts';
 
 export const start = declareGuestOperation({
   title: 'Start',
+  commandTitle: 'Start Guest',
   progressTitle: guestOperationMessages.startProgress(),
   icon: 'play',
   command: 'proxbox.guest.start',
   privileges: ['VM.PowerMgmt'],
-  menu: '2_operate@1',
+  menu: 'power@1',
   options: {},
   allowedStates: ['stopped'],
   // A hibernated guest has this lock, and starting it resumes it.
@@ -22,11 +23,12 @@ export const start = declareGuestOperation({
 
 export const resume = declareGuestOperation({
   title: 'Resume',
+  commandTitle: 'Resume Guest',
   progressTitle: guestOperationMessages.resumeProgress(),
   icon: 'debug-continue',
   command: 'proxbox.guest.resume',
   privileges: ['VM.PowerMgmt'],
-  menu: '2_operate@7',
+  menu: 'power@7',
   options: {},
   allowedStates: ['paused', 'io-error', 'suspended', 'prelaunch', 'postmigrate', 'watchdog'],
   ignoredLocks: 'any',
@@ -39,11 +41,12 @@ export const resume = declareGuestOperation({
 /** Asks the guest OS to shut down. */
 export const shutdown = declareGuestOperation({
   title: 'Shut Down',
+  commandTitle: 'Shut Down Guest',
   progressTitle: guestOperationMessages.shutdownProgress(),
   icon: 'debug-stop',
   command: 'proxbox.guest.shutdown',
   privileges: ['VM.PowerMgmt'],
-  menu: '2_operate@2',
+  menu: 'power@2',
   options: {},
   allowedStates: ['running'],
   needsQuorum: 'ofHa',
@@ -60,11 +63,12 @@ export const shutdown = declareGuestOperation({
 
 export const reboot = declareGuestOperation({
   title: 'Reboot',
+  commandTitle: 'Reboot Guest',
   progressTitle: guestOperationMessages.rebootProgress(),
   icon: 'debug-restart',
   command: 'proxbox.guest.reboot',
   privileges: ['VM.PowerMgmt'],
-  menu: '2_operate@3',
+  menu: 'power@3',
   options: {},
   allowedStates: ['running'],
   // A reboot needs quorum. Without it, Proxmox shuts the guest down and then refuses to start it.
@@ -76,11 +80,12 @@ export const reboot = declareGuestOperation({
 /** Powers the guest off without a shutdown. */
 export const stop = declareGuestOperation({
   title: 'Stop',
+  commandTitle: 'Stop Guest',
   progressTitle: guestOperationMessages.stopProgress(),
   icon: 'circle-slash',
   command: 'proxbox.guest.stop',
   privileges: ['VM.PowerMgmt'],
-  menu: '2_operate@4',
+  menu: 'power@4',
   options: {},
   excludedStates: ['stopped'],
   needsQuorum: 'ofHa',
@@ -98,11 +103,12 @@ export const stop = declareGuestOperation({
 /** Pauses a VM and keeps its state in RAM. */
 export const suspend = declareGuestOperation({
   title: 'Pause',
+  commandTitle: 'Pause Guest',
   progressTitle: guestOperationMessages.pauseProgress(),
   icon: 'debug-pause',
   command: 'proxbox.guest.suspend',
   privileges: ['VM.PowerMgmt'],
-  menu: '2_operate@6',
+  menu: 'power@6',
   options: {},
   allowedStates: ['running'],
   containerRejection: guestOperationMessages.pauseNotForContainers(),
@@ -116,11 +122,12 @@ export const suspend = declareGuestOperation({
 /** Performs a hard reset of a VM. */
 export const reset = declareGuestOperation({
   title: 'Reset',
+  commandTitle: 'Reset Guest',
   progressTitle: guestOperationMessages.resetProgress(),
   icon: 'refresh',
   command: 'proxbox.guest.reset',
   privileges: ['VM.PowerMgmt'],
-  menu: '2_operate@5',
+  menu: 'power@5',
   options: {},
   allowedStates: ['running'],
   containerRejection: guestOperationMessages.resetNotForContainers(),

@@ -20,7 +20,7 @@ export const snapshot = declareGuestOperation({
   icon: 'device-camera',
   command: 'proxbox.guest.snapshot',
   privileges: ['VM.Snapshot'],
-  menu: '3_snapshots@1',
+  menu: 'snapshots@1',
   options: {
     name: {
       ...snapshotName,
@@ -60,7 +60,7 @@ export const deleteSnapshot = declareGuestOperation({
   icon: 'trash',
   command: 'proxbox.guest.deleteSnapshot',
   privileges: ['VM.Snapshot'],
-  menu: '3_snapshots@4',
+  menu: 'snapshots@4',
   options: { name: { ...snapshotName, isListed: true } },
   warning: guestOperationMessages.deleteSnapshotWarning(),
   successMessage: ({ name }) => guestOperationMessages.snapshotDeleted({ name }),

@@ -8,6 +8,9 @@ export const demoCommandMessages = defineMessages('demoCommand', {
   rejected: 'The simulator rejected the request: {reason}',
   rejectedWithStatus: 'The simulator rejected the request with HTTP status {status}.',
   stillListed: 'The simulated clusters are still listed next to your own and are labeled "demo".',
+  removeQuestion: 'Remove the demo?',
+  removeDetail:
+    'All simulated clusters and your changes to them will be discarded. Your own clusters are not affected.',
   removeButton: 'Remove Demo',
 
   selectCluster: 'Select a simulated cluster',
@@ -54,6 +57,9 @@ export const demoCommandMessages = defineMessages('demoCommand', {
 
   scenarioTitle: 'Run Scenario',
   selectScenario: 'Select a scenario to run on a simulated cluster',
+  noClusterToFail: 'No simulated cluster has HA resources to recover. Remove the demo and start it again.',
+  scenarioRunning:
+    'A simulated failure is already in progress. Wait until it ends, or cancel it in its notification.',
   scenarioProgress: 'Scenario on {cluster}',
 
   identitiesUnavailable: 'You can switch identities only in the demo. Start the demo first.',

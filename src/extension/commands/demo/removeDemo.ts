@@ -1,9 +1,19 @@
-import { showInfo } from '../../dialogs.ts';
+import { showInfo, showModal } from '../../dialogs.ts';
 import type { Services } from '../../services.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';
 
-/** Removes the demo connection. No confirmation is needed, because it holds no user data and can be started again. */
-export async function removeDemo({ registry }: Services): Promise<void> {
+/** Removes the demo connection after confirmation, because the changes to its simulated clusters are lost. */
+export async function confirmAndRemoveDemo(services: Services): Promise<void> {
+  const remove = demoCommandMessages.removeButton();
+  const answer = await showModal(
+    demoCommandMessages.removeQuestion(),
+    demoCommandMessages.removeDetail(),
+    remove,
+  );
+  if (answer === remove) await removeDemo(services);
+}
+
+async function removeDemo({ registry }: Services): Promise<void> {
   for (const { id } of registry.settings.filter(({ kind }) => kind === 'demo')) await registry.remove(id);
 }
 

@@ -1,7 +1,7 @@
 import type * as vscode from 'vscode';
 import * as z from 'zod';
 import { plainText } from '../../../base/text.ts';
-import { withProgressNotification } from '../../dialogs.ts';
+import { showInfo, withProgressNotification } from '../../dialogs.ts';
 import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
 import { UserFacingError } from '../commandRegistry.ts';
@@ -9,7 +9,7 @@ import { demoClusterName, pickDemoCluster } from './demoClusters.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';
 import { demoConnectionId, postToSimulator, querySimulator } from './simulatorAdmin.ts';
 
-/** The Run Scenario command of the demo. */
+/** The Run Scenario and Simulate Failure commands of the demo. */
 
 /** The simulator's response. `playing` is the current scenario, `isOver` means finished, and `said` is its narration so far. */
 const scenarioStatusSchema = z.object({
@@ -29,17 +29,47 @@ type ScenarioStatus = z.infer<typeof scenarioStatusSchema>;
 
 const pollIntervalMs = 1_000;
 
+async function readStatus(services: Services, connectionId: string): Promise<ScenarioStatus> {
+  const parsed = scenarioStatusSchema.safeParse(await querySimulator(services, connectionId, '/scenario'));
+  if (!parsed.success) throw new UserFacingError(demoCommandMessages.unexpectedResponse());
+  return parsed.data;
+}
+
+/**
+ * Powers off a node of the largest simulated cluster without asking, unless a scenario is already running. The node
+ * returns after HA has recovered its guests.
+ */
+export async function stageFailure(services: Services): Promise<void> {
+  const connectionId = demoConnectionId(services);
+  const { scenarios, playing } = await readStatus(services, connectionId);
+  if (playing?.isOver === false) {
+    void showInfo(demoCommandMessages.scenarioRunning());
+    return;
+  }
+  const id = 'node-failure';
+  const nodes = [
+    ...(services.registry.active.get(connectionId)?.connection.store.list('nodes').values() ?? []),
+  ];
+  const sizeOf = (key: string): number => nodes.filter((node) => node.cluster === key).length;
+  const candidates = scenarios.find((scenario) => scenario.id === id)?.clusters ?? [];
+  const [cluster] = candidates.toSorted((a, b) => sizeOf(b) - sizeOf(a));
+  if (cluster === undefined) throw new UserFacingError(demoCommandMessages.noClusterToFail());
+  await postToSimulator(services, connectionId, '/scenario', { id, cluster });
+  const started = (await readStatus(services, connectionId)).playing;
+  if (started === null) return;
+  // The narration lasts for minutes, and the page that ran this command must not wait for it.
+  showNarration(services, connectionId, started).catch((error: unknown) =>
+    services.logger.warn('Failed to follow the scenario', { error }),
+  );
+}
+
 /** Runs a scripted scenario on a simulated cluster and narrates it in a progress notification. */
 export async function runScenario(services: Services): Promise<void> {
   const connectionId = demoConnectionId(services);
-  const read = async (): Promise<ScenarioStatus> => {
-    const parsed = scenarioStatusSchema.safeParse(await querySimulator(services, connectionId, '/scenario'));
-    if (!parsed.success) throw new UserFacingError(demoCommandMessages.unexpectedResponse());
-    return parsed.data;
-  };
+  const read = () => readStatus(services, connectionId);
   const { scenarios, playing: scenario } = await read();
   if (scenario?.isOver === false) {
-    await showNarration(services, connectionId, scenario, read);
+    await showNarration(services, connectionId, scenario);
     return;
   }
   const chosen = await showQuickPick(
@@ -57,7 +87,7 @@ export async function runScenario(services: Services): Promise<void> {
   if (cluster === undefined) return;
   await postToSimulator(services, connectionId, '/scenario', { id, cluster });
   const started = (await read()).playing;
-  if (started !== null) await showNarration(services, connectionId, started, read);
+  if (started !== null) await showNarration(services, connectionId, started);
 }
 
 /** Shows the narration until the scenario ends. Canceling stops the scenario and reverts its changes. */
@@ -65,7 +95,6 @@ async function showNarration(
   services: Services,
   connectionId: string,
   first: NonNullable<ScenarioStatus['playing']>,
-  read: () => Promise<ScenarioStatus>,
 ): Promise<void> {
   await withProgressNotification(
     demoCommandMessages.scenarioProgress({
@@ -76,11 +105,19 @@ async function showNarration(
         const narration = current.said.at(-1)?.text;
         if (narration !== undefined) report(plainText(narration, 200));
         await waitForNextPoll(cancellation);
+        if (!services.registry.active.has(connectionId)) return;
         if (cancellation.isCancellationRequested) {
           await postToSimulator(services, connectionId, '/scenario/stop', {});
           return;
         }
-        current = (await read()).playing;
+        current = await readStatus(services, connectionId).then(
+          ({ playing }) => playing,
+          (error: unknown) => {
+            // Removing the demo ends its scenario, which is not an error.
+            if (services.registry.active.has(connectionId)) throw error;
+            return null;
+          },
+        );
       }
     },
     { cancellable: true },

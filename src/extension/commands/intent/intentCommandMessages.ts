@@ -41,11 +41,11 @@ export const intentCommandMessages = defineMessages('intentCommand', {
   selectTask: 'Select a task to view its log',
   noTasks: 'No run or deletion has started a Proxmox task yet.',
 
-  selectClusterToEnableWrites: 'Select the cluster to turn on writes for',
-  selectClusterToDisableWrites: 'Select the cluster to turn off writes for',
+  selectClusterToEnableWrites: 'Select the cluster to enable write access for',
+  selectClusterToDisableWrites: 'Select the cluster to disable write access for',
   writesEnabled:
-    'Writes are now on for {cluster} on {name}. Deletions still require approval by another user.',
-  disableWritesQuestion: 'Turn off writes for {name}?',
+    'Write access is now enabled for {cluster} on {name}. Deletions still require approval by another user.',
+  disableWritesQuestion: 'Disable write access for {name}?',
   disableWritesDetail: 'Any run in progress will stop before its next change.',
   onlyCluster: 'Only {cluster}',
   allClusters: 'All Clusters on This Server',

@@ -14,14 +14,17 @@ import { intentCommandMessages } from './intentCommandMessages.ts';
 
 /** Commands that turn write access to Proxmox on and off. */
 
-/** Turns on the server's master switch, which requires a typed phrase, and the switch of one cluster. */
+/** Turns on the server's master switch and the switch of one cluster, after the user has typed the cluster's name. */
 export async function turnOnWrites(
   services: Services,
   intent: IntentFeature,
   argument: unknown,
 ): Promise<void> {
   const chosen = await chooseCluster(services, argument, intentCommandMessages.selectClusterToEnableWrites());
-  if (chosen === undefined || !(await requestConfirmation(enableWritesConfirmation(chosen.setting.name))))
+  if (chosen === undefined) return;
+  if (
+    !(await requestConfirmation(enableWritesConfirmation(chosen.setting.name, chosen.ownName, chosen.name)))
+  )
     return;
   await patchSettings(chosen, {
     netbox_to_proxmox_enabled: true,
@@ -34,7 +37,7 @@ export async function turnOnWrites(
   await (await intent.load()).replanVisible(chosen.setting.id);
 }
 
-/** Turns off writes for one cluster or the whole server. This is the safe direction, so no phrase is required. */
+/** Turns off writes for one cluster or the whole server. This is the safe direction, so nothing must be typed. */
 export async function turnOffWrites(
   services: Services,
   intent: IntentFeature,
@@ -75,7 +78,13 @@ async function chooseCluster(services: Services, argument: unknown, placeholder:
       extensionMessages.connectionDisabled({ name: plainText(entry.connection.name, 60) }),
     );
   const { intent, setting } = active;
-  return { intent, setting, key: entry.record.key, name: plainText(clusterDisplayName(model, entry), 60) };
+  return {
+    intent,
+    setting,
+    key: entry.record.key,
+    ownName: entry.record.name,
+    name: plainText(clusterDisplayName(model, entry), 60),
+  };
 }
 
 type SelectedCluster = NonNullable<Awaited<ReturnType<typeof chooseCluster>>>;

@@ -9,6 +9,7 @@ import { changeLabel } from '../../../ui/changes/planText.ts';
 import {
   drainLines,
   drainSteps,
+  drainSummary,
   remainingGuestLines,
   undecidedSteps,
 } from '../../../ui/operations/drainText.ts';
@@ -168,17 +169,11 @@ export async function drainNode(views: ChangeViews, argument: unknown): Promise<
     targetLabel: operationCommandMessages.nodeLabel({ node }),
     isCancellable: true,
     drainNode: plan.node,
-    async report(run, summary) {
+    async report(run) {
       const lines = remainingGuestLines(plan, run);
       if (lines.length === 0) return false;
       const nodeId = views.services.model.nodeId(clusterId, node);
-      await offerRetry(
-        views,
-        nodeId,
-        plan,
-        `${summary} ${operationCommandMessages.drainIncomplete({ node })}`,
-        lines,
-      );
+      await offerRetry(views, nodeId, plan, drainSummary(node, plan, run), lines);
       return true;
     },
   });
@@ -197,7 +192,7 @@ async function offerRetry(
     operationCommandMessages.openMaintenanceTerminal(),
     operationCommandMessages.showAll(),
   ];
-  const text = `${summary} ${operationCommandMessages.remainingGuests({ guests: lines.join(' ') })}`;
+  const text = `${summary} ${lines.join(' ')}`;
   const choice = await showWarning(
     text,
     retry,

@@ -38,9 +38,7 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   selectGuestsToMigrate: 'Select the guests to migrate despite the risk',
   selectGuestsToShutDown:
     'These guests have no known target node. Select the ones to shut down. The others will keep running.',
-  drainIncomplete: 'The drain of {node} is incomplete.',
-  remainingGuests: 'Still on the node: {guests}',
-  retryDrain: 'Retry Drain…',
+  retryDrain: 'Retry on Other Nodes…',
   showAll: 'Show All',
 
   selectMaintenanceNode: 'Select a node',

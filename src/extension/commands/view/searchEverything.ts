@@ -9,9 +9,5 @@ export async function searchEverything(services: Services): Promise<void> {
   if (hit === undefined) return;
   if (hit.target.kind === 'guest')
     await vscode.commands.executeCommand('proxbox.guest.open', hit.target.guestId);
-  else if (hit.target.kind === 'command')
-    await vscode.commands.executeCommand(hit.target.command, hit.target.argument);
-  else if (hit.id.startsWith('cluster:'))
-    await vscode.commands.executeCommand('proxbox.cluster.openHaStatus', hit.id);
-  else await vscode.commands.executeCommand('proxbox.row.revealInTree', hit.id);
+  else await vscode.commands.executeCommand(hit.target.command, hit.target.argument);
 }

@@ -5,8 +5,6 @@ import { capacityAlarmMessages } from '../../../../src/domain/alarms/capacityAla
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
-import { alarmSummary } from '../../../../src/domain/notifications/alarmSummary.ts';
-import { alarmSummaryMessages } from '../../../../src/domain/notifications/alarmSummaryMessages.ts';
 import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
 import { rollUpCategory } from '../../../../src/domain/states/rollUpCategory.ts';
@@ -35,39 +33,21 @@ describe('alarms in the side bar', () => {
   });
   afterEach(() => fixture.close());
   const full = buildStorage('ceph', { node: null, usedRatio: 1 });
-  const ceph = capacityAlarmMessages.storage({ storage: 'ceph' });
-  const summaryOf = (subject: string, explanation: RegExp) =>
-    messagePattern(alarmSummaryMessages.brief, { subject, explanation });
+  const explanation = (): string => fixture.alarms()[0]?.explanation ?? '';
   const restarts = (count: number) => messagePattern(recoveryMessages.willRestartAt, { count });
   const unmanagedStaysDown = recoveryMessages.unmanaged({ count: 1, names: 'ci-runner' });
   const resetsOneGuest = (nodes: string) => quorumAlarmMessages.watchdogReset({ nodes, count: 1 });
   const lost = (...names: string[]) => names.map((name) => buildOfflineNode(name, fixture.clock.now()));
 
-  it('explain the most severe alarm and list the others in a text that does not tick', async () => {
-    assert.equal(alarmSummary(fixture.model), '');
+  it('explain an outage in a text that does not tick', async () => {
     await fixture.change({}, { nodes: lost('pve3'), storages: [full] });
-    const brief = alarmSummary(fixture.model);
-    assert.match(
-      brief,
-      inOrder(
-        summaryOf(
-          'pve3',
-          messagePattern(recoveryMessages.willRestartAt, { count: 2, names: 'cad-licence, web-1' }),
-        ),
-        unmanagedStaysDown,
-        messagePattern(alarmSummaryMessages.otherAlarms, {
-          alarms: headline(
-            ceph,
-            capacityAlarmMessages.storageFull({ percent: '100%' }),
-            fixture.alarms()[1]?.impact,
-          ),
-        }),
-      ),
-    );
+    const before = explanation();
+    const restart = messagePattern(recoveryMessages.willRestartAt, { count: 2, names: 'cad-licence, web-1' });
+    assert.match(before, inOrder(restart, unmanagedStaysDown));
     await fixture.change({});
-    assert.equal(alarmSummary(fixture.model), brief);
+    assert.equal(explanation(), before);
     await fixture.change({}, { nodes: [buildNode('pve3')] }, [full.id]);
-    assert.equal(alarmSummary(fixture.model), '');
+    assert.equal(explanation(), '');
   });
 
   it('account for every guest that is down, including one whose requested state is stopped', async () => {
@@ -80,7 +60,7 @@ describe('alarms in the side bar', () => {
     );
     assert.equal(fixture.alarms()[0]?.impact, alarmMessages.guestsDown({ count: 3 }));
     assert.match(
-      alarmSummary(fixture.model),
+      explanation(),
       inOrder(
         restarts(1),
         recoveryMessages.notStartedByHa({
@@ -98,7 +78,7 @@ describe('alarms in the side bar', () => {
       { nodes: lost('pve3'), storages: [full], guests: [buildGuest(103, { node: 'pve3', ties })] },
     );
     assert.match(
-      alarmSummary(fixture.model),
+      explanation(),
       inOrder(restarts(1), recoveryMessages.storageMayPrevent({ storages: 'ceph' })),
     );
   });
@@ -108,12 +88,12 @@ describe('alarms in the side bar', () => {
     fixture.model.alarms.acknowledgements.add(fixture.alarms(), 'mira', fixture.clock.now());
     await fixture.change({}, { storages: [{ ...full, usedRatio: 0.92 }] });
     assert.equal(fixture.alarms()[0]?.acknowledged?.by, 'mira');
-    assert.notEqual(alarmSummary(fixture.model), '');
+    assert.notEqual(explanation(), '');
     await fixture.change({}, { storages: [full] });
     assert.equal(fixture.alarms()[0]?.acknowledged, null);
     assert.match(
-      alarmSummary(fixture.model),
-      summaryOf(ceph, messagePattern(storageStateMessages.fullDisksExplanation)),
+      explanation(),
+      messagePattern(storageStateMessages.fullDisksExplanation),
     );
   });
 
@@ -132,7 +112,7 @@ describe('alarms in the side bar', () => {
       ],
     );
     assert.match(
-      alarmSummary(fixture.model),
+      explanation(),
       inOrder(
         quorumAlarmMessages.unreachableNodes({ nodes: 'pve2, pve3', count: 2 }),
         quorumAlarmMessages.unreachableGuests({ count: 4 }),
@@ -166,11 +146,11 @@ describe('alarms in the side bar', () => {
       ['splitView', quorumAlarmMessages.guestsIsolated({ count: 4 })],
     );
     assert.match(
-      alarmSummary(fixture.model),
+      explanation(),
       messagePattern(quorumAlarmMessages.alsoUnreachable, { nodes: 'pve3' }),
     );
     assert.match(
-      alarmSummary(fixture.model),
+      explanation(),
       inOrder(resetsOneGuest('pve2'), restarts(3), unmanagedStaysDown),
     );
   });
@@ -198,49 +178,15 @@ describe('alarms in the side bar', () => {
       messagePattern(connectivityAlarmMessages.dataFrom, { time: /[\d:]+/ }),
     ];
     assert.match(
-      alarmSummary(fixture.model),
-      summaryOf(
-        'prod',
-        inOrder(...noData, alarmMessages.previousAlarms({ alarms: offlineHeadline('pve3', 3) })),
-      ),
+      explanation(),
+      inOrder(...noData, alarmMessages.previousAlarms({ alarms: offlineHeadline('pve3', 3) })),
     );
     await fixture.change({}, { nodes: [buildNode('pve3')] });
     assert.deepEqual(fixture.headlines(), []);
     await fixture.clock.advance(120_000);
-    assert.match(alarmSummary(fixture.model), summaryOf('prod', inOrder(...noData)));
-    assert.doesNotMatch(alarmSummary(fixture.model), messagePattern(alarmMessages.previousAlarms));
+    assert.match(explanation(), inOrder(...noData));
+    assert.doesNotMatch(explanation(), messagePattern(alarmMessages.previousAlarms));
   });
 
-  it('show the next step on the row of the leading alarm and the state on the other rows', async () => {
-    const tree = createFleetTree(fixture.model, fixture.clock);
-    const shown = () => tree.children('cat:c0.prod/attention').map((id) => tree.row(id)?.description);
-    await fixture.change({}, { storages: [full] });
-    assert.deepEqual(shown(), [storageStateMessages.fullNextStep()]);
-    await fixture.change({}, { nodes: lost('pve3') });
-    const fencing = countdownMessages.exact({ event: recoveryMessages.fencing(), duration: '59s' });
-    assert.equal(shown()[0], `${fencing} · ${stateMessages.checkPowerAndNetwork()}`);
-    assert.ok(shown()[1]?.startsWith(storageStateMessages.full({ percent: '100%' })), shown()[1]);
-    await fixture.change({}, { nodes: [buildNode('pve3')] });
-    assert.deepEqual(shown(), [storageStateMessages.fullNextStep()]);
-    tree.dispose();
-  });
 
-  it('sort the rows that need attention by alarm, listing an HA guest once', async () => {
-    await fixture.change(
-      {},
-      {
-        storages: [full],
-        guests: [
-          buildGuest(101, { status: 'io-error' }),
-          buildGuest(105, { node: 'pve3', status: 'paused', haManaged: 'notManaged' }),
-        ],
-      },
-    );
-    const tree = createFleetTree(fixture.model, fixture.clock);
-    assert.deepEqual(
-      tree.children('cat:c0.prod/attention').map((id) => id.replace('attention:c0.prod/', '')),
-      ['ha/vm:101', 'storage/ceph', 'guest/105'],
-    );
-    tree.dispose();
-  });
 });

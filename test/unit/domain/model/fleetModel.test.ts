@@ -6,7 +6,6 @@ import {
   FleetModel,
   type ModelChange,
   parseFleetId,
-  recordIdOfRow,
   toFleetId,
 } from '../../../../src/domain/fleet/fleetModel.ts';
 import { type FailureTolerance, withUnknownBadge } from '../../../../src/domain/states/failureTolerance.ts';
@@ -64,8 +63,7 @@ describe('fleet ids', () => {
     assert.equal(toFleetId('demo', 'node:prod/pve1'), 'node:demo.prod/pve1');
   });
 
-  it('resolve an attention row to its record', () => {
-    assert.equal(recordIdOfRow('attention:demo.prod/ha/vm:105'), 'ha:demo.prod/vm:105');
+  it('are not parsed from other ids', () => {
     assert.equal(parseFleetId('connection:demo'), null);
     assert.equal(parseFleetId('nonsense'), null);
   });

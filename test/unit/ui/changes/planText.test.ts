@@ -101,13 +101,10 @@ describe('the confirmation of a plan', () => {
     });
   });
 
-  it('requires the published phrase to enable writes', () => {
-    const confirmation = enableWritesConfirmation('prod-api');
+  it('names the cluster and requires its name to enable write access', () => {
+    const confirmation = enableWritesConfirmation('prod-api', 'lab', 'lab (prod-api)');
     assert.ok(confirmation.kind === 'typed');
-    assert.equal(confirmation.expected, 'allow-edit-and-add-actions');
-    assert.equal(
-      confirmation.prompt,
-      changeTextMessages.enableWritesPrompt({ phrase: confirmation.expected }),
-    );
+    assert.equal(confirmation.expected, 'lab');
+    assert.equal(confirmation.title, changeTextMessages.enableWritesTitle({ cluster: 'lab (prod-api)' }));
   });
 });

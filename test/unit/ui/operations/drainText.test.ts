@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { drainPlanSchema } from '../../../../src/contract/operate/drain.ts';
-import { drainLines, drainSteps, remainingGuestLines } from '../../../../src/ui/operations/drainText.ts';
+import { drainLines, drainSteps, drainSummary, remainingGuestLines } from '../../../../src/ui/operations/drainText.ts';
 import { nodeImpactMessages } from '../../../../src/ui/operations/nodeImpactMessages.ts';
-import { containerLabel } from '../../../support/guestLabels.ts';
+import { containerLabel, vmLabel } from '../../../support/guestLabels.ts';
 
 const plan = drainPlanSchema.parse({
   steps: [
@@ -20,11 +20,10 @@ const plan = drainPlanSchema.parse({
 
 describe('draining a node', () => {
   it('describes the migrations, the guests left to HA, and the shutdowns with their reasons', () => {
-    const targets = ['pve2', 'pve3']
-      .map((node) => nodeImpactMessages.countToNode({ count: 1, node }))
-      .join(', ');
     assert.deepEqual(drainLines(plan), [
-      nodeImpactMessages.willMigrate({ count: 2, targets }),
+      nodeImpactMessages.willMigrate({ count: 2 }),
+      `    ${nodeImpactMessages.guestToNode({ guest: vmLabel(102, 'web-2'), node: 'pve2' })}`,
+      `    ${nodeImpactMessages.guestToNode({ guest: vmLabel(103, 'web-3'), node: 'pve3' })}`,
       nodeImpactMessages.movedByHa({ count: 1 }),
       nodeImpactMessages.willShutDown({ count: 1 }),
       `    ${containerLabel(201, 'dongle')}: Guest 201 uses usb0 of its node.`,
@@ -32,6 +31,13 @@ describe('draining a node', () => {
       `    ${containerLabel(202, 'silent')}: pve1:8006: no answer`,
       nodeImpactMessages.stoppedRemain({ count: 2 }),
     ]);
+  });
+
+  it('counts the guests that are still running on the node afterward', () => {
+    const summary = (remaining: typeof plan.steps) =>
+      drainSummary('pve1', plan, { results: [], drain_node: 'pve1', remaining_guests: remaining });
+    assert.equal(summary(plan.steps.slice(1, 3)), nodeImpactMessages.incomplete({ node: 'pve1', count: 2 }));
+    assert.equal(summary([]), nodeImpactMessages.unconfirmed({ node: 'pve1' }));
   });
 
   it('runs the described steps and skips unrecognized ones', () => {

@@ -134,50 +134,17 @@ describe('the failover countdown of an offline node', () => {
 });
 
 describe('failover countdowns in the UI', () => {
-  it('update only the tree rows that show one', async () => {
+  it("appear as times in the tooltip of the node's row", () => {
     const fixture = openLoss();
     const tree = createFleetTree(fixture.model, fixture.clock);
-    assert.equal(tree.hasCountdown, false);
-    const counting = 'attention:c0.prod/node/pve2';
-    let hasCountdown = false;
-    tree.onDidChange(() => {
-      hasCountdown = tree.hasCountdown;
-    });
-    for (const id of [counting, nodeId, 'node:c0.prod/pve1']) tree.row(id);
-    assert.equal(hasCountdown, true);
-    const announced: (string | null)[] = [];
-    tree.onDidChange(({ rows }) => announced.push(...rows));
-    await fixture.clock.advance(1_000);
-    tree.tick();
-    assert.deepEqual(announced, [counting]);
-    assert.equal(
-      tree.row(counting)?.description,
-      `${fencingIn('59s')} · ${stateMessages.checkPowerAndNetwork()}`,
-    );
-    assertStartsWith(
-      tree.row(counting)?.accessibleLabel,
-      [
-        'pve2',
-        commonMessages.node(),
-        nodeStateMessages.offline(),
-        treeMessages.accessibleCountdown({ event: recoveryMessages.fencing() }),
-        treeMessages.haResourceCount({ count: 1 }),
-        commonMessages.toneCritical(),
-      ].join(', '),
-    );
-    assert.deepEqual(
-      [tree.row(nodeId)?.description, tree.row(nodeId)?.tone],
-      [nodeStateMessages.offline(), 'fail'],
-    );
+    assertStartsWith(tree.row(nodeId)?.description, nodeStateMessages.offline());
+    assert.equal(tree.row(nodeId)?.tone, 'fail');
     const dueAt = (delayMs: number): string =>
       escapeMarkdown(treeTooltipMessages.aboutTime({ time: formatTimeWithSeconds(builtAtMs + delayMs) }));
     assertIncludes(
       tree.tooltip(nodeId).markdown,
       `\n- ${treeTooltipMessages.fencing()}: ${dueAt(60_000)}\n- ${treeTooltipMessages.earliestRecovery()}: ${dueAt(120_000)}\n`,
     );
-    onlyConnection(fixture).change({ nodes: [buildNode('pve2')] });
-    await fixture.clock.advance(300);
-    assert.equal(tree.hasCountdown, false);
   });
 
   it("follow the node's state on the HA status page", () => {

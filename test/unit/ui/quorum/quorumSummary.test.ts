@@ -274,7 +274,7 @@ describe('quorum in the status bar', () => {
 
   it('opens the cluster that it shows, or tests the connection', async () => {
     assert.deepEqual((await summarize(fleets(['prod', noQuorum], ['lab']))).target, {
-      command: 'proxbox.cluster.openHaStatus',
+      command: 'proxbox.showAlarms',
       argument: 'cluster:server.prod',
     });
     assert.deepEqual((await summarize(null, { state: waiting() })).target, {

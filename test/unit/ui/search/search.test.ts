@@ -176,10 +176,17 @@ describe('search', () => {
     assert.equal(searchFleet(hostile, 'zap', builtAtMs).hits[0]?.label, '\\$(zap)');
   });
 
+  it('omits objects that the operation does not apply to, unless they are searched by name', () => {
+    const found = (query: string) =>
+      searchFleet(model, query, builtAtMs, new Map(), () => rejection('unfit', 'It is running.')).hits;
+    assert.deepEqual(found('is:guest'), []);
+    assert.deepEqual(found('is:guest 1010').map(({ isDisabled }) => isDisabled), [true]);
+  });
+
   it('lists disabled hits last, with the reason', () => {
     const all = ids('is:guest');
     const [first] = all;
-    const rejectionFor = (id: string) => (id === first ? rejection('unfit', 'It is running.') : null);
+    const rejectionFor = (id: string) => (id === first ? rejection('locked', 'It is locked.') : null);
     const { hits } = searchFleet(model, 'is:guest', builtAtMs, new Map(), rejectionFor);
     assert.deepEqual(
       hits.map(({ id }) => id),
@@ -187,7 +194,7 @@ describe('search', () => {
     );
     assert.deepEqual(
       [hits.at(-1)?.isDisabled, hits.at(-1)?.detail, hits[0]?.isDisabled],
-      [true, 'It is running.', false],
+      [true, 'It is locked.', false],
     );
     const remedy = 'turnOnWrites';
     const closed = { reason: 'writesOff', text: 'Writes to prod are off.', remedy } as const;

@@ -97,7 +97,7 @@ describe('the surfaces that show alarms', () => {
   it('count the same alarms in the row and the status bar', () => {
     const { model } = openModel({ a: withPausedGuest(withOutages([1])) });
     const row = clusterRow(model, model.clusters()[0] ?? assert.fail(), 'prod', 'none', builtAtMs)?.row;
-    assert.ok(row?.description.includes(treeMessages.moreAlarms({ count: 1 })), row?.description);
+    assert.ok(row?.description.includes(treeMessages.moreAlarmsShort({ count: 1 })), row?.description);
     assert.ok(summarizeQuorum(model, builtAtMs).text.includes(statusBarMessages.moreAlarms({ count: 1 })));
   });
 });

@@ -49,7 +49,7 @@ describe('the copy commands', () => {
   });
 
   it("copy the id and name of a row's object", () => {
-    assert.equal(copyId(model, 'attention:demo.prod/ha/vm:105'), 'prod/vm:105');
+    assert.equal(copyId(model, 'ha:demo.prod/vm:105'), 'prod/vm:105');
     assert.equal(copyId(model, 'cluster:demo.prod'), 'prod');
     assert.equal(copyName(model, 'ha:demo.prod/vm:105'), 'db_[x]');
     assert.equal(copyId(model, 'cat:demo.prod/nodes'), null);

@@ -104,52 +104,45 @@ const lines = (rows: readonly TreeRow[]): string[] =>
   rows.map(({ label, description }) => (description === '' ? label : `${label} | ${description}`));
 
 const started = haResourceStateMessages.started();
-const lrmActive = haStackStateMessages.lrmActive();
-const checkPower = stateMessages.checkPowerAndNetwork();
-const oneHaResource = treeMessages.haResourceCount({ count: 1 });
+const guestCount = (count: number): string => commonMessages.guestCount({ count });
+const healthy = facts(quorumStateMessages.quorate(), treeMessages.nodesOnline({ online: 3, total: 3 }));
 const requestedStarted = treeMessages.requestedState({ state: 'started' });
-const notHaManaged = guestStateMessages.notHaManaged();
 const guestsUnknown = connectivityAlarmMessages.guestsUnknown({ count: 3 });
 const wasQuorate = stateMessages.lastKnown({ state: withVotes(quorumStateMessages.quorate(), 3, 3) });
 const tolerance = (text: string): string => treeMessages.accessibleTolerance({ tolerance: text });
 
 describe('clusters tree', () => {
-  it('lists unexpectedly stopped guests under Needs Attention', async () => {
+  it('counts unexpectedly stopped guests on the row of their node', async () => {
     const off = { haManaged: 'notManaged', status: 'stopped' } as const;
     const guests = [201, 202, 203].map((vmid) => buildGuest(vmid, off));
     const cluster = { unaskedStops: [{ vmid: 201, sinceMs: builtAtMs }], missedStarts: [202] };
     const fixture = await openTree({ demo: { ...buildFleet('prod', cluster), guests } });
-    const listed = () =>
-      lines(fixture.tree.children('cat:demo.prod/attention').flatMap((id) => fixture.tree.row(id) ?? []));
-    assert.deepEqual(listed(), [
-      `201 guest-201 | ${guestStateMessages.stoppedUnexpectedlyNextStep()}`,
-      `202 guest-202 | ${facts(guestStateMessages.notStartedAtBoot(), 'pve1', notHaManaged)}`,
-    ]);
-    onlyConnection(fixture).change({ clusters: [buildCluster('prod', { missedStarts: [202] })] });
+    const { tree } = fixture;
+    const node = 'node:demo.prod/pve1';
+    const badges = () => [node, ...tree.children(node)].map((id) => tree.row(id)?.badgeLetter !== null);
+    assert.deepEqual(badges(), [true, true, true, false]);
+    assert.equal(tree.row('guest:demo.prod/202')?.description, guestStateMessages.notStartedAtBoot());
+    onlyConnection(fixture).change({ clusters: [buildCluster('prod')] });
     await fixture.clock.advance(300);
-    assert.equal(listed().length, 1);
-    assertStartsWith(
-      fixture.tree.row('guest:demo.prod/201')?.description,
-      `${guestStateMessages.stopped()} ·`,
-    );
+    assert.deepEqual(badges(), [false, false, false, false]);
+    assert.equal(tree.row(node)?.description, facts(guestCount(3), treeMessages.master()));
   });
 
-  it('lists an otherwise healthy node under Needs Attention with its alarm', async () => {
+  it('shows an alarm on the row of an otherwise healthy node until it ends', async () => {
     const cluster = { certificateEndMs: builtAtMs - 43_200_000, certificateNode: 'pve2' };
-    const { tree } = await openTree({ demo: buildFleet('prod', cluster) });
-    const row = tree.row('attention:demo.prod/node/pve2') ?? assert.fail();
-    assert.equal(row.tone, 'fail');
-    assert.equal(row.label, 'pve2');
-    assert.match(row.description, messagePattern(upkeepAlarmMessages.certificateNextStep));
-    const alarm = headline(upkeepAlarmMessages.certificateExpired({ age: '12h' }), {
-      subject: upkeepAlarmMessages.certificate({ node: 'pve2' }),
-      impact: upkeepAlarmMessages.certificateRejected(),
-    });
-    assertStartsWith(row.accessibleLabel, `pve2, ${alarm}`);
-    assertStartsWith(tree.row('node:demo.prod/pve2')?.description, lrmActive);
+    const fixture = await openTree({ demo: buildFleet('prod', cluster) });
+    const row = () => fixture.tree.row('node:demo.prod/pve2') ?? assert.fail();
+    const condition = upkeepAlarmMessages.certificateExpired({ age: '12h' });
+    const subject = upkeepAlarmMessages.certificate({ node: 'pve2' });
+    assert.deepEqual([row().tone, row().description], ['fail', headline(condition, { subject })]);
+    const impact = upkeepAlarmMessages.certificateRejected();
+    assertStartsWith(row().accessibleLabel, `pve2, ${headline(condition, { subject, impact })}`);
+    onlyConnection(fixture).change({ clusters: [buildCluster('prod')] });
+    await fixture.clock.advance(300);
+    assert.equal(row().tone, 'ok');
   });
 
-  it('lists storages with their free space and ignores reports from offline nodes', async () => {
+  it('lists storages with their usage and ignores reports from offline nodes', async () => {
     const storages = [
       buildStorage('local-lvm', { usedRatio: 0.93 }),
       buildStorage('local-lvm', { node: 'pve3', silentNodes: ['pve3'], usedRatio: null }),
@@ -159,13 +152,14 @@ describe('clusters tree', () => {
     const rows = () =>
       lines(fixture.tree.children('cat:demo.prod/storages').flatMap((id) => fixture.tree.row(id) ?? []));
     const localOn = (node: string): string => storageLabel({ name: 'local-lvm', node });
-    const free = (size: string): string => storageStateMessages.freeSpace({ free: size, total: '1 TiB' });
     assert.deepEqual(rows(), [
-      `${localOn('pve1')} | ${facts(storageStateMessages.full({ percent: '93%' }), free('72 GiB'))}`,
-      `${localOn('pve3')} | ${facts(storageStateMessages.unavailable(), storageStateMessages.totalSpace({ total: '1 TiB' }))}`,
-      `nas | ${facts(storageStateMessages.unavailableOn({ nodes: 'pve2, pve3' }), free('614 GiB'), treeMessages.shared())}`,
+      `${localOn('pve1')} | ${storageStateMessages.full({ percent: '93%' })}`,
+      `${localOn('pve3')} | ${storageStateMessages.unavailable()}`,
+      `nas | ${facts(storageStateMessages.unavailableOn({ nodes: 'pve2, pve3' }), treeMessages.shared())}`,
     ]);
-    assert.equal(fixture.tree.row('attention:demo.prod/storage/local-lvm@pve1')?.tone, 'warn');
+    const local = fixture.tree.row('storage:demo.prod/local-lvm@pve1');
+    assert.equal(local?.tone, 'warn');
+    assertIncludes(local?.accessibleLabel, storageStateMessages.freeSpace({ free: '72 GiB', total: '1 TiB' }));
     onlyConnection(fixture).change({ nodes: [buildOfflineNode('pve3', builtAtMs)] });
     await fixture.clock.advance(300);
     assertStartsWith(rows()[2], `nas | ${storageStateMessages.unavailableOn({ nodes: 'pve2' })} ·`);
@@ -175,71 +169,83 @@ describe('clusters tree', () => {
     );
   });
 
-  it('shows a healthy cluster without alarms, colors or badges', async () => {
+  it('lists guests under their nodes, with an icon on every row and green for running', async () => {
     const { tree } = await openTree({ demo: buildFleet('prod') });
     const rows = expandAll(tree);
-    const cpu = treeMessages.cpuUsage({ percent: '34%' });
+    const running = guestStateMessages.running();
     assert.deepEqual(lines(rows), [
-      `prod | ${quorateLabel()}`,
+      `prod | ${healthy}`,
       `${treeMessages.nodes()} | 3`,
-      `pve1 | ${facts(treeMessages.master(), lrmActive, oneHaResource)}`,
-      `pve2 | ${facts(lrmActive, oneHaResource, cpu)}`,
-      `pve3 | ${facts(lrmActive, cpu)}`,
+      `pve1 | ${facts(guestCount(2), treeMessages.master())}`,
+      `101 guest-101 | ${facts(running, treeMessages.haManaged())}`,
+      `103 guest-103 | ${running}`,
+      `pve2 | ${guestCount(1)}`,
+      `102 guest-102 | ${facts(running, treeMessages.haManaged())}`,
+      `pve3 | ${nodeStateMessages.online()}`,
       `${treeMessages.haRules()} | 1`,
       `db-apart | ${facts(placementStateMessages.keepSeparate(), treeMessages.resourceCount({ count: 2 }))}`,
       `${treeMessages.haResources()} | 2`,
       `vm:101 guest-101 | ${facts(started, 'pve1')}`,
       `vm:102 guest-102 | ${facts(started, 'pve2')}`,
-      `${treeMessages.guestsWithoutHa()} | 1`,
-      `103 guest-103 | ${facts(guestStateMessages.running(), 'pve1', notHaManaged)}`,
     ]);
-    assert.deepEqual(
-      rows.filter(({ badgeLetter }) => badgeLetter !== null),
-      [],
-    );
-    assert.deepEqual([...new Set(rows.slice(1).map(({ tone }) => tone))], ['calm']);
-    assert.equal(tree.message, '');
+    for (const { id, tone, icon, badgeLetter } of rows) {
+      assert.deepEqual([tone, badgeLetter], [/^(cat|rule):/.test(id) ? 'calm' : 'ok', null], id);
+      assert.notEqual(icon, null, id);
+    }
+    assert.equal(tree.description, '');
     assert.deepEqual(tree.badge, { count: 0, tooltip: '' });
   });
 
-  it('lists problems at the top without reordering other rows', async () => {
-    const fixture = await openTree({ demo: buildFleet('prod') });
-    const before = fixture.tree.children('cat:demo.prod/resources');
+  it('neither adds nor moves a row during an incident', async () => {
+    const fixture = await openTree({ demo: joinFleets(buildFleet('prod'), buildFleet('lab')) });
+    const { tree } = fixture;
+    const before = expandAll(tree).map(({ id }) => id);
     onlyConnection(fixture).change({
       nodes: [buildOfflineNode('pve2', builtAtMs - 42_000)],
       resources: [buildResource(102, { node: 'pve2', state: 'error' })],
     });
     await fixture.clock.advance(300);
-    assert.deepEqual(fixture.tree.children('cat:demo.prod/resources'), before);
-    const rows = expandAll(fixture.tree);
-    assert.deepEqual(lines(rows).slice(0, 4), [
-      `prod | ${facts(offlineHeadline('pve2', 1, { age: '<1m' }), quorateLabel())}`,
-      `${treeMessages.needsAttention()} | 2`,
-      `pve2 | ${checkPower}`,
-      `vm:102 guest-102 | ${facts(haResourceStateMessages.error(), 'pve2', requestedStarted)}`,
-    ]);
-    assertIncludes(
-      fixture.tree.tooltip('cluster:demo.prod').markdown,
-      escapeMarkdown(recoveryMessages.calculating({ count: 1 })),
-    );
-    const link = rows.find(({ id }) => id === 'attention:demo.prod/ha/vm:102');
-    assert.deepEqual([link?.badgeLetter, link?.icon], ['E', 'error']);
-    assert.match(link?.contextValue ?? '', /^ha\+error\b/);
-    assert.deepEqual(link?.open, { kind: 'guest', guestId: 'guest:demo.prod/102' });
-    assert.deepEqual(fixture.tree.badge, {
-      count: 1,
-      tooltip: offlineHeadline('pve2', 1, { cluster: 'prod' }),
-    });
-    onlyConnection(fixture).change({ rules: [buildRule('odd', { errors: { resources: ['too few'] } })] });
-    await fixture.clock.advance(300);
-    assert.deepEqual(
-      fixture.tree.children('cat:demo.prod/attention').map((id) => id.slice('attention:demo.prod/'.length)),
-      ['node/pve2', 'ha/vm:102', 'rule/odd'],
-      'nodes and guests come before rules',
-    );
+    assert.deepEqual(expandAll(tree).map(({ id }) => id), before);
+    assert.equal(tree.description, '');
+    assert.equal(tree.row('cluster:demo.prod')?.description, offlineHeadline('pve2', 1));
+    assert.equal(tree.row('node:demo.prod/pve2')?.description, facts(nodeStateMessages.offline(), guestCount(1)));
+    assertIncludes(tree.tooltip('cluster:demo.prod').markdown, escapeMarkdown(recoveryMessages.calculating({ count: 1 })));
+    for (const id of ['ha:demo.prod/vm:102', 'guest:demo.prod/102']) {
+      const row = tree.row(id);
+      assert.deepEqual([row?.badgeLetter, row?.icon], ['E', 'error']);
+      assert.match(row?.contextValue ?? '', /^ha\+error\b/);
+      assert.deepEqual(row?.open, { kind: 'guest', guestId: 'guest:demo.prod/102' });
+    }
+    assert.deepEqual(tree.badge, { count: 1, tooltip: offlineHeadline('pve2', 1, { cluster: 'prod' }) });
   });
 
-  it('shows failure tolerance after quorum, and always includes it in the accessible label', async () => {
+  it('moves a migrated guest to its new node', async () => {
+    const fixture = await openTree({ demo: buildFleet('prod') });
+    expandAll(fixture.tree);
+    onlyConnection(fixture).change({ guests: [buildGuest(103, { node: 'pve3', haManaged: 'notManaged' })] });
+    await fixture.clock.advance(300);
+    assert.deepEqual(fixture.changedIds(), ['node:demo.prod/pve1', 'node:demo.prod/pve3']);
+    assert.deepEqual(fixture.tree.children('node:demo.prod/pve1'), ['guest:demo.prod/101']);
+    assert.deepEqual(fixture.tree.children('node:demo.prod/pve3'), ['guest:demo.prod/103']);
+    assert.equal(fixture.tree.row('node:demo.prod/pve3')?.collapsible, 'collapsed');
+  });
+
+  it('keeps listing the guests of a node that is no longer reported', async () => {
+    const fixture = await openTree({ demo: buildFleet('prod') });
+    const parentOfGuest = () => {
+      assert.ok(expandAll(fixture.tree).some(({ id }) => id === 'guest:demo.prod/102'));
+      return fixture.tree.parent('guest:demo.prod/102');
+    };
+    parentOfGuest();
+    onlyConnection(fixture).change({}, ['node:prod/pve2']);
+    await fixture.clock.advance(300);
+    assert.equal(parentOfGuest(), 'cat:demo.prod/guests/node/pve2');
+    onlyConnection(fixture).change({ nodes: [buildNode('pve2')] });
+    await fixture.clock.advance(300);
+    assert.equal(parentOfGuest(), 'node:demo.prod/pve2');
+  });
+
+  it('includes failure tolerance in the accessible label', async () => {
     const fixture = await openTree({ demo: buildFleet('prod') });
     const id = 'cluster:demo.prod';
     const row = () => fixture.tree.row(id);
@@ -263,24 +269,16 @@ describe('clusters tree', () => {
     row();
     fixture.model.setFailureTolerance(id, pass);
     await fixture.clock.advance(300);
-    assert.equal(row()?.description, facts(quorateLabel(), pass.badge));
+    assert.equal(row()?.description, healthy);
     assertIncludes(row()?.accessibleLabel, tolerance(pass.label));
     fixture.model.setFailureTolerance(id, no);
     await fixture.clock.advance(300);
-    assert.equal(row()?.description, facts(quorateLabel(), no.badge));
+    assert.equal(row()?.description, healthy);
     onlyConnection(fixture).change({ resources: [buildResource(102, { node: 'pve2', state: 'error' })] });
     await fixture.clock.advance(300);
     assert.equal(
       row()?.description,
-      facts(
-        headline(guestAlarmMessages.inError(), {
-          subject: 'guest-102',
-          age: '<1m',
-          impact: guestAlarmMessages.inErrorImpact(),
-        }),
-        treeMessages.moreAlarms({ count: 1 }),
-        quorateLabel(),
-      ),
+      facts(headline(guestAlarmMessages.inError(), { subject: 'guest-102' }), treeMessages.moreAlarmsShort({ count: 1 })),
     );
     assertIncludes(row()?.accessibleLabel, tolerance(no.label));
     onlyConnection(fixture).change({ clusters: [buildCluster('prod', { quorum: { state: 'unknown' } })] });
@@ -289,20 +287,6 @@ describe('clusters tree', () => {
     assert.ok([pass, no].every(({ badge }) => row()?.description.includes(badge) === false));
   });
 
-  it('shows each step of a failover', async () => {
-    const fixture = await openTree({
-      demo: {
-        ...buildFleet('prod', { freshness: { intervalMs: 600_000 } }),
-        nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs)],
-      },
-    });
-    const description = () => fixture.tree.row('attention:demo.prod/node/pve2')?.description;
-    assert.equal(description(), facts(fencingIn('1m'), checkPower));
-    await fixture.clock.advance(65_000);
-    assertStartsWith(description(), facts(recoveryMessages.fencingDue(), recoveryIn('55s')));
-    await fixture.clock.advance(130_000);
-    assertStartsWith(description(), facts(recoveryMessages.fencingDue(), recoveryMessages.recoveryDue()));
-  });
 
   it('shows the LRM status without its timestamp, and parses a very long one quickly', async () => {
     const lrmOf = (rawStatus: string) => ({ lrm: buildLrm({ rawStatus }) });
@@ -330,14 +314,14 @@ describe('clusters tree', () => {
     const rows = expandAll(fixture.tree);
     const rejoining = nodeStateMessages.rejoining();
     const row = rows.find(({ id }) => id === 'node:demo.prod/pve2');
-    assert.equal(row?.description, facts(rejoining, oneHaResource));
+    assert.equal(row?.description, facts(rejoining, guestCount(1)));
     assert.equal(
       row?.accessibleLabel,
       [
         'pve2',
         commonMessages.node(),
         rejoining,
-        oneHaResource,
+        guestCount(1),
         commonMessages.toneWarning(),
         treeMessages.accessibleCluster({ cluster: 'prod' }),
       ].join(', '),
@@ -345,7 +329,7 @@ describe('clusters tree', () => {
     assert.deepEqual([row?.tone, row?.badgeLetter, row?.contextValue], ['warn', 'W', 'node']);
     assert.equal(
       rows[0]?.description,
-      facts(headline(nodeAlarmMessages.rejoining(), { subject: 'pve2' }), quorateLabel()),
+      headline(nodeAlarmMessages.rejoining(), { subject: 'pve2' }),
     );
     assert.equal(fixture.tree.row('cat:demo.prod/nodes')?.description, `2 · 1 ${rollUpMessages.rejoining()}`);
     assertStartsWith(fixture.tree.tooltip('node:demo.prod/pve2').markdown, `**pve2**: ${rejoining}`);
@@ -356,7 +340,7 @@ describe('clusters tree', () => {
     );
     onlyConnection(fixture).change({ nodes: [buildNode('pve2')] });
     await fixture.clock.advance(300);
-    assert.equal(fixture.tree.row('node:demo.prod/pve2')?.tone, 'calm');
+    assert.equal(fixture.tree.row('node:demo.prod/pve2')?.tone, 'ok');
   });
 
   it('marks all rows except nodes as stale without quorum', async () => {
@@ -367,16 +351,9 @@ describe('clusters tree', () => {
     const noQuorum = quorumAlarmMessages.noQuorumWithVotes({
       votes: quorumStateMessages.votesOfExpected({ votes: 1, expected: 3 }),
     });
-    assert.deepEqual(
-      [cluster?.description, cluster?.badgeLetter],
-      [
-        facts(
-          headline(noQuorum, { impact: alarmMessages.guestsAtRisk({ count: 3 }) }),
-          treeMessages.reportedBy({ node: 'pve1' }),
-        ),
-        'E',
-      ],
-    );
+    assert.deepEqual([cluster?.description, cluster?.badgeLetter], [noQuorum, 'E']);
+    assertIncludes(cluster?.accessibleLabel, alarmMessages.guestsAtRisk({ count: 3 }));
+    assertIncludes(cluster?.accessibleLabel, treeMessages.reportedBy({ node: 'pve1' }));
     assert.deepEqual([...new Set(rows.map(({ tone }) => tone))], ['unknown']);
     for (const { id, description } of rows)
       assert.match(
@@ -393,11 +370,11 @@ describe('clusters tree', () => {
     const [cluster, ...rows] = expandAll(fixture.tree);
     assert.equal(
       cluster?.description,
-      facts(headline(connectivityAlarmMessages.noData(), { age: '2m', impact: guestsUnknown }), wasQuorate),
+      headline(connectivityAlarmMessages.noData(), { age: '2m' }),
     );
     assert.equal(cluster?.badgeLetter, 'E');
     assert.deepEqual([cluster?.id, ...rows.map(({ id }) => id)], before);
-    assertStartsWith(fixture.tree.message, `prod: ${connectivityAlarmMessages.noDataExplanation()}`);
+    assertIncludes(cluster?.accessibleLabel, wasQuorate);
     assert.deepEqual(fixture.tree.badge, {
       count: 1,
       tooltip: headline(connectivityAlarmMessages.noData(), { cluster: 'prod', impact: guestsUnknown }),
@@ -469,10 +446,7 @@ describe('clusters tree', () => {
     assert.deepEqual(
       [row?.description, row?.badgeLetter],
       [
-        facts(
-          headline(connectivityAlarmMessages.unreachable(), { age: '<1m' }),
-          quorumStateMessages.unknown(),
-        ),
+        connectivityAlarmMessages.unreachable(),
         'E',
       ],
     );
@@ -486,9 +460,9 @@ describe('clusters tree', () => {
       });
       return tree.children('cluster:demo.prod').map((id) => id.split('/').at(-1));
     };
-    assert.deepEqual(await categories('groups'), ['nodes', 'groups', 'resources', 'guests']);
-    assert.deepEqual(await categories('rules'), ['nodes', 'rules', 'resources', 'guests']);
-    assert.deepEqual(await categories('both'), ['nodes', 'groups', 'rules', 'resources', 'guests']);
+    assert.deepEqual(await categories('groups'), ['nodes', 'groups', 'resources']);
+    assert.deepEqual(await categories('rules'), ['nodes', 'rules', 'resources']);
+    assert.deepEqual(await categories('both'), ['nodes', 'groups', 'rules', 'resources']);
   });
 
   it('sorts clusters by name, nodes naturally, resources and guests by number', async () => {
@@ -514,25 +488,17 @@ describe('clusters tree', () => {
     );
   });
 
-  it('groups more than 200 guests by node and truncates long branches', async () => {
-    const guests = Array.from({ length: 2_300 }, (_, n) =>
-      buildGuest(1_000 + n, { node: n < 1_200 ? 'pve1' : 'pve2' }),
-    );
+  it('truncates the guests of a large node', async () => {
+    const guests = Array.from({ length: 2_300 }, (_, n) => buildGuest(1_000 + n, { node: n < 1_200 ? 'pve1' : 'pve2' }));
     const { tree } = await openTree({ demo: { ...buildFleet('prod'), guests } });
-    assert.deepEqual(tree.children('cat:demo.prod/guests'), [
-      'cat:demo.prod/guests/node/pve1',
-      'cat:demo.prod/guests/node/pve2',
-    ]);
-    assert.equal(
-      tree.row('cat:demo.prod/guests/node/pve1')?.description,
-      commonMessages.guestCount({ count: 1_200 }),
-    );
-    const onFirst = tree.children('cat:demo.prod/guests/node/pve1');
-    assert.equal(onFirst.length, 1_001);
-    const more = onFirst.at(-1) ?? '';
+    const node = 'node:demo.prod/pve1';
+    assertStartsWith(tree.row(node)?.description, guestCount(1_200));
+    assert.equal(tree.children(node).length, 1_001);
+    const more = tree.children(node).at(-1) ?? '';
     assert.equal(tree.row(more)?.label, treeMessages.moreRows({ count: 200 }));
-    assert.equal(tree.parent(more), 'cat:demo.prod/guests/node/pve1');
-    assert.equal(tree.parent('guest:demo.prod/1000'), 'cat:demo.prod/guests/node/pve1');
+    assert.equal(tree.parent(more), node);
+    tree.include('guest:demo.prod/2199');
+    assert.ok(tree.children(node).includes('guest:demo.prod/2199'));
   });
 
   it('distinguishes clusters with the same name on two connections', async () => {
@@ -620,7 +586,7 @@ describe('clusters tree', () => {
     const row = fixture.tree.row('cluster:prod.prod');
     assert.equal(
       row?.description,
-      facts(headline(failureStateMessages.keyRejected(), { impact: guestsUnknown }), wasQuorate),
+      failureStateMessages.keyRejected(),
     );
     assert.match(row?.contextValue ?? '', /^cluster\+stale\+key\b/);
     assert.equal(row?.badgeLetter, 'E');
@@ -759,10 +725,10 @@ describe('tree updates', () => {
     expandAll(fixture.tree);
     onlyConnection(fixture).change({ resources: [buildResource(101, { state: 'migrate' })] });
     await fixture.clock.advance(300);
-    assert.deepEqual(fixture.changedIds(), ['cat:demo.prod/resources', 'ha:demo.prod/vm:101']);
+    assert.deepEqual(fixture.changedIds(), ['cat:demo.prod/resources', 'guest:demo.prod/101', 'ha:demo.prod/vm:101']);
   });
 
-  it('include both nodes of a moved resource and its violated rule', async () => {
+  it('include a moved resource and its violated rule', async () => {
     const fixture = await openTree({ demo: buildFleet('prod') });
     expandAll(fixture.tree);
     onlyConnection(fixture).change({ resources: [buildResource(102, { node: 'pve1' })] });
@@ -771,8 +737,6 @@ describe('tree updates', () => {
       'cat:demo.prod/rules',
       'cluster:demo.prod',
       'ha:demo.prod/vm:102',
-      'node:demo.prod/pve1',
-      'node:demo.prod/pve2',
       'rule:demo.prod/db-apart',
     ]);
   });
@@ -782,11 +746,11 @@ describe('tree updates', () => {
     expandAll(fixture.tree);
     onlyConnection(fixture).change({ guests: [buildGuest(104, { haManaged: 'notManaged' })] });
     await fixture.clock.advance(300);
-    assert.deepEqual(fixture.changedIds(), ['cat:demo.prod/guests']);
-    assert.ok(fixture.tree.children('cat:demo.prod/guests').includes('guest:demo.prod/104'));
+    assert.deepEqual(fixture.changedIds(), ['node:demo.prod/pve1']);
+    assert.ok(fixture.tree.children('node:demo.prod/pve1').includes('guest:demo.prod/104'));
     onlyConnection(fixture).change({}, ['guest:prod/104']);
     await fixture.clock.advance(300);
-    assert.deepEqual(fixture.changedIds(), ['cat:demo.prod/guests']);
+    assert.deepEqual(fixture.changedIds(), ['node:demo.prod/pve1']);
     assert.equal(fixture.tree.row('guest:demo.prod/104'), undefined);
   });
 
@@ -806,7 +770,7 @@ describe('tree updates', () => {
     assert.ok(fixture.changedIds().includes(null));
   });
 
-  it('refresh only time-dependent rows every 5s', async () => {
+  it('do not redraw a node when its load changes or time passes', async () => {
     const fixture = await openTree({
       demo: {
         ...buildFleet('prod', { freshness: { intervalMs: 600_000 } }),
@@ -814,9 +778,9 @@ describe('tree updates', () => {
       },
     });
     expandAll(fixture.tree);
-    fixture.changedIds();
+    onlyConnection(fixture).change({ nodes: [buildNode('pve1', { cpuRatio: 0.7 })] });
     await fixture.clock.advance(5_300);
-    assert.deepEqual(fixture.changedIds(), ['attention:demo.prod/node/pve2']);
+    assert.deepEqual(fixture.changedIds(), []);
   });
 
   const scenarios: Record<string, Partial<FleetRecords>> = {
@@ -841,21 +805,13 @@ describe('tree updates', () => {
         const redrawnParents: (string | null)[] = [];
         for (let second = 0; second < 150; second += 1) {
           await clock.advance(1_000);
-          tree.tick();
           redrawnParents.push(...fixture.changedIds().filter((id) => tree.children(id).length > 0));
         }
         assert.ok(redrawnParents.length <= 2, redrawnParents.join());
       });
 
-  it('show the duration of an outage longer than a day in hours', async () => {
-    const lostAtMs = builtAtMs - 25 * 3_600_000;
-    const { tree } = await openTree({
-      demo: { ...buildFleet('prod'), nodes: [buildOfflineNode('pve2', lostAtMs)] },
-    });
-    assertStartsWith(tree.row('cluster:demo.prod')?.description, offlineHeadline('pve2', 1, { age: '25h' }));
-  });
 
-  it('include every visible row of a cluster that lost quorum, and move it to the top', async () => {
+  it('include every visible row of a cluster that lost quorum, and move it only if sorted by severity', async () => {
     const fixture = await openTree({ demo: joinFleets(buildFleet('prod'), buildFleet('lab')) });
     const shown = expandAll(fixture.tree).map(({ id }) => id);
     onlyConnection(fixture).change({
@@ -866,6 +822,9 @@ describe('tree updates', () => {
       fixture.changedIds().filter((id) => id !== null),
       shown.filter((id) => id.includes('demo.prod')).sort(),
     );
+    assert.deepEqual(fixture.tree.children(null), ['cluster:demo.lab', 'cluster:demo.prod']);
+    fixture.tree.clusterOrder = 'severity';
+    assert.deepEqual(fixture.changedIds(), [null]);
     assert.deepEqual(fixture.tree.children(null), ['cluster:demo.prod', 'cluster:demo.lab']);
   });
 });
@@ -891,22 +850,20 @@ describe('the tree filter', () => {
         .map(({ id }) => id)
         .filter((id) => /^(guest|ha|node|rule):/.test(id));
     };
-    assert.deepEqual(found('DB-01'), ['ha:demo.prod/vm:102']);
-    assert.deepEqual(found('core prod'), ['ha:demo.prod/vm:102']);
-    assert.deepEqual(found('9000'), ['guest:demo.prod/9000']);
+    const database = ['node:demo.prod/pve1', 'guest:demo.prod/102', 'ha:demo.prod/vm:102'];
+    assert.deepEqual(found('DB-01'), database);
+    assert.deepEqual(found('core prod'), database);
+    assert.deepEqual(found('9000'), ['node:demo.prod/pve1', 'guest:demo.prod/9000']);
     assert.deepEqual(found('nothing-like-it'), []);
     assert.deepEqual(lines(expandAll(tree)), [treeMessages.noMatches()]);
   });
 
-  it('is described above the tree', async () => {
+  it("is described next to the view's title", async () => {
     const { tree } = await openTree({ demo: fleet() });
     tree.filter = { ...emptyFilter, problemsOnly: true };
-    assertStartsWith(
-      tree.message,
-      treeMessages.filterSummary({ filter: treeMessages.filterProblems(), shown: 1, total: 9 }),
-    );
+    assert.equal(tree.description, treeMessages.filterSummary({ filter: treeMessages.filterProblems(), count: 1 }));
     tree.filter = emptyFilter;
-    assert.doesNotMatch(tree.message, messagePattern(treeMessages.filterSummary));
+    assert.equal(tree.description, '');
   });
 
   it('can show only problems, show only HA guests, or hide templates', async () => {
@@ -928,8 +885,8 @@ describe('the tree filter', () => {
     fixture.changedIds();
     onlyConnection(fixture).change({ guests: [buildGuest(103, { status: 'io-error' })] });
     await fixture.clock.advance(300);
-    assert.deepEqual(fixture.tree.children('cat:demo.prod/guests'), ['guest:demo.prod/103']);
-    assert.ok(fixture.changedIds().includes('cluster:demo.prod'));
+    assert.deepEqual(fixture.tree.children('node:demo.prod/pve1'), ['guest:demo.prod/101', 'guest:demo.prod/103']);
+    assert.ok(fixture.changedIds().includes('node:demo.prod/pve1'));
   });
 
   it('fires a change event for branches that lose rows', async () => {

@@ -72,7 +72,7 @@ function openTree(list: readonly Guest[] = guests()) {
 
 describe('guest groups in the tree', () => {
   const expected: Record<GuestGrouping, Record<string, string[]>> = {
-    automatic: { '': ['101', '102', '103', '104'] },
+    automatic: { [treeMessages.nodeNotReported()]: ['104'] },
     node: { pve1: ['101', '103'], pve2: ['102'], [treeMessages.nodeNotReported()]: ['104'] },
     state: { [notReported]: ['104'], [running]: ['101', '103'], [stopped]: ['102'] },
     pool: { more: ['104'], web: ['101'], 'web/blue': ['102'], [noPool]: ['103'] },

@@ -22,7 +22,7 @@ const started = haResourceStateMessages.started();
 const ignored = haResourceStateMessages.ignored();
 const running = guestStateMessages.running();
 const ioError = guestStateMessages.ioError();
-const oneUnmanaged = treeMessages.unmanagedCount({ count: 1 });
+const runningWithHa = `${running} · ${treeMessages.haManaged()}`;
 const oneTemplate = treeMessages.templateCount({ count: 1 });
 const moreRows = treeMessages.moreRows({ count: 200 });
 
@@ -45,6 +45,8 @@ function outline(tree: FleetTree, id = 'cluster:demo.prod', indent = ''): string
     });
 }
 
+const everything = (tree: FleetTree): string[] => outline(tree, 'cluster:demo.prod', ' ');
+
 describe('a guest with HA in the tree', () => {
   it('is listed among the other guests, with its HA state and menu, when a grouping is selected', () => {
     const { tree } = openTree();
@@ -52,25 +54,21 @@ describe('a guest with HA in the tree', () => {
     outline(tree);
     tree.guestGrouping = 'node';
     assert.deepEqual(outline(tree), [
-      `${treeMessages.guests()} | 3 · ${oneUnmanaged}`,
+      `${treeMessages.guests()} | 3`,
       `  pve1 | ${commonMessages.guestCount({ count: 2 })}`,
-      `    101 guest-101 | ${treeMessages.haState({ state: started })} · pve1`,
-      `    103 guest-103 | ${running} · pve1 · ${guestStateMessages.notHaManaged()}`,
+      `    101 guest-101 | ${runningWithHa} · pve1`,
+      `    103 guest-103 | ${running} · pve1`,
       `  pve2 | ${commonMessages.guestCount({ count: 1 })}`,
-      `    102 guest-102 | ${treeMessages.haState({ state: started })} · pve2`,
+      `    102 guest-102 | ${runningWithHa} · pve2`,
     ]);
     assert.equal(tree.row(withHa)?.contextValue, menu);
   });
 
-  it('is not counted among the guests without HA, and neither are templates', () => {
+  it('is counted among the guests, and templates are not', () => {
     const template = buildGuest(900, { template: true, status: 'stopped', haManaged: 'notManaged' });
     const { tree } = openTree({ guests: [...buildFleet('prod').guests, template] });
-    assert.ok(
-      outline(tree).includes(`${treeMessages.guestsWithoutHa()} | 1 · ${oneTemplate}`),
-      outline(tree).join('\n'),
-    );
     tree.guestGrouping = 'none';
-    assert.equal(outline(tree)[0], `${treeMessages.guests()} | 3 · ${oneUnmanaged} · ${oneTemplate}`);
+    assert.equal(outline(tree)[0], `${treeMessages.guests()} | 3 · ${oneTemplate}`);
   });
 
   it('can be revealed beyond the limit of a truncated branch', () => {
@@ -96,8 +94,10 @@ describe('a guest with HA in the tree', () => {
 
   it('is found by its guest id and shows both records in its tooltip and JSON', () => {
     const { tree, model } = openTree({ guests: [buildGuest(101, { pool: 'web' })] });
+    assert.equal(tree.rowOf('guest:demo.prod/101'), 'guest:demo.prod/101');
+    const { markdown } = tree.tooltip('guest:demo.prod/101');
+    tree.guestGrouping = 'none';
     assert.equal(tree.rowOf('guest:demo.prod/101'), withHa);
-    const { markdown } = tree.tooltip(withHa);
     for (const line of [
       `${haFieldMessages.requestState()}: started`,
       `${commonMessages.guest()}: ${running}`,
@@ -148,17 +148,13 @@ describe('a guest with HA in the tree', () => {
       `${treeMessages.haResources()} | 1 · 1 ${rollUpCategory({ shortLabel: ioError })}`,
       `  vm:101 guest-101 | ${ioError} · ${ignored} · pve1`,
     ]);
-    assert.deepEqual(tree.children('cat:demo.prod/attention'), ['attention:demo.prod/ha/vm:101']);
+    assert.deepEqual(tree.children('node:demo.prod/pve1'), ['guest:demo.prod/101']);
   });
 
-  it('leaves no empty category, and guests with an unknown HA state are not listed as without HA', () => {
+  it('leaves no empty category', () => {
     const branches = (guests: FleetRecords['guests'], grouping?: GuestGrouping): string[] =>
       outline(openTree({ guests }, grouping).tree).filter((line) => !line.startsWith(' '));
     assert.deepEqual(branches([buildGuest(101), buildGuest(102)]), [`${treeMessages.haResources()} | 2`]);
-    assert.deepEqual(branches([buildGuest(101), buildGuest(104, { haManaged: 'unknown' })]), [
-      `${treeMessages.haResources()} | 2`,
-      `${treeMessages.otherGuests()} | 1 · ${treeMessages.haUnknownCount({ count: 1 })}`,
-    ]);
     assert.deepEqual(branches([buildGuest(101)], 'none'), [
       `${treeMessages.otherHaResources()} | 1`,
       `${treeMessages.guests()} | 1`,
@@ -166,13 +162,13 @@ describe('a guest with HA in the tree', () => {
   });
 
   for (const grouping of guestGroupings)
-    it(`is listed exactly once in the "${grouping}" grouping as records are added and removed`, async () => {
+    it(`stays consistent in the "${grouping}" grouping as records are added and removed`, async () => {
       const fixture = openTree({}, grouping);
       const random = seeded(16);
       const oneOf = <T>(...choices: T[]): T => choices[Math.floor(random() * choices.length)] as T;
       for (let step = 0; step < 200; step += 1) {
         if (step === 100) fixture.tree.filter = { ...emptyFilter, text: 'pve2' };
-        outline(fixture.tree);
+        everything(fixture.tree);
         const [vmid, node] = [oneOf(101, 102, 103), oneOf('pve1', 'pve2')];
         const guest = buildGuest(vmid, {
           node,
@@ -190,12 +186,14 @@ describe('a guest with HA in the tree', () => {
         const fresh = createFleetTree(fixture.model, fixture.clock);
         fresh.guestGrouping = grouping;
         fresh.filter = fixture.tree.filter;
-        const lines = outline(fixture.tree);
-        assert.deepEqual(lines, outline(fresh), `step ${step}`);
+        const lines = everything(fixture.tree);
+        assert.deepEqual(lines, everything(fresh), `step ${step}`);
         const { guest: guests, ha } = fixture.model.index('cluster:demo.prod').ids;
-        const isThere = [...guests, ...ha].some((id) => id.endsWith(String(vmid)));
+        const records = [...guests, ...ha].filter((id) => id.endsWith(String(vmid))).length;
+        // Under its node, a guest has a row of its own besides that of its HA resource.
+        const expected = grouping === 'automatic' ? records : Math.min(records, 1);
         const count = lines.filter((line) => line.includes(`guest-${vmid} |`)).length;
-        assert.ok(count === Number(isThere) || (step >= 100 && count === 0), lines.join('\n'));
+        assert.ok(count === expected || (step >= 100 && count === 0), lines.join('\n'));
         fresh.dispose();
       }
     });

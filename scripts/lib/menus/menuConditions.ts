@@ -1,0 +1,54 @@
+/** Builds the `when` clauses that select the rows of the Clusters tree and of the pages. */
+
+/** The rows that have a menu item. The item is absent from a place that has no condition. */
+export interface Rows {
+  /** A condition on the context value of a tree row; see `TreeRow.contextValue`. */
+  readonly tree?: string;
+  /** A condition on the context of a page's row; see `webview/rowContext.ts`. */
+  readonly page?: string;
+}
+
+/**
+ * Selects the rows of some kinds of records.
+ *
+ * @param kinds alternatives of a regular expression, such as `node|guest`.
+ * @param tags a regular expression that the rest of a tree row's context value must match.
+ * @param unless the tag that hides the item on a page.
+ */
+export function rows(kinds: string, tags = '', unless?: string): Required<Rows> {
+  return {
+    tree: `viewItem =~ /^(${kinds})\\b${tags}/`,
+    page: `webviewSection =~ /^(${kinds})$/${unless === undefined ? '' : ` && !(unfit =~ /\\b${unless}\\b/)`}`,
+  };
+}
+
+/** Selects the rows of guests, and of HA resources whose guest is known. */
+export function guests(tags = '', unless?: string): Required<Rows> {
+  const { tree, page } = rows('guest|ha', tags, unless);
+  return { tree, page: `${page} && (webviewSection == 'guest' || hasGuest)` };
+}
+
+/** Selects the rows whose operations are disabled for a reason; see `disabledTags`. */
+export function disabledBy(reason: string): Required<Rows> {
+  return { tree: `viewItem =~ /!why_${reason}\\b/`, page: `unfit =~ /\\bwhy_${reason}\\b/` };
+}
+
+/** Limits a selection to the tree. */
+export function inTree({ tree }: Required<Rows>): Rows {
+  return { tree };
+}
+
+/** Limits a selection to the pages. */
+export function onPages({ page }: Required<Rows>): Rows {
+  return { page };
+}
+
+/** Matches the context value of a tree row that has none of these tags. */
+export function without(tags: string): string {
+  return `(?!.*[+!](${tags})\\b)`;
+}
+
+/** Matches the context value of a tree row that has this tag. */
+export function having(tag: string): string {
+  return `(?=.*\\+${tag}\\b)`;
+}

@@ -1,0 +1,78 @@
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { offMarkOf } from '../../domain/model/intentionallyOff.ts';
+import { isNodeOffline } from '../../domain/states/nodeStates.ts';
+import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
+import { hiddenClusterOperations } from '../operations/hiddenOperations.ts';
+import { checkWriteAccess, inapplicableReason } from '../operations/operationChecks.ts';
+import { suppressionRows } from '../silences/suppressionRows.ts';
+
+/** Determines which commands have something to act on, so that the Command Palette can hide the others. */
+
+type ClusterTest = (model: FleetModel, entry: ClusterEntry) => boolean;
+
+const nodesOf = (model: FleetModel, { id }: ClusterEntry) =>
+  [...model.index(id).ids.node].flatMap((nodeId) => model.node(nodeId) ?? []);
+
+const hasOfflineNode: ClusterTest = (model, entry) =>
+  nodesOf(model, entry).some((node) => isNodeOffline(node) === true);
+
+const isReadOnly: ClusterTest = (model, { connection, record }) =>
+  checkWriteAccess(model.permissions(connection.id), record.key) !== null;
+
+/**
+ * Whether any guest passes a test that guests in an ordinary state never pass. Reads the guests only if the cluster's
+ * counts show one in another state.
+ */
+function hasUnusualGuest(model: FleetModel, clusterId: string, test: (guestId: string) => boolean): boolean {
+  const { ids, tallies } = model.index(clusterId);
+  const ordinary = tallies.guest.count('calm') + tallies.guest.count('ok') + tallies.guest.count('off');
+  return ordinary < tallies.guest.total && [...ids.guest].some(test);
+}
+
+/** A key is set if any cluster passes its test. The `when` clauses in package.json read it as `proxbox.has.<key>`. */
+const clusterTests = {
+  realCluster: (_, { connection }) => connection.kind !== 'demo',
+  readOnlyCluster: (model, entry) =>
+    model.permissions(entry.connection.id)?.me == null || isReadOnly(model, entry),
+  writableCluster: (model, { connection, record }) =>
+    model.permissions(connection.id)?.me?.writable_clusters.includes(record.key) === true,
+  offlineNode: hasOfflineNode,
+  offlineDemoNode: (model, entry) => entry.connection.kind === 'demo' && hasOfflineNode(model, entry),
+  nodeInMaintenance: (model, entry) => nodesOf(model, entry).some((node) => isInMaintenance(node) === true),
+  offMark: (model, entry) =>
+    nodesOf(model, entry).some(({ name }) => offMarkOf(entry.record, 'node', name) !== undefined) ||
+    [...model.index(entry.id).ids.storage].some(
+      (id) => offMarkOf(entry.record, 'storage', model.storage(id)?.name ?? '') !== undefined,
+    ),
+  pausedGuest: (model, { id }) =>
+    hasUnusualGuest(model, id, (guestId) => {
+      const guest = model.guest(guestId);
+      return guest !== undefined && inapplicableReason('resume', guest) === null;
+    }),
+  lockedGuest: (model, { id }) => hasUnusualGuest(model, id, (guestId) => model.guest(guestId)?.lock != null),
+  haResource: (model, { id }) => model.index(id).ids.ha.size > 0,
+  haError: (model, { id }) =>
+    [...model.index(id).problems].some((recordId) => model.resource(recordId)?.state === 'error'),
+  haRule: (model, { id }) => model.index(id).ids.rule.size > 0,
+  haGroup: (model, { id }) => model.index(id).ids.group.size > 0,
+  haRuleSupport: (_, { record }) => !hiddenClusterOperations(record).includes('create_ha_rule'),
+  haGroupSupport: (_, { record }) => !hiddenClusterOperations(record).includes('create_ha_group'),
+  armedHa: (_, { record }) => !hiddenClusterOperations(record).includes('disarm_ha'),
+  disarmedHa: (_, { record }) => !hiddenClusterOperations(record).includes('arm_ha'),
+} satisfies Record<string, ClusterTest>;
+
+/** Returns the value of each context key, by its full name. */
+export function paletteContext(model: FleetModel, nowMs: number): Readonly<Record<string, boolean>> {
+  const entries = model.clusters();
+  const values = {
+    ...Object.fromEntries(
+      Object.entries<ClusterTest>(clusterTests).map(([key, test]) => [
+        key,
+        entries.some((entry) => test(model, entry)),
+      ]),
+    ),
+    alarm: model.alarms.all().length > 0,
+    silence: suppressionRows(model, null, nowMs).length > 0,
+  };
+  return Object.fromEntries(Object.entries(values).map(([key, value]) => [`proxbox.has.${key}`, value]));
+}

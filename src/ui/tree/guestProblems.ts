@@ -1,0 +1,17 @@
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { Tally } from '../../domain/model/health.ts';
+import { guestInRow, primaryRecord, rowOf } from './guestPairs.ts';
+
+/** Counts the guests that have a problem, or whose HA resource has one. The cost grows with the cluster's problems. */
+export function problemsAmong(model: FleetModel, clusterId: string, guestIds: ReadonlySet<string>): Tally {
+  const index = model.index(clusterId);
+  const affected = [...index.problems].flatMap((id) => guestInRow(model, id) ?? []);
+  const tally = new Tally();
+  for (const guestId of new Set(affected)) {
+    const health = guestIds.has(guestId)
+      ? index.health(primaryRecord(model, rowOf(model, guestId)))
+      : undefined;
+    if (health !== undefined) tally.add(health);
+  }
+  return tally;
+}

@@ -1,0 +1,61 @@
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { isNodeOffline, nodeRowLabel } from '../../domain/states/nodeStates.ts';
+import { isProblemTone } from '../../domain/states/states.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
+import { disabledTags } from '../operations/disabledOperations.ts';
+import { hiddenTreeTags } from '../operations/hiddenOperations.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { badgeLetter } from '../text/rowFormatting.ts';
+import { problemsAmong } from './guestProblems.ts';
+import { type MemberLocation, markTag, memberBase } from './memberRows.ts';
+import { treeMessages } from './treeMessages.ts';
+import { type RenderedRow, toRow } from './treeRowParts.ts';
+
+/**
+ * Renders a node. The row shows neither load nor elapsed time, because the editor forgets a row's children whenever it
+ * redraws the row.
+ *
+ * @param children the guests that are listed under the node.
+ */
+export function nodeRow(
+  model: FleetModel,
+  id: string,
+  location: MemberLocation,
+  children: readonly string[],
+): RenderedRow | undefined {
+  const node = model.node(id);
+  const base = memberBase(model, id, id, location);
+  if (node === undefined || base === undefined) return undefined;
+  const { state, entry } = base;
+  const index = model.index(location.clusterId);
+  const isOffline = isNodeOffline(node) === true;
+  const isStale = model.isStale(id);
+  const { master } = entry.record;
+  const isMaster = master.node === node.name && master.state === 'active' && !isOffline && !isStale;
+  const isNormal = state.tone === 'calm' && state.icon === 'server';
+  const guests = index.guestsOn(node.name);
+  const count = [...guests].filter((guestId) => index.fields(guestId)?.template !== true).length;
+  // The guests of a failed node have no problem of their own.
+  const problems =
+    isStale || isProblemTone(state.tone) ? null : problemsAmong(model, location.clusterId, guests);
+  const [worst] = problems?.categories ?? [];
+  const maintenanceTag = isInMaintenance(node) === true ? '+maintenance' : '';
+  const row = toRow({
+    ...base.parts,
+    label: nameText(node.name),
+    facts: [
+      isNormal && count > 0 ? { text: '', accessibleText: state.label } : nodeRowLabel(node, state),
+      count === 0 ? null : commonMessages.guestCount({ count }),
+      worst === undefined ? null : `${worst.count} ${worst.category}`,
+      isMaster && worst === undefined ? treeMessages.master() : null,
+    ],
+    contextValue: `node${isOffline ? '+lost' : ''}${maintenanceTag}${markTag(entry, 'node', node.name)}${base.demo}${hiddenTreeTags(disabledTags(model, id))}`,
+    collapsible: children.length === 0 ? 'none' : 'collapsed',
+    kindLabel: commonMessages.node(),
+    open: { kind: 'command', command: 'proxbox.openNode', argument: id },
+  });
+  // The badge reveals a problem among the guests while the row is collapsed.
+  const guestBadge = badgeLetter(problems?.worst ?? 'calm', false);
+  return { isTimed: false, row: { ...row, badgeLetter: row.badgeLetter ?? guestBadge } };
+}

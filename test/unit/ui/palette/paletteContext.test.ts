@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict';
+import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import { paletteContext } from '../../../../src/ui/palette/paletteContext.ts';
+import { buildCluster, buildFleet, buildGuest, buildNode, buildOfflineNode, buildResource, builtAtMs } from '../../../support/fleetBuilders.ts';
+import { menuCommands } from '../../../support/manifestMenus.ts';
+import { openModel } from '../support.ts';
+
+function palette(records: Partial<FleetRecords>, context: object = {}): string[] {
+  const { model } = openModel({ demo: { ...buildFleet('prod'), ...records } });
+  return menuCommands('commandPalette', {
+    isWorkspaceTrusted: true,
+    'proxbox.hasConnections': true,
+    'proxbox.writesOffered': true,
+    ...paletteContext(model, builtAtMs),
+    ...context,
+  });
+}
+
+describe('the Command Palette', () => {
+  const offline = { nodes: [buildOfflineNode('pve2', builtAtMs)] };
+  const cases: Record<string, Partial<FleetRecords>> = {
+    'node.wake': offline,
+    'alarm.acknowledge': offline,
+    'node.leaveMaintenance': { nodes: [buildNode('pve2', { haState: 'maintenance' })] },
+    'guest.resume': { guests: [buildGuest(103, { status: 'paused' })] },
+    'guest.unlock': { guests: [buildGuest(103, { lock: 'backup' })] },
+    'ha.recover': { resources: [buildResource(101, { state: 'error' })] },
+    'ha.arm': { clusters: [buildCluster('prod', { fencing: { state: 'disarmed' } })] },
+    'ha.createGroup': { clusters: [buildCluster('prod', { placementModel: 'groups' })] },
+  };
+  for (const [command, records] of Object.entries(cases))
+    it(`lists ${command} only while it has something to act on`, () => {
+      assert.ok(!palette({}).includes(`proxbox.${command}`));
+      assert.ok(palette(records).includes(`proxbox.${command}`));
+    });
+
+  it('lists Apply only for an intent document or its plan', () => {
+    const contexts = [{}, { resourceFilename: 'a.proxbox-intent.yaml' }, { activeWebviewPanelId: 'proxbox.plan' }];
+    assert.deepEqual(contexts.map((context) => palette({}, context).includes('proxbox.intent.apply')), [false, true, true]);
+  });
+});
