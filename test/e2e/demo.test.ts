@@ -5,8 +5,6 @@ import path from 'node:path';
 import { ownMarker, waitUntil } from '../../scripts/lib/processes.ts';
 import { findMarkedProcesses } from '../../scripts/lib/processMarker.mjs';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
-import { editorCommandMessages } from '../../src/extension/commands/editorCommandMessages.ts';
-import { connectionSetupMessages } from '../../src/extension/connections/connectionSetupMessages.ts';
 import { demoCommandMessages } from '../../src/extension/commands/demo/demoCommandMessages.ts';
 import { extensionMessages } from '../../src/extension/extensionMessages.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';

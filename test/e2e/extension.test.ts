@@ -21,7 +21,7 @@ import { treeMessages } from '../../src/ui/tree/treeMessages.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { vmLabel } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { quorateLabel, withVotes } from '../unit/ui/expectedTexts.ts';
+import { withVotes } from '../unit/ui/expectedTexts.ts';
 import {
   anyAge,
   anyCount,

@@ -6,7 +6,6 @@ import type { Frame } from 'playwright-core';
 import { waitUntil } from '../../scripts/lib/processes.ts';
 import { approvedActionMessages } from '../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
 import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
-import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { approvalCommandMessages } from '../../src/extension/commands/approvals/approvalCommandMessages.ts';
 import { editorCommandMessages } from '../../src/extension/commands/editorCommandMessages.ts';

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { labelMessages } from '../../src/domain/text/labelMessages.ts';
 import { intentCommandMessages } from '../../src/extension/commands/intent/intentCommandMessages.ts';

@@ -4,7 +4,6 @@ import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMe
 import { migrationCheckMessages } from '../../src/aggregator/changes/operations/migrationCheckMessages.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
-import { haStackStateMessages } from '../../src/domain/states/haStackStateMessages.ts';
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
 import { operationLabels } from '../../src/domain/text/operationLabels.ts';
 import { haCommandMessages } from '../../src/extension/commands/operations/haCommandMessages.ts';

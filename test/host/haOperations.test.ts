@@ -1,7 +1,6 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
-import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
 import { operationLabels } from '../../src/domain/text/operationLabels.ts';
 import { haCommandMessages } from '../../src/extension/commands/operations/haCommandMessages.ts';

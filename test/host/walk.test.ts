@@ -6,7 +6,6 @@ import * as vscode from 'vscode';
 import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
 import { operationStepMessages } from '../../src/aggregator/changes/operations/operationStepMessages.ts';
-import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { haResourceStateMessages } from '../../src/domain/states/haResourceStateMessages.ts';
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';

@@ -16,7 +16,6 @@ import {
 } from '../../../scripts/lib/editorServer.ts';
 import { waitUntil } from '../../../scripts/lib/processes.ts';
 import { ensureVsix } from '../../../scripts/lib/vsix.ts';
-import { enableWritesPhrase } from '../../../src/contract/intent/settings.ts';
 import { intentCommandMessages } from '../../../src/extension/commands/intent/intentCommandMessages.ts';
 import { changeTextMessages } from '../../../src/ui/changes/changeTextMessages.ts';
 import { messagePattern } from '../../support/messagePattern.ts';

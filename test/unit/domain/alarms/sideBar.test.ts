@@ -1,14 +1,11 @@
 import assert from 'node:assert/strict';
-import { countdownMessages } from '../../../../src/contract/countdownMessages.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
-import { capacityAlarmMessages } from '../../../../src/domain/alarms/capacityAlarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
 import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
 import { rollUpCategory } from '../../../../src/domain/states/rollUpCategory.ts';
-import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { storageStateMessages } from '../../../../src/domain/states/storageStateMessages.ts';
 import { alarmBanners } from '../../../../src/ui/banners/alarmBanners.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';

@@ -10,11 +10,8 @@ import {
 } from '../../../../src/domain/alarms/failover.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
 import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
-import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
-import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
-import { treeMessages } from '../../../../src/ui/tree/treeMessages.ts';
 import { treeTooltipMessages } from '../../../../src/ui/tree/treeTooltipMessages.ts';
 import {
   buildCluster,

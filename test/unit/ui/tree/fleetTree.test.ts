@@ -16,7 +16,6 @@ import { failureToleranceMessages } from '../../../../src/domain/states/failureT
 import { freshnessStateMessages } from '../../../../src/domain/states/freshnessStateMessages.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
 import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
-import { haStackStateMessages } from '../../../../src/domain/states/haStackStateMessages.ts';
 import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
 import { placementStateMessages } from '../../../../src/domain/states/placementStateMessages.ts';
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
@@ -50,17 +49,7 @@ import {
   joinFleets,
 } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import {
-  assertIncludes,
-  assertStartsWith,
-  facts,
-  fencingIn,
-  headline,
-  offlineHeadline,
-  quorateLabel,
-  recoveryIn,
-  withVotes,
-} from '../expectedTexts.ts';
+import { assertIncludes, assertStartsWith, facts, headline, offlineHeadline, withVotes } from '../expectedTexts.ts';
 import { type ModelFixture, onlyConnection, openModel } from '../support.ts';
 
 interface TreeFixture extends ModelFixture {
