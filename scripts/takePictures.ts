@@ -1,22 +1,18 @@
-// Takes the README's screenshots from the demo in a real workbench.
+// Takes the screenshots of the README and the Marketplace page from the demo in a real workbench.
 
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { nodeAlarmMessages } from '../src/domain/alarms/nodeAlarmMessages.ts';
 import { recoveryMessages } from '../src/domain/alarms/recoveryMessages.ts';
-import { failureToleranceMessages } from '../src/domain/states/failureToleranceMessages.ts';
 import { nodeStateMessages } from '../src/domain/states/nodeStateMessages.ts';
 import { quorumStateMessages } from '../src/domain/states/quorumStateMessages.ts';
 import { approvalViewMessages } from '../src/ui/approvals/approvalViewMessages.ts';
 import { requestPageMessages } from '../src/ui/approvals/requestPageMessages.ts';
 import { changeTextMessages } from '../src/ui/changes/changeTextMessages.ts';
 import { destroyRequestMessages } from '../src/ui/changes/destroyRequestMessages.ts';
-import { clusterPageMessages } from '../src/ui/cluster/clusterPageMessages.ts';
 import { planPageMessages } from '../src/ui/plans/planPageMessages.ts';
 import { launchWorkbench } from '../test/e2e/support/workbench.ts';
-import { inOrder } from '../test/support/expectedTexts.ts';
 import { messagePattern } from '../test/support/messagePattern.ts';
 
 const folder = fileURLToPath(new URL('../docs/', import.meta.url));
@@ -44,38 +40,32 @@ try {
   await workbench.openViewContainer('Proxbox');
   const tree = workbench.tree('Clusters');
   await tree.waitForRow('prod', (row) => row.description.includes(quorumStateMessages.quorate()));
-  await tree.expand('lab');
   await tree.expand('prod');
-  await tree.click('prod');
-  const page = await workbench.webviewFrame(clusterPageMessages.tab({ cluster: 'prod' }));
-  await page.locator('#nodeList tbody tr').first().waitFor();
-  await page
-    .getByText(failureToleranceMessages.guestsDownBadge({ count: 1, node: 'px-05' }))
-    .first()
-    .waitFor();
+  await tree.expand('px-04');
+  await showOverview();
   copyFileSync(await workbench.screenshot('picture-good'), `${folder}console.png`);
   await requestDeletion();
   copyFileSync(await workbench.screenshot('picture-deletion'), `${folder}deletion-request.png`);
-  await tree.click('prod');
-  const again = await workbench.webviewFrame(clusterPageMessages.tab({ cluster: 'prod' }));
+  const overview = await showOverview();
   await workbench.runCommand('Proxbox: Pull the Plug…');
   await workbench.quickInput().locator('input').first().fill('px-04');
   await workbench.page.keyboard.press('Enter');
   // Move the pointer away, so that no tab tooltip covers the page.
   await workbench.page.mouse.move(640, 850);
   await tree.waitForRow('px-04', (row) => row.description.startsWith(nodeStateMessages.offline()));
-  await again
-    .locator('.banner', {
-      hasText: inOrder(
-        `px-04 ${nodeAlarmMessages.offline()}`,
-        messagePattern(recoveryMessages.willRestartAt),
-      ),
-    })
-    .waitFor();
+  await overview.getByText(messagePattern(recoveryMessages.willRestartAt)).first().waitFor();
   copyFileSync(await workbench.screenshot('picture-plug'), `${folder}node-lost.png`);
 } finally {
   await workbench.close();
   rmSync(workspace, { recursive: true });
+}
+
+/** Opens the Overview and waits for its rows. */
+async function showOverview() {
+  await workbench.runCommand('Proxbox: Show Overview');
+  const frame = await workbench.webviewFrame('Overview');
+  await frame.getByText('edge-01').first().waitFor();
+  return frame;
 }
 
 /** Requests a deletion as one user and opens the request as the other. */

@@ -162,6 +162,9 @@ export class Tree {
     return waitUntil(
       `row "${label}" in ${this.title}`,
       async () => {
+        // Some views start collapsed.
+        const collapsed = this.pane.locator('.pane-header[aria-expanded="false"]');
+        if (await collapsed.isVisible()) await collapsed.click({ timeout: 5_000 });
         rows = await this.rows();
         const found = rows.find((row) => row.label === label && condition(row));
         if (!found) {
