@@ -67,7 +67,9 @@ describe('adding a connection to Proxmox nodes in the wizard', function () {
       new X509Certificate(String(cluster.authority)).fingerprint256,
     );
     await answer(messagePattern(connectionSetupMessages.namePrompt), 'Lab');
-    await workbench.tree('Clusters').waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
+    await workbench
+      .tree('Clusters')
+      .waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
   });
 
   it('explains invalid input, goes back past a successful test, and keeps all but the secret on Escape', async () => {
@@ -155,7 +157,9 @@ describe('adding a connection to Proxmox nodes in the wizard', function () {
     await waitUntil(
       'the cluster to be back',
       async () =>
-        (await tree.rows()).some((row) => row.label === 'lab' && row.description.startsWith(quorumStateMessages.quorate())),
+        (await tree.rows()).some(
+          (row) => row.label === 'lab' && row.description.startsWith(quorumStateMessages.quorate()),
+        ),
       waitMs,
     );
   });

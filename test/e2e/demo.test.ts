@@ -141,7 +141,6 @@ describe('the demo in a workbench', function () {
     assert.equal(await page.locator('.tab', { hasText: 'new.proxbox-intent' }).count(), 1);
   });
 
-
   it('is shared with a second browser tab', async () => {
     const second = await workbench.page.context().newPage();
     await second.goto(workbench.url, { timeout: waitMs });
@@ -154,7 +153,10 @@ describe('the demo in a workbench', function () {
   it('stops all of its processes when it is removed, even with a second tab open', async () => {
     await workbench.page.bringToFront();
     await workbench.runCommand('Proxbox: Remove Demo…');
-    await workbench.page.locator('.monaco-dialog-box').getByText(demoCommandMessages.removeButton(), { exact: true }).click();
+    await workbench.page
+      .locator('.monaco-dialog-box')
+      .getByText(demoCommandMessages.removeButton(), { exact: true })
+      .click();
     for (const page of workbench.page.context().pages())
       await page
         .locator('.statusbar-item[id*="proxbox.quorum"]', { hasText: 'px-04' })

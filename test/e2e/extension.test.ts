@@ -82,7 +82,9 @@ describe('the extension in a workbench', function () {
 
   it('shows the simulated clusters with their quorum in tree and status bar', async () => {
     const tree = workbench.tree('Clusters');
-    await tree.waitForRow('prod', ({ description }) => description.includes(treeMessages.nodesOnline({ online: 5, total: 5 })));
+    await tree.waitForRow('prod', ({ description }) =>
+      description.includes(treeMessages.nodesOnline({ online: 5, total: 5 })),
+    );
     await tree.waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
     await tree.waitForRow('edge-01', (row) => row.description.includes(quorumStateMessages.standalone()));
     await waitForStatus(messagePattern(statusBarMessages.demo));

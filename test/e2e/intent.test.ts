@@ -123,7 +123,10 @@ describe('changing guests with two-person approval', function () {
     await workbench.runCommand('Proxbox: Enable Write Access…');
     await choose(/lab/);
     await type(messagePattern(changeTextMessages.enableWritesTitle), 'yes');
-    await workbench.quickInput().getByText(changeTextMessages.clusterNameMismatch()).waitFor({ timeout: waitMs });
+    await workbench
+      .quickInput()
+      .getByText(changeTextMessages.clusterNameMismatch())
+      .waitFor({ timeout: waitMs });
     await type(messagePattern(changeTextMessages.enableWritesTitle), 'lab');
     await notice(messagePattern(intentCommandMessages.writesEnabled, { cluster: 'lab' }));
     await workbench.runCommand('Proxbox: Plan Changes');

@@ -272,7 +272,10 @@ describe('everyday jobs, started from a row of the tree', function () {
     maintain(true);
     await expectState('pve1', nodeStateMessages.drained());
     maintain(false);
-    await clusters().waitForRow('pve1', ({ description }) => !description.includes(nodeStateMessages.drained()));
+    await clusters().waitForRow(
+      'pve1',
+      ({ description }) => !description.includes(nodeStateMessages.drained()),
+    );
   });
 
   it('drains a node after its name is typed, and brings the guests back', async () => {

@@ -69,10 +69,7 @@ describe('the status bar item in a real extension host', () => {
     assert.ok(
       typeof item.tooltip.isTrusted === 'object' && item.tooltip.isTrusted.enabledCommands.length > 0,
     );
-    assert.equal(
-      typeof item.command === 'object' ? item.command.command : '',
-      'proxbox.showOverview',
-    );
+    assert.equal(typeof item.command === 'object' ? item.command.command : '', 'proxbox.showOverview');
     assert.equal(item.backgroundColor, undefined);
   });
 

@@ -130,7 +130,8 @@ describe('the Clusters tree in a real extension host', () => {
     try {
       const lab = simulated.simulator.world.cluster('lab');
       const guest = [...lab.world.guests.values()].find(
-        ({ status, vmid }) => status === 'running' && services.model.guest(`guest:tree.lab/${vmid}`)?.haManaged === 'notManaged',
+        ({ status, vmid }) =>
+          status === 'running' && services.model.guest(`guest:tree.lab/${vmid}`)?.haManaged === 'notManaged',
       );
       assert.ok(guest);
       const id = `guest:tree.lab/${guest.vmid}`;

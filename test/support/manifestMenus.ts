@@ -22,7 +22,8 @@ function isTrue(when: string, context: WhenContext): boolean {
   const expression = when.replace(termPattern, (_, key: string, operator?: string, operand: string = '') => {
     const value = context[key];
     if (operator === undefined) return String(Boolean(value));
-    if (operator === '=~') return String(typeof value === 'string' && new RegExp(operand.slice(1, -1)).test(value));
+    if (operator === '=~')
+      return String(typeof value === 'string' && new RegExp(operand.slice(1, -1)).test(value));
     if (operator === 'not in') return String(![context[operand]].flat().includes(value));
     return String((value === operand.replaceAll("'", '')) === (operator === '=='));
   });
@@ -41,5 +42,7 @@ export function menuEntries(menu: string, context: WhenContext): MenuEntry[] {
 
 /** Returns the visible commands of a menu and its submenus. */
 export function menuCommands(menu: string, context: WhenContext): string[] {
-  return menuEntries(menu, context).flatMap(({ command, submenu = '' }) => command ?? menuCommands(submenu, context));
+  return menuEntries(menu, context).flatMap(
+    ({ command, submenu = '' }) => command ?? menuCommands(submenu, context),
+  );
 }

@@ -56,7 +56,11 @@ export function branchRow(
   const partialLabel = kind === 'guest' ? treeMessages.otherGuests() : treeMessages.otherHaResources();
   // Templates never run, so they are counted separately.
   const templates = kind === 'guest' ? rows.filter(({ rowId }) => index.fields(rowId)?.template).length : 0;
-  const { facts, tone, icon } = rollUp(entry, name, tally, { templates, isStale, isEmpty: index.ids[kind].size === 0 });
+  const { facts, tone, icon } = rollUp(entry, name, tally, {
+    templates,
+    isStale,
+    isEmpty: index.ids[kind].size === 0,
+  });
   return categoryRow(
     id,
     isPartial ? partialLabel : categories[name].label,
@@ -88,7 +92,11 @@ function rollUp(
   { record }: ClusterEntry,
   name: CategoryName,
   tally: Tally,
-  { templates, isStale, isEmpty }: { readonly templates: number; readonly isStale: boolean; readonly isEmpty: boolean },
+  {
+    templates,
+    isStale,
+    isEmpty,
+  }: { readonly templates: number; readonly isStale: boolean; readonly isEmpty: boolean },
 ): Pick<TreeRow, 'tone' | 'icon'> & { readonly facts: readonly string[] } {
   const { state, droppedRows } = record.sections[categories[name].section];
   const isOutdated = isStale || state === 'failed';
@@ -96,9 +104,7 @@ function rollUp(
   const isComplete = state === 'read' && droppedRows === 0 && hidden === null;
   const total = tally.total === 0 && !isComplete ? [] : [String(tally.total - templates)];
   const hiddenFacts =
-    hidden === null
-      ? []
-      : [isEmpty ? commonMessages.notReported() : treeMessages.othersNotReported()];
+    hidden === null ? [] : [isEmpty ? commonMessages.notReported() : treeMessages.othersNotReported()];
   const unsupportedFacts = state === 'notOffered' && tally.total === 0 ? [treeMessages.notSupported()] : [];
   const staleFacts = unsupportedFacts.length === 0 ? [treeMessages.lastKnown()] : [];
   const stateCounts = isOutdated

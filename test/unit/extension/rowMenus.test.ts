@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { withGeneratedMenus } from '../../../scripts/lib/menus/manifestMenus.ts';
-import type { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
-import type { TreeRow } from '../../../src/ui/tree/treeRow.ts';
-import { rowContext } from '../../../webview/rowContext.ts';
-import { menuCommands, menuEntries, type WhenContext } from '../../support/manifestMenus.ts';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import { guestOperationNames } from '../../../src/contract/operate/guest/guestOperations.ts';
+import type { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
 import { operationLabels } from '../../../src/domain/text/operationLabels.ts';
 import { hiddenOnGuestPage, menuTags } from '../../../src/ui/operations/hiddenOperations.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
+import type { TreeRow } from '../../../src/ui/tree/treeRow.ts';
+import { rowContext } from '../../../webview/rowContext.ts';
 import { buildCluster, buildFleet, buildGuest, buildResource } from '../../support/fleetBuilders.ts';
+import { menuCommands, menuEntries, type WhenContext } from '../../support/manifestMenus.ts';
 import { openModel } from '../ui/support.ts';
 
 interface MenuItem {

@@ -43,7 +43,9 @@ const manifest = JSON.parse(readFileSync(new URL('../../../package.json', import
     configuration: { properties: Record<string, { scope?: string; type?: unknown; default?: unknown }> }[];
   };
 };
-const properties = Object.fromEntries(manifest.contributes.configuration.flatMap((group) => Object.entries(group.properties)));
+const properties = Object.fromEntries(
+  manifest.contributes.configuration.flatMap((group) => Object.entries(group.properties)),
+);
 const registry = readFileSync(
   new URL('../../../src/extension/commands/commandRegistry.ts', import.meta.url),
   'utf8',
@@ -165,7 +167,10 @@ describe('threshold settings', () => {
       'thresholds.cpuPercent': '90',
       'thresholds.backupAgeHours': 36,
     };
-    assert.deepEqual(thresholdSettings((name) => values[name]), { storage: { warning: 80 }, backupAgeHours: 36 });
+    assert.deepEqual(
+      thresholdSettings((name) => values[name]),
+      { storage: { warning: 80 }, backupAgeHours: 36 },
+    );
     for (const name of Object.keys(values)) assert.ok(`proxbox.${name}` in properties, name);
   });
 });

@@ -18,7 +18,9 @@ export function withoutFaults(spec: ClusterSpec): ClusterSpec {
     hasCleanBackups: true,
     guests: spec.guests.map(repair),
     groups: (spec.groups ?? []).map(unpinGroup),
-    rules: (spec.rules ?? []).filter((rule) => rule.type === 'node-affinity' || rule.resources.length > 1).map(unpinRule),
+    rules: (spec.rules ?? [])
+      .filter((rule) => rule.type === 'node-affinity' || rule.resources.length > 1)
+      .map(unpinRule),
   };
 }
 

@@ -88,10 +88,7 @@ describe('alarms in the side bar', () => {
     assert.notEqual(explanation(), '');
     await fixture.change({}, { storages: [full] });
     assert.equal(fixture.alarms()[0]?.acknowledged, null);
-    assert.match(
-      explanation(),
-      messagePattern(storageStateMessages.fullDisksExplanation),
-    );
+    assert.match(explanation(), messagePattern(storageStateMessages.fullDisksExplanation));
   });
 
   it('say after a loss of quorum which guests may be down and which will stop', async () => {
@@ -142,14 +139,8 @@ describe('alarms in the side bar', () => {
       [fixture.kinds()[0], fixture.alarms()[0]?.impact],
       ['splitView', quorumAlarmMessages.guestsIsolated({ count: 4 })],
     );
-    assert.match(
-      explanation(),
-      messagePattern(quorumAlarmMessages.alsoUnreachable, { nodes: 'pve3' }),
-    );
-    assert.match(
-      explanation(),
-      inOrder(resetsOneGuest('pve2'), restarts(3), unmanagedStaysDown),
-    );
+    assert.match(explanation(), messagePattern(quorumAlarmMessages.alsoUnreachable, { nodes: 'pve3' }));
+    assert.match(explanation(), inOrder(resetsOneGuest('pve2'), restarts(3), unmanagedStaysDown));
   });
 
   it('lead pages with a partition rather than its offline nodes, even if it is acknowledged', async () => {
@@ -184,6 +175,4 @@ describe('alarms in the side bar', () => {
     assert.match(explanation(), inOrder(...noData));
     assert.doesNotMatch(explanation(), messagePattern(alarmMessages.previousAlarms));
   });
-
-
 });

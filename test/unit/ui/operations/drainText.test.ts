@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { drainPlanSchema } from '../../../../src/contract/operate/drain.ts';
-import { drainLines, drainSteps, drainSummary, remainingGuestLines } from '../../../../src/ui/operations/drainText.ts';
+import {
+  drainLines,
+  drainSteps,
+  drainSummary,
+  remainingGuestLines,
+} from '../../../../src/ui/operations/drainText.ts';
 import { nodeImpactMessages } from '../../../../src/ui/operations/nodeImpactMessages.ts';
 import { containerLabel, vmLabel } from '../../../support/guestLabels.ts';
 

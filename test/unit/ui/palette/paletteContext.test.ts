@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { paletteContext } from '../../../../src/ui/palette/paletteContext.ts';
-import { buildCluster, buildFleet, buildGuest, buildNode, buildOfflineNode, buildResource, builtAtMs } from '../../../support/fleetBuilders.ts';
+import {
+  buildCluster,
+  buildFleet,
+  buildGuest,
+  buildNode,
+  buildOfflineNode,
+  buildResource,
+  builtAtMs,
+} from '../../../support/fleetBuilders.ts';
 import { menuCommands } from '../../../support/manifestMenus.ts';
 import { openModel } from '../support.ts';
 
@@ -35,7 +43,14 @@ describe('the Command Palette', () => {
     });
 
   it('lists Apply only for an intent document or its plan', () => {
-    const contexts = [{}, { resourceFilename: 'a.proxbox-intent.yaml' }, { activeWebviewPanelId: 'proxbox.plan' }];
-    assert.deepEqual(contexts.map((context) => palette({}, context).includes('proxbox.intent.apply')), [false, true, true]);
+    const contexts = [
+      {},
+      { resourceFilename: 'a.proxbox-intent.yaml' },
+      { activeWebviewPanelId: 'proxbox.plan' },
+    ];
+    assert.deepEqual(
+      contexts.map((context) => palette({}, context).includes('proxbox.intent.apply')),
+      [false, true, true],
+    );
   });
 });

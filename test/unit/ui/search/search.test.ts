@@ -180,7 +180,10 @@ describe('search', () => {
     const found = (query: string) =>
       searchFleet(model, query, builtAtMs, new Map(), () => rejection('unfit', 'It is running.')).hits;
     assert.deepEqual(found('is:guest'), []);
-    assert.deepEqual(found('is:guest 1010').map(({ isDisabled }) => isDisabled), [true]);
+    assert.deepEqual(
+      found('is:guest 1010').map(({ isDisabled }) => isDisabled),
+      [true],
+    );
   });
 
   it('lists disabled hits last, with the reason', () => {
