@@ -1,4 +1,4 @@
-import type { AlarmSeverity } from '../../contract/model/fleetAlarm.ts';
+import type { AlarmSeverity } from '../../contract/model/alarmSeverity.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';

@@ -1,4 +1,4 @@
-import { baseAlarmId } from '../../contract/model/acknowledgement.ts';
+import { baseAlarmId } from '../../contract/model/suppressionScope.ts';
 import type { Block, Line, LineFact, ListBlock, ListRow, PageInput, Span } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';

@@ -1,6 +1,7 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { capitalized } from '../../base/text.ts';
-import { type UsageLevels, usageLevel } from '../../contract/model/thresholds.ts';
+import type { UsageLevels } from '../../contract/model/thresholds.ts';
+import { usageLevel } from '../../contract/model/usageLevel.ts';
 import type { Line, Span, Tile } from '../../contract/page.ts';
 import { type Tone, toneRank } from '../../contract/stateView.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';

@@ -1,6 +1,7 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
-import { wornOutPercent, type ZfsPool, zfsPoolCondition } from '../../contract/model/diskHealth.ts';
+import { wornOutPercent, type ZfsPool } from '../../contract/model/diskHealth.ts';
+import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
 import type { NodeDisk } from '../../contract/model/nodeDetail.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import type { Block, Line, PageBlock } from '../../contract/page.ts';

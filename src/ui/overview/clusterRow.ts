@@ -1,6 +1,7 @@
 import { formatCount, formatPercent } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
-import { type UsageLevels, usageLevel } from '../../contract/model/thresholds.ts';
+import type { UsageLevels } from '../../contract/model/thresholds.ts';
+import { usageLevel } from '../../contract/model/usageLevel.ts';
 import type { Span } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
 import { type Tone, toneRank } from '../../contract/stateView.ts';

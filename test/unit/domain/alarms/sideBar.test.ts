@@ -20,7 +20,7 @@ import {
   buildStorage,
 } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { headline, offlineHeadline } from '../expectedText.ts';
+import { offlineHeadline } from '../expectedText.ts';
 import { openAlarmFixture } from './support.ts';
 
 describe('alarms in the side bar', () => {

@@ -33,7 +33,7 @@ describe('the Command Palette', () => {
     'guest.resume': { guests: [buildGuest(103, { status: 'paused' })] },
     'guest.unlock': { guests: [buildGuest(103, { lock: 'backup' })] },
     'ha.recover': { resources: [buildResource(101, { state: 'error' })] },
-    'ha.arm': { clusters: [buildCluster('prod', { fencing: { state: 'disarmed' } })] },
+    'ha.arm': { clusters: [buildCluster('prod', { fencing: { state: 'disarmed', resourceMode: null, rawStatus: null, sinceMs: null, lastArmedMs: null } })] },
     'ha.createGroup': { clusters: [buildCluster('prod', { placementModel: 'groups' })] },
   };
   for (const [command, records] of Object.entries(cases))
