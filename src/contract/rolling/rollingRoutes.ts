@@ -1,0 +1,125 @@
+import * as z from 'zod';
+import { lenientRows } from '../lenient.ts';
+import { plainLine } from '../plainLine.ts';
+import { noParams, noQuery, route, segment } from '../routes.ts';
+import { rollingModes, rollingPreviewSchema, rollingStepKinds } from './rollingPreview.ts';
+import { rollingUpdateSchema } from './rollingUpdate.ts';
+
+/** Route definitions for rolling updates. */
+
+const name = z.string().min(1).max(63);
+
+export const rollingPreviewRequestSchema = z.strictObject({
+  cluster: name,
+  mode: z.enum(rollingModes),
+  nodes: z
+    .array(name)
+    .min(1)
+    .max(200)
+    .optional()
+    .describe('The nodes in the order of the run. Default: all nodes by name, with the HA master last.'),
+  always_reboot: z
+    .boolean()
+    .optional()
+    .describe('Also reboots the nodes that need no reboot after their update. Implied by the mode `reboot`.'),
+});
+export type RollingPreviewRequest = z.infer<typeof rollingPreviewRequestSchema>;
+
+export const rollingStartRequestSchema = z.strictObject({
+  /** Idempotency key chosen by the client. Repeating it returns the same run. */
+  run_uuid: z.string().min(1).max(128).pipe(plainLine),
+  cluster: name,
+  preview_id: z.string().min(1).max(128),
+  allow_shutdown: z
+    .array(z.number().int().min(1).max(999_999_999))
+    .max(10_000)
+    .optional()
+    .describe("The guests that the run may shut down. Must include the preview's `shutdown_vmids`."),
+});
+export type RollingStartRequest = z.infer<typeof rollingStartRequestSchema>;
+
+/** Names the step that the user saw, so that a late or repeated request cannot affect the next one. */
+export const rollingStepRequestSchema = z.strictObject({ node: name, step: z.enum(rollingStepKinds) });
+export type RollingStepRequest = z.infer<typeof rollingStepRequestSchema>;
+
+const runParams = z.strictObject({ run_uuid: segment });
+
+const control = (action: string, summary: string) =>
+  ({
+    method: 'POST',
+    path: `/rolling-updates/{run_uuid}/${action}`,
+    keyless: false,
+    scope: 'filtered',
+    summary,
+    params: runParams,
+    query: noQuery,
+    oneOf: ['operate_nodes', 'admin'],
+    reply: rollingUpdateSchema,
+  }) as const;
+
+/** Routes that preview, start, follow and control rolling updates. */
+export const rollingRoutes = {
+  preview: route({
+    method: 'POST',
+    path: '/rolling-updates/preview',
+    keyless: false,
+    scope: 'cluster',
+    summary: 'Predicts each step of a rolling update or reboot, without changing anything',
+    params: noParams,
+    query: noQuery,
+    body: rollingPreviewRequestSchema,
+    reply: rollingPreviewSchema,
+  }),
+  start: route({
+    method: 'POST',
+    path: '/rolling-updates',
+    keyless: false,
+    scope: 'cluster',
+    summary: 'Starts the rolling update of a preview and returns immediately',
+    params: noParams,
+    query: noQuery,
+    body: rollingStartRequestSchema,
+    maxBodyBytes: 256 * 1024,
+    oneOf: ['operate_nodes'],
+    permissionRule: 'Requires operate_nodes and operate_guests.',
+    statuses: [200, 202],
+    reply: rollingUpdateSchema,
+  }),
+  list: route({
+    method: 'GET',
+    path: '/rolling-updates',
+    keyless: false,
+    scope: 'filtered',
+    summary: 'Lists rolling updates, newest first',
+    params: noParams,
+    query: z.strictObject({
+      cluster: name.optional(),
+      active: z.enum(['true']).optional().describe('Lists only those that have not ended.'),
+      limit: z.coerce.number().int().min(1).max(100).optional(),
+    }),
+    reply: z.object({ rolling_updates: lenientRows(rollingUpdateSchema) }),
+  }),
+  get: route({
+    method: 'GET',
+    path: '/rolling-updates/{run_uuid}',
+    keyless: false,
+    scope: 'filtered',
+    summary: 'Returns a rolling update with the state of each node, step and guest',
+    params: runParams,
+    query: noQuery,
+    reply: rollingUpdateSchema,
+  }),
+  pause: route(control('pause', 'Pauses a rolling update. Operations in progress finish')),
+  resume: route(
+    control('resume', 'Resumes a rolling update, retries what failed, and accepts the alarms that paused it'),
+  ),
+  cancel: route(control('cancel', 'Cancels a rolling update, which then lists what is not back to normal')),
+  confirm: route({
+    ...control('confirm', 'Reports that the command of a manual step has finished. The run then verifies it'),
+    body: rollingStepRequestSchema,
+  }),
+  skip: route({
+    ...control('skip', 'Skips the current step, if `can_skip` allows it, and continues'),
+    body: rollingStepRequestSchema,
+  }),
+} as const;
