@@ -57,6 +57,8 @@ import type { Store } from './store/store.ts';
 import { isStoreFailure } from './store/storeFailure.ts';
 import { StoreHealth } from './store/storeHealth.ts';
 import { isStoreUnreachable } from './store/storeUnreachableError.ts';
+import { createMemoryKernelObservations } from './updates/pinnedKernel.ts';
+import { UpdateStatusReader } from './updates/updateStatusReader.ts';
 
 declare module 'fastify' {
   interface FastifyContextConfig {
@@ -237,10 +239,12 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   }
   const addressIndex = new FleetAddressIndex(collector);
   const backups = new FleetBackupReader(collector, options.backupTracker ?? (() => null), clock);
+  const kernels = writeServices?.store.kernels ?? createMemoryKernelObservations();
   registerDetailRoutes(registrar, {
     collector,
     addressIndex,
     backups,
+    updates: new UpdateStatusReader({ collector, kernels, clock, logger }),
     addTaskActors,
     clock,
     maxAgeMs: options.maxAgeMs ?? 5_000,

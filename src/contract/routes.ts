@@ -20,6 +20,7 @@ import { maintenanceReadinessSchema, maintenanceRequestSchema } from './model/ma
 import { nodeDetailQuerySchema, nodeDetailSchema } from './model/nodeDetail.ts';
 import { placementExplanationSchema, placementRequestSchema } from './model/placementExplanation.ts';
 import { storageDetailSchema } from './model/storageDetail.ts';
+import { fleetUpdatesQuerySchema, fleetUpdatesSchema } from './model/updateStatus.ts';
 import { whatIfRequestSchema, whatIfSchema } from './model/whatIf.ts';
 import { clusterResourcesSchema, clusterStatusSchema, wireNodesSchema } from './wire/cluster.ts';
 import {
@@ -458,6 +459,16 @@ export const routes = {
     params: noParams,
     query: z.strictObject({ cluster: z.string().min(1).max(63).optional(), vmid: vmid.optional() }),
     reply: fleetBackupsSchema,
+  }),
+  fleetUpdates: route({
+    method: 'GET',
+    path: '/fleet/updates',
+    keyless: false,
+    scope: 'filtered',
+    summary: "Lists each node's versions and pending updates, and whether it needs a reboot",
+    params: noParams,
+    query: fleetUpdatesQuerySchema,
+    reply: fleetUpdatesSchema,
   }),
   failedTasks: route({
     method: 'GET',

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { pveFlag, pveKeyNumber, pveNumber, pveSwitch, pveText } from './values.ts';
 
-/** Schemas for the responses that only the node page needs. */
+/** Schemas for the responses behind the node page and the update status. */
 
 const name = z.string().min(1);
 
@@ -21,6 +21,7 @@ export const pveNodeStatus = z.object({
   pveversion: pveText,
   /** `Linux 6.17.2-1-pve #1 SMP …`. */
   kversion: pveText,
+  uptime: pveNumber,
   'boot-info': group({ mode: pveText, secureboot: pveFlag }),
   cpuinfo: group({ model: pveText, sockets: pveNumber }),
   loadavg: numbers,
@@ -81,7 +82,7 @@ export const pveServiceRow = z.object({
   'unit-state': pveText,
 });
 
-/** Row of `/nodes/{node}/apt/versions`. `OldVersion` is the installed version, and `Version` is APT's candidate. */
+/** Row of `/nodes/{node}/apt/versions` and `…/apt/update`. `OldVersion` is the installed version, and `Version` is APT's candidate. */
 export const pvePackageRow = z.object({
   Package: name,
   Title: pveText,
@@ -89,6 +90,11 @@ export const pvePackageRow = z.object({
   Version: pveText,
   CurrentState: pveText,
 });
+
+/** Returns the release of the kernel in a package, or `null` for any other package, including the meta packages. */
+export function kernelOfPackage(packageName: string): string | null {
+  return /^(?:pve|proxmox)-kernel-(\d+\.\d+\.\d+-[\w.-]*?pve)(?:-signed)?$/.exec(packageName)?.[1] ?? null;
+}
 
 /** Whether a line of `/nodes/{node}/journal` is one of the journal cursors that precede and follow the entries. */
 export function isJournalCursor(line: string): boolean {

@@ -15,6 +15,7 @@ import {
   runCommand,
 } from './admin/adminRoute.ts';
 import { cephAdminRoutes } from './admin/cephRoutes.ts';
+import { packageAdminRoutes } from './admin/packageRoutes.ts';
 import { scenarioRoutes } from './admin/scenarioRoutes.ts';
 import { writeFaultRoutes } from './admin/writeFaultRoutes.ts';
 import { faultSchema } from './faults/fault.ts';
@@ -153,6 +154,7 @@ const routes: readonly AdminRoute[] = [
   ),
   ...writeFaultRoutes,
   ...cephAdminRoutes,
+  ...packageAdminRoutes,
   ...scenarioRoutes,
 ];
 

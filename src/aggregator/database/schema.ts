@@ -389,6 +389,14 @@ export interface StoreSchema {
   timeline_lanes: TimelineLanesTable;
   timeline_events: TimelineEventsTable;
   placement_inputs: { cluster: string; subject: string; read_at_ms: number; value_json: string };
+  kernel_observations: {
+    cluster: string;
+    node: string;
+    running_kernel: string;
+    booted_at_ms: number;
+    observed_at_ms: number;
+    is_pinned: 0 | 1;
+  };
   plugin_endpoints: PluginEndpointsTable;
   /** One row that the health check overwrites with random data to test whether the store accepts writes. */
   write_probe: { id: number; filler: string };

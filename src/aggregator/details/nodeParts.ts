@@ -62,6 +62,15 @@ function rowsOf<Row, T>(
   };
 }
 
+/** Parses one of APT's package lists. Returns `null` for a malformed response. */
+export const parsePackages = rowsOf(pvePackageRow, (row) => ({
+  name: short(row.Package) ?? '',
+  title: short(row.Title),
+  installedVersion: short(row.OldVersion),
+  candidateVersion: short(row.Version),
+  state: short(row.CurrentState),
+}));
+
 export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData<Name>> } = {
   status: {
     path: () => '/status',
@@ -141,17 +150,10 @@ export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData
       unitState: short(row['unit-state']),
     })),
   },
-  // The list of all updates (`/apt/update`) would require Sys.Modify.
   packages: {
     path: () => '/apt/versions',
     privilege: 'Sys.Audit',
-    parse: rowsOf(pvePackageRow, (row) => ({
-      name: short(row.Package) ?? '',
-      title: short(row.Title),
-      installedVersion: short(row.OldVersion),
-      candidateVersion: short(row.Version),
-      state: short(row.CurrentState),
-    })),
+    parse: parsePackages,
   },
   // `/syslog` would read the whole journal to count its lines.
   log: {

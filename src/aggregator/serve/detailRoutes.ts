@@ -13,6 +13,7 @@ import { readNodeDetail } from '../details/nodeDetail.ts';
 import { readNodeTasks, type TaskFilter } from '../details/nodeTasks.ts';
 import { readGuestSnapshot } from '../details/snapshotConfig.ts';
 import { readStorageDetail } from '../details/storageDetail.ts';
+import type { UpdateStatusReader } from '../updates/updateStatusReader.ts';
 import { ensureVisibleFresh, visibleClusters } from './access/limitedFleet.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { identityOf } from './identityRoutes.ts';
@@ -24,6 +25,7 @@ export interface DetailRoutesOptions {
   readonly collector: FleetCollector;
   readonly addressIndex: FleetAddressIndex;
   readonly backups: FleetBackupReader;
+  readonly updates: UpdateStatusReader;
   readonly addTaskActors: AddTaskActors;
   readonly clock: Clock;
   /** The maximum age of the fleet data, and how long to wait for newer data. */
@@ -33,7 +35,7 @@ export interface DetailRoutesOptions {
 
 /** Registers the routes for guest, node, storage and task details, which are read on demand. */
 export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailRoutesOptions): void {
-  const { collector, addressIndex, backups, addTaskActors, clock, maxAgeMs, waitMs } = options;
+  const { collector, addressIndex, backups, updates, addTaskActors, clock, maxAgeMs, waitMs } = options;
 
   const freshCluster = async (
     key: string,
@@ -70,6 +72,10 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
 
   registrar.route(routes.fleetBackups, async ({ query }, request) =>
     backups.read(await freshKeys(request, query.cluster), { vmid: query.vmid }),
+  );
+
+  registrar.route(routes.fleetUpdates, async ({ query: { cluster, maxAgeS = 300 } }, request) =>
+    updates.read(await freshKeys(request, cluster), maxAgeS * 1000),
   );
 
   registrar.route(routes.guestSnapshot, async ({ params }) => {

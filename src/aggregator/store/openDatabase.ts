@@ -10,10 +10,9 @@ import { alarmRepository } from './alarmRepository.ts';
 import { deletionRepository } from './deletionRepository.ts';
 import { describePostgresUrl } from './describePostgresUrl.ts';
 import { historyRepository } from './historyRepository.ts';
+import { kernelRepository } from './kernelRepository.ts';
 import { migrate } from './migrations.ts';
-
 import { outboxRepository } from './outboxRepository.ts';
-
 import { placementRepository } from './placementRepository.ts';
 
 import { planRepository } from './planRepository.ts';
@@ -64,6 +63,7 @@ export async function openDatabase(
     history: historyRepository(db, clock),
     alarms: alarmRepository(db),
     placement: placementRepository(db),
+    kernels: kernelRepository(db),
     plugin: pluginRepository({ db, clock, audit }),
     acknowledgements: acknowledgementRepository(db),
     silences: silenceRepository(db),

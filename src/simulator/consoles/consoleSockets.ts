@@ -8,6 +8,7 @@ import { findRoute, prepareRoutes } from '../routes/routeTable.ts';
 import type { SimGuest, SimNode } from '../world/model.ts';
 import type { LiveCluster } from '../world/world.ts';
 import type { ConsoleTicket } from './consoleTickets.ts';
+import { nodeShellCommands } from './nodeShell.ts';
 import { RfbServer } from './rfbServer.ts';
 import { SimulatedTerminal } from './terminal.ts';
 import { TermproxyReader } from './termproxy.ts';
@@ -170,6 +171,7 @@ export class ConsoleSockets {
         requiresLogin: guest !== null || ticket.user !== 'root@pam',
         upSinceMs: guest?.startedAtMs ?? node?.bootedAtMs ?? now(),
         now,
+        ...(node === undefined ? {} : { commands: nodeShellCommands(node, cluster.behavior, now) }),
       },
       write,
       () => socket.close(),

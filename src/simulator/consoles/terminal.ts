@@ -1,3 +1,6 @@
+/** Runs a command with its arguments and returns its output. */
+export type ShellCommand = (args: readonly string[]) => string;
+
 /** The guest or node that a simulated terminal belongs to. */
 export interface TerminalTarget {
   readonly hostname: string;
@@ -5,6 +8,8 @@ export interface TerminalTarget {
   readonly requiresLogin: boolean;
   readonly upSinceMs: number;
   readonly now: () => number;
+  /** Commands in addition to the built-in ones, by name. */
+  readonly commands?: ReadonlyMap<string, ShellCommand>;
 }
 
 type Mode = 'name' | 'password' | 'shell';
@@ -15,8 +20,7 @@ const specialKey = /^(?:\[[\d;]*[A-Za-z~]|O.)/;
 const maxLineLength = 4_096;
 
 /**
- * A terminal with a minimal shell. It echoes input, supports a few commands and accepts any login. No command changes
- * the simulation.
+ * A terminal with a minimal shell. It echoes input, supports a few commands and accepts any login.
  */
 export class SimulatedTerminal {
   readonly #target: TerminalTarget;
@@ -81,8 +85,10 @@ export class SimulatedTerminal {
       this.#logOut();
       return;
     } else if (line !== '') {
-      const response = this.#run(line);
-      if (response !== '') this.#write(`${response.replaceAll('\n', '\r\n')}\r\n`);
+      for (const command of line.split('&&')) {
+        const response = this.#run(command.trim());
+        if (response !== '') this.#write(`${response.replaceAll('\n', '\r\n')}\r\n`);
+      }
     }
     this.#prompt();
   }
@@ -112,10 +118,13 @@ export class SimulatedTerminal {
 
   #run(line: string): string {
     const [command = '', ...args] = line.split(/\s+/);
-    const { hostname, upSinceMs, now } = this.#target;
+    const { hostname, upSinceMs, now, commands } = this.#target;
     switch (command) {
       case 'help':
-        return 'date, echo, exit, hostname, seq, stty size, uptime, whoami';
+        return [
+          'date, echo, exit, hostname, seq, stty size, uptime, whoami',
+          ...(commands?.keys() ?? []),
+        ].join(', ');
       case 'date':
         return new Date(now()).toUTCString();
       case 'echo':
@@ -134,7 +143,7 @@ export class SimulatedTerminal {
       case 'whoami':
         return this.#username;
       default:
-        return `-bash: ${command}: command not found`;
+        return commands?.get(command)?.(args) ?? `-bash: ${command}: command not found`;
     }
   }
 }

@@ -1,5 +1,6 @@
 import { PveError } from '../pveError.ts';
 import type { ClusterView } from '../world/clusterView.ts';
+import { managerVersion } from '../world/packages.ts';
 import { qdeviceVotes } from '../world/quorum.ts';
 import { get, type Route, reply } from './route.ts';
 
@@ -8,8 +9,8 @@ const audit = ['/', 'Sys.Audit'] as const;
 /** `/version`, `/cluster/status` and `/cluster/config/…`. */
 export const clusterStatusRoutes: readonly Route[] = [
   get('/version', null, ({ view }) => {
-    const { version, name, repoid } = view.cluster.release;
-    return reply({ version, release: name, repoid });
+    const { name, repoid } = view.cluster.release;
+    return reply({ version: managerVersion(view.node.packages), release: name, repoid });
   }),
   get('/cluster/status', audit, ({ view, random }) => reply(random.shuffle(statusRows(view)))),
   get('/cluster/config/nodes', audit, ({ view, random }) => {

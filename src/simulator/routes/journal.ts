@@ -32,7 +32,7 @@ function entriesOf({ cluster, nowMs, nodes }: ClusterView, node: SimNode): Entry
   const lastCronS = Math.floor(nowMs / 1000 / hourS) * hourS + 17 * 60;
   const cronTimes = Array.from({ length: 24 }, (_, hours) => lastCronS - hours * hourS);
   return [
-    { timeS: bootS, text: `kernel: Linux version ${cluster.release.kernel}` },
+    { timeS: bootS, text: `kernel: Linux version ${node.packages.runningKernel}` },
     { timeS: bootS, text: 'systemd[1]: Reached target multi-user.target - Multi-User System.' },
     ...cronTimes
       .filter((timeS) => timeS > bootS)

@@ -1,5 +1,6 @@
 import type { ClusterView } from '../world/clusterView.ts';
 import type { SimNode } from '../world/model.ts';
+import { managerVersion } from '../world/packages.ts';
 import { enumParameter, get, pathNode, type Route, reply } from './route.ts';
 import { nodeSeries, timeframes } from './rrd.ts';
 import { nodeStats, nodeUptime } from './stats.ts';
@@ -37,9 +38,9 @@ export const nodeRoutes: readonly Route[] = [
       ].map((name) => ({ name })),
     ),
   ),
-  get('/nodes/{node}/version', null, ({ view }) => {
-    const { version, name, repoid } = view.cluster.release;
-    return reply({ version, release: name, repoid });
+  get('/nodes/{node}/version', null, (context) => {
+    const { name, repoid } = context.view.cluster.release;
+    return reply({ version: managerVersion(pathNode(context).packages), release: name, repoid });
   }),
   get('/nodes/{node}/config', ['/', 'Sys.Audit'], (context) => {
     const { wakeOnLanMac } = pathNode(context);
@@ -105,6 +106,7 @@ function tagsOf(view: ClusterView): string[] {
 
 function nodeStatus(view: ClusterView, node: SimNode): Record<string, unknown> {
   const { release } = view.cluster;
+  const kernel = node.packages.runningKernel;
   const load = node.cpu * node.cores;
   const freeRoot = node.rootBytes - node.usedRootBytes;
   const freeMemory = node.memoryBytes - node.usedMemoryBytes;
@@ -114,12 +116,12 @@ function nodeStatus(view: ClusterView, node: SimNode): Record<string, unknown> {
     idle: 0,
     uptime: nodeUptime(view, node),
     loadavg: [load * 1.04, load, load * 0.96].map((value) => value.toFixed(2)),
-    pveversion: `pve-manager/${release.version}/${release.repoid}`,
-    kversion: `Linux ${release.kernel} #1 SMP PREEMPT_DYNAMIC PMX ${release.kernel.replace('-pve', '')}`,
+    pveversion: `pve-manager/${managerVersion(node.packages)}/${release.repoid}`,
+    kversion: `Linux ${kernel} #1 SMP PREEMPT_DYNAMIC PMX ${kernel.replace('-pve', '')}`,
     'current-kernel': {
       sysname: 'Linux',
-      release: release.kernel,
-      version: `#1 SMP PREEMPT_DYNAMIC PMX ${release.kernel.replace('-pve', '')}`,
+      release: kernel,
+      version: `#1 SMP PREEMPT_DYNAMIC PMX ${kernel.replace('-pve', '')}`,
       machine: 'x86_64',
     },
     'boot-info': { mode: 'efi', secureboot: 0 },

@@ -1,51 +1,57 @@
-import type { Release } from '../world/release.ts';
-import { get, type Route, reply } from './route.ts';
+import { managerVersion, pendingKernel, pendingUpdates, type SimPackage } from '../world/packages.ts';
+import { get, pathNode, type Route, reply } from './route.ts';
 
-type Package = readonly [name: string, title: string, installed: string, candidate?: string];
-
-/** `/nodes/{node}/apt/versions`: a selection of the packages that `pveversion -v` lists. Two have an update. */
+/** `/nodes/{node}/apt/versions`, a selection of the packages that `pveversion -v` lists, and `…/apt/update`. */
 export const packageRoutes: readonly Route[] = [
-  get('/nodes/{node}/apt/versions', ['/nodes/{node}', 'Sys.Audit'], ({ view: { cluster } }) => {
-    const { release } = cluster;
+  get('/nodes/{node}/apt/versions', ['/nodes/{node}', 'Sys.Audit'], (context) => {
+    const { packages } = pathNode(context);
+    const main = [...packages.byName].filter(([, { isMain }]) => isMain);
+    const kernels = packages.kernels.toReversed().map(kernelImage);
     return reply(
-      packagesOf(release).map(([name, title, installed, candidate = installed]) => ({
-        Package: name,
-        Title: title,
-        Description: title,
-        Origin: 'Proxmox',
-        Section: 'admin',
-        Arch: 'amd64',
-        Priority: 'optional',
+      main.toSpliced(2, 0, ...kernels).map(([name, entry]) => ({
+        ...packageRow(name, entry),
+        OldVersion: entry.installed,
         CurrentState: 'Installed',
-        OldVersion: installed,
-        Version: candidate,
-        ...(name === 'proxmox-ve' ? { RunningKernel: release.kernel } : {}),
-        ...(name === 'pve-manager' ? { ManagerVersion: `${release.version}/${release.repoid}` } : {}),
+        ...(name === 'proxmox-ve' ? { RunningKernel: packages.runningKernel } : {}),
+        ...(name === 'pve-manager'
+          ? { ManagerVersion: `${managerVersion(packages)}/${context.view.cluster.release.repoid}` }
+          : {}),
       })),
+    );
+  }),
+  get('/nodes/{node}/apt/update', ['/nodes/{node}', 'Sys.Modify'], (context) => {
+    const { packages } = pathNode(context);
+    const kernel = pendingKernel(packages);
+    return reply(
+      context.random.shuffle([
+        ...pendingUpdates(packages).map(([name, entry]) => ({
+          ...packageRow(name, entry),
+          OldVersion: entry.installed,
+        })),
+        // A new dependency has no installed version.
+        ...(kernel === null ? [] : [packageRow(...kernelImage(kernel))]),
+      ]),
     );
   }),
 ];
 
-function packagesOf({ name, version, kernel, qemu, haRules }: Release): Package[] {
-  const kernelVersion = kernel.replace('-pve', '');
-  const kernelSeries = kernel.split('.').slice(0, 2).join('.');
+function kernelImage(kernel: string): [name: string, entry: SimPackage] {
+  const version = kernel.replace('-pve', '');
   return [
-    ['proxmox-ve', 'Proxmox Virtual Environment', `${name}.0`],
-    ['pve-manager', 'Proxmox Virtual Environment Management Tools', version],
-    [`proxmox-kernel-${kernel}-signed`, 'Proxmox Kernel Image (signed)', kernelVersion],
-    [`proxmox-kernel-${kernelSeries}`, 'Latest Proxmox Kernel Image', kernelVersion],
-    ['corosync', 'cluster engine daemon and utilities', '3.1.9-pve2'],
-    ['ifupdown2', 'Network Interface Management tool similar to ifupdown', '3.3.0-1+pmx11'],
-    ['lxc-pve', 'Linux containers userspace tools', haRules ? '6.0.5-3' : '6.0.0-1'],
-    ['pve-cluster', '"pmxcfs" distributed cluster filesystem for Proxmox Virtual Environment', `${name}.1`],
-    ['pve-container', 'Proxmox VE Container management tool', haRules ? '6.0.18' : '5.3.3'],
-    ['pve-firmware', 'Binary firmware code for the pve-kernel', '3.17-1', '3.17-2'],
-    ['pve-qemu-kvm', 'Full virtualization on x86 hardware', `${qemu}-1`, `${qemu}-2`],
-    ['qemu-server', 'Qemu Server Tools', `${name}.4`],
-    [
-      'zfsutils-linux',
-      'command-line tools to manage OpenZFS filesystems',
-      haRules ? '2.3.4-pve1' : '2.2.8-pve1',
-    ],
+    `proxmox-kernel-${kernel}-signed`,
+    { title: 'Proxmox Kernel Image (signed)', isMain: true, installed: version, candidate: version },
   ];
+}
+
+function packageRow(name: string, { title, isMain, candidate }: SimPackage): Record<string, string> {
+  return {
+    Package: name,
+    Title: title,
+    Description: title,
+    Origin: isMain ? 'Proxmox' : 'Debian',
+    Section: 'admin',
+    Arch: 'amd64',
+    Priority: 'optional',
+    Version: candidate,
+  };
 }

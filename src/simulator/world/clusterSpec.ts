@@ -14,6 +14,7 @@ import {
   sidOf,
   timingsFor,
 } from './model.ts';
+import { buildPackages, type UpdateState } from './packages.ts';
 import { hashText, type Random } from './random.ts';
 import { type ReleaseName, releaseOf } from './release.ts';
 import { addFiles, buildStorage, initializeUsage, type StorageSpec } from './storageSpec.ts';
@@ -33,6 +34,8 @@ export interface NodeSpec {
   readonly votes?: number;
   /** Supports Wake-on-LAN. */
   readonly wakeOnLan?: boolean;
+  /** Default: `minor`. */
+  readonly updates?: UpdateState;
 }
 
 /** Description of one cluster to build. */
@@ -151,6 +154,7 @@ function buildNode(
     usedMemoryBytes: 0,
     usedRootBytes: 0,
     diskFaults: {},
+    packages: buildPackages(releaseOf(spec.release), node.updates ?? 'minor'),
     nextStatsAtMs: nowMs + ((index * 1300) % 10_000) / speed,
     certificate: '',
     fingerprint: '',

@@ -18,6 +18,7 @@ import {
   type SimNode,
   sidOf,
 } from './model.ts';
+import { bootKernel } from './packages.ts';
 import { isMainPartitionQuorate } from './quorum.ts';
 import type { Random } from './random.ts';
 import { stepReplication } from './replication.ts';
@@ -267,6 +268,7 @@ class LiveBehavior implements WorldBehavior {
     // Other nodes have seen the previous boot time until now.
     node.bootedAtMs = node.readyAtMs - this.#cluster.timings.bootMs;
     node.nextStatsAtMs = nowMs;
+    bootKernel(node.packages);
     for (const guest of this.#guestsOn(node)) stopGuest(guest);
     this.#updateMembership(node, nowMs);
     this.#ha.onNodeBooted(node);

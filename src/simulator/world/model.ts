@@ -1,6 +1,7 @@
 import type { LrmRecord, ManagerRecord } from '../../ha/haRecords.ts';
 import type { SimCeph } from './cephModel.ts';
 import type { GuestType } from './guestType.ts';
+import type { SimPackages } from './packages.ts';
 import type { Release } from './release.ts';
 import type { SimStorage } from './storage.ts';
 import type { TaskStore } from './tasks.ts';
@@ -113,6 +114,7 @@ export interface SimNode {
   usedMemoryBytes: number;
   usedRootBytes: number;
   diskFaults: DiskFaults;
+  readonly packages: SimPackages;
   /** When the node refreshes its statistics next. */
   nextStatsAtMs: number;
   /** Its certificate in PEM format; empty for a node without a listener. */

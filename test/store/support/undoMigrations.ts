@@ -6,6 +6,7 @@ import { notContinued } from './notContinued.ts';
 export async function undoMigrations({ db }: Store, from: '004' | '006'): Promise<void> {
   for (const table of [
     'audit_open',
+    'kernel_observations',
     'plugin_endpoints',
     'acknowledgements',
     'silences',

@@ -7,7 +7,16 @@ export function edgeSpec(): ClusterSpec {
     name: 'edge',
     release: '9.1',
     standalone: true,
-    nodes: [{ name: 'edge-01', ip: '203.0.113.5', cores: 8, memoryGib: 32, cpuModel: 'Intel(R) N305' }],
+    nodes: [
+      {
+        name: 'edge-01',
+        ip: '203.0.113.5',
+        cores: 8,
+        memoryGib: 32,
+        cpuModel: 'Intel(R) N305',
+        updates: 'current',
+      },
+    ],
     storages: [local, { ...localZfs, totalGib: 460 }],
     guests: [
       { vmid: 100, name: 'router', node: 'edge-01', memoryGib: 2, tags: ['infra'] },

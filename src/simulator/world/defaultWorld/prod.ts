@@ -32,6 +32,7 @@ export function prodSpec(): ClusterSpec {
       memoryGib: 256,
       wakeOnLan: index !== 5,
       cpuModel: index < 4 ? epyc : xeon,
+      updates: index === 5 ? 'installed' : 'kernel',
     })),
     storages: [local, localZfs, ceph, backupServer],
     pools: { shop: 'Customer facing', office: 'Internal services', infra: '' },

@@ -1,0 +1,60 @@
+import type { NodeUpdates } from '../../contract/model/updateStatus.ts';
+
+/** Recognizes pinned kernels, which Proxmox does not report. */
+
+/** A boot time is derived from the uptime, so it varies with the latency of the response. */
+const bootTimeToleranceMs = 30_000;
+
+/** A node that ran an old kernel while a newer one was installed. */
+export interface KernelObservation {
+  readonly runningKernel: string;
+  readonly bootedAtMs: number;
+  readonly observedAtMs: number;
+  readonly isPinned: boolean;
+}
+
+/** Stores one observation per node. */
+export interface KernelObservations {
+  get(cluster: string, node: string): Promise<KernelObservation | null>;
+  /** @param observation `null` deletes the stored one. */
+  set(cluster: string, node: string, observation: KernelObservation | null): Promise<void>;
+}
+
+/** Creates the observations of an aggregator without a store. */
+export function createMemoryKernelObservations(): KernelObservations {
+  const observations = new Map<string, KernelObservation | null>();
+  return {
+    get: async (cluster, node) => observations.get(`${cluster}/${node}`) ?? null,
+    set: async (cluster, node, observation) => void observations.set(`${cluster}/${node}`, observation),
+  };
+}
+
+/**
+ * Records a node's status, and returns it with `reboot` set to `pinned` if that applies. A kernel counts as pinned
+ * once its node has booted it although a newer one was installed, and until the node runs another kernel. Rejects if
+ * the store fails.
+ */
+export async function withPinnedKernel(
+  observations: KernelObservations,
+  cluster: string,
+  status: NodeUpdates,
+): Promise<NodeUpdates> {
+  if (status.reboot === 'unknown') return status;
+  const previous = await observations.get(cluster, status.node);
+  const next = status.reboot === 'notNeeded' ? null : observe(status, previous);
+  if (next !== previous) await observations.set(cluster, status.node, next);
+  return next?.isPinned === true ? { ...status, reboot: 'pinned' } : status;
+}
+
+function observe(
+  { runningKernel, bootedAtMs, readAtMs }: NodeUpdates,
+  previous: KernelObservation | null,
+): KernelObservation | null {
+  if (runningKernel === null || bootedAtMs === null || readAtMs === null) return previous;
+  if (previous?.runningKernel !== runningKernel)
+    return { runningKernel, bootedAtMs, observedAtMs: readAtMs, isPinned: false };
+  const hasRebooted =
+    bootedAtMs > previous.bootedAtMs + bootTimeToleranceMs &&
+    bootedAtMs > previous.observedAtMs - bootTimeToleranceMs;
+  return hasRebooted && !previous.isPinned ? { ...previous, isPinned: true } : previous;
+}
