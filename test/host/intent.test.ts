@@ -258,7 +258,7 @@ describe('intent documents in a real extension host', () => {
       'showInformationMessage',
       () => undefined,
       async () =>
-        withTypedInput('lab', async () =>
+        withTypedInput(enableWritesPhrase, async () =>
           vscode.commands.executeCommand('proxbox.intent.turnOnWrites', 'cluster:intent.lab'),
         ),
     );

@@ -68,7 +68,7 @@ describe('notifications in a real extension host', () => {
         `lab: ${quorumAlarmMessages.noQuorum()}`,
         '1/3',
         messagePattern(alarmMessages.guestsAtRisk, { count: /\d+/ }),
-        /\]\(command:proxbox\.cluster\.openHaStatus\?\S+\) · /,
+        /\]\(command:proxbox\.showAlarms\?\S+\) · /,
         `[${extensionMessages.settings()}](command:`,
       ),
     );

@@ -89,6 +89,12 @@ describe('pages and searching in a real extension host', () => {
   const waitForTab = (label: string): Promise<string> =>
     eventually(`a tab ${label}`, () => labels().find((found) => found === label), labels);
 
+  const guestTab = (id: string): string =>
+    guestPageMessages.tab({
+      guest: changeLabel(parts.services.model.guest(id) ?? assert.fail(id)),
+      cluster: 'lab',
+    });
+
   it('search finds a guest by VMID and opens its page', async () => {
     const guest = [...parts.services.model.index('cluster:pages.lab').ids.guest][0] ?? '';
     const vmid = guest.slice(guest.lastIndexOf('/') + 1);
@@ -100,7 +106,7 @@ describe('pages and searching in a real extension host', () => {
       () => pick.shown.items.map(({ label }) => label),
     );
     await acceptUntil(pick.done);
-    await eventually('the guest page', () => labels().find((label) => label.startsWith(`${vmid} `)), labels);
+    await waitForTab(guestTab(guest));
     await closePages();
   });
 
@@ -252,12 +258,9 @@ describe('pages and searching in a real extension host', () => {
     assert.ok(resource && guest);
     await vscode.commands.executeCommand('proxbox.guest.open', `guest:pages.lab/${guest.vmid}`);
     await vscode.commands.executeCommand('proxbox.guest.open', { id: resource });
-    await eventually(
-      'the guest page',
-      () => labels().find((label) => label.startsWith(`${guest.vmid} `)),
-      labels,
-    );
-    assert.equal(labels().filter((label) => label.startsWith(`${guest.vmid} `)).length, 1);
+    const tab = guestTab(`guest:pages.lab/${guest.vmid}`);
+    await waitForTab(tab);
+    assert.equal(labels().filter((label) => label === tab).length, 1);
   });
 
   it('reuses a preview tab for single clicks, and keeps a guest that is opened twice', async () => {
@@ -266,12 +269,7 @@ describe('pages and searching in a real extension host', () => {
     assert.ok(a && b && c);
     for (const id of [a, b, b, a, c])
       await vscode.commands.executeCommand('proxbox.guest.open', id, 'preview');
-    const expected = [b, c].map((id) =>
-      guestPageMessages.tab({
-        guest: changeLabel(parts.services.model.guest(id) ?? assert.fail(id)),
-        cluster: 'lab',
-      }),
-    );
+    const expected = [b, c].map(guestTab);
     await eventually('two tabs', () => labels().join() === expected.join() || undefined, labels);
   });
 

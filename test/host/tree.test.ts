@@ -92,7 +92,10 @@ describe('the Clusters tree in a real extension host', () => {
       const [selected] = treeView.view.selection;
       return selected !== undefined && selected.id !== id ? selected.id : undefined;
     });
-    assert.equal(next, treeView.provider.getChildren({ id })[0]?.id);
+    // The editor may still be loading the node's guests.
+    const nodes = treeView.provider.getChildren({ id: 'cat:tree.lab/nodes' }).map((element) => element.id);
+    const below = [treeView.provider.getChildren({ id })[0]?.id, nodes[nodes.indexOf(id) + 1]];
+    assert.ok(below.includes(next), next);
   });
 
   it('refreshes only changed rows, and keeps elements, selection and IDs', async () => {

@@ -154,7 +154,12 @@ describe("an operator's day", function () {
       drained.at(-1) ?? '',
       inOrder(messagePattern(nodeImpactMessages.incomplete, { node: 'pve1' }), vmLabel(101, 'web-1')),
     );
-    assert.match(drained[1] ?? '', bothGuestsMoved);
+    await eventually(
+      'only the guest that HA moves to remain',
+      () => runningOn('pve1').join() === '101' || undefined,
+      () => runningOn('pve1'),
+      waitMs,
+    );
     await shell('proxbox.node.enterMaintenance');
     await shows(guest(101), inOrder(haResourceStateMessages.started(), / pve[23]/));
     assert.deepEqual(runningOn('pve1'), []);

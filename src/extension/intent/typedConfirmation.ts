@@ -17,7 +17,7 @@ async function confirmWithDialog(confirmation: Extract<Confirmation, { kind: 'mo
 }
 
 function confirmByTyping(confirmation: Extract<Confirmation, { kind: 'typed' }>): Promise<boolean> {
-  const { title, prompt, expected, mismatchMessage } = confirmation;
+  const { title, prompt, expected, alternative, mismatchMessage } = confirmation;
   const box = vscode.window.createInputBox();
   setInputBoxText(box, { title, prompt });
   box.ignoreFocusOut = true;
@@ -30,7 +30,7 @@ function confirmByTyping(confirmation: Extract<Confirmation, { kind: 'typed' }>)
       setInputBoxText(box, { validationMessage: '' });
     });
     box.onDidAccept(() => {
-      if (box.value.trim() === expected) answer(true);
+      if ([expected, alternative].includes(box.value.trim())) answer(true);
       // The error replaces the prompt, so it must repeat what to type.
       else
         setInputBoxText(box, {

@@ -27,6 +27,8 @@ export type Confirmation =
       readonly prompt: string;
       /** Compared exactly, after trimming. */
       readonly expected: string;
+      /** A second text that is accepted, although the prompt does not mention it. */
+      readonly alternative?: string;
       readonly mismatchMessage: string;
     };
 
@@ -98,6 +100,8 @@ export function enableWritesConfirmation(
       expected,
     }),
     expected,
+    // Earlier releases asked for the phrase, and runbooks may still give it.
+    alternative: enableWritesPhrase,
     mismatchMessage: changeTextMessages.clusterNameMismatch(),
   };
 }
