@@ -16,7 +16,7 @@ import './theme.css';
 import './page.css';
 import './frame.css';
 import './table/grid.css';
-import './changeList.css';
+import './verdictPages.css';
 
 /** Entry point of the webview that renders every page except the VM screen. */
 

@@ -27,6 +27,8 @@ function renderSpan(span: Span): TemplateResult | string {
     const content = html`<span class=${style} title=${hint ?? nothing}>${text}</span>`;
     return action === undefined ? content : actionLink(content, () => sendAction(action));
   }
+  if ('icon' in span && span.label === '')
+    return html`<span class="state">${toneIcon(span.icon, span.tone)}</span>`;
   if ('icon' in span)
     return html`<span class="state" role="img" aria-label=${span.label} title=${span.label}>${toneIcon(span.icon, span.tone)}</span>`;
   if ('meter' in span) return meter(span.meter, span.tone);

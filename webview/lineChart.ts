@@ -3,7 +3,9 @@ import uPlot from 'uplot';
 import { formatBytes } from '../src/base/format.ts';
 import { formatDay, formatTime } from '../src/base/formatTime.ts';
 import type { ChartBlock } from '../src/contract/page.ts';
+import { webviewMessages } from './webviewMessages.ts';
 import 'uplot/dist/uPlot.min.css';
+import './lineChart.css';
 
 /** The `<line-chart>` element, a chart of values over time. */
 
@@ -17,7 +19,7 @@ function formatAxisTime(timeS: number): string {
     : formatTime(timeS * 1000);
 }
 
-/** Colors of the two series. The second is also dashed, so that they can be distinguished without color. */
+/** Colors of the two series. Only the first is filled, so that they can be distinguished without color. */
 const colors = ['--vscode-charts-blue', '--vscode-charts-purple'];
 
 /** Renders a chart. It is hidden from screen readers. */
@@ -32,11 +34,11 @@ export function renderChart(chart: ChartBlock, hasLegend: boolean): TemplateResu
 
 /** The value axis of each unit. */
 const units = {
-  percent: { range: [0, 100], sizePx: 44, format: (value) => `${value}%` },
+  percent: { range: [0, 100], sizePx: 44, format: (value) => `${Math.round(value * 10) / 10}%` },
   bytesPerSecond: {
     range: (_plot, _min, max) => [0, 2 ** Math.ceil(Math.log2(Math.max(1_024, max ?? 0)))],
     sizePx: 66,
-    format: (value) => `${formatBytes(value)}/s`,
+    format: (value) => `${formatBytes(Math.round(value))}/s`,
   },
 } satisfies Record<string, { range: uPlot.Scale.Range; sizePx: number; format: (value: number) => string }>;
 
@@ -44,8 +46,13 @@ const units = {
 export class LineChart extends HTMLElement {
   #plot: uPlot | null = null;
   #view: ChartBlock | null = null;
+  readonly #tooltip = Object.assign(document.createElement('div'), {
+    className: 'chart-tooltip',
+    hidden: true,
+  });
 
   connectedCallback(): void {
+    this.append(this.#tooltip);
     new ResizeObserver(() => this.#plot?.setSize({ width: this.#width(), height: heightPx })).observe(this);
     // A theme change updates the body's class, so read the colors again.
     new MutationObserver(() => this.#draw(true)).observe(document.body, { attributeFilter: ['class'] });
@@ -69,6 +76,21 @@ export class LineChart extends HTMLElement {
     this.#plot = new uPlot(this.#options(this.#view), data, this);
   }
 
+  /** Shows the time and the values under the pointer. */
+  #showValues({ cursor: { idx }, data, series }: uPlot, format: (value: number) => string): void {
+    const timeS = idx == null ? undefined : data[0][idx];
+    this.#tooltip.hidden = timeS === undefined;
+    if (idx == null || timeS === undefined) return;
+    const values = series.slice(1).map(({ label }, index) => {
+      const value = data[index + 1]?.[idx];
+      return `${label}: ${value == null ? webviewMessages.noData() : format(value)}`;
+    });
+    this.#tooltip.textContent = [`${formatDay(timeS * 1000)} ${formatTime(timeS * 1000)}`, ...values].join(
+      '\n',
+    );
+    this.#tooltip.classList.toggle('at-start', idx > data[0].length / 2);
+  }
+
   #width(): number {
     return Math.max(160, this.clientWidth);
   }
@@ -85,11 +107,19 @@ export class LineChart extends HTMLElement {
     return {
       width: this.#width(),
       height: heightPx,
-      cursor: { show: false },
+      padding: [8, 2, 0, 0],
+      cursor: { y: false, drag: { x: false, y: false } },
+      hooks: { setCursor: [(plot) => this.#showValues(plot, format)] },
       legend: { show: false },
       scales: { y: { range } },
       axes: [
-        { ...axis, size: 22, space: 70, values: (_plot, times) => times.map(formatAxisTime) },
+        {
+          ...axis,
+          grid: { show: false },
+          size: 22,
+          space: 56,
+          values: (_plot, times) => times.map(formatAxisTime),
+        },
         {
           ...axis,
           size: sizePx,
@@ -103,8 +133,9 @@ export class LineChart extends HTMLElement {
           label,
           stroke: color(colors[index] ?? '', text),
           width: 1.5,
-          fill: `color-mix(in srgb, ${color(colors[index] ?? '', text)} 12%, transparent)`,
-          ...(index === 0 ? {} : { dash: [6, 3] }),
+          ...(index === 0
+            ? { fill: `color-mix(in srgb, ${color(colors[0] ?? '', text)} 20%, transparent)` }
+            : {}),
           spanGaps: false,
           points,
         })),

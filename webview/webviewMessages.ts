@@ -10,6 +10,7 @@ export const webviewMessages = defineMessages('webview', {
   showMore: '+{count} more',
   disabledButton: '{label} (unavailable): {reason}',
   linkTarget: 'of {target}',
+  noData: 'No data',
   breadcrumb: 'Breadcrumb',
   detailsOf: 'Details of {subject}',
   before: 'Before',

@@ -34,7 +34,7 @@ export type Span =
   | { readonly badge: string; readonly tone: Tone; readonly hint?: string; readonly action?: PageAction }
   /** Text in the color of a tone. The text itself must say what is wrong. */
   | { readonly toned: string; readonly tone: Tone; readonly hint?: string; readonly action?: PageAction }
-  /** A codicon in the color of a tone. `label` is its tooltip and its text for screen readers. */
+  /** A codicon in the color of a tone. `label` is its tooltip and its text for screen readers; empty if decorative. */
   | { readonly icon: string; readonly tone: Tone; readonly label: string }
   /** A usage bar from 0 to 1. The line must also state the value. */
   | { readonly meter: number; readonly tone?: Tone }
@@ -225,6 +225,8 @@ export interface ToolbarBlock {
     readonly label: string;
     readonly hint: string;
     readonly isSelected: boolean;
+    /** Marks a view whose rows need attention. */
+    readonly isAlert?: boolean;
     readonly action: PageAction;
   }[];
   readonly filter: FilterField;

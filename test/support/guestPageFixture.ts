@@ -115,5 +115,5 @@ export async function openGuestFixture(setup: GuestPageSetup = {}) {
     await settle();
     return page.build(clock.now());
   };
-  return { clock, load, requests, select };
+  return { clock, connection: onlyConnection(fixture), load, requests, select };
 }

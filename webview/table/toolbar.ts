@@ -1,10 +1,11 @@
-import { html, type TemplateResult } from 'lit';
+import { html, nothing, type TemplateResult } from 'lit';
 import type { ToolbarBlock } from '../../src/contract/page.ts';
 import { renderButtons } from '../button.ts';
 import { renderFilter } from '../controls.ts';
 import { sendAction } from '../host.ts';
 import { renderLine } from '../line.ts';
 import { renderMenu } from '../menuButton.ts';
+import { toneIcon } from '../stateBadge.ts';
 import { webviewMessages } from '../webviewMessages.ts';
 
 /** Renders the presets, the filter and the actions above a grid. */
@@ -12,8 +13,8 @@ export function renderToolbar(toolbar: ToolbarBlock): TemplateResult {
   const { presets, filter, status, links, buttons, menus, tableButtons } = toolbar;
   return html`<div class="toolbar">
       <span class="presets" role="group" aria-label=${webviewMessages.rowsToShow()}>${presets.map(
-        ({ label, hint, isSelected, action }) =>
-          html`<button type="button" title=${hint} aria-pressed=${isSelected} @click=${() => sendAction(action)}>${label}</button>`,
+        ({ label, hint, isSelected, isAlert, action }) =>
+          html`<button type="button" title=${hint} aria-pressed=${isSelected} @click=${() => sendAction(action)}>${isAlert === true ? toneIcon('error', 'fail') : nothing}${label}</button>`,
       )}</span>
       ${renderFilter(filter)}
     </div>

@@ -30,7 +30,7 @@ export function comparisonSection(result: ComparisonResult, request: DeletionReq
   const { live, message, changes } = result.comparison;
   const explanation = plainText(message ?? '', 300);
   const states: Readonly<Record<typeof live, StateView>> = {
-    same: stateView(requestPageMessages.unchanged, 'calm', 'pass', explanation),
+    same: stateView(requestPageMessages.unchanged, 'ok', 'pass', explanation),
     changed: stateView(
       requestPageMessages.changed,
       'warn',

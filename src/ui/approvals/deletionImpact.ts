@@ -1,7 +1,8 @@
-import { formatAge } from '../../base/format.ts';
+import { formatAge, formatBytes } from '../../base/format.ts';
+import { parsePropertyString } from '../../base/propertyString.ts';
 import { plainText } from '../../base/text.ts';
 import type { DeletionComparison, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
-import { disksOf, disksText } from '../changes/disksText.ts';
+import { disksOf, disksText, sizeOf } from '../changes/disksText.ts';
 import { haChanges, haConsequenceText } from '../changes/planText.ts';
 import type { ComparisonResult } from './deletionComparison.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
@@ -16,11 +17,19 @@ export function dataLossLines(request: DeletionRequest, serverNowMs: number): st
   const disks = disksOf(snapshot);
   return [
     disks.length === 0 ? requestPageMessages.noDisks() : disksText(disks),
-    ...disks.map(([key, value]) => `${plainText(key, 20)}: ${plainText(value, 160)}`),
+    ...disks.map(([key, value]) => diskLine(plainText(key, 20), value)),
     snapshot.status === null
       ? requestPageMessages.statusNotReported()
       : requestPageMessages.statusAtRequest({ status: plainText(snapshot.status, 40) }),
   ];
+}
+
+function diskLine(key: string, value: string): string {
+  const { head } = parsePropertyString(value);
+  const bytes = sizeOf(value);
+  return head === null || bytes === null
+    ? `${key}: ${plainText(value, 160)}`
+    : requestPageMessages.disk({ key, size: formatBytes(bytes), volume: plainText(head, 160) });
 }
 
 function snapshotLine(

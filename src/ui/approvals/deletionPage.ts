@@ -2,9 +2,10 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { plainText } from '../../base/text.ts';
 import type { ActionPermission, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { Me } from '../../contract/intent/identity.ts';
-import type { Line, PageInput } from '../../contract/page.ts';
+import type { Line, PageHead, PageInput } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
@@ -12,12 +13,23 @@ import { operationButton } from '../../domain/text/operationButtons.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { deletionState, permissionFor } from '../changes/deletionStates.ts';
 import { formatIntentError } from '../changes/intentErrors.ts';
+import { changeLabel } from '../changes/planText.ts';
 import { actionMessagesOf } from '../changes/requestActions.ts';
 import { requestGuestLabel, withClusterDisplayName } from '../changes/requestGuestLabel.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { bannerBlock, buttons, explainedState, lines, pageButton, section, text } from '../pages/blocks.ts';
+import {
+  bannerBlock,
+  buttons,
+  columns,
+  explainedState,
+  lines,
+  pageButton,
+  section,
+  text,
+  verdictBanner,
+} from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 import { deletionBanners } from './deletionBanners.ts';
@@ -89,12 +101,11 @@ class DeletionPage extends BasePage implements PageController {
       failure: snapshot?.failure ?? this.#failure,
       clockOffsetMs: model.clockOffsetMs(connectionId),
       nowMs,
-      runningGuest: this.#runningGuest(),
+      ...this.#guestLinks(),
     });
   }
 
-  /** Returns the guest's record ID if the guest is running. */
-  #runningGuest(): string | null {
+  #guestLinks(): Pick<DeletionPageInput, 'runningGuest' | 'breadcrumb'> {
     const { model } = this.#services;
     const entry = model
       .clusters()
@@ -102,9 +113,18 @@ class DeletionPage extends BasePage implements PageController {
         ({ connection, record }) =>
           connection.id === this.#address.connectionId && record.key === this.#request?.cluster,
       );
-    if (entry === undefined || this.#request === null) return null;
+    if (entry === undefined || this.#request === null) return {};
     const id = model.guestId(entry.id, this.#request.vmid);
-    return model.guest(id)?.status === 'running' ? id : null;
+    const guest = model.guest(id);
+    return {
+      runningGuest: guest?.status === 'running' ? id : null,
+      breadcrumb: [
+        { label: clusterDisplayName(model, entry), action: { kind: 'open', id: entry.id } },
+        ...(guest === undefined
+          ? []
+          : [{ label: changeLabel(guest), action: { kind: 'open', id } as const }]),
+      ],
+    };
   }
 
   async handle({ name }: PageInput): Promise<void> {
@@ -192,6 +212,8 @@ export interface DeletionPageInput {
   readonly nowMs: number;
   /** The guest's record ID if it is running. A guest must be stopped before it can be destroyed. */
   readonly runningGuest?: string | null;
+  /** Links to the cluster and the guest, as far as they exist. */
+  readonly breadcrumb?: PageHead['breadcrumb'];
 }
 
 /** Builds the content of a request's page. */
@@ -206,12 +228,24 @@ export function deletionContent(input: DeletionPageInput): PageContent {
       state: [{ state: notReportedState(failure ?? requestPageMessages.notLoaded()) }],
       banners: [],
       summary: '',
-      blocks: [],
+      blocks: [
+        failure === null
+          ? { id: 'loading', ...text([{ quiet: requestPageMessages.loading() }]) }
+          : bannerBlock(
+              verdictBanner(
+                'verdict',
+                { tone: 'warn', icon: 'warning' },
+                requestPageMessages.loadFailed(),
+                failure,
+              ),
+            ),
+      ],
     };
   const state = deletionState(request);
   const serverNowMs = input.nowMs - input.clockOffsetMs;
   return {
     ...header,
+    breadcrumb: input.breadcrumb ?? [],
     subtitle:
       request.node === null
         ? requestGuestLabel(request)
@@ -223,31 +257,34 @@ export function deletionContent(input: DeletionPageInput): PageContent {
       ...verdictBanners(request, comparison, serverNowMs).map(bannerBlock),
       { id: 'asked', ...text(requestLine(request, serverNowMs, input.clockOffsetMs)) },
       { id: 'buttons', ...buttons(...decisionButtons(request), shutDownButton(input)) },
-      section(
-        'lost',
-        lossTitle(request),
-        lines([...dataLossLines(request, serverNowMs), ...sideEffectLines(comparison)]),
-      ),
-      ...(request.action === 'destroy'
-        ? [section('ha', requestPageMessages.haTitle(), lines(haImpactLines(request)))]
-        : []),
-      comparisonSection(comparison, request),
-      section(
-        'history',
-        requestPageMessages.historyTitle(),
-        lines(historyLines(request, input.clockOffsetMs), true),
-      ),
-      section(
-        'fourEyes',
-        requestPageMessages.fourEyesTitle(),
-        explainedState(twoPersonRuleState(input.me)),
-        request.upid === null ? null : text([`${requestPageMessages.task()} `, { code: request.upid }]),
-        request.upid === null
-          ? null
-          : buttons(pageButton('openTaskLog', runStateMessages.openTaskLog()), {
-              label: requestPageMessages.copyTaskId(),
-              action: { kind: 'copy', text: request.upid },
-            }),
+      columns(
+        'details',
+        section(
+          'lost',
+          lossTitle(request),
+          lines([...dataLossLines(request, serverNowMs), ...sideEffectLines(comparison)]),
+        ),
+        ...(request.action === 'destroy'
+          ? [section('ha', requestPageMessages.haTitle(), lines(haImpactLines(request)))]
+          : []),
+        comparisonSection(comparison, request),
+        section(
+          'history',
+          requestPageMessages.historyTitle(),
+          lines(historyLines(request, input.clockOffsetMs), true),
+        ),
+        section(
+          'fourEyes',
+          requestPageMessages.fourEyesTitle(),
+          explainedState(twoPersonRuleState(input.me)),
+          request.upid === null ? null : text([`${requestPageMessages.task()} `, { code: request.upid }]),
+          request.upid === null
+            ? null
+            : buttons(pageButton('openTaskLog', runStateMessages.openTaskLog()), {
+                label: requestPageMessages.copyTaskId(),
+                action: { kind: 'copy', text: request.upid },
+              }),
+        ),
       ),
     ],
   };

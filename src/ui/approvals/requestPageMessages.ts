@@ -3,6 +3,8 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts of the page of an approval request. */
 export const requestPageMessages = defineMessages('requestPage', {
   notLoaded: 'This request has not been loaded yet.',
+  loading: 'Loading the request…',
+  loadFailed: 'The request could not be loaded.',
   requestedBy: 'Requested by {user}.',
   requestedByAgo: 'Requested by {user} {age} ago.',
   awaitsApproval: 'Approval requested: {action}',
@@ -34,6 +36,7 @@ export const requestPageMessages = defineMessages('requestPage', {
   possiblyLostTitle: 'Possibly deleted data',
   wouldBeLostTitle: 'Data to be deleted',
   configNotReported: "The guest's configuration was not reported.",
+  disk: '{key}: {size} ({volume})',
   noDisks: 'No disks were reported.',
   statusNotReported: "The guest's status was not reported.",
   statusAtRequest: 'Status at the time of the request: {status}',

@@ -16,7 +16,7 @@ export const changeTextMessages = defineMessages('changeText', {
   notSet: 'not set',
   keyRemoved: '{key} removed',
   haEffect: 'HA {id}: {effect}',
-  haConsequence: 'HA: {consequence}',
+  haConsequence: 'HA impact: {consequence}',
 
   disks: '{count} {count:disk|disks}',
   disksWithSize: '{count} {count:disk|disks}, {size}',

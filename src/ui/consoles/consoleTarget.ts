@@ -4,6 +4,7 @@ import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
+import { availabilityMessages } from '../operations/availabilityMessages.ts';
 import { checkWriteAccess, type OperationRejection } from '../operations/operationChecks.ts';
 import { consoleTargetMessages } from './consoleTargetMessages.ts';
 
@@ -65,6 +66,8 @@ export function consoleRejection(
     };
   const rejection = checkWriteAccess(snapshot, cluster, 'open_console');
   if (rejection !== null) return rejection;
+  if (guest !== undefined && model.isOffline(model.clusterIdOf(id) ?? '', guest.node))
+    return { text: availabilityMessages.guestNodeOffline(), remedy: null };
   return guest?.status === 'stopped'
     ? { text: consoleTargetMessages.guestNotRunning(), remedy: 'start' }
     : null;

@@ -8,6 +8,7 @@ import type { Fact } from '../../contract/panels.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
+import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { taskName, taskState } from '../changes/guestTasks.ts';
@@ -15,6 +16,7 @@ import { oldSnapshotDays } from '../guestTable/guestRow.ts';
 import { tabInput } from '../pages/blocks.ts';
 import { taskList, taskUserText } from '../tasks/taskList.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { withHealthyTone } from '../text/healthyState.ts';
 import { configSections } from './guestConfig.ts';
 import { hardwareRows, optionFacts } from './guestHardware.ts';
 import type { GuestPageModel } from './guestModel.ts';
@@ -117,25 +119,38 @@ export function guestTasksPart(input: GuestPageInput): GuestPageModel['tasks'] {
   return {
     list: entry === undefined ? null : taskList(model, entry, tasks, { nowMs, showsNode: true }),
     // In an incomplete list, the newest task may not be the last one.
-    latest: notice === null ? latestTask(tasks, nowMs - clockOffsetMs(input)) : null,
+    recent:
+      notice === null && entry !== undefined
+        ? recentTasks(tasks, entry.id, nowMs - clockOffsetMs(input))
+        : [],
     notice,
   };
 }
 
+const maxRecentTasks = 5;
+
 /** Console sessions are tasks too, but they do not change the guest. */
-function latestTask(tasks: readonly GuestTask[], serverNowMs: number): Fact | null {
-  const [task] = tasks
+function recentTasks(tasks: readonly GuestTask[], clusterId: string, serverNowMs: number): Fact[] {
+  return tasks
     .filter(({ type }) => !/(proxy|shell)$/.test(type))
-    .sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0));
-  if (task?.startS == null) return null;
-  const state = taskState(task);
-  const value = guestPageMessages.taskByUser({
-    task: taskName(task.type),
-    user: taskUserText(task),
-    age: formatAge(serverNowMs - task.startS * 1000),
-  });
-  const action = { kind: 'input', name: tabInput, value: 'tasks' } as const;
-  return { label: guestPageMessages.lastTask(), value, action, state };
+    .sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0))
+    .slice(0, maxRecentTasks)
+    .map((task) => {
+      const state = withHealthyTone(taskState(task));
+      const value = guestPageMessages.taskByUser({ task: taskName(task.type), user: taskUserText(task) });
+      return {
+        label:
+          task.startS === null
+            ? commonMessages.notReported()
+            : commonMessages.ago({ age: formatAge(serverNowMs - task.startS * 1000) }),
+        value:
+          state.tone === 'ok'
+            ? value
+            : guestPageMessages.taskWithResult({ task: value, result: state.label }),
+        action: { kind: 'taskLog', id: clusterId, upid: task.upid },
+        state,
+      };
+    });
 }
 
 /** Returns the devices, the configuration sections and the pending changes. */
@@ -165,13 +180,16 @@ function clockOffsetMs({ model, entry }: GuestPageInput): number {
  * @param emptyText what to say about a part that was loaded; `null` if it has content
  */
 function partNotice(
-  { detail, result, entry }: GuestPageInput,
+  { detail, result, entry, model, guest }: GuestPageInput,
   part: GuestPart,
   emptyText: string | null,
 ): string | null {
   if (detail === null) return loadingNotice(result);
   const error = detail[`${part}Error`];
   const cachedAtMs = cachedAt(result, part);
+  const node = guest?.node ?? null;
+  if (error !== null && node !== null && entry !== undefined && model.isOffline(entry.id, node))
+    return joinSentences(guestPageMessages.nodeOffline({ node: nameText(node) }), ageNotice(cachedAtMs));
   if (error !== null) return errorNotice(error, cachedAtMs);
   return detail.guest === null ? notListedText(entry) : (emptyText ?? ageNotice(cachedAtMs));
 }

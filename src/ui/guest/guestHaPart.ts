@@ -4,7 +4,7 @@ import type { HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { Cell, Fact, PageAction } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
-import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import { describeMissingSections, staleRecordsOf } from '../../domain/model/missingSections.ts';
 import { inactiveStatusOf } from '../../domain/states/guestStates.ts';
@@ -16,6 +16,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { resourceConfigCells } from '../haStatus/resourceConfigCells.ts';
 import { failoverPredictionText } from '../prediction/failoverPredictionText.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { withHealthyTone } from '../text/healthyState.ts';
 import { notListedText, proxmoxErrorContext } from './guestDetailParts.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import type { GuestPageInput } from './guestPageInput.ts';
@@ -58,10 +59,11 @@ export function guestHaPart(
     const management = (isStale ? guestPageMessages.wasManagedBy : guestPageMessages.managedBy)({
       cluster: clusterName,
     });
-    const failover = failoverText(resource, failoverPredictionText(model, clusterId, resource));
+    const failover = failoverFact(model, clusterId, resource);
     return {
       managed: 'yes',
-      summary: joinSentences(management, failover),
+      summary: joinSentences(management, failover.value),
+      failover: failover.value,
       ...resourceFacts(facts, resource, isStale, failover),
       clusterPage,
     };
@@ -72,7 +74,7 @@ export function guestHaPart(
       { label: commonMessages.state(), value: state.label, state },
       { label: guestPageMessages.failover(), value: summary },
     ];
-    return { managed, summary, facts: list, keyFacts, clusterPage };
+    return { managed, summary, failover: summary, facts: list, keyFacts, clusterPage };
   };
   if (guest?.haManaged === 'managed') {
     return withoutResource(
@@ -124,7 +126,18 @@ function incompleteReason(context: ClusterContext | undefined): string | null {
     : (describeMissingSections(context.cluster, ['haStatus', 'haResources'])[0] ?? null);
 }
 
-function failoverText(resource: HaResource, prediction: string): string {
+function failoverFact(model: FleetModel, clusterId: string | null, resource: HaResource): Fact {
+  const label = guestPageMessages.failover();
+  const requested = requestedStateText(resource);
+  if (requested !== null) return { label, value: requested };
+  const { text, staysDown } = failoverPredictionText(model, clusterId, resource);
+  return staysDown
+    ? { label, value: text, state: stateView(guestPageMessages.noFailover, 'warn', 'warning', text) }
+    : { label, value: text };
+}
+
+/** Explains a requested state in which HA does not restart the guest; `null` for any other. */
+function requestedStateText(resource: HaResource): string | null {
   const node = resource.node === null ? guestPageMessages.itsNode() : nameText(resource.node);
   switch (requestedStateOf(resource)) {
     case 'ignored':
@@ -134,7 +147,7 @@ function failoverText(resource: HaResource, prediction: string): string {
     case 'stopped':
       return guestPageMessages.requestedStopped({ node });
     default:
-      return prediction;
+      return null;
   }
 }
 
@@ -162,11 +175,12 @@ function resourceFacts(
   facts: GuestPageInput,
   resource: HaResource,
   isStale: boolean,
-  failover: string,
+  failover: Fact,
 ): Pick<HaPart, 'facts' | 'keyFacts'> {
   const { model, entry, nowMs } = facts;
   const clockOffsetMs = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id);
-  const markStale = (state: StateView): StateView => (isStale ? lastKnownState(state) : state);
+  const markStale = (state: StateView): StateView =>
+    isStale ? lastKnownState(state) : withHealthyTone(state);
   const isNodeOffline = entry !== undefined && model.isOffline(entry.id, resource.node);
   const nodeShutdown = entry === undefined ? null : model.shutdownOf(entry.id, resource.node);
   const inactiveStatus = inactiveStatusOf(facts.guest);
@@ -190,13 +204,15 @@ function resourceFacts(
   const placement = placementFacts(facts, resource);
   const keyFacts = [
     stateFact,
-    { label: guestPageMessages.failover(), value: failover },
+    failover,
     ...placement,
     { label: guestPageMessages.maxAttempts(), value: `${restarts.text} / ${moves.text}` },
   ];
   const all: Fact[] = [
     stateFact,
-    { label: guestPageMessages.crmState(), value: crm.label, state: crm },
+    ...(crm.code === state.code
+      ? []
+      : [{ label: guestPageMessages.crmState(), value: crm.label, state: crm }]),
     cellFact(guestPageMessages.requestState(), requestState),
     {
       label: commonMessages.node(),

@@ -11,6 +11,8 @@ import { hardwareMessages as messages } from './hardwareMessages.ts';
 type Config = Readonly<Record<string, string>>;
 
 export interface HardwareRow {
+  /** A codicon. */
+  readonly icon: string;
   /** For example, "Hard disk (scsi0)". */
   readonly device: string;
   /** For example, "32 GiB on local-lvm". */
@@ -48,11 +50,13 @@ function vmRows(config: Config): HardwareRow[] {
   const { balloon } = config;
   return [
     {
+      icon: 'chip',
       device: messages.processors(),
       value: messages.vmProcessors({ count: sockets * cores, sockets, cores }),
       details: join(otherOptions(cpu), settings(config, 'vcpus', 'cpulimit', 'cpuunits', 'numa')),
     },
     {
+      icon: 'circuit-board',
       device: commonMessages.memory(),
       value: mibText(memory.head ?? memory.pairs.get('current') ?? defaultMib),
       details:
@@ -62,23 +66,44 @@ function vmRows(config: Config): HardwareRow[] {
             ? messages.ballooningOff()
             : messages.minimumMemory({ size: mibText(balloon) }),
     },
-    { device: messages.bios(), value: named(biosNames, config.bios ?? 'seabios'), details: '' },
-    { device: messages.machine(), value: config.machine ?? messages.default(), details: '' },
-    { device: messages.display(), value: config.vga ?? messages.default(), details: '' },
-    { device: messages.scsiController(), value: named(controllerNames, config.scsihw ?? 'lsi'), details: '' },
+    {
+      icon: 'settings',
+      device: messages.bios(),
+      value: named(biosNames, config.bios ?? 'seabios'),
+      details: '',
+    },
+    { icon: 'gear', device: messages.machine(), value: config.machine ?? messages.default(), details: '' },
+    {
+      icon: 'device-desktop',
+      device: messages.display(),
+      value: config.vga ?? messages.default(),
+      details: '',
+    },
+    {
+      icon: 'type-hierarchy-sub',
+      device: messages.scsiController(),
+      value: named(controllerNames, config.scsihw ?? 'lsi'),
+      details: '',
+    },
   ];
 }
 
 function containerRows(config: Config): HardwareRow[] {
   return [
     {
+      icon: 'chip',
       device: messages.processors(),
       value:
         config.cores === undefined ? messages.allCores() : messages.cores({ count: Number(config.cores) }),
       details: settings(config, 'cpulimit', 'cpuunits'),
     },
-    { device: commonMessages.memory(), value: mibText(config.memory ?? defaultMib), details: '' },
-    { device: messages.swap(), value: mibText(config.swap ?? defaultMib), details: '' },
+    {
+      icon: 'circuit-board',
+      device: commonMessages.memory(),
+      value: mibText(config.memory ?? defaultMib),
+      details: '',
+    },
+    { icon: 'arrow-swap', device: messages.swap(), value: mibText(config.swap ?? defaultMib), details: '' },
   ];
 }
 
@@ -133,6 +158,7 @@ function diskRow(device: string, disk: PropertyString, isBackedUp = true): Hardw
     bytes === null ? '' : 'size',
   );
   return {
+    icon: 'database',
     device,
     value: bytes === null ? storage : messages.sizeOnStorage({ size: formatBytes(bytes), storage }),
     details: join(name, options),
@@ -146,6 +172,7 @@ function driveRow(drive: PropertyString): HardwareRow {
   if (drive.pairs.get('media') !== 'cdrom')
     return diskRow(messages.hardDisk(), drive, flagOf(drive.pairs.get('backup')) ?? true);
   return {
+    icon: 'record',
     device: messages.cdDrive(),
     value: volume === 'none' ? messages.noMedia() : volume,
     details: otherOptions({ ...drive, head: null }, 'file', 'media'),
@@ -162,6 +189,7 @@ function networkRow(nic: PropertyString): HardwareRow {
   const bridge = nic.pairs.get('bridge') ?? messages.noBridge();
   const tag = nic.pairs.get('tag');
   return {
+    icon: 'globe',
     device: messages.networkDevice(),
     value: tag === undefined ? bridge : messages.bridgeWithVlan({ bridge, tag }),
     details: otherOptions(nic, 'bridge', 'tag', 'link_down'),
@@ -170,7 +198,7 @@ function networkRow(nic: PropertyString): HardwareRow {
 }
 
 function plainRow(device: () => string): Describe {
-  return (properties) => ({ device: device(), value: otherOptions(properties), details: '' });
+  return (properties) => ({ icon: 'plug', device: device(), value: otherOptions(properties), details: '' });
 }
 
 /** Parses a boolean in any spelling that Proxmox accepts. */

@@ -26,6 +26,8 @@ export interface GuestPageModel {
   readonly ha: {
     readonly managed: 'yes' | 'no' | 'unknown';
     readonly summary: string;
+    /** What will happen to the guest if its node fails, or now that it has failed. */
+    readonly failover: string;
     readonly facts: readonly Fact[];
     /** The facts for the Summary tab. */
     readonly keyFacts: readonly Fact[];
@@ -39,6 +41,8 @@ export interface GuestPageModel {
   readonly dataProtection: readonly Fact[];
   readonly guest: {
     readonly state: StateView;
+    /** Whether the cluster's data is stale or the guest's node is offline. */
+    readonly isLastKnown: boolean;
     /** Whether current data shows that the guest is stopped. */
     readonly isStopped: boolean;
     /** For example, "for 41d"; `null` unless the guest is running. */
@@ -75,8 +79,8 @@ export interface GuestPageModel {
   };
   readonly tasks: {
     readonly list: ListBlock | null;
-    /** The last task and who started it. */
-    readonly latest: Fact | null;
+    /** The last few tasks, and who started them. */
+    readonly recent: readonly Fact[];
     readonly notice: string | null;
   };
   readonly config: {

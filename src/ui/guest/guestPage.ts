@@ -55,7 +55,7 @@ class GuestPage extends BasePage implements PageController {
   #isVisible = false;
   /** The UUID and state of the server's latest run at the last check. */
   #lastRun = '';
-  /** The guest's status at the last check; `null` before the first one. */
+  /** The guest's status and node at the last check; `null` before the first one. */
   #lastStatus: string | null = null;
 
   constructor(
@@ -182,9 +182,10 @@ class GuestPage extends BasePage implements PageController {
     if (newest !== undefined && this.#detail.value !== null) this.#detail.refreshIfVisible();
   }
 
-  /** Reloads a guest that has started or stopped, because its metrics and agent data are then out of date. */
+  /** Reloads a guest that has started, stopped or moved, or whose node has returned, because its data is then out of date. */
   #checkStatus(): void {
-    const status = this.#services.model.guest(this.about)?.status ?? null;
+    const { guest, location } = this.#operationTarget();
+    const status = guest?.status == null ? null : `${guest.status} ${guest.node} ${location?.isNodeOffline}`;
     const before = this.#lastStatus;
     this.#lastStatus = status ?? before;
     if (before === null || status === null || status === before) return;

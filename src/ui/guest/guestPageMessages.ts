@@ -25,6 +25,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   loading: 'Loading…',
   unavailable: 'Unavailable: {reason}',
   sectionUnavailable: 'This section could not be loaded: {reason}',
+  nodeOffline: 'This data cannot be loaded while {node} is offline.',
   cachedAt: 'Showing data from {time}.',
   notListed: 'The last known guest list has no guest with this VMID.',
   sectionNotReported: 'No data was reported. {reason}',
@@ -44,15 +45,14 @@ export const guestPageMessages = defineMessages('guestPage', {
   requestedIgnored: 'Its requested state is "ignored", so HA will not monitor or recover it.',
   requestedDisabled: 'Its requested state is "disabled", so it will not be moved if {node} fails.',
   requestedStopped: 'Its requested state is "stopped", so it will be moved but not started if {node} fails.',
-  unmanagedNodeOffline:
-    'This guest is not managed by HA. Its node, {node}, is offline, and it will not be restarted elsewhere.',
-  unmanaged:
-    'This guest is not managed by HA. If {node} fails, the guest will stay down until it is started manually.',
+  unmanagedNodeOffline: 'HA does not manage this guest, so it cannot run until {node} is back online.',
+  unmanaged: 'If {node} fails, this guest will stay down, because HA does not manage it.',
   clusterUnreachable: 'The cluster is unreachable.',
   managementNotReported: 'The server does not report this information.',
   wasUnmanaged: 'At the last update ({time}), it was not managed by HA.',
   recoveryUnknown: 'It might not be restarted if its node fails.',
   failover: 'Failover',
+  noFailover: 'No failover',
   maxAttempts: 'Max restart / relocate',
   crmState: 'CRM state',
   requestState: 'Requested state',
@@ -171,8 +171,9 @@ export const guestPageMessages = defineMessages('guestPage', {
   currentConfig: 'current',
 
   tasksTitle: 'Tasks',
-  lastTask: 'Last task',
-  taskByUser: '{task} by {user}, {age} ago',
+  recentTasks: 'Recent tasks',
+  taskByUser: '{task} by {user}',
+  taskWithResult: '{task} ({result})',
   noTasks: 'No recent tasks.',
 
   configNotReported: 'The configuration was not reported.',

@@ -3,20 +3,22 @@ import { formatTime } from '../../base/formatTime.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { Fact } from '../../contract/panels.ts';
 import { staleRecordsOf } from '../../domain/model/missingSections.ts';
-import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 import { guestState, lockState } from '../../domain/states/guestStates.ts';
 import { lastKnownState, notReportedState, stateView } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
+import { downGuests, downState } from '../guestTable/downGuests.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { withHealthyTone } from '../text/healthyState.ts';
 import { cachedAt, proxmoxErrorContext } from './guestDetailParts.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import type { GuestPageInput } from './guestPageInput.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
 
 const noGuest = {
+  isLastKnown: true,
   isStopped: false,
   uptime: null,
   lock: null,
@@ -67,11 +69,14 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
   const maxMemory = current?.maxMemoryBytes ?? guest.maxMemoryBytes;
   const disk = current?.maxDiskBytes ?? guest.maxDiskBytes;
   const isLastKnown = isStale || isNodeOffline;
-  const isRunning = powerState.code === guestStateMessages.running.code && powerState.tone === 'calm';
+  const reported = isStale ? lastKnownState(powerState) : withHealthyTone(powerState);
+  const downTone = entry === undefined || id === null ? undefined : downGuests(model, entry.id).get(id);
   return {
-    state: isStale ? lastKnownState(powerState) : isRunning ? { ...powerState, tone: 'ok' } : powerState,
+    state: downTone === undefined ? reported : downState(reported, downTone, isNodeOffline),
+    isLastKnown,
     isStopped: guest.status === 'stopped' && !isLastKnown,
-    uptime: guest.status === 'running' ? uptimeText(status?.uptimeS ?? null, cachedAtMs) : null,
+    uptime:
+      guest.status === 'running' && !isNodeOffline ? uptimeText(status?.uptimeS ?? null, cachedAtMs) : null,
     lock,
     tags: guest.tags.map(nameText),
     cpu: usageText(
@@ -91,7 +96,7 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
         value: disk === null ? commonMessages.notReported() : formatBytes(disk),
       },
       ...(guest.pool === null ? [] : [{ label: guestPageMessages.pool(), value: nameText(guest.pool) }]),
-      ...errorFact(guestPageMessages.liveStatus(), detail?.statusError ?? null),
+      ...errorFact(guestPageMessages.liveStatus(), isNodeOffline ? null : (detail?.statusError ?? null)),
     ],
   };
 }

@@ -65,9 +65,9 @@ export function hardwareTab({ config }: GuestPageModel, actions: GuestActions | 
         { title: hardwareMessages.valueColumn() },
         { title: hardwareMessages.detailsColumn(), priority: 2 },
       ],
-      rows: hardware.map(({ device, value, details, warning }) => ({
+      rows: hardware.map(({ icon, device, value, details, warning }) => ({
         cells: [
-          device,
+          [{ icon, tone: 'off', label: '' }, ` ${device}`],
           warning === undefined ? value : [`${value} `, { badge: warning, tone: 'warn' }],
           [{ quiet: details }],
         ],

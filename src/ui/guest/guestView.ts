@@ -1,4 +1,5 @@
 import { formatTime } from '../../base/formatTime.ts';
+import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { GuestDetail } from '../../contract/model/guestDetail.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
@@ -8,7 +9,7 @@ import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { parseFleetId, toFleetId } from '../../domain/model/fleetIds.ts';
 import { failureState } from '../../domain/states/failureStates.ts';
-import { notReportedState } from '../../domain/states/states.ts';
+import { lastKnownState, notReportedState, withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { pageBanners, sortBanners } from '../banners/pageBanners.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
@@ -16,6 +17,7 @@ import { changeLabel } from '../changes/planText.ts';
 import { readOnlyState } from '../pages/readOnlyState.ts';
 import { PlacementCache } from '../prediction/placementCache.ts';
 import { hasWebInterface } from '../proxmoxUrl.ts';
+import { withHealthyTone } from '../text/healthyState.ts';
 import { guestConfigPart, guestLoadPart, guestSnapshotsPart, guestTasksPart } from './guestDetailParts.ts';
 import {
   backupsPart,
@@ -108,6 +110,10 @@ export class GuestView {
     this.#trackMove(guest?.node ?? null, nowMs);
     const input: GuestPageInput = { model: this.#model, entry, context, guest, detail, result, nowMs };
     const clockOffsetMs = entry === undefined ? 0 : this.#model.clockOffsetMs(entry.connection.id);
+    const status = guestStatusPart(input);
+    const ha = guestHaPart(input, clusterId, this.#model.resourceIdOf(this.id));
+    const markFacts = (facts: readonly Fact[], error: FleetError | null): Fact[] =>
+      facts.map(status.isLastKnown || error !== null ? asLastKnown : asCurrent);
     return {
       id: this.id,
       // Include the cluster, because VMIDs and names are not unique across clusters.
@@ -118,18 +124,21 @@ export class GuestView {
       header: {
         title: guest === null ? this.title : changeLabel(guest),
         freshness: context?.freshness ?? notReportedState(guestPageMessages.unknownCluster()),
-        banners: banners(input),
+        banners: banners(input, ha.failover),
       },
       breadcrumb: this.#breadcrumb(guest, entry),
       readOnly: readOnlyState(this.#model, this.id),
       lastMove: this.#lastMove(),
       ha: {
-        ...guestHaPart(input, clusterId, this.#model.resourceIdOf(this.id)),
+        ...ha,
         placement: isExplained ? this.#placementExplanation(clusterId) : null,
       },
-      guest: guestStatusPart(input),
-      network: networkFacts(extraFacts),
-      dataProtection: dataProtectionFacts(extraFacts, nowMs, clockOffsetMs),
+      guest: status,
+      network: markFacts(networkFacts(extraFacts), extraFacts.facts.error),
+      dataProtection: markFacts(
+        dataProtectionFacts(extraFacts, nowMs, clockOffsetMs),
+        extraFacts.backups.error ?? extraFacts.facts.error,
+      ),
       backups: backupsPart(extraFacts, clockOffsetMs),
       load: guestLoadPart(input, timeframe),
       snapshots: guestSnapshotsPart(input),
@@ -186,11 +195,26 @@ export class GuestView {
   }
 }
 
-function banners(input: GuestPageInput): readonly Banner[] {
+function asCurrent(fact: Fact): Fact {
+  return fact.state === undefined ? fact : { ...fact, state: withHealthyTone(fact.state) };
+}
+
+/** A good result from before an outage must not look current. A problem stays visible. */
+function asLastKnown(fact: Fact): Fact {
+  if (fact.state?.tone !== 'calm') return fact;
+  const state = lastKnownState(withLabel(fact.state, fact.value));
+  return { ...fact, value: state.label, state };
+}
+
+/** @param failover replaces the alarm's explanation during an outage of the node, which is mostly about other guests */
+function banners(input: GuestPageInput, failover: string): readonly Banner[] {
   const { entry, result, nowMs, model, guest } = input;
   if (entry === undefined) return [];
   const guestId = guest === null ? '' : model.guestId(entry.id, guest.vmid);
-  const list = pageBanners(model, [entry], nowMs, guestId);
+  const isNodeOffline = model.isOffline(entry.id, guest?.node ?? null);
+  const list = pageBanners(model, [entry], nowMs, guestId).map((banner) =>
+    banner.isOneLine === true && isNodeOffline ? { ...banner, why: failover } : banner,
+  );
   if (result.state === 'failed') {
     const { tone, icon } = failureState(result.error, null, nowMs);
     // A banner for an unreachable cluster or connection already covers this error.

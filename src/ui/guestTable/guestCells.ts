@@ -3,12 +3,15 @@ import { formatDay, formatTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { GridCell, Span } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
+import { haResourceStateMessages } from '../../domain/states/haResourceStateMessages.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { linkTo } from '../pages/blocks.ts';
 import { listText } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { withHealthyTone } from '../text/healthyState.ts';
 import type { GuestProtection } from './guestProtection.ts';
 import { type GuestRow, hasOldSnapshot } from './guestRow.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
@@ -38,17 +41,31 @@ function warning(text: string): Span[] {
   ];
 }
 
-/** "Last known: Running" does not fit, and would be cut off before the part that differs. */
-function shortLabelOf({ code, shortLabel }: StateView): string {
-  if (code === stateMessages.lastKnown.code) return messages.staleState();
-  return code === stateMessages.lastSeen.code ? commonMessages.unknown() : shortLabel;
-}
+/** Replaces the labels that do not fit into a cell, by state code. */
+const shortLabels = new Map([
+  [stateMessages.lastKnown.code, messages.staleState()],
+  [stateMessages.lastSeen.code, commonMessages.unknown()],
+  [guestStateMessages.unknown.code, commonMessages.unknown()],
+  [guestStateMessages.haUnknown.code, commonMessages.unknown()],
+  [guestStateMessages.locked.code, messages.lockedState()],
+  [haResourceStateMessages.awaitingFencing.code, messages.fencingState()],
+  [haResourceStateMessages.noEligibleNode.code, messages.noNodeState()],
+  [haResourceStateMessages.ignored.code, messages.ignoredState()],
+]);
 
 function stateCell(state: StateView): GridCell {
   // The tooltip is the only place where a long label is shown in full.
   const explanation = `${state.label}\n${joinSentences(state.explanation, state.nextStep)}`;
   return {
-    line: [{ state: { ...withLabel(state, shortLabelOf(state)), explanation, sinceMs: null } }],
+    line: [
+      {
+        state: {
+          ...withLabel(withHealthyTone(state), shortLabels.get(state.code) ?? state.shortLabel),
+          explanation,
+          sinceMs: null,
+        },
+      },
+    ],
     hint: explanation,
   };
 }
@@ -69,7 +86,7 @@ export function nameCell(row: GuestRow): GridCell {
 }
 
 export function statusCell({ state }: GuestRow): GridCell {
-  return stateCell(state.tone === 'calm' ? { ...state, tone: 'ok' } : state);
+  return stateCell(state);
 }
 
 export function clusterCell({ owner }: GuestRow): GridCell {

@@ -1,11 +1,10 @@
 import { compareNatural } from '../../base/text.ts';
-import type { Tone } from '../../contract/stateView.ts';
-import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { staleRecordsOf } from '../../domain/model/missingSections.ts';
 import { clusterTerms } from '../search/search.ts';
 import { pairedIds } from '../tree/guestPairs.ts';
+import { downGuests } from './downGuests.ts';
 import type { GuestDetails } from './guestDetails.ts';
 import { type GuestRow, GuestRowFactory, type RowCluster } from './guestRow.ts';
 
@@ -56,6 +55,11 @@ export class GuestIndex {
       }),
     );
     return this.#rows;
+  }
+
+  /** The number of rows that {@link rebuild} has yet to process. */
+  get outdatedCount(): number {
+    return [...this.#clusters.values()].reduce((sum, { dirty }) => sum + dirty.size, 0);
   }
 
   /** Whether the row's guest still exists in the scope. */
@@ -151,15 +155,4 @@ export class GuestIndex {
     cluster.ordered = null;
     this.#rows = null;
   }
-}
-
-/** Returns the guests that a cluster's alarms report as down. A planned outage is only a warning. */
-function downGuests(model: FleetModel, clusterId: string): Map<string, Tone> {
-  const down = new Map<string, Tone>();
-  for (const { kind, guests } of model.alarms.forCluster(clusterId)) {
-    const { hasGuestsDown, isInformational } = alarmKind(kind);
-    if (hasGuestsDown !== true) continue;
-    for (const { id } of guests) down.set(id, isInformational === true ? (down.get(id) ?? 'warn') : 'fail');
-  }
-  return down;
 }

@@ -16,6 +16,9 @@ import { type GuestView, guestViewSchema, sortOf, termsOf } from './guestView.ts
 /** The number of rows that are rebuilt before the event loop gets a turn. */
 const rowsPerTurn = 3_000;
 
+/** A longer list starts with this many rows, so that they appear quickly. */
+const firstRows = 200;
+
 /** Longer lists wait 1 ms for this many rows before they apply new data, which bounds their share of the CPU. */
 const rowsPerDelayMs = 50;
 
@@ -120,14 +123,21 @@ export class GuestList implements Disposable {
     this.#isOutdated = true;
     if (!this.#isVisible || this.#timer !== null) return;
     if (this.#sorted.length <= rowsPerTurn) this.#onChange();
-    else this.#schedule(this.#sorted.length / rowsPerDelayMs, () => this.#update());
+    else this.#scheduleUpdate();
+  }
+
+  #scheduleUpdate(): void {
+    this.#schedule(this.#sorted.length / rowsPerDelayMs, () => this.#update());
   }
 
   #schedule(delayMs: number, step: () => void): void {
     this.#timer = this.#services.clock.setTimeout(() => {
       this.#timer = null;
       step();
-      if (this.#timer === null) this.#onChange();
+      if (this.#timer !== null) return;
+      // Otherwise the page would start the next update in this turn of the event loop.
+      if (this.#isOutdated) this.#scheduleUpdate();
+      this.#onChange();
     }, delayMs);
   }
 
@@ -138,17 +148,29 @@ export class GuestList implements Disposable {
   }
 
   #rebuild(): void {
-    const isDone = this.index.rebuild(rowsPerTurn, this.#services.clock.now());
-    if (isDone || this.#phase === 'new') {
+    const isNew = this.#phase === 'new';
+    const limit = isNew && this.index.outdatedCount > rowsPerTurn ? firstRows : rowsPerTurn;
+    const isDone = this.index.rebuild(limit, this.#services.clock.now());
+    if (isDone && this.index.rows.length > rowsPerTurn) {
+      this.#schedule(0, () => {
+        this.#sort();
+        this.#schedule(0, () => this.#showRows('loaded'));
+      });
+      return;
+    }
+    if (isDone || isNew) {
       this.#sort();
-      this.#downCount = countOf(this.#sorted, ({ flags }) => flags.has('down'));
-      // The order of an incomplete list is not worth holding.
-      const wasLoaded = this.#phase === 'loaded';
-      this.rows.update(this.#filter(), (row) => this.index.has(row));
-      if (!wasLoaded) this.rows.applyOrder();
-      this.#phase = isDone ? 'loaded' : 'loading';
+      this.#showRows(isDone ? 'loaded' : 'loading');
     }
     if (!isDone) this.#schedule(0, () => this.#rebuild());
+  }
+
+  #showRows(phase: 'loading' | 'loaded'): void {
+    this.#downCount = countOf(this.index.rows, ({ flags }) => flags.has('down'));
+    this.rows.update(this.#filter(), (row) => this.index.has(row));
+    // The order of an incomplete list is not worth holding.
+    if (this.#phase !== 'loaded') this.rows.applyOrder();
+    this.#phase = phase;
   }
 
   #sort(): void {

@@ -1,15 +1,14 @@
-import { joinSentences } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { haManagedState } from '../../domain/states/guestStates.ts';
-import { isProblemTone, notReportedState, stateView } from '../../domain/states/states.ts';
+import { isProblemTone, notReportedState } from '../../domain/states/states.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import type { Searchable } from '../search/search.ts';
 import { naturalKey } from '../table/sortedRows.ts';
+import { downState } from './downGuests.ts';
 import type { AddressList } from './guestAddresses.ts';
 import type { GuestProtection } from './guestProtection.ts';
-import { guestTableMessages as messages } from './guestTableMessages.ts';
 
 /** A snapshot counts as old after this many days. */
 export const oldSnapshotDays = 30;
@@ -68,8 +67,10 @@ export class GuestRowFactory {
       (resourceId === undefined ? undefined : model.state(resourceId)) ??
       cached(this.#haStates, guest.haManaged, () => haManagedState(guest));
     const downTone = owner.down.get(id);
-    const isNodeOffline = reported.tone === 'unknown' && model.isOffline(entry.id, guest.node);
-    const state = downTone === undefined ? reported : downState(reported, downTone, isNodeOffline);
+    const state =
+      downTone === undefined
+        ? reported
+        : downState(reported, downTone, model.isOffline(entry.id, guest.node));
     const protection = owner.protections?.get(guest.vmid);
     const addresses = owner.addresses?.get(guest.vmid);
     // Proxmox reports templates as stopped, but they should not match `is:stopped`.
@@ -107,20 +108,6 @@ export class GuestRowFactory {
 /** Whether the guest's oldest snapshot is older than {@link oldSnapshotDays}. */
 export function hasOldSnapshot({ oldestSnapshotMs }: GuestProtection, nowMs: number): boolean {
   return oldestSnapshotMs !== null && nowMs - oldestSnapshotMs > oldSnapshotDays * 86_400_000;
-}
-
-/** A guest that is down is often reported as merely stopped, or as unknown. */
-function downState(reported: StateView, tone: Tone, isNodeOffline: boolean): StateView {
-  if (isProblemTone(reported.tone)) return reported;
-  const icon = tone === 'fail' ? 'error' : 'warning';
-  return isNodeOffline
-    ? stateView(messages.nodeOffline, tone, icon, reported.explanation)
-    : stateView(
-        messages.down,
-        tone,
-        icon,
-        joinSentences(messages.downExplanation(), reported.tone === 'unknown' ? reported.explanation : null),
-      );
 }
 
 /** Returns the values of `is:` that the search has for a guest, separated by spaces. */

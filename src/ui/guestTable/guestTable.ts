@@ -129,6 +129,7 @@ export class GuestTable implements Disposable {
             : guestPresets[preset].label,
         hint: guestPresets[preset].hint,
         isSelected: preset === view.preset,
+        isAlert: preset === 'down' && counts.down > 0,
         action: input('preset', preset),
       })),
       filter: { name: `${name}.filter`, label: messages.filter(), value: view.query },

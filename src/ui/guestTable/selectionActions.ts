@@ -1,9 +1,14 @@
-import type { OperationName } from '../../contract/operate/operationNames.ts';
 import type { ActionButton, ActionMenu } from '../../contract/panels.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { availabilityOf } from '../operations/availability.ts';
+import {
+  type GuestRowOperation,
+  inapplicableReason,
+  type OperationRejection,
+  rejection,
+} from '../operations/operationChecks.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 
 /** The limit of the `operate` action. */
@@ -16,17 +21,27 @@ const menuOperations = [
   ['add_to_ha', 'set_ha_state', 'remove_from_ha'],
 ] as const;
 
+/** Checks the guest's state first, because on a read-only cluster every operation is rejected with a remedy. */
+function checkOf(model: FleetModel, id: string): (operation: GuestRowOperation) => OperationRejection | null {
+  const guest = model.guest(id);
+  const check = availabilityOf(model, id);
+  return (operation) => {
+    const reason = guest === undefined ? null : inapplicableReason(operation, guest);
+    return reason === null ? check(operation) : rejection('unfit', reason);
+  };
+}
+
 /** Returns the operations for the selected guests. Each applies to the guests that allow it, and says so if not all do. */
 export function selectionActions(
   model: FleetModel,
   selected: ReadonlySet<{ readonly id: string }>,
 ): { readonly buttons: readonly ActionButton[]; readonly menu: ActionMenu } {
   const isTooMany = selected.size > maxSelectedGuests;
-  const guests = isTooMany ? [] : [...selected].map(({ id }) => ({ id, check: availabilityOf(model, id) }));
+  const guests = isTooMany ? [] : [...selected].map(({ id }) => ({ id, check: checkOf(model, id) }));
   const noSelection = isTooMany
     ? messages.tooManySelected({ max: maxSelectedGuests.toLocaleString('en') })
     : messages.selectGuests();
-  const toButton = (operation: OperationName): ActionButton => {
+  const toButton = (operation: GuestRowOperation): ActionButton => {
     // A rejection with a remedy does not disable the button, because the command offers the remedy.
     const ids = guests.filter(({ check }) => check(operation)?.remedy !== null).map(({ id }) => id);
     const off = ids.length > 0 ? null : (guests[0]?.check(operation)?.text ?? noSelection);

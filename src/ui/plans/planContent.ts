@@ -92,31 +92,32 @@ function subjectOf({ label, node }: PlanRow): Line {
 
 /** A warning or the reason for a block goes below the line, where it is never cut off. */
 function planLine(row: PlanRow): ChangeLine {
-  const { sign, verdict, summary, notes } = row;
+  const { sign, verdict, summary, changes, notes } = row;
   const isPermitted = verdict.code === planPageMessages.permitted.code;
   const problem: Line = [{ state: verdict }, `: ${summary}`];
   return {
     sign,
     subject: subjectOf(row),
-    summary: isPermitted ? summary : '',
+    summary: isPermitted ? summary : changes,
     end: rowLinks(row),
     notes: [...(isPermitted ? [] : [problem]), ...quiet(notes)],
   };
 }
 
 function runLine(row: PlanRow): ChangeLine {
-  const { sign, summary, notes, run } = row;
+  const { sign, verdict, summary, changes, notes, run } = row;
+  const hasWarning = verdict.code === planPageMessages.warning.code;
   const message = run?.message ?? '';
   return {
     sign,
     subject: subjectOf(row),
-    summary,
+    summary: hasWarning ? changes : summary,
     end: [
       ...(run === null ? [] : [{ state: run.state }, ' ']),
       ...(run?.ratio == null ? [] : [{ ratio: run.ratio, label: planPageMessages.taskProgressLabel() }, ' ']),
       ...rowLinks(row),
     ],
-    notes: [...(message === '' ? [] : [message]), ...quiet(notes)],
+    notes: [...(message === '' ? [] : [message]), ...quiet(hasWarning ? [summary, ...notes] : notes)],
   };
 }
 

@@ -22,6 +22,8 @@ export interface PlanRow {
   readonly node: string;
   /** One line that summarizes the change, or says why it is blocked. */
   readonly summary: string;
+  /** The changed settings, whatever the verdict; empty if none were reported. */
+  readonly changes: string;
   /** Additional findings and HA consequences, one sentence each. */
   readonly notes: readonly string[];
   /** One-based line number in the document; `null` if the guest was removed from it. */

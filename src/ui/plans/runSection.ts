@@ -139,6 +139,7 @@ export function itemRow(item: RunItem, snapshot: RunSnapshot, requests: PolledRe
     verdict: verdictState('permitted'),
     node: item.node === null ? '' : plainText(item.node, 60),
     summary: operationSign(item.op).label,
+    changes: '',
     notes: [],
     line: null,
     diff: false,

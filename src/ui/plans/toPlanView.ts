@@ -132,10 +132,7 @@ function runGroups(input: PlanViewInput, run: RunSnapshot): PlanGroup[] {
 }
 
 function planRow(verdict: PlanVerdict, { lineOf }: PlanViewInput): PlanRow {
-  const isUpdateWithWarning =
-    verdict.verdict === 'warning' && verdict.op === 'update' && verdict.changes.length > 0;
   const notes = [
-    ...(isUpdateWithWarning ? [changesText(verdict)] : []),
     ...verdict.findings
       .filter(({ message }) => message !== verdict.message)
       .map(({ message }) => plainText(message)),
@@ -150,6 +147,7 @@ function planRow(verdict: PlanVerdict, { lineOf }: PlanViewInput): PlanRow {
     verdict: verdictState(verdict.verdict),
     node: verdict.node === null ? '' : plainText(verdict.node, 60),
     summary: summaryOf(verdict),
+    changes: verdict.op === 'delete' ? planPageMessages.requestDeletion() : changesText(verdict),
     notes,
     line: lineOf(verdict.index),
     diff: verdict.changes.length > 0 || verdict.ha.length > 0,
@@ -166,9 +164,16 @@ function summaryOf(verdict: PlanVerdict): string {
   return verdict.changes.length === 0 ? plainText(verdict.message ?? '') : changesText(verdict);
 }
 
-function changesText({ changes }: PlanVerdict): string {
-  const more = changes.length > 4 ? ` ${changeTextMessages.andMore({ count: changes.length - 4 })}` : '';
-  return `${changes.slice(0, 4).map(changeText).join(', ')}${more}`;
+const maxListedChanges = 6;
+
+/** The label of a new guest already shows these settings. */
+const labelKeys = ['vmid', 'name', 'hostname'];
+
+function changesText({ op, changes }: PlanVerdict): string {
+  const listed = changes.filter(({ key }) => op !== 'create' || !labelKeys.includes(key));
+  const count = listed.length - maxListedChanges;
+  const more = count > 0 ? ` ${changeTextMessages.andMore({ count })}` : '';
+  return `${listed.slice(0, maxListedChanges).map(changeText).join(', ')}${more}`;
 }
 
 function emptyText({ plan, status, run, documentError }: PlanViewInput): string | null {

@@ -21,6 +21,12 @@ const offlineNodeFormats: typeof onlineNodeFormats = {
   unknown: placementViewMessages.nodeOfflineUnknown,
 };
 
+/** The predicted result of a node failure for one resource. */
+export interface FailoverPrediction {
+  readonly text: string;
+  readonly staysDown: boolean;
+}
+
 /**
  * Describes what HA will do with a started resource if its node fails, or now that the node is offline. Uncertain
  * predictions are marked as such.
@@ -29,10 +35,11 @@ export function failoverPredictionText(
   model: FleetModel,
   clusterId: string | null,
   resource: HaResource,
-): string {
+): FailoverPrediction {
   const snapshot = clusterId === null ? null : snapshotForPrediction(model, clusterId);
   const { node } = resource;
-  if (snapshot === null || node === null) return placementViewMessages.failoverUnknown();
+  if (snapshot === null || node === null)
+    return { text: placementViewMessages.failoverUnknown(), staysDown: false };
   const prediction = whatIf(snapshot, [node]);
   const predicted = prediction.resources.find(({ sid }) => sid === resource.sid);
   const name = plainText(node, 60);
@@ -43,18 +50,21 @@ export function failoverPredictionText(
     case 'recovers': {
       const format = prediction.isExact ? formats.restart : formats.probableRestart;
       const target = plainText(predicted.to ?? placementViewMessages.anotherNode(), 60);
-      return joinSentences(format({ node: name, target }), reason);
+      return { text: joinSentences(format({ node: name, target }), reason), staysDown: false };
     }
     case 'stuck':
-      return joinSentences(formats.stuck({ node: name }), reason);
+      return { text: joinSentences(formats.stuck({ node: name }), reason), staysDown: true };
     case 'fails':
     case 'down':
     case 'waits':
-      return joinSentences(formats.down({ node: name }), reason);
+      return { text: joinSentences(formats.down({ node: name }), reason), staysDown: true };
     default:
-      return joinSentences(
-        formats.unknown({ node: name }),
-        reason || plainText(prediction.unknowns[0] ?? '', 200),
-      );
+      return {
+        text: joinSentences(
+          formats.unknown({ node: name }),
+          reason || plainText(prediction.unknowns[0] ?? '', 200),
+        ),
+        staysDown: false,
+      };
   }
 }

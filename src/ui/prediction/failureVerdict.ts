@@ -4,7 +4,7 @@ import { isShortOfMemory } from '../../ha/prediction/targetLoads.ts';
 import {
   countFate,
   countTile,
-  frozenTile,
+  frozenTiles,
   type OutcomeCount,
   outcomeSentences,
   quorumTile,
@@ -33,7 +33,10 @@ export function failureVerdict(
   ];
   const isComplete = areGuestsVisible && quorum.holds !== null && count('unknown') === 0;
   const [tone, headline] = worstConsequence(prediction, totalOf(down), isComplete);
+  const isQuorumLost = quorum.holds === false;
   const details = outcomeSentences([
+    [prediction.resets.length, messages.nodesSelfFence],
+    [isQuorumLost ? totalOf(down) : 0, messages.guestsStayDown],
     [count('unknown'), messages.resourcesUnknown],
     [count('takenOver'), messages.resourcesReassigned],
     [count('moves'), messages.resourcesMoveByRule],
@@ -42,7 +45,11 @@ export function failureVerdict(
     verdict: {
       tone,
       headline,
-      details: [...details, isExact ? messages.exact() : messages.approximate()],
+      details: [
+        ...details,
+        ...(unmanaged.length > 0 && !isQuorumLost ? [messages.addToHa()] : []),
+        isExact ? messages.exact() : messages.approximate(),
+      ],
     },
     tiles: [
       quorumTile(quorum.holds, quorumText(quorum)),
@@ -53,7 +60,7 @@ export function failureVerdict(
         isComplete,
       ),
       countTile(messages.downTile(), 'fail', down, isComplete),
-      frozenTile(prediction),
+      ...frozenTiles(prediction),
     ],
   };
 }

@@ -6,7 +6,7 @@ import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
 import { drainStatusText } from './drainStatus.ts';
 import { frozenGuestRows } from './frozenGuestRows.ts';
-import { countFate, countTile, frozenTile, outcomeSentences, quorumTile } from './outcomeTiles.ts';
+import { countFate, countTile, frozenTiles, outcomeSentences, quorumTile } from './outcomeTiles.ts';
 import { cellsByNode, type NodeCells, outcomeRow, sortBySeverity, targetState } from './placementDiagram.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
 import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionReport.ts';
@@ -112,7 +112,7 @@ function maintenanceTiles(prediction: MaintenanceReadiness): PredictionReport['t
       isComplete,
     ),
     countTile(messages.shutDownTile(), 'warn', [[staying.length, messages.guestsShutDown]]),
-    ...(prediction.ceph === null ? [] : [frozenTile(prediction)]),
+    ...frozenTiles(prediction),
   ];
 }
 

@@ -62,8 +62,10 @@ export function quorumTile(holds: boolean | null, detail: string): Tile {
   return { label: messages.quorumTile(), value, detail };
 }
 
-/** Returns the tile for guests that will hang because Ceph blocks. */
-export function frozenTile({ frozen, ceph }: Pick<WhatIf, 'frozen' | 'ceph'>): Tile {
+/** Returns the tile for guests that will hang because Ceph blocks, unless it is known that there are none. */
+export function frozenTiles({ frozen, ceph }: Pick<WhatIf, 'frozen' | 'ceph'>): Tile[] {
   const isComplete = ceph === null || ceph.io === 'continues' || ceph.io === 'blocks';
-  return countTile(messages.frozenTile(), 'fail', [[frozen.length, messages.guestsFreeze]], isComplete);
+  return isComplete && frozen.length === 0
+    ? []
+    : [countTile(messages.frozenTile(), 'fail', [[frozen.length, messages.guestsFreeze]], isComplete)];
 }

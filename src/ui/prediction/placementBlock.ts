@@ -1,5 +1,5 @@
 import type { PageBlock } from '../../contract/page.ts';
-import { lines, section, text } from '../pages/blocks.ts';
+import { columns, lines, section, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { placementViewMessages } from './placementViewMessages.ts';
 import type { PlacementView } from './placementViewTypes.ts';
@@ -16,7 +16,7 @@ export function placementBlock(view: PlacementView): PageBlock {
     text([{ strong: answer }]),
     text([{ state: movement }]),
     ...outlook.map(text),
-    facts.length === 0 ? null : { kind: 'facts', facts },
+    facts.length === 0 ? null : columns('facts', { kind: 'facts', facts }),
     rules.length === 0
       ? text(placementViewMessages.noRules())
       : section('rules', placementViewMessages.rulesAndGroups(), {

@@ -1,5 +1,5 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
-import type { Block, Line, PageHead } from '../../contract/page.ts';
+import type { Block, Line, PageHead, Span } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState } from '../../domain/states/states.ts';
@@ -17,6 +17,7 @@ import {
 } from '../pages/blocks.ts';
 import type { PageContent } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { withHealthyTone } from '../text/healthyState.ts';
 import { toneIcons } from '../text/rowFormatting.ts';
 import { predictionPageMessages as messages } from './predictionPageMessages.ts';
 import type { GuestOutcome, NodeColumn, PredictionMode, PredictionReport } from './predictionReport.ts';
@@ -64,20 +65,21 @@ export function predictionContent(
     title: titles[mode],
     subtitle,
     state: [{ state: context.freshness }],
-    buttons: [...context.buttons, pageButton('copy', messages.copyAsText())],
-    banners: [],
-    summary: [headline, ...details].join(' '),
-    blocks: [
-      bannerBlock(verdictBanner('verdict', { tone, icon: toneIcons[tone] }, headline, details.join(' '))),
-      tiles('figures', ...figures),
+    choices: [
       {
-        id: 'question',
         kind: 'choices',
         name: 'node',
         legend: mode === 'maintenance' ? messages.selectMaintenanceNode() : messages.selectFailedNodes(),
         form: mode === 'maintenance' ? 'one' : 'several',
         options: columns.map(({ node }) => ({ value: node, label: node, isSelected: nodes.includes(node) })),
       },
+    ],
+    buttons: [...context.buttons, pageButton('copy', messages.copyAsText())],
+    banners: [],
+    summary: [headline, ...details].join(' '),
+    blocks: [
+      bannerBlock(verdictBanner('verdict', { tone, icon: toneIcons[tone] }, headline, details.join(' '))),
+      tiles('figures', ...figures),
       ...list('reasons', messages.concerns(), reasons),
       ...list('notes', messages.notes(), notes),
       section('fates', messages.affectedGuests(), guestList(outcomes, context)),
@@ -138,12 +140,12 @@ function nodeList(columns: readonly NodeColumn[], { nodeId }: PredictionContext)
     rows: columns.map(({ node, state, load }) => ({
       cells: [
         [linkTo(nodeId(node), nameText(node))],
-        [{ state }],
+        [{ state: withHealthyTone(state) }],
         ...(load === null
-          ? ['', '', '']
+          ? ['–', '–', '–']
           : [
               memoryCell(load.beforeBytes, load.maxBytes),
-              memoryCell(load.afterBytes, load.maxBytes),
+              [...memoryCell(load.afterBytes, load.maxBytes), ...memoryIncrease(load)],
               `${percent(load.cpuBefore)} → ${percent(load.cpuAfter)}`,
             ]),
       ],
@@ -151,11 +153,17 @@ function nodeList(columns: readonly NodeColumn[], { nodeId }: PredictionContext)
   };
 }
 
+function memoryIncrease({ beforeBytes, afterBytes }: NonNullable<NodeColumn['load']>): Span[] {
+  return beforeBytes === null || afterBytes === null || afterBytes <= beforeBytes
+    ? []
+    : [' ', { strong: messages.memoryIncrease({ size: formatBytes(afterBytes - beforeBytes) }) }];
+}
+
 const highMemoryRatio = 0.9;
 
-function memoryCell(usedBytes: number | null, maxBytes: number | null): Line {
-  if (usedBytes === null) return commonMessages.unknown();
-  if (!maxBytes) return formatBytes(usedBytes);
+function memoryCell(usedBytes: number | null, maxBytes: number | null): Span[] {
+  if (usedBytes === null) return [commonMessages.unknown()];
+  if (!maxBytes) return [formatBytes(usedBytes)];
   const ratio = usedBytes / maxBytes;
   return [
     { meter: ratio, tone: ratio > 1 ? 'fail' : ratio >= highMemoryRatio ? 'warn' : 'busy' },

@@ -293,7 +293,8 @@ export type Searchable = Omit<Candidate, 'kind' | 'names' | 'severity'>;
 
 /** Whether an object meets all conditions of a query. */
 export function matchesTerms(candidate: Searchable, terms: readonly SearchTerm[]): boolean {
-  return terms.every((term) => matchesTerm(candidate, term) !== term.negated);
+  for (const term of terms) if (matchesTerm(candidate, term) === term.negated) return false;
+  return true;
 }
 
 function matchesTerm(candidate: Searchable, { key, value }: SearchTerm): boolean {

@@ -7,6 +7,7 @@ import { guestLabel, nameText } from '../../domain/text/labels.ts';
 import { taskName, taskState } from '../changes/guestTasks.ts';
 import { linkTo } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { withHealthyTone } from '../text/healthyState.ts';
 import { formatTimestamp } from '../timeline/timeText.ts';
 import { taskListMessages as messages } from './taskListMessages.ts';
 
@@ -50,7 +51,11 @@ export function taskList(
     { title: commonMessages.node(), isShown: showsNode, priority: 2, cell: nodeLink },
     { title: messages.user(), cell: userCell },
     { title: messages.duration(), priority: 3, align: 'end', cell: duration },
-    { title: messages.result(), isWide: true, cell: (task) => [{ state: taskState(task, offsetMs) }] },
+    {
+      title: messages.result(),
+      isWide: true,
+      cell: (task) => [{ state: withHealthyTone(taskState(task, offsetMs)) }],
+    },
   ];
   const columns = allColumns.filter(({ isShown }) => isShown !== false);
   return {

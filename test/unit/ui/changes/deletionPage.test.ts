@@ -139,9 +139,10 @@ describe('the page of an approval request', () => {
     assert.deepEqual(withBackup({ state: 'found', storage: 'pbs' }, 'replaced'), []);
   });
 
-  it('has no content until the request is loaded', () => {
+  it('explains why the request is not loaded, and offers no decision', () => {
     const content = page({ request: null, failure: 'prod-api: no answer.' });
-    assert.deepEqual(content.blocks, []);
+    assert.deepEqual(decisions(content), {});
+    assertLines(pageText(content), `${requestPageMessages.loadFailed()} prod-api: no answer.`);
     assert.match(pageText(content), messagePattern(stateMessages.notReported));
   });
 

@@ -24,6 +24,7 @@ describe("a guest's hardware table", () => {
 
   it('shows the size and storage of a disk, and keeps its other options', () => {
     assert.deepEqual(deviceOf('scsi0', 'ceph:vm-101-disk-0,discard=on,size=32G'), {
+      icon: 'database',
       device: messages.device({ type: messages.hardDisk(), key: 'scsi0' }),
       value: messages.sizeOnStorage({ size: '32 GiB', storage: 'ceph' }),
       details: 'vm-101-disk-0, discard=on',

@@ -195,7 +195,7 @@ describe('guest page', () => {
       ].map((label) => fact(model, label())),
       [
         haResourceStateMessages.started(),
-        haResourceStateMessages.started(),
+        undefined,
         'started',
         'pve1',
         activeRule,

@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
 import type { OperationName } from '../../../../src/contract/operate/operationNames.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
+import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { operationButton } from '../../../../src/domain/text/operationButtons.ts';
 import { guestTaskMessages } from '../../../../src/ui/changes/guestTaskMessages.ts';
 import { guestPageMessages as messages } from '../../../../src/ui/guest/guestPageMessages.ts';
+import { guestTableMessages } from '../../../../src/ui/guestTable/guestTableMessages.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
-import { buildError } from '../../../support/fleetBuilders.ts';
+import { buildError, buildOfflineNode, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { type GuestPageSetup, openGuestFixture } from '../../../support/guestPageFixture.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 
@@ -98,10 +100,38 @@ describe('the summary of the guest page', () => {
     const lastTask = messagePattern(messages.taskByUser, {
       task: guestTaskMessages.reboot(),
       user: /mira.*/,
-      age: '1h',
     });
     assert.match(pageText(await open()), lastTask);
     assert.doesNotMatch(pageText(await open({ detail: { tasksError: buildError() } })), lastTask);
+  });
+});
+
+describe('the guest page after its node has failed', () => {
+  async function openAfterFailure() {
+    const guest = { haManaged: 'notManaged', haState: null } as const;
+    const { clock, connection, select } = await openGuestFixture({ guest, hasResource: false });
+    const before = await select('summary');
+    connection.change({ nodes: [buildOfflineNode('pve1', builtAtMs)] });
+    await clock.advance(1_000);
+    return { before, after: await select('summary') };
+  }
+
+  it('shows the guest as down, explains its outcome and disables the console', async () => {
+    const { state, banners, buttons } = (await openAfterFailure()).after;
+    const [title] = state;
+    assert.ok(typeof title === 'object' && 'state' in title);
+    assert.deepEqual([title.state.code, title.state.tone], [guestTableMessages.nodeOffline.code, 'fail']);
+    assert.equal(banners[0]?.why, messages.unmanagedNodeOffline({ node: 'pve1' }));
+    assert.equal(buttons[0]?.off, availabilityMessages.guestNodeOffline());
+  });
+
+  it('marks the last response of the guest agent as outdated', async () => {
+    const { before, after } = await openAfterFailure();
+    const lastKnown = `${messages.guestAgent()} ${stateMessages.lastKnown({ state: messages.agentRunning() })}`;
+    assert.deepEqual(
+      [before, after].map((content) => pageText(content).includes(lastKnown)),
+      [false, true],
+    );
   });
 });
 

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { meSchema } from '../../../../src/contract/intent/identity.ts';
 import type { Guest } from '../../../../src/contract/model/guest.ts';
 import { GuestExport } from '../../../../src/ui/guestTable/guestExport.ts';
 import { openGuestsPage } from '../../../../src/ui/guestTable/guestsPage.ts';
@@ -140,6 +141,23 @@ describe('the guest table', () => {
     await shown.send('filter', '');
     assert.deepEqual(shutDown?.()?.action, { kind: 'operate', verb: 'shutdown', ids: ['guest:c.prod/102'] });
     assert.equal(typeof start?.()?.off, 'string');
+  });
+
+  it('does not offer to start running guests on a read-only cluster', async () => {
+    const { shown, model } = await open();
+    const me = meSchema.parse({ permissions: ['operate_guests'], writes_enabled: false });
+    model.setPermissions('c', {
+      me,
+      supportsChanges: true,
+      connectionName: 'c',
+      clusterNameOf: (key) => key,
+    });
+    await shown.send('selectRange', '0,2');
+    assert.deepEqual(shown.toolbar.buttons[0]?.action, {
+      kind: 'operate',
+      verb: 'start',
+      ids: ['guest:c.prod/103'],
+    });
   });
 
   it('ignores invalid inputs', async () => {

@@ -6,7 +6,7 @@ import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 
 const resources = (...fates: string[]) => fates.map((fate, index) => ({ sid: `vm:${100 + index}`, fate }));
 
-/** Returns the tone and headline, followed by the values of the four tiles. */
+/** Returns the tone and headline, followed by the values of the tiles. */
 function summarize(fields: object, areGuestsVisible = true): string[] {
   const prediction = whatIfSchema.parse({
     cluster: 'prod',
@@ -26,7 +26,7 @@ describe('the verdict on a node failure', () => {
   it('is OK if HA restarts every guest', () => {
     assert.deepEqual(summarize({ resources: resources('recovers', 'recovers') }), [
       ...['ok', messages.allRestart({ count: 2 })],
-      ...[kept, '2', '0', '0'],
+      ...[kept, '2', '0'],
     ]);
   });
 
@@ -53,7 +53,7 @@ describe('the verdict on a node failure', () => {
   it('is never OK if something is unknown', () => {
     assert.deepEqual(summarize({ resources: resources('recovers', 'unknown') }), [
       ...['unknown', messages.outcomeUnknown()],
-      ...[kept, messages.atLeast({ count: 1 }), unknown, '0'],
+      ...[kept, messages.atLeast({ count: 1 }), unknown],
     ]);
     assert.equal(summarize({ ceph: { io: 'unknown', storages: [] } }).at(-1), unknown);
     for (const [tone] of [summarize({ quorum: {} }), summarize({ isExact: false }), summarize({}, false)])
