@@ -4,14 +4,18 @@ import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Frame } from 'playwright-core';
 import { recoveryMessages } from '../src/domain/alarms/recoveryMessages.ts';
-import { nodeStateMessages } from '../src/domain/states/nodeStateMessages.ts';
 import { quorumStateMessages } from '../src/domain/states/quorumStateMessages.ts';
 import { approvalViewMessages } from '../src/ui/approvals/approvalViewMessages.ts';
 import { requestPageMessages } from '../src/ui/approvals/requestPageMessages.ts';
 import { changeTextMessages } from '../src/ui/changes/changeTextMessages.ts';
 import { destroyRequestMessages } from '../src/ui/changes/destroyRequestMessages.ts';
+import { guestTableMessages } from '../src/ui/guestTable/guestTableMessages.ts';
+import { overviewMessages } from '../src/ui/overview/overviewMessages.ts';
 import { planPageMessages } from '../src/ui/plans/planPageMessages.ts';
+import { commonMessages } from '../src/ui/text/commonMessages.ts';
+import { waitForText } from '../test/e2e/support/pages.ts';
 import { launchWorkbench } from '../test/e2e/support/workbench.ts';
 import { messagePattern } from '../test/support/messagePattern.ts';
 
@@ -28,13 +32,13 @@ guests:
     kind: qemu
     vmid: 105
     node: pve2
-    reason: the auditors have their copy
+    reason: The wiki was archived last month
 `,
 );
 const workbench = await launchWorkbench({
   folder: workspace,
   settings: { 'proxbox.connections': [{ id: 'demo', name: 'Demo', kind: 'demo', enabled: true }] },
-  viewport: { width: 1280, height: 860 },
+  viewport: { width: 1440, height: 810 },
 });
 try {
   await workbench.openViewContainer('Proxbox');
@@ -42,49 +46,56 @@ try {
   await tree.waitForRow('prod', (row) => row.description.includes(quorumStateMessages.quorate()));
   await tree.expand('prod');
   await tree.expand('px-04');
-  await showOverview();
-  copyFileSync(await workbench.screenshot('picture-good'), `${folder}console.png`);
+  await waitForText(await showOverview(), messagePattern(overviewMessages.allHealthy));
+  await save('console');
+  await showTopCpu();
+  await save('guests');
   await requestDeletion();
-  copyFileSync(await workbench.screenshot('picture-deletion'), `${folder}deletion-request.png`);
-  const overview = await showOverview();
-  await workbench.runCommand('Proxbox: Pull the Plug…');
-  await workbench.quickInput().locator('input').first().fill('px-04');
-  await workbench.page.keyboard.press('Enter');
-  // Move the pointer away, so that no tab tooltip covers the page.
-  await workbench.page.mouse.move(640, 850);
-  await tree.waitForRow('px-04', (row) => row.description.startsWith(nodeStateMessages.offline()));
-  await overview.getByText(messagePattern(recoveryMessages.willRestartAt)).first().waitFor();
-  copyFileSync(await workbench.screenshot('picture-plug'), `${folder}node-lost.png`);
+  await save('deletion-request');
+  await failNode();
+  await save('node-lost');
 } finally {
   await workbench.close();
   rmSync(workspace, { recursive: true });
 }
 
-/** Opens the Overview and waits for its rows. */
-async function showOverview() {
+async function save(name: string): Promise<void> {
+  // Move the pointer away, so that no tooltip covers the page.
+  await workbench.page.mouse.move(2, 400);
+  copyFileSync(await workbench.screenshot(`picture-${name}`), `${folder}${name}.png`);
+}
+
+async function showOverview(): Promise<Frame> {
+  await workbench.runCommand('View: Close All Editors');
   await workbench.runCommand('Proxbox: Show Overview');
-  const frame = await workbench.webviewFrame('Overview');
-  await frame.getByText('edge-01').first().waitFor();
-  return frame;
+  return workbench.webviewFrame(overviewMessages.title());
+}
+
+async function showTopCpu(): Promise<void> {
+  await workbench.runCommand('Proxbox: Show Guests');
+  const frame = await workbench.webviewFrame(commonMessages.guests());
+  await frame.getByText(guestTableMessages.presetTopCpu(), { exact: true }).click();
+  await frame.locator('th[aria-sort="descending"]').waitFor();
+  await frame.getByText(guestTableMessages.pending()).first().waitFor({ state: 'detached' });
+}
+
+/** Powers off a node and expands its alarm on the Overview. */
+async function failNode(): Promise<void> {
+  const alarms = (await showOverview()).locator('#alarms');
+  await workbench.tree('Clusters').chooseInContextMenu('px-04', 'Demo > Pull the Plug…');
+  await waitForText(alarms, messagePattern(recoveryMessages.willRestartAt));
+  await alarms.locator('[aria-expanded="false"]').first().click();
+  await alarms.locator('.row-details').waitFor();
+  await workbench.waitForNotification(/px-04/);
+  await workbench.runCommand('Notifications: Clear All Notifications');
 }
 
 /** Requests a deletion as one user and opens the request as the other. */
 async function requestDeletion(): Promise<void> {
   const { page } = workbench;
-  const answer = async (title: RegExp, text: string): Promise<void> => {
-    await workbench.quickInput().filter({ hasText: title }).waitFor();
-    await workbench.quickInput().locator('input').first().fill(text);
-    await page.keyboard.press('Enter');
-  };
-  const choose = (label: string): Promise<void> =>
-    workbench.quickInput().locator('.monaco-list-row', { hasText: label }).first().click();
   await workbench.runCommand('View: Close All Editors');
-  await workbench.runCommand('Proxbox: Enable Write Access…');
-  await choose('lab');
-  await answer(messagePattern(changeTextMessages.enableWritesTitle), 'lab');
-  await page.keyboard.press('Control+P');
-  await workbench.quickInput().locator('input').first().fill('shop.proxbox-intent');
-  await choose('shop.proxbox-intent.yaml');
+  await workbench.turnOnWrites('lab');
+  await workbench.openFile('shop.proxbox-intent.yaml');
   await page.locator('.codelens-decoration').first().waitFor();
   await workbench.runCommand('Proxbox: Plan Changes');
   const plan = await workbench.webviewFrame(
@@ -102,7 +113,7 @@ async function requestDeletion(): Promise<void> {
   await workbench.tree('Approvals').waitForRow('105 old-wiki');
   await workbench.runCommand('View: Close All Editors');
   await workbench.runCommand('Proxbox: Switch Identity…');
-  await choose('tom');
+  await workbench.choose(/tom/);
   await workbench.tree('Approvals').waitForRow(approvalViewMessages.groupMine());
   await workbench.tree('Approvals').click('105 old-wiki');
   const request = await workbench.webviewFrame(destroyRequestMessages.title({ id: 1 }));

@@ -12,12 +12,12 @@ import { connectionSetupMessages } from '../../src/extension/connections/connect
 import { tlsPromptMessages } from '../../src/extension/connections/tlsPromptMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { cleanUpAfterFailure } from './support/afterFailure.ts';
+import { waitMs } from './support/locators.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
-const waitMs = 60_000;
-
 describe('adding a connection to Proxmox nodes in the wizard', function () {
-  this.timeout(240_000);
+  this.timeout(300_000);
   let simulator: Simulator;
   let workbench: Workbench;
 
@@ -26,6 +26,7 @@ describe('adding a connection to Proxmox nodes in the wizard', function () {
     workbench = await launchWorkbench({ viewport: { width: 1280, height: 900 } });
     await workbench.openViewContainer('Proxbox');
   });
+  cleanUpAfterFailure(() => workbench);
   after(async () => {
     await workbench.close();
     await simulator.close();
@@ -40,7 +41,7 @@ describe('adding a connection to Proxmox nodes in the wizard', function () {
     assert.ok(cluster);
     const dialog = workbench.page.locator('.monaco-dialog-box');
     const trust = async (button: string, fingerprint: string | null): Promise<void> => {
-      await dialog.waitFor({ timeout: waitMs });
+      await dialog.waitFor();
       assert.ok(
         ((await dialog.textContent()) ?? '').includes(String(fingerprint)),
         'the whole fingerprint is shown',
@@ -54,10 +55,7 @@ describe('adding a connection to Proxmox nodes in the wizard', function () {
     await choose(messagePattern(connectionSetupMessages.kindProxmox));
     await answer(messagePattern(connectionSetupMessages.nodesPrompt), new URL(cluster.url).host);
     // A full token is accepted immediately, so its secret does not stay visible.
-    await workbench
-      .quickInput()
-      .filter({ hasText: connectionSetupMessages.tokenIdPrompt() })
-      .waitFor({ timeout: waitMs });
+    await workbench.quickInput().filter({ hasText: connectionSetupMessages.tokenIdPrompt() }).waitFor();
     await workbench.quickInput().locator('input').first().fill(cluster.token);
     await choose(messagePattern(tlsPromptMessages.trustCertificateItem));
     await trust(tlsPromptMessages.trustCertificateButton(), cluster.fingerprint);
@@ -76,8 +74,7 @@ describe('adding a connection to Proxmox nodes in the wizard', function () {
     const { url = '', token = '' } = lab() ?? {};
     const { page } = workbench;
     const address = new URL(url).host;
-    const title = (text: RegExp): Promise<void> =>
-      workbench.quickInput().filter({ hasText: text }).waitFor({ timeout: waitMs });
+    const title = (text: RegExp): Promise<void> => workbench.quickInput().filter({ hasText: text }).waitFor();
     await workbench.runCommand('Proxbox: Add Connection…');
     await choose(messagePattern(connectionSetupMessages.kindProxmox));
     await answer(messagePattern(connectionSetupMessages.nodesPrompt), `http://${address}`);
@@ -107,8 +104,8 @@ describe('adding a connection to Proxmox nodes in the wizard', function () {
       .click();
     await choose(messagePattern(connectionSetupMessages.showFullMessage));
     const dialog = page.locator('.monaco-dialog-box');
-    await dialog.getByText(connectionErrorMessages.tokenRejected()).waitFor({ timeout: waitMs });
-    await dialog.getByText(connectionErrorMessages.tokenRejectedNextStep()).waitFor({ timeout: waitMs });
+    await dialog.getByText(connectionErrorMessages.tokenRejected()).waitFor();
+    await dialog.getByText(connectionErrorMessages.tokenRejectedNextStep()).waitFor();
     await page.keyboard.press('Escape');
     await choose(new RegExp(`^\\s*${connectionSetupMessages.back()}`));
     await answer(
@@ -166,7 +163,7 @@ describe('adding a connection to Proxmox nodes in the wizard', function () {
 });
 
 describe('a connection with only its first address trusted', function () {
-  this.timeout(240_000);
+  this.timeout(300_000);
 
   it('offers the second certificate for review although the cluster is reachable', async () => {
     const simulator = await startSimulator({ clusters: ['lab'], calm: true, ownAddresses: true });
@@ -192,16 +189,14 @@ describe('a connection with only its first address trusted', function () {
         .filter({ hasText: connectionSetupMessages.tokenIdPrompt() })
         .locator('input')
         .first()
-        .fill(token, { timeout: waitMs });
+        .fill(token);
       await workbench
         .tree('Clusters')
         .waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
       await workbench.runCommand('Proxbox: Review Certificate…');
       await workbench.choose(messagePattern(tlsPromptMessages.trustCertificateItem));
       const dialog = workbench.page.locator('.monaco-dialog-box', { hasText: String(second?.fingerprint) });
-      await dialog
-        .getByText(tlsPromptMessages.trustCertificateButton(), { exact: true })
-        .click({ timeout: waitMs });
+      await dialog.getByText(tlsPromptMessages.trustCertificateButton(), { exact: true }).click();
       const file = path.join(workbench.dataDir, 'data', 'Machine', 'settings.json');
       await waitUntil(
         'the pin',

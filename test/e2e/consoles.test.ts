@@ -3,11 +3,12 @@ import type { Frame } from 'playwright-core';
 import { waitUntil } from '../../scripts/lib/processes.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { screenMessages } from '../../webview/screen/screenMessages.ts';
+import { cleanUpAfterFailure } from './support/afterFailure.ts';
+import { waitMs } from './support/locators.ts';
 import { terminalText } from './support/terminalText.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
 const demo = { id: 'demo', name: 'Demo', kind: 'demo', enabled: true };
-const waitMs = 60_000;
 
 /** A script that counts the lit pixels of the screen inside the page. */
 const countLitPixelsScript = `(() => {
@@ -20,7 +21,7 @@ const countLitPixelsScript = `(() => {
 })()`;
 
 describe('consoles in the running workbench', function () {
-  this.timeout(240_000);
+  this.timeout(300_000);
   let workbench: Workbench;
 
   before(async () => {
@@ -37,9 +38,7 @@ describe('consoles in the running workbench', function () {
       .tree('Clusters')
       .waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
   });
-  afterEach(async function () {
-    if (this.currentTest?.state === 'failed') await workbench.screenshot('console-failure');
-  });
+  cleanUpAfterFailure(() => workbench);
   after(() => workbench.close());
 
   const openConsole = async (guest: string): Promise<void> => {

@@ -11,9 +11,11 @@ import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { launchWorkbench, type TreeRow, type Workbench } from './support/workbench.ts';
+import { cleanUpAfterFailure } from './support/afterFailure.ts';
+import { waitMs } from './support/locators.ts';
+import type { TreeRow } from './support/tree.ts';
+import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
-const waitMs = 90_000;
 const guests = [160, 161, 162, 163, 164, 165];
 
 /**
@@ -80,6 +82,7 @@ describe('the demo in a workbench', function () {
       .tree('Clusters')
       .waitForRow('lab', ({ description }) => description.includes(quorumStateMessages.quorate()));
   });
+  cleanUpAfterFailure(() => workbench);
   after(async () => {
     await workbench.close();
     rmSync(folder, { recursive: true, force: true });
@@ -100,7 +103,7 @@ describe('the demo in a workbench', function () {
     const planned = await workbench.webviewFrame(
       `${planPageMessages.planTitle()}: shop.proxbox-intent.yaml → lab`,
     );
-    await planned.getByText(applyButton).first().waitFor({ timeout: waitMs });
+    await planned.getByText(applyButton).first().waitFor();
     await waitUntil(
       'the editor to save its tabs',
       () => page.evaluate<boolean>(hasSavedTab('shop.proxbox')),
@@ -113,13 +116,13 @@ describe('the demo in a workbench', function () {
     await running
       .getByText(messagePattern(planPageMessages.progress, { done: /[0-4]/, total: 6 }))
       .first()
-      .waitFor({ timeout: waitMs });
-    await page.reload({ timeout: waitMs });
+      .waitFor();
+    await page.reload();
     const frame = await workbench.webviewFrame(title);
     await frame
       .getByText(planPageMessages.resultApplied({ succeeded: 6, total: 6 }))
       .first()
-      .waitFor({ timeout: waitMs });
+      .waitFor();
     await workbench.tree('Clusters').waitForRow('prod', hasOfflineNode);
     await workbench.runCommand('Proxbox: Switch Identity…');
     await workbench.choose(new RegExp(`tom\\s*${inOrder(extensionMessages.current()).source}`));
@@ -135,18 +138,26 @@ describe('the demo in a workbench', function () {
       waitMs,
     );
     await waitUntil('the editor to back up the document', () => isBackedUp(workbench, 'new-guest'), waitMs);
-    await page.reload({ timeout: waitMs });
-    await page.locator('.view-line', { hasText: 'new-guest' }).first().waitFor({ timeout: waitMs });
+    await page.reload();
+    await page.locator('.view-line', { hasText: 'new-guest' }).first().waitFor();
     await workbench.tree('Clusters').waitForRow('prod', hasOfflineNode);
     assert.equal(await page.locator('.tab', { hasText: 'new.proxbox-intent' }).count(), 1);
   });
 
+  it('lists only the commands that apply to simulated clusters', async () => {
+    const opening = await workbench.listCommands('Open');
+    assert.ok(opening.includes('Open Node') && !opening.includes('Open in Proxmox'), opening.join(', '));
+    const connections = await workbench.listCommands('Connection');
+    assert.ok(
+      connections.includes('Add Connection…') && !connections.includes('Edit Connection…'),
+      connections.join(', '),
+    );
+  });
+
   it('is shared with a second browser tab', async () => {
     const second = await workbench.page.context().newPage();
-    await second.goto(workbench.url, { timeout: waitMs });
-    await second
-      .locator('.statusbar-item[id*="proxbox.quorum"]', { hasText: 'px-04' })
-      .waitFor({ timeout: waitMs });
+    await second.goto(workbench.url);
+    await second.locator('.statusbar-item[id*="proxbox.quorum"]', { hasText: 'px-04' }).waitFor();
     assert.deepEqual(runningProcesses(), ['aggregator', 'demo', 'simulator']);
   });
 
@@ -160,7 +171,7 @@ describe('the demo in a workbench', function () {
     for (const page of workbench.page.context().pages())
       await page
         .locator('.statusbar-item[id*="proxbox.quorum"]', { hasText: 'px-04' })
-        .waitFor({ state: 'detached', timeout: waitMs });
+        .waitFor({ state: 'detached' });
     await waitUntil("the demo's processes to exit", () => runningProcesses().length === 0, 30_000);
   });
 });

@@ -2,14 +2,15 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
-import { quorateText } from '../support/expectedTexts.ts';
+import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { connectNodes } from './support/connectNodes.ts';
-import { launchWorkbench, Tree, type Workbench } from './support/workbench.ts';
+import { Tree } from './support/tree.ts';
+import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
-const waitMs = 90_000;
 const guests = [160, 161, 162, 163];
 
 describe('a workbench that is reloaded', function () {
@@ -48,6 +49,7 @@ describe('a workbench that is reloaded', function () {
     await workbench.openViewContainer('Proxbox');
     await connectNodes(workbench, simulator, 'lab');
   });
+  cleanUpAfterFailure(() => workbench);
   after(async () => {
     await workbench.close();
     await simulator.close();
@@ -55,14 +57,14 @@ describe('a workbench that is reloaded', function () {
   });
 
   const isQuorate = ({ description }: { readonly description: string }): boolean =>
-    description.includes(quorateText(3));
+    description.includes(quorumStateMessages.quorate());
 
   it('keeps the credentials of its connections after a reload and in a second tab', async () => {
     await workbench.tree('Clusters').waitForRow('lab', isQuorate);
-    await workbench.page.reload({ timeout: waitMs });
+    await workbench.page.reload();
     await workbench.tree('Clusters').waitForRow('lab', isQuorate);
     const second = await workbench.page.context().newPage();
-    await second.goto(workbench.url, { timeout: waitMs });
+    await second.goto(workbench.url);
     await second.locator('.part.activitybar .action-label[aria-label^="Proxbox"]').first().click();
     await new Tree(second, 'Clusters').waitForRow('lab', isQuorate);
     await second.close();
@@ -78,7 +80,7 @@ describe('a workbench that is reloaded', function () {
     const planned = await workbench.webviewFrame(
       `${planPageMessages.planTitle()}: shop.proxbox-intent.yaml → lab`,
     );
-    await planned.getByText(applyButton).first().waitFor({ timeout: waitMs });
+    await planned.getByText(applyButton).first().waitFor();
     await workbench.runCommand('Proxbox: Apply Plan…');
     await page.locator('.monaco-dialog-box').getByText(applyButton, { exact: true }).click();
     const title = `${planPageMessages.runTitle()}: shop.proxbox-intent.yaml → lab`;
@@ -86,13 +88,13 @@ describe('a workbench that is reloaded', function () {
     await running
       .getByText(planPageMessages.progress({ done: 2, total: 4 }))
       .first()
-      .waitFor({ timeout: waitMs });
-    await page.reload({ timeout: waitMs });
+      .waitFor();
+    await page.reload();
     const frame = await workbench.webviewFrame(title);
     await frame
       .getByText(planPageMessages.resultApplied({ succeeded: 4, total: 4 }))
       .first()
-      .waitFor({ timeout: waitMs });
+      .waitFor();
     await workbench.screenshot('run-after-reload');
     const { world } = simulator.world.cluster('lab');
     assert.ok(guests.every((vmid) => world.guests.has(vmid)));

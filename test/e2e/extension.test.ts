@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Frame } from 'playwright-core';
 import { waitUntil } from '../../scripts/lib/processes.ts';
-import { nodeAlarmMessages } from '../../src/domain/alarms/nodeAlarmMessages.ts';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { haStackStateMessages } from '../../src/domain/states/haStackStateMessages.ts';
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
@@ -9,8 +8,11 @@ import { placementStateMessages } from '../../src/domain/states/placementStateMe
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { labelMessages } from '../../src/domain/text/labelMessages.ts';
 import { settingProblemMessages } from '../../src/extension/settings/settingProblemMessages.ts';
+import { alarmViewMessages } from '../../src/ui/alarms/alarmViewMessages.ts';
 import { clusterPageMessages } from '../../src/ui/cluster/clusterPageMessages.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
+import { nodePageMessages } from '../../src/ui/node/nodePageMessages.ts';
+import { overviewMessages } from '../../src/ui/overview/overviewMessages.ts';
 import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
 import { silenceUiMessages } from '../../src/ui/silences/silenceUiMessages.ts';
 import { alarmStatusMessages } from '../../src/ui/text/alarmStatusMessages.ts';
@@ -22,10 +24,13 @@ import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { vmLabel } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { withVotes } from '../unit/ui/expectedTexts.ts';
+import { cleanUpAfterFailure } from './support/afterFailure.ts';
+import { ContextMenu, closeMenus } from './support/contextMenu.ts';
+import { attempt, waitMs } from './support/locators.ts';
+import { waitForText } from './support/pages.ts';
 import {
   anyAge,
   anyCount,
-  anyOf,
   guestsDown,
   inSequence,
   nodeOffline,
@@ -35,31 +40,14 @@ import {
 import { launchWorkbench, type ThemeName, themes, type Workbench } from './support/workbench.ts';
 
 const demo = { id: 'demo', name: 'Demo', kind: 'demo', enabled: true };
-/** The timeout for anything that takes one polling cycle. */
-const pollTimeoutMs = 45_000;
-const haStatusTab = clusterPageMessages.tab({ cluster: 'prod' });
+const clusterTab = clusterPageMessages.tab({ cluster: 'prod' });
 const timelineTab = timelinePageMessages.tab({
   subtitle: timelinePageMessages.subtitle({ scope: 'prod', range: timelinePageMessages.lastHour() }),
 });
 const prodQuorum = withVotes(quorumStateMessages.quorate(), 5, 5);
 
-/** Waits until the page's text matches a pattern, and returns the text. */
-async function waitForText(frame: Frame, expected: RegExp): Promise<string> {
-  let text = '';
-  await waitUntil(
-    `the page to show ${expected}`,
-    async () => {
-      text = (await frame.locator('body').textContent()) ?? '';
-      if (!expected.test(text)) throw new Error(`It shows: ${text.replaceAll(/\s+/g, ' ').slice(0, 3_000)}`);
-      return true;
-    },
-    pollTimeoutMs,
-  );
-  return text;
-}
-
 describe('the extension in a workbench', function () {
-  this.timeout(240_000);
+  this.timeout(300_000);
   let workbench: Workbench;
 
   before(async () => {
@@ -69,16 +57,13 @@ describe('the extension in a workbench', function () {
     });
     await workbench.openViewContainer('Proxbox');
   });
+  cleanUpAfterFailure(() => workbench);
   after(() => workbench.close());
 
   const statusText = async (): Promise<string> =>
     (await workbench.statusBarItems()).find((item) => item.id.includes('proxbox.quorum'))?.text ?? '';
   const waitForStatus = (expected: RegExp): Promise<unknown> =>
-    waitUntil(
-      `the status bar to show ${expected}`,
-      async () => expected.test(await statusText()),
-      pollTimeoutMs,
-    );
+    waitUntil(`the status bar to show ${expected}`, async () => expected.test(await statusText()), waitMs);
 
   it('shows the simulated clusters with their quorum in tree and status bar', async () => {
     const tree = workbench.tree('Clusters');
@@ -107,7 +92,7 @@ describe('the extension in a workbench', function () {
 
   it('opens the page of a cluster, with its HA status on a tab', async () => {
     await workbench.tree('Clusters').click('prod');
-    const frame = await workbench.webviewFrame(haStatusTab);
+    const frame = await workbench.webviewFrame(clusterTab);
     await frame.locator('#nodeList tbody tr', { hasText: 'px-05' }).waitFor();
     await frame.getByRole('tab', { name: clusterPageMessages.ha(), exact: true }).click();
     const text = await waitForText(frame, new RegExp(prodQuorum));
@@ -121,23 +106,19 @@ describe('the extension in a workbench', function () {
   });
 
   it("shows a resource's context menu on its table row", async () => {
-    const frame = await workbench.webviewFrame(haStatusTab);
+    const frame = await workbench.webviewFrame(clusterTab);
     const row = frame.locator('#resources tbody tr[data-id*="/vm:"]', { hasText: 'px-01' }).first();
-    const entries = workbench.page.locator('.monaco-menu .action-label');
+    const menu = new ContextMenu(workbench.page, row);
     // This entry depends on the user's permissions and on workspace trust, which may be known later than the rows.
-    await waitUntil(
-      'the menu to offer turning on writes',
+    const labels = await waitUntil(
+      'the menu to offer write access',
       async () => {
-        await row.click({ button: 'right' });
-        await entries.first().waitFor();
-        if ((await entries.filter({ hasText: 'Enable Write Access…' }).count()) > 0) return true;
-        await workbench.page.keyboard.press('Escape');
-        await entries.first().waitFor({ state: 'hidden' });
-        return false;
+        await closeMenus(workbench.page);
+        const entries = await menu.open();
+        return entries.includes('Enable Write Access…') ? entries : undefined;
       },
-      120_000,
+      waitMs,
     );
-    const labels = (await entries.allInnerTexts()).map((text) => text.trim()).filter((text) => text !== '');
     assert.deepEqual(labels, [
       'Open Guest',
       'Open Console',
@@ -151,8 +132,7 @@ describe('the extension in a workbench', function () {
       'Copy',
     ]);
     await workbench.screenshot('page-menu');
-    await entries.filter({ hasText: 'Go To' }).hover();
-    await entries.filter({ hasText: 'Reveal Node' }).click({ delay: 300 });
+    await menu.choose('Go To > Reveal Node');
     const tree = workbench.tree('Clusters');
     await tree.waitForRow('px-01', (node) => node.selected);
   });
@@ -176,9 +156,9 @@ describe('the extension in a workbench', function () {
           await workbench.page.keyboard.press('Escape');
           await workbench.page.keyboard.press('Escape');
           await tree.pane.locator('.pane-header').hover();
-          await tree.pane.locator('.pane-header .codicon-toolbar-more').click({ timeout: 10_000 });
-          await entry('Group Guests By').hover({ timeout: 10_000 });
-          await entry('✓').waitFor({ timeout: 10_000 });
+          await tree.pane.locator('.pane-header .codicon-toolbar-more').click(attempt);
+          await entry('Group Guests By').hover(attempt);
+          await entry('✓').waitFor(attempt);
           await act();
           return true;
         },
@@ -191,23 +171,22 @@ describe('the extension in a workbench', function () {
       );
       await workbench.screenshot('group-by');
     });
-    await inMenu('None to be selected', async () => {
+    await inMenu('the default to be selected', async () => {
       // The editor ignores a button release just after a menu has opened.
-      await entry(/^None$/).click({ timeout: 10_000, delay: 300 });
+      await entry(/^Automatic/).click({ ...attempt, delay: 300 });
       await waitUntil(
         'the groups to disappear',
         async () => !(await tree.labels()).includes(guestStateMessages.running()),
         20_000,
       );
     });
-    await tree.collapse(treeMessages.guests());
   });
 
   for (const theme of Object.keys(themes) as ThemeName[]) {
     it(`is readable in the ${theme} theme`, async () => {
       await workbench.setTheme(theme);
       await workbench.screenshot(`console-${theme}`);
-      const frame = await workbench.webviewFrame(haStatusTab);
+      const frame = await workbench.webviewFrame(clusterTab);
       const { text, background } = (await frame.evaluate(
         '({ text: getComputedStyle(document.querySelector("h1")).color, background: getComputedStyle(document.body).backgroundColor })',
       )) as { text: string; background: string };
@@ -215,7 +194,7 @@ describe('the extension in a workbench', function () {
     });
   }
 
-  it('shows the failure of the connected node in the tree, the status bar and the HA status page', async () => {
+  it('shows the failure of the connected node in the tree, the status bar and the cluster page', async () => {
     await workbench.setTheme('dark');
     await workbench.runCommand('Proxbox: Pull the Plug…');
     await workbench.choose(/px-01/, 'px-01');
@@ -223,7 +202,7 @@ describe('the extension in a workbench', function () {
     await tree.waitForRow('px-01', (row) => row.description.startsWith(nodeStateMessages.offline()));
     const outage = withImpact(nodeOffline('px-01'), guestsDown);
     await waitForStatus(withCluster('prod', outage));
-    const frame = await workbench.webviewFrame(haStatusTab);
+    const frame = await workbench.webviewFrame(clusterTab);
     await waitForText(frame, outage);
     await workbench.screenshot('plug-pulled');
   });
@@ -236,12 +215,21 @@ describe('the extension in a workbench', function () {
     const before = await background();
     assert.match(String(before), /error-kind/);
     await workbench.runCommand('Proxbox: Acknowledge Alarm…');
-    await workbench.choose(/prod: px-01/);
-    await workbench.choose(messagePattern(silenceUiMessages.hours, { count: 4 }));
+    const duration = messagePattern(silenceUiMessages.hours, { count: 4 });
+    const rows = workbench.quickInput().locator('.monaco-list-row');
+    // The command asks for the alarm only if the outage has raised others by now.
+    const outage = rows.filter({ hasText: /prod: px-01/ });
+    await outage
+      .or(rows.filter({ hasText: duration }))
+      .first()
+      .waitFor();
+    if ((await outage.count()) > 0) await workbench.choose(/prod: px-01/);
+    await workbench.choose(duration);
     await workbench.fillInputBox(messagePattern(silenceUiMessages.commentPrompt), comment);
     await waitForStatus(inSequence(withCluster('prod', nodeOffline('px-01')), acknowledged));
     assert.equal(await background(), before);
-    await waitForText(await workbench.webviewFrame(haStatusTab), new RegExp(comment));
+    await workbench.page.locator('.statusbar-item[id*="proxbox.quorum"]').click();
+    await waitForText(await workbench.webviewFrame(alarmViewMessages.title()), new RegExp(comment));
     await workbench.runCommand('Proxbox: Manage Acknowledgments and Silences…');
     await workbench.quickInput().locator('.monaco-list-row', { hasText: comment }).waitFor();
     await workbench.screenshot('acknowledged');
@@ -252,37 +240,31 @@ describe('the extension in a workbench', function () {
     const tree = workbench.tree('Clusters');
     await workbench.runCommand('Proxbox: Restore Power…');
     await workbench.choose(/px-01/, 'px-01');
-    const notBack = anyOf(
-      messagePattern(nodeStateMessages.offline),
-      messagePattern(nodeStateMessages.rejoining),
-      messagePattern(nodeAlarmMessages.offline),
-      messagePattern(nodeAlarmMessages.rejoining),
-    );
     // It takes most of a minute for the node to boot, for its LRM to report, and for the manager to detect it.
     await waitUntil(
       'px-01 to be back',
       async () => {
-        const rows = (await tree.rows()).filter((row) => row.label === 'px-01');
-        return rows.length > 0 && rows.every((row) => !notBack.test(row.description));
+        const row = (await tree.rows()).find(({ label }) => label === 'px-01');
+        // An online node shows no state, only its guests.
+        return (
+          messagePattern(commonMessages.guestCount, { count: anyCount }).exec(row?.description ?? '')
+            ?.index === 0
+        );
       },
-      150_000,
+      240_000,
     );
   });
 
   it("shows the outage on the cluster's timeline afterward", async () => {
-    await workbench.tree('Clusters').chooseInContextMenu('prod', 'Timeline');
+    await workbench.tree('Clusters').chooseInContextMenu('prod', 'Go To > Show Timeline');
     const frame = await workbench.webviewFrame(timelineTab);
-    // A guest that is locked by a backup does not start with its node.
     const change = messagePattern(timelinePageMessages.afterOffline, {
       change: timelinePageMessages.sameStateAgain({ state: recordedStateMessages.online() }),
       duration: anyAge,
     });
     await waitForText(
       frame,
-      inSequence(
-        /px-01/,
-        messagePattern(timelinePageMessages.someGuestsDown, { change, count: 1, total: anyCount }),
-      ),
+      inSequence(/px-01/, messagePattern(timelinePageMessages.guestsRecovered, { change, count: 5 })),
     );
     const strip = (name: string): Promise<string | null> =>
       frame.locator(`svg[role=img][aria-label^="${name}"]`).getAttribute('aria-label');
@@ -297,7 +279,7 @@ describe('the extension in a workbench', function () {
     );
     // This guest has no HA, so only its node's state shows that it was down.
     assert.match(
-      (await strip('1070 monitoring:')) ?? '',
+      (await strip('1062 backup-proxy:')) ?? '',
       stateChange(
         recordedStateMessages.downWithNode({ node: 'px-01' }),
         recordedStateMessages.onNode({ state: guestStateMessages.running(), node: 'px-' }),
@@ -314,10 +296,10 @@ describe('the extension in a workbench', function () {
     await problems(frame).click();
     await frame.getByLabel(filterLabel).fill('px-01');
     await workbench.tree('Clusters').click('prod');
-    await workbench.webviewFrame(haStatusTab);
+    await workbench.webviewFrame(clusterTab);
     await workbench.page.locator('.tab', { hasText: timelineTab }).click();
     const again = await workbench.webviewFrame(timelineTab);
-    await problems(again).waitFor({ timeout: pollTimeoutMs });
+    await problems(again).waitFor();
     assert.equal(await problems(again).getAttribute('aria-pressed'), 'true');
     assert.equal(await again.getByLabel(filterLabel).inputValue(), 'px-01');
   });
@@ -332,6 +314,39 @@ describe('the extension in a workbench', function () {
     await workbench.screenshot('guest');
     await frame.getByRole('tab', { name: guestPageMessages.hardwareTitle() }).click();
     await waitForText(frame, /scsi0|virtio0/);
+  });
+
+  it('lists the guests of a node in the tree, and opens the page of the node', async () => {
+    const tree = workbench.tree('Clusters');
+    await tree.collapse('prod');
+    await tree.expand('pve2');
+    await tree.waitForRow('110 ci-runner-1', ({ description }) =>
+      description.includes(guestStateMessages.running()),
+    );
+    await tree.click('pve2');
+    const frame = await workbench.webviewFrame(nodePageMessages.tab({ node: 'pve2', cluster: 'lab' }));
+    await frame.getByRole('tab', { name: nodePageMessages.disksTab() }).click();
+    await waitForText(frame, /\/dev\/\w+/);
+    await workbench.screenshot('node-disks');
+  });
+
+  it('opens the Overview, the guest table and the search with their key bindings', async () => {
+    const { page } = workbench;
+    const press = async (key: string): Promise<void> => {
+      // A page takes the focus while it loads, which would interrupt the chord.
+      await workbench.runCommand('View: Close All Editors');
+      await page.locator('.tab').first().waitFor({ state: 'detached' });
+      await page.keyboard.press('Control+Alt+p');
+      await page.keyboard.press(key);
+    };
+    await press('o');
+    await waitForText(await workbench.webviewFrame(overviewMessages.title()), /edge-01/);
+    await press('g');
+    await waitForText(await workbench.webviewFrame(commonMessages.guests()), /db-01/);
+    await workbench.screenshot('guests');
+    await press('s');
+    await workbench.choose(/pve3/, 'is:node pve3');
+    await workbench.webviewFrame(nodePageMessages.tab({ node: 'pve3', cluster: 'lab' }));
   });
 
   it('names the invalid field of a connection and keeps the other connections', async () => {
@@ -349,7 +364,7 @@ describe('the extension in a workbench', function () {
             text,
           ),
         ),
-      pollTimeoutMs,
+      waitMs,
     );
     await workbench.tree('Clusters').waitForRow('prod');
   });

@@ -4,15 +4,20 @@ import { waitUntil } from '../../scripts/lib/processes.ts';
 import { alarmMessages } from '../../src/domain/alarms/alarmMessages.ts';
 import { guestAlarmMessages } from '../../src/domain/alarms/guestAlarmMessages.ts';
 import { notificationMessages } from '../../src/domain/notifications/notificationMessages.ts';
+import { placementStateMessages } from '../../src/domain/states/placementStateMessages.ts';
+import { predictionMessages } from '../../src/ha/prediction/predictionMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { alarmViewMessages } from '../../src/ui/alarms/alarmViewMessages.ts';
 import { clusterPageMessages } from '../../src/ui/cluster/clusterPageMessages.ts';
+import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMessages.ts';
+import { messagePattern } from '../support/messagePattern.ts';
+import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { connectNodes } from './support/connectNodes.ts';
 import { incidents, setDatabaseStatus, visibleStatusText } from './support/incidents.ts';
+import { waitMs } from './support/locators.ts';
+import { waitForText } from './support/pages.ts';
 import { withSubject } from './support/textPatterns.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
-
-const waitMs = 90_000;
 
 describe('incidents in a 1024x768 window while another connection is failing', function () {
   this.timeout(300_000);
@@ -31,12 +36,13 @@ describe('incidents in a 1024x768 window while another connection is failing', f
     await workbench.openViewContainer('Proxbox');
     await connectNodes(workbench, simulator, 'prod');
   });
+  cleanUpAfterFailure(() => workbench);
   after(async () => {
     await workbench.close();
     await simulator.close();
   });
 
-  const waitForText = (place: string, read: () => Promise<string>, expected: RegExp) =>
+  const waitForPlace = (place: string, read: () => Promise<string>, expected: RegExp) =>
     waitUntil(
       `${place} to show ${expected}`,
       async () => {
@@ -77,7 +83,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
       }
       return true;
     };
-    await waitUntil('three statements', count, 10_000);
+    await waitUntil('three statements', count, waitMs);
   };
 
   // This test must run first, because a recently reported alarm triggers no second notification.
@@ -103,23 +109,37 @@ describe('incidents in a 1024x768 window while another connection is failing', f
     await waitUntil('the notification to close', async () => !(await isReported()), waitMs);
   });
 
+  it('shows an ignored HA rule on the HA tab, and predicts that a pinned guest will stay down', async () => {
+    await workbench.tree('Clusters').chooseInContextMenu('prod', 'Open HA Status');
+    const cluster = await workbench.webviewFrame(clusterPageMessages.tab({ cluster: 'prod' }));
+    await waitForText(cluster, messagePattern(placementStateMessages.ignored));
+    await workbench.runCommand('Proxbox: Run What If Analysis…');
+    await workbench.choose(/px-05/, 'px-05');
+    const subtitle = predictionPageMessages.failureSubtitle({ nodes: 'px-05', count: 1, cluster: 'prod' });
+    await waitForText(
+      await workbench.webviewFrame(`${predictionPageMessages.whatIfTitle()}: ${subtitle}`),
+      messagePattern(predictionMessages.ruleAllowsOnly, { rule: 'gpu', nodes: 'px-05' }),
+    );
+    await workbench.runCommand('View: Close All Editors');
+  });
+
   for (const { title, begin, headline, facts, explanation, end } of incidents) {
     it(`shows the condition and impact without a click when ${title}`, async () => {
       const tree = workbench.tree('Clusters');
       await begin(simulator, workbench);
       try {
-        await waitForText('the status bar', () => visibleStatusText(workbench), headline);
+        await waitForPlace('the status bar', () => visibleStatusText(workbench), headline);
         const name = title.replaceAll(/\W+/g, '-');
         await workbench.screenshot(`incident-${name}`);
         await tree.row('prod').locator('.label-name').click();
         const page = await workbench.webviewFrame(clusterPageMessages.tab({ cluster: 'prod' }));
-        await page.locator('#nodes tbody tr').first().waitFor();
+        await page.locator('#nodeList tbody tr').first().waitFor();
         await assertShownThreeTimes(page, facts);
         await workbench.screenshot(`page-${name}`);
         await page.locator('.banner.one-line a').click();
         const alarms = await workbench.webviewFrame(alarmViewMessages.title());
         const table = async () => (await alarms.locator('#alarms').innerText()).replaceAll(/\s+/g, ' ');
-        await waitForText('the alarm table', table, explanation);
+        await waitForPlace('the alarm table', table, explanation);
         const summary = await alarms.locator('.row-details dd').first().innerText();
         const [condition = summary] = summary.split(',');
         await tree.waitForRow('prod', ({ description }) => description.includes(condition));

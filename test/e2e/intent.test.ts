@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { Frame } from 'playwright-core';
 import { waitUntil } from '../../scripts/lib/processes.ts';
 import { approvedActionMessages } from '../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
 import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
@@ -10,7 +9,6 @@ import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages
 import { approvalCommandMessages } from '../../src/extension/commands/approvals/approvalCommandMessages.ts';
 import { editorCommandMessages } from '../../src/extension/commands/editorCommandMessages.ts';
 import { intentCommandMessages } from '../../src/extension/commands/intent/intentCommandMessages.ts';
-import { predictionMessages } from '../../src/ha/prediction/predictionMessages.ts';
 import { approvalViewMessages } from '../../src/ui/approvals/approvalViewMessages.ts';
 import { requestPageMessages } from '../../src/ui/approvals/requestPageMessages.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
@@ -23,10 +21,12 @@ import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMe
 import { inOrder } from '../support/expectedTexts.ts';
 import { vmLabel, vmOnCluster } from '../support/guestLabels.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { cleanUpAfterFailure } from './support/afterFailure.ts';
+import { attempt, waitMs } from './support/locators.ts';
+import { waitForText } from './support/pages.ts';
 import { launchWorkbench, type ThemeName, themes, type Workbench } from './support/workbench.ts';
 
 const demo = { id: 'demo', name: 'Demo', kind: 'demo', enabled: true };
-const waitMs = 60_000;
 
 const documentText = `version: 1
 cluster: lab
@@ -54,7 +54,7 @@ guests:
 `;
 
 describe('changing guests with two-person approval', function () {
-  this.timeout(240_000);
+  this.timeout(300_000);
   let workbench: Workbench;
   let folder: string;
 
@@ -69,24 +69,12 @@ describe('changing guests with two-person approval', function () {
     });
     await workbench.openViewContainer('Proxbox');
   });
+  cleanUpAfterFailure(() => workbench);
   after(async () => {
     await workbench.close();
     rmSync(folder, { recursive: true, force: true });
   });
 
-  const textWith = async (frame: Frame, expected: RegExp): Promise<string> => {
-    let text = '';
-    await waitUntil(
-      `the page to show ${expected}`,
-      async () => {
-        text = (await frame.locator('body').textContent()) ?? '';
-        if (!expected.test(text)) throw new Error(text.replace(/\s+/g, ' ').slice(0, 600));
-        return true;
-      },
-      waitMs,
-    );
-    return text;
-  };
   const choose = (label: RegExp, filter?: string): Promise<void> => workbench.choose(label, filter);
   const type = (title: RegExp, text: string): Promise<void> => workbench.fillInputBox(title, text);
   const notice = (expected: RegExp): Promise<void> => workbench.waitForNotification(expected);
@@ -105,7 +93,7 @@ describe('changing guests with two-person approval', function () {
       .tree('Clusters')
       .waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
     await workbench.openFile('shop.proxbox-intent.yaml');
-    await workbench.page.locator('.codelens-decoration').first().waitFor({ timeout: waitMs });
+    await workbench.page.locator('.codelens-decoration').first().waitFor();
     await workbench.runCommand('Proxbox: Plan Changes');
     const counts = [
       changeTextMessages.createCount,
@@ -114,7 +102,7 @@ describe('changing guests with two-person approval', function () {
     ]
       .map((format) => format({ count: 1 }))
       .join(', ');
-    const text = await textWith(await planFrame(), inOrder(counts));
+    const text = await waitForText(await planFrame(), inOrder(counts));
     assert.match(text, messagePattern(planPageMessages.enableWritesToApply));
     await workbench.screenshot('intent-plan-writes-off');
   });
@@ -123,21 +111,18 @@ describe('changing guests with two-person approval', function () {
     await workbench.runCommand('Proxbox: Enable Write Access…');
     await choose(/lab/);
     await type(messagePattern(changeTextMessages.enableWritesTitle), 'yes');
-    await workbench
-      .quickInput()
-      .getByText(changeTextMessages.clusterNameMismatch())
-      .waitFor({ timeout: waitMs });
+    await workbench.quickInput().getByText(changeTextMessages.clusterNameMismatch()).waitFor();
     await type(messagePattern(changeTextMessages.enableWritesTitle), 'lab');
     await notice(messagePattern(intentCommandMessages.writesEnabled, { cluster: 'lab' }));
     await workbench.runCommand('Proxbox: Plan Changes');
-    await textWith(await planFrame(), inOrder(applyButton));
+    await waitForText(await planFrame(), inOrder(applyButton));
     await workbench.screenshot('intent-plan');
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])
     it(`shows the plan in ${theme}`, async () => {
       await workbench.setTheme(theme);
-      await textWith(await planFrame(), inOrder(applyButton));
+      await waitForText(await planFrame(), inOrder(applyButton));
       await workbench.screenshot(`intent-plan-${theme}`);
     });
 
@@ -145,14 +130,14 @@ describe('changing guests with two-person approval', function () {
     await workbench.setTheme('dark');
     await workbench.runCommand('Proxbox: Apply Plan…');
     const dialog = workbench.page.locator('.monaco-dialog-box');
-    await dialog.waitFor({ timeout: waitMs });
+    await dialog.waitFor();
     const question = (await dialog.textContent()) ?? '';
     assert.match(question, messagePattern(changeTextMessages.deletionsNeedApproval));
     await workbench.screenshot('intent-apply-question');
     await dialog.getByText(applyButton, { exact: true }).click();
     const frame = await runFrame();
-    await textWith(frame, messagePattern(requestStateMessages.awaitingApproval));
-    await textWith(frame, messagePattern(runStateMessages.applied));
+    await waitForText(frame, messagePattern(requestStateMessages.awaitingApproval));
+    await waitForText(frame, messagePattern(runStateMessages.applied));
     await workbench.screenshot('intent-run');
     await approvals().waitForRow('105 old-wiki', ({ description }) =>
       description.includes(approvalViewMessages.byUser({ user: 'mira' })),
@@ -163,7 +148,7 @@ describe('changing guests with two-person approval', function () {
   it('does not let the requester approve, and shows the reason next to the button', async () => {
     await approvals().click('105 old-wiki');
     const frame = await workbench.webviewFrame(destroyRequestMessages.title({ id: 1 }));
-    const text = await textWith(frame, messagePattern(approvalRequestMessages.ownRequest));
+    const text = await waitForText(frame, messagePattern(approvalRequestMessages.ownRequest));
     assert.match(text, /the auditors have their copy/);
     assert.match(text, messagePattern(approvalViewMessages.fourEyesEnforced));
     assert.equal(
@@ -181,12 +166,12 @@ describe('changing guests with two-person approval', function () {
     await approvals().waitForRow(approvalViewMessages.groupMine());
     await approvals().waitForRow(approvalViewMessages.approver({ user: 'tom' }));
     const frame = await workbench.webviewFrame(destroyRequestMessages.title({ id: 1 }));
-    await textWith(frame, messagePattern(requestStateMessages.needsYourApproval));
+    await waitForText(frame, messagePattern(requestStateMessages.needsYourApproval));
     await workbench.screenshot('deletion-second-person');
     await workbench.runCommand('Proxbox: Approve Request…');
     await choose(/old-wiki/);
     await type(messagePattern(destroyRequestMessages.approveTitle, { guest: oldWiki }), '104');
-    await workbench.quickInput().getByText(approvalViewMessages.vmidMismatch()).waitFor({ timeout: waitMs });
+    await workbench.quickInput().getByText(approvalViewMessages.vmidMismatch()).waitFor();
     await type(messagePattern(destroyRequestMessages.approveTitle, { guest: oldWiki }), '105');
     await approvals().waitForRow('105 old-wiki', ({ description }) => description.includes(approvedByTom));
     await workbench.runCommand('Proxbox: Execute Request…');
@@ -198,11 +183,11 @@ describe('changing guests with two-person approval', function () {
         state: destroyRequestMessages.succeeded(),
       }),
     );
-    await textWith(frame, messagePattern(destroyRequestMessages.succeeded));
+    await waitForText(frame, messagePattern(destroyRequestMessages.succeeded));
     await workbench.screenshot('deletion-destroyed');
     await workbench.runCommand('Proxbox: Show Plan');
     const row = `${inOrder(vmLabel(105, 'old-wiki')).source}\\s*${messagePattern(destroyRequestMessages.succeeded).source}`;
-    await textWith(await runFrame(), new RegExp(row));
+    await waitForText(await runFrame(), new RegExp(row));
   });
 
   it('rolls a guest back to a snapshot after a second person approves', async () => {
@@ -211,7 +196,7 @@ describe('changing guests with two-person approval', function () {
     await approvals().waitForRow(approvalViewMessages.approver({ user: 'mira' }));
     await workbench.runCommand('Proxbox: Roll Back to Snapshot…');
     await choose(/db-01/, 'db-01');
-    await workbench.quickInput().getByText('before-upgrade').waitFor({ timeout: waitMs });
+    await workbench.quickInput().getByText('before-upgrade').waitFor();
     await workbench.screenshot('rollback-choice');
     await choose(/before-upgrade/);
     await type(
@@ -219,7 +204,7 @@ describe('changing guests with two-person approval', function () {
       'the upgrade broke the search',
     );
     const frame = await workbench.webviewFrame(rollbackRequestMessages.title({ id: 2 }));
-    await textWith(frame, messagePattern(approvedActionMessages.dataLost));
+    await waitForText(frame, messagePattern(approvedActionMessages.dataLost));
     await workbench.screenshot('rollback-own');
     await workbench.runCommand('Proxbox: Switch Identity…');
     await choose(/tom/);
@@ -251,17 +236,19 @@ describe('changing guests with two-person approval', function () {
       async () => {
         // A page that takes the focus late closes the search.
         if (!(await input.isVisible())) await workbench.runCommand('Proxbox: Search Everything…');
-        await input.fill('web-1', { timeout: 3_000 });
-        await hits('web-1').first().waitFor({ timeout: 5_000 });
-        await input.fill('old-wiki', { timeout: 3_000 });
-        await hits('web-1').first().waitFor({ state: 'detached', timeout: 5_000 });
+        await input.fill('web-1', attempt);
+        await hits('web-1').first().waitFor(attempt);
+        await input.fill('old-wiki', attempt);
+        await hits('web-1')
+          .first()
+          .waitFor({ state: 'detached', ...attempt });
         return (await hits('old-wiki').count()) === 0;
       },
       waitMs,
       1_000,
     );
     await workbench.page.keyboard.press('Escape');
-    await workbench.quickInput().waitFor({ state: 'hidden', timeout: waitMs });
+    await workbench.quickInput().waitFor({ state: 'hidden' });
     await workbench.runCommand('Proxbox: Verify Audit Journal');
     await notice(messagePattern(editorCommandMessages.journalIntact, { name: 'Demo', count: /\d+/ }));
     const logs = workbench.readLogs();
@@ -273,17 +260,14 @@ describe('changing guests with two-person approval', function () {
     await choose(/pve3/);
     const subtitle = predictionPageMessages.failureSubtitle({ nodes: 'pve3', count: 1, cluster: 'lab' });
     const frame = await workbench.webviewFrame(`${predictionPageMessages.whatIfTitle()}: ${subtitle}`);
-    await textWith(
+    await waitForText(
       frame,
       messagePattern(predictionPageMessages.quorumHoldsWithVotes, { votes: 2, needed: 2 }),
     );
-    await textWith(
-      frame,
-      messagePattern(predictionMessages.groupAllowsOnly, { group: 'dongle', nodes: 'pve3' }),
-    );
+    await waitForText(frame, /cad-licence/);
     await workbench.screenshot('what-if');
     await frame.getByLabel('pve2', { exact: true }).check();
-    await textWith(
+    await waitForText(
       frame,
       messagePattern(predictionPageMessages.quorumLostWithVotes, { votes: 1, needed: 2 }),
     );

@@ -7,10 +7,10 @@ import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { connectNodes } from './support/connectNodes.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
-const waitMs = 90_000;
 const demoLab = `lab (${labelMessages.demoCluster()})`;
 
 describe('the demo next to a real cluster with the same name', function () {
@@ -29,6 +29,7 @@ describe('the demo next to a real cluster with the same name', function () {
       .tree('Clusters')
       .waitForRow('lab', ({ description }) => description.includes(quorumStateMessages.quorate()));
   });
+  cleanUpAfterFailure(() => workbench);
   after(async () => {
     await workbench.close();
     await simulator.close();
@@ -49,22 +50,20 @@ describe('the demo next to a real cluster with the same name', function () {
     const dialog = workbench.page.locator('.monaco-dialog-box', {
       hasText: changeTextMessages.applyQuestion({ count: 1, cluster: demoLab }),
     });
-    await dialog
-      .getByText(changeTextMessages.applyButton({ count: 1 }), { exact: true })
-      .click({ timeout: waitMs });
+    await dialog.getByText(changeTextMessages.applyButton({ count: 1 }), { exact: true }).click();
     const run = await workbench.webviewFrame(
       `${planPageMessages.runTitle()}: new.proxbox-intent.yaml → ${demoLab}`,
     );
     await run
       .getByText(planPageMessages.resultApplied({ succeeded: 1, total: 1 }))
       .first()
-      .waitFor({ timeout: waitMs });
+      .waitFor();
     assert.ok(!simulator.world.cluster('lab').world.guests.has(100));
   });
 
   it('does not pass its run or its cluster on to the next new document', async () => {
     await workbench.runCommand('View: Close All Editors');
-    await workbench.page.getByRole('button', { name: "Don't Save" }).click({ timeout: waitMs });
+    await workbench.page.getByRole('button', { name: "Don't Save" }).click();
     await planNew(new RegExp(`lab\\s*${messagePattern(quorumStateMessages.quorate).source}`), 'lab');
   });
 
@@ -72,11 +71,11 @@ describe('the demo next to a real cluster with the same name', function () {
     await workbench.runCommand('Proxbox: New Intent Document');
     await workbench.choose(row);
     const lenses = workbench.page.locator('.codelens-decoration', { hasText: planPageMessages.notPlanned() });
-    await lenses.waitFor({ timeout: waitMs });
+    await lenses.waitFor();
     await workbench.runCommand('Proxbox: Plan Changes');
     await workbench.webviewFrame(`${planPageMessages.planTitle()}: new.proxbox-intent.yaml → ${cluster}`);
     await workbench.page
       .locator('.codelens-decoration', { hasText: changeTextMessages.createCount({ count: 1 }) })
-      .waitFor({ timeout: waitMs });
+      .waitFor();
   }
 });

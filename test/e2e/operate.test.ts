@@ -17,12 +17,14 @@ import { treeMessages } from '../../src/ui/tree/treeMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { containerLabel, vmLabel } from '../support/guestLabels.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { answerRowPicker } from './support/answerRowPicker.ts';
 import { connectNodes } from './support/connectNodes.ts';
+import { closeMenus } from './support/contextMenu.ts';
+import { waitMs } from './support/locators.ts';
 import { terminalText } from './support/terminalText.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
-const waitMs = 60_000;
 const maxSteps = 3;
 const netbox = containerLabel(251, 'netbox');
 
@@ -64,12 +66,9 @@ describe('everyday jobs, started from a row of the tree', function () {
   });
   afterEach(async function () {
     await stopWatchingForPicker();
-    if (this.currentTest?.state === 'failed') {
-      await workbench.screenshot('operate-failure');
-      // A menu or list that is still open would intercept the clicks of the next job.
-      for (let open = 0; open < 3; open += 1) await workbench.page.keyboard.press('Escape');
-    } else assert.ok(steps > 0 && steps <= maxSteps, `${steps} steps`);
+    if (this.currentTest?.state !== 'failed') assert.ok(steps > 0 && steps <= maxSteps, `${steps} steps`);
   });
+  cleanUpAfterFailure(() => workbench);
   after(async () => {
     await workbench.close();
     await simulator.close();
@@ -91,7 +90,7 @@ describe('everyday jobs, started from a row of the tree', function () {
   const answer = async (question: RegExp, button: string): Promise<void> => {
     steps += 1;
     const dialog = workbench.page.locator('.monaco-dialog-box', { hasText: question });
-    await dialog.waitFor({ timeout: waitMs });
+    await dialog.waitFor();
     await workbench.screenshot(`operate-question-${button.toLowerCase().replaceAll(/\W+/g, '-')}`);
     await dialog.getByText(button, { exact: true }).click();
   };
@@ -144,7 +143,7 @@ describe('everyday jobs, started from a row of the tree', function () {
   it('takes a snapshot before a change', async () => {
     await menu('251 netbox', 'Snapshots > Take Snapshot…');
     const box = workbench.quickInput().filter({ hasText: operationLabels.snapshot.title });
-    await box.waitFor({ timeout: waitMs });
+    await box.waitFor();
     await workbench.screenshot('operate-snapshot');
     steps += 1;
     await workbench.page.keyboard.press('Enter');
@@ -156,7 +155,7 @@ describe('everyday jobs, started from a row of the tree', function () {
   it('migrates a guest to the node with the most free memory', async () => {
     await menu('251 netbox', 'Migrate Guest…');
     const list = workbench.quickInput().getByText(messagePattern(migrationCheckMessages.memoryFree));
-    await list.first().waitFor({ timeout: waitMs });
+    await list.first().waitFor();
     await workbench.screenshot('operate-migrate');
     steps += 1;
     await workbench.page.keyboard.press('Enter');
@@ -173,20 +172,13 @@ describe('everyday jobs, started from a row of the tree', function () {
 
   it('opens the page of a guest in Proxmox', async () => {
     await menu('251 netbox', 'Go To > Open in Proxmox');
-    const opened = workbench.page.context().waitForEvent('page', { timeout: waitMs });
+    const opened = workbench.page.context().waitForEvent('page');
     await answer(/lxc.{1,3}251/, 'Open');
     await (await opened).close();
   });
 
   it('adds a guest to HA', async () => {
-    steps += 1;
-    await clusters().openContextMenu('251 netbox');
-    const entry = (label: string) =>
-      workbench.page.locator('.monaco-menu .action-label', { hasText: label }).first();
-    await entry('High Availability').hover();
-    await entry('Add Guest to HA…').waitFor({ timeout: waitMs });
-    await workbench.screenshot('operate-ha-menu');
-    await entry('Add Guest to HA…').click();
+    await menu('251 netbox', 'High Availability > Add Guest to HA…');
     await pick(messagePattern(haCommandMessages.noGroup));
     await expectNotification(inOrder(`${netbox}: ${haStepMessages.added()}`));
   });
@@ -219,27 +211,27 @@ describe('everyday jobs, started from a row of the tree', function () {
     await menu('lab', 'Go To > Show Failed Tasks');
     const page = await workbench.webviewFrame(failedTaskMessages.title());
     const row = page.locator('tbody tr', { hasText: 'no such dongle' }).first();
-    await row.waitFor({ timeout: waitMs });
+    await row.waitFor();
     await workbench.screenshot('operate-failed-tasks');
     steps += 1;
     await row.locator('a').first().click();
     await workbench.page
       .locator('.tab', { hasText: /qmstart|104/ })
       .first()
-      .waitFor({ timeout: waitMs });
+      .waitFor();
   });
 
   it('finds the cluster with the least memory', async () => {
     await command('Proxbox: Show Capacity');
     const page = await workbench.webviewFrame(capacityMessages.title());
     const first = page.locator('#clusters tbody tr[data-id]').first();
-    await first.filter({ hasText: 'edge' }).waitFor({ timeout: waitMs });
+    await first.filter({ hasText: 'edge' }).waitFor();
   });
 
   it('finds a guest by its address', async () => {
     await command('Proxbox: Search Everything…');
     await pick(/251 netbox/, '10.50.1.2');
-    await workbench.page.locator('.tab', { hasText: 'netbox' }).first().waitFor({ timeout: waitMs });
+    await workbench.page.locator('.tab', { hasText: 'netbox' }).first().waitFor();
   });
 
   it('disables the operations of a guest that a backup has locked', async () => {
@@ -250,7 +242,7 @@ describe('everyday jobs, started from a row of the tree', function () {
     assert.ok((await menuLabels('ct:251 netbox')).includes('Unlock Guest…'));
     await clusters().openContextMenu('ct:251 netbox');
     const disabled = workbench.page.locator('.monaco-menu .action-item.disabled .action-label');
-    await disabled.first().waitFor({ timeout: waitMs });
+    await disabled.first().waitFor();
     await workbench.screenshot('operate-locked');
     const labels = (await disabled.allInnerTexts()).map((text) => text.trim());
     assert.ok(labels.includes('Migrate Guest…') && !labels.includes('Unlock Guest…'), labels.join());
@@ -310,8 +302,7 @@ describe('everyday jobs, started from a row of the tree', function () {
   /** Returns the labels in a row's context menu. */
   async function menuLabels(row: string): Promise<string[]> {
     const labels = await clusters().openContextMenu(row);
-    await workbench.page.keyboard.press('Escape');
-    await workbench.page.locator('.monaco-menu').first().waitFor({ state: 'hidden' });
+    await closeMenus(workbench.page);
     return labels;
   }
 });

@@ -6,14 +6,18 @@ import { rootDir } from '../../scripts/lib/base.mjs';
 import { launchBrowser } from '../../scripts/lib/browser.ts';
 import { startOwned, waitUntil } from '../../scripts/lib/processes.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
-import { Tree } from './support/workbench.ts';
-
-const waitMs = 90_000;
+import { overviewMessages } from '../../src/ui/overview/overviewMessages.ts';
+import { messagePattern } from '../support/messagePattern.ts';
+import { closeMenus } from './support/contextMenu.ts';
+import { waitMs } from './support/locators.ts';
+import { waitForText, webviewFrame } from './support/pages.ts';
+import { guestsDown } from './support/textPatterns.ts';
+import { Tree } from './support/tree.ts';
 
 describe('npm start', function () {
-  this.timeout(240_000);
+  this.timeout(300_000);
 
-  it('opens the Overview and the tree of a healthy demo, and shows no port notification', async () => {
+  it('opens on a healthy demo without a port notification, and stages a failure with one click', async () => {
     const dataDir = mkdtempSync(path.join(tmpdir(), 'proxbox-start-'));
     const program = startOwned(process.execPath, [
       path.join(rootDir, 'scripts', 'startConsole.ts'),
@@ -28,18 +32,26 @@ describe('npm start', function () {
         waitMs,
       );
       const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
+      page.setDefaultTimeout(waitMs);
       await page.goto(url);
-      await page.locator('.tab', { hasText: 'Overview' }).waitFor({ timeout: waitMs });
+      const overview = await webviewFrame(page, overviewMessages.title());
+      await waitForText(overview.locator('#totals'), messagePattern(overviewMessages.allHealthy));
       const tree = new Tree(page, 'Clusters');
       await tree.waitForRow('lab', ({ description }) => description.includes(quorumStateMessages.quorate()));
-      const labels = await tree.openContextMenu('lab');
-      assert.ok(labels.includes('Open Cluster') && labels.includes('Demo'), labels.join(', '));
+      const labels = await tree.openContextMenu('lab', 'Go To');
+      assert.ok(labels.includes('Show Timeline') && !labels.includes('Open in Proxmox'), labels.join(', '));
+      await closeMenus(page);
       assert.equal(await tree.pane.locator('.codicon-warning, .codicon-error').count(), 0);
-      await page.keyboard.press('Escape');
       const shown = await page.locator('.part.statusbar, .notifications-toasts').allInnerTexts();
       assert.doesNotMatch(shown.join(' '), /forwarded/i);
       const ports = page.locator('.statusbar-item[id*="forwardedPorts"] [aria-label]').first();
       assert.match((await ports.getAttribute('aria-label')) ?? '', /^No Ports Forwarded/);
+
+      await overview.getByRole('button', { name: overviewMessages.stageFailure() }).click();
+      await waitForText(overview.locator('#alarms'), guestsDown);
+      await page.locator('.statusbar-item.error-kind[id*="proxbox.quorum"]').waitFor();
+      await tree.row('prod').locator('.codicon-error').waitFor();
+      assert.deepEqual(await tree.labels(), ['edge-01', 'lab', 'prod']);
     } finally {
       await browser.close();
       await program.stop();

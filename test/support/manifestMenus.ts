@@ -12,8 +12,11 @@ interface MenuEntry {
   readonly group?: string;
 }
 
-const { menus } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'))
-  .contributes as { menus: Readonly<Record<string, readonly MenuEntry[]>> };
+const { commands, menus } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'))
+  .contributes as {
+  commands: readonly { readonly command: string }[];
+  menus: Readonly<Record<string, readonly MenuEntry[]>>;
+};
 
 /** A key, optionally compared with a regular expression, a value or the list in another key. */
 const termPattern = /([\w.]+)(?: (=~|==|!=|not in) (\/.*?\/(?=$|[ )])|'?[\w.]+'?))?/g;
@@ -45,4 +48,12 @@ export function menuCommands(menu: string, context: WhenContext): string[] {
   return menuEntries(menu, context).flatMap(
     ({ command, submenu = '' }) => command ?? menuCommands(submenu, context),
   );
+}
+
+/** Returns the commands that the Command Palette lists. A command without an entry in that menu is always listed. */
+export function commandsInPalette(context: WhenContext): string[] {
+  const conditions = new Map(menus.commandPalette?.map(({ command, when }) => [command, when]));
+  return commands
+    .map(({ command }) => command)
+    .filter((command) => isTrue(conditions.get(command) ?? 'always', { ...context, always: true }));
 }

@@ -38,7 +38,7 @@ export async function startDemoServices(options: AggregatorHostOptions): Promise
   const simulator = await startChildService({
     script: `${options.programFolder}/simulator.js`,
     // Give every node a listener, so that a cluster stays reachable when any one of them is powered off.
-    args: ['--exit-with-parent', '--healthy', '--listeners-per-cluster', '5'],
+    args: ['--exit-with-parent', '--healthy', '--calm', '--listeners-per-cluster', '5'],
     input: undefined,
     logger: options.logger,
     label: 'simulator',

@@ -83,7 +83,8 @@ guests:
     cores: 2
     memory_mib: 2048
     storage: ${storage}
-    disk_gb: 16 # GiB
+    disks:
+      - size_gib: 16
 
   # ${intentEditorMessages.updateComment()}
   # - op: update

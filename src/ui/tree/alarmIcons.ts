@@ -1,3 +1,4 @@
+import { capitalized } from '../../base/text.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import { needsAttention, toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
@@ -23,11 +24,12 @@ export function withAlarmIcon(model: FleetModel, clusterId: string, rendered: Re
   if (toneRank[tone] <= toneRank[row.tone]) return rendered;
   // Omit the subject if it is the record itself, whose name is already the label.
   const subject = alarm.subject === row.label ? null : alarm.subject;
+  const condition = staticHeadline({ ...alarm, subject, impact: null });
   return {
     isTimed: false,
     row: {
       ...row,
-      description: staticHeadline({ ...alarm, subject, impact: null }),
+      description: subject === null ? capitalized(condition) : condition,
       icon: alarm.icon,
       tone,
       badgeLetter: row.badgeLetter === 'E' ? 'E' : badgeLetter(tone, false),

@@ -39,6 +39,8 @@ export function clusterRow(
   const state = clusterState(model, context, entry.id);
   const isStale = context.lastKnown === 'stale';
   const hasNoLiveData = isStale || context.lastKnown === 'neverRead';
+  // A standalone node has no quorum, which alone would leave it gray.
+  const isHealthyStandalone = isStandalone(context) && state.tone === 'off' && context.lastKnown === null;
   const { kind } = entry.connection;
   // Tokens and certificates of clusters behind an aggregator are configured on the server.
   const remedies = kind === 'aggregator' ? '' : remedyTags(clusterRejection(entry.record));
@@ -49,8 +51,8 @@ export function clusterRow(
       label,
       facts: clusterFacts(model, context, entry.id, nowMs),
       accessibleFact: accessibleFailureTolerance(model.failureTolerance(entry.id)),
-      icon: state.icon,
-      tone: state.tone,
+      icon: isHealthyStandalone ? 'pass' : state.icon,
+      tone: isHealthyStandalone ? 'ok' : state.tone,
       isStale,
       contextValue: `cluster${hasNoLiveData ? '+stale' : ''}${context.lastKnown === 'noQuorum' ? '+noQuorum' : ''}${remedies}${kind === 'demo' ? '+demo' : ''}${hiddenTreeTags([...(context.lastKnown === null ? hiddenClusterOperations(entry.record) : []), ...disabledTags(model, entry.id)])}`,
       collapsible,
@@ -59,6 +61,10 @@ export function clusterRow(
       open: { kind: 'command', command: 'proxbox.cluster.open', argument: entry.id },
     }),
   };
+}
+
+function isStandalone({ cluster }: ClusterContext): boolean {
+  return cluster.quorum.state === 'standalone';
 }
 
 /** Names the node that reports the loss of quorum. */
@@ -137,7 +143,7 @@ function clusterFacts(
     lastUpdate,
     ...(persistent !== undefined
       ? [alarmFact(persistent, false, nowMs), moreAlarms, acknowledgedCountText(alarms)]
-      : lastKnown === null && cluster.sections.status.state === 'read'
+      : lastKnown === null && cluster.sections.status.state === 'read' && !isStandalone(context)
         ? nodeFacts(model, clusterId)
         : []),
   ];

@@ -5,8 +5,6 @@ import type { Simulator } from '../../../src/simulator/simulator.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import type { Workbench } from './workbench.ts';
 
-const waitMs = 90_000;
-
 /** Adds a simulated cluster through the connection wizard and waits for its row. */
 export async function connectNodes(
   workbench: Workbench,
@@ -19,7 +17,7 @@ export async function connectNodes(
   const { page } = workbench;
   const trust = async (what: string): Promise<void> => {
     const dialog = page.locator('.monaco-dialog-box');
-    await dialog.waitFor({ timeout: waitMs });
+    await dialog.waitFor();
     await dialog.getByText(what, { exact: true }).click();
   };
   await workbench.runCommand('Proxbox: Add Connection…');
@@ -30,7 +28,7 @@ export async function connectNodes(
   );
   // A full token is accepted without Enter.
   const token = workbench.quickInput().filter({ hasText: connectionSetupMessages.tokenIdPrompt() });
-  await token.locator('input').first().fill(cluster.token, { timeout: waitMs });
+  await token.locator('input').first().fill(cluster.token);
   await workbench.choose(messagePattern(tlsPromptMessages.trustCertificateItem));
   await trust(tlsPromptMessages.trustCertificateButton());
   // A standalone node is named after its host, such as "edge-01".

@@ -1,7 +1,6 @@
 import { waitUntil } from '../../../scripts/lib/processes.ts';
+import { waitMs } from './locators.ts';
 import type { Workbench } from './workbench.ts';
-
-const waitMs = 60_000;
 
 /**
  * Waits until the most recently opened terminal shows a text. Requires `terminal.integrated.gpuAcceleration` to be

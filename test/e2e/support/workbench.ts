@@ -19,9 +19,9 @@ import { ensureVsix } from '../../../scripts/lib/vsix.ts';
 import { intentCommandMessages } from '../../../src/extension/commands/intent/intentCommandMessages.ts';
 import { changeTextMessages } from '../../../src/ui/changes/changeTextMessages.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
-
-/** A busy machine can take a minute to render the first workbench. */
-const waitMs = 90_000;
+import { attempt, compiled, exactly, quoted, waitMs } from './locators.ts';
+import { notificationTexts, webviewFrame } from './pages.ts';
+import { Tree } from './tree.ts';
 
 /** Each theme's ID in the settings, and the class that it puts on the root element. */
 export const themes = {
@@ -49,17 +49,6 @@ export interface WorkbenchOptions {
   readonly dataDir?: string;
 }
 
-export interface TreeRow {
-  readonly label: string;
-  readonly description: string;
-  /** 1 for the top level. */
-  readonly level: number;
-  /** null for a row that cannot be expanded. */
-  readonly expanded: boolean | null;
-  readonly selected: boolean;
-  readonly ariaLabel: string;
-}
-
 export interface StatusBarItem {
   /** `publisher.name.itemId` */
   readonly id: string;
@@ -83,6 +72,8 @@ export interface Workbench {
    * `Refresh`).
    */
   runCommand(title: string): Promise<void>;
+  /** Returns the titles of this extension's commands that the Command Palette lists for a text. */
+  listCommands(text: string): Promise<string[]>;
   /** The open quick pick or input box. */
   quickInput(): Locator;
   /** Clicks the first matching row of the open quick pick, after typing `filter` if given. */
@@ -110,157 +101,6 @@ export interface Workbench {
   readLogs(): string;
   /** Stops the browser, the editor server and their child processes. Safe to call twice. */
   close(): Promise<void>;
-}
-
-/** Escapes for a CSS attribute selector. */
-function quoted(text: string): string {
-  return JSON.stringify(text);
-}
-
-/** Drives one tree view. VS Code renders only the visible rows, so use a tall window for long trees. */
-export class Tree {
-  readonly pane: Locator;
-  private readonly title: string;
-
-  constructor(page: Page, title: string) {
-    this.title = title;
-    this.pane = page
-      .locator('.pane')
-      .filter({ has: page.locator(`.pane-header[aria-label^=${quoted(title)}]`) })
-      .first();
-  }
-
-  /** Locates the visible row with exactly this label. */
-  row(label: string): Locator {
-    return this.pane
-      .locator('.monaco-list-row[role="treeitem"]')
-      .filter({ has: this.pane.page().locator('.label-name', { hasText: exactly(label) }) })
-      .first();
-  }
-
-  async rows(): Promise<TreeRow[]> {
-    // Read all rows in one call, because the list may be rendered again between two calls.
-    const read = `elements => elements.map(element => ({
-      index: Number(element.getAttribute('data-index')),
-      label: element.querySelector('.label-name')?.textContent ?? '',
-      description: element.querySelector('.label-description')?.textContent ?? '',
-      level: Number(element.getAttribute('aria-level')),
-      expanded: element.hasAttribute('aria-expanded') ? element.getAttribute('aria-expanded') === 'true' : null,
-      selected: element.classList.contains('selected'),
-      ariaLabel: element.getAttribute('aria-label') ?? '',
-    })).sort((left, right) => left.index - right.index).map(({ index, ...row }) => row)`;
-    return this.pane.locator('.monaco-list-row[role="treeitem"]').evaluateAll(compiled<TreeRow[]>(read));
-  }
-
-  async labels(): Promise<string[]> {
-    return (await this.rows()).map((row) => row.label);
-  }
-
-  /** Waits for a row that meets the condition and returns it. On timeout, the error lists the actual rows. */
-  async waitForRow(label: string, condition: (row: TreeRow) => boolean = () => true): Promise<TreeRow> {
-    let rows: TreeRow[] = [];
-    return waitUntil(
-      `row "${label}" in ${this.title}`,
-      async () => {
-        // Some views start collapsed.
-        const collapsed = this.pane.locator('.pane-header[aria-expanded="false"]');
-        if (await collapsed.isVisible()) await collapsed.click({ timeout: 5_000 });
-        rows = await this.rows();
-        const found = rows.find((row) => row.label === label && condition(row));
-        if (!found) {
-          throw new Error(
-            `Rows: ${rows.map((row) => `${row.label} | ${row.description}`).join('; ') || 'none'}`,
-          );
-        }
-        return found;
-      },
-      waitMs,
-    );
-  }
-
-  async expand(label: string): Promise<void> {
-    await this.toggle(label, true);
-  }
-
-  async collapse(label: string): Promise<void> {
-    await this.toggle(label, false);
-  }
-
-  private async toggle(label: string, expanded: boolean): Promise<void> {
-    await waitUntil(
-      `row "${label}" in ${this.title} to be ${expanded ? 'expanded' : 'collapsed'}`,
-      async () => {
-        const row = this.row(label);
-        if ((await row.getAttribute('aria-expanded', { timeout: waitMs })) === String(expanded)) {
-          return true;
-        }
-        await row.locator('.monaco-tl-twistie').click({ timeout: 5_000 });
-        await row.and(row.page().locator(`[aria-expanded="${expanded}"]`)).waitFor({ timeout: 5_000 });
-        return true;
-      },
-      waitMs,
-    );
-  }
-
-  async click(label: string): Promise<void> {
-    await this.row(label).locator('.monaco-icon-label').click({ timeout: waitMs });
-  }
-
-  /**
-   * Opens a row's context menu and returns its labels. VS Code closes a menu when the focus moves, such as while a
-   * page loads, so this clicks until the menu stays open.
-   */
-  async openContextMenu(label: string): Promise<string[]> {
-    const page = this.pane.page();
-    const entries = page.locator('.monaco-menu .action-label');
-    return waitUntil(
-      `the menu of "${label}" to open`,
-      async () => {
-        if ((await entries.count()) === 0) {
-          // A tooltip left open by the pointer would intercept the click.
-          await page.mouse.move(2, 2);
-          await this.row(label).click({ button: 'right', timeout: 5_000 });
-          await entries.first().waitFor({ timeout: 5_000 });
-        }
-        const labels = (await entries.allInnerTexts()).map((text) => text.trim());
-        return labels.length > 0 ? labels : undefined;
-      },
-      waitMs,
-    );
-  }
-
-  /** Opens the context menu of a row and chooses an entry. An entry of a submenu is written as `Power > Start Guest`. */
-  async chooseInContextMenu(label: string, path: string): Promise<void> {
-    await this.openContextMenu(label);
-    const menu = this.pane.page().locator('.monaco-menu').first();
-    const [first = '', second] = path.split(' > ');
-    if (second !== undefined) await menu.locator('.action-label', { hasText: exactly(first) }).hover();
-    const entry = second ?? first;
-    const item = menu
-      .locator('.action-label')
-      .filter({ hasText: exactly(entry) })
-      .first();
-    await item.waitFor({ timeout: waitMs });
-    await waitUntil(
-      `the menu of "${label}" to take "${entry}"`,
-      async () => {
-        // A newly opened menu ignores clicks, so that the click that opened it selects nothing.
-        if (await item.isVisible()) await item.click({ timeout: 1_000 });
-        await menu.waitFor({ state: 'hidden', timeout: 1_000 });
-        return true;
-      },
-      waitMs,
-    );
-  }
-}
-
-function exactly(text: string): RegExp {
-  return new RegExp(`^\\s*${text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}\\s*$`);
-}
-
-/** Playwright sends functions as text; this keeps browser types out of a project without DOM types. */
-function compiled<T>(source: string): (elements: unknown) => T {
-  return new Function('elements', `return (${source})(elements)`) as (elements: unknown) => T;
 }
 
 let installation: Promise<string> | undefined;
@@ -318,6 +158,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
     server = await startEditorServer({ dataDir, smokeTestDriver: isDevelopment, env: options.env });
     browser = await launchBrowser();
     const context = await browser.newContext({ viewport: options.viewport ?? { width: 1280, height: 800 } });
+    context.setDefaultTimeout(waitMs);
     const page = await context.newPage();
     const query = new URLSearchParams({ folder });
     if (isDevelopment) {
@@ -331,21 +172,18 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
       );
     }
     const url = `${server.origin}/?${query}`;
-    await page.goto(url, { timeout: waitMs });
+    await page.goto(url);
 
     const waitForTheme = async (): Promise<void> => {
-      await page.locator(`.monaco-workbench.${themes[theme].cssClass}`).first().waitFor({ timeout: waitMs });
+      await page.locator(`.monaco-workbench.${themes[theme].cssClass}`).first().waitFor();
     };
-    await page
-      .locator('.monaco-workbench .part.statusbar .statusbar-item')
-      .first()
-      .waitFor({ timeout: waitMs });
+    await page.locator('.monaco-workbench .part.statusbar .statusbar-item').first().waitFor();
     await waitForTheme();
 
     /** Clicks a list row. On a busy machine, the list may close before Playwright confirms the click. */
     const press = async (row: Locator): Promise<void> => {
-      await row.waitFor({ timeout: 5_000 });
-      await row.click({ timeout: 5_000 }).catch(async (error: unknown) => {
+      await row.waitFor(attempt);
+      await row.click(attempt).catch(async (error: unknown) => {
         if (await row.isVisible()) throw error;
       });
     };
@@ -357,7 +195,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
           // A list that is still open would keep its old results.
           if (await workbench.quickInput().isVisible()) await page.keyboard.press('Escape');
           await page.keyboard.press(key);
-          await workbench.quickInput().locator('input').first().fill(text, { timeout: 3_000 });
+          await workbench.quickInput().locator('input').first().fill(text, attempt);
           await press(row);
           return true;
         },
@@ -375,7 +213,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
         // Wait for the icon font. Frames that close in the meantime can be ignored.
         const drawn = page.frames().map((frame) => frame.evaluate('document.fonts.ready.then(() => null)'));
         await Promise.allSettled(drawn);
-        await page.screenshot({ path: file, animations: 'disabled', caret: 'hide', timeout: waitMs });
+        await page.screenshot({ path: file, animations: 'disabled', caret: 'hide' });
         return file;
       },
       async setTheme(name) {
@@ -397,6 +235,23 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
           .first();
         await fromQuickAccess(`the command "${title}"`, 'F1', `>${title}`, row);
       },
+      listCommands(text) {
+        const labels = workbench.quickInput().locator('.monaco-list-row .label-name');
+        return waitUntil(
+          `the commands for "${text}"`,
+          async () => {
+            if (await workbench.quickInput().isVisible()) await page.keyboard.press('Escape');
+            await page.keyboard.press('F1');
+            await workbench.quickInput().locator('input').first().fill(`>Proxbox: ${text}`, attempt);
+            // The list has the new results once it highlights the text.
+            await labels.locator('.highlight').first().waitFor(attempt);
+            const titles = await labels.allInnerTexts();
+            await page.keyboard.press('Escape');
+            return titles.length > 0 ? titles.map((title) => title.replace('Proxbox: ', '')) : undefined;
+          },
+          waitMs,
+        );
+      },
       async openFile(name) {
         const row = workbench.quickInput().locator('.monaco-list-row', { hasText: name }).first();
         await fromQuickAccess(`the file "${name}"`, 'Control+P', name, row);
@@ -407,7 +262,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
           `a row ${label} to choose`,
           async () => {
             const open = workbench.quickInput();
-            if (filter !== undefined) await open.locator('input').first().fill(filter, { timeout: 3_000 });
+            if (filter !== undefined) await open.locator('input').first().fill(filter, attempt);
             await press(open.locator('.monaco-list-row', { hasText: label }).first());
             return true;
           },
@@ -416,7 +271,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
       },
       async fillInputBox(question, text) {
         const box = workbench.quickInput().filter({ hasText: question }).locator('input').first();
-        await box.fill(text, { timeout: waitMs });
+        await box.fill(text);
         await box.press('Enter');
       },
       async turnOnWrites(cluster) {
@@ -425,7 +280,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
         const question = workbench.quickInput().filter({ hasText: title });
         const row = workbench.quickInput().locator('.monaco-list-row', { hasText: cluster });
         // There is no cluster prompt if there is only one cluster.
-        await question.or(row).first().waitFor({ timeout: waitMs });
+        await question.or(row).first().waitFor();
         if (!(await question.isVisible())) await workbench.choose(new RegExp(cluster));
         await workbench.fillInputBox(title, cluster);
         await workbench.waitForNotification(messagePattern(intentCommandMessages.writesEnabled, { cluster }));
@@ -446,7 +301,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
         const tab = page
           .locator(`.part.activitybar .action-item:has(> .action-label[aria-label^=${quoted(title)}])`)
           .first();
-        await tab.waitFor({ timeout: waitMs });
+        await tab.waitFor();
         await waitUntil(
           `the view container "${title}" to show`,
           async () => {
@@ -454,7 +309,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
             if (classes.includes('checked')) {
               return true;
             }
-            await tab.click({ timeout: 5_000 });
+            await tab.click(attempt);
             return false;
           },
           waitMs,
@@ -475,37 +330,8 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
       async statusBarText() {
         return (await workbench.statusBarItems()).map((item) => item.text).join('\n');
       },
-      async webviewFrame(title) {
-        return waitUntil(
-          `the page "${title}"`,
-          async () => {
-            const titles: string[] = [];
-            for (const frame of page.frames()) {
-              const element = frame.parentFrame()
-                ? await frame.frameElement().catch(() => undefined)
-                : undefined;
-              if ((await element?.getAttribute('id').catch(() => null)) !== 'active-frame') {
-                continue;
-              }
-              // VS Code drops a title change while the frame is loading, but the document has the new title.
-              const drawn = await frame.title().catch(() => '');
-              const framed = (await element?.getAttribute('title').catch(() => null)) ?? '';
-              const own = ['', 'Proxbox'].includes(drawn) ? framed : drawn;
-              titles.push(own);
-              if (own === title) {
-                return frame;
-              }
-            }
-            const notifications = (await workbench.notifications()).join(' | ');
-            throw new Error(
-              `Pages open: ${titles.join(', ') || 'none'}. Notifications: ${notifications || 'none'}.`,
-            );
-          },
-          waitMs,
-        );
-      },
-      notifications: () =>
-        page.locator('.notifications-toasts .notification-list-item-message').allInnerTexts(),
+      webviewFrame: (title) => webviewFrame(page, title),
+      notifications: () => notificationTexts(page),
       readLogs() {
         const folder = path.join(dataDir, 'data', 'logs');
         const files = existsSync(folder)

@@ -10,12 +10,14 @@ import {
   buildResource,
   builtAtMs,
 } from '../../../support/fleetBuilders.ts';
-import { menuCommands } from '../../../support/manifestMenus.ts';
+import { commandsInPalette } from '../../../support/manifestMenus.ts';
 import { openModel } from '../support.ts';
 
-function palette(records: Partial<FleetRecords>, context: object = {}): string[] {
+function palette(records: Partial<FleetRecords>, context: object = {}, writable = ['prod']): string[] {
   const { model } = openModel({ demo: { ...buildFleet('prod'), ...records } });
-  return menuCommands('commandPalette', {
+  const me = { permissions: ['operate_guests' as const], writes_enabled: true, writable_clusters: writable };
+  model.setPermissions('demo', { connectionName: '', clusterNameOf: String, supportsChanges: true, me });
+  return commandsInPalette({
     isWorkspaceTrusted: true,
     'proxbox.hasConnections': true,
     'proxbox.writesOffered': true,
@@ -33,7 +35,19 @@ describe('the Command Palette', () => {
     'guest.resume': { guests: [buildGuest(103, { status: 'paused' })] },
     'guest.unlock': { guests: [buildGuest(103, { lock: 'backup' })] },
     'ha.recover': { resources: [buildResource(101, { state: 'error' })] },
-    'ha.arm': { clusters: [buildCluster('prod', { fencing: { state: 'disarmed', resourceMode: null, rawStatus: null, sinceMs: null, lastArmedMs: null } })] },
+    'ha.arm': {
+      clusters: [
+        buildCluster('prod', {
+          fencing: {
+            state: 'disarmed',
+            resourceMode: null,
+            rawStatus: null,
+            sinceMs: null,
+            lastArmedMs: null,
+          },
+        }),
+      ],
+    },
     'ha.createGroup': { clusters: [buildCluster('prod', { placementModel: 'groups' })] },
   };
   for (const [command, records] of Object.entries(cases))
@@ -41,6 +55,27 @@ describe('the Command Palette', () => {
       assert.ok(!palette({}).includes(`proxbox.${command}`));
       assert.ok(palette(records).includes(`proxbox.${command}`));
     });
+
+  it('lists only the everyday operations while all clusters are read-only', () => {
+    const commands = [
+      'intent.turnOnWrites',
+      'guest.start',
+      'guest.moveDisk',
+      'ha.createRule',
+      'intent.turnOffWrites',
+    ];
+    const listed = (writable: string[]) =>
+      commands.filter((id) => palette({}, {}, writable).includes(`proxbox.${id}`));
+    assert.deepEqual(listed([]), commands.slice(0, 2));
+    assert.deepEqual(listed(['prod']), commands.slice(1));
+  });
+
+  it('lists only the commands that need no cluster before the first connection', () => {
+    assert.deepEqual(
+      commandsInPalette({ isWorkspaceTrusted: true }).sort(),
+      ['connection.add', 'demo.start', 'intent.newDocument', 'view.openLog'].map((id) => `proxbox.${id}`),
+    );
+  });
 
   it('lists Apply only for an intent document or its plan', () => {
     const contexts = [

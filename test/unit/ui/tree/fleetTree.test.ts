@@ -49,7 +49,14 @@ import {
   joinFleets,
 } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { assertIncludes, assertStartsWith, facts, headline, offlineHeadline, withVotes } from '../expectedTexts.ts';
+import {
+  assertIncludes,
+  assertStartsWith,
+  facts,
+  headline,
+  offlineHeadline,
+  withVotes,
+} from '../expectedTexts.ts';
 import { type ModelFixture, onlyConnection, openModel } from '../support.ts';
 
 interface TreeFixture extends ModelFixture {
@@ -148,7 +155,10 @@ describe('clusters tree', () => {
     ]);
     const local = fixture.tree.row('storage:demo.prod/local-lvm@pve1');
     assert.equal(local?.tone, 'warn');
-    assertIncludes(local?.accessibleLabel, storageStateMessages.freeSpace({ free: '72 GiB', total: '1 TiB' }));
+    assertIncludes(
+      local?.accessibleLabel,
+      storageStateMessages.freeSpace({ free: '72 GiB', total: '1 TiB' }),
+    );
     onlyConnection(fixture).change({ nodes: [buildOfflineNode('pve3', builtAtMs)] });
     await fixture.clock.advance(300);
     assertStartsWith(rows()[2], `nas | ${storageStateMessages.unavailableOn({ nodes: 'pve2' })} ·`);
@@ -185,6 +195,18 @@ describe('clusters tree', () => {
     assert.deepEqual(tree.badge, { count: 0, tooltip: '' });
   });
 
+  it('shows a healthy standalone node in green, but not one whose guests cannot be read', async () => {
+    const standalone = { mode: 'standalone', quorum: { state: 'standalone' } } as const;
+    const failed = { resources: { state: 'failed', error: buildError() } } as const;
+    const { tree } = await openTree({
+      one: buildFleet('edge', standalone),
+      two: buildFleet('edge', { ...standalone, sections: failed }),
+    });
+    const { tone, description } = tree.row('cluster:one.edge') ?? assert.fail();
+    assert.deepEqual([tone, description], ['ok', quorumStateMessages.standalone()]);
+    assert.notEqual((tree.row('cluster:two.edge') ?? assert.fail()).tone, 'ok');
+  });
+
   it('neither adds nor moves a row during an incident', async () => {
     const fixture = await openTree({ demo: joinFleets(buildFleet('prod'), buildFleet('lab')) });
     const { tree } = fixture;
@@ -194,11 +216,20 @@ describe('clusters tree', () => {
       resources: [buildResource(102, { node: 'pve2', state: 'error' })],
     });
     await fixture.clock.advance(300);
-    assert.deepEqual(expandAll(tree).map(({ id }) => id), before);
+    assert.deepEqual(
+      expandAll(tree).map(({ id }) => id),
+      before,
+    );
     assert.equal(tree.description, '');
     assert.equal(tree.row('cluster:demo.prod')?.description, offlineHeadline('pve2', 1));
-    assert.equal(tree.row('node:demo.prod/pve2')?.description, facts(nodeStateMessages.offline(), guestCount(1)));
-    assertIncludes(tree.tooltip('cluster:demo.prod').markdown, escapeMarkdown(recoveryMessages.calculating({ count: 1 })));
+    assert.equal(
+      tree.row('node:demo.prod/pve2')?.description,
+      facts(nodeStateMessages.offline(), guestCount(1)),
+    );
+    assertIncludes(
+      tree.tooltip('cluster:demo.prod').markdown,
+      escapeMarkdown(recoveryMessages.calculating({ count: 1 })),
+    );
     for (const id of ['ha:demo.prod/vm:102', 'guest:demo.prod/102']) {
       const row = tree.row(id);
       assert.deepEqual([row?.badgeLetter, row?.icon], ['E', 'error']);
@@ -267,7 +298,10 @@ describe('clusters tree', () => {
     await fixture.clock.advance(300);
     assert.equal(
       row()?.description,
-      facts(headline(guestAlarmMessages.inError(), { subject: 'guest-102' }), treeMessages.moreAlarmsShort({ count: 1 })),
+      facts(
+        headline(guestAlarmMessages.inError(), { subject: 'guest-102' }),
+        treeMessages.moreAlarmsShort({ count: 1 }),
+      ),
     );
     assertIncludes(row()?.accessibleLabel, tolerance(no.label));
     onlyConnection(fixture).change({ clusters: [buildCluster('prod', { quorum: { state: 'unknown' } })] });
@@ -275,7 +309,6 @@ describe('clusters tree', () => {
     assertIncludes(row()?.accessibleLabel, tolerance(commonMessages.unknown()));
     assert.ok([pass, no].every(({ badge }) => row()?.description.includes(badge) === false));
   });
-
 
   it('shows the LRM status without its timestamp, and parses a very long one quickly', async () => {
     const lrmOf = (rawStatus: string) => ({ lrm: buildLrm({ rawStatus }) });
@@ -316,10 +349,7 @@ describe('clusters tree', () => {
       ].join(', '),
     );
     assert.deepEqual([row?.tone, row?.badgeLetter, row?.contextValue], ['warn', 'W', 'node']);
-    assert.equal(
-      rows[0]?.description,
-      headline(nodeAlarmMessages.rejoining(), { subject: 'pve2' }),
-    );
+    assert.equal(rows[0]?.description, headline(nodeAlarmMessages.rejoining(), { subject: 'pve2' }));
     assert.equal(fixture.tree.row('cat:demo.prod/nodes')?.description, `2 · 1 ${rollUpMessages.rejoining()}`);
     assertStartsWith(fixture.tree.tooltip('node:demo.prod/pve2').markdown, `**pve2**: ${rejoining}`);
     // The timestamp is omitted because it is in the node's time zone.
@@ -357,10 +387,7 @@ describe('clusters tree', () => {
     const before = expandAll(fixture.tree).map(({ id }) => id);
     await fixture.clock.advance(134_000);
     const [cluster, ...rows] = expandAll(fixture.tree);
-    assert.equal(
-      cluster?.description,
-      headline(connectivityAlarmMessages.noData(), { age: '2m' }),
-    );
+    assert.equal(cluster?.description, headline(connectivityAlarmMessages.noData(), { age: '2m' }));
     assert.equal(cluster?.badgeLetter, 'E');
     assert.deepEqual([cluster?.id, ...rows.map(({ id }) => id)], before);
     assertIncludes(cluster?.accessibleLabel, wasQuorate);
@@ -432,13 +459,7 @@ describe('clusters tree', () => {
       demo: { clusters: [buildCluster('prod', { freshness, quorum: { state: 'unknown' } })] },
     });
     const row = tree.row('cluster:demo.prod');
-    assert.deepEqual(
-      [row?.description, row?.badgeLetter],
-      [
-        connectivityAlarmMessages.unreachable(),
-        'E',
-      ],
-    );
+    assert.deepEqual([row?.description, row?.badgeLetter], [connectivityAlarmMessages.unreachable(), 'E']);
     assert.doesNotMatch(row?.accessibleLabel ?? '', messagePattern(treeMessages.accessibleStale));
   });
 
@@ -478,7 +499,9 @@ describe('clusters tree', () => {
   });
 
   it('truncates the guests of a large node', async () => {
-    const guests = Array.from({ length: 2_300 }, (_, n) => buildGuest(1_000 + n, { node: n < 1_200 ? 'pve1' : 'pve2' }));
+    const guests = Array.from({ length: 2_300 }, (_, n) =>
+      buildGuest(1_000 + n, { node: n < 1_200 ? 'pve1' : 'pve2' }),
+    );
     const { tree } = await openTree({ demo: { ...buildFleet('prod'), guests } });
     const node = 'node:demo.prod/pve1';
     assertStartsWith(tree.row(node)?.description, guestCount(1_200));
@@ -573,10 +596,7 @@ describe('clusters tree', () => {
     const before = expandAll(fixture.tree).length;
     await refuseToken(fixture);
     const row = fixture.tree.row('cluster:prod.prod');
-    assert.equal(
-      row?.description,
-      failureStateMessages.keyRejected(),
-    );
+    assert.equal(row?.description, failureStateMessages.keyRejected());
     assert.match(row?.contextValue ?? '', /^cluster\+stale\+key\b/);
     assert.equal(row?.badgeLetter, 'E');
     assert.equal(expandAll(fixture.tree).length, before);
@@ -714,7 +734,11 @@ describe('tree updates', () => {
     expandAll(fixture.tree);
     onlyConnection(fixture).change({ resources: [buildResource(101, { state: 'migrate' })] });
     await fixture.clock.advance(300);
-    assert.deepEqual(fixture.changedIds(), ['cat:demo.prod/resources', 'guest:demo.prod/101', 'ha:demo.prod/vm:101']);
+    assert.deepEqual(fixture.changedIds(), [
+      'cat:demo.prod/resources',
+      'guest:demo.prod/101',
+      'ha:demo.prod/vm:101',
+    ]);
   });
 
   it('include a moved resource and its violated rule', async () => {
@@ -799,7 +823,6 @@ describe('tree updates', () => {
         assert.ok(redrawnParents.length <= 2, redrawnParents.join());
       });
 
-
   it('include every visible row of a cluster that lost quorum, and move it only if sorted by severity', async () => {
     const fixture = await openTree({ demo: joinFleets(buildFleet('prod'), buildFleet('lab')) });
     const shown = expandAll(fixture.tree).map(({ id }) => id);
@@ -850,7 +873,10 @@ describe('the tree filter', () => {
   it("is described next to the view's title", async () => {
     const { tree } = await openTree({ demo: fleet() });
     tree.filter = { ...emptyFilter, problemsOnly: true };
-    assert.equal(tree.description, treeMessages.filterSummary({ filter: treeMessages.filterProblems(), count: 1 }));
+    assert.equal(
+      tree.description,
+      treeMessages.filterSummary({ filter: treeMessages.filterProblems(), count: 1 }),
+    );
     tree.filter = emptyFilter;
     assert.equal(tree.description, '');
   });
@@ -874,7 +900,10 @@ describe('the tree filter', () => {
     fixture.changedIds();
     onlyConnection(fixture).change({ guests: [buildGuest(103, { status: 'io-error' })] });
     await fixture.clock.advance(300);
-    assert.deepEqual(fixture.tree.children('node:demo.prod/pve1'), ['guest:demo.prod/101', 'guest:demo.prod/103']);
+    assert.deepEqual(fixture.tree.children('node:demo.prod/pve1'), [
+      'guest:demo.prod/101',
+      'guest:demo.prod/103',
+    ]);
     assert.ok(fixture.changedIds().includes('node:demo.prod/pve1'));
   });
 

@@ -1,0 +1,80 @@
+import type { Locator, Page } from 'playwright-core';
+import { waitUntil } from '../../../scripts/lib/processes.ts';
+import { attempt, exactly, waitMs } from './locators.ts';
+
+/**
+ * Drives the context menu of a row in a tree or on a page. VS Code closes a menu when the focus moves, such as while a
+ * page loads, so every step opens it again if necessary.
+ */
+export class ContextMenu {
+  readonly #page: Page;
+  readonly #row: Locator;
+  readonly #menus: Locator;
+
+  constructor(page: Page, row: Locator) {
+    this.#page = page;
+    this.#row = row;
+    this.#menus = page.locator('.monaco-menu');
+  }
+
+  /** Opens the menu, or one of its submenus, and returns the labels. */
+  open(submenu?: string): Promise<string[]> {
+    return waitUntil(
+      `the menu ${submenu ?? 'of a row'} to open`,
+      async () => {
+        const texts = await (await this.#show(submenu)).allInnerTexts();
+        const labels = texts.map((text) => text.trim()).filter((text) => text !== '');
+        return labels.length > 0 ? labels : undefined;
+      },
+      waitMs,
+    );
+  }
+
+  /** Chooses an entry. An entry of a submenu is written as `Power > Start Guest`. */
+  async choose(path: string): Promise<void> {
+    const [entry = '', submenu] = path.split(' > ').reverse();
+    let isPressed = false;
+    await waitUntil(
+      `the menu to accept "${path}"`,
+      async () => {
+        if (isPressed && (await this.#menus.count()) === 0) return true;
+        const item = (await this.#show(submenu)).filter({ hasText: exactly(entry) }).first();
+        await item.hover(attempt);
+        isPressed = true;
+        // A newly opened menu ignores the release of a button, so that the click that opened it selects nothing.
+        await item.click({ ...attempt, delay: 200 });
+        await this.#menus.first().waitFor({ ...attempt, state: 'hidden' });
+        return true;
+      },
+      waitMs,
+    );
+  }
+
+  async #show(submenu: string | undefined): Promise<Locator> {
+    const entries = this.#menus.first().locator('.action-label');
+    if ((await entries.count()) === 0) {
+      // A tooltip left open by the pointer would intercept the click.
+      await this.#page.mouse.move(2, 2);
+      await this.#row.click({ ...attempt, button: 'right' });
+      await entries.first().waitFor(attempt);
+    }
+    if (submenu === undefined) return entries;
+    await entries.filter({ hasText: exactly(submenu) }).hover(attempt);
+    const nested = this.#menus.nth(1).locator('.action-label');
+    await nested.first().waitFor(attempt);
+    return nested;
+  }
+}
+
+/** Closes the open menu and its submenus. */
+export async function closeMenus(page: Page): Promise<void> {
+  await waitUntil(
+    'the menu to close',
+    async () => {
+      if ((await page.locator('.monaco-menu').count()) === 0) return true;
+      await page.keyboard.press('Escape');
+      return false;
+    },
+    waitMs,
+  );
+}
