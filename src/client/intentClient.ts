@@ -39,6 +39,12 @@ import type { DrainPlan } from '../contract/operate/drain.ts';
 import type { GuestOperation } from '../contract/operate/guest/guestOperations.ts';
 import { type OperateStep, operateRoutes, type StepCheck } from '../contract/operate/operateRoutes.ts';
 import type { OptionChoices } from '../contract/operate/optionChoices.ts';
+import type {
+  BackupList,
+  BackupQuery,
+  RestorePreview,
+  RestorePreviewRequest,
+} from '../contract/operate/restore.ts';
 import { routePath } from '../contract/routes.ts';
 import { contractCalls, longDeadlineMs, parse, ServerRejectionError } from './contractCalls.ts';
 import { EventStreamParser } from './eventStream.ts';
@@ -107,6 +113,10 @@ export interface IntentClient {
   checkSteps(cluster: string, steps: readonly OperateStep[]): Promise<readonly StepCheck[]>;
   /** Returns the steps that would drain a node, without changing anything. */
   drainPlan(cluster: string, node: string): Promise<DrainPlan>;
+  /** Lists the backups that can be restored. Supported by servers that report the guarded action `restore`. */
+  backups(cluster: string, query: BackupQuery): Promise<BackupList>;
+  /** Suggests a target for a restore and checks it, without changing anything. */
+  restorePreview(request: RestorePreviewRequest): Promise<RestorePreview>;
   /** Returns `null` if the server has no such run. */
   run(runUuid: string): Promise<IntentRun | null>;
   runs(query: { readonly before?: number; readonly limit: number }): Promise<Page<IntentRun>>;
@@ -181,6 +191,9 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
       }),
     drainPlan: (cluster, node) =>
       call(operateRoutes.drainPlan, { params: { cluster, node }, deadlineMs: longDeadlineMs }),
+    backups: (cluster, query) =>
+      call(operateRoutes.backups, { params: { cluster }, query, deadlineMs: longDeadlineMs }),
+    restorePreview: (body) => call(operateRoutes.restorePreview, { body, deadlineMs: longDeadlineMs }),
     checkSteps: async (cluster, steps) =>
       (await call(operateRoutes.check, { body: { cluster, steps }, deadlineMs: longDeadlineMs })).results,
     optionChoices: ({ cluster, vmid }, verb, option, chosen = {}) =>

@@ -25,6 +25,23 @@ export function hasPrivilege(permissions: PvePermissions, path: string, privileg
   }
 }
 
+/**
+ * Returns whether Proxmox lists a guest's backups on a storage, or with `null` those of all guests. It silently omits
+ * the backups that the caller is not allowed to restore.
+ */
+export function canSeeBackups(permissions: PvePermissions, storage: string, vmid: number | null): boolean {
+  const has = (privilege: string): boolean => hasPrivilege(permissions, `/storage/${storage}`, privilege);
+  const guestPaths =
+    vmid === null
+      ? ['/vms/*', ...[...permissions.keys()].filter((path) => path.startsWith('/vms/'))]
+      : [`/vms/${vmid}`];
+  return (
+    has('Datastore.Allocate') ||
+    (has('Datastore.AllocateSpace') &&
+      guestPaths.every((path) => hasPrivilege(permissions, path, 'VM.Backup')))
+  );
+}
+
 function isSet(flag: unknown): boolean {
   return flag === 1 || flag === '1' || flag === true;
 }

@@ -24,7 +24,9 @@ const shutdown: AuditedCall = {
   requiresWithHa: { timeout: given },
   omits: ['forceStop', 'keepActive', 'skiplock'],
 };
-const creationOmits = ['bwlimit', 'force', 'ha-managed', 'pool', 'start', 'unique'];
+const creationOmits = ['bwlimit', 'ha-managed', 'pool', 'start'];
+// Only an approved restore sends `force`.
+const creationSends = ['force', 'storage', 'unique', 'vmid'];
 const cloneOmits = ['bwlimit', 'description', 'pool', 'snapname'];
 const moveOmits = ['bwlimit', 'digest', 'target-digest', 'target-vmid'];
 const resourceSettings = ['comment', 'failback', 'group', 'max_relocate', 'max_restart'];
@@ -104,9 +106,13 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
     omits: [...moveOmits, 'target-volume'],
   },
 
-  'POST /nodes/{node}/qemu': { sends: ['vmid'], omits: [...creationOmits, 'storage'], settingsOf: 'qemu' },
+  'POST /nodes/{node}/qemu': {
+    sends: [...creationSends, 'archive'],
+    omits: creationOmits,
+    settingsOf: 'qemu',
+  },
   'POST /nodes/{node}/lxc': {
-    sends: ['ostemplate', 'password', 'ssh-public-keys', 'storage', 'vmid'],
+    sends: [...creationSends, 'ostemplate', 'password', 'restore', 'ssh-public-keys'],
     // Proxmox VE 8 creates a privileged container by default.
     requires: { unprivileged: given },
     omits: [...creationOmits, 'ignore-unpack-errors'],

@@ -111,6 +111,7 @@ describe('a key that is limited to one cluster', function () {
     ...{ group: 'any', snapshot: 'before', storage: 'local', format: 'json', since: 0, address: '10.' },
     ...{ alarm: 'any', guests: [], atMs: 0, reason: 'not needed', actor: 'eva', permissions: ['view'] },
     console_id: anyUuid,
+    backup: 'local:backup/any',
     type: 'node',
     id: path.startsWith('/auth/') ? target.keyId : path.includes('/silences') ? anyUuid : target.requestId,
     ...target,

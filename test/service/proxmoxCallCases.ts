@@ -212,7 +212,7 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
     actualState: CallCase['actualState'],
     addTo: (vmid: number) => void = () => undefined,
   ): CallCase => {
-    const requests = new Map<number, string>();
+    const requests = new Map<number, ChangeRequest>();
     const target = (vmid: number) => ({ vmid, node: from, kind: type, ...request });
     return {
       by: 'task',
@@ -220,33 +220,9 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
         put({ vmid, type, status: 'stopped', ...spec });
         addTo(vmid);
         if ('action' in request) knownState(vmid).config.set('cores', '7');
-        const requested = await service.request('mira', 'POST', '/intent/deletion-requests', {
-          ...target(vmid),
-          cluster: 'lab',
-        });
-        assert.equal(requested.status, 200, requested.text);
-        const path = `/intent/deletion-requests/${(requested.body as unknown as DeletionRequest).id}`;
-        assert.equal((await service.request('tom', 'POST', `${path}/approve`, target(vmid))).status, 200);
-        requests.set(vmid, path);
+        requests.set(vmid, await approvedRequest(service, target(vmid)));
       },
-      changeRequest(vmid) {
-        const path = requests.get(vmid) ?? '';
-        return {
-          person: 'tom',
-          route: `${path}/execute`,
-          body: target(vmid),
-          async results() {
-            const request = (await service.request('tom', 'GET', path)).body as unknown as DeletionRequest;
-            const { state, outcome, error, warning } = request;
-            // A request that Proxmox rejected can be executed again.
-            if (state === 'approved' && error !== null && request.executed_at === null)
-              return [{ status: 'failed', outcome: 'refused', message: error }];
-            return state === 'succeeded' || state === 'failed'
-              ? [{ status: state, outcome, message: error ?? warning }]
-              : null;
-          },
-        };
-      },
+      changeRequest: (vmid) => requests.get(vmid) ?? assert.fail(`guest ${vmid} was not prepared`),
       actualState,
     };
   };
@@ -482,4 +458,30 @@ async function runResults(service: ServiceClient, uuid: string): Promise<readonl
   const { state, results } = (await service.request('mira', 'GET', `/intent/runs/${uuid}`))
     .body as unknown as IntentRun;
   return state === 'done' ? results : null;
+}
+
+/** Creates an approval request in `lab`, has it approved, and returns the request that executes it. */
+export async function approvedRequest(service: ServiceClient, target: object): Promise<ChangeRequest> {
+  const requested = await service.request('mira', 'POST', '/intent/deletion-requests', {
+    ...target,
+    cluster: 'lab',
+  });
+  assert.equal(requested.status, 200, requested.text);
+  const path = `/intent/deletion-requests/${(requested.body as unknown as DeletionRequest).id}`;
+  assert.equal((await service.request('tom', 'POST', `${path}/approve`, target)).status, 200);
+  return {
+    person: 'tom',
+    route: `${path}/execute`,
+    body: target,
+    async results() {
+      const request = (await service.request('tom', 'GET', path)).body as unknown as DeletionRequest;
+      const { state, outcome, error, warning } = request;
+      // A request that Proxmox rejected can be executed again.
+      if (state === 'approved' && error !== null && request.executed_at === null)
+        return [{ status: 'failed', outcome: 'refused', message: error }];
+      return state === 'succeeded' || state === 'failed'
+        ? [{ status: state, outcome, message: error ?? warning }]
+        : null;
+    },
+  };
 }

@@ -12,12 +12,19 @@ import { isManaged } from '../../src/simulator/world/ha/isManaged.ts';
 import type { ReceivedWrite } from '../../src/simulator/world/world.ts';
 import { configRules } from '../../src/simulator/writes/configRules.ts';
 import { writeRoutes } from '../../src/simulator/writes/writeTable.ts';
-import { putGuest } from '../support/putGuest.ts';
+import { putBackup, putGuest } from '../support/putGuest.ts';
 import { FakeCluster } from '../unit/aggregator/changes/fakeCluster.ts';
 import { type AuditedCall, auditedCalls, missingParameters } from './auditedCalls.ts';
 import { eventually, until } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
-import { applied, type ChangeRequest, guestCallCases, runOf, worldOf } from './proxmoxCallCases.ts';
+import {
+  applied,
+  approvedRequest,
+  type ChangeRequest,
+  guestCallCases,
+  runOf,
+  worldOf,
+} from './proxmoxCallCases.ts';
 
 const keyOf = ({ method, template }: { method: string; template: string }): string => `${method} ${template}`;
 
@@ -46,6 +53,7 @@ class WriteExerciser {
   async run(): Promise<void> {
     await Promise.all([this.#guests(), this.#haRulesAndArming()]);
     await this.#variants();
+    await this.#restores();
     await this.#interruptions();
     await this.#haGroups();
     await this.#consoles();
@@ -75,6 +83,23 @@ class WriteExerciser {
       { verb: 'revert', vmid: container, options: { settings: ['swap'] } },
     ]);
     await this.#complete(applied(this.#service, { op: 'delete', kind: 'qemu', payload: { vmid } }), 'delete');
+  }
+
+  async #restores(): Promise<void> {
+    for (const kind of ['qemu', 'lxc'] as const) {
+      const vmid = this.#put({ type: kind, status: 'stopped' });
+      const backup = putBackup(worldOf(this.#service, 'lab'), vmid);
+      const options = { backup, storage: 'nas', disconnect_network: true };
+      await this.#operate('lab', [{ verb: 'restore', vmid: this.#nextVmid++, node: 'pve1', options }]);
+      const request = await approvedRequest(this.#service, {
+        action: 'restore',
+        backup,
+        vmid,
+        node: 'pve1',
+        kind,
+      });
+      await this.#complete(request, 'overwrite');
+    }
   }
 
   /** Stops a guest during its shutdown, and cancels a backup. */
@@ -183,7 +208,7 @@ class WriteExerciser {
     } = changeRequest.body as { steps?: OperateStep[]; diffs?: IntentDiff[]; action?: string };
     for (const { verb: operation } of steps) this.performed.add(operation);
     for (const { op } of diffs) this.performed.add(op);
-    if (changeRequest.route.endsWith('/execute')) this.performed.add(action);
+    if (changeRequest.route.endsWith('/execute')) this.performed.add(`approved ${action}`);
   }
 }
 
@@ -202,8 +227,12 @@ describe('the write calls that Proxmox receives', () => {
   it('are observed for every operation, every kind of plan and every action that needs approval', () => {
     assert.deepEqual(
       [...exerciser.performed].sort(),
-      [...operationNames, ...intentOps, ...requestActions].sort(),
+      [...operationNames, ...intentOps, ...requestActions.map((action) => `approved ${action}`)].sort(),
     );
+  });
+
+  it('overwrite a guest only for the two approved restores', () => {
+    assert.equal(exerciser.received.filter(({ params }) => 'force' in params).length, 2);
   });
 
   it('are exactly the audited routes', () => {

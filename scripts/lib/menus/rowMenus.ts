@@ -67,6 +67,7 @@ export const rowMenu: readonly MenuItem[] = [
   item('menu.snapshots', '3_operate@3', notTemplate),
   item('menu.ha', '3_operate@4', rows('cluster|guest|ha|rule|group', without('template')), writes),
   item('menu.manage', '3_operate@5', rows('cluster|guest|ha')),
+  item('guest.restoreBackup', '3_operate@5', rows('storage'), `${trusted} && ${writes}`),
   item('menu.alarms', '3_operate@6', rows('cluster|node|storage')),
   item('menu.demo', '3_operate@7', inTree(rows('cluster|node|connection', having('demo')))),
   item('connection.edit', '3_operate@1', inTree(rows('connection'))),
@@ -148,6 +149,7 @@ export const submenus: Readonly<
     label: 'Manage',
     items: [
       ...guestOperations('manage'),
+      item('guest.restoreBackup', '3_operate@1', rows('cluster|guest'), `${trusted} && ${writes}`),
       item('guest.change', '3_operate@3', notTemplate, writes),
       item('alarm.silence', '4_alarms', guests()),
       item('cluster.setProtection', '3_operate@1', rows('cluster')),

@@ -4,7 +4,8 @@ import type { PveDestroyer, PveParams } from '../../pve/pveClient.ts';
 
 /** Reads and changes one cluster through any reachable endpoint. Methods reject with `HttpFailure`. */
 export interface ClusterApi {
-  get(path: string): Promise<unknown>;
+  /** @param deadlineMs overrides the timeout for slow requests */
+  get(path: string, deadlineMs?: number): Promise<unknown>;
   write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown>;
 }
 

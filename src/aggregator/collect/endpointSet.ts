@@ -81,7 +81,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
    * compare and preserve the original.
    */
   readonly changeClient: Pick<PveEndpoint, 'get' | 'write'> = {
-    get: (path) => this.#getUnredacted(path).finally(() => this.#recordWrite()),
+    get: (path, deadlineMs) => this.#getUnredacted(path, deadlineMs).finally(() => this.#recordWrite()),
     write: (method, path, params) => this.write(method, path, params),
   };
 

@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { GuestBackupStorage } from '../../contract/model/backupCoverage.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import { readBackups } from '../../pve/clusterRecords.ts';
-import { hasPrivilege, type PvePermissions } from '../../pve/permissions.ts';
+import { canSeeBackups, type PvePermissions } from '../../pve/permissions.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { backupMessages } from '../collect/backups/backupMessages.ts';
 import { KeyedPoller } from '../collect/keyedPoller.ts';
@@ -100,15 +100,6 @@ export class BackupContent {
     if (reading === undefined) return backupMessages.contentNotRead({ storage });
     return reading.error && backupMessages.contentUnreadable({ storage, reason: reading.error });
   }
-}
-
-/** Proxmox silently omits the backups that the caller is not allowed to restore. */
-function canSeeBackups(permissions: PvePermissions, storage: string, vmid: number): boolean {
-  const has = (privilege: string): boolean => hasPrivilege(permissions, `/storage/${storage}`, privilege);
-  return (
-    has('Datastore.Allocate') ||
-    (has('Datastore.AllocateSpace') && hasPrivilege(permissions, `/vms/${vmid}`, 'VM.Backup'))
-  );
 }
 
 function toGuestContent(data: unknown): Map<number, GuestContent> | null {

@@ -28,6 +28,7 @@ export const notificationTextMessages = defineMessages('notificationText', {
   container: 'CT {vmid}',
   namedGuest: '{guest} ({name})',
   destroyWaiting: 'Request {id} to destroy {guest} is waiting for approval',
+  restoreWaiting: 'Request {id} to overwrite {guest} with a backup is waiting for approval',
   rollbackWaiting: 'Request {id} to roll back {guest} is waiting for approval',
   requestedBy: '{actor} made the request. It expires at {time}.',
   requestReason: 'Reason: {reason}',

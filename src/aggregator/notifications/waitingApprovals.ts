@@ -67,7 +67,7 @@ function toAlarm(request: WaitingRequest): FleetAlarm {
     severity: 'warning',
     cluster: request.cluster,
     subject: name ?? String(vmid),
-    summary: (request.action === 'destroy' ? messages.destroyWaiting : messages.rollbackWaiting)({
+    summary: messages[`${request.action}Waiting`]({
       id,
       guest,
     }),

@@ -37,15 +37,18 @@ export class NetBoxDeletions {
   async execute(netboxId: number, target: DeletionTarget, actor: IntentActor): Promise<DeletionExecution> {
     const { deletions, executor, settings } = this.#options.intent;
     const isTrusted = isTrustedNetBox(actor, await settings());
-    // NetBox never requests a rollback. A user whose key also has the plugin's permission is referring to the
+    // NetBox requests only deletions. A user whose key also has the plugin's permission is referring to the
     // aggregator's own request.
-    if (target.action === 'rollback' || (!isTrusted && (await this.#isApproved(netboxId, target)))) {
+    if (
+      (target.action ?? 'destroy') !== 'destroy' ||
+      (!isTrusted && (await this.#isApproved(netboxId, target)))
+    ) {
       const record = await executor.execute(netboxId, actor, target);
       return { upid: record.upid, run_uuid: record.executor_run_uuid ?? '' };
     }
     const id = await this.#findOrCreateRequest(netboxId, target, actor);
     const request = await deletions.find(id);
-    // The open request of this key may be a rollback, which NetBox's approval does not cover.
+    // The open request of this key may be a rollback or a restore, which NetBox's approval does not cover.
     requireTarget(request, target);
     if (request.state === 'pending') {
       if (!isTrusted || !actor.has(decidePermission))

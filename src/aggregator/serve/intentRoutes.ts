@@ -185,6 +185,20 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   );
 
   registrar.route(
+    operateRoutes.backups,
+    translateErrors(async ({ params, query }, request) =>
+      intent.operate.backups(clusterOf(params, request), query),
+    ),
+  );
+
+  registrar.route(
+    operateRoutes.restorePreview,
+    translateErrors(async ({ body }, request) =>
+      intent.operate.restorePreview(clusterOf(body, request), body),
+    ),
+  );
+
+  registrar.route(
     operateRoutes.drainPlan,
     translateErrors(async ({ params }, request) => {
       const cluster = clusterOf(params, request);
@@ -288,6 +302,8 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
         runUuid: null,
         action: body.action ?? 'destroy',
         ...(body.snapshot === undefined ? {} : { snapshot: body.snapshot }),
+        ...(body.backup === undefined ? {} : { backup: body.backup }),
+        ...(body.storage === undefined ? {} : { storage: body.storage }),
       });
       return toWire(record, actor);
     }),

@@ -1,15 +1,20 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { backupVolumeSchema, storageNameSchema } from '../operate/restore.ts';
+import { restoreValidationMessages } from '../operate/restoreValidationMessages.ts';
 import { plainLine } from '../plainLine.ts';
 import { guestKindSchema, vmidSchema } from './guestPayload.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 import { outcomeSchema } from './outcome.ts';
 import { clusterSelector, haConsequenceSchema } from './plan.ts';
 
-/** Schemas of approval requests, which are deletions and rollbacks that need a second person. */
+/** Schemas of approval requests, which are deletions, rollbacks and restores that need a second person. */
 
-/** Actions that need approval. `rollback` restores a snapshot and discards everything written since. */
-export const requestActions = ['destroy', 'rollback'] as const;
+/**
+ * Actions that need approval. `rollback` restores a snapshot and discards everything written since. `restore`
+ * overwrites a guest with one of its backups.
+ */
+export const requestActions = ['destroy', 'rollback', 'restore'] as const;
 export type RequestAction = (typeof requestActions)[number];
 
 export const deletionStates = [
@@ -61,8 +66,29 @@ export const deletionHistorySchema = z.object({
   note: lenientText,
 });
 
+/** The backup that overwrites a guest, as it was at the time of the request. */
+export const requestBackupSchema = z.object({
+  volume: z.string(),
+  /** Seconds since the epoch. */
+  taken_at: lenientNumber,
+  size_bytes: lenientNumber,
+  /** `ok`; `null` if it was never verified. */
+  verification: lenientText,
+  /** The guest's name in the backup. */
+  guest_name: lenientText,
+  /** Whether it appears to be of another guest that had the same VMID. */
+  is_of_other_guest: lenientFlag,
+  /** The storage for all disks; `null` if each disk returns to the storage that it was on. */
+  target_storage: lenientText,
+  /** Hash of its time, size and saved configuration. The request is executed only if these are unchanged. */
+  fingerprint: lenientText,
+});
+export type RequestBackup = z.infer<typeof requestBackupSchema>;
+
+const optionalBackup = requestBackupSchema.optional().catch(undefined);
+
 /** The snapshot that a rollback restores. */
-export const requestTargetSchema = z.object({
+const requestSnapshotSchema = z.object({
   name: z.string(),
   /** When it was taken, seconds since the epoch. */
   taken_at: lenientNumber,
@@ -70,6 +96,9 @@ export const requestTargetSchema = z.object({
   /** Whether the snapshot includes RAM, so that the guest is running after the rollback. */
   with_memory: lenientFlag,
 });
+
+/** The stored target of a request: a snapshot, or a backup whose volume ID is the `name`. */
+export const requestTargetSchema = requestSnapshotSchema.extend({ backup: optionalBackup });
 export type RequestTarget = z.infer<typeof requestTargetSchema>;
 
 export const deletionRequestSchema = z.object({
@@ -77,7 +106,9 @@ export const deletionRequestSchema = z.object({
   /** Additive: the requested action. Aggregators that omit it support only deletions. */
   action: openEnum(requestActions).default('destroy'),
   /** Additive: the snapshot of a rollback. */
-  snapshot: requestTargetSchema.nullable().catch(null).default(null),
+  snapshot: requestSnapshotSchema.nullable().catch(null).default(null),
+  /** Additive: the backup of a restore. */
+  backup: optionalBackup,
   endpoint_id: lenientNumber,
   cluster: lenientText,
   vmid: z.number(),
@@ -153,13 +184,17 @@ const snapshotName = z
   .max(40)
   .regex(/^[A-Za-z][A-Za-z0-9_-]+$/, intentValidationMessages.invalidSnapshotName());
 
-/** Body of `POST /intent/deletion-requests`, which requests a rollback, or a deletion outside a run. */
+/** Body of `POST /intent/deletion-requests`, which requests a rollback, a restore, or a deletion outside a run. */
 export const deletionCreateSchema = z
   .strictObject({
     /** Additive. Default: `destroy`. */
     action: z.enum(requestActions).optional(),
     /** Additive: the snapshot to restore; only for `rollback`. */
     snapshot: snapshotName.optional(),
+    /** Additive: the volume ID of the backup; only for `restore`. */
+    backup: backupVolumeSchema.optional(),
+    /** Additive: the storage for all disks of a `restore`. Default: the storages that the backup names. */
+    storage: storageNameSchema.optional(),
     ...clusterSelector,
     vmid: vmidSchema,
     node: z.string().min(1).max(63),
@@ -169,6 +204,14 @@ export const deletionCreateSchema = z
   .refine(({ action, snapshot }) => (action === 'rollback') === (snapshot !== undefined), {
     path: ['snapshot'],
     error: intentValidationMessages.snapshotOnlyForRollback(),
+  })
+  .refine(({ action, backup }) => (action === 'restore') === (backup !== undefined), {
+    path: ['backup'],
+    error: restoreValidationMessages.backupOnlyForRestore(),
+  })
+  .refine(({ action, storage }) => action === 'restore' || storage === undefined, {
+    path: ['storage'],
+    error: restoreValidationMessages.storageOnlyForRestore(),
   });
 
 export type DeletionRequestInput = z.input<typeof deletionCreateSchema>;
@@ -178,6 +221,7 @@ export const deletionTargetSchema = z.strictObject({
   /** Additive; required for any action other than a deletion. */
   action: z.enum(requestActions).optional(),
   snapshot: snapshotName.optional(),
+  backup: backupVolumeSchema.optional(),
   vmid: z.number().int(),
   node: z.string().min(1).max(63),
   kind: guestKindSchema,

@@ -39,7 +39,7 @@ const requestPermissions = [
   'intent_update_lxc',
 ] as const;
 const requestRule =
-  'intent_delete_vm or intent_delete_lxc for a deletion, and intent_update_vm or intent_update_lxc for a rollback';
+  'intent_delete_vm or intent_delete_lxc for a deletion or restore, and intent_update_vm or intent_update_lxc for a rollback';
 
 /** Routes for plan, apply, runs and approval requests. */
 export const intentRoutes = {
@@ -155,7 +155,7 @@ export const intentRoutes = {
     path: '/intent/deletion-requests',
     keyless: false,
     scope: 'filtered',
-    summary: 'Requests the deletion or rollback of a guest; nothing is changed yet',
+    summary: 'Requests the deletion or rollback of a guest, or a restore over it; nothing is changed yet',
     params: noParams,
     query: noQuery,
     body: deletionCreateSchema,
@@ -200,7 +200,7 @@ export const intentRoutes = {
     path: '/intent/deletion-requests/{id}/reject',
     keyless: false,
     scope: 'filtered',
-    summary: 'Rejects a deletion or rollback request, with a reason',
+    summary: 'Rejects an approval request, with a reason',
     params: requestId,
     query: noQuery,
     body: deletionRejectSchema,
@@ -213,7 +213,7 @@ export const intentRoutes = {
     path: '/intent/deletion-requests/{id}/execute',
     keyless: false,
     scope: 'filtered',
-    summary: 'Starts the deletion or rollback of an approved request',
+    summary: 'Starts the deletion, rollback or restore of an approved request',
     params: requestId,
     query: noQuery,
     body: deletionTargetSchema,

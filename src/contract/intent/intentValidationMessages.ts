@@ -16,7 +16,7 @@ export const intentValidationMessages = defineMessages('intentValidation', {
   invalidPublicKey: 'expected a public key such as "ssh-ed25519 AAAA… name"',
   invalidTag: 'must contain only letters, digits and the characters _ + . -',
   invalidSnapshotName: 'must be a valid snapshot name',
-  snapshotOnlyForRollback: 'is required for a rollback and not allowed for a deletion',
+  snapshotOnlyForRollback: 'is required for a rollback and not allowed for other actions',
   invalidUpid: 'must be a Proxmox task ID (UPID)',
   invalidKeyId: 'must be a valid key ID',
   invalidActor: 'must contain only ASCII letters, digits, spaces and the characters . - _ @ +',

@@ -7,6 +7,7 @@ import { drainPlanSchema } from './drain.ts';
 import { declarationOf, guestOperationNames } from './guest/guestOperations.ts';
 import { operationNames } from './operationNames.ts';
 import { optionChoicesSchema } from './optionChoices.ts';
+import { restoreRoutes } from './restore.ts';
 
 /** Route definitions for running and checking operations. */
 
@@ -26,9 +27,9 @@ const optionDocs = guestOperationNames
 /** One operation on a guest, a node or HA. */
 export const operateStepSchema = z.strictObject({
   verb: z.enum(operationNames),
-  /** Target guest. */
+  /** Target guest, or the free VMID that `restore` creates. */
   vmid: z.number().int().min(1).max(999_999_999).optional(),
-  /** Target node of a node operation. */
+  /** Target node of a node operation or of `restore`. */
   node: z.string().min(1).max(63).optional(),
   /** Name of an HA group or rule. For a guest, the expected name; the step is rejected if the guest has another name. */
   name: z.string().max(255).nullable().optional(),
@@ -71,6 +72,7 @@ export type StepCheck = z.infer<typeof stepCheckSchema>;
 
 /** Routes that run and check operations, list option choices, and plan drains. */
 export const operateRoutes = {
+  ...restoreRoutes,
   operate: route({
     method: 'POST',
     path: '/operate',

@@ -9,16 +9,18 @@ import { haGroupOperations, haRuleOperations } from './haConfigOperations.ts';
 import { haResourceOperations, haStackOperations } from './haOperations.ts';
 import { nodeOperations } from './nodeOperations.ts';
 import { optionsSchema } from './optionsSchema.ts';
+import { restoreOperations } from './restore.ts';
 
 /** The names and option schemas of all operations. */
 
-/** Operations on nodes and HA, each with its option schema. */
-const nodeAndHaOperations = {
+/** Operations that do not act on an existing guest directly, each with its option schema. */
+const otherOperations = {
   ...nodeOperations,
   ...haResourceOperations,
   ...haStackOperations,
   ...haGroupOperations,
   ...haRuleOperations,
+  ...restoreOperations,
 } as const;
 
 /** Built once, because a run can have a thousand steps. */
@@ -27,11 +29,11 @@ const guestOptions: ReadonlyMap<string, z.ZodType> = new Map(
 );
 
 /** The name of any operation that a step can perform. */
-export type OperationName = GuestOperation | keyof typeof nodeAndHaOperations;
+export type OperationName = GuestOperation | keyof typeof otherOperations;
 
 export const operationNames: readonly OperationName[] = [
   ...guestOperationNames,
-  ...(Object.keys(nodeAndHaOperations) as (keyof typeof nodeAndHaOperations)[]),
+  ...(Object.keys(otherOperations) as (keyof typeof otherOperations)[]),
 ];
 
 const knownNames: ReadonlySet<string> = new Set(operationNames);
@@ -45,5 +47,5 @@ export function isOperationName(op: string): op is OperationName {
 export function operationOptionsSchema(operation: OperationName): z.ZodType {
   return isGuestOperation(operation)
     ? (guestOptions.get(operation) ?? optionsSchema({}))
-    : nodeAndHaOperations[operation];
+    : otherOperations[operation];
 }

@@ -11,7 +11,7 @@ const nodeOperations: ReadonlySet<OperationName> = new Set(['reboot_node', 'shut
 
 /**
  * Returns the Proxmox privileges that an operation needs. Without a VMID or node, the path is the parent of all
- * guests or nodes. The privileges that a clone needs for the guest's disks and bridges are not included.
+ * guests or nodes. The privileges that a clone or a restore needs for the guest's disks and bridges are not included.
  */
 export function requiredPrivileges(
   operation: OperationName,
@@ -20,6 +20,8 @@ export function requiredPrivileges(
 ): RequiredPrivilege[] {
   if (nodeOperations.has(operation))
     return [{ privileges: ['Sys.PowerMgmt'], path: node === null ? '/nodes' : `/nodes/${node}` }];
+  if (operation === 'restore')
+    return [{ privileges: ['VM.Allocate'], path: vmid === null ? '/vms' : `/vms/${vmid}` }];
   if (!isGuestOperation(operation)) return [{ privileges: ['Sys.Console'], path: '/' }];
   const storage =
     typeof options === 'object' && options !== null && 'storage' in options ? options.storage : null;

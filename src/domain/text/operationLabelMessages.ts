@@ -9,6 +9,8 @@ export const operationLabelMessages = defineMessages('operationLabel', {
   shutDownNode: 'Shut Down Node',
   shutDownNodeProgress: 'Shutting down',
   shutDownNodeWarning: 'Running guests will be shut down.',
+  restoreBackup: 'Restore Backup',
+  restoreProgress: 'Restoring',
   wakeNode: 'Wake Node',
   wakeNodeProgress: 'Waking',
   drainNode: 'Drain Node…',

@@ -28,5 +28,13 @@ export const operationLabels: Readonly<Record<OperationName, OperationLabels>> =
     command: 'proxbox.node.wake',
     warning: null,
   },
+  restore: {
+    title: operationLabelMessages.restoreBackup(),
+    progressTitle: operationLabelMessages.restoreProgress(),
+    icon: 'history',
+    command: 'proxbox.guest.restoreBackup',
+    warning: null,
+    isCancellable: true,
+  },
   ...haOperationLabels,
 };

@@ -87,10 +87,17 @@ const thinTypes: ReadonlySet<string | null> = new Set([
 const minFreeBytes = 1024 ** 3;
 
 /** Returns whether a volume can be created even if it is larger than the free space. */
-export function isThin({ type, isSparse, freeBytes }: PlacementStorage, { guest }: PlacementQuery): boolean {
-  if ((freeBytes ?? 0) < minFreeBytes) return false;
+export function isThin(storage: PlacementStorage, { guest }: PlacementQuery): boolean {
+  return (storage.freeBytes ?? 0) >= minFreeBytes && isThinType(storage, guest.kind);
+}
+
+/** Returns whether a storage allocates a guest's volumes only as they are written. */
+export function isThinType(
+  { type, isSparse }: Pick<PlacementStorage, 'type' | 'isSparse'>,
+  kind: PlacementQuery['guest']['kind'],
+): boolean {
   // ZFS reserves space for VM disks unless it is configured as sparse, and never for container volumes.
-  return thinTypes.has(type) || isSparse === true || (type === 'zfspool' && guest.kind === 'lxc');
+  return thinTypes.has(type) || isSparse === true || (type === 'zfspool' && kind === 'lxc');
 }
 
 function checkSpace(sizeBytes: number, storage: PlacementStorage, query: PlacementQuery): PlacementFinding[] {

@@ -86,6 +86,27 @@ export const writeFaultRoutes: readonly AdminRoute[] = [
     },
   ),
   post(
+    '/clusters/{name}/storages/{storage}/damage',
+    z.strictObject({
+      volid: z.string(),
+      /** Proxmox notices damaged `data` only during a restore. `verification` is damaged data that a verification has found. */
+      part: z.enum(['header', 'data', 'verification']),
+    }),
+    (services, segments, { volid, part }) => {
+      const { world } = requireLiveCluster(services, segments);
+      const { storage } = requireStorage(world, segments.storage ?? '');
+      const backups = [...world.volumes.all].flatMap((volume) =>
+        volume.storage === storage && volume.volid === volid ? (volume.backup ?? []) : [],
+      );
+      for (const backup of backups) {
+        backup.damage = part === 'header' ? 'header' : 'data';
+        if (part === 'verification') backup.verification = 'failed';
+      }
+      world.revision += 1;
+      return { ok: backups.length > 0 };
+    },
+  ),
+  post(
     '/clusters/{name}/guests/{vmid}/lock',
     z.strictObject({ lock: z.enum(guestLocks).nullable() }),
     (services, segments, { lock }) => {

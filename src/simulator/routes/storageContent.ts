@@ -1,13 +1,14 @@
 import { PveError, parameterError } from '../pveError.ts';
+import { extractConfig } from '../world/backups.ts';
 import { isOnNode, type SimStorage } from '../world/storage.ts';
-import type { Volume } from '../world/volumes.ts';
+import { StorageError, type Volume } from '../world/volumes.ts';
 import { usedBytes } from './clusterResources.ts';
 import { enumParameter, get, pathNode, type Route, type RouteContext, reply } from './route.ts';
 import { storageSeries, timeframes } from './rrd.ts';
 
 type Row = Record<string, unknown>;
 
-/** Routes for a node's storages: list, status and content. */
+/** Routes for a node's storages: list, status, content, and the configuration in a backup. */
 export const storageRoutes: readonly Route[] = [
   get('/nodes/{node}/storage', null, (context) => {
     const node = pathNode(context).name;
@@ -59,6 +60,21 @@ export const storageRoutes: readonly Route[] = [
       .filter((volume) => canViewVolume(context, volume))
       .filter((volume) => vmid === null || String(volume.vmid) === vmid);
     return reply(volumes.sort((a, b) => (a.volid < b.volid ? -1 : 1)).map((volume) => contentRow(volume)));
+  }),
+  get('/nodes/{node}/vzdump/extractconfig', null, (context) => {
+    const { cluster } = context.view;
+    const [node, volid] = [pathNode(context).name, context.query.get('volume') ?? ''];
+    const volume = cluster.volumes.find(node, volid);
+    if (
+      volume !== undefined &&
+      !(canViewVolume(context, volume) && context.hasPrivilege(`/vms/${volume.vmid}`, 'VM.Backup'))
+    )
+      throw new PveError(403, `Permission check failed (/vms/${volume.vmid}, VM.Backup)\n`);
+    try {
+      return reply(extractConfig(cluster, node, volid));
+    } catch (error) {
+      throw error instanceof StorageError ? new PveError(500, `${error.message}\n`) : error;
+    }
   }),
 ];
 
@@ -117,9 +133,10 @@ function contentRow(volume: Volume): Row {
   if (volume.vmid !== null) row.vmid = volume.vmid;
   if (volume.parent !== null) row.parent = volume.parent.slice(volume.parent.indexOf(':') + 1);
   if (volume.backup !== undefined) {
-    const { type, notes, isProtected } = volume.backup;
+    const { type, notes, isProtected, verification } = volume.backup;
     row.subtype = type;
     if (notes !== null) row.notes = notes;
+    if (verification !== undefined) row.verification = { state: verification };
     if (isProtected) row.protected = 1;
   }
   if (volume.format === 'qcow2') row.used = volume.allocatedBytes;

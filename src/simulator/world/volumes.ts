@@ -10,6 +10,12 @@ export interface BackupMetadata {
   notes: string | null;
   /** Protected from deletion. */
   isProtected: boolean;
+  /** The guest's configuration file at the time of the backup. */
+  readonly config: string;
+  /** The unreadable part. Proxmox notices damaged `data` only during a restore. */
+  damage?: 'header' | 'data';
+  /** The result of a backup server's last verification. */
+  verification?: 'ok' | 'failed';
 }
 
 /** One volume of a storage: a disk, an image, a template. */

@@ -12,6 +12,7 @@ import { requireBridges } from './bridgePrivileges.ts';
 import { progressStages } from './copyProgress.ts';
 import { freeVolumes, requireDiskStorage, requireStorage } from './diskWrites.ts';
 import { name, nodeName, poolId, storageId } from './formats.ts';
+import { withNewMac } from './storedValues.ts';
 import {
   forBothTypes,
   guestTypeLabel,
@@ -212,12 +213,6 @@ function clonedConfig({ params, random }: WriteContext, { source, config }: Clon
   entries.set('smbios1', [...smbios].map(([key, value]) => `${key}=${value}`).join(','));
   if (entries.has('vmgenid')) entries.set('vmgenid', newUuid(random));
   return entries;
-}
-
-function withNewMac(type: GuestType, value: string, mac: string): string {
-  return type === 'lxc'
-    ? value.replace(/hwaddr=[0-9A-Fa-f:]+/, `hwaddr=${mac}`)
-    : value.replace(/^(\w[\w-]*)=[0-9A-Fa-f:]{17}/, `$1=${mac}`);
 }
 
 /** Copies one disk, either in full or linked to the template's disk. */

@@ -5,6 +5,7 @@ import { storageOf } from '../world/volumes.ts';
 import { lxcConfigRules } from './configRules.ts';
 import { requireDiskStorage, requireStorage } from './diskWrites.ts';
 import { checkCreation, checkSettings, creationRules, startCreation } from './guestCreation.ts';
+import { restoreGuest } from './restoreGuest.ts';
 import { uniqueTags, withHwaddr } from './storedValues.ts';
 import {
   requireFreeVmid,
@@ -21,17 +22,23 @@ const lxcCreationRules: Rules = {
   ostemplate: required(text({ maxLength: 255 })),
   'ignore-unpack-errors': flag,
   password: text({ minLength: 5 }),
+  restore: flag,
   'ssh-public-keys': text(),
 };
 
 const defaultRootDiskGib = 4;
 
-/** `POST /nodes/{node}/lxc`: creates a container from a template. Restoring a backup is not supported. */
+/** `POST /nodes/{node}/lxc`: creates a container from a template, or restores one. */
 export const createLxcRoute: WriteRoute = {
   method: 'POST',
   template: '/nodes/{node}/lxc',
   rules: { ...lxcConfigRules, ...lxcCreationRules },
-  handle: createLxc,
+  handle(context) {
+    const { restore, ostemplate = '' } = context.params;
+    if (restore !== '1') return createLxc(context);
+    const overrides = Object.entries(context.params).filter(([key]) => !(key in lxcCreationRules));
+    return restoreGuest(context, 'lxc', ostemplate, overrides);
+  },
 };
 
 function createLxc(context: WriteContext): string {

@@ -1,16 +1,21 @@
+import { text } from '../parameters.ts';
 import { disksOf } from '../world/guestDisks.ts';
 import { newUuid } from '../world/guestLifecycle.ts';
 import { qemuConfigRules } from './configRules.ts';
 import { checkCreation, checkSettings, creationRules, startCreation } from './guestCreation.ts';
+import { restoreGuest } from './restoreGuest.ts';
 import { uniqueTags, withMac } from './storedValues.ts';
 import { requireFreeVmid, requireQuorum, type WriteContext, type WriteRoute } from './writeContext.ts';
 
-/** `POST /nodes/{node}/qemu`: creates a VM. Restoring a backup is not supported. */
+/** `POST /nodes/{node}/qemu`: creates a VM, or restores one. */
 export const createQemuRoute: WriteRoute = {
   method: 'POST',
   template: '/nodes/{node}/qemu',
-  rules: { ...qemuConfigRules, ...creationRules },
-  handle: createQemu,
+  rules: { ...qemuConfigRules, ...creationRules, archive: text({ maxLength: 255 }) },
+  handle: (context) =>
+    context.params.archive === undefined
+      ? createQemu(context)
+      : restoreGuest(context, 'qemu', context.params.archive, settingsOf(context.params)),
 };
 
 function createQemu(context: WriteContext): string {
@@ -37,7 +42,7 @@ function createQemu(context: WriteContext): string {
 /** Returns the configuration entries among the parameters, resolving the `cdrom` alias. */
 function settingsOf(params: WriteContext['params']): [key: string, value: string][] {
   return Object.entries(params).flatMap(([key, value]): [string, string][] => {
-    if (key in creationRules) return [];
+    if (key in creationRules || key === 'archive') return [];
     return [key === 'cdrom' ? ['ide2', `${value},media=cdrom`] : [key, value]];
   });
 }

@@ -1,4 +1,5 @@
 import { newMac } from '../world/guestLifecycle.ts';
+import type { GuestType } from '../world/guestType.ts';
 import { parseOptions, printOptions } from '../world/propertyString.ts';
 import type { Random } from '../world/random.ts';
 
@@ -24,4 +25,11 @@ export function withHwaddr(value: string, random: Random): string {
 /** Deduplicates and sorts tags, as Proxmox stores them. */
 export function uniqueTags(value: string): string {
   return [...new Set(value.split(/[;,\s]+/).filter((tag) => tag !== ''))].sort().join(';');
+}
+
+/** Replaces the MAC address of a network device. */
+export function withNewMac(type: GuestType, value: string, mac: string): string {
+  return type === 'lxc'
+    ? value.replace(/hwaddr=[0-9A-Fa-f:]+/, `hwaddr=${mac}`)
+    : value.replace(/^(\w[\w-]*)=[0-9A-Fa-f:]{17}/, `$1=${mac}`);
 }

@@ -20,10 +20,12 @@ const requestDetailsSchema = z.object({
  */
 export function journalActionLabel({ action, target, cluster, details }: AuditEntry): string {
   const path = [cluster, target].filter((part) => part !== null && part !== '').join('/');
-  // The journal records every approval request as `deletion_request_*`, including rollbacks.
+  // The journal records every approval request as `deletion_request_*`, including rollbacks and restores.
   const { data: request } = requestDetailsSchema.safeParse(details);
   const code =
-    request?.action === 'rollback' ? action?.replace(/^deletion(?=_request_)/, 'rollback') : action;
+    request === undefined || request.action === 'destroy'
+      ? action
+      : action?.replace(/^deletion(?=_request_)/, request.action);
   const name = code?.replaceAll('_', ' ') ?? activityMessages.unknownAction();
   const label = [plainText(name, 60), plainText(path, 160)].filter((part) => part !== '').join(' ');
   return request?.snapshot == null

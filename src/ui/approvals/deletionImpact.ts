@@ -4,6 +4,7 @@ import { plainText } from '../../base/text.ts';
 import type { DeletionComparison, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import { disksOf, disksText, sizeOf } from '../changes/disksText.ts';
 import { haChanges, haConsequenceText } from '../changes/planText.ts';
+import { backupTargetLine } from '../changes/restoreImpact.ts';
 import type { ComparisonResult } from './deletionComparison.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 
@@ -11,6 +12,7 @@ import { requestPageMessages } from './requestPageMessages.ts';
 
 /** Lists the data that executing the request deletes, as recorded when the request was created. */
 export function dataLossLines(request: DeletionRequest, serverNowMs: number): string[] {
+  if (request.backup !== undefined) return [backupTargetLine(request.backup, serverNowMs)];
   if (request.snapshot !== null) return [snapshotLine(request.snapshot, serverNowMs)];
   const snapshot = request.metadata_snapshot;
   if (snapshot === null) return [requestPageMessages.configNotReported()];
@@ -51,7 +53,7 @@ export function sideEffectLines(comparison: ComparisonResult): string[] {
   const { along: sideEffects } = comparison.comparison;
   return sideEffects === null
     ? [requestPageMessages.sideEffectsNotReported()]
-    : sideEffects.map(({ message }) => plainText(message, 200));
+    : sideEffects.map(({ message }) => plainText(message, 400));
 }
 
 /** Describes the guest's last backup. */

@@ -210,7 +210,7 @@ export interface DeletionPageInput {
   /** Add this to a server time to get the local time. */
   readonly clockOffsetMs: number;
   readonly nowMs: number;
-  /** The guest's record ID if it is running. A guest must be stopped before it can be destroyed. */
+  /** The guest's record ID if it is running. A guest must be stopped before it is destroyed or overwritten. */
   readonly runningGuest?: string | null;
   /** Links to the cluster and the guest, as far as they exist. */
   readonly breadcrumb?: PageHead['breadcrumb'];
@@ -337,7 +337,7 @@ function decisionButtons(request: DeletionRequest): (ActionButton | null)[] {
 
 function shutDownButton({ request, runningGuest }: DeletionPageInput): ActionButton | null {
   const isOpen = request?.state === 'pending' || request?.state === 'approved';
-  return isOpen && request.action === 'destroy' && runningGuest != null
+  return isOpen && ['destroy', 'restore'].includes(request.action) && runningGuest != null
     ? operationButton('shutdown', [runningGuest])
     : null;
 }

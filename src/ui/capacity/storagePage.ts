@@ -11,6 +11,7 @@ import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { guestLabel, nameText, storageLabel } from '../../domain/text/labels.ts';
+import { operationButton } from '../../domain/text/operationButtons.ts';
 import { alarmBanners } from '../banners/alarmBanners.ts';
 import { fleetConnectionOf } from '../fleetConnectionOf.ts';
 import { proxmoxErrorContext } from '../guest/guestDetailParts.ts';
@@ -76,7 +77,10 @@ class StoragePage extends BasePage implements PageController {
       title: label,
       subtitle: cluster === null ? commonMessages.storage() : capacityMessages.storageSubtitle({ cluster }),
       state: [{ state: model.state(this.about) ?? notReportedState(capacityMessages.storageNotFound()) }],
-      buttons: [pageButton('refresh', commonMessages.refresh())],
+      buttons: [
+        ...(storage?.content.includes('backup') === true ? [operationButton('restore', [this.about])] : []),
+        pageButton('refresh', commonMessages.refresh()),
+      ],
       banners: entry === undefined ? [] : alarmBanners(model, [entry], this.about),
       summary: '',
       blocks: [

@@ -9,11 +9,12 @@ import { isItemFinished, isItemSuccessful, runItemState } from './runStates.ts';
 
 /** Formats the titles and results of runs that consist of operations. */
 
-/** Names of the node operations for titles in which the node follows: "Wake Node pve3". */
-const nodeOperationNames: Partial<Record<RunItem['op'], () => string>> = {
+/** Names of operations for titles in which the subject follows: "Wake Node pve3". */
+const shortOperationNames: Partial<Record<RunItem['op'], () => string>> = {
   reboot_node: runStateMessages.reboot,
   shut_down_node: runStateMessages.shutDown,
   wake_node: runStateMessages.wake,
+  restore: runStateMessages.restore,
 };
 
 const changeNames = {
@@ -36,7 +37,7 @@ export function runTitle({
   const subject = count === 1 ? itemLabel(firstItem) : formatCount({ count });
   const [first = '', second, third] = new Set(
     results.flatMap(({ op }) =>
-      isOperationName(op) ? [nodeOperationNames[op]?.() ?? operationName(op)] : [],
+      isOperationName(op) ? [shortOperationNames[op]?.() ?? operationName(op)] : [],
     ),
   );
   if (third !== undefined) return runStateMessages.multipleOperations({ subject });

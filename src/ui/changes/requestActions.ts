@@ -6,6 +6,8 @@ import { destroyRequestMessages } from './destroyRequestMessages.ts';
 import { disksOf, disksText } from './disksText.ts';
 import { haChanges, haConsequenceText } from './planText.ts';
 import { requestStateMessages } from './requestStateMessages.ts';
+import { overwriteWarning } from './restoreImpact.ts';
+import { restoreRequestMessages } from './restoreRequestMessages.ts';
 import { rollbackRequestMessages } from './rollbackRequestMessages.ts';
 import { unknownRequestMessages } from './unknownRequestMessages.ts';
 
@@ -17,6 +19,7 @@ export type RequestActionMessages = typeof destroyRequestMessages;
 const messagesByAction: Readonly<Record<DeletionRequest['action'], RequestActionMessages>> = {
   destroy: destroyRequestMessages,
   rollback: rollbackRequestMessages,
+  restore: restoreRequestMessages,
   unknown: unknownRequestMessages,
 };
 
@@ -46,6 +49,8 @@ export function dataLossWarning(request: DeletionRequest, serverNowMs: number): 
         ? requestStateMessages.rollbackLossUnknownAge()
         : requestStateMessages.rollbackLoss({ age: formatAge(serverNowMs - takenAtS * 1000) });
     }
+    case 'restore':
+      return overwriteWarning(request.backup, serverNowMs);
     case 'unknown':
       return requestStateMessages.unknownLoss();
   }

@@ -76,6 +76,7 @@ export const runStateMessages = defineMessages('runState', {
   unknownOperation: 'Unknown operation',
   reboot: 'Reboot',
   shutDown: 'Shut Down',
+  restore: 'Restore',
   wake: 'Wake',
   drainTitle: 'Drain Node {node}',
   twoOperations: '{first} and {second}',

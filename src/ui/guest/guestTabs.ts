@@ -1,4 +1,5 @@
 import { formatBytes } from '../../base/format.ts';
+import { formatDayAndTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import type { Block, Line, ListBlock, PageBlock } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
@@ -130,7 +131,10 @@ export function snapshotsTab({ snapshots }: GuestPageModel, actions: GuestAction
 export function backupsTab(page: GuestPageModel, actions: GuestActions | null): PageBlock[] {
   const { rows, notice } = page.backups;
   return [
-    ...toolbar(buttonsFor(actions, 'backup')),
+    ...toolbar([
+      ...buttonsFor(actions, 'backup'),
+      ...(rows.length === 0 ? [] : [pageButton('restore', messages.restoreBackup())]),
+    ]),
     columns('facts', { kind: 'facts', facts: page.dataProtection }),
     ...noticeBlocks('notice', notice),
     ...listBlocks('backups', {
@@ -140,6 +144,7 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
         { title: commonMessages.storage() },
         { title: messages.size() },
         { title: messages.verificationColumn() },
+        { title: messages.restoreColumn() },
       ],
       rows: rows.map(({ takenS, storage, sizeBytes, verification }) => ({
         cells: [
@@ -147,6 +152,13 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
           nameText(storage),
           sizeBytes === null ? commonMessages.notReported() : formatBytes(sizeBytes),
           [{ state: verificationState(verification) }],
+          [
+            {
+              link: messages.restore(),
+              about: takenS === null ? nameText(storage) : formatDayAndTime(takenS * 1000),
+              action: { kind: 'input', name: 'restore', value: `${storage}/${takenS}` },
+            },
+          ],
         ],
       })),
     }),

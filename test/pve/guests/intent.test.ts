@@ -14,7 +14,7 @@ export default {
 } satisfies AcceptanceTests;
 
 function defineTests(lab: Lab): void {
-  const { aggregator, layout, settings, pve } = lab;
+  const { aggregator, layout, settings } = lab;
   const { cluster } = aggregator;
   let guests: Guest[] = [];
   afterEach(async () => {
@@ -41,29 +41,6 @@ function defineTests(lab: Lab): void {
       diffs: [diff],
     });
     return (await aggregator.finished(run_uuid)).results;
-  }
-
-  /** Checks that the requester alone cannot get a request executed, and then has the second person approve it. */
-  async function approveAndExecute(
-    id: number | null | undefined,
-    target: object,
-    assertUnchanged: () => Promise<void>,
-  ): Promise<void> {
-    const route = `/intent/deletion-requests/${id}`;
-    const read = async () => deletionRequestSchema.parse(await aggregator.ok('GET', route));
-    assert.equal((await aggregator.send('POST', `${route}/approve`, target)).status, 403);
-    assert.equal((await aggregator.send('POST', `${route}/execute`, target)).status, 409);
-    assert.equal((await read()).state, 'pending');
-    await aggregator.ok('POST', `${route}/approve`, target, 'approver');
-    await assertUnchanged();
-    await aggregator.ok('POST', `${route}/execute`, target);
-    const ended = await pve.until(`request ${id} to end`, async () => {
-      const request = await read();
-      return request.state === 'executing' || (request.state === 'approved' && request.error === null)
-        ? null
-        : request;
-    });
-    assert.equal(ended.state, 'succeeded', ended.error ?? undefined);
   }
 
   it('creates a VM from a template on another node, and then plans no further change', async () => {
@@ -128,7 +105,9 @@ function defineTests(lab: Lab): void {
       await aggregator.ok('POST', '/intent/deletion-requests', { ...target, cluster }),
     );
     await aggregator.refuse({ verb: 'delete_snapshot', vmid: vm.vmid, options: { name: 'before' } });
-    await approveAndExecute(id, target, async () => assert.equal(Number((await vm.config()).cores), 2));
+    await aggregator.approveAndExecute(id, target, async () =>
+      assert.equal(Number((await vm.config()).cores), 2),
+    );
     assert.equal(Number((await vm.config()).cores), 1);
     assert.equal(await vm.status(), 'running');
   });
@@ -145,7 +124,7 @@ function defineTests(lab: Lab): void {
         payload: { vmid, node },
       });
       assert.equal(item?.status, 'delete-pending-approval', item?.message ?? undefined);
-      await approveAndExecute(item?.deletion_request_id, { vmid, node, kind }, async () =>
+      await aggregator.approveAndExecute(item?.deletion_request_id, { vmid, node, kind }, async () =>
         assert.ok(await guest.exists()),
       );
       assert.equal(await guest.exists(), false);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { deletionRequestSchema } from '../../../src/contract/intent/deletionRequest.ts';
 import { type IntentRun, type RunItem, runSchema } from '../../../src/contract/intent/run.ts';
 import type { OperateStep } from '../../../src/contract/operate/operateRoutes.ts';
 import type { Proxmox } from './proxmox.ts';
@@ -111,6 +112,29 @@ export class AggregatorApi {
       { status: 'failed', outcome: 'refused', upid: null },
       describeItem(item),
     );
+  }
+
+  /** Checks that the requester alone cannot get a request executed, and then has the second person approve it. */
+  async approveAndExecute(
+    id: number | null | undefined,
+    target: object,
+    assertUnchanged: () => Promise<void>,
+  ): Promise<void> {
+    const route = `/intent/deletion-requests/${id}`;
+    const read = async () => deletionRequestSchema.parse(await this.ok('GET', route));
+    assert.equal((await this.send('POST', `${route}/approve`, target)).status, 403);
+    assert.equal((await this.send('POST', `${route}/execute`, target)).status, 409);
+    assert.equal((await read()).state, 'pending');
+    await this.ok('POST', `${route}/approve`, target, 'approver');
+    await assertUnchanged();
+    await this.ok('POST', `${route}/execute`, target);
+    const ended = await this.#dependencies.pve.until(`request ${id} to end`, async () => {
+      const request = await read();
+      return request.state === 'executing' || (request.state === 'approved' && request.error === null)
+        ? null
+        : request;
+    });
+    assert.equal(ended.state, 'succeeded', ended.error ?? undefined);
   }
 
   #request(steps: readonly OperateStep[], options: RunOptions = {}) {

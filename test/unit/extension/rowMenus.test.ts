@@ -156,6 +156,8 @@ describe('a row menu disables operations that are currently unavailable', () => 
     const values = [createFleetTree(model, clock).row(id)?.contextValue ?? '', menuTags(model, id)];
     const [inTree, onPage] = values.map((value, side) => {
       const operations = Object.entries(operationLabels).flatMap(([operation, { command }]) => {
+        // A restore creates a guest, so it stays available for one that is locked or on an offline node.
+        if (operation === 'restore') return [];
         const { enablement = '' } =
           manifest.contributes.commands.find((one) => one.command === command) ?? {};
         const source = [...enablement.matchAll(/=~ \/(.*?)\/\)/g)][side]?.[1];

@@ -30,6 +30,8 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   targetMismatch: 'Request {id} is for the {expected}, not the {actual}. Nothing was changed.',
   deletionTarget: 'deletion of {kind} {vmid} on {node}',
   rollbackTarget: 'rollback of {kind} {vmid} on {node} to snapshot {snapshot}',
+  restoreTarget: 'restore of {kind} {vmid} on {node} from {backup}',
+  restoreTargetWithoutBackup: 'restore of {kind} {vmid} on {node}',
   rollbackTargetWithoutSnapshot: 'rollback of {kind} {vmid} on {node}',
   deletionTargetWithSnapshot: 'deletion of {kind} {vmid} on {node} (snapshot {snapshot})',
   expiredUndecided: 'Request {id} expired before it was approved.',

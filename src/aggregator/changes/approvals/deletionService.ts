@@ -27,7 +27,7 @@ import { actorEntry, systemEntry } from './historyEntries.ts';
 import { sharedKeyRejection } from './keyTrust.ts';
 import { guestUnreadable, LiveGuests } from './liveGuests.ts';
 import { PendingTagManager } from './pendingTagManager.ts';
-import { requirePermission, requireTarget } from './requestGuards.ts';
+import { requirePermission, requireTarget, targetFields } from './requestGuards.ts';
 import { type GuardedStep, snapshotInUseBlocker } from './snapshotGuard.ts';
 
 /** Creates, approves, rejects and expires approval requests. */
@@ -111,7 +111,7 @@ export class DeletionService {
     let target: RequestTarget | null;
     let blocker: ApprovalBlocker | null;
     try {
-      target = await action.findTarget(cluster, request);
+      target = await action.findTarget(cluster, request, live);
       const { vmid, kind, node } = request;
       blocker = await action.requestBlocker(
         { cluster: cluster.key, vmid, kind, node, target },
@@ -140,7 +140,7 @@ export class DeletionService {
       target: `${request.kind}/${request.vmid}`,
       details: {
         action: action.name,
-        ...(target === null ? {} : { snapshot: target.name }),
+        ...targetFields(target),
         node: request.node,
         name: live.snapshot.name,
         reason: request.reason,
@@ -448,7 +448,7 @@ export class DeletionService {
       details: {
         deletion_request_id: record.id,
         action: record.action,
-        ...(record.target === null ? {} : { snapshot: record.target.name }),
+        ...targetFields(record.target),
         node: record.node,
         requested_by: record.requested_by,
         ...details,

@@ -29,6 +29,7 @@ export function toWireDeletion(
       : writeBlocker(settings, cluster);
   const unlessBlocked = (check: ReturnType<typeof canApprove>): ReturnType<typeof canApprove> =>
     check.allowed && blocker !== null ? { allowed: false, ...blocker } : check;
+  const backup = record.target?.backup;
   const isOpen = record.state === 'pending' || record.state === 'approved';
   return {
     ...pick(record, 'id', 'action', 'endpoint_id', 'cluster', 'vmid', 'node', 'kind', 'name', 'state'),
@@ -41,7 +42,8 @@ export function toWireDeletion(
     executed_at: seconds(record.executed_at_ms),
     tagged: record.tagged === null ? null : record.tagged === 1,
     // Earlier releases stored the description with its secrets.
-    snapshot: redactResponse(record.target),
+    snapshot: backup === undefined ? redactResponse(record.target) : null,
+    ...(backup === undefined ? {} : { backup }),
     metadata_snapshot: record.snapshot,
     history: history.map((step) => ({
       ...pick(step, 'actor', 'key_made_by', 'from_state', 'to_state', 'note'),

@@ -1,4 +1,4 @@
-import type { DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
+import type { DeletionTarget, RequestTarget } from '../../../contract/intent/deletionRequest.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
@@ -26,10 +26,19 @@ export function requireOneOf(actor: IntentActor, permissions: readonly string[])
     requirePermission(actor, [...new Set(permissions)].join(', '));
 }
 
+/** Names the snapshot or backup of a request, as callers repeat it and as the audit journal records it. */
+export function targetFields(target: RequestTarget | null): Pick<DeletionTarget, 'snapshot' | 'backup'> {
+  if (target === null) return {};
+  return target.backup === undefined ? { snapshot: target.name } : { backup: target.name };
+}
+
 /** Throws a 409 when the target that the caller repeats differs from the target of the request. */
 export function requireTarget(record: DeletionRecord, target: DeletionTarget): void {
+  const { snapshot, backup } = targetFields(record.target);
   const isSameAction =
-    (target.action ?? 'destroy') === record.action && target.snapshot === record.target?.name;
+    (target.action ?? 'destroy') === record.action &&
+    target.snapshot === snapshot &&
+    target.backup === backup;
   if (
     isSameAction &&
     target.vmid === record.vmid &&
@@ -42,14 +51,18 @@ export function requireTarget(record: DeletionRecord, target: DeletionTarget): v
     'target_mismatch',
     approvalRequestMessages.targetMismatch({
       id: record.id,
-      expected: describeTarget({ ...record, snapshot: record.target?.name }),
+      expected: describeTarget({ ...record, snapshot, backup }),
       actual: describeTarget(target),
     }),
   );
 }
 
-function describeTarget({ action = 'destroy', snapshot, kind, vmid, node }: DeletionTarget): string {
+function describeTarget({ action = 'destroy', snapshot, backup, kind, vmid, node }: DeletionTarget): string {
   const guest = { kind, vmid, node };
+  if (action === 'restore')
+    return backup === undefined
+      ? approvalRequestMessages.restoreTargetWithoutBackup(guest)
+      : approvalRequestMessages.restoreTarget({ ...guest, backup });
   if (snapshot === undefined)
     return action === 'destroy'
       ? approvalRequestMessages.deletionTarget(guest)

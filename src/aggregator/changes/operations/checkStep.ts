@@ -102,7 +102,7 @@ export async function checkStep(
       (await commonBlocker(step, subject, membership, api, probe)) ??
       (options === undefined
         ? null
-        : ((await operation.blocker(subject, options, api)) ??
+        : ((await operation.blocker(subject, options, api, cluster.users)) ??
           (await withStoreRetry(async () => approvalBlocker?.(cluster.key, guardedStep))) ??
           null));
     return blocker === null ? { subject } : rejectStep(blocker.code, blocker.message);

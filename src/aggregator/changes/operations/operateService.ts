@@ -6,6 +6,12 @@ import type { GuestOperation } from '../../../contract/operate/guest/guestOperat
 import type { OperateStep, StepCheck } from '../../../contract/operate/operateRoutes.ts';
 import { isOperationName, operationOptionsSchema } from '../../../contract/operate/operationNames.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
+import type {
+  BackupList,
+  BackupQuery,
+  RestorePreview,
+  RestorePreviewRequest,
+} from '../../../contract/operate/restore.ts';
 import { parseWithinLimits } from '../../../contract/sizeLimits.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
@@ -22,6 +28,8 @@ import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ActorLookup, IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
+import { listBackups } from '../restore/backupList.ts';
+import { previewRestore } from '../restore/previewRestore.ts';
 import { finishItem } from '../runs/auditedItem.ts';
 import { queuedItem } from '../runs/queuedItem.ts';
 import type { RunEngine } from '../runs/runEngine.ts';
@@ -229,26 +237,26 @@ export class OperateService {
     node: string,
     snapshot: ClusterSnapshot | null,
   ): Promise<DrainPlan> {
-    try {
-      const plan = await planDrain(cluster.api, node, this.#options.clock, snapshot);
-      if (plan !== null) return plan;
-    } catch (error) {
-      if (!(error instanceof HttpFailure)) throw error;
-      throw new ChangeRejectedError(
-        502,
-        'cluster_unreachable',
-        [
-          changeServiceMessages.clusterUnreadable({ cluster: cluster.key, error: error.message }),
-          changeServiceMessages.nothingChanged(),
-          changeServiceMessages.retryWhenReachable(),
-        ].join(' '),
-      );
-    }
+    const plan = await readFrom(cluster, planDrain(cluster.api, node, this.#options.clock, snapshot));
+    if (plan !== null) return plan;
     throw new ChangeRejectedError(
       404,
       'node_unknown',
       operationStepMessages.nodeUnknown({ cluster: cluster.key, node }),
     );
+  }
+
+  /** Lists the backups that can be restored. Rejects with a 502 {@link ChangeRejectedError} when the cluster cannot be read. */
+  backups(cluster: IntentCluster, query: BackupQuery): Promise<BackupList> {
+    return readFrom(cluster, listBackups(cluster.api, query));
+  }
+
+  /**
+   * Previews a restore. Rejects with {@link ChangeRejectedError}: 409 when the backup cannot be restored, and 502 when
+   * the cluster cannot be read.
+   */
+  restorePreview(cluster: IntentCluster, request: RestorePreviewRequest): Promise<RestorePreview> {
+    return readFrom(cluster, previewRestore(cluster, request));
   }
 
   /**
@@ -263,6 +271,24 @@ export class OperateService {
     if (!isOperationName(item.op) || item.started_at_ms === null) return null;
     const { clock, taskRunner } = this.#options;
     return recoverStep(item, storedStep(item), { ...options, cluster, clock, taskRunner });
+  }
+}
+
+/** Turns a failure to read the cluster into a 502. */
+async function readFrom<T>(cluster: IntentCluster, reading: Promise<T>): Promise<T> {
+  try {
+    return await reading;
+  } catch (error) {
+    if (!(error instanceof HttpFailure)) throw error;
+    throw new ChangeRejectedError(
+      502,
+      'cluster_unreachable',
+      [
+        changeServiceMessages.clusterUnreadable({ cluster: cluster.key, error: error.message }),
+        changeServiceMessages.nothingChanged(),
+        changeServiceMessages.retryWhenReachable(),
+      ].join(' '),
+    );
   }
 }
 
@@ -296,7 +322,8 @@ function parseStep(step: OperateStep): ParsedStep {
 
 function withOptions(step: OperateStep, options: unknown): ParsedStep {
   const operation = operationByName(step.verb);
-  const subject = { vmid: step.vmid ?? null, node: step.node ?? null, name: step.name ?? null };
+  const kind = options === undefined ? null : (operation.newGuestKind?.(options) ?? null);
+  const subject = { vmid: step.vmid ?? null, node: step.node ?? null, name: step.name ?? null, kind };
   if (operation.subjectKind.label(subject) === null)
     throw new ChangeRejectedError(
       422,

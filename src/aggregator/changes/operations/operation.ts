@@ -51,6 +51,8 @@ export interface Progress {
  */
 export interface Operation<Target extends Subject, Options> {
   readonly subjectKind: SubjectKind<Target>;
+  /** Returns the type of the guest that the operation creates as its subject; `null` if it is unknown. */
+  newGuestKind?(options: Options): 'qemu' | 'lxc' | null;
   /** The message for success: "Started." */
   successMessage(options: Options): string;
   /** The message when there was nothing to do. Default: the subject's state. */
@@ -64,11 +66,16 @@ export interface Operation<Target extends Subject, Options> {
     api: ClusterApi,
     sent: SentOperation | null,
   ): boolean | Promise<boolean>;
-  /** Returns what prevents the operation, apart from the shared preconditions; `null` if nothing does. */
+  /**
+   * Returns what prevents the operation, apart from the shared preconditions; `null` if nothing does.
+   *
+   * @param users the Proxmox users and tokens that may send the call
+   */
   blocker(
     subject: Target,
     options: Options,
     api: ClusterApi,
+    users?: readonly string[],
   ): StepBlocker | null | Promise<StepBlocker | null>;
   /** Builds the call. */
   call(subject: Target, options: Options, context: CallContext): OperationCall | Promise<OperationCall>;

@@ -35,6 +35,7 @@ import { migrate } from './definitions/migrate.ts';
 import { moveDisk } from './definitions/moveDisk.ts';
 import { rebootNode, shutDownNode, wakeNode } from './definitions/nodePower.ts';
 import { reboot, resume, shutdown, start, stop, suspend } from './definitions/power.ts';
+import { restore } from './definitions/restore.ts';
 import { revert } from './definitions/revert.ts';
 import { deleteSnapshot, snapshot } from './definitions/snapshots.ts';
 import { guestOperation } from './guestOperation.ts';
@@ -107,12 +108,13 @@ const haRuleTable: {
   delete_ha_rule: ruleOperations.remove,
 };
 
-const nodeAndHaOperations = {
+const otherOperations = {
   ...nodeTable,
   ...haResourceTable,
   ...haStackTable,
   ...haGroupTable,
   ...haRuleTable,
+  restore,
 };
 
 /**
@@ -122,6 +124,6 @@ const nodeAndHaOperations = {
 export function operationByName(name: OperationName): Operation<Subject, unknown> {
   const operation = isGuestOperation(name)
     ? (guestTable[name] ?? guestOperation(declarationOf(name)))
-    : nodeAndHaOperations[name];
+    : otherOperations[name];
   return operation as unknown as Operation<Subject, unknown>;
 }

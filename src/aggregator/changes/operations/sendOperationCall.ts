@@ -30,9 +30,17 @@ const haSettings = ['max_restart', 'max_relocate', 'group', 'failback', 'comment
 const groupSettings = ['nodes', 'restricted', 'nofailback', 'comment'];
 const ruleSettings = ['type', 'nodes', 'resources', 'strict', 'affinity', 'disable', 'comment'];
 
+/** Without `force`, Proxmox rejects a restore to a VMID that is in use. */
+const restoreSettings = [
+  ...['vmid', 'storage', 'unique', 'onboot', 'tags'],
+  ...Array.from({ length: 32 }, (_, index) => `net${index}`),
+];
+
 /** The paths that operations may call, each with its allowed parameters. */
 const allowedCalls: readonly AllowedCall[] = [
   ...guestOperationNames.flatMap((operation) => guestCalls(guestOperations[operation].call)),
+  [/^\/nodes\/[^/]+\/qemu$/, ['archive', ...restoreSettings]],
+  [/^\/nodes\/[^/]+\/lxc$/, ['ostemplate', 'restore', 'unprivileged', ...restoreSettings]],
   [/^\/nodes\/[^/]+\/status$/, ['command']],
   [/^\/nodes\/[^/]+\/wakeonlan$/, []],
   [/^\/cluster\/ha\/status\/arm-ha$/, []],

@@ -24,6 +24,8 @@ export interface SubjectRef {
   readonly node: string | null;
   /** The name of an HA group or rule. */
   readonly name: string | null;
+  /** The type of a guest that does not exist yet. */
+  readonly kind?: 'qemu' | 'lxc' | null;
 }
 
 /** A type of subject, such as guests or nodes. */

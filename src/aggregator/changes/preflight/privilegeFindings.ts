@@ -160,7 +160,7 @@ function requirementsOf(
 }
 
 /** Since Proxmox VE 8, an interface needs SDN.Use on its bridge or on its VLAN of that bridge. */
-function bridgeRequirements(purpose: string, nic: string): PrivilegeRequirement[] {
+export function bridgeRequirements(purpose: string, nic: string): PrivilegeRequirement[] {
   const { pairs } = parsePropertyString(nic);
   const [bridge, tag] = [pairs.get('bridge'), pairs.get('tag')];
   if (bridge === undefined) return [];

@@ -154,13 +154,20 @@ function serverTimeMs(views: ChangeViews, { connectionId }: DeletionAddress): nu
 }
 
 /** Returns the target that the user saw and confirmed, so that the aggregator can detect a mismatch. */
-function targetOf({ vmid, node, kind, action, snapshot }: DeletionRequest): DeletionTarget {
+function targetOf({ vmid, node, kind, action, snapshot, backup }: DeletionRequest): DeletionTarget {
   if (node === null || kind === 'unknown' || action === 'unknown')
     throw new UserFacingError(approvalCommandMessages.targetUnknown());
   // Older aggregators support only deletions and reject unknown fields.
   return action === 'destroy'
     ? { vmid, node, kind }
-    : { vmid, node, kind, action, ...(snapshot === null ? {} : { snapshot: snapshot.name }) };
+    : {
+        vmid,
+        node,
+        kind,
+        action,
+        ...(snapshot === null ? {} : { snapshot: snapshot.name }),
+        ...(backup === undefined ? {} : { backup: backup.volume }),
+      };
 }
 
 /**

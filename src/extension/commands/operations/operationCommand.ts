@@ -29,6 +29,8 @@ export async function runOperationCommand(
     const targets = isGuestOperation(operation) ? await narrowTargets(views.services, operation, ids) : ids;
     if (targets.length > 0)
       await (await import('./guestOperations.ts')).runGuestOperation(views, operation, targets);
+  } else if (operation === 'restore') {
+    await (await import('../restore/restoreBackup.ts')).restoreBackup(views, argument);
   } else if (isKeyOf(nodeOperations, operation)) {
     await (await import('./nodeOperations.ts')).runNodeOperation(views, operation, argument, selection);
   } else if (isKeyOf(haStackOperations, operation)) {

@@ -76,6 +76,8 @@ describe('the ability to destroy a guest', () => {
       ['/nodes/pve1/qemu/105/status/stop', { skiplock: 1 }],
       ['/nodes/pve1/qemu/105/snapshot/a/rollback', {}],
       ['/nodes/pve1/qemu/105/clone/../config', {}],
+      ['/nodes/pve1/qemu', { vmid: 105, archive: 'nas:backup/a', force: 1 }],
+      ['/nodes/pve1/lxc', { vmid: 105, ostemplate: 'nas:backup/a', restore: 1, force: 1 }],
     ] as const)
       assert.throws(() => sendOperationCall(cluster, { path, params }), /not on the allowlist/, path);
   });
@@ -148,11 +150,13 @@ describe('the ability to destroy a guest', () => {
   });
 
   it('is reached only from the executor of approved requests', () => {
-    assert.deepEqual(filesWith(/\bdestroy(Qemu|Lxc)\b|\bsendRollback\b/), [
+    assert.deepEqual(filesWith(/\bdestroy(Qemu|Lxc)\b|\bsend(Rollback|Overwrite)\b/), [
       'aggregator/changes/approvals/actions/destroyGuest.ts',
+      'aggregator/changes/approvals/actions/overwriteGuest.ts',
       'aggregator/changes/approvals/actions/rollBackGuest.ts',
       'aggregator/changes/irreversible/destroyLxc.ts',
       'aggregator/changes/irreversible/destroyQemu.ts',
+      'aggregator/changes/irreversible/sendOverwrite.ts',
       'aggregator/changes/irreversible/sendRollback.ts',
     ]);
     assert.deepEqual(filesWith(/(?<!readonly )\bdestroyer\b(?!:)/), [
@@ -162,10 +166,11 @@ describe('the ability to destroy a guest', () => {
       'aggregator/changes/operations/sendDelete.ts',
     ]);
     assert.deepEqual(
-      filesWith(/\b(destroyGuest|rollBackGuest)\b/, (file) => !file.startsWith('simulator/')),
+      filesWith(/\b(destroyGuest|rollBackGuest|overwriteGuest)\b/, (file) => !file.startsWith('simulator/')),
       [
         'aggregator/changes/approvals/actions/destroyGuest.ts',
         'aggregator/changes/approvals/actions/guardedActions.ts',
+        'aggregator/changes/approvals/actions/overwriteGuest.ts',
         'aggregator/changes/approvals/actions/rollBackGuest.ts',
       ],
     );
@@ -175,13 +180,14 @@ describe('the ability to destroy a guest', () => {
     );
   });
 
-  it('is not available through writes, which only three modules send', () => {
+  it('is not available through writes, which only four modules send', () => {
     assert.deepEqual(
       filesWith(/(?<!\b(?:raw|process\.stdout|process\.stderr))\.\s*write\s*\(|['"`]write['"`]/, (file) =>
         /^aggregator\/(?!cli\.ts|serve\/stream\/)/.test(file),
       ),
       [
         'aggregator/changes/guest/sendChange.ts',
+        'aggregator/changes/irreversible/sendOverwrite.ts',
         'aggregator/changes/irreversible/sendRollback.ts',
         'aggregator/changes/operations/sendOperationCall.ts',
         'aggregator/collect/endpointSet.ts',
@@ -192,11 +198,10 @@ describe('the ability to destroy a guest', () => {
 
   it('is not available through Proxmox parameters that overwrite or remove a guest', () => {
     // A forced restore replaces the guest with that VMID, and a forced stop kills a running one.
-    assert.deepEqual(
-      filesWith(/\b(force|archive|skiplock|overruleShutdown)\b\s*[:=]/, (file) =>
-        file.startsWith('aggregator/changes/'),
-      ),
-      [],
-    );
+    const setting = (names: string): string[] =>
+      filesWith(new RegExp(`\\b(${names})\\b\\s*[:=]`), (file) => file.startsWith('aggregator/changes/'));
+    assert.deepEqual(setting('skiplock|overruleShutdown'), []);
+    assert.deepEqual(setting('force'), ['aggregator/changes/irreversible/sendOverwrite.ts']);
+    assert.deepEqual(setting('archive'), ['aggregator/changes/restore/restoreCall.ts']);
   });
 });

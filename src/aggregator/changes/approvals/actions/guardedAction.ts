@@ -61,8 +61,8 @@ export interface GuardedAction {
   readonly lock: string;
   /** Whether the guest is tagged in Proxmox while the request is open. */
   readonly tagsGuest: boolean;
-  /** Reads the snapshot that the action targets, if it has one. Rejects with `HttpFailure`. */
-  findTarget(cluster: IntentCluster, request: ActionRequest): Promise<RequestTarget | null>;
+  /** Reads the snapshot or backup that the action targets, if it has one. Rejects with `HttpFailure` or `ChangeRejectedError`. */
+  findTarget(cluster: IntentCluster, request: ActionRequest, live: LiveGuest): Promise<RequestTarget | null>;
   /** Returns what prevents requesting the action. */
   requestBlocker(
     record: ActionSubject,
@@ -100,6 +100,10 @@ export interface ActionRequest {
   readonly kind: 'qemu' | 'lxc';
   /** Name of the snapshot that a rollback restores. */
   readonly snapshot?: string;
+  /** Volume ID of the backup that overwrites the guest. */
+  readonly backup?: string;
+  /** Storage for the restored disks. */
+  readonly storage?: string;
 }
 
 /** The target of a request, which is also available before the request is stored. */

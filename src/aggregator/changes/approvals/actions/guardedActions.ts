@@ -3,12 +3,14 @@ import type { PrivilegeRequirement } from '../../preflight/privilegeFindings.ts'
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { destroyGuest } from './destroyGuest.ts';
 import type { GuardedAction } from './guardedAction.ts';
+import { overwriteGuest } from './overwriteGuest.ts';
 import { rollBackGuest } from './rollBackGuest.ts';
 
 /** All actions that require approval. */
 export const guardedActions: Readonly<Record<RequestAction, GuardedAction>> = {
   destroy: destroyGuest,
   rollback: rollBackGuest,
+  restore: overwriteGuest,
 };
 
 /** Returns the privileges that the cluster's API token needs for an action. */

@@ -1,4 +1,3 @@
-import type { SideEffect } from '../../../../contract/intent/deletionRequest.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { redactedConfig } from '../../../../pve/guestDetail.ts';
 import { deriveOutcome } from '../../changeResult.ts';
@@ -12,40 +11,10 @@ import { hasGeneration, replacementReason } from '../guestReplacement.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { type ActionResult, type GuardedAction, unknownResult } from './guardedAction.ts';
 import { findLatestOnlyDisk } from './latestOnlyDisks.ts';
+import { settingChanges } from './settingChanges.ts';
 import { notRunningText, restartWarnings, startFailurePattern } from './startAfterRollback.ts';
 
 /** The guarded action that rolls a guest back to a snapshot. */
-
-/**
- * Configuration keys that a rollback does not restore, or that are internal to Proxmox. In a snapshot's
- * configuration, `description` describes the snapshot.
- */
-const ignoredKeys: ReadonlySet<string> = new Set([
-  'digest',
-  'description',
-  'parent',
-  'lock',
-  'vmgenid',
-  'snaptime',
-  'snapstate',
-  'vmstate',
-  'runningmachine',
-  'runningcpu',
-]);
-
-function describeSettingChange(
-  key: string,
-  current: string | undefined,
-  snapshotValue: string | undefined,
-): string {
-  if (snapshotValue !== undefined)
-    return current === undefined
-      ? approvedActionMessages.settingRestored({ key, restored: snapshotValue })
-      : approvedActionMessages.settingChanges({ key, current, restored: snapshotValue });
-  return /^(?:scsi|virtio|sata|ide|mp)\d+$/.test(key)
-    ? approvedActionMessages.diskDetached({ key, current: current ?? '' })
-    : approvedActionMessages.settingRemoved({ key, current: current ?? '' });
-}
 
 function describePowerChange(isRunning: boolean, hasMemory: boolean): string {
   if (isRunning)
@@ -122,8 +91,6 @@ export const rollBackGuest: GuardedAction = {
       if (error instanceof HttpFailure) return null;
       throw error;
     }
-    const current = live.snapshot.config;
-    const keys = [...new Set([...Object.keys(current), ...Object.keys(snapshotValue)])].sort();
     return [
       { subject: 'data', id: null, message: approvedActionMessages.dataLost() },
       {
@@ -131,15 +98,7 @@ export const rollBackGuest: GuardedAction = {
         id: null,
         message: describePowerChange(live.status === 'running', target?.with_memory === true),
       },
-      ...keys
-        .filter((key) => !ignoredKeys.has(key) && current[key] !== snapshotValue[key])
-        .map(
-          (key): SideEffect => ({
-            subject: 'setting',
-            id: key,
-            message: describeSettingChange(key, current[key], snapshotValue[key]),
-          }),
-        ),
+      ...settingChanges(live.snapshot.config, snapshotValue),
     ];
   },
 

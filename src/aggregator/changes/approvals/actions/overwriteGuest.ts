@@ -1,0 +1,175 @@
+import { createHash } from 'node:crypto';
+import type { RequestBackup } from '../../../../contract/intent/deletionRequest.ts';
+import type { PlanFinding } from '../../../../contract/intent/plan.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { redactedConfig } from '../../../../pve/guestDetail.ts';
+import { ChangeRejectedError } from '../../changeRejectedError.ts';
+import { deriveOutcome } from '../../changeResult.ts';
+import { changeServiceMessages } from '../../changeServiceMessages.ts';
+import { permissionFor } from '../../intentActor.ts';
+import type { IntentCluster } from '../../intentCluster.ts';
+import { sendOverwrite } from '../../irreversible/sendOverwrite.ts';
+import { blocked } from '../../preflight/findings.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { readSnapshots } from '../../probe/guestSnapshots.ts';
+import { type OpenedBackup, openBackup } from '../../restore/openBackup.ts';
+import { overwriteFindings } from '../../restore/overwriteFindings.ts';
+import { type RestoreCall, restoreCall, targetStorageOf } from '../../restore/restoreCall.ts';
+import { firstBlocker, haStateOf } from '../../restore/restoreFindings.ts';
+import { approvalRequestMessages } from '../approvalRequestMessages.ts';
+import { approvalFingerprint, type LiveGuest } from '../guestSnapshot.ts';
+import { approvedActionMessages } from './approvedActionMessages.ts';
+import { type ActionResult, type ActionSubject, type GuardedAction, unknownResult } from './guardedAction.ts';
+import { isOfOtherGuest, overwriteLosses } from './overwriteLosses.ts';
+import { overwriteMessages } from './overwriteMessages.ts';
+
+/** The guarded action that restores a backup over an existing guest. */
+
+/** The calls that passed a check, by the guest state that was checked. Nothing is read between that and sending. */
+const checkedCalls = new WeakMap<LiveGuest, RestoreCall>();
+
+/** Identifies the content of a backup, because a file can be replaced under the same name. */
+function fingerprintOf({ listed, config }: OpenedBackup): string {
+  const settings = Object.entries(redactedConfig(config.values) ?? {});
+  return createHash('sha256')
+    .update(JSON.stringify([listed.taken_at, listed.size_bytes, settings]))
+    .digest('hex');
+}
+
+/** Opens the backup of a request and checks the restore. `backup` is `null` unless it is the requested one. */
+async function inspect(
+  { vmid, node, kind, target: requested }: ActionSubject,
+  live: LiveGuest,
+  { api, users }: IntentCluster,
+): Promise<{ readonly backup: OpenedBackup | null; readonly findings: PlanFinding[] }> {
+  const volume = requested?.name ?? '';
+  const probe = new ClusterProbe(api);
+  const backup = await openBackup(api, probe, node, volume);
+  if ('code' in backup) return { backup: null, findings: [backup] };
+  if (requested?.backup?.fingerprint !== fingerprintOf(backup))
+    return {
+      backup: null,
+      findings: [blocked('backup_changed', overwriteMessages.backupChanged({ volume }))],
+    };
+  const target = { vmid, node, storage: requested.backup.target_storage };
+  const guest = { kind, config: live.snapshot.config };
+  return { backup, findings: await overwriteFindings({ backup, target, probe, users }, guest) };
+}
+
+/** Replaces the disks and configuration of a stopped guest with those of a backup. */
+export const overwriteGuest: GuardedAction = {
+  name: 'restore',
+  label: overwriteMessages.label(),
+  notPerformedText: overwriteMessages.notOverwritten(),
+  permission: (kind) => permissionFor('delete', kind),
+  privileges: ['VM.Backup'],
+  taskTypes: { qemu: ['qmrestore'], lxc: ['vzrestore'] },
+  lock: 'create',
+  tagsGuest: false,
+
+  async findTarget({ api }, { node, backup: volume = '', storage = null }, live) {
+    const opened = await openBackup(api, new ClusterProbe(api), node, volume);
+    if ('code' in opened)
+      throw new ChangeRejectedError(
+        409,
+        opened.code,
+        `${opened.message} ${approvalRequestMessages.notCreated()}`,
+      );
+    const { listed, config } = opened;
+    const backup: RequestBackup = {
+      volume,
+      taken_at: listed.taken_at,
+      size_bytes: listed.size_bytes,
+      verification: listed.verification,
+      guest_name: config.values.name ?? config.values.hostname ?? null,
+      is_of_other_guest: isOfOtherGuest(opened, live),
+      target_storage: targetStorageOf(opened, storage),
+      fingerprint: fingerprintOf(opened),
+    };
+    return { name: volume, taken_at: listed.taken_at, description: listed.notes, with_memory: null, backup };
+  },
+
+  requestBlocker: async (subject, live, cluster) =>
+    firstBlocker((await inspect(subject, live, cluster)).findings),
+
+  async blocker(subject, live, cluster) {
+    const { vmid, node, target } = subject;
+    if (live.status !== 'stopped') {
+      const status = live.status ?? changeServiceMessages.unknownState();
+      const message = approvedActionMessages.guestNotStopped({ vmid, cluster: subject.cluster, status });
+      return { code: 'guest_not_stopped', message };
+    }
+    const haState = haStateOf(live.facts, vmid);
+    if (haState === 'started' || haState === 'enabled')
+      return { code: 'ha_would_start', message: overwriteMessages.haWouldStart({ vmid }) };
+    const { backup, findings } = await inspect(subject, live, cluster);
+    const blocker = firstBlocker(findings);
+    if (blocker === null && backup !== null)
+      checkedCalls.set(
+        live,
+        restoreCall(backup, { vmid, node, storage: target?.backup?.target_storage ?? null }),
+      );
+    return blocker;
+  },
+
+  async sideEffects(subject, live, cluster) {
+    const located = { ...subject, node: live.node };
+    try {
+      const [{ backup, findings }, snapshots] = await Promise.all([
+        inspect(located, live, cluster),
+        readSnapshots(cluster.api, located),
+      ]);
+      const storage = subject.target?.backup?.target_storage ?? null;
+      return [
+        ...findings.map(({ code, message }) => ({ subject: 'state' as const, id: code, message })),
+        ...(backup === null ? [] : overwriteLosses(backup, live, snapshots, storage)),
+      ];
+    } catch (error) {
+      if (error instanceof HttpFailure) return null;
+      throw error;
+    }
+  },
+
+  send(_record, live, { api }) {
+    const call = checkedCalls.get(live);
+    if (call === undefined) throw new Error('A restore must pass its final check before it is sent');
+    return sendOverwrite(api, call);
+  },
+
+  successResult: (_record, { warnings: count }) =>
+    Promise.resolve(
+      count === 0
+        ? { outcome: deriveOutcome('all', 'well'), message: null }
+        : {
+            outcome: deriveOutcome('all', 'warnings'),
+            message: changeServiceMessages.taskWarnings({ count }),
+          },
+    ),
+
+  failureResult(record, live, evidence): ActionResult {
+    const { vmid } = record;
+    const error =
+      evidence.kind === 'no_task'
+        ? approvedActionMessages.responseLost({ error: evidence.message })
+        : evidence.message;
+    const partial = (message: string): ActionResult => ({ outcome: deriveOutcome('part', 'error'), message });
+    if (live === null) return partial(overwriteMessages.guestRemoved({ error, vmid }));
+    // Proxmox empties the configuration of a VM before it deletes a disk, and that of a container right after.
+    const isIntact = approvalFingerprint(live.snapshot) === record.approved_material;
+    if (evidence.kind === 'no_task' && isIntact && live.lock === null)
+      return {
+        outcome: deriveOutcome('none', 'nothing'),
+        message: `${approvedActionMessages.responseLostWithoutTask({ error: evidence.message })} ${overwriteMessages.notOverwritten()}`,
+      };
+    if (evidence.kind !== 'task_failed') return unknownResult(record, overwriteGuest, error);
+    const hasSettings = ['rootfs', 'boot', 'smbios1'].some((key) => key in live.snapshot.config);
+    if (!isIntact && !hasSettings) return partial(overwriteMessages.disksLost({ error, vmid }));
+    // A worker that was killed may have been deleting disks, or may have finished.
+    if (!isIntact || live.lock !== null || error.startsWith('unexpected status'))
+      return unknownResult(record, overwriteGuest, error);
+    return {
+      outcome: deriveOutcome('none', 'error'),
+      message: `${changeServiceMessages.proxmoxError({ error })} ${overwriteMessages.notOverwritten()}`,
+    };
+  },
+};

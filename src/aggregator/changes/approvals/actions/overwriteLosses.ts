@@ -1,0 +1,92 @@
+import type { SideEffect } from '../../../../contract/intent/deletionRequest.ts';
+import { redactedConfig } from '../../../../pve/guestDetail.ts';
+import { isDiskKey } from '../../guest/deviceRules.ts';
+import { parseTags, pendingTag } from '../../guest/tags.ts';
+import { storageOf, volumesOf } from '../../guest/volumes.ts';
+import type { OpenedBackup } from '../../restore/openBackup.ts';
+import { disksByStorage } from '../../restore/restoreFindings.ts';
+import { identityOf, type LiveGuest } from '../guestSnapshot.ts';
+import { overwriteMessages } from './overwriteMessages.ts';
+import { settingChanges } from './settingChanges.ts';
+
+/** Describes what is lost when a backup overwrites a guest. */
+
+/**
+ * Returns whether a backup appears to be of an earlier guest with the same VMID, or of a guest in another cluster
+ * that shares the storage. A container without network devices is compared by name.
+ */
+export function isOfOtherGuest({ listed, config }: OpenedBackup, { snapshot }: LiveGuest): boolean {
+  const partsOf = (values: Readonly<Record<string, string>>): string[] =>
+    (identityOf(listed.kind, values) ?? '')
+      .split(' ')
+      .filter((part) => part !== '' && !part.startsWith('vmgenid='));
+  const [saved, current] = [partsOf(config.values), partsOf(snapshot.config)];
+  if (saved.length === 0 || current.length === 0) {
+    // A failed restore leaves a VM without a name.
+    const name = snapshot.config.name ?? snapshot.config.hostname;
+    return name !== undefined && name !== (config.values.name ?? config.values.hostname);
+  }
+  // Clones share their creation time, so a VM must match in all parts. A container may have gained an interface.
+  return listed.kind === 'qemu'
+    ? saved.join() !== current.join()
+    : !saved.some((part) => current.includes(part));
+}
+
+/** Lists the lost disks, snapshots and settings, the most harmful first. */
+export function overwriteLosses(
+  backup: OpenedBackup,
+  live: LiveGuest,
+  snapshots: readonly { readonly name: string }[],
+  targetStorage: string | null,
+): SideEffect[] {
+  const { kind } = backup.listed;
+  const current = live.snapshot.config;
+  const volumes = volumesOf(kind, current);
+  const savedKeys = new Set(backup.config.disks.flatMap(({ key, hasData }) => (hasData ? [key] : [])));
+  const newStorages = new Map(
+    [...disksByStorage(backup, targetStorage)].flatMap(([storage, disks]) =>
+      disks.map(({ key }) => [key, storage]),
+    ),
+  );
+  const data = (id: string, message: string): SideEffect => ({ subject: 'data', id, message });
+  // Proxmox deletes all volumes of a container. It keeps those disks of a VM that the backup does not replace.
+  const unsaved = volumes.flatMap(({ key, volid }) => {
+    if (savedKeys.has(key) || (kind === 'qemu' && key.startsWith('unused'))) return [];
+    const format =
+      kind === 'lxc' ? overwriteMessages.unsavedVolumeDeleted : overwriteMessages.unsavedDiskDetached;
+    return [data(key, format({ key, volume: volid }))];
+  });
+  const replaced = volumes.flatMap((volume) => {
+    const { key, volid } = volume;
+    const storage = newStorages.get(key);
+    if (!savedKeys.has(key) || storage === undefined) return [];
+    return storage === storageOf(volume)
+      ? [data(key, overwriteMessages.diskReplaced({ key, volume: volid }))]
+      : [data(key, overwriteMessages.diskReplacedElsewhere({ key, volume: volid, storage }))];
+  });
+  const names = snapshots.map(({ name }) => name).join(', ');
+  const { tags = '', ...saved } = redactedConfig(backup.config.values) ?? {};
+  const restoredTags = parseTags(tags).filter((tag) => tag !== pendingTag);
+  const isListed = (key: string): boolean =>
+    key.startsWith('unused') || (isDiskKey(kind, key) && volumes.some((volume) => volume.key === key));
+  const withoutDisks = (values: Readonly<Record<string, string>>) =>
+    Object.fromEntries(Object.entries(values).filter(([key]) => !isListed(key)));
+  return [
+    ...unsaved,
+    ...replaced,
+    ...(names === ''
+      ? []
+      : [data('snapshots', overwriteMessages.snapshotsDeleted({ count: snapshots.length, names }))]),
+    {
+      subject: 'state',
+      id: null,
+      message:
+        live.status === 'stopped' ? overwriteMessages.staysStopped() : overwriteMessages.mustBeStopped(),
+    },
+    { subject: 'setting', id: null, message: overwriteMessages.otherSettingsReplaced() },
+    ...settingChanges(withoutDisks(current), {
+      ...withoutDisks(saved),
+      ...(restoredTags.length === 0 ? {} : { tags: restoredTags.join(';') }),
+    }),
+  ];
+}

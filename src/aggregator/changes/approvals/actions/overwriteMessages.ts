@@ -1,0 +1,24 @@
+import { defineMessages } from '../../../../base/messageCatalog.ts';
+
+/** Blockers, side effects and results of a restore over an existing guest. */
+export const overwriteMessages = defineMessages('overwrite', {
+  label: 'restore',
+  notOverwritten: 'The guest was not overwritten.',
+  backupChanged: 'Backup {volume} has changed since the request. Reject this request and create a new one.',
+  haWouldStart: 'HA would start guest {vmid} during the restore. Set its HA state to stopped first.',
+
+  unsavedVolumeDeleted: '{key} ({volume}) is not in the backup and will be deleted with all its data.',
+  unsavedDiskDetached: '{key} ({volume}) is not in the backup. It will be kept as an unused disk.',
+  diskReplaced: '{key} ({volume}) will be deleted and restored from the backup.',
+  diskReplacedElsewhere: '{key} ({volume}) will be deleted and restored to another storage, {storage}.',
+  snapshotsDeleted: '{count} {count:snapshot|snapshots} will be deleted: {names}.',
+  staysStopped: 'The guest is stopped and will stay off.',
+  mustBeStopped: 'The guest must be shut down before the request is executed. It will stay off afterward.',
+  otherSettingsReplaced:
+    'Pending changes will be discarded. The backup will replace the notes, and the firewall rules if it has any.',
+
+  guestRemoved:
+    'The restore failed: {error}. Proxmox removed guest {vmid}, and its data may be lost. Check the task log, then restore a backup to VMID {vmid}.',
+  disksLost:
+    'The restore failed: {error}. Proxmox had already deleted the disks and settings of guest {vmid}. Check the task log, then restore another backup.',
+});

@@ -1,0 +1,50 @@
+import type { SideEffect } from '../../../../contract/intent/deletionRequest.ts';
+import { approvedActionMessages } from './approvedActionMessages.ts';
+
+/** Compares a guest's settings with those that a snapshot or backup will bring back. */
+
+/**
+ * Configuration keys that a rollback or restore does not bring back, or that are internal to Proxmox. In a snapshot's
+ * configuration, `description` describes the snapshot.
+ */
+const ignoredKeys: ReadonlySet<string> = new Set([
+  'digest',
+  'description',
+  'parent',
+  'lock',
+  'vmgenid',
+  'snaptime',
+  'snapstate',
+  'vmstate',
+  'runningmachine',
+  'runningcpu',
+]);
+
+function describeSettingChange(
+  key: string,
+  current: string | undefined,
+  restored: string | undefined,
+): string {
+  if (restored !== undefined)
+    return current === undefined
+      ? approvedActionMessages.settingRestored({ key, restored })
+      : approvedActionMessages.settingChanges({ key, current, restored });
+  return /^(?:scsi|virtio|sata|ide|mp)\d+$/.test(key) && current?.includes('media=cdrom') !== true
+    ? approvedActionMessages.diskDetached({ key, current: current ?? '' })
+    : approvedActionMessages.settingRemoved({ key, current: current ?? '' });
+}
+
+/** Returns one side effect per setting that will change. Both configurations must be free of secrets. */
+export function settingChanges(
+  current: Readonly<Record<string, string>>,
+  restored: Readonly<Record<string, string>>,
+): SideEffect[] {
+  return [...new Set([...Object.keys(current), ...Object.keys(restored)])]
+    .sort()
+    .filter((key) => !ignoredKeys.has(key) && current[key] !== restored[key])
+    .map((key) => ({
+      subject: 'setting',
+      id: key,
+      message: describeSettingChange(key, current[key], restored[key]),
+    }));
+}

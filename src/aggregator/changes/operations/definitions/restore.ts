@@ -1,0 +1,65 @@
+import { guestPermission } from '../../../../contract/operate/guest/guestOperationDeclaration.ts';
+import type { RestoreOptions } from '../../../../contract/operate/restore.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { isVmidFree } from '../../probe/vmidAvailability.ts';
+import { parseBackupName } from '../../restore/backupList.ts';
+import { newGuestFindings } from '../../restore/newGuestFindings.ts';
+import { openBackup } from '../../restore/openBackup.ts';
+import { newGuestCall } from '../../restore/restoreCall.ts';
+import { firstBlocker } from '../../restore/restoreFindings.ts';
+import { restoreMessages } from '../../restore/restoreMessages.ts';
+import { NodeOfflineError } from '../guestSubject.ts';
+import type { Operation } from '../operation.ts';
+import type { Subject, SubjectKind } from '../subject.ts';
+
+/** The operation that restores a backup to a new VMID. */
+
+/** The VMID and node of a guest that an operation creates. */
+interface NewGuestSubject extends Subject {
+  readonly vmid: number;
+  readonly node: string;
+  readonly exists: boolean;
+}
+
+const newGuests: SubjectKind<NewGuestSubject> = {
+  permission: guestPermission,
+  label: ({ vmid, node }) => (vmid === null || node === null ? null : restoreMessages.targetLabel({ vmid })),
+  async read(api, { vmid, node, kind = null }, isOffline) {
+    if (vmid === null || node === null) return null;
+    if ((await isOffline?.(node)) === true) throw new NodeOfflineError(node);
+    const exists = !(await isVmidFree(api, vmid));
+    return {
+      ...{ vmid, node, kind, exists, name: null },
+      state: exists ? 'present' : 'absent',
+      statusText: (exists ? restoreMessages.vmidInUse : restoreMessages.vmidFree)({ vmid }),
+      target: `${kind ?? 'guest'}/${vmid}`,
+    };
+  },
+};
+
+/** Only the task's result counts, because a failed restore leaves an unlocked VM that has no disks. */
+export const restore: Operation<NewGuestSubject, RestoreOptions> = {
+  subjectKind: newGuests,
+  newGuestKind: ({ backup }) => parseBackupName(backup)?.kind ?? null,
+  successMessage: () => restoreMessages.restored(),
+  taskTypes: ['qmrestore', 'vzrestore'],
+  isVerifiedByTask: true,
+  isCancellable: true,
+  isInDesiredState: () => false,
+  recoveryHint: ({ exists }) => (exists ? restoreMessages.incompleteGuest() : null),
+
+  async blocker({ vmid, node }, options, api, users = []) {
+    const probe = new ClusterProbe(api);
+    const backup = await openBackup(api, probe, node, options.backup);
+    if ('code' in backup) return backup;
+    const target = { vmid, node, storage: options.storage ?? null };
+    return firstBlocker(await newGuestFindings({ backup, target, probe, users }, options));
+  },
+
+  async call({ vmid, node }, options, { api }) {
+    const backup = await openBackup(api, new ClusterProbe(api), node, options.backup);
+    if ('code' in backup) throw new HttpFailure('unexpectedShape', node, backup.message);
+    return newGuestCall(backup, { vmid, node, storage: options.storage ?? null }, options);
+  },
+};

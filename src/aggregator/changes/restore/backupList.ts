@@ -1,0 +1,113 @@
+import { forEachBounded } from '../../../base/forEachBounded.ts';
+import { groupBy } from '../../../base/groupBy.ts';
+import { redactFreeText } from '../../../base/redactFreeText.ts';
+import type { BackupList, BackupQuery, ListedBackup } from '../../../contract/operate/restore.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { readBackups } from '../../../pve/clusterRecords.ts';
+import { canSeeBackups } from '../../../pve/permissions.ts';
+import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterFacts, StorageFacts } from '../probe/clusterFacts.ts';
+import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { restoreMessages } from './restoreMessages.ts';
+
+/** Lists the backups on a cluster's storages. */
+
+/** The deadline for reading from a backup storage. A backup server can be much slower than the rest of the API. */
+export const backupReadDeadlineMs = 25_000;
+
+const maxBackups = 5_000;
+const maxConcurrentReads = 8;
+
+/** Returns the guest type and VMID that the standard name of a backup contains. */
+export function parseBackupName(volume: string): { kind: 'qemu' | 'lxc'; vmid: number } | null {
+  const [, type, vmid] = /:backup\/(?:vzdump-)?(qemu|vm|lxc|ct|openvz)[-/](\d+)[-/]/.exec(volume) ?? [];
+  if (type === undefined) return null;
+  return { kind: type === 'qemu' || type === 'vm' ? 'qemu' : 'lxc', vmid: Number(vmid) };
+}
+
+/** Returns the rows of a storage on the online nodes that can use it. */
+export function usableLocations({ nodes, storages }: ClusterFacts, name: string): StorageFacts[] {
+  const online = new Set(nodes.flatMap((node) => (node.online === true ? [node.name] : [])));
+  return storages.filter(({ storage, node, available }) => storage === name && available && online.has(node));
+}
+
+/** Reads the backups on one storage of one node. Rejects with `HttpFailure`. */
+export async function readBackupsOn(
+  api: ClusterApi,
+  { node, storage, shared }: StorageFacts,
+  vmid?: number,
+): Promise<ListedBackup[]> {
+  const path = `/nodes/${encodeURIComponent(node)}/storage/${encodeURIComponent(storage)}/content`;
+  const query = `content=backup${vmid === undefined ? '' : `&vmid=${vmid}`}`;
+  const rows = readBackups(await api.get(`${path}?${query}`, backupReadDeadlineMs));
+  if (rows === null) throw new HttpFailure('unexpectedShape', node, restoreMessages.invalidBackupList());
+  return rows.flatMap(({ volid, vmid: owner, subtype, ctime, size, notes, verification }) => {
+    const kind = subtype === 'qemu' || subtype === 'lxc' ? subtype : parseBackupName(volid)?.kind;
+    if (kind === undefined) return [];
+    return {
+      ...{ volume: volid, storage, node: shared ? null : node, vmid: owner, kind },
+      taken_at: ctime,
+      size_bytes: size,
+      notes: notes === null ? null : redactFreeText(notes),
+      verification: verification?.state ?? null,
+    };
+  });
+}
+
+/**
+ * Lists backups, and reports each storage that may hold more. Proxmox omits the backups that the token may not
+ * restore, without an error. Rejects with `HttpFailure` when the cluster cannot be read.
+ */
+export async function listBackups(api: ClusterApi, query: BackupQuery): Promise<BackupList> {
+  const probe = new ClusterProbe(api);
+  const [facts, permissions] = await Promise.all([probe.facts(), probe.privileges()]);
+  const candidates = facts.storages.filter(
+    ({ storage, node, shared, content }) =>
+      content.includes('backup') &&
+      (query.storage ?? storage) === storage &&
+      (shared || (query.node ?? node) === node),
+  );
+  const problems: BackupList['problems'] = [];
+  const report = (code: string, message: string): void => void problems.push({ code, message });
+  if (candidates.length === 0) report('no_backup_storage', restoreMessages.noBackupStorage());
+  else if (permissions === null) report('privileges_unknown', restoreMessages.privilegesUnknown());
+
+  const locations: StorageFacts[] = [];
+  for (const [storage, rows] of groupBy(candidates, (row) => row.storage)) {
+    if (permissions !== null && !canSeeBackups(permissions, storage, query.vmid ?? null))
+      report('backups_hidden', restoreMessages.backupsHidden({ storage }));
+    const usable = usableLocations(facts, storage).filter((row) => rows.includes(row));
+    const isShared = rows.some(({ shared }) => shared);
+    locations.push(...(isShared ? usable.slice(0, 1) : usable));
+    const nodes = rows.filter((row) => !usable.includes(row)).map(({ node }) => node);
+    if (isShared ? usable.length === 0 : nodes.length > 0)
+      report('storage_unavailable', restoreMessages.storageNotListed({ storage, nodes: nodes.join(', ') }));
+  }
+  const lists: ListedBackup[][] = [];
+  await forEachBounded(locations, maxConcurrentReads, async (location) => {
+    try {
+      lists.push(await readBackupsOn(api, location, query.vmid));
+    } catch (error) {
+      if (!(error instanceof HttpFailure)) throw error;
+      const { storage, node } = location;
+      report(
+        'storage_unreadable',
+        restoreMessages.storageUnreadable({ storage, node, error: error.message }),
+      );
+    }
+  });
+  const all = lists.flat();
+  const backups = newestOfEachGuest(all, maxBackups);
+  return { backups, omitted: all.length - backups.length, problems };
+}
+
+/** Keeps at most `limit` backups, newest first. A guest that was deleted long ago keeps its newest ones, too. */
+export function newestOfEachGuest(backups: readonly ListedBackup[], limit: number): ListedBackup[] {
+  const byAge = (a: ListedBackup, b: ListedBackup): number => (b.taken_at ?? 0) - (a.taken_at ?? 0);
+  return [...groupBy(backups.toSorted(byAge), ({ vmid }) => vmid).values()]
+    .flatMap((ofGuest) => ofGuest.map((backup, rank) => ({ backup, rank })))
+    .sort((a, b) => a.rank - b.rank)
+    .slice(0, limit)
+    .map(({ backup }) => backup)
+    .sort(byAge);
+}

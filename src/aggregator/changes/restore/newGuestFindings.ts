@@ -1,0 +1,68 @@
+import { parsePropertyString } from '../../../base/propertyString.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { blocked, note, warning } from '../preflight/findings.ts';
+import { preflightMessages } from '../preflight/preflightMessages.ts';
+import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
+import { type CopyOptions, newGuestCall } from './restoreCall.ts';
+import {
+  haStateOf,
+  isPrivileged,
+  type RestoreCheck,
+  restorePrivilegeFindings,
+  settingFindings,
+  spaceFindings,
+} from './restoreFindings.ts';
+import { restoreMessages } from './restoreMessages.ts';
+
+/** Checks a restore to a new VMID. Rejects with `HttpFailure`. */
+export async function newGuestFindings(check: RestoreCheck, options: CopyOptions): Promise<PlanFinding[]> {
+  const { backup, target, probe } = check;
+  const { vmid } = target;
+  const { listed, config } = backup;
+  const allocate = { privileges: ['VM.Allocate'], paths: [`/vms/${vmid}`] } as const;
+  const [facts, isFree, ...checked] = await Promise.all([
+    probe.facts(),
+    probe.isVmidFree(vmid),
+    missingPrivilegeFindings([{ ...allocate, purpose: preflightMessages.forNewGuest() }], probe),
+    restorePrivilegeFindings(check, newGuestCall(backup, target, options), isPrivileged(backup)),
+    settingFindings(check),
+  ]);
+  const findings: PlanFinding[] = [];
+  const haState = haStateOf(facts, vmid);
+  if (!isFree) findings.push(blocked('vmid_taken', restoreMessages.vmidTaken({ vmid }), 'vmid'));
+  else if (haState === undefined) findings.push(warning('ha_unknown', restoreMessages.haUnknown({ vmid })));
+  else if (haState !== null) findings.push(blocked('vmid_in_ha', restoreMessages.vmidInHa({ vmid }), 'vmid'));
+  findings.push(...checked.flat(), ...spaceFindings(backup, target, facts));
+
+  const keys = config.disks.flatMap(({ key, hasData }) => (hasData ? [] : [key])).join(', ');
+  const formatUnsaved =
+    listed.kind === 'qemu' ? restoreMessages.disksNotSaved : restoreMessages.mountsNotSaved;
+  if (keys !== '') findings.push(warning('disks_not_saved', formatUnsaved({ keys })));
+  if (isPrivileged(backup)) findings.push(warning('privileged_container', restoreMessages.privileged()));
+
+  if (listed.vmid !== null && facts.guests.has(listed.vmid) && options.disconnect_network !== true) {
+    const addresses = staticAddresses(config.values).join(', ');
+    if (addresses !== '')
+      findings.push(
+        warning('duplicate_address', restoreMessages.duplicateAddress({ addresses, vmid: listed.vmid })),
+      );
+    if (options.keep_mac_addresses === true)
+      findings.push(warning('duplicate_mac', restoreMessages.duplicateMac({ vmid: listed.vmid })));
+    else if (addresses === '' && listed.kind === 'qemu')
+      findings.push(note('address_inside_guest', restoreMessages.addressInsideGuest({ vmid: listed.vmid })));
+  }
+  if (config.values.onboot === '1') findings.push(note('onboot_off', restoreMessages.onbootOff()));
+  if (config.values.template === '1') findings.push(note('template', restoreMessages.restoredAsTemplate()));
+  return findings;
+}
+
+/** Returns the static addresses of a container's interfaces or of a VM's cloud-init settings. */
+function staticAddresses(values: Readonly<Record<string, string>>): string[] {
+  return Object.entries(values).flatMap(([key, value]) => {
+    if (!/^(?:net|ipconfig)\d+$/.test(key)) return [];
+    const { pairs } = parsePropertyString(value);
+    return [pairs.get('ip'), pairs.get('ip6')].flatMap(
+      (address) => /^(.+)\/\d+$/.exec(address ?? '')?.[1] ?? [],
+    );
+  });
+}

@@ -1,0 +1,62 @@
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { ListedBackup } from '../../../contract/operate/restore.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { canSeeBackups } from '../../../pve/permissions.ts';
+import type { ClusterApi } from '../intentCluster.ts';
+import { blocked } from '../preflight/findings.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { backupReadDeadlineMs, parseBackupName, readBackupsOn, usableLocations } from './backupList.ts';
+import { restoreMessages } from './restoreMessages.ts';
+import { parseSavedConfig, type SavedConfig } from './savedConfig.ts';
+
+/** Finds a backup and reads its configuration. */
+
+/** A backup that exists and shows no sign of damage. Proxmox has no call that tests the data of an archive. */
+export interface OpenedBackup {
+  readonly listed: ListedBackup;
+  readonly config: SavedConfig;
+}
+
+/** Returns the storage of a backup's volume ID. */
+export function backupStorageOf(volume: string): string {
+  return volume.slice(0, volume.indexOf(':'));
+}
+
+/**
+ * Reads a backup through the node that will restore it, or returns why it cannot be restored. Rejects with
+ * `HttpFailure` when the cluster does not respond.
+ */
+export async function openBackup(
+  api: ClusterApi,
+  probe: ClusterProbe,
+  node: string,
+  volume: string,
+): Promise<OpenedBackup | PlanFinding> {
+  const storage = backupStorageOf(volume);
+  const location = usableLocations(await probe.facts(), storage).find((row) => row.node === node);
+  if (location === undefined)
+    return blocked('backup_unreachable', restoreMessages.backupStorageUnavailable({ storage, node }));
+  const owner = parseBackupName(volume)?.vmid;
+  const permissions = await probe.privileges();
+  const hidden = blocked('token_lacks_privilege', restoreMessages.backupsHidden({ storage }));
+  if (permissions !== null && owner !== undefined && !canSeeBackups(permissions, storage, owner))
+    return hidden;
+
+  const listed = (await readBackupsOn(api, location, owner)).find((backup) => backup.volume === volume);
+  if (listed === undefined) return blocked('backup_gone', restoreMessages.backupGone({ volume, node }));
+  if (listed.verification === 'failed')
+    return blocked('backup_corrupt', restoreMessages.verificationFailed({ volume }));
+  if (listed.size_bytes === 0) return blocked('backup_corrupt', restoreMessages.backupEmpty({ volume }));
+  try {
+    const path = `/nodes/${encodeURIComponent(node)}/vzdump/extractconfig?volume=${encodeURIComponent(volume)}`;
+    const config = parseSavedConfig(listed.kind, await api.get(path, backupReadDeadlineMs));
+    return config === null
+      ? blocked('backup_corrupt', restoreMessages.noSavedConfig({ volume }))
+      : { listed, config };
+  } catch (error) {
+    if (!(error instanceof HttpFailure)) throw error;
+    if (error.httpStatus === 403) return hidden;
+    if (error.httpStatus !== 500) throw error;
+    return blocked('backup_corrupt', restoreMessages.configUnreadable({ volume, error: error.message }));
+  }
+}

@@ -1,0 +1,61 @@
+import { parsePropertyString } from '../../../base/propertyString.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { parseSize } from '../../../pve/guestHardware.ts';
+import { storageOf, volumesOf } from '../guest/volumes.ts';
+import { blocked } from '../preflight/findings.ts';
+import { restoreCall } from './restoreCall.ts';
+import {
+  isPrivileged,
+  type RestoreCheck,
+  restorePrivilegeFindings,
+  settingFindings,
+  spaceFindings,
+} from './restoreFindings.ts';
+import { restoreMessages } from './restoreMessages.ts';
+
+/** The guest that a restore overwrites. */
+export interface OverwrittenGuest {
+  readonly kind: 'qemu' | 'lxc';
+  readonly config: Readonly<Record<string, string>>;
+}
+
+/**
+ * Checks a restore over an existing guest. Proxmox deletes the guest's disks before it reads the backup's data, and
+ * removes a container even if it only fails to allocate the new volumes. Rejects with `HttpFailure`.
+ */
+export async function overwriteFindings(
+  check: RestoreCheck,
+  guest: OverwrittenGuest,
+): Promise<PlanFinding[]> {
+  const { backup, target, probe } = check;
+  const { vmid } = target;
+  const { kind, config } = guest;
+  if (backup.listed.vmid !== vmid)
+    return [
+      blocked('backup_of_other_vmid', restoreMessages.otherVmid({ volume: backup.listed.volume, vmid })),
+    ];
+  if (backup.listed.kind !== kind)
+    return [blocked('backup_of_other_type', restoreMessages.otherType({ vmid }))];
+  if (config.protection === '1')
+    return [blocked('guest_protected', restoreMessages.guestProtected({ vmid }))];
+  if (config.template === '1')
+    return [blocked('guest_is_template', restoreMessages.guestIsTemplate({ vmid }))];
+
+  // Only a VM's old disks are freed before the new ones are allocated.
+  const freedBytes = new Map<string, number>();
+  for (const volume of kind === 'qemu' ? volumesOf(kind, config) : []) {
+    if (!backup.config.disks.some(({ key, hasData }) => hasData && key === volume.key)) continue;
+    const sizeBytes = parseSize(parsePropertyString(config[volume.key] ?? '').pairs.get('size') ?? '') ?? 0;
+    freedBytes.set(storageOf(volume), (freedBytes.get(storageOf(volume)) ?? 0) + sizeBytes);
+  }
+  const [facts, ...checked] = await Promise.all([
+    probe.facts(),
+    restorePrivilegeFindings(
+      check,
+      restoreCall(backup, target),
+      isPrivileged(backup) && config.unprivileged === '1',
+    ),
+    settingFindings(check),
+  ]);
+  return [...checked.flat(), ...spaceFindings(backup, target, facts, freedBytes)];
+}

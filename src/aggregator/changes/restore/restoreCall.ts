@@ -1,0 +1,85 @@
+import { formatPropertyString, parsePropertyString } from '../../../base/propertyString.ts';
+import type { RestoreOptions } from '../../../contract/operate/restore.ts';
+import { isNicKey } from '../guest/deviceRules.ts';
+import { parseTags, pendingTag } from '../guest/tags.ts';
+import type { OpenedBackup } from './openBackup.ts';
+
+/** Builds the Proxmox call that restores a backup. Proxmox rejects it as built here if the VMID is in use. */
+
+/** Where a backup is restored. */
+export interface RestoreTarget {
+  readonly vmid: number;
+  readonly node: string;
+  /** Storage for all disks; `null` for the storages that the backup names. */
+  readonly storage: string | null;
+}
+
+export interface RestoreCall {
+  readonly path: string;
+  readonly params: Readonly<Record<string, string | number>>;
+}
+
+/** The choices that apply only to a new guest. */
+export type CopyOptions = Pick<RestoreOptions, 'keep_mac_addresses' | 'disconnect_network'>;
+
+/** Returns the storage that Proxmox is given. A container always gets one, because its default is `local`. */
+export function targetStorageOf({ listed, config }: OpenedBackup, storage: string | null): string | null {
+  if (storage !== null || listed.kind === 'qemu') return storage;
+  return config.disks.find(({ key }) => key === 'rootfs')?.storage ?? null;
+}
+
+/** Returns the call that restores a guest as it was saved, apart from the pending-deletion tag. */
+export function restoreCall(backup: OpenedBackup, target: RestoreTarget): RestoreCall {
+  const { kind, volume } = backup.listed;
+  const { values } = backup.config;
+  const storage = targetStorageOf(backup, target.storage);
+  const tags = parseTags(values.tags ?? '');
+  return {
+    path: `/nodes/${encodeURIComponent(target.node)}/${kind}`,
+    params: {
+      vmid: target.vmid,
+      ...(kind === 'qemu'
+        ? { archive: volume }
+        : { ostemplate: volume, restore: 1, unprivileged: values.unprivileged === '1' ? 1 : 0 }),
+      ...(storage === null ? {} : { storage }),
+      ...(tags.includes(pendingTag) ? { tags: tags.filter((tag) => tag !== pendingTag).join(';') } : {}),
+    },
+  };
+}
+
+/** Returns the call that restores a backup as a new guest, which stays off even when its node reboots. */
+export function newGuestCall(backup: OpenedBackup, target: RestoreTarget, options: CopyOptions): RestoreCall {
+  const { path, params } = restoreCall(backup, target);
+  const { values } = backup.config;
+  const keepsMacs = options.keep_mac_addresses === true;
+  const disconnected =
+    options.disconnect_network === true
+      ? Object.entries(values).flatMap(([key, nic]) =>
+          isNicKey(key) ? [[key, disconnect(nic, keepsMacs)]] : [],
+        )
+      : [];
+  // With `unique`, Proxmox discards a container's network parameters in favor of the saved ones.
+  const isUnique = !keepsMacs && (backup.listed.kind === 'qemu' || disconnected.length === 0);
+  return {
+    path,
+    params: {
+      ...params,
+      ...(isUnique ? { unique: 1 } : {}),
+      ...(values.onboot === '1' ? { onboot: 0 } : {}),
+      ...Object.fromEntries(disconnected),
+    },
+  };
+}
+
+/** Sets a network device's link down. Proxmox generates a MAC address for a device that has none. */
+function disconnect(nic: string, keepsMac: boolean): string {
+  let { head, pairs } = parsePropertyString(nic);
+  const kept = new Map(pairs).set('link_down', '1');
+  for (const [key, value] of keepsMac ? [] : pairs) {
+    if (!/^(?:[0-9A-F]{2}:){5}[0-9A-F]{2}$/i.test(value)) continue;
+    kept.delete(key);
+    // A VM's device is written as `virtio=MAC`.
+    if (key !== 'hwaddr' && key !== 'macaddr') head = key;
+  }
+  return formatPropertyString({ head, pairs: kept });
+}

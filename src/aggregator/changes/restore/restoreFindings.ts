@@ -1,0 +1,183 @@
+import { formatBytes } from '../../../base/format.ts';
+import { groupBy } from '../../../base/groupBy.ts';
+import { parsePropertyString } from '../../../base/propertyString.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { isThinType } from '../../../ha/localResources/checkStorages.ts';
+import { isNicKey } from '../guest/deviceRules.ts';
+import { blocked, warning } from '../preflight/findings.ts';
+import { preflightMessages } from '../preflight/preflightMessages.ts';
+import {
+  bridgeRequirements,
+  missingPrivilegeFindings,
+  type PrivilegeRequirement,
+} from '../preflight/privilegeFindings.ts';
+import type { ClusterFacts, StorageFacts } from '../probe/clusterFacts.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import type { OpenedBackup } from './openBackup.ts';
+import { type RestoreCall, type RestoreTarget, targetStorageOf } from './restoreCall.ts';
+import { restoreMessages } from './restoreMessages.ts';
+import { allocatedDisks, type SavedDisk } from './savedConfig.ts';
+
+/** The checks that apply to every restore, whether it creates a guest or overwrites one. */
+
+/** A restore to check. */
+export interface RestoreCheck {
+  readonly backup: OpenedBackup;
+  readonly target: RestoreTarget;
+  readonly probe: ClusterProbe;
+  /** The Proxmox users and tokens that may send the call. */
+  readonly users: readonly string[];
+}
+
+/** A thin storage with less free space than this counts as full, unless the backup is smaller. */
+const minFreeBytes = 1024 ** 3;
+
+/** Returns the available storages of a node that can hold a guest's disks, those with the most free space first. */
+export function diskStorages({ storages }: ClusterFacts, node: string, kind: 'qemu' | 'lxc'): StorageFacts[] {
+  const content = kind === 'qemu' ? 'images' : 'rootdir';
+  return storages
+    .filter((row) => row.node === node && row.available && row.content.includes(content))
+    .sort((a, b) => (b.freeBytes ?? -1) - (a.freeBytes ?? -1));
+}
+
+/** Groups the disks that a restore allocates by their target storage. */
+export function disksByStorage(backup: OpenedBackup, storage: string | null): Map<string, SavedDisk[]> {
+  const chosen = targetStorageOf(backup, storage);
+  // Proxmox puts a VM disk that was a device of the node on `local`.
+  return groupBy(
+    allocatedDisks(backup.listed.kind, backup.config),
+    (disk) => chosen ?? disk.storage ?? 'local',
+  );
+}
+
+/**
+ * Checks that the disks fit on their storages.
+ *
+ * @param freedBytes the space that Proxmox frees before it allocates, by storage
+ */
+export function spaceFindings(
+  backup: OpenedBackup,
+  { node, storage: chosen }: RestoreTarget,
+  facts: ClusterFacts,
+  freedBytes: ReadonlyMap<string, number> = new Map(),
+): PlanFinding[] {
+  const { kind, volume, size_bytes: backupBytes } = backup.listed;
+  const groups = disksByStorage(backup, chosen);
+  return [...groups].flatMap(([storage, disks]): PlanFinding[] => {
+    const found = diskStorages(facts, node, kind).find((row) => row.storage === storage);
+    if (found === undefined)
+      return [blocked('storage_unavailable', restoreMessages.storageUnusable({ storage, node }), 'storage')];
+    if (found.freeBytes === null)
+      return [warning('storage_space_unknown', restoreMessages.spaceUnknown({ storage }), 'storage')];
+    const freeBytes = found.freeBytes + (freedBytes.get(storage) ?? 0);
+    const diskBytes = disks.reduce((sum, { sizeBytes }) => sum + (sizeBytes ?? 0), 0);
+    // The data is at least as large as its archive. A backup server reports the size of a VM's disks instead.
+    const isDataSize = groups.size === 1 && !volume.includes(':backup/vm/');
+    const dataBytes = isDataSize && backupBytes !== null ? backupBytes : minFreeBytes;
+    const isThin = isThinType({ type: found.type, isSparse: found.sparse }, kind);
+    const neededBytes = isThin && diskBytes > 0 ? Math.min(diskBytes, dataBytes) : diskBytes;
+    const space = (bytes: number) => ({ storage, free: formatBytes(freeBytes), needed: formatBytes(bytes) });
+    if (freeBytes < Math.max(1, neededBytes))
+      return [blocked('storage_full', restoreMessages.storageFull(space(neededBytes)), 'storage')];
+    return freeBytes < diskBytes
+      ? [warning('storage_may_fill', restoreMessages.storageMayFill(space(diskBytes)), 'storage')]
+      : [];
+  });
+}
+
+/** Checks the saved settings that Proxmox restores only for `root@pam`, or that keep the guest from starting. */
+export async function settingFindings({
+  backup,
+  target,
+  probe,
+  users,
+}: RestoreCheck): Promise<PlanFinding[]> {
+  const { listed, config } = backup;
+  const isRoot = users.length > 0 && users.every((user) => user === 'root@pam');
+  const rootOnlyKeys =
+    listed.kind === 'lxc'
+      ? config.disks.flatMap(({ key, storage }) => (storage === null ? [key] : []))
+      : Object.entries(config.values).flatMap(([key, value]) => (isUnmappedDevice(key, value) ? [key] : []));
+  const present = await probe.bridges(target.node);
+  const missingBridges = new Set(
+    Object.entries(config.values)
+      .flatMap(([key, nic]) => (isNicKey(key) ? (parsePropertyString(nic).pairs.get('bridge') ?? []) : []))
+      .filter((bridge) => present !== null && !present.bridges.includes(bridge)),
+  );
+  return [
+    ...(isRoot || rootOnlyKeys.length === 0
+      ? []
+      : [blocked('root_only', restoreMessages.rootOnly({ keys: rootOnlyKeys.join(', ') }))]),
+    ...(config.hasRawOptions && !isRoot
+      ? [warning('raw_options_skipped', restoreMessages.rawOptionsSkipped())]
+      : []),
+    ...[...missingBridges].map((bridge) =>
+      warning('bridge_missing', restoreMessages.bridgeMissing({ bridge, node: target.node }), 'node'),
+    ),
+  ];
+}
+
+function isUnmappedDevice(key: string, value: string): boolean {
+  if (!/^(?:usb|hostpci)\d+$/.test(key)) return false;
+  const { head, pairs } = parsePropertyString(value);
+  const host = head ?? pairs.get('host');
+  return host !== undefined && host.toLowerCase() !== 'spice';
+}
+
+/** Returns whether a backup is of a privileged container. */
+export function isPrivileged({ listed, config }: OpenedBackup): boolean {
+  return listed.kind === 'lxc' && config.values.unprivileged !== '1';
+}
+
+const mappingTypes: Readonly<Record<string, string>> = { usb: 'usb', hostpci: 'pci', virtiofs: 'dir' };
+
+/**
+ * Checks the token's privileges for a call, apart from the one that creates or overwrites the guest.
+ *
+ * @param createsPrivileged whether the result is a privileged container where there was none
+ */
+export async function restorePrivilegeFindings(
+  { backup, target, probe }: RestoreCheck,
+  { params }: RestoreCall,
+  createsPrivileged: boolean,
+): Promise<PlanFinding[]> {
+  const needs = (privilege: string, path: string, purpose: string): PrivilegeRequirement => ({
+    privileges: [privilege],
+    paths: [path],
+    purpose,
+  });
+  const guest = `/vms/${target.vmid}`;
+  const requirements = [
+    ...[...disksByStorage(backup, target.storage)].flatMap(([storage, disks]) =>
+      disks.map(({ key }) => needs('Datastore.AllocateSpace', `/storage/${storage}`, key)),
+    ),
+    ...Object.entries(backup.config.values).flatMap(([key, value]) => {
+      if (isNicKey(key)) return bridgeRequirements(key, value);
+      const type = mappingTypes[key.replace(/\d+$/, '')];
+      const { head, pairs } = parsePropertyString(value);
+      const name = type === 'dir' ? (head ?? pairs.get('dirid')) : pairs.get('mapping');
+      return type === undefined || name === undefined
+        ? []
+        : [needs('Mapping.Use', `/mapping/${type}/${name}`, key)];
+    }),
+    ...Object.keys(params).flatMap((key) => {
+      if (isNicKey(key)) return [needs('VM.Config.Network', guest, key)];
+      return key === 'onboot' || key === 'tags' ? [needs('VM.Config.Options', guest, key)] : [];
+    }),
+  ];
+  if (createsPrivileged && ((await probe.majorVersion()) ?? 0) >= 9)
+    requirements.push(needs('Sys.Modify', '/', preflightMessages.forPrivilegedContainer()));
+  return missingPrivilegeFindings(requirements, probe);
+}
+
+/** Returns the requested state of a VMID's HA resource; `null` if it has none, and `undefined` if that is unknown. */
+export function haStateOf({ ha }: ClusterFacts, vmid: number): string | null | undefined {
+  if (ha.resources === null) return undefined;
+  const resource = ha.resources.find(({ sid }) => sid.endsWith(`:${vmid}`));
+  return resource === undefined ? null : (resource.state ?? 'started');
+}
+
+/** Returns the first finding that prevents a restore, or `null`. */
+export function firstBlocker(findings: readonly PlanFinding[]): PlanFinding | null {
+  return findings.find(({ verdict }) => verdict === 'blocked') ?? null;
+}

@@ -1,0 +1,70 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Findings and results of restores. */
+export const restoreMessages = defineMessages('restore', {
+  invalidBackupList: 'the response is not a list of backups',
+  noBackupStorage:
+    'No matching backup storage was found. Check that a storage allows backups and that the API token has Datastore.Audit on it.',
+  privilegesUnknown: "The API token's privileges could not be read, so Proxmox may be hiding backups.",
+  backupsHidden:
+    'Proxmox hides backups on {storage} from the API token. Grant it Datastore.AllocateSpace on /storage/{storage} and VM.Backup on /vms.',
+  storageNotListed: 'The backups on {storage} are not listed because it is unavailable on {nodes}.',
+  storageUnreadable: 'The backups on {storage} could not be listed on {node}: {error}.',
+
+  noNodeCanRead: 'Storage {storage} is not available on any online node. Check the storage, then try again.',
+  backupStorageUnavailable:
+    'Storage {storage}, which holds the backup, is not available on {node}. Use an online node that can read it.',
+  backupGone:
+    'Backup {volume} was not found on {node}. It was removed, or is stored on another node. Choose another backup.',
+  verificationFailed: 'Backup {volume} is corrupt: its last verification failed. Choose another backup.',
+  backupEmpty: 'Backup {volume} is an empty file. Choose another backup.',
+  noSavedConfig: 'Backup {volume} contains no usable guest configuration. Choose another backup.',
+  configUnreadable:
+    'Proxmox cannot read backup {volume}, which may be corrupt: {error}. Check its storage, or choose another backup.',
+
+  storageUnusable: 'Storage {storage} cannot hold the disks on {node}. Choose another storage or node.',
+  spaceUnknown:
+    'The free space of {storage} is unknown. The restore will fail if the storage runs out of space.',
+  storageFull:
+    'Storage {storage} has {free} free, but the restore needs at least {needed}. Free up space or choose another storage.',
+  storageMayFill:
+    'Storage {storage} has {free} free, and the disks can take up to {needed}. If it fills up, the restore fails and other guests on it can stop.',
+  rootOnly:
+    'The backup uses paths or devices of the node ({keys}), which only root@pam can restore. Restore it in Proxmox.',
+  rawOptionsSkipped:
+    'Custom lxc.* options, such as ID mappings, will not be restored. Add them as root before you start the container.',
+  bridgeMissing:
+    'Bridge {bridge} is missing on {node}. The guest will not start until you change its network.',
+
+  vmidTaken: 'VMID {vmid} is in use. Choose another VMID.',
+  vmidInHa: 'An HA resource still exists for VMID {vmid}. Remove it, or choose another VMID.',
+  haUnknown: 'The HA resources could not be read. If one exists for VMID {vmid}, HA may start the guest.',
+  vmidHasBackups:
+    'Storage {storage} has backups of an earlier guest with VMID {vmid}. Backups of the new guest can cause them to be pruned.',
+  disksNotSaved: 'The backup does not contain {keys}. The restored VM will not have that data.',
+  mountsNotSaved: 'The backup does not contain {keys}. The restored container will have empty volumes there.',
+  privileged: 'The container is privileged. Its root user is also root on the node.',
+  duplicateAddress:
+    'The backup has the static address {addresses}, which guest {vmid} may still use. Disconnect the network or change the address before you start the copy.',
+  duplicateMac:
+    'Guest {vmid} may still use the same MAC addresses. Do not run both guests on the same network.',
+  addressInsideGuest:
+    'A static IP address inside the VM will be the same as in VM {vmid}. Disconnect the network to run both.',
+  onbootOff: 'Start at boot will be turned off.',
+  restoredAsTemplate: 'The backup is of a template and will be restored as a template.',
+
+  otherVmid: 'Backup {volume} is not of VMID {vmid}. Restore it to a new VMID instead.',
+  otherType:
+    'Guest {vmid} and its backup are of different types. A VM and a container cannot overwrite each other. Restore the backup to a new VMID instead.',
+  guestProtected:
+    'Guest {vmid} is protected and cannot be overwritten. Disable its protection in Proxmox first.',
+  guestIsTemplate:
+    'Guest {vmid} is a template, and linked clones may depend on its disks. Restore the backup to a new VMID instead.',
+
+  targetLabel: 'VMID {vmid}',
+  vmidFree: 'No guest has VMID {vmid}.',
+  vmidInUse: 'A guest with VMID {vmid} exists.',
+  restored: 'Restored. The guest is stopped.',
+  incompleteGuest:
+    'It is incomplete and must not be used. Delete it, and check the task log before you restore again. The backup and all other guests are unchanged.',
+});

@@ -1,0 +1,123 @@
+import * as z from 'zod';
+import { vmidSchema } from '../intent/guestPayload.ts';
+import { planFindingSchema } from '../intent/plan.ts';
+import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
+import { noParams, noQuery, route, segment, vmid } from '../routes.ts';
+import { restoreValidationMessages } from './restoreValidationMessages.ts';
+
+/** Schemas and routes for listing backups and restoring them. */
+
+export const storageNameSchema = z
+  .string()
+  .max(100)
+  .regex(/^[A-Za-z][A-Za-z0-9._-]*$/, restoreValidationMessages.invalidStorage());
+
+/** The volume ID of a backup. Proxmox would also accept a path on the node, or `-` for a pipe. */
+export const backupVolumeSchema = z
+  .string()
+  .max(255)
+  .regex(/^[A-Za-z][A-Za-z0-9._-]*:backup\/[^\p{Cc}]+$/u, restoreValidationMessages.invalidBackup());
+
+const restoreOptionsSchema = z.strictObject({
+  backup: backupVolumeSchema,
+  /** Storage for all disks. Default: the storages that the guest used when it was backed up. */
+  storage: storageNameSchema.optional(),
+  /** Keeps the MAC addresses and the SMBIOS UUID. By default, Proxmox generates new ones. */
+  keep_mac_addresses: z.boolean().optional(),
+  /** Disconnects all network devices, so that the guest can run beside the original. */
+  disconnect_network: z.boolean().optional(),
+});
+export type RestoreOptions = z.output<typeof restoreOptionsSchema>;
+
+/** The operation that restores a backup as a new, stopped guest. Its step needs a free `vmid` and a `node`. */
+export const restoreOperations = { restore: restoreOptionsSchema } as const;
+
+/** A backup of a guest on a storage. */
+export const listedBackupSchema = z.object({
+  volume: z.string(),
+  storage: z.string(),
+  /** The node whose local storage holds it; `null` on a shared storage. */
+  node: lenientText,
+  /** The VMID of the guest that was backed up; `null` for a renamed file. */
+  vmid: lenientNumber,
+  kind: z.enum(['qemu', 'lxc']),
+  /** Seconds since the epoch. */
+  taken_at: lenientNumber,
+  size_bytes: lenientNumber,
+  notes: lenientText,
+  /** `ok` or `failed`; `null` if it was never verified. Only Proxmox Backup Server verifies backups. */
+  verification: lenientText,
+});
+export type ListedBackup = z.infer<typeof listedBackupSchema>;
+
+export const backupListSchema = z.object({
+  /** Newest first. */
+  backups: lenientRows(listedBackupSchema),
+  /** The number of older backups that were left out. A query for one VMID returns them. */
+  omitted: z.number().catch(0),
+  /** Why the list may be incomplete. If there is a problem, an empty list does not mean that no backup exists. */
+  problems: lenientRows(z.object({ code: z.string(), message: z.string() })),
+});
+export type BackupList = z.infer<typeof backupListSchema>;
+
+const backupQuerySchema = z.strictObject({
+  vmid: vmid.optional(),
+  storage: storageNameSchema.optional(),
+  /** Limits local storages to this node. */
+  node: segment.optional(),
+});
+export type BackupQuery = z.output<typeof backupQuerySchema>;
+
+const previewRequestSchema = restoreOptionsSchema.extend({
+  cluster: z.string().min(1).max(63),
+  /** Default: the backup's VMID if it is free, otherwise a free VMID that has no backups on the backup's storage. */
+  vmid: vmidSchema.optional(),
+  /** Default: a suggested node. Required for a backup on a local storage that several nodes have. */
+  node: z.string().min(1).max(63).optional(),
+  /** Previews an approval request to overwrite the guest that has the backup's VMID. */
+  overwrite: z.boolean().optional(),
+});
+export type RestorePreviewRequest = z.output<typeof previewRequestSchema>;
+
+export const restorePreviewSchema = z.object({
+  /** The guest's name in the backup. */
+  name: lenientText,
+  vmid: z.number(),
+  node: z.string(),
+  /** The storage for all disks; `null` if each disk returns to the storage that it was on. */
+  storage: lenientText,
+  /** The online nodes that can read the backup. */
+  nodes: lenientRows(z.string()),
+  /** The storages of `node` that can hold the disks. */
+  storages: lenientRows(z.object({ name: z.string(), free_bytes: lenientNumber })),
+  /** A finding with the verdict `blocked` prevents the restore. */
+  findings: lenientRows(planFindingSchema),
+});
+export type RestorePreview = z.infer<typeof restorePreviewSchema>;
+
+/** Routes that prepare a restore. `POST /operate` runs it, and an approval request overwrites a guest. */
+export const restoreRoutes = {
+  backups: route({
+    method: 'GET',
+    path: '/operate/clusters/{cluster}/backups',
+    keyless: false,
+    scope: 'cluster',
+    summary: 'Lists the backups that can be restored, including those of deleted guests',
+    params: z.strictObject({ cluster: segment }),
+    query: backupQuerySchema,
+    reply: backupListSchema,
+  }),
+  restorePreview: route({
+    method: 'POST',
+    path: '/operate/restore-preview',
+    keyless: false,
+    scope: 'cluster',
+    summary:
+      'Suggests a VMID, node and storage for restoring a backup, and checks the restore without changing anything',
+    params: noParams,
+    query: noQuery,
+    body: previewRequestSchema,
+    oneOf: ['operate_guests', 'intent_delete_vm', 'intent_delete_lxc'],
+    reply: restorePreviewSchema,
+  }),
+} as const;

@@ -1,0 +1,178 @@
+import * as vscode from 'vscode';
+import { systemClock } from '../../../base/clock.ts';
+import type {
+  ListedBackup,
+  RestorePreview,
+  RestorePreviewRequest,
+} from '../../../contract/operate/restore.ts';
+import { operationLabels } from '../../../domain/text/operationLabels.ts';
+import { changeLabel } from '../../../ui/changes/planText.ts';
+import { requestGuestLabel } from '../../../ui/changes/requestGuestLabel.ts';
+import { backupTime } from '../../../ui/restore/backupItems.ts';
+import { restoreViewMessages as messages } from '../../../ui/restore/restoreViewMessages.ts';
+import {
+  defaultRestoreFlags,
+  isBlocking,
+  type RestoreFlags,
+  reviewRows,
+} from '../../../ui/restore/reviewItems.ts';
+import type { ChangeViews } from '../../changes/changeViews.ts';
+import { promptForText, showInfo, showWarning } from '../../dialogs.ts';
+import { extensionMessages } from '../../extensionMessages.ts';
+import { pickName } from '../../quickPick.ts';
+import { UserFacingError } from '../commandRegistry.ts';
+import type { ClusterAccess } from '../operations/clusterAccess.ts';
+import { startAndTrackRun } from '../operations/trackRun.ts';
+import { callWithProgress, pickRow, pickStorage, promptForVmid } from './restorePrompts.ts';
+
+/** Reviews the restore of a selected backup, and then runs it or requests an overwrite. */
+
+/** The cluster in which a backup is restored. */
+export interface RestoreScope {
+  readonly views: ChangeViews;
+  readonly access: ClusterAccess;
+  readonly clusterId: string;
+}
+
+type Choices = Pick<RestorePreviewRequest, 'vmid' | 'node' | 'storage' | 'overwrite'>;
+
+function optionsOf({ volume }: ListedBackup, { keepsMacs, isDisconnected }: RestoreFlags) {
+  return {
+    backup: volume,
+    ...(keepsMacs ? { keep_mac_addresses: true } : {}),
+    ...(isDisconnected ? { disconnect_network: true } : {}),
+  };
+}
+
+function preview(
+  { access }: RestoreScope,
+  backup: ListedBackup,
+  choices: Choices,
+  flags = defaultRestoreFlags,
+): Promise<RestorePreview> {
+  const request = { cluster: access.cluster, ...optionsOf(backup, flags), ...choices };
+  return callWithProgress(access, messages.checking(), access.active.intent.restorePreview(request));
+}
+
+/** Shows the suggested restore until the user confirms or cancels it. Every change is checked again. */
+export async function reviewRestore(scope: RestoreScope, backup: ListedBackup): Promise<void> {
+  const { model } = scope.views.services;
+  const existing = model.guest(model.guestId(scope.clusterId, backup.vmid ?? 0));
+  const existingLabel = existing?.kind === backup.kind ? changeLabel(existing) : null;
+  let flags = defaultRestoreFlags;
+  let choices: Choices = backup.node === null ? {} : { node: backup.node };
+  for (;;) {
+    const shown = await preview(scope, backup, choices, flags);
+    const choice = await pickRow(reviewRows(backup, shown, flags, existingLabel), {
+      title: messages.reviewTitle({
+        guest: changeLabel({ ...backup, name: shown.name }),
+        time: backupTime(backup, systemClock.now()),
+      }),
+      placeHolder: shown.findings.some(isBlocking)
+        ? messages.blockedPlaceholder()
+        : messages.reviewPlaceholder(),
+    });
+    if (choice === undefined) return;
+    if (choice === 'restore') return runRestore(scope, backup, shown, flags);
+    if (choice === 'overwrite') return requestOverwrite(scope, backup);
+    if (choice === 'vmid') {
+      const vmid = await promptForVmid(messages.vmidPrompt(), String(shown.vmid));
+      choices = { ...choices, vmid: vmid ?? choices.vmid };
+    } else if (choice === 'node') {
+      const node = await pickName(shown.nodes, { placeHolder: messages.selectNode() });
+      // The other node may not have the chosen storage.
+      if (node !== undefined && node !== shown.node) choices = { vmid: choices.vmid, node };
+    } else if (choice === 'storage') {
+      if (shown.storages.length === 0) void showWarning(messages.noStorage({ node: shown.node }));
+      else choices = { ...choices, storage: (await pickStorage(shown)) ?? choices.storage };
+    } else if (typeof choice === 'string') flags = { ...flags, [choice]: !flags[choice] };
+    else void (choice.finding.verdict === 'permitted' ? showInfo : showWarning)(choice.finding.message);
+  }
+}
+
+async function runRestore(
+  { views, access, clusterId }: RestoreScope,
+  backup: ListedBackup,
+  { vmid, node, storage, name }: RestorePreview,
+  flags: RestoreFlags,
+): Promise<void> {
+  const target = {
+    connection: access.connection,
+    cluster: access.cluster,
+    targetLabel: changeLabel({ kind: backup.kind, vmid, name }),
+  };
+  // A separate run, because after a failed restore the VMID may belong to another guest.
+  const start = (): Promise<void> =>
+    startAndTrackRun(views, {
+      ...target,
+      steps: [{ verb: 'start', vmid, name }],
+      progressTitle: operationLabels.start.progressTitle,
+      isCancellable: false,
+    });
+  await startAndTrackRun(views, {
+    ...target,
+    steps: [
+      {
+        verb: 'restore',
+        vmid,
+        node,
+        options: { ...optionsOf(backup, flags), ...(storage === null ? {} : { storage }) },
+      },
+    ],
+    progressTitle: operationLabels.restore.progressTitle,
+    isCancellable: true,
+    async report({ results: [result] }, summary) {
+      if (result?.outcome !== 'done') return false;
+      if (flags.shouldStart) await start();
+      else if ((await showInfo(summary, messages.openGuest())) !== undefined)
+        await vscode.commands.executeCommand(
+          'proxbox.guest.open',
+          views.services.model.guestId(clusterId, vmid),
+        );
+      return true;
+    },
+  });
+}
+
+/** Creates the approval request and opens its page, which lists what would be lost. */
+async function requestOverwrite(scope: RestoreScope, backup: ListedBackup): Promise<void> {
+  const { views, access } = scope;
+  let shown = await preview(scope, backup, { overwrite: true });
+  let blocker = shown.findings.find(isBlocking);
+  while (blocker?.field === 'storage' && shown.storages.length > 1) {
+    void showWarning(blocker.message);
+    const storage = await pickStorage(shown);
+    if (storage === undefined) return;
+    shown = await preview(scope, backup, { overwrite: true, storage });
+    blocker = shown.findings.find(isBlocking);
+  }
+  if (blocker !== undefined) throw new UserFacingError(blocker.message);
+  const { vmid, node, storage } = shown;
+  const { model } = views.services;
+  const name = model.guest(model.guestId(scope.clusterId, vmid))?.name ?? null;
+  const title = messages.overwriteTitle({ guest: changeLabel({ kind: backup.kind, vmid, name }) });
+  const reason = await promptForText({
+    title,
+    prompt: messages.reasonPrompt(),
+    validateInput: (text) => (text.trim().length <= 255 ? null : extensionMessages.maxLength({ max: 255 })),
+  });
+  if (reason === undefined) return;
+  const request = await callWithProgress(
+    access,
+    messages.checking(),
+    access.active.intent.requestApproval({
+      ...{ cluster: access.cluster, vmid, node, kind: backup.kind },
+      action: 'restore',
+      backup: backup.volume,
+      ...(storage === null ? {} : { storage }),
+      ...(reason.trim() === '' ? {} : { reason: reason.trim() }),
+    }),
+  );
+  // VS Code sets a webview's accessible name only once, so load the request before opening its page.
+  await views.poller.refresh();
+  void showInfo(messages.overwriteRequested({ guest: requestGuestLabel(request) }));
+  await vscode.commands.executeCommand('proxbox.deletion.open', {
+    connectionId: access.connection.id,
+    requestId: request.id,
+  });
+}

@@ -1,0 +1,33 @@
+import { formatAge } from '../../base/format.ts';
+import { formatDayAndTime } from '../../base/formatTime.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
+import type { RequestBackup } from '../../contract/intent/deletionRequest.ts';
+import { restoreImpactMessages as messages } from './restoreImpactMessages.ts';
+
+/** Describes the backup of a request to overwrite a guest. */
+
+/** Names the backup and its age. */
+export function backupTargetLine({ volume, taken_at: takenAtS }: RequestBackup, serverNowMs: number): string {
+  const backup = plainText(volume, 160);
+  return takenAtS === null
+    ? messages.targetUnknownAge({ backup })
+    : messages.target({
+        backup,
+        time: formatDayAndTime(takenAtS * 1000),
+        age: formatAge(serverNowMs - takenAtS * 1000),
+      });
+}
+
+/** Returns what an approver must know: a backup of another guest, the lost changes, and the risk of a corrupt backup. */
+export function overwriteWarning(backup: RequestBackup | undefined, serverNowMs: number): string {
+  const takenAtS = backup?.taken_at ?? null;
+  const name = plainText(backup?.guest_name ?? '', 60);
+  const otherGuest = name === '' ? messages.otherGuest() : messages.otherNamedGuest({ name });
+  return joinSentences(
+    backup?.is_of_other_guest === true ? otherGuest : null,
+    takenAtS === null
+      ? messages.lossUnknownAge()
+      : messages.loss({ age: formatAge(serverNowMs - takenAtS * 1000) }),
+    backup?.verification === 'ok' ? messages.deletesFirst() : messages.notVerified(),
+  );
+}

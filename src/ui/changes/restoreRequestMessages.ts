@@ -1,0 +1,26 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts of a request to overwrite a guest with a backup. */
+export const restoreRequestMessages = defineMessages('restoreRequest', {
+  name: 'Restore',
+  title: 'Restore request {id}',
+  command: 'Overwrite {guest}',
+  progress: 'Restoring {guest}',
+  approveTitle: 'Approve Overwriting {guest}',
+  rejectTitle: 'Reject Overwriting {guest}',
+  requested: '{requester} requested to overwrite {guest} with a backup.',
+  approvedNotification:
+    'The restore of {guest} was approved. The guest will be overwritten when the request is executed.',
+  pendingExecution: 'The guest will not be overwritten until the request is executed.',
+  blocked: 'The request is still approved, but it was blocked and the guest has not been overwritten.',
+  notExecuted: 'The guest was not overwritten.',
+  executing: 'Restoring',
+  succeeded: 'Restored',
+  succeededExplanation: 'The guest was restored from the backup and left stopped.',
+  succeededWithWarnings: 'Restored with warnings',
+  warningsExplanation: 'The guest was restored from the backup, but the task reported warnings.',
+  partial: 'Restore incomplete',
+  partialExplanation:
+    'The restore failed after Proxmox had begun to replace the guest. The guest is unusable.',
+  outcomeUnknown: 'It is unknown whether the guest was overwritten.',
+});

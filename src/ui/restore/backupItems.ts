@@ -1,0 +1,79 @@
+import { formatAge, formatBytes } from '../../base/format.ts';
+import { formatDayAndTime } from '../../base/formatTime.ts';
+import type { BackupList, ListedBackup } from '../../contract/operate/restore.ts';
+import { changeLabel } from '../changes/planText.ts';
+import { escapeIcons } from '../text/markdown.ts';
+import { restoreViewMessages as messages } from './restoreViewMessages.ts';
+
+/** Builds the list in which the user selects a backup. */
+
+/** A row of a quick pick. `value` is `null` for a heading. */
+export interface PickRow<Value> {
+  readonly label: string;
+  readonly description?: string;
+  readonly detail?: string;
+  readonly value: Value | null;
+}
+
+/** A backup, a problem to show in full, or the row that asks for the older backups of one guest. */
+export type BackupChoice = { readonly backup: ListedBackup } | { readonly problem: string } | 'older';
+
+/** Returns the guest that has a VMID now, if any. */
+export type GuestLookup = (
+  vmid: number,
+) => { readonly kind: string; readonly name: string | null } | undefined;
+
+/** Formats the time of a backup. A backup from another year includes the year. */
+export function backupTime({ taken_at: takenAtS }: ListedBackup, nowMs: number): string {
+  if (takenAtS === null) return messages.unknownTime();
+  const year = new Date(takenAtS * 1000).getFullYear();
+  const time = formatDayAndTime(takenAtS * 1000);
+  return year === new Date(nowMs).getFullYear() ? time : time.replace(/ (?=\S+$)/, ` ${year} `);
+}
+
+/** Returns the backups by VMID, the newest of each guest first, followed by the reasons why some may be missing. */
+export function backupRows(list: BackupList, guestOf: GuestLookup, nowMs: number): PickRow<BackupChoice>[] {
+  const rows = list.backups
+    .toSorted((a, b) => (a.vmid ?? 0) - (b.vmid ?? 0))
+    .map((backup): PickRow<BackupChoice> => {
+      const { vmid, kind, storage, node, size_bytes: sizeBytes, taken_at: takenAtS, verification } = backup;
+      const guest = vmid === null ? undefined : guestOf(vmid);
+      const exists = guest?.kind === kind;
+      const isCorrupt = verification === 'failed';
+      const description = [
+        backupTime(backup, nowMs),
+        takenAtS === null ? null : messages.age({ age: formatAge(nowMs - takenAtS * 1000) }),
+        exists ? null : messages.deletedGuest(),
+      ];
+      const detail = [
+        node === null ? storage : messages.storageOnNode({ storage, node }),
+        sizeBytes === null ? null : formatBytes(sizeBytes),
+        isCorrupt ? messages.corrupt() : verification === 'ok' ? messages.verified() : null,
+        backup.notes,
+      ];
+      return {
+        label: `${isCorrupt ? '$(error) ' : ''}${escapeIcons(changeLabel({ kind, vmid, name: exists ? guest.name : null }))}`,
+        description: joinParts(description),
+        detail: joinParts(detail),
+        value: { backup },
+      };
+    });
+  if (list.omitted > 0)
+    rows.push({
+      label: messages.showOlder(),
+      detail: messages.olderOmitted({ count: list.omitted }),
+      value: 'older',
+    });
+  return [
+    ...rows,
+    ...list.problems.map(({ message }) => ({
+      label: `$(warning) ${messages.incomplete()}`,
+      detail: escapeIcons(message),
+      value: { problem: message },
+    })),
+  ];
+}
+
+function joinParts(parts: readonly (string | null)[]): string {
+  return escapeIcons(parts.filter((part) => part !== null).join(', '));
+}

@@ -1,0 +1,59 @@
+import { strict as assert } from 'node:assert';
+import { restoreMessages } from '../../src/aggregator/changes/restore/restoreMessages.ts';
+import type { TestAccess } from '../../src/extension/extension.ts';
+import { restoreViewMessages } from '../../src/ui/restore/restoreViewMessages.ts';
+import { vmLabel } from '../support/expectedTexts.ts';
+import { putBackup } from '../support/putGuest.ts';
+import { access, setConnections } from './support/access.ts';
+import { runCommand } from './support/operator.ts';
+import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
+
+describe('Restore Backup in a real extension host', () => {
+  const command = 'proxbox.guest.restoreBackup';
+  const original = vmLabel(150, 'scratch');
+  const confirmation = (vmid: number): string =>
+    `$(check) ${restoreViewMessages.restoreAs({ guest: vmLabel(vmid, 'scratch') })}`;
+  let parts: TestAccess;
+  let simulated: Simulated;
+  let backup: string;
+  const world = () => simulated.simulator.world.clusters.get('lab')?.world ?? assert.fail('no cluster');
+
+  before(async () => {
+    parts = await access();
+    simulated = await connectSimulator('restore', { speed: 200 });
+    await showSimulator(simulated);
+    await runCommand('proxbox.intent.turnOnWrites', 'cluster:restore.lab', { typed: 'lab' });
+    backup = putBackup(world(), 150);
+  });
+  after(async () => {
+    await setConnections([]);
+    await simulated.simulator.close();
+  });
+
+  it('restores from the Command Palette with one pick for the backup and one to confirm', async () => {
+    const shown = await runCommand(command, undefined, { picks: [original, confirmation(100)] });
+    assert.deepEqual(shown, [`${vmLabel(100, 'scratch')}: ${restoreMessages.restored()}\n`]);
+    assert.equal(world().guests.get(100)?.status, 'stopped');
+  });
+
+  it('restores from a storage to a chosen VMID, and starts the guest on request', async () => {
+    const picks = [
+      original,
+      restoreViewMessages.vmid(),
+      restoreViewMessages.afterRestore(),
+      confirmation(777),
+    ];
+    await runCommand(command, 'storage:restore.lab/nas', { picks, line: '777' });
+    assert.equal(world().guests.get(777)?.status, 'running');
+  });
+
+  it('requests approval to overwrite the guest', async () => {
+    const picks = [original, restoreViewMessages.overwrite({ guest: original })];
+    await runCommand(command, 'guest:restore.lab/150', { picks, line: 'the upgrade failed' });
+    const request = (await parts.changes.load()).poller.snapshot('restore')?.requests[0];
+    assert.deepEqual(
+      [request?.action, request?.state, request?.backup?.volume],
+      ['restore', 'pending', backup],
+    );
+  });
+});

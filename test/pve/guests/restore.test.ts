@@ -1,0 +1,114 @@
+import assert from 'node:assert/strict';
+import { deletionRequestSchema } from '../../../src/contract/intent/deletionRequest.ts';
+import { backupListSchema, restorePreviewSchema } from '../../../src/contract/operate/restore.ts';
+import type { Guest } from '../support/guest.ts';
+import type { AcceptanceTests, Lab } from '../support/lab.ts';
+
+export default {
+  runningGuests: 0,
+  define(lab) {
+    describe('restore of a container', () => defineTests(lab, 'lxc'));
+    describe('restore of a VM', () => defineTests(lab, 'qemu'));
+  },
+} satisfies AcceptanceTests;
+
+function defineTests(lab: Lab, kind: Guest['kind']): void {
+  const { aggregator, pve, settings } = lab;
+  const { cluster } = aggregator;
+  const node = lab.layout.nodeA;
+  const guests: Guest[] = [];
+  let original: Guest;
+  let backup: string;
+  let backupError: string | null = null;
+
+  const macOf = async (guest: Guest) => /(?:\w\w:){5}\w\w/.exec(String((await guest.config()).net0))?.[0];
+  const reserve = (): Guest => {
+    const guest = lab.reserve(kind);
+    guests.push(guest);
+    return guest;
+  };
+
+  before(async () => {
+    const net0 = kind === 'lxc' ? 'name=eth0,bridge=vmbr0' : 'virtio,bridge=vmbr0';
+    const options = { net0, onboot: 1, cores: 1 };
+    original = await (kind === 'lxc' ? lab.createContainer(node, options) : lab.createVm(node, options));
+    guests.push(original);
+    await original.write('PUT', '/config', { tags: `${lab.tag};proxbox-pending-deletion` });
+    try {
+      await pve.write('POST', `/nodes/${node}/vzdump`, {
+        vmid: original.vmid,
+        storage: settings.backupStorage,
+        remove: 0,
+      });
+    } catch (error) {
+      // Only the QEMU that Proxmox builds can back up VMs.
+      if (kind === 'lxc') throw error;
+      backupError = (error as Error).message;
+      return;
+    }
+    await original.write('PUT', '/config', { tags: lab.tag, cores: 2 });
+    const route = `/operate/clusters/${cluster}/backups?vmid=${original.vmid}&storage=${settings.backupStorage}`;
+    const { backups } = backupListSchema.parse(await aggregator.ok('GET', route));
+    backup = backups[0]?.volume ?? assert.fail('the aggregator lists no backup');
+  });
+  after(() => lab.destroy(...guests));
+
+  const test = (title: string, body: () => Promise<void>): void =>
+    void it(title, function () {
+      return backupError === null ? body() : lab.skip(this, `Proxmox cannot back up a VM (${backupError})`);
+    });
+
+  test('creates a stopped guest with new MAC addresses under a new VMID', async () => {
+    const copy = reserve();
+    const { storage, findings } = restorePreviewSchema.parse(
+      await aggregator.ok('POST', '/operate/restore-preview', { cluster, backup, vmid: copy.vmid, node }),
+    );
+    assert.equal(storage, settings.sharedStorage);
+    assert.deepEqual(
+      findings.filter(({ verdict }) => verdict === 'blocked'),
+      [],
+    );
+    await aggregator.succeed({ verb: 'restore', vmid: copy.vmid, node, options: { backup } });
+    const { cores, onboot, rootfs, scsi0 } = await copy.config();
+    assert.deepEqual(
+      [Number(cores), Number(onboot), await copy.status(), await copy.tags()],
+      [1, 0, 'stopped', [lab.tag]],
+    );
+    assert.ok(String(rootfs ?? scsi0).startsWith(`${settings.sharedStorage}:`));
+    assert.notEqual(await macOf(copy), await macOf(original));
+  });
+
+  test('restores to another storage with the network disconnected', async () => {
+    const copy = reserve();
+    const options = { backup, storage: settings.localStorage, disconnect_network: true };
+    await aggregator.succeed({ verb: 'restore', vmid: copy.vmid, node, options });
+    const { net0, rootfs, scsi0 } = await copy.config();
+    assert.match(String(net0), /link_down=1/);
+    assert.ok(String(rootfs ?? scsi0).startsWith(`${settings.localStorage}:`));
+    assert.ok(![undefined, await macOf(original)].includes(await macOf(copy)));
+  });
+
+  test('refuses a VMID that is in use and a backup that does not exist', async () => {
+    await aggregator.refuse({ verb: 'restore', vmid: original.vmid, node, options: { backup } });
+    const options = { backup: backup.replace(/20\d\d(?=[_-]\d\d[_-]\d\d[-T])/, '2001') };
+    await aggregator.refuse({ verb: 'restore', vmid: reserve().vmid, node, options });
+    assert.equal(Number((await original.config()).cores), 2);
+  });
+
+  test('overwrites the guest only after a second person has approved', async () => {
+    const mac = await macOf(original);
+    const target = { action: 'restore', backup, vmid: original.vmid, node, kind };
+    const request = deletionRequestSchema.parse(
+      await aggregator.ok('POST', '/intent/deletion-requests', { ...target, cluster }),
+    );
+    assert.equal(request.backup?.is_of_other_guest, false);
+    await aggregator.approveAndExecute(request.id, target, async () =>
+      assert.equal(Number((await original.config()).cores), 2),
+    );
+    const { cores, onboot } = await original.config();
+    assert.deepEqual(
+      [Number(cores), Number(onboot), await macOf(original), await original.status(), await original.tags()],
+      [1, 1, mac, 'stopped', [lab.tag]],
+    );
+  });
+}

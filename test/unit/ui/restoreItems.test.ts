@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict';
+import { requestBackupSchema } from '../../../src/contract/intent/deletionRequest.ts';
+import { listedBackupSchema, restorePreviewSchema } from '../../../src/contract/operate/restore.ts';
+import { overwriteWarning } from '../../../src/ui/changes/restoreImpact.ts';
+import { restoreImpactMessages } from '../../../src/ui/changes/restoreImpactMessages.ts';
+import { backupRows } from '../../../src/ui/restore/backupItems.ts';
+import { restoreViewMessages } from '../../../src/ui/restore/restoreViewMessages.ts';
+import { defaultRestoreFlags, reviewRows } from '../../../src/ui/restore/reviewItems.ts';
+
+const backupOf = (vmid: number, fields: object = {}) =>
+  listedBackupSchema.parse({
+    volume: `nas:backup/${vmid}`,
+    storage: 'nas',
+    kind: 'qemu',
+    vmid,
+    taken_at: 0,
+    ...fields,
+  });
+
+describe('the lists of Restore Backup', () => {
+  it('mark deleted guests, keep notes as text, and end with the reasons why backups may be missing', () => {
+    const backups = [backupOf(200, { notes: '$(bug)' }), backupOf(100)];
+    const list = { backups, omitted: 2, problems: [{ code: 'backups_hidden', message: 'Hidden.' }] };
+    const rows = backupRows(list, (vmid) => (vmid === 100 ? { kind: 'qemu', name: 'web' } : undefined), 0);
+    assert.deepEqual(
+      rows.map(({ value }) => value),
+      [{ backup: backups[1] }, { backup: backups[0] }, 'older', { problem: 'Hidden.' }],
+    );
+    assert.deepEqual(
+      rows.slice(0, 2).map(({ description }) => description?.includes(restoreViewMessages.deletedGuest())),
+      [false, true],
+    );
+    assert.ok(rows[1]?.detail?.endsWith('\\$(bug)'));
+  });
+
+  it('offer the confirmation first, unless a finding blocks the restore or has an unknown verdict', () => {
+    const choicesFor = (verdict: string) => {
+      const preview = restorePreviewSchema.parse({
+        vmid: 101,
+        node: 'a',
+        findings: [{ code: 'c', verdict, message: 'M.' }],
+      });
+      return reviewRows(backupOf(100), preview, defaultRestoreFlags, null).map(({ value }) => value);
+    };
+    assert.deepEqual(
+      ['permitted', 'warning', 'blocked', 'newer'].map((verdict) => choicesFor(verdict).indexOf('restore')),
+      [0, 0, -1, -1],
+    );
+  });
+});
+
+describe('the warning of a request to overwrite a guest', () => {
+  it('starts with a backup of another guest, and says that the backup is not verified', () => {
+    const backup = requestBackupSchema.parse({
+      volume: 'v',
+      taken_at: 0,
+      guest_name: 'old',
+      is_of_other_guest: true,
+    });
+    assert.equal(
+      overwriteWarning(backup, 3 * 3_600_000),
+      [
+        restoreImpactMessages.otherNamedGuest({ name: 'old' }),
+        restoreImpactMessages.loss({ age: '3h' }),
+        restoreImpactMessages.notVerified(),
+      ].join(' '),
+    );
+  });
+});
