@@ -244,7 +244,8 @@ describe('restoring backups', () => {
           [key, type === 'qemu' ? 'scsi0' : 'rootfs', 'snapshots', null, 'cores'],
         );
 
-        assert.equal((await send('mira', `/${id}/approve`, target)).status, 403);
+        const ownApproval = await send('mira', `/${id}/approve`, target);
+        assert.equal(ownApproval.status, 403);
         assert.equal((await send('mira', `/${id}/execute`, target)).status, 409);
         // An older client cannot name the action.
         assert.equal(
