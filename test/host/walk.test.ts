@@ -104,6 +104,20 @@ describe("an operator's day", function () {
       waitMs,
     );
   const guest = (vmid: number): string => `guest:mira.lab/${vmid}`;
+  /** Waits until the tree shows a guest as running below one of the nodes. */
+  const showsRunningOn = (vmid: number, ...nodes: string[]): Promise<true> => {
+    const { tree } = parts.services;
+    const isBelow = (name: string): boolean =>
+      parts.treeView.provider
+        .getChildren({ id: `node:mira.lab/${name}` })
+        .some(({ id }) => id === tree.rowOf(guest(vmid)));
+    return eventually(
+      `guest ${vmid} to run on ${nodes.join(' or ')}`,
+      () => (nodes.some(isBelow) && row(guest(vmid)).startsWith(guestStateMessages.running())) || undefined,
+      () => row(guest(vmid)),
+      waitMs,
+    );
+  };
   const runningOn = (name: string): number[] =>
     [...parts.services.model.index('cluster:mira.lab').guestsOn(name)]
       .flatMap((id) => {
@@ -161,7 +175,7 @@ describe("an operator's day", function () {
       waitMs,
     );
     await shell('proxbox.node.enterMaintenance');
-    await shows(guest(101), inOrder(haResourceStateMessages.started(), / pve[23]/));
+    await showsRunningOn(101, 'pve2', 'pve3');
     assert.deepEqual(runningOn('pve1'), []);
     const down = await runCommand('proxbox.node.shutDown', node, { typed: 'pve1' });
     assert.deepEqual(down, [
@@ -172,16 +186,12 @@ describe("an operator's day", function () {
       `${changeTextMessages.node({ name: 'pve1' })}: ${operationStepMessages.nodeWoken()}\n`,
     ]);
     await shell('proxbox.node.leaveMaintenance');
-    await shows(guest(101), inOrder(haResourceStateMessages.started(), ' pve1'));
+    await showsRunningOn(101, 'pve1');
     const back = await runCommand('proxbox.node.returnGuests', node, {
       buttons: [operationCommandMessages.returnButton()],
     });
     assert.match(back[1] ?? '', bothGuestsMoved);
-    for (const vmid of before)
-      await shows(
-        guest(vmid),
-        inOrder(new RegExp(`${guestStateMessages.running()}|${haResourceStateMessages.started()}`), ' pve1'),
-      );
+    for (const vmid of before) await showsRunningOn(vmid, 'pve1');
   };
 
   const clearError = async (): Promise<void> => {
