@@ -2,6 +2,8 @@ import type { Locator, Page } from 'playwright-core';
 import { waitUntil } from '../../../scripts/lib/processes.ts';
 import { attempt, exactly, waitMs } from './locators.ts';
 
+const entrySelector = '.action-label';
+
 /**
  * Drives the context menu of a row in a tree or on a page. VS Code closes a menu when the focus moves, such as while a
  * page loads, so every step opens it again if necessary.
@@ -22,7 +24,7 @@ export class ContextMenu {
     return waitUntil(
       `the menu ${submenu ?? 'of a row'} to open`,
       async () => {
-        const texts = await (await this.#show(submenu)).allInnerTexts();
+        const texts = await (await this.#show(submenu)).locator(entrySelector).allInnerTexts();
         const labels = texts.map((text) => text.trim()).filter((text) => text !== '');
         return labels.length > 0 ? labels : undefined;
       },
@@ -38,7 +40,13 @@ export class ContextMenu {
       `the menu to accept "${path}"`,
       async () => {
         if (isPressed && (await this.#menus.count()) === 0) return true;
-        const item = (await this.#show(submenu)).filter({ hasText: exactly(entry) }).first();
+        const enabled = (await this.#show(submenu)).locator(`.action-item:not(.disabled) ${entrySelector}`);
+        const item = enabled.filter({ hasText: exactly(entry) }).first();
+        // An open menu does not follow changes of its row, such as the end of a lock.
+        if ((await item.count()) === 0) {
+          await closeMenus(this.#page);
+          throw new Error('The entry is missing or disabled.');
+        }
         await item.hover(attempt);
         isPressed = true;
         // A newly opened menu ignores the release of a button, so that the click that opened it selects nothing.
@@ -50,18 +58,19 @@ export class ContextMenu {
     );
   }
 
+  /** Returns the menu or submenu, after opening it if necessary. */
   async #show(submenu: string | undefined): Promise<Locator> {
-    const entries = this.#menus.first().locator('.action-label');
+    const entries = this.#menus.first().locator(entrySelector);
     if ((await entries.count()) === 0) {
       // A tooltip left open by the pointer would intercept the click.
       await this.#page.mouse.move(2, 2);
       await this.#row.click({ ...attempt, button: 'right' });
       await entries.first().waitFor(attempt);
     }
-    if (submenu === undefined) return entries;
+    if (submenu === undefined) return this.#menus.first();
     await entries.filter({ hasText: exactly(submenu) }).hover(attempt);
-    const nested = this.#menus.nth(1).locator('.action-label');
-    await nested.first().waitFor(attempt);
+    const nested = this.#menus.nth(1);
+    await nested.locator(entrySelector).first().waitFor(attempt);
     return nested;
   }
 }
